@@ -24,13 +24,14 @@ import type { DefectName } from "./workers/defect.js";
 
 const { values } = parseArgs({
   options: {
-    // Names with commas, or `all`.
+    // Comma-separated names of setups, or `all`.
     backend: { type: "string" },
-    // Names with commas: in turn; `a+b`: at the same time; `all`: all of them in one campaign; `each`: a campaign for each, and one without faults.
+    // `a,b` alternates between faults, and `a+b` injects both together. `all` mixes all faults in one cell. `each` runs
+    // one cell per fault, and one without faults.
     nemesis: { type: "string" },
-    // Duration of one campaign. Default: long enough for about 15 faults, or until a cell has its minimum.
+    // The duration of one campaign. By default, it runs for about 15 faults, or until the cell reaches its minimum.
     seconds: { type: "string" },
-    // The minimum of a cell. The cell continues with the next seed until it has that.
+    // The minimum of each cell. A cell runs further campaigns with the next seeds until it reaches both numbers.
     sections: { type: "string" },
     faults: { type: "string" },
     seed: { type: "string" },
@@ -39,10 +40,10 @@ const { values } = parseArgs({
     short: { type: "boolean", default: false },
     defect: { type: "string" },
     history: { type: "string" },
-    // Takes the cells of the last report into the history, so that a run can go on on another machine.
+    // Copies the cells of the last report into the history folder, so that a run can continue on another machine.
     resume: { type: "boolean", default: false },
     report: { type: "string" },
-    // Set for the child processes of a run: the checkout may move on while they run what was built.
+    // Passed to child processes, because HEAD may change while they still run the earlier build.
     commit: { type: "string" },
   },
 });
@@ -81,12 +82,13 @@ async function runOn(name: string): Promise<void> {
     defect: values.defect as DefectName | undefined,
   };
   const wanted = values.short ? shortCellsOn(name).map((cell) => cell.nemesis) : [nemesis];
-  // A server whose clock can be moved needs much more processor time, so only the cells that move it get such a server.
+  // A server with an adjustable clock needs much more CPU time, so only the cells that move the clock get one.
   for (const clock of [false, true]) {
     if (!wanted.some((one) => one === "each" || movesClock(one) === clock)) continue;
     const environment = (values.short ? shortened : withAllDrivers)(await open(Number(values.workers), clock));
     try {
       const cells = cellsOn(environment).filter((cell) => movesClock(cell.nemesis) === clock);
+      // Reject an unknown fault name before any cell has run.
       for (const cell of cells) faultsOf(environment, cell.nemesis);
       for (const cell of cells) {
         if (!isDone(history, name, cell.nemesis, terms)) await runCell(environment, cell, terms);
@@ -104,24 +106,24 @@ function chosen(): readonly string[] {
 
 async function main(): Promise<void> {
   if (values.defect !== undefined && !(defectNames as readonly string[]).includes(values.defect)) {
-    throw new Error(`--defect: one of ${defectNames.join(", ")}`);
+    throw new Error(`Unknown --defect "${values.defect}". Use one of: ${defectNames.join(", ")}.`);
   }
   const names = chosen();
   const [only = ""] = names;
-  // A child process of a run with several backends. The parent process adds up the results.
+  // A run with several setups forks one child process per setup, and the parent adds up their results.
   const isChild = process.send !== undefined;
   if (isChild) {
-    // Without the parent process nobody reads the result.
+    // If the parent has exited, the result is of no use.
     const orphaned = (): void => process.exit(1);
     process.on("disconnect", orphaned);
     await runOn(only);
-    // The channel keeps the process alive as long as it has a listener.
+    // The IPC channel keeps the process alive while it has a listener.
     process.off("disconnect", orphaned).disconnect?.();
     return;
   }
   console.log(`commit ${commit}, seed ${seed}, histories in ${history}`);
   if (values.resume) adoptSummaries(history, cellsFromCsv(readFileSync(cellsFile, "utf8")), commit);
-  // A database is made once, and copied for each further server and after each wipe.
+  // Each database is initialized once, and then copied for every further server and after every wipe.
   const forgetTemplates = shareDataTemplates();
   const controls = values.report === undefined ? [] : await runControls(history, seed);
   const args = [...process.argv.slice(2), "--seed", String(seed), "--history", history, "--commit", commit];
@@ -129,14 +131,14 @@ async function main(): Promise<void> {
   if (names.length === 1) await runOn(only);
   forgetTemplates();
   const summaries = readSummaries(history);
-  const problems = [...broken.map((name) => `${name}: came to no result`), ...belowMinimum(summaries, minimum)];
+  const problems = [...broken.map((name) => `${name}: exited without a result`), ...belowMinimum(summaries, minimum)];
   if (values.report !== undefined) {
     problems.push(...reportProblems(summaries, controls), ...oldBuilds(summaries, commit));
     writeReport(values.report, { ...minimum, summaries, controls, setups: Object.keys(environments), seed, commit });
     // `npm run check` requires formatted pages.
     spawnSync("oxfmt", [values.report]);
   }
-  // Said at the end once more: a run of several cells prints a lot.
+  // Repeat the failures at the end, where they are easy to find in a long output.
   for (const { backend, fault, findings } of summaries.filter((summary) => !isWhole(summary))) {
     console.log([`FAILED ${backend} × ${fault}`, ...findings].join("\n  "));
   }

@@ -1,4 +1,5 @@
-// Keeps all backends busy side by side, and looks for what grows: `pnpm --filter chaos soak --minutes 120 --results tools/chaos/results/soak`.
+// The soak test keeps all backends busy in parallel, and fails if memory, handles, connections or stored data grow.
+//   pnpm --filter chaos soak --minutes 120 --results tools/chaos/results/soak
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -14,8 +15,8 @@ const { values } = parseArgs({
   options: { backend: { type: "string" }, minutes: { type: "string", default: "120" }, results: { type: "string" } },
 });
 const seconds = 60 * Number(values.minutes);
-if (!(seconds > 0)) throw new Error("--minutes: a number above 0");
-/** These differ from another setup only in ways that matter under faults. */
+if (!(seconds > 0)) throw new Error("--minutes must be a number greater than 0.");
+/** These setups are skipped by default, because they differ from another setup only under faults. */
 const alike = /-(?:five|roles|search-path|pool|released)$|^(?:postgres|zookeeper)-handoff$/;
 const names = values.backend?.split(",") ?? Object.keys(environments).filter((name) => !alike.test(name));
 const runs = [
@@ -27,7 +28,7 @@ console.log(`commit ${commit}, ${runs.length} setups for ${values.minutes} minut
 
 const forgetTemplates = shareDataTemplates();
 const opened = [];
-// One after the other: so many servers that start together would not answer in time.
+// Start the setups one at a time. If all servers started together, they would time out.
 for (const run of runs) opened.push({ ...run, environment: withAllDrivers(await run.open(2, false)) });
 const results = await Promise.all(
   opened.map(async ({ name, environment, isControl }) => {
@@ -36,8 +37,8 @@ const results = await Promise.all(
       for await (const sample of soak(environment, seconds, isControl)) samples.push(sample);
       return { name, samples, problems: soakProblems(samples, isControl) };
     } catch (error) {
-      // The other setups go on.
-      return { name, samples, problems: [`ended after ${samples.length} samples: ${String(error)}`] };
+      // Do not rethrow, so that the other setups continue.
+      return { name, samples, problems: [`stopped after ${samples.length} samples: ${String(error)}`] };
     }
   }),
 );

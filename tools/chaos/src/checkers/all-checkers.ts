@@ -9,7 +9,7 @@ import { recovery } from "./recovery.js";
 import { stale } from "./stale.js";
 import { tokens } from "./tokens.js";
 
-/** The checkers that read the history. What is left in the store is checked separately. */
+/** The checkers that read the history. `run/probe.ts` checks the final state of the backend. */
 export const checkers: readonly Checker[] = [
   overlap,
   tokens,

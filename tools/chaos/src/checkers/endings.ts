@@ -1,8 +1,8 @@
 import type { ObservedRun, Violation } from "../history/observed-run.js";
 
-const did = { crashed: "crashed", stuck: "did not end", heard: "left something behind" } as const;
+const did = { crashed: "crashed", stuck: "did not exit", heard: "leaked listeners" } as const;
 
-/** Finds processes that crashed, that did not end by themselves because a timer or socket was left, or that left listeners. */
+/** Finds workers that crashed, leaked listeners, or did not exit because a timer or socket was still open. */
 export function endings({ events }: ObservedRun): readonly Violation[] {
   return events.flatMap((event) => {
     if (event.op !== "end" || event.how === "killed" || event.how === "left") return [];

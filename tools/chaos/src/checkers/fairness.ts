@@ -3,8 +3,8 @@ import { during } from "../history/incident.js";
 import type { ObservedRun, Violation } from "../history/observed-run.js";
 
 /**
- * Finds waiters that were overtaken by somebody who came after they were in the queue. Waiters near a fault are left out, because it may
- * have cost them their place in the queue.
+ * Finds waiters that were overtaken by an attempt that started after they had joined the queue. Attempts during or
+ * shortly after a fault are ignored, because the fault may have removed their queue entries.
  */
 export function fairness(run: ObservedRun): readonly Violation[] {
   if (run.guarantees.order !== "fifo") return [];
@@ -17,15 +17,18 @@ export function fairness(run: ObservedRun): readonly Violation[] {
       ? []
       : overtaken(waiter, Math.max(waiter.waits, listening.get(waiter.proc) ?? 0), holds, most);
   const { localHandoffs } = run;
-  if (localHandoffs === undefined) return byKey(calm).flatMap((holds) => holds.flatMap((one) => check(one, holds, 0)));
-  // A process that hands the lock on may have it, and a place in the queue before the waiter: each is good for so many holds more.
+  if (localHandoffs === undefined) {
+    return byKey(calm).flatMap((holds) => holds.flatMap((waiter) => check(waiter, holds, 0)));
+  }
+  // With hand-offs, another process may both hold the lock and have a queue entry ahead of the waiter. Each of the two
+  // allows one hold plus `localHandoffs` more.
   const most = 2 * (localHandoffs + 1);
   return byKey(run.holds).flatMap((holds) =>
-    holds.filter((hold) => calm.includes(hold)).flatMap((one) => check(one, holds, most)),
+    holds.filter((hold) => calm.includes(hold)).flatMap((waiter) => check(waiter, holds, most)),
   );
 }
 
-/** Returns the time from which on each process is sure to listen. */
+/** Returns, for each process, the time from which it is certain to be subscribed to notifications. */
 function listeningSince({ holds, untilListening = 0 }: ObservedRun): ReadonlyMap<string, number> {
   const since = new Map<string, number>();
   for (const { proc, waits = Number.POSITIVE_INFINITY } of holds) {
@@ -34,7 +37,7 @@ function listeningSince({ holds, untilListening = 0 }: ObservedRun): ReadonlyMap
   return since;
 }
 
-/** `waits`: since when the waiter has its place. `most`: the number of times that one process may overtake it. */
+/** Returns a violation if a single process overtook the waiter more than `maxOvertakes` times. */
 function overtaken(waiter: Hold, waits: number, holds: readonly Hold[], most: number): readonly Violation[] {
   const { id, key } = waiter;
   const past = holds.filter(

@@ -2,12 +2,15 @@ import type { Hold } from "../history/hold.js";
 import { mayBeForgotten, type ObservedRun, type Violation } from "../history/observed-run.js";
 import { requestTtls } from "../workers/plan.js";
 
-/** Time in ms by which a look at the server may be late. */
+/** How late a poll of the server may be. */
 const slack = 200;
 
-/** Finds holds that were seen at the server long after they were released or refused, or after their process was killed. */
+/**
+ * Finds holds that the server still listed long after their release, their failed attempt or the death of their
+ * process.
+ */
 export function ghosts(run: ObservedRun): readonly Violation[] {
-  // Such a backend shows the client that took the last token as the holder, for as long as anybody holds the lock. That may be a former holder.
+  // While the lock is held, these backends list the client that took the last token, which may be a former holder.
   if (run.guarantees.alive === "connection") return [];
   const holds = new Map(run.holds.map((hold) => [hold.id, hold]));
   const since = new Map<string, number>();
@@ -20,32 +23,32 @@ export function ghosts(run: ObservedRun): readonly Violation[] {
     const first = since.get(hold.id) ?? event.asked;
     since.set(hold.id, first);
     if (event.asked < mayLast(run, hold, first)) return [];
-    // A client that cannot reach the server must repeat its release.
+    // A client that recently failed to reach the server may still be retrying its release.
     if (event.asked < (troubled.get(hold.proc) ?? 0) + requestLasts(run)) return [];
     if (event.asked < sessionsKept(run, hold, event.asked) + requestLasts(run)) return [];
     known.add(hold.id);
-    const what = `${hold.id} was seen to hold it ${(event.asked - endOf(hold)).toFixed(0)} ms after its end`;
-    // A server that takes over may have older data, and so an earlier state of the queue.
+    const what = `the server still listed ${hold.id} as a holder ${(event.asked - endOf(hold)).toFixed(0)} ms after it had ended`;
+    // After a failover, the new server may have older data, and therefore an earlier state of the queue.
     const announced = mayBeForgotten(run, hold.invoked, event.ts);
     return [{ checker: "ghosts", key: event.key, at: event.ts, what, holds: [hold.id], announced }];
   });
 }
 
-/** Returns the time at which the hold ended for its process, or with it. */
+/** Returns when the attempt failed, the lock was released, or the process was killed. */
 function endOf({ refused, released, died }: Hold): number {
   return Math.min(...[refused, released, died].map((at) => at ?? Number.POSITIVE_INFINITY));
 }
 
-/** Returns the time until which the hold may be seen, if it was first seen at `first` after its end. */
+/** Returns until when the server may list a hold that has ended, given when the monitor first saw it after its end. */
 function mayLast(run: ObservedRun, hold: Hold, first: number): number {
   const late = first > endOf(hold) + requestLasts(run);
-  // A waiter may be granted the lock after its process died, also through a request whose answer it did not live to see. The others then wait until
-  // that hold expires.
+  // The server may grant the lock to a waiter whose process has died, even through a request that was still in flight.
+  // The other waiters are then blocked until that hold expires.
   if (hold.waits !== undefined || !late) return first + run.ttl + run.deadWaiter + slack;
   return first;
 }
 
-/** Returns the last time before `asked` at which the session that may keep the hold alive did not age. */
+/** Returns the end of the last fault that paused session expiry between the end of the hold and `polledAt`, or 0. */
 function sessionsKept({ incidents, keepingSessions }: ObservedRun, hold: Hold, asked: number): number {
   const kept = incidents.filter(
     ({ fault, begun, healed }) => keepingSessions.includes(fault) && begun < asked && healed > endOf(hold),
@@ -53,7 +56,10 @@ function sessionsKept({ incidents, keepingSessions }: ObservedRun, hold: Hold, a
   return Math.max(0, ...kept.map(({ healed }) => healed));
 }
 
-/** A request is valid until its deadline (`backendTimeout`). A hold that it took then ends by its ttl if nobody can undo it. */
+/**
+ * Returns how long a request can keep a lock held. It may take effect until its `backendTimeout`, and the resulting
+ * hold then lasts for a ttl if the client cannot release it.
+ */
 function requestLasts({ ttl }: ObservedRun): number {
   return (1 + requestTtls) * ttl + slack;
 }

@@ -3,16 +3,16 @@ import { during } from "../history/incident.js";
 import type { ObservedRun, Violation } from "../history/observed-run.js";
 import { type Stall, stallsOf } from "../history/stalls.js";
 
-/** The part of a ttl for which the processes and the server together may have stood still without making a renewal late. */
+/** The fraction of a ttl for which the processes and the server may stall in total without making a renewal late. */
 const pardoned = 1 / 10;
 
 /**
- * Finds holds that were renewed and reported lost although nothing had happened that can cost a hold: every request was answered within the
+ * Finds automatically renewed holds that were reported lost without a cause. Every request got its reply within the
  * ttl, so the server still had the hold.
  */
 export function needless(run: ObservedRun): readonly Violation[] {
   const { guarantees, incidents, sparingHolds, recovery } = run;
-  // A session or a connection can also end by the decision of its server.
+  // A server can also end a session or a connection on its own, so such a loss proves nothing.
   if (guarantees.alive !== "lease") return [];
   const costly = incidents.filter(({ fault }) => !sparingHolds.includes(fault));
   const wasInTime = inTime(run);
@@ -25,8 +25,8 @@ export function needless(run: ObservedRun): readonly Violation[] {
 }
 
 /**
- * Returns a check that nobody stood still for long before a loss: neither the holder, nor this process with the links, nor the server, which
- * the monitor asked at that time.
+ * Returns a function that checks that there was no long stall shortly before a loss. It considers the holder, this
+ * process (which runs the proxies), and the server (whose latency the monitor measured).
  */
 function inTime(run: ObservedRun): (hold: Hold, lossToldAt: number) => boolean {
   const { ttl, events } = run;
@@ -36,7 +36,7 @@ function inTime(run: ObservedRun): (hold: Hold, lossToldAt: number) => boolean {
     const longest = (stood: readonly Stall[] = []): number =>
       Math.max(0, ...stood.filter(({ from, to }) => from <= lossToldAt && to >= lossToldAt - 2 * ttl).map(lengthOf));
     const asked = longest(looks);
-    // Each of them can delay a request and its answer, usually only once.
+    // Each of the three can delay a request and its reply, but usually only once.
     return asked > 0 && longest(stalls.get(proc)) + longest(stalls.get("nemesis")) + asked <= ttl * pardoned;
   };
 }
@@ -46,7 +46,7 @@ function lengthOf({ from, to }: Stall): number {
 }
 
 function violation({ id, key, lossReason }: Hold, lossToldAt: number, resolved: number): Violation {
-  const when = `${(lossToldAt - resolved).toFixed(0)} ms after its grant, with nothing near that could cost it`;
+  const when = `${(lossToldAt - resolved).toFixed(0)} ms after its grant, without a fault or stall to explain it`;
   const what = `${id} was reported lost ${when}${lossReason === undefined ? "" : `: ${lossReason}`}`;
   return { checker: "needless", key, at: lossToldAt, what, holds: [id], announced: false };
 }

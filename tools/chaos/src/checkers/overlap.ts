@@ -1,7 +1,7 @@
 import { byKey, claimedUntil, conflict, type Held } from "../history/hold.js";
 import { mayBeForgotten, type ObservedRun, type Violation, wasCutOff } from "../history/observed-run.js";
 
-/** Finds locks that two holders claimed at the same time though they exclude each other. */
+/** Finds violations of mutual exclusion: conflicting holders that both considered the lock theirs at the same time. */
 export function overlap(run: ObservedRun): readonly Violation[] {
   return byKey(run.held).flatMap((held) => overlaps(run, held));
 }
@@ -16,12 +16,12 @@ function overlaps(run: ObservedRun, held: readonly Held[]): readonly Violation[]
     const crowd = present.filter((other) => conflict(hold, other));
     if (hold.limit > 1 && present.length >= hold.limit) crowd.push(...present);
     if (crowd.length > 0) {
-      const others = crowd.map((other) => `${other.id} up to ${claimedUntil(other).toFixed(3)}`);
+      const others = crowd.map((other) => `${other.id} (until ${claimedUntil(other).toFixed(3)})`);
       found.push({
         checker: "overlap",
         key: hold.key,
         at,
-        what: `${hold.id} holds from ${at.toFixed(3)} on, and so does ${others.join(", ")}`,
+        what: `${hold.id} got the lock at ${at.toFixed(3)} while it was held by ${others.join(", ")}`,
         holds: [hold.id, ...crowd.map(({ id }) => id)],
         announced:
           mayBeForgotten(run, Math.min(...crowd.map(({ invoked }) => invoked)), at) ||

@@ -3,21 +3,19 @@ import type { Incident } from "../history/incident.js";
 import type { ObservedRun, Violation } from "../history/observed-run.js";
 import { stalledBetween, stallsOf } from "../history/stalls.js";
 
-/** The time that one key needed after one fault. */
+/** How long one key took to recover from one fault. */
 export interface Recovery {
   readonly key: string;
   readonly incident: Incident;
-  /** Time in ms from the end of the fault to the next grant, or to the last attempt if there was no grant. */
+  /** The time from the end of the fault to the next grant, or to the last attempt if there was no grant. */
   readonly took: number;
 }
 
-/** Returns how long each key that was waited for could not be taken after each fault. */
+/** Returns the recovery time after each fault, for each key that had a waiter when the fault ended. */
 export function recoveries({ holds, incidents }: ObservedRun): readonly Recovery[] {
   const ended = incidents.filter(({ struck, healed }) => struck && Number.isFinite(healed));
   return byKey(holds).flatMap((ofKey) => {
-    const granted = ofKey
-      .flatMap(({ granted: at }) => (at === undefined ? [] : [at]))
-      .toSorted((one, other) => one - other);
+    const granted = ofKey.flatMap(({ granted: at }) => (at === undefined ? [] : [at])).toSorted((a, b) => a - b);
     const last = ofKey.reduce((latest, hold) => Math.max(latest, triedUntil(hold)), 0);
     return ended.flatMap((incident) => {
       if (!ofKey.some((hold) => pendingAt(hold, incident.healed))) return [];
@@ -28,9 +26,9 @@ export function recoveries({ holds, incidents }: ObservedRun): readonly Recovery
 }
 
 /**
- * Finds keys that could not be taken within the bound after a fault. The time in which the machine stood still, as the process of the
- * nemesis noticed it, does not count. Faults that are followed too soon by the next one are left out; the
- * nemesis makes pauses that are long enough.
+ * Finds keys that were not granted within `maxRecoveryMs` after a fault. Stalls of the machine, as measured in the
+ * nemesis process, do not count. A fault is ignored if the next one follows too soon, which is why the nemesis pauses
+ * regularly.
  */
 export function recovery(run: ObservedRun): readonly Violation[] {
   const stalls = stallsOf(run).get("nemesis") ?? [];
@@ -44,13 +42,13 @@ export function recovery(run: ObservedRun): readonly Violation[] {
       checker: "recovery",
       key,
       at: incident.healed,
-      what: `${took.toFixed(0)} ms passed after ${incident.fault} until it was granted again`,
+      what: `the next grant came ${took.toFixed(0)} ms after the end of ${incident.fault}`,
       holds: [],
       announced: false,
     }));
 }
 
-/** Returns the ms until the next fault that took effect. A fault that found no target changes nothing. */
+/** Returns the milliseconds until the next injected fault. A fault that found no target does not count. */
 function calmAfter({ incidents }: ObservedRun, { id, healed }: Incident): number {
   const next = incidents.find((other) => other.id > id && other.struck);
   return next === undefined ? Number.POSITIVE_INFINITY : next.begun - healed;

@@ -1,7 +1,10 @@
 import type { RegisterName } from "../history/event.js";
 import type { ObservedRun, Violation } from "../history/observed-run.js";
 
-/** Finds writes of former holders that a register accepted after a write of a later holder. Tokens play no part in this check. */
+/**
+ * Finds writes from a former holder that a register accepted after a write from a later holder. Holders are ordered by
+ * their grant times, so the check does not rely on the tokens that it tests.
+ */
 export function staleWrites(run: ObservedRun, register: RegisterName): readonly Violation[] {
   const granted = new Map(run.held.map((hold) => [hold.id, hold.granted]));
   const latest = new Map<string, { readonly hold: string; readonly at: number }>();
@@ -14,12 +17,12 @@ export function staleWrites(run: ObservedRun, register: RegisterName): readonly 
       latest.set(key, { hold, at });
       return [];
     }
-    const what = `the ${register} register took from ${hold} after it had taken from ${before.hold}, a later holder`;
+    const what = `the ${register} register accepted a write from ${hold} after one from the later holder ${before.hold}`;
     return [{ checker: "stale", key, at: ts, what, holds: [before.hold, hold], announced: false }];
   });
 }
 
-/** Finds such writes in the fenced register, where they must not occur. */
+/** Finds stale writes in the fenced register, which must never accept one. */
 export function stale(run: ObservedRun): readonly Violation[] {
   return staleWrites(run, "fenced");
 }

@@ -1,12 +1,16 @@
 import { byKey, conflict, type Held } from "../history/hold.js";
 import { mayBeForgotten, type ObservedRun, type Violation } from "../history/observed-run.js";
 
-/** Finds tokens that do not grow from one holder to the next. Readers, and holders of a semaphore, have no order among themselves. */
+/**
+ * Finds fencing tokens that do not increase from one holder to the next. Readers are not ordered among themselves, and
+ * neither are the holders of a semaphore.
+ */
 export function tokens(run: ObservedRun): readonly Violation[] {
   return byKey(run.held).flatMap((held) => {
     let [highest, writer]: (Held | undefined)[] = [];
     const known = new Map<bigint, Held>();
     return held.flatMap((hold) => {
+      // Only an exclusive hold conflicts with itself.
       const before = conflict(hold, hold) ? highest : writer;
       const twin = known.get(hold.token);
       const found: Violation[] = [];
@@ -22,7 +26,8 @@ export function tokens(run: ObservedRun): readonly Violation[] {
 }
 
 function violation(run: ObservedRun, before: Held, hold: Held): Violation {
-  // This hold came first and was forgotten; its holder first checked it when the next one already held the lock.
+  // This hold may really have been granted first and then forgotten by the backend. Its holder made its first check
+  // only after the next holder had the lock.
   const late = hold.token < before.token && hold.invoked < before.granted;
   return {
     checker: "tokens",
@@ -37,10 +42,10 @@ function violation(run: ObservedRun, before: Held, hold: Held): Violation {
   };
 }
 
-/** The only case in which a token may be given again: the data was lost in between, and the clock was moved. */
+/** Returns true if data was lost between the two grants and the clock was moved. Only then may a token repeat. */
 function lostWithClock(run: ObservedRun, before: Held, hold: Held): boolean {
   const { guarantees, incidents, losingTokens, movingClock, ttl } = run;
-  // A process hands on tokens that the backend gave it earlier, until it learns that its lease is gone.
+  // A process keeps handing off tokens that it reserved earlier, until it notices that its lease is gone.
   const given = before.granted - (wasHandedOn(run, before) ? ttl : 0);
   return (
     guarantees.fencing === "unless-data-and-clock-lost" &&
@@ -51,7 +56,10 @@ function lostWithClock(run: ObservedRun, before: Held, hold: Held): boolean {
   );
 }
 
-/** A history does not record hand-offs. Their sign is a caller that waited while its process held the token before its own. */
+/**
+ * The history does not record hand-offs. This infers one if the caller was waiting while its own process held the
+ * preceding token.
+ */
 function wasHandedOn({ localHandoffs, holds }: ObservedRun, { proc, key, token, invoked }: Held): boolean {
   const last = holds.find((hold) => hold.proc === proc && hold.key === key && hold.token === token - 1n);
   return localHandoffs !== undefined && last?.releaseStarted !== undefined && invoked < last.releaseStarted;

@@ -33,7 +33,7 @@ const onMysql = {
   "mysql-advisory": asVariant(databaseEnvironment("mysql", "advisory"), "link-frozen"),
 };
 
-/** All environments by name, as `--backend` takes them. Those that take longest come first, or they would run alone in the end. */
+/** All setups, by the name that `--backend` takes. The slowest come first, or they would end up running alone. */
 export const environments: Readonly<Record<string, OpenEnvironment>> = {
   "zookeeper-five": asVariant(
     zookeeperEnvironment("zookeeper-five", 5),
@@ -48,7 +48,7 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   "mariadb-advisory": databaseEnvironment("mariadb", "advisory"),
   zookeeper,
   mariadb,
-  // Only on request: Debian has no package of MySQL.
+  // MySQL runs only on request, because Debian has no package for it.
   ...(isSelected("mysql") ? onMysql : {}),
   "postgres-pgbouncer": databaseEnvironment("postgres", "version", { pooled: true }),
   postgres,
@@ -82,14 +82,14 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   "mariadb-pool": databaseEnvironment("mariadb", "version", { lent: true }),
 };
 
-/** Returns the environment of this name. Throws if there is none. */
+/** Returns the function that starts the named setup. Throws if the name is unknown. */
 export function environmentNamed(name: string): OpenEnvironment {
   const open = environments[name];
-  if (!open) throw new Error(`--backend: there is no ${name}; there are ${Object.keys(environments).join(", ")}`);
+  if (!open) throw new Error(`Unknown --backend "${name}". Use one of: ${Object.keys(environments).join(", ")}.`);
   return open;
 }
 
-/** Returns all faults that an environment can have. */
+/** Returns all faults that can be injected into an environment. */
 export function faultsOn(environment: Environment): readonly Fault[] {
   const near = [
     ...processFaults,

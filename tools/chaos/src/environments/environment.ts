@@ -1,65 +1,65 @@
 import type { Fault, FaultSite } from "../faults/fault.js";
 import type { BackendEntry } from "../workers/backend-entry.js";
 
-/** The servers of a run, and the faults that they can have. */
+/** A running setup: its servers, the configuration of its workers, and its faults. */
 export interface Environment extends FaultSite {
   readonly name: string;
-  /** For each worker, the configuration entry of the backend, with the address of the worker's own link. */
+  /** One backend entry per worker. It points to that worker's own link, if the setup has links. */
   readonly entries: readonly BackendEntry[];
-  /** The values of the option `driver` that workers can have; default: there is one driver. */
+  /** The values of the `driver` option that workers can use. Omitted if there is only one driver. */
   readonly drivers?: readonly string[];
-  /** The configuration entry of the backend, without a link. */
+  /** A backend entry that bypasses the links, so that link faults do not affect it. */
   readonly directEntry: BackendEntry;
-  /** Time in ms on which the length of holds and faults is based; default: the ttl. */
+  /** The durations of holds and faults are random multiples of this. The default is the ttl. */
   readonly timeScale?: number;
-  /** The callers of one process hand a lock on among themselves so many times; default: they do not. */
+  /** How many consecutive hand-offs a process may make. By default, there are none. */
   readonly localHandoffs?: number;
   /** If true, workers pass each exclusive lock through a ticket before they use it. */
   readonly usesTickets?: boolean;
-  /** Time in ms from the first wait of a process until its claims are sure to get a place in the queue; default: 0. */
+  /** How long after its first wait a process is certain to get queue entries for its claims. The default is 0. */
   readonly untilListening?: number;
-  /** True if waiters are not served in order here, whatever the guarantees of this build say. */
+  /** True if this setup does not serve waiters in order, even though the current build guarantees that. */
   readonly unordered?: true;
-  /** Time in ms after the end of a fault within which every key must be available again, unless it is held for so long. */
+  /** How soon after the end of a fault every key must be available again, unless it is held for that long. */
   readonly recovery: number;
-  /** Time in ms for which a dead waiter may delay the waiters behind it. */
+  /** How long a dead waiter may delay the waiters behind it. */
   readonly deadWaiter: number;
-  /** Time in ms for which the store may show a waiter that died; default: the ttl. */
+  /** How long the backend may keep the queue entry of a dead waiter. The default is the ttl. */
   readonly placeTtl?: number;
-  /** The faults of this backend. Faults of processes and links exist in every environment. */
+  /** The faults that are specific to this backend. `faultsOn` adds those of processes and links. */
   readonly faults: readonly Fault[];
-  /** Names of the faults that are injected here, as far as they exist; default: all. */
+  /** Restricts the faults to these names. Names that the setup does not have are ignored. */
   readonly only?: readonly string[];
-  /** The cells that `--nemesis each` runs here; default: one without faults, and one for each fault. */
+  /** The cells that `--nemesis each` runs. The default is one per fault, and one without faults. */
   readonly cells?: readonly string[];
-  /** Resolves when the servers serve. */
+  /** Resolves when the servers are ready to serve requests. */
   settle?(): Promise<void>;
-  /** Resolves with what is left in the store though nobody holds a lock, and with connections of clients that are gone. */
+  /** Lists the lock data and client connections on the servers. None may remain after the workers have exited. */
   residue(): Promise<readonly string[]>;
   census(): Promise<Census>;
   stop(): Promise<void>;
 }
 
-/** What the servers have at one moment. */
+/** The resource usage of the servers at one moment. */
 export interface Census {
   readonly connections: number;
-  /** Number of keys, rows or nodes, without those that stay by design for the next tokens. */
+  /** The number of keys, rows or nodes, except those that remain by design to keep fencing tokens increasing. */
   readonly stored: number;
 }
 
-/** Starts the servers of an environment for a number of workers. Faults of the clock exist only with `clock`, which makes servers slower. */
+/** Starts the servers of a setup. Clock faults are available only with `hasClock`, which slows the servers down. */
 export type OpenEnvironment = (workers: number, clock: boolean) => Promise<Environment>;
 
 /**
- * Returns the same environment with fewer cells, for a setup that differs from another one in one setting. Paused and killed workers and the
- * faults in `more` have a cell each. One further cell has each kind of fault once.
+ * Reduces the number of cells, for a setup that differs from another in only one setting. Paused holders, killed
+ * workers and each of `extraFaults` get their own cell, and one more cell mixes all faults.
  */
 export function asVariant(open: OpenEnvironment, ...more: readonly string[]): OpenEnvironment {
   const cells = ["none", "holder-paused", "holder-killed", "waiter-killed", ...more, "all"];
   return async (workers, clock) => ({ ...(await open(workers, clock)), cells });
 }
 
-/** Returns the same environment for workers that hand locks on inside their processes. */
+/** Returns a setup whose workers hand locks off within their own process. */
 export function withHandoffs(open: OpenEnvironment): OpenEnvironment {
   return async (workers, clock) => {
     const environment = await open(workers, clock);
@@ -67,7 +67,7 @@ export function withHandoffs(open: OpenEnvironment): OpenEnvironment {
   };
 }
 
-/** Returns the same environment for workers that turn their locks into tickets, and resume each ticket twice. */
+/** Returns a setup whose workers exchange their locks for tickets, and try to resume each ticket twice. */
 export function withTickets(open: OpenEnvironment): OpenEnvironment {
   return async (workers, clock) => {
     const environment = await open(workers, clock);
@@ -75,7 +75,7 @@ export function withTickets(open: OpenEnvironment): OpenEnvironment {
   };
 }
 
-/** Returns the same environment with further options in every entry. `variant` is added to its name. */
+/** Returns a setup with additional options in every backend entry, and with `variant` appended to its name. */
 export function withOptions(open: OpenEnvironment, variant: string, options: object): OpenEnvironment {
   return async (workers, clock) => {
     const { name, entries, directEntry, ...rest } = await open(workers, clock);
@@ -84,7 +84,7 @@ export function withOptions(open: OpenEnvironment, variant: string, options: obj
   };
 }
 
-/** Returns the same environment with workers that have its drivers in turn, so that each driver meets each fault and each other driver. */
+/** Assigns the drivers to the workers round-robin, so that every driver meets every fault and every other driver. */
 export function withAllDrivers(environment: Environment): Environment {
   const { drivers, entries } = environment;
   if (!drivers) return environment;

@@ -3,16 +3,16 @@ import type { Fault } from "./fault.js";
 
 const hour = 3_600_000;
 
-/** A server, and a function that resolves with its wall clock in ms. */
+/** A server, and a function that reads its wall clock in milliseconds. */
 export interface Watched {
   readonly server: Server;
   readonly shows: () => Promise<number>;
 }
 
-/** Returns the faults for backends whose leases use the wall clock. The monotonic clock is not moved. */
+/** Returns the clock faults for backends whose leases use the wall clock. They do not move the monotonic clock. */
 export function clockFaults(watched: Watched): readonly Fault[] {
-  // This ends leases early, as documented: the clock moves by a few ttls or by an hour. Holds that were granted then last too long after the clock
-  // is set right.
+  // A jump of a few ttls or an hour expires leases early, as documented. Holds that are granted during the fault last
+  // too long once the clock is corrected.
   const forward: Fault = {
     name: "clock-forward",
     movesClock: true,
@@ -23,7 +23,8 @@ export function clockFaults(watched: Watched): readonly Fault[] {
       return () => move(watched, -ms);
     },
   };
-  // This ends no hold, and the clock stays as it is. It moves only a little, because the locks of dead holders last longer by the same time.
+  // This expires no hold, and is never undone. The jump is small, because it lengthens the locks of dead holders by the
+  // same amount.
   const back: Fault = {
     name: "clock-back",
     movesClock: true,
@@ -36,7 +37,7 @@ export function clockFaults(watched: Watched): readonly Fault[] {
   return watched.server.clock ? [forward, back] : [];
 }
 
-/** Returns the faults for backends where nothing depends on the wall clock. */
+/** Returns the clock faults for backends that do not depend on the wall clock. These faults excuse no lost hold. */
 export function idleClockFaults(server: Server, pick: () => Promise<Watched>): readonly Fault[] {
   const by = (name: string, ms: number): Fault => ({
     name,
@@ -59,6 +60,6 @@ async function move({ server, shows }: Watched, ms: number): Promise<void> {
   server.clock?.move(ms);
   const moved = (await ahead()) - before;
   if (Math.abs(moved - ms) > Math.abs(ms) / 2) {
-    throw new Error(`the clock was to move by ${ms.toFixed(0)} ms, and moved by ${moved.toFixed(0)}`);
+    throw new Error(`The clock should have moved by ${ms.toFixed(0)} ms, but moved by ${moved.toFixed(0)} ms.`);
   }
 }

@@ -3,15 +3,18 @@ import type { PasswordFile } from "./password-file.js";
 
 interface Login {
   readonly file: PasswordFile;
-  /** The password that is valid after every start of the server. */
+  /** The original password, which is valid after every start of the server. */
   readonly password: string;
-  /** Makes the server accept this password and no other. */
+  /** Makes the server accept only this password. */
   readonly change: (password: string) => Promise<unknown>;
-  /** Ends the connections of the workers. Resolves with their number. */
+  /** Closes the workers' connections, and resolves with their number. */
   readonly cut: () => Promise<number>;
 }
 
-/** Changes the workers' password and ends their connections, so that they must log in again. Healing restores the old password in the same way. */
+/**
+ * Changes the workers' password and closes their connections, so that they must log in again. Healing rotates back to
+ * the original password.
+ */
 export function credentialsRotated({ file, password, change, cut }: Login): Fault {
   const rotate = async (to: string): Promise<number> => {
     await change(to);
@@ -21,8 +24,8 @@ export function credentialsRotated({ file, password, change, cut }: Login): Faul
   return {
     name: "credentials-rotated",
     async strike() {
-      await rotate(`${password} of now`);
-      // The connections that exist then were made with the new password.
+      await rotate(`${password} rotated`);
+      // The fault had an effect if there are connections to close, because they logged in with the new password.
       return async () => (await rotate(password)) > 0;
     },
   };

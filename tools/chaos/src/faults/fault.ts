@@ -5,59 +5,68 @@ import type { WorkerPool } from "../workers/worker-pool.js";
 /** A fault that can be injected into processes, links or servers. */
 export interface Fault {
   readonly name: string;
-  /** True if the backend may forget acknowledged holds after it, according to its guarantees or its documentation. */
+  /** True if the guarantees or the manual allow the backend to forget acknowledged holds after this fault. */
   readonly forgets?: true;
-  /** True if the last tokens are deleted. From then on the backend derives tokens from the clock. */
+  /** True if the fault deletes the last fencing tokens. The backend then derives new tokens from its clock. */
   readonly losesTokens?: true;
-  /** True if it moves the clock. Together with `losesTokens`, tokens may then repeat. */
+  /** True if the fault moves the clock. In combination with `losesTokens`, tokens may then repeat. */
   readonly movesClock?: true;
   /**
-   * True if it ends connections. Client and server hear of that at the same time, so a lock that lives by a connection may be granted to the
-   * next one while the news travels.
+   * True if the fault closes connections. The client and the server find out at about the same time, so a lock that
+   * ends with its connection may be granted again just before its holder notices.
    */
   readonly endsConnections?: true;
-  /** The same for a fault that ends connections only when it is healed. */
+  /** Like `endsConnections`, for a fault that closes connections only when it is healed. */
   readonly endsConnectionsLast?: true;
-  /** True if sessions of dead clients do not age while it lasts. Their timeout begins anew after it, because the leader's clock counts. */
+  /**
+   * True if the sessions of dead clients do not expire during the fault. Their timeouts restart afterwards, because the
+   * leader measures them.
+   */
   readonly keepsSessions?: true;
-  /** True if no hold that is renewed may be lost, because every request is answered well within a ttl. */
+  /** True if no automatically renewed hold may be lost, because every request gets its reply well within a ttl. */
   readonly sparesHolds?: true;
-  /** Time in ms for which a waiter that dies meanwhile may delay the others, where that is longer than the environment says. */
+  /** How long a waiter that dies during the fault may delay the others, if that exceeds the environment's value. */
   readonly deadWaiter?: number;
-  /** True if its effect is over at once. */
+  /** True if the fault is a single event, which the nemesis heals almost immediately. */
   readonly brief?: true;
-  /** True if it must sometimes last longer than a ttl to do harm, however long that is. */
+  /**
+   * True if the fault is harmful only when it outlasts a ttl. Its duration is then based on the ttl instead of
+   * `timeScaleMs`.
+   */
   readonly outlasts?: true;
-  /** Injects the fault. Resolves with a function that heals it, or with undefined if there was no target. Rejects if it had no effect. */
+  /**
+   * Injects the fault. Resolves with a function that heals it, or with `undefined` if there was no target. Rejects if
+   * the injection had no effect.
+   */
   strike(scene: Scene): Promise<Heal | undefined>;
 }
 
 /** Heals a fault. */
 export interface Heal {
-  /** Resolves with false if it turned out that the fault had hit nothing. */
+  /** Resolves with false if the fault turned out to have had no effect. */
   (): Promise<unknown>;
-  /** Describes what was done, if that was chosen at random. */
+  /** Describes the variant of the fault, if it was chosen at random. */
   readonly what?: string;
 }
 
-/** The targets of a fault. */
+/** Everything that a fault needs in order to choose its target. */
 export interface Scene {
   readonly random: Random;
   readonly workers: WorkerPool;
   readonly environment: FaultSite;
-  /** Time in ms until the fault is healed. */
+  /** The time until the fault is healed. */
   readonly lasts: number;
 }
 
-/** Links to one server or to several that are disturbed together. */
+/** The TCP proxies between one worker and its servers. A fault disturbs all of them together. */
 export type ClientLink = Omit<Link, "port">;
 
-/** The part of an environment that faults of processes and links need. */
+/** The part of an environment that process faults and link faults need. */
 export interface FaultSite {
-  /** The links of the workers, in the order of the workers; empty if there is no network. */
+  /** One link per worker, in the order of the workers. Empty if the setup has no proxies. */
   readonly clientLinks: readonly ClientLink[];
-  /** The ttl of every hold in ms. */
+  /** The ttl of every hold, in milliseconds. */
   readonly ttl: number;
-  /** True if requests wait for one of a few connections that serve one request at a time. */
+  /** True if requests queue for a small pool of connections, each of which serves one request at a time. */
   readonly queues?: true;
 }

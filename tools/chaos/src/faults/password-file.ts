@@ -2,7 +2,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** The file from which workers read their password, as an orchestrator provides it. */
+/** The file from which workers read their password, like a secret that an orchestrator mounts. */
 export class PasswordFile {
   readonly path: string;
   readonly #folder: string;
@@ -13,7 +13,7 @@ export class PasswordFile {
     this.write(password);
   }
 
-  /** Replaces the file as a whole, so that a reader finds either the old password or the new one. */
+  /** Replaces the file atomically, so that a reader sees either the old password or the new one. */
   write(password: string): void {
     const next = `${this.path}.next`;
     writeFileSync(next, password);

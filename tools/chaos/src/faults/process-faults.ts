@@ -4,7 +4,7 @@ import type { SelfFault } from "../workers/worker-config.js";
 import type { WorkerProcess } from "../workers/worker-pool.js";
 import type { Fault, Scene } from "./fault.js";
 
-/** Makes a fault that a worker causes in itself, inside a section or while it waits. */
+/** Creates a fault that a worker injects into itself, either inside a critical section or while it waits. */
 function selfFault(
   name: string,
   target: "holder" | "waiter",
@@ -28,7 +28,10 @@ function selfFault(
   };
 }
 
-/** A worker is killed while its requests are under way. They arrive when the worker is gone and nobody can undo them. */
+/**
+ * Kills a worker while its requests are in flight. They reach the server after the worker has died, so it cannot
+ * release what they acquire.
+ */
 export const killedUnheard: Fault = {
   name: "killed-unheard",
   async strike({ workers, environment, random, lasts }) {
@@ -37,7 +40,7 @@ export const killedUnheard: Fault = {
     link?.freeze("requests");
     await sleep(lasts / 2);
     worker.kill();
-    // Longer than its requests are valid, and longer than the holds that they could have taken.
+    // Wait until the requests have passed their deadline, and until any hold that they could have acquired has expired.
     await sleep((requestTtls + 2) * environment.ttl);
     return async () => {
       link?.heal();

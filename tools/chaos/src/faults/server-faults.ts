@@ -2,12 +2,13 @@ import type { Server } from "@dlock/testbed";
 import type { Fault } from "./fault.js";
 
 interface About {
-  /** Names what a restart without data loses. Default: there is no such fault. */
+  /** What a restart without data loses. If omitted, the server is never wiped. */
   readonly loses?: "holds" | "tables" | undefined;
+  /** The prefix of the faults' names. */
   readonly what?: string;
 }
 
-/** Returns the faults of a server. `pick` chooses the server when a fault begins. */
+/** Returns the faults that pause, kill and wipe a server. `pick` chooses the server each time that a fault starts. */
 export function serverFaults(
   pick: () => Server | Promise<Server>,
   { loses, what = "server" }: About = {},

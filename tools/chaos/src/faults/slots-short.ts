@@ -2,15 +2,15 @@ import type { Random } from "@dlock/testbed/random";
 import type { Fault } from "./fault.js";
 
 /**
- * Ends some connections of the workers at random, and limits the number of new ones. Resolves with the number of ended connections, and a
- * function that removes the limit.
+ * Closes some of the workers' connections at random, and limits new ones. Resolves with the number of closed
+ * connections, and a function that lifts the limit.
  */
 export type LimitConnections = (random: Random) => Promise<{
   readonly ended: number;
   readonly open: () => Promise<unknown>;
 }>;
 
-/** Ends some connections while the server accepts only a few new ones. The workers must manage with the rest. */
+/** Closes some connections while the server accepts few new ones, so that the workers must manage with the rest. */
 export function slotsShort(close: LimitConnections): Fault {
   return {
     name: "slots-short",

@@ -1,6 +1,6 @@
 import type { Fault } from "./fault.js";
 
-/** Combines two faults that are in effect at the same time. */
+/** Combines two faults so that both are active at the same time. */
 export function together(one: Fault, other: Fault): Fault {
   const name = `${one.name}+${other.name}`;
   return {
@@ -15,13 +15,14 @@ export function together(one: Fault, other: Fault): Fault {
       });
       let missed = !healOther;
       const left = new Set([...(healOther ? [healOther] : []), healOne]);
-      // This function is called again if it fails. Each fault is healed once, and none stays because another one cannot be healed.
+      // The nemesis retries this function if it fails. Each fault is healed only once, and a failure to heal one does
+      // not leave the other active.
       const heal = async (): Promise<boolean> => {
         const failures: unknown[] = [];
-        for (const one of left) {
+        for (const healPart of left) {
           try {
-            if ((await one()) === false) missed = true;
-            left.delete(one);
+            if ((await healPart()) === false) missed = true;
+            left.delete(healPart);
           } catch (error) {
             failures.push(error);
           }
@@ -44,19 +45,19 @@ const traits = [
   "outlasts",
 ] as const;
 
-/** Returns the traits that any of the faults has, and the longest delay. */
+/** Returns the union of the faults' traits, and their largest `deadWaiterDelayMs`. */
 function traitsOf(faults: readonly Fault[]): Omit<Fault, "name" | "strike"> {
   const had = traits.filter((trait) => faults.some((fault) => fault[trait]));
   const deadWaiter = Math.max(...faults.map((fault) => fault.deadWaiter ?? 0));
   return { ...Object.fromEntries(had.map((trait) => [trait, true])), ...(deadWaiter > 0 && { deadWaiter }) };
 }
 
-/** With these traits the guarantees announce what happens to holds and tokens. */
+/** A fault with one of these traits makes the checkers allow some violations. */
 const excused = ["forgets", "losesTokens", "endsConnections"] as const;
 
 /**
- * Combines a fault of processes or links with a fault of servers, both chosen at random. Server faults whose effects are announced are left
- * out, because they would excuse violations.
+ * Combines a random process or link fault with a random server fault. Server faults that excuse violations are left
+ * out, because they would hide real ones.
  */
 export function twoAtOnce(near: readonly Fault[], far: readonly Fault[]): readonly Fault[] {
   const pool = far.filter((fault) => !excused.some((trait) => fault[trait]));

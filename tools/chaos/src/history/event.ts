@@ -1,58 +1,58 @@
 import type { LockMode } from "@dlock/core";
 
-/** The parts that every line of a history has: a time on the clock that all processes of a host share, and the process. */
+/** The fields that every event has. */
 interface Stamped {
-  /** Time in ms of `process.hrtime`. */
+  /** The result of `now()`, which is comparable between processes. */
   readonly ts: number;
   readonly proc: string;
 }
 
-/** A line about one attempt to take a lock. `hold` is the name of the attempt, whether it succeeds or not. */
+/** An event of one attempt to acquire a lock. `hold` names the attempt, whether or not it succeeds. */
 interface OfHold extends Stamped {
   readonly hold: string;
   readonly key: string;
 }
 
-/** A line of a history. */
+/** One line of a history file. As in Jepsen, the phase `info` means that the outcome is unknown. */
 export type Event =
   | (OfHold & {
       readonly op: "acquire";
       readonly phase: "invoke";
       readonly mode: LockMode;
       readonly limit: number;
-      /** Longest wait in ms. */
+      /** The maximum wait, in milliseconds. */
       readonly waitTimeout: number;
-      /** True if the attempt has a place in the queue of its own. Other attempts of one process share a place and pass it on. */
+      /** True if the attempt has its own queue entry. The other attempts of a process share one. */
       readonly alone: boolean;
-      /** True if the hold is renewed for as long as it lasts. */
+      /** True if the hold is renewed automatically. */
       readonly renews: boolean;
     })
   | (OfHold & { readonly op: "acquire"; readonly phase: "ok"; readonly token: string })
   | (OfHold & { readonly op: "acquire"; readonly phase: "fail" | "info"; readonly why: string })
-  /** The first answer was no: the attempt waits from now on. */
+  /** The lock was contended, so the attempt is waiting from now on. */
   | (OfHold & { readonly op: "wait" })
-  /** At `ts` the hold was certain until `until`. */
+  /** A check at `ts` showed that the hold was certain until `until`. */
   | (OfHold & { readonly op: "claim"; readonly until: number })
   | (OfHold & { readonly op: "lost"; readonly by: "signal" | "step"; readonly why?: string })
   | (OfHold & { readonly op: "release"; readonly phase: "invoke" | "ok" | "info" })
   | (OfHold & { readonly op: "write"; readonly phase: "invoke" | "ok" | "fail"; readonly register: RegisterName })
-  /** Written by the register itself, in the order in which it accepted the writes. */
+  /** A register accepted a write. The register records these events itself, so they are in its order. */
   | (OfHold & { readonly op: "take"; readonly register: RegisterName; readonly token: string })
-  /** The monitor saw this hold at the server. It existed at some time after `asked`. */
+  /** The server listed this hold in reply to a request that the monitor sent at `asked`. */
   | (OfHold & { readonly op: "seen"; readonly asked: number })
-  /** The monitor asked the server, without a link, at `asked` and had all answers at `ts`. */
+  /** The monitor polled the server directly, without a proxy, at `asked`, and had all replies at `ts`. */
   | (Stamped & { readonly op: "look"; readonly asked: number })
   /** The event loop was blocked from `from` to `ts`. */
   | (Stamped & { readonly op: "stall"; readonly from: number })
-  /** An error after which the worker went on, or a failed renewal. */
+  /** A renewal, a release or another request failed, and the worker continued. */
   | (Stamped & { readonly op: "trouble"; readonly what: string })
-  /** The last line of a process. `heard`: it left listeners behind. */
+  /** The last event of a process. `left` is a normal exit, and `heard` means that the process leaked listeners. */
   | (Stamped & {
       readonly op: "end";
       readonly how: "killed" | "left" | "crashed" | "stuck" | "heard";
       readonly why?: string;
     })
-  /** Written by the nemesis: a fault begins, is in effect, has failed or is healed. */
+  /** The nemesis started to inject a fault, injected it, failed to inject it, or healed it. */
   | (Stamped & {
       readonly op: "fault";
       readonly phase: "invoke" | "ok" | "fail" | "healed";
@@ -63,10 +63,10 @@ export type Event =
       readonly why?: string;
     });
 
-/** The register that checks tokens, or the one that does not. */
+/** The fenced register checks fencing tokens, and the unfenced register does not. */
 export type RegisterName = "fenced" | "unfenced";
 
-/** Returns ms on the clock that all processes of the host share. */
+/** Returns the time in milliseconds on the monotonic clock that all processes of the host share. */
 export function now(): number {
   return Number(process.hrtime.bigint()) / 1e6;
 }

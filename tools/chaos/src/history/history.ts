@@ -2,7 +2,7 @@ import { closeSync, openSync, readdirSync, readFileSync, writeSync } from "node:
 import { join } from "node:path";
 import type { Event } from "./event.js";
 
-/** The events of one process, as JSON lines. Each is written at once, so that a killed process loses none. */
+/** Writes the events of one process as JSON lines. Writes are synchronous, so that a killed process loses no event. */
 export class History {
   readonly #file: number;
 

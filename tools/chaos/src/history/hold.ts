@@ -1,41 +1,41 @@
 import type { LockMode } from "@dlock/core";
 import type { Event } from "./event.js";
 
-/** One attempt to take a lock and its result, put together from a history. All times are those of the events. */
+/** One attempt to acquire a lock and its result, reconstructed from the history. All times are event timestamps. */
 export interface Hold {
   readonly id: string;
   readonly proc: string;
   readonly key: string;
   readonly mode: LockMode;
   readonly limit: number;
+  /** True if the attempt has its own queue entry. */
   readonly alone: boolean;
-  /** True if the hold is renewed for as long as it lasts. */
+  /** True if the hold is renewed automatically. */
   readonly renews: boolean;
   readonly invoked: number;
-  /** The time at which the wait must end if the lock is not free. The process may notice it late. */
+  /** When the wait times out. The process may notice the timeout late. */
   readonly waitEnds: number;
-  /** The time since which it waited. */
   waits: number | undefined;
-  /** The time at which `acquire` resolved. */
+  /** When `acquire` resolved. */
   resolved: number | undefined;
-  /** The time at which `acquire` ended without the lock, or with an unknown outcome. */
+  /** When `acquire` rejected, either without the lock or with an unknown outcome. */
   refused: number | undefined;
   token: bigint | undefined;
-  /** The first time, after the grant, at which the hold was checked and certain. */
+  /** When the holder first checked the lock and found it certain. */
   granted: number | undefined;
-  /** The latest time until which the hold was certain, according to any check. */
+  /** The latest time until which any check found the hold certain. */
   certain: number;
-  /** The time at which the holder learned of its loss, by its signal or by a check, whichever came first. */
+  /** When the holder first noticed its loss, through the signal or through a check. */
   lossToldAt: number | undefined;
-  /** The reason that the holder was given. */
+  /** The message of the signal's abort reason. */
   lossReason: string | undefined;
   releaseStarted: number | undefined;
   released: number | undefined;
-  /** The time at which its process was killed. */
+  /** When the process was killed. */
   died: number | undefined;
 }
 
-/** Returns all attempts in the order in which they began. */
+/** Returns all attempts, in the order in which they started. */
 export function holdsOf(events: readonly Event[]): readonly Hold[] {
   const holds = new Map<string, Hold>();
   const died = new Map<string, number>();
@@ -90,15 +90,17 @@ function applyEvent(hold: Hold, event: Event): void {
   if (event.op === "acquire" && event.phase === "ok") {
     hold.resolved = event.ts;
     hold.token = BigInt(event.token);
-  } else if (event.op === "acquire") hold.refused = event.ts;
+  } else if (event.op === "acquire") {
+    hold.refused = event.ts;
+  }
   if (event.op === "release" && event.phase === "invoke") hold.releaseStarted = event.ts;
   else if (event.op === "release") hold.released = event.ts;
 }
 
-/** A hold that was certain at least once. */
+/** A hold that at least one check found certain. */
 export type Held = Hold & { readonly granted: number; readonly token: bigint };
 
-/** Returns the holds that were certain at least once, in the order of their grants. */
+/** Returns the holds that at least one check found certain, in the order of their grants. */
 export function heldOf(holds: readonly Hold[]): readonly Held[] {
   const held = holds.filter((hold): hold is Held => hold.granted !== undefined && hold.token !== undefined);
   return held.toSorted((one, other) => one.granted - other.granted);
@@ -111,12 +113,11 @@ export function claimedUntil(hold: Hold): number {
   );
 }
 
-/** Returns true if the two must not be held at the same time, however large the limit is. */
+/** Returns true if the two holds exclude each other. This is never the case for the permits of a semaphore. */
 export function conflict(one: Hold, other: Hold): boolean {
   return one.limit === 1 && (one.mode === "exclusive" || other.mode === "exclusive");
 }
 
-/** Groups values by their key. */
 export function byKey<Value extends { readonly key: string }>(values: readonly Value[]): readonly (readonly Value[])[] {
   const groups = new Map<string, Value[]>();
   for (const value of values) {

@@ -1,15 +1,15 @@
 import type { Event } from "./event.js";
 
-/** A fault that was injected. */
+/** One occurrence of a fault, reconstructed from the history. */
 export interface Incident {
   readonly id: number;
   readonly fault: string;
-  /** The time from which it may be in effect. */
+  /** The earliest time at which the fault may have been active. */
   readonly begun: number;
   healed: number;
-  /** True if it took effect. */
+  /** True if the fault found a target and was injected. */
   struck: boolean;
-  /** True if it turned out, when it was healed, that it had hit nothing. */
+  /** True if the injection failed, or if healing showed that the fault had had no effect. */
   missed: boolean;
 }
 
@@ -22,8 +22,9 @@ export function incidentsOf(events: readonly Event[]): readonly Incident[] {
     const incident = incidents.get(id);
     if (!incident) {
       incidents.set(id, { id, fault, begun: ts, healed: Number.POSITIVE_INFINITY, struck: false, missed: false });
-    } else if (phase === "ok") incident.struck = true;
-    else {
+    } else if (phase === "ok") {
+      incident.struck = true;
+    } else {
       incident.healed = ts;
       incident.missed = event.missed ?? phase === "fail";
     }
@@ -31,7 +32,7 @@ export function incidentsOf(events: readonly Event[]): readonly Incident[] {
   return [...incidents.values()];
 }
 
-/** Returns true if a fault was in effect between `from` and `to`, or at most `after` ms before. */
+/** Returns true if a fault was active between `from` and `to`, or ended at most `graceMs` before `from`. */
 export function during(incidents: readonly Incident[], from: number, to: number, after: number): boolean {
   return incidents.some(({ begun, healed }) => begun <= to && healed + after >= from);
 }

@@ -8,46 +8,46 @@ import { stalledBetween, stallsOf } from "./stalls.js";
 export interface ObservedRun extends RunConditions {
   readonly events: readonly Event[];
   readonly holds: readonly Hold[];
-  /** Holds that were certain, in the order of their grants. */
+  /** The holds that a check found certain, in the order of their grants. */
   readonly held: readonly Held[];
   readonly incidents: readonly Incident[];
 }
 
-/** The guarantees and times by which a run is judged. */
+/** The guarantees and time limits that the checkers apply to a run. */
 export interface RunConditions {
   readonly guarantees: Pick<Guarantees, "order" | "fencing" | "alive">;
   readonly ttl: number;
   readonly recovery: number;
-  /** Time in ms for which a dead waiter may delay the waiters behind it. */
+  /** How long a dead waiter may delay the waiters behind it. */
   readonly deadWaiter: number;
-  /** So many callers of one process may take a lock after one another, whoever waits in other processes; default: none. */
+  /** How many consecutive hand-offs a process may make while other processes wait. By default, there are none. */
   readonly localHandoffs?: number | undefined;
-  /** Time in ms from the first wait of a process until its claims are sure to get a place in the queue; default: 0. */
+  /** How long after its first wait a process is certain to get queue entries for its claims. The default is 0. */
   readonly untilListening?: number | undefined;
-  /** Names of the faults after which the backend may forget acknowledged holds. */
+  /** The names of the faults after which the backend may forget acknowledged holds. */
   readonly forgetting: readonly string[];
-  /** Names of the faults that delete the last tokens, and of those that move the clock. */
+  /** The names of the faults that delete the last fencing tokens. */
   readonly losingTokens: readonly string[];
   readonly movingClock: readonly string[];
-  /** Names of the faults that end connections. */
+  /** The names of the faults that close connections. */
   readonly cutting: readonly string[];
-  /** Names of the faults that end connections only when they are healed. */
+  /** The names of the faults that close connections only when they are healed. */
   readonly cuttingLast: readonly string[];
-  /** Names of the faults during which sessions of dead clients do not age. After such a fault their timeout begins anew. */
+  /** The names of the faults during which sessions do not expire. Session timeouts restart after such a fault. */
   readonly keepingSessions: readonly string[];
-  /** Names of the faults that must not cost any hold that is renewed. */
+  /** The names of the faults under which no automatically renewed hold may be lost. */
   readonly sparingHolds: readonly string[];
 }
 
-/** A broken promise that a checker found. */
+/** A violation that a checker found. It is written to `violations.json`. */
 export interface Violation {
   readonly checker: string;
   readonly key: string;
   readonly at: number;
   readonly what: string;
-  /** Names of the attempts that are involved. Their lines in the history tell the story. */
+  /** The names of the attempts that were involved. Search the history for them to see what happened. */
   readonly holds: readonly string[];
-  /** True if the guarantees allow this, for example after a fault by which the backend may forget holds. */
+  /** True if the guarantees allow the violation, for example after a fault that lets the backend forget holds. */
   readonly announced: boolean;
 }
 
@@ -60,10 +60,10 @@ export function observedRun(events: readonly Event[], terms: RunConditions): Obs
   return { ...terms, events, holds, held: heldOf(holds), incidents: incidentsOf(events) };
 }
 
-/** Time in ms by which the holder may hear of the end of its connection later than the server, which then grants the lock to the next one. */
+/** How much later than the server a holder may notice that its connection has closed. */
 const noticeDelay = 100;
 
-/** Returns true if the holder lost its connection, and the next one got the lock shortly before the holder heard of that. */
+/** Returns true if the holder's connection was closed, and the holder noticed that shortly after the next grant. */
 export function wasCutOff(
   run: ObservedRun,
   { proc, granted, lossToldAt, releaseStarted }: Held,
@@ -72,17 +72,17 @@ export function wasCutOff(
   const { incidents, cutting, cuttingLast, guarantees } = run;
   const over = Math.min(lossToldAt ?? Number.POSITIVE_INFINITY, releaseStarted ?? Number.POSITIVE_INFINITY);
   if (guarantees.alive !== "connection") return false;
-  // A process that stands still hears nothing.
+  // A stalled process cannot notice anything, so its stalls do not count towards the delay.
   if (over - stalledBetween(stallsOf(run).get(proc) ?? [], next, over) > next + noticeDelay) return false;
   return incidents.some(({ fault, begun, healed }) => {
     if (healed < granted) return false;
     if (cutting.includes(fault)) return begun <= next;
-    // The nemesis notes the end of a fault a moment after it.
+    // The nemesis records the end of a fault slightly after it happens.
     return cuttingLast.includes(fault) && healed - noticeDelay <= next;
   });
 }
 
-/** Returns true if the backend may have forgotten, by `to`, a hold that was granted at `from`. */
+/** Returns true if a fault between `from` and `to` may have made the backend forget a hold. */
 export function mayBeForgotten({ incidents, forgetting }: ObservedRun, from: number, to: number): boolean {
   return incidents.some(({ fault, begun, healed }) => forgetting.includes(fault) && begun <= to && healed >= from);
 }

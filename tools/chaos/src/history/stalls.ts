@@ -1,25 +1,25 @@
 import { type Event, now } from "./event.js";
 
-/** A span of time in which an event loop was blocked. */
+/** A period during which an event loop was blocked. */
 export interface Stall {
   readonly from: number;
   readonly to: number;
 }
 
-/** ms between two looks. With the short time all along, the looks would take a third of the processor time of a worker. */
+/** The time between two checks. Always using the short interval would cost a third of a worker's CPU time. */
 const every = { urgent: 3, otherwise: 25 };
-/** ms of the shortest stall that counts. */
 const noticed = 7;
 
 /**
- * Calls `tell` after each stall of the event loop. While the event loop is blocked, a process cannot learn anything. Unless `isUrgent`, a
- * stall may go unnoticed or seem shorter than it was, so it excuses less.
+ * Calls `onStall` after each stall of the event loop. The checkers excuse a stalled process, because it cannot notice
+ * anything. While `isUrgent` returns false, a stall may be missed or appear shorter, which only makes the checkers
+ * stricter.
  */
 export class StallWatch {
   readonly #tell: (from: number, to: number) => void;
   readonly #isUrgent: () => boolean;
   #timer: NodeJS.Timeout | undefined;
-  /** The time from which on a stall counts. */
+  /** The time from which a delay counts as a stall. */
   #from = now();
 
   constructor(tell: (from: number, to: number) => void, isUrgent: () => boolean) {
@@ -28,7 +28,7 @@ export class StallWatch {
     this.look();
   }
 
-  /** Looks now. Call it when `isUrgent` may have become true at once. */
+  /** Checks for a stall immediately. Call this when `isUrgent` may have just become true. */
   look(): void {
     const at = now();
     if (at - this.#from > noticed) this.#tell(this.#from, at);
@@ -43,7 +43,7 @@ export class StallWatch {
   }
 }
 
-/** Returns the stalls of each process, by its name. */
+/** Returns the stalls of each process, by process name. */
 export function stallsOf({ events }: { readonly events: readonly Event[] }): ReadonlyMap<string, readonly Stall[]> {
   const stalls = new Map<string, Stall[]>();
   for (const event of events) {
@@ -55,7 +55,7 @@ export function stallsOf({ events }: { readonly events: readonly Event[] }): Rea
   return stalls;
 }
 
-/** Returns the ms between two times that these stalls take. */
+/** Returns how many milliseconds between `from` and `to` were spent in these stalls. */
 export function stalledBetween(stalls: readonly Stall[], from: number, to: number): number {
   return stalls.reduce((sum, stall) => sum + Math.max(0, Math.min(stall.to, to) - Math.max(stall.from, from)), 0);
 }

@@ -1,10 +1,10 @@
 import type { CellSummary } from "../run/cell-summary.js";
 import { checkerNames } from "./problems.js";
 
-/** The cells of the last report. */
+/** The results of the last report, with one row per cell. */
 export const cellsFile: URL = new URL("../../results/cells.csv", import.meta.url);
 
-/** tools/chaos/README.md says what the columns mean. */
+/** tools/chaos/README.md explains the columns. */
 const columns: Readonly<Record<string, (summary: CellSummary) => string | number>> = {
   backend: ({ backend }) => backend,
   fault: ({ fault }) => fault,
@@ -26,19 +26,19 @@ const columns: Readonly<Record<string, (summary: CellSummary) => string | number
   recovered: ({ recoveredAfter }) => Math.round(recoveredAfter) || "",
 };
 
-/** Returns a row of CSV for each cell. */
+/** Returns CSV with a header and one row per cell. */
 export function cellsAsCsv(summaries: readonly CellSummary[]): string {
   const rows = summaries.map((summary) => Object.values(columns).map((valueOf) => valueOf(summary)));
-  // The name of a nemesis may have commas.
+  // The name of a nemesis may contain commas.
   const quoted = (value: string | number) => (String(value).includes(",") ? `"${value}"` : value);
   return [Object.keys(columns), ...rows].map((values) => `${values.map(quoted).join(",")}\n`).join("");
 }
 
-/** Returns the summaries that `cellsAsCsv` wrote. They have no `findings`, and their times are rounded. */
+/** Parses the output of `cellsAsCsv`. The summaries have no `findings`, and their times are rounded. */
 export function cellsFromCsv(csv: string): readonly CellSummary[] {
   const [names = [], ...rows] = csv.trimEnd().split(/\r?\n/).map(valuesOf);
   if (names.join() !== Object.keys(columns).join()) {
-    throw new Error("cells.csv has other columns: run without --resume");
+    throw new Error("cells.csv has different columns than this version writes. Run again without --resume.");
   }
   return rows.map((row) => {
     const text = (column: string): string => row[names.indexOf(column)] ?? "";
@@ -72,7 +72,7 @@ function valuesOf(line: string): readonly string[] {
   return [...line.matchAll(/(?:^|,)(?:"([^"]*)"|([^,]*))/g)].map(([, quoted, plain]) => quoted ?? plain ?? "");
 }
 
-/** Reads what `byChecker` wrote. The counts of a checker that is named twice are added up. */
+/** Parses the output of `formatCounts`. If a checker appears twice, its counts are added up. */
 function countsOf(text: string): Readonly<Record<string, number>> {
   const counts: Record<string, number> = {};
   for (const [, checker = "", count] of text.matchAll(/([\w-]+) (\d+)/g)) {

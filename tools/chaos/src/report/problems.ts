@@ -2,7 +2,7 @@ import { isRecent, mostBehind } from "../run/build.js";
 import type { CellSummary } from "../run/cell-summary.js";
 import type { Control } from "../run/controls.js";
 
-/** The names of all checkers, including those that look at the store. */
+/** The names of all checkers, including those that inspect the backend instead of the history. */
 export const checkerNames = [
   "overlap",
   "tokens",
@@ -17,18 +17,20 @@ export const checkerNames = [
   "endings",
 ] as const;
 
-/** Returns the reasons why a run proves nothing: checkers that find nothing, and faults without any effect. */
+/** Returns the reasons why a run proves nothing: checkers or defects that failed the controls, and harmless pauses. */
 export function reportProblems(summaries: readonly CellSummary[], controls: readonly Control[]): readonly string[] {
   const blind = checkerNames.filter((name) => !controls.some(({ noticed }) => noticed.includes(name)));
   const harmless = summaries.filter(({ fault, unfenced }) => fault === "holder-paused" && unfenced === 0);
   return [
-    ...blind.map((name) => `${name} finds nothing where something is broken on purpose`),
-    ...controls.filter(({ noticed }) => noticed.length === 0).map(({ defect }) => `${defect} goes unnoticed`),
-    ...harmless.map(({ backend }) => `${backend}: the unfenced register shows no harm when holders are paused`),
+    ...blind.map((name) => `the ${name} checker caught none of the deliberate defects`),
+    ...controls
+      .filter(({ noticed }) => noticed.length === 0)
+      .map(({ defect }) => `no checker caught the defect ${defect}`),
+    ...harmless.map(({ backend }) => `${backend}: paused holders caused no stale write to the unfenced register`),
   ];
 }
 
-/** Returns a sentence for each build with cells that say nothing about the `current` one. */
+/** Returns a message for each build whose cells are too old to count as evidence for the `current` commit. */
 export function oldBuilds(summaries: readonly CellSummary[], current: string): readonly string[] {
   return [...new Set(summaries.map(({ commit }) => commit))]
     .filter((commit) => !isRecent(commit, current))

@@ -3,58 +3,80 @@ import { mostBehind } from "../run/build.js";
 import type { CellMinimum } from "../run/cell-minimum.js";
 import type { CellSummary } from "../run/cell-summary.js";
 import type { Control } from "../run/controls.js";
+import { shortCells } from "../run/short-cells.js";
 import { cellsAsCsv, cellsFile } from "./cells.js";
 
-/** The data of a report. */
+/** The results of a run, and the options that it ran with. */
 export interface ReportData extends CellMinimum {
   readonly summaries: readonly CellSummary[];
   readonly controls: readonly Control[];
-  /** The names of the setups that could run here, also of those that did not. */
+  /** The names of all setups that are available on this machine, including those that did not run. */
   readonly setups: readonly string[];
   readonly seed: number;
-  /** The last build on which cells ran. */
+  /** The newest commit that cells ran on. */
   readonly commit: string;
 }
 
-/** Writes the summary of a run to a page, and its cells to `results/cells.csv`. */
+const simulationSection = `## Deterministic simulation
+
+Fault injection cannot replay a run, because the timing of real servers varies. The [simulator](../tools/simulation/README.md) can: it runs the unchanged \`@dlock/core\` for several clients on a virtual clock, against simulated servers and a simulated network. A seed determines every delay and fault, so a failure repeats exactly. A 30-minute run passed SEEDS seeds, each in every scenario.
+
+The simulation does not cover the real adapters: their Lua scripts, their SQL, the ZooKeeper protocol and the drivers. Fault injection and the conformance tests cover those on real servers. The simulator's page lists [its other limits](../tools/simulation/README.md#what-is-not-covered).`;
+
+/** Writes the summary of a run to the Markdown file `page`, and one row per cell to `results/cells.csv`. */
 export function writeReport(page: string, data: ReportData): void {
   writeFileSync(page, pageOf(data));
   writeFileSync(cellsFile, cellsAsCsv(data.summaries));
 }
 
-/** Returns the page. It has a row for each server, however many ways there are to use one. */
+/** Returns the text of docs/fault-injection.md. Its table combines all setups of a server in one row. */
 export function pageOf({ summaries, controls, setups, sections, faults, seed, commit }: ReportData): string {
   const total = (count: (summary: CellSummary) => number): string => sumOf(summaries, count);
   const rows = [...new Set(summaries.map(serverOf))].toSorted().map((name) => rowOf(name, summaries));
   const day = new Date(Math.max(...summaries.map(({ begun }) => begun))).toISOString().slice(0, 10);
   const earlier = summaries.filter((cell) => cell.commit !== commit).length;
-  const others =
-    earlier === 0 ? "" : ` Cells of earlier builds, at most ${mostBehind} commits of the packages away: ${earlier}.`;
+  const earlierNote =
+    earlier === 0
+      ? ""
+      : ` Of the ${summaries.length} cells, ${earlier} ran on earlier builds, whose packages were at most ${mostBehind} commits behind.`;
   const missing = setups.filter((name) => !summaries.some(({ backend }) => backend === name)).toSorted();
-  const gaps = missing.length === 0 ? "" : ` **These setups have not run:** \`${missing.join("`, `")}\`.`;
-  return `# What happens on bad days
+  return `# Fault injection
 
-Worker processes share locks on real servers while processes are paused and killed, links freeze, servers lose their data, and clocks jump. Afterwards, [checkers](../tools/chaos/README.md#what-a-checker-finds) search all that the processes recorded for broken promises.
+dlock is tested under failures on real servers. Worker processes compete for locks while the test pauses and kills processes, freezes connections, wipes servers and moves clocks. Afterwards, [checkers](../tools/chaos/README.md#checkers) search the recorded history for violations of the [guarantees](guarantees.md).
 
-The figures are of the commit \`${commit}\`, measured on ${day}.${others}${gaps}
+## Results
 
-- **${total((cell) => cell.sections)} critical sections** ran under **${total((cell) => cell.effective)} faults** that took effect, in ${summaries.length} cells. A cell is one kind of fault, or a mix of all, on one [setup](../tools/chaos/README.md#setups): a server with a strategy, a deployment or a fleet of several releases.
-- **Violations that the guarantees do not announce: ${total(unannounced)}.**
-- There were ${total((cell) => cell.announced)} [announced](guarantees.md) ones. The backend forgot a hold or ended it early, tokens went back after lost data and a moved clock, or a connection ended and the server knew that milliseconds before the holder.
-- A register that checks fencing tokens accepted **${total((cell) => cell.violations["stale"] ?? 0)} writes of former holders**, and refused ${total((cell) => cell.refused)}. A register without tokens accepted ${total((cell) => cell.unfenced)}.
-- The checkers noticed ${controls.filter(({ noticed }) => noticed.length > 0).length} of ${controls.length} providers that were broken on purpose.
+- **${total((cell) => cell.sections)} critical sections** ran under **${total((cell) => cell.effective)} faults** that took effect, in ${summaries.length} cells. A cell tests one kind of fault, or a mix of all kinds, on one [setup](../tools/chaos/README.md#setups). A setup is a server with a particular strategy, deployment or mix of dlock versions.
+- **The checkers found ${total(unannounced)} violations that the guarantees forbid.**
+- They found ${total((cell) => cell.announced)} violations that the guarantees allow. In these cases, the backend forgot a lock or expired it early, fencing tokens went backwards after both data loss and a clock jump, or the server noticed a closed connection milliseconds before the holder did.
+- A resource that checks fencing tokens accepted **${total((cell) => cell.violations["stale"] ?? 0)} stale writes** from former holders, and rejected ${total((cell) => cell.refused)}. A resource without that check accepted ${total((cell) => cell.unfenced)}.
+- As a control, the checkers caught ${controls.filter(({ noticed }) => noticed.length > 0).length} of ${controls.length} deliberately broken providers.
 
-| server | setups | sections | faults | announced violations, by fault |
+| server | setups | critical sections | faults | violations that the guarantees allow, by fault |
 | --- | --: | --: | --: | --- |
 ${rows.join("\n")}
 
-[cells.csv](../tools/chaos/results/cells.csv) has a row for each cell, and [the known gaps](../tools/chaos/README.md#known-gaps) say what is not tested. This command writes both the page and the rows:
+The figures were measured on ${day}, at commit \`${commit}\`.${earlierNote}
+${missingSetupsNote(missing)}
+[cells.csv](../tools/chaos/results/cells.csv) has one row per cell, and the [known gaps](../tools/chaos/README.md#known-gaps) list what is not tested. This command repeats the run, and rewrites both this page and that file:
 
 \`\`\`sh
 pnpm --filter chaos start --backend all --nemesis each \\
   --sections ${sections} --faults ${faults} --seed ${seed} --report docs/fault-injection.md
 \`\`\`
+
+${simulationSection}
 `;
+}
+
+/** Returns a paragraph that names the setups without results, and which of them the short run tests. */
+function missingSetupsNote(missing: readonly string[]): string {
+  if (missing.length === 0) return "";
+  const formatNames = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ");
+  const inShortRun = missing.filter((name) => name in shortCells);
+  const shortRunNote =
+    inShortRun.length === 0 ? "" : ` Of those, the short fault-injection run in CI covers ${formatNames(inShortRun)}.`;
+  return `\n**The figures do not include these setups:** ${formatNames(missing)}.${shortRunNote}\n`;
 }
 
 function serverOf({ backend }: CellSummary): string {
@@ -69,14 +91,14 @@ function rowOf(server: string, summaries: readonly CellSummary[]): string {
   );
   const setups = new Set(cells.map((cell) => cell.backend)).size;
   const counts = [setups, sumOf(cells, (cell) => cell.sections), sumOf(cells, (cell) => cell.effective)];
-  return `| ${[server, ...counts, announced.join(", ") || "none"].join(" | ")} |`;
+  return `| ${[server, ...counts, announced.join("; ") || "none"].join(" | ")} |`;
 }
 
 function unannounced({ violations, announced }: CellSummary): number {
   return Object.values(violations).reduce((sum, count) => sum + count, 0) - announced;
 }
 
-/** Returns a sum with a space between the thousands. */
+/** Returns the sum with thousands separators, such as "1,001,280". */
 function sumOf(cells: readonly CellSummary[], count: (summary: CellSummary) => number): string {
-  return String(cells.reduce((sum, cell) => sum + count(cell), 0)).replaceAll(/\B(?=(\d{3})+$)/g, " ");
+  return cells.reduce((sum, cell) => sum + count(cell), 0).toLocaleString("en-US");
 }

@@ -1,24 +1,33 @@
 import { spawnSync } from "node:child_process";
 
-/** Number of commits of `packages/` by which the build of a cell may differ from the last one. */
+/** The number of commits to `packages/` by which a cell's build may differ from the current build. */
 export const mostBehind = 5;
 
-/** What a build is made of. */
+/** The paths that affect a build, as git pathspecs. */
 const sources = [":/packages", ":/tools/chaos/src"];
 
-/** Returns the commit that is checked out, with `-dirty` if the packages or this program differ from it; `unknown` outside of git. */
+/**
+ * Returns the hash of HEAD, with the suffix `-dirty` if the packages or this tool have uncommitted changes. Returns
+ * `unknown` outside a git repository.
+ */
 export function currentCommit(): string {
   const commit = git("rev-parse", "--short=8", "HEAD");
   if (commit === undefined) return "unknown";
   return git("status", "--porcelain", "--", ...sources) ? `${commit}-dirty` : commit;
 }
 
-/** Returns true if few enough commits of `packages/` lie between two builds. False for a build that git does not know, such as a dirty one. */
+/**
+ * Returns true if at most `maxCommitsBehind` commits to `packages/` separate two builds. Returns false if git does not
+ * know one of them, such as a dirty build.
+ */
 export function isRecent(commit: string, current: string): boolean {
   return Number(git("rev-list", "--count", `${commit}...${current}`, "--", ":/packages")) <= mostBehind;
 }
 
-/** Returns true if two commits have the same packages and the same fault run. False for a build that git does not know. */
+/**
+ * Returns true if the packages and this tool are identical in both commits. Returns false if git does not know one of
+ * them.
+ */
 export function isSameBuild(commit: string, current: string): boolean {
   return git("diff", "--quiet", commit, current, "--", ...sources) !== undefined;
 }

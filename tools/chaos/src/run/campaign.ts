@@ -18,15 +18,14 @@ import { monitorHolders } from "./holder-monitor.js";
 import { injectFaults } from "./nemesis.js";
 import { guaranteesOf, leftovers, probe } from "./probe.js";
 
-/** Options of a campaign. */
 export interface CampaignOptions {
   readonly environment: Environment;
   readonly faults: readonly Fault[];
-  /** Duration in seconds; the longest one if there is a `minimum`. */
+  /** The duration in seconds. With a `minimum`, the campaign ends earlier if it reaches that minimum. */
   readonly seconds: number;
   readonly minimum?: CellMinimum | undefined;
   readonly seed: number;
-  /** The folder for the histories, one file for each process. */
+  /** The folder for the histories. Each process writes its own file. */
   readonly folder: string;
   readonly defect?: DefectName | undefined;
 }
@@ -41,7 +40,7 @@ type Trait =
   | "keepsSessions"
   | "sparesHolds";
 
-/** Runs workers and a nemesis on one backend for a time. Resolves with the history and what the checkers found in it. */
+/** Runs the workers and the nemesis on one setup with one seed. Resolves with the history and its violations. */
 export async function campaign(options: CampaignOptions): Promise<Outcome> {
   const { faults, folder, seed, defect, minimum } = options;
   const environment = withBoundsOf(faults, options.environment);
@@ -52,12 +51,12 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
   const record = history.record.bind(history);
   const registers = new Registers(record);
   const { localHandoffs } = environment;
-  // Callers of one process meet only where there are few keys.
+  // Hand-offs need contention within a process, so those setups use only two keys.
   const keys = localHandoffs === undefined ? keysFor(guarantees.modes) : keysFor([], 2);
   let hired = 0;
   const workers = await WorkerPool.of(environment.entries.length, (index) => {
     const entry = environment.entries[index];
-    if (!entry) throw new Error(`there is no worker ${index}`);
+    if (!entry) throw new Error(`The setup has no backend entry for worker ${index}.`);
     const proc = `w${++hired}`;
     const config = {
       proc,
@@ -75,7 +74,7 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
     return WorkerProcess.start(config, registers, record);
   });
   const stopMonitoring = await monitorHolders(environment, keys, record);
-  // Where a fault must not cost a hold, renewals have only milliseconds to spare.
+  // Under a fault that must not cost a hold, renewals have only milliseconds to spare, so even short stalls matter.
   const isTight = faults.some(({ sparesHolds }) => sparesHolds);
   const stalls = new StallWatch(
     (from, ts) => record({ ts, proc: "nemesis", op: "stall", from }),
@@ -89,11 +88,16 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
     const afterFault = (effective: number): boolean => {
       const long =
         minimum && effective > 0 && longHoldsFor({ sections: registers.sections, faults: effective }, minimum);
-      if (long) for (const worker of workers.processes) worker.mix(long);
+      if (long) {
+        for (const worker of workers.processes) worker.mix(long);
+      }
       return enough(effective);
     };
-    if (faults.length > 0) await injectFaults({ faults, environment, workers, random, record }, afterFault);
-    else while (!enough(Number.POSITIVE_INFINITY)) await sleep(100);
+    if (faults.length > 0) {
+      await injectFaults({ faults, environment, workers, random, record }, afterFault);
+    } else {
+      while (!enough(Number.POSITIVE_INFINITY)) await sleep(100);
+    }
     await environment.settle?.();
   } finally {
     stuck = await workers.leave();
@@ -124,7 +128,10 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
   return { run, violations: [...checkers.flatMap((check) => check(run)), ...after] };
 }
 
-/** Returns the environment with the times that hold under these faults. What a dead waiter costs more, recovery takes longer. */
+/**
+ * Adjusts the time limits to these faults. If a fault lets a dead waiter block the queue for longer, recovery may take
+ * longer by the same amount.
+ */
 function withBoundsOf(faults: readonly Fault[], environment: Environment): Environment {
   const deadWaiter = Math.max(environment.deadWaiter, ...faults.map((fault) => fault.deadWaiter ?? 0));
   return { ...environment, deadWaiter, recovery: environment.recovery + deadWaiter - environment.deadWaiter };

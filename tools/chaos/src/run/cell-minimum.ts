@@ -1,21 +1,21 @@
 import { longHolds } from "../workers/plan.js";
 import type { CellSummary } from "./cell-summary.js";
 
-/** The sections and effective faults that every cell must have. */
+/** The number of critical sections and of effective faults that every cell must reach. */
 export interface CellMinimum {
   readonly sections: number;
   readonly faults: number;
 }
 
 /**
- * Returns the share of long holds with which sections and faults reach their minimum at about the same time. Long holds leave less time for
- * sections, and a cell that goes on for only one of the two takes much longer.
+ * Returns the fraction of long holds that lets sections and faults reach their minimums at about the same time. Long
+ * holds leave less time for sections, and a cell takes much longer if it has to continue for only one of the two.
  */
 export function longHoldsFor(had: CellMinimum, minimum: CellMinimum): number {
   return had.sections * minimum.faults < had.faults * minimum.sections ? longHolds.few : longHolds.many;
 }
 
-/** Returns a sentence for each cell that has too few of them to prove anything. */
+/** Returns a message for each cell that has too few sections or effective faults to prove anything. */
 export function belowMinimum(summaries: readonly CellSummary[], { sections, faults }: CellMinimum): readonly string[] {
   return [
     ...summaries

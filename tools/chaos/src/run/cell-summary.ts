@@ -6,44 +6,44 @@ import type { Outcome } from "../history/observed-run.js";
 
 const mostFindings = 8;
 
-/** Numbers by the name of a checker. */
+/** Numbers of violations, by checker name. */
 type Counts = Readonly<Record<string, number>>;
 
-/** One row of the report. */
+/** The result of one cell. It is stored as `summary.json` and as a row of `cells.csv`, so its field names are fixed. */
 export interface CellSummary {
   readonly backend: string;
   readonly fault: string;
-  /** The build on which the cell ran. */
+  /** The commit that the cell ran on. */
   readonly commit: string;
-  /** Start in ms since 1970; the rows are sorted by it. */
+  /** The start time, in milliseconds since the epoch. Rows are sorted by it. */
   readonly begun: number;
-  /** Time from the first event to the last. */
+  /** The time from the first event to the last. */
   readonly seconds: number;
   readonly attempts: number;
   readonly sections: number;
   readonly injected: number;
-  /** Number of faults that took effect. Each fault checks that itself. */
+  /** The number of faults that took effect. Each fault verifies its own effect. */
   readonly effective: number;
   readonly losses: number;
-  /** Number of attempts and releases with an unknown outcome. */
+  /** The number of attempts and releases whose outcome is unknown. */
   readonly unknown: number;
   readonly violations: Counts;
-  /** Number of violations that the guarantees announce. */
+  /** The number of violations that the guarantees allow. */
   readonly announced: number;
   readonly announcedBy: Counts;
-  /** A sentence for each of the first violations that the guarantees do not announce. */
+  /** Descriptions of the first few violations that the guarantees forbid. */
   readonly findings: readonly string[];
-  /** Number of writes of former holders that the unfenced register accepted. */
+  /** The number of stale writes that the unfenced register accepted. */
   readonly unfenced: number;
-  /** Number of writes that the fenced register refused. */
+  /** The number of writes that the fenced register rejected. */
   readonly refused: number;
-  /** Longest time in ms from the beginning of a fault until the signal of a hold that was lost to it. */
+  /** The longest time from the start of a fault until a holder noticed the resulting loss, in milliseconds. */
   readonly noticeAfter: number;
-  /** Longest time in ms from the end of a fault until a key could be taken again. */
+  /** The longest time from the end of a fault until a key was granted again, in milliseconds. */
   readonly recoveredAfter: number;
 }
 
-/** The names of a cell, its build and its start. */
+/** The fields of a summary that are known before the cell runs. */
 export interface About {
   readonly backend: string;
   readonly fault: string;
@@ -80,12 +80,12 @@ export function summaryOf({ run, violations }: Outcome, about: About): CellSumma
   };
 }
 
-/** Returns true if the guarantees announce all violations. */
+/** Returns true if the guarantees allow every violation in the cell. */
 export function isWhole({ violations, announced }: CellSummary): boolean {
   return Object.values(violations).reduce((sum, count) => sum + count, 0) === announced;
 }
 
-/** Adds up several campaigns. */
+/** Combines the summaries of several campaigns. */
 export function sumOf(rounds: readonly CellSummary[]): CellSummary {
   return rounds.reduce((one, other) => ({
     ...one,
@@ -107,7 +107,10 @@ export function sumOf(rounds: readonly CellSummary[]): CellSummary {
   }));
 }
 
-/** Returns the time for a hold that existed when a fault began and was apparently lost to it; otherwise an empty list. */
+/**
+ * Returns how long the holder took to notice its loss, if a fault that began during the hold apparently caused it.
+ * Otherwise returns an empty array.
+ */
 function noticeAfter(struck: readonly Incident[], ttl: number, { granted, lossToldAt }: Held): readonly number[] {
   if (lossToldAt === undefined) return [];
   const cause = struck.findLast(

@@ -13,17 +13,17 @@ import { sumOf, summaryOf } from "./cell-summary.js";
 import type { CellSummary } from "./cell-summary.js";
 import { folderFor, writeSummary } from "./summary-files.js";
 
-/** One cell of the report: a backend with one fault, or with several in turn. */
+/** One row of the results: a setup under one fault, or under several alternating faults. */
 export interface Cell {
-  /** Names of faults with `,` or `+` between them, `all` or `none`. */
+  /** Fault names joined by `,` or `+`, or `all` or `none`. */
   readonly nemesis: string;
-  /** Duration of the first campaign, and the limit of further ones. */
+  /** The duration of the first campaign, and the maximum duration of further ones. */
   readonly seconds: number;
-  /** True if `seconds` is a limit, and a campaign ends as soon as the cell has its minimum. */
+  /** If true, even the first campaign ends as soon as the cell reaches its minimum. */
   readonly untilFull?: boolean;
 }
 
-/** Options of a cell. Campaigns are repeated until the cell has its minimum. */
+/** The options of a cell. Campaigns are repeated until the cell reaches its minimum. */
 export interface CellOptions extends CellMinimum {
   readonly seed: number;
   readonly commit: string;
@@ -33,22 +33,22 @@ export interface CellOptions extends CellMinimum {
   readonly say: (line: string) => void;
 }
 
-/** Maximum number of campaigns. A cell that has too little then keeps its numbers, and the run reports it. */
+/** A cell that is still below its minimum after this many campaigns stops, and the run reports it as failed. */
 const most = 8;
 
-/** Runs campaigns, each with the next seed, and adds up their results. */
+/** Runs campaigns with consecutive seeds, and adds up their results. */
 export async function runCell(environment: Environment, cell: Cell, options: CellOptions): Promise<CellSummary> {
   const { nemesis, seconds } = cell;
   const faults = faultsOf(environment, nemesis);
   const rounds: CellSummary[] = [];
   const about = { backend: environment.name, fault: nemesis, commit: options.commit, begun: Date.now() };
   const cellFolder = folderFor(options.folder, environment.name, nemesis);
-  // A cell with many kinds of faults goes on until each has come.
+  // A cell with many kinds of faults continues until each kind has occurred.
   const wanted = { sections: options.sections, faults: Math.max(options.faults, faults.length) };
   for (let round = 0; round < most; round++) {
     const seed = options.seed + round;
     const folder = join(cellFolder, String(seed));
-    // A cell that has had its time goes on only until it has its minimum.
+    // After the first campaign has used its full duration, further ones run only until the cell reaches its minimum.
     const minimum = cell.untilFull ? missing(rounds, wanted) : round > 0 ? missing(rounds, options) : undefined;
     const outcome = await campaign({ environment, faults, seconds, minimum, seed, folder, defect: options.defect });
     writeFileSync(join(folder, "violations.json"), JSON.stringify(outcome.violations, null, 1));
@@ -67,44 +67,46 @@ function missing(rounds: readonly CellSummary[], { sections, faults }: CellMinim
   return { sections: sections - had.sections, faults: faults - had.effective };
 }
 
-/** Returns true if one of the faults that `nemesis` names may move the clock of a server. */
+/** Returns true if any fault that `nemesis` names may move a server's clock. */
 export function movesClock(nemesis: string): boolean {
   return /\b(?:all|two-at-once|clock|summer-time)\b/.test(nemesis);
 }
 
-/** Returns the faults that `nemesis` names. Throws if there is no such fault. */
+/** Returns the faults that `nemesis` names. Throws if the setup has no such fault. */
 export function faultsOf(environment: Environment, nemesis: string): readonly Fault[] {
   const faults = faultsOn(environment);
   if (nemesis === "all") return faults;
   if (nemesis === "none") return [];
   const named = (name: string): Fault => {
-    const fault = faults.find((one) => one.name === name);
-    const known = faults.map((one) => one.name).join(", ");
+    const fault = faults.find((candidate) => candidate.name === name);
+    const known = faults.map((candidate) => candidate.name).join(", ");
     if (!fault) {
-      throw new Error(`--nemesis: there is no ${name} on ${environment.name}; there are ${known}, each, all, none`);
+      throw new Error(`Unknown --nemesis "${name}" for ${environment.name}. Use one of: ${known}, each, all, none.`);
     }
     return fault;
   };
-  // `a+b` stands for both at the same time.
+  // `a+b` injects both faults at the same time.
   return nemesis.split(",").map((names) => names.split("+").map(named).reduce(together));
 }
 
 function findingsOf({ violations }: Outcome, folder: string): readonly string[] {
   const shown = violations.slice(0, 8);
   const lines = shown.map(
-    ({ checker, key, what, announced }) => `  ${checker}${announced ? " (announced)" : ""} ${key}: ${what}`,
+    ({ checker, key, what, announced }) => `  ${checker}${announced ? " (allowed)" : ""} ${key}: ${what}`,
   );
   return violations.length > shown.length
-    ? [...lines, `  and ${violations.length - shown.length} more: ${folder}`]
+    ? [...lines, `  and ${violations.length - shown.length} more in ${folder}`]
     : lines;
 }
 
 function lineOf(summary: CellSummary): string {
   const found = Object.entries(summary.violations).map(([checker, count]) => `${checker} ${count}`);
   return (
-    `${summary.backend} × ${summary.fault}: ${summary.sections} sections of ${summary.attempts} attempts, ${summary.injected} faults (${summary.effective} effective), ` +
-    `${summary.losses} losses, ${summary.unknown} unknown; unfenced ${summary.unfenced}, refused ${summary.refused}; ` +
-    `losses noticed after ${summary.noticeAfter.toFixed(0)} ms, recovered after ${summary.recoveredAfter.toFixed(0)} ms; ` +
-    (found.length === 0 ? "no violation" : `VIOLATIONS ${found.join(", ")} (${summary.announced} announced)`)
+    `${summary.backend} × ${summary.fault}: ${summary.sections} sections in ${summary.attempts} attempts, ${summary.injected} faults (${summary.effective} effective), ` +
+    `${summary.losses} lost holds, ${summary.unknown} unknown outcomes; stale writes: ${summary.unfenced} accepted without fencing, ${summary.refused} rejected with it; ` +
+    `losses noticed within ${summary.noticeAfter.toFixed(0)} ms, recovered within ${summary.recoveredAfter.toFixed(0)} ms; ` +
+    (found.length === 0
+      ? "no violations"
+      : `VIOLATIONS ${found.join(", ")} (${summary.announced} allowed by the guarantees)`)
   );
 }

@@ -4,13 +4,13 @@ import { environmentNamed } from "../environments/all-environments.js";
 import type { DefectName } from "../workers/defect.js";
 import { type Cell, runCell } from "./cell.js";
 
-/** The checkers that noticed a defect. */
+/** The result of a control run: a deliberate defect, and the checkers that caught it. */
 export interface Control {
   readonly defect: DefectName;
   readonly noticed: readonly string[];
 }
 
-/** The cell in which each defect does harm. */
+/** For each defect, a cell that exposes it. */
 const controlCells: Readonly<Record<DefectName, Cell>> = {
   "no-exclusion": { nemesis: "none", seconds: 4 },
   "one-token": { nemesis: "holder-paused", seconds: 8 },
@@ -19,11 +19,11 @@ const controlCells: Readonly<Record<DefectName, Cell>> = {
   "no-queue": { nemesis: "none", seconds: 6 },
   "left-timer": { nemesis: "none", seconds: 3 },
   "left-listener": { nemesis: "none", seconds: 3 },
-  // Must be the last one: others would find the holds that it leaves.
+  // This must run last, because later cells would find the holds that it leaves behind.
   "eternal-lease": { nemesis: "holder-killed", seconds: 24 },
 };
 
-/** Runs Redis with each defect. Resolves with what the checkers noticed. */
+/** Runs Redis once with each defect, to prove that the checkers can fail. */
 export async function runControls(root: string, seed: number): Promise<readonly Control[]> {
   const folder = join(root, "controls");
   const environment = await environmentNamed("redis")(4, false);

@@ -6,7 +6,10 @@ import type { Keys } from "../workers/worker-config.js";
 
 const every = 400;
 
-/** Asks the server again and again who holds each lock: a holder may not know that it is one. Resolves with a function that ends this. */
+/**
+ * Polls the server for the holders of each lock, because a process may hold a lock without knowing it. Resolves with a
+ * function that stops the polling.
+ */
 export async function monitorHolders(
   environment: Environment,
   keys: Keys,
@@ -18,7 +21,7 @@ export async function monitorHolders(
   const look = async (key: string): Promise<void> => {
     const asked = now();
     const { holders } = await locks.inspect(key);
-    // Waiters that share a place in the queue have no name of their own.
+    // Only an attempt with its own queue entry has its own owner, such as "w2.5". The others use the process name.
     for (const { owner } of holders.filter((holder) => holder.owner.includes("."))) {
       record({ ts: now(), proc: "monitor", op: "seen", hold: owner, key, asked });
     }
@@ -26,7 +29,7 @@ export async function monitorHolders(
   const looking = (async () => {
     while (!over) {
       const asked = now();
-      // The monitor may itself be hit by a fault and get no answer.
+      // A fault can also hit the monitor, so its requests may fail.
       const looks = await Promise.allSettled(all.map(look));
       if (looks.every(({ status }) => status === "fulfilled")) {
         record({ ts: now(), proc: "monitor", op: "look", asked });

@@ -13,12 +13,12 @@ interface NemesisOptions {
   readonly record: (event: Event) => void;
 }
 
-/** After this many faults the nemesis pauses, so that the recovery of every key can be checked. */
+/** The nemesis pauses after this many faults, so that the recovery of every key can be checked. */
 const calmAfter = 7;
 
 /**
- * Injects one fault after another until `enough` returns true for the number of faults that took effect. Some last shorter than a ttl,
- * others longer.
+ * Injects one fault after another, until `isEnough` returns true for the number of effective faults. Some faults last
+ * less than a ttl, and others longer.
  */
 export async function injectFaults(
   { faults, environment, workers, random, record }: NemesisOptions,
@@ -31,7 +31,7 @@ export async function injectFaults(
     const rest = struck === calm ? environment.recovery : 0;
     if (rest > 0) calm += calmAfter;
     await sleep(random.between(0.3, 1.3) * timeScale + rest);
-    // No kind comes again before all others have come.
+    // Draw without replacement, so that no kind of fault repeats before all others have occurred.
     if (left.length === 0) left.push(...faults);
     const fault = random.pick(left);
     left.splice(left.indexOf(fault), 1);
@@ -41,8 +41,9 @@ export async function injectFaults(
     say("invoke");
     try {
       const heal = await fault.strike({ random, workers, environment, lasts });
-      if (!heal) say("fail");
-      else {
+      if (!heal) {
+        say("fail");
+      } else {
         say("ok", heal.what === undefined ? {} : { why: heal.what });
         struck += 1;
         await sleep(lasts);
@@ -51,14 +52,14 @@ export async function injectFaults(
         say("healed", { missed });
       }
     } catch (error) {
-      // The nemesis is not under test. Its own errors are recorded, and the fault does not count.
+      // The nemesis is not under test, so its own errors are only recorded, and the fault does not count.
       say("fail", { why: (error as Error).message });
       await environment.settle?.();
     }
   }
 }
 
-/** A server that starts again may find its port taken for a moment, so healing is repeated. */
+/** Retries the healing, because a restarting server may briefly find its port in use. */
 async function persist(heal: () => Promise<unknown>): Promise<unknown> {
   for (let failures = 0; ; failures++) {
     try {

@@ -2,8 +2,8 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 
 /**
- * Runs this program once for each backend, `count` at the same time, each in a process of its own: so no backend is slowed down while
- * another one evaluates its results. Resolves with the backends that gave no result.
+ * Runs this program once per setup, at most `count` at a time. Each setup gets its own process, so that checking the
+ * history of one does not stall the others. Resolves with the setups that exited without a result.
  */
 export async function runInParallel(
   names: readonly string[],

@@ -5,7 +5,6 @@ import type { Violation } from "../history/observed-run.js";
 import { openLocks } from "../workers/backend-entry.js";
 import { type Keys, limit } from "../workers/worker-config.js";
 
-/** Resolves with the guarantees of the backend. */
 export async function guaranteesOf(environment: Environment): Promise<Guarantees> {
   const { locks, close } = await openLocks(environment.directEntry);
   const { guarantees } = locks;
@@ -14,8 +13,8 @@ export async function guaranteesOf(environment: Environment): Promise<Guarantees
 }
 
 /**
- * Takes every key once after all workers have ended, and before that once in shared mode if the key is used so. Resolves with the keys that
- * could not be taken.
+ * Acquires and releases every key after all workers have exited. A key that had readers is first acquired in shared
+ * mode. Resolves with a violation for each key that could not be acquired.
  */
 export async function probe(environment: Environment, keys: Keys): Promise<readonly Violation[]> {
   const { locks, close } = await openLocks(environment.directEntry);
@@ -23,18 +22,18 @@ export async function probe(environment: Environment, keys: Keys): Promise<reado
     const all = [...keys.exclusive, ...keys.shared, ...keys.limited];
     const looks = all.map(async (key): Promise<readonly Violation[]> => {
       try {
-        // Semaphore holds of killed workers may not have expired yet.
+        // Pass the limit of a semaphore, because the permits of killed workers may not have expired yet.
         const terms = {
           ttl: environment.ttl,
           waitTimeout: environment.recovery,
           ...(keys.limited.includes(key) ? { limit } : {}),
         };
-        // A dead writer in the queue may block only readers.
+        // A dead writer in the queue might block only readers.
         if (keys.shared.includes(key)) await (await locks.acquire(key, { ...terms, mode: "shared" })).release();
         await (await locks.acquire(key, terms)).release();
         return [];
       } catch (error) {
-        const what = `nobody is left, and it cannot be had within ${environment.recovery} ms: ${(error as Error).message}`;
+        const what = `could not be acquired within ${environment.recovery} ms after all workers had exited: ${(error as Error).message}`;
         return [{ checker: "afterwards", key, at: now(), what, holds: [], announced: false }];
       }
     });
@@ -44,12 +43,17 @@ export async function probe(environment: Environment, keys: Keys): Promise<reado
   }
 }
 
-/** Resolves with what is left in the store after all workers have ended, and stays there. */
+/**
+ * Waits for the backend to become empty after all workers have exited. Resolves with a violation for each item that
+ * remains.
+ */
 export async function leftovers(environment: Environment): Promise<readonly Violation[]> {
   const end = now() + (environment.placeTtl ?? environment.ttl) + 3_000;
   for (;;) {
-    // If the store cannot be read, nothing proves that it is empty.
-    const residue = await environment.residue().catch((error: unknown) => [`nobody can look: ${String(error)}`]);
+    // A failed read counts as residue, because it does not prove that the backend is empty.
+    const residue = await environment
+      .residue()
+      .catch((error: unknown) => [`could not read the backend: ${String(error)}`]);
     if (residue.length === 0) return [];
     if (now() > end) {
       return residue.map((what) => ({ checker: "residue", key: "", at: now(), what, holds: [], announced: false }));

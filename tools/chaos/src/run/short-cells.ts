@@ -2,20 +2,20 @@ import type { Environment } from "../environments/environment.js";
 import type { CellMinimum } from "./cell-minimum.js";
 import type { Cell } from "./cell.js";
 
-/** A cell with less proves nothing, however slow the machine is. */
+/** A smaller cell proves nothing, so this minimum applies even on a slow machine. */
 export const shortMinimum: CellMinimum = { sections: 200, faults: 3 };
 
-/** Faults that only the long run has. Tests of the packages hold what they are about. */
+/** Only the long run injects these faults. The packages' own tests cover the same behaviour. */
 const leftOut = new Set(["read-only", "pooler-filled", "publish-denied"]);
 
-/** Returns the environment as the short run has it. */
+/** Returns the environment without the faults that the short run skips. */
 export function shortened(environment: Environment): Environment {
   return { ...environment, faults: environment.faults.filter(({ name }) => !leftOut.has(name)) };
 }
 
 /**
- * The cells that run with every change, by backend. Every line of code on which safety rests has a cell or a test that fails without it: see
- * `sabotage.mjs`. Backends start in this order, so those with several cells come early.
+ * The cells of the short run in CI, by setup. Every safety-critical line of code has a cell or a test that fails
+ * without it, which `sabotage.mjs` verifies. Setups start in this order, so those with several cells come first.
  */
 export const shortCells: Readonly<Record<string, readonly Cell[]>> = {
   redis: [

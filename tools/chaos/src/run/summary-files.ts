@@ -6,7 +6,7 @@ import { type CellSummary, isWhole } from "./cell-summary.js";
 
 const file = "summary.json";
 
-/** Creates the folder of a cell, or empties it. */
+/** Creates an empty folder for a cell, and deletes any earlier contents. */
 export function folderFor(root: string, backend: string, fault: string): string {
   const folder = join(root, backend, fault);
   rmSync(folder, { recursive: true, force: true });
@@ -14,12 +14,11 @@ export function folderFor(root: string, backend: string, fault: string): string 
   return folder;
 }
 
-/** Writes the summary of a cell into its folder. */
 export function writeSummary(folder: string, summary: CellSummary): void {
   writeFileSync(join(folder, file), JSON.stringify(summary, null, 1));
 }
 
-/** Writes the summaries of a run elsewhere whose builds are near the `current` one, where they say more than those here. */
+/** Imports the summaries of a run on another machine, if their builds are recent and they supersede the local ones. */
 export function adoptSummaries(root: string, summaries: readonly CellSummary[], current: string): void {
   for (const summary of summaries.filter(({ commit }) => isRecent(commit, current))) {
     const { backend, fault } = summary;
@@ -28,15 +27,16 @@ export function adoptSummaries(root: string, summaries: readonly CellSummary[], 
   }
 }
 
-/** On one build, a violation says more than a cell without any. Otherwise the later cell does. */
+/** On the same build, a failed cell supersedes a passed one. Otherwise the later cell supersedes the earlier. */
 function saysMore(one: CellSummary, other: CellSummary): boolean {
   const differ = isWhole(one) !== isWhole(other) && isSameBuild(one.commit, other.commit);
   return differ ? !isWhole(one) : one.begun > other.begun;
 }
 
 /**
- * Returns true if an earlier run has done the cell, so that an interrupted run goes on with the others. A cell runs again if its build is not
- * recent, or if it had too little. One with a violation runs again only on another build: a second try must not hide what the first found.
+ * Returns true if an earlier run completed the cell, so that a resumed run can skip it. A cell runs again if its build
+ * is old or it is below its minimum. A failed cell runs again only on a different build, because a lucky second try
+ * must not hide the violation.
  */
 export function isDone(
   root: string,
@@ -51,7 +51,7 @@ export function isDone(
   return isWhole(summary) ? belowMinimum([summary], terms).length === 0 : isSameBuild(summary.commit, terms.commit);
 }
 
-/** Returns the summaries of all cells below `root`, in the order in which they ran. */
+/** Returns the summaries of all cells under `root`, in the order in which they ran. */
 export function readSummaries(root: string): readonly CellSummary[] {
   const files = readdirSync(root, { recursive: true, encoding: "utf8" }).filter((path) => path.endsWith(file));
   const summaries = files.map((path) => read(join(root, path)));

@@ -1,4 +1,5 @@
-// The program that takes locks on one backend during a soak. It answers each message with a sample of itself.
+// The process that generates the load on one backend during a soak test. It replies to each message with a sample of
+// its own resource usage.
 import { readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { LockBackendError, type Locks, LockTimeoutError } from "@dlock/core";
@@ -7,19 +8,21 @@ import { type BackendEntry, openLocks } from "../workers/backend-entry.js";
 import { type PlanTerms, planAttempt } from "../workers/plan.js";
 import type { ProcessSample } from "./sample.js";
 
-/** Settings that the program gets when it starts. */
+/** The settings that the process receives as its argument. */
 export interface LoadConfig extends PlanTerms {
-  /** Each entry gets locks of its own, which compete as those of two processes do. */
+  /** Each entry gets its own `Locks` instance, and the instances compete like separate processes. */
   readonly entries: readonly BackendEntry[];
-  /** The control: where it leaks memory, a connection and a hold at each sample. */
+  /** Set in a control run, which leaks memory, a connection and a hold on this backend at every sample. */
   readonly leaksOn?: BackendEntry | undefined;
 }
 
 const config = JSON.parse(process.argv[2] ?? "") as LoadConfig;
 const random = new Random(1);
-/** ms between two attempts of a caller, at most. With much less, all setups together need more than two processors. */
+/**
+ * The maximum delay between a caller's attempts. With much less, all setups together would need more than two cores.
+ */
 const longestPause = 2_000;
-/** One signal for the whole process, as applications have it. A listener that stays on it shows in the heap. */
+/** One signal for the whole process, as in a typical application. A leaked listener shows up in the heap. */
 const { signal } = new AbortController();
 const leaked: unknown[] = [];
 let [attempts, sections] = [0, 0];
@@ -27,15 +30,16 @@ let [attempts, sections] = [0, 0];
 async function work(locks: Locks): Promise<never> {
   for (;;) {
     const { key, options, holdFor } = planAttempt(random, config);
-    const owner = `attempt ${++attempts}`;
+    attempts += 1;
+    const owner = `attempt ${attempts}`;
     try {
-      // Whatever is kept for each key shows only with keys that never come again.
+      // Use some keys only once, because state that leaks per key would not grow with a fixed set of keys.
       const lock = await locks.acquire(random.chance(0.3) ? owner : key, { ...options, owner, signal });
       sections += 1;
       await sleep(holdFor);
       await lock.release();
     } catch (error) {
-      // Timeouts and cut links belong to the load.
+      // Timeouts and cut links are expected under this load.
       if (!(error instanceof LockTimeoutError || error instanceof LockBackendError)) throw error;
     }
     await sleep(random.between(0, longestPause));
@@ -44,13 +48,13 @@ async function work(locks: Locks): Promise<never> {
 
 async function leak(entry: BackendEntry): Promise<void> {
   const { locks } = await openLocks(entry);
-  // On a busy machine this may fail. The next sample leaks again.
+  // The acquisition may fail on a busy machine. That is harmless, because the next sample leaks again.
   leaked.push(Buffer.alloc(100_000), await locks.acquire(`leak ${leaked.length}`).catch(() => {}));
 }
 
 async function answer(): Promise<void> {
   if (config.leaksOn) await leak(config.leaksOn);
-  if (!globalThis.gc) throw new Error("the heap cannot be measured without --expose-gc");
+  if (!globalThis.gc) throw new Error("Cannot measure the heap. Start Node with --expose-gc.");
   globalThis.gc();
   const { heapUsed, external } = process.memoryUsage();
   const timers = process.getActiveResourcesInfo().filter((kind) => kind === "Timeout").length;

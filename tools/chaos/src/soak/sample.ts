@@ -1,25 +1,24 @@
 import type { Census } from "../environments/environment.js";
 
-/** What the process of a load says about itself. */
+/** The resource usage that the load process reports. */
 export interface ProcessSample {
-  /** Bytes in use after a collection, with buffers. */
+  /** The bytes in use after a garbage collection, including buffers. */
   readonly heap: number;
   /** Open files and sockets, and the timers that keep the process alive. */
   readonly handles: number;
-  /** Number of sections since the start. */
+  /** The number of critical sections since the start. */
   readonly sections: number;
 }
 
-/** One look at a process and its servers. */
+/** One measurement of the load process and its servers. */
 export interface Sample extends ProcessSample, Census {
-  /** Time since the start. */
+  /** The time since the start. */
   readonly seconds: number;
 }
 
-/** Number of samples, however long the soak is. */
+/** The number of samples, regardless of the duration of the soak test. */
 export const sampleCount = 60;
 
-/** What must not grow. */
+/** The quantities that must not grow. */
 export const measures = ["heap", "handles", "connections", "stored"] as const;
-/** The name of a measure. */
 export type Measure = (typeof measures)[number];

@@ -1,16 +1,16 @@
 import { type Measure, measures, type Sample, sampleCount } from "./sample.js";
 
-/** How much a measure grew along the straight line that fits its samples best. */
+/** How much a measure grew, according to a linear regression of its samples. */
 export interface Slope {
   readonly growth: number;
-  /** The growth that is still noise: three standard deviations of the samples from the line, or the least noise of the measure. */
+  /** The largest growth that counts as noise: three standard deviations of the residuals, and at least `minNoise`. */
   readonly noise: number;
 }
 
-/** Code is compiled and pools fill late too, in steps that no line shows as noise. */
+/** Code compilation and pool growth can also happen late, in single steps that the residuals do not reflect. */
 const leastNoise: Readonly<Record<Measure, number>> = { heap: 1_000_000, handles: 4, connections: 4, stored: 4 };
 
-/** Returns the samples that are judged. In the first third, caches and pools fill. */
+/** Drops the first third of the samples, during which caches and pools fill up. */
 export function warm(samples: readonly Sample[]): readonly Sample[] {
   return samples.slice(Math.floor(samples.length / 3));
 }
@@ -28,16 +28,19 @@ export function slopeOf(samples: readonly Sample[], measure: Measure): Slope {
   return { growth: Math.round(perSecond * span), noise: Math.round(Math.max(3 * deviation, leastNoise[measure])) };
 }
 
-/** Returns what is wrong with a soak. A control has to grow in every measure, and all others in none. */
+/** Returns the reasons why a soak test failed. A control run must grow in every measure, and any other run in none. */
 export function soakProblems(all: readonly Sample[], isControl: boolean): readonly string[] {
   if (all.length < 0.9 * sampleCount) return [`only ${all.length} of ${sampleCount} samples`];
   const samples = warm(all);
   const lastFew = samples.slice(-10).map(({ sections }) => sections);
-  // A process that does nothing leaks nothing.
-  if (lastFew[0] === lastFew.at(-1)) return ["no lock was taken during the last ten samples"];
+  // An idle process cannot leak, so it would pass without proving anything.
+  if (lastFew[0] === lastFew.at(-1)) return ["no lock was acquired during the last ten samples"];
   return measures.flatMap((measure) => {
     const { growth, noise } = slopeOf(samples, measure);
-    if (growth > noise === isControl) return [];
-    return [`${isControl ? "a leak goes unnoticed: " : ""}${measure} grew by ${growth}, and noise is ${noise}`];
+    const hasGrown = growth > noise;
+    if (hasGrown === isControl) return [];
+    return [
+      `${isControl ? "the deliberate leak was not detected: " : ""}${measure} grew by ${growth}, with a noise limit of ${noise}`,
+    ];
   });
 }

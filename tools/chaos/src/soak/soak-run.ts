@@ -8,16 +8,18 @@ import { keysFor } from "../workers/worker-config.js";
 import type { LoadConfig } from "./load.js";
 import { type ProcessSample, type Sample, sampleCount } from "./sample.js";
 
-/** Time in ms within which the process of a load has to answer. */
 const timeout = 60_000;
 
-/** Code that is compiled when it gets hot would look like a leak for many minutes. */
+/** Optimization is off, because compiling hot code would look like a leak for many minutes. */
 const execArgv = ["--expose-gc", "--max-opt=0", "--no-lazy-feedback-allocation"];
 
-/** Keeps a backend busy for a time, and cuts a link now and then. Yields the samples. Throws if the load ends or does not answer. */
+/**
+ * Keeps a backend busy for `seconds`, cuts a link occasionally, and yields the samples. Throws if the load process
+ * exits or stops replying.
+ */
 export async function* soak(environment: Environment, seconds: number, isControl: boolean): AsyncGenerator<Sample> {
   const { entries, directEntry, clientLinks, ttl, timeScale = ttl, localHandoffs } = environment;
-  // Only exclusive locks are handed on.
+  // Only exclusive locks are handed off.
   const keys = keysFor(localHandoffs === undefined ? (await guaranteesOf(environment)).modes : [], 2);
   const leaksOn = isControl ? directEntry : undefined;
   const config: LoadConfig = { entries, keys, ttl, timeScale, localHandoffs, leaksOn };
@@ -26,13 +28,13 @@ export async function* soak(environment: Environment, seconds: number, isControl
   try {
     for (let n = 1; n <= sampleCount; n++) {
       await sleep(Math.max(0, start + (n * seconds * 1_000) / sampleCount - now()));
-      if (!load.connected) throw new Error("the process of the load has ended");
+      if (!load.connected) throw new Error("The load process has exited.");
       load.send("sample");
       const [own] = (await once(load, "message", { signal: AbortSignal.timeout(timeout) })) as [ProcessSample];
-      // A server may be silent for a moment. Too few samples fail the soak.
+      // Skip the sample if a server is briefly unresponsive. The soak test fails if too many are missing.
       const census = await environment.census().catch(() => undefined);
       if (census) yield { seconds: Math.round((now() - start) / 100) / 10, ...own, ...census };
-      // The ways out of errors leak more often than the usual way.
+      // Cut a link at every fifth sample, because error paths leak more often than the normal path.
       const link = clientLinks[n % clientLinks.length];
       if (n % 5 !== 0 || !link) continue;
       link.cut();

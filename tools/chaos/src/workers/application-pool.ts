@@ -1,7 +1,7 @@
 import type { LockProvider } from "@dlock/core";
 import type { SqlSource } from "@dlock/sql";
 
-/** A pool that the application lends to dlock. */
+/** Describes a connection pool that the application owns and passes to dlock. */
 export interface LentPool {
   readonly library: "pg" | "mysql2" | "knex";
   readonly url: string;
@@ -9,7 +9,7 @@ export interface LentPool {
   readonly searchPath?: string;
 }
 
-/** Number of connections in the pool of the application. */
+/** The number of connections in the application's pool. */
 export const poolSize = 2;
 
 interface Pool {
@@ -24,7 +24,10 @@ interface OpenedPool {
   readonly close: () => Promise<void>;
 }
 
-/** Opens a pool, and a provider on it. The libraries are loaded only here: that costs a worker more time than all else at its start. */
+/**
+ * Opens a pool and a provider that uses it. The libraries are imported lazily, because loading them takes longer than
+ * the rest of a worker's startup.
+ */
 export async function openPool(lent: LentPool): Promise<OpenedPool> {
   const pool = await poolOf(lent);
   const provider = (await import("@dlock/sql")).sqlProvider(pool.source);

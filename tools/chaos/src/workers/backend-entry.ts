@@ -3,12 +3,14 @@ import { createLocks, type Locks, type LockProvider, type LocksOptions } from "@
 import type { ProviderEntry } from "@dlock/core/adapter";
 import { type LentPool, openPool } from "./application-pool.js";
 
-/** The backend that keeps the locks: an entry of a configuration, the same for an earlier release, or a pool of the application. */
+/**
+ * How a worker connects: with a configuration entry, with such an entry and an earlier release, or with its own pool.
+ */
 export type BackendEntry = ProviderEntry | ReleasedEntry | PoolEntry;
 
 interface ReleasedEntry {
   readonly url?: undefined;
-  /** `core`: the path of `@dlock/core` of that release. */
+  /** `core` is the path of that release's `@dlock/core`. */
   readonly released: { readonly core: string; readonly entry: ProviderEntry };
 }
 
@@ -17,21 +19,21 @@ interface PoolEntry {
   readonly pool: LentPool;
 }
 
-/** Locks that were opened, and a function that closes them and their provider. */
+/** A `Locks` instance, and a function that closes it and its provider. */
 export interface Opened {
   readonly locks: Locks;
-  /** Keeps every connection of the application's pool busy for `ms`, if there is such a pool. */
+  /** Keeps every connection of the application's pool busy for `ms`. Present only if there is such a pool. */
   readonly fill?: (ms: number) => Promise<void>;
   readonly close: () => Promise<void>;
 }
 
-/** Opens locks for an entry. With `instead` they use that provider. */
+/** Opens a `Locks` instance for the entry, or on `provider` if that is given. */
 export async function openLocks(
   entry: BackendEntry,
   given: LocksOptions = {},
   instead?: LockProvider,
 ): Promise<Opened> {
-  // Faults cause warnings, which would hide the results of the run.
+  // Discard warnings. Faults cause so many that they would bury the results.
   const options = { ...given, on: { warning() {} } };
   if (instead) return around(await createLocks(instead, options), instead);
   if (entry.url !== undefined) return around(await createLocks(entry, options));

@@ -1,13 +1,13 @@
 import type { Lock } from "@dlock/core";
 
 /**
- * Returns for how many ms the hold is certain from now on, or undefined if it is lost. This is the largest margin that `throwIfLost`
- * accepts, at most `most`.
+ * Returns for how many more milliseconds the hold is certain, or `undefined` if it is lost. This is a binary search for
+ * the largest margin, up to `maxMs`, that `throwIfLost` accepts.
  */
 export function certainty(lock: Lock, most: number): number | undefined {
   if (!passes(lock, 0)) return undefined;
   let [lower, upper] = [0, Math.ceil(most) + 1];
-  // Errors are expensive, so the search begins around what the lock says itself.
+  // Throwing errors is expensive, so start the search at the value that the lock reports.
   const said = Math.min(Math.floor(certainFor(lock)), upper - 1);
   if (passes(lock, said)) lower = said;
   if (!passes(lock, said + 1)) upper = said + 1;
@@ -19,18 +19,21 @@ export function certainty(lock: Lock, most: number): number | undefined {
   return lower;
 }
 
-/** Returns true if less than half of the ttl is certain: the hold is not renewed in time, and its holder may soon have to notice a loss. */
+/**
+ * Returns true if less than half of the ttl remains. The renewal is then overdue, and the holder may soon have to
+ * notice a loss.
+ */
 export function isEnding(lock: Lock): boolean {
   return certainFor(lock) < lock.ttl / 2;
 }
 
-/** The first release does not say it. */
+/** Locks of dlock 0.1.0 have no `certainFor`. */
 function certainFor(lock: Partial<Lock>): number {
   return lock.certainFor?.() ?? 0;
 }
 
 function passes(lock: Lock, margin: number): boolean {
-  // Many errors are made here, and nobody reads their stack traces.
+  // The search creates many errors, so skip their stack traces.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
   try {

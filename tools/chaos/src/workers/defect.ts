@@ -4,13 +4,13 @@ import type { Claim, ClaimRequest, ProviderFactory } from "@dlock/core/adapter";
 import type { BackendEntry } from "./backend-entry.js";
 
 interface Defect {
-  /** Changes the request before the backend gets it. */
+  /** Changes the request before the backend receives it. */
   readonly request?: (request: ClaimRequest) => ClaimRequest;
-  /** Returns the members of the claim that are replaced. */
+  /** Returns replacements for members of the claim. */
   readonly claim?: (claim: Claim) => Partial<Claim>;
 }
 
-/** The names of all defects. */
+/** The values of `--defect`. */
 export const defectNames = [
   "no-exclusion",
   "one-token",
@@ -21,14 +21,13 @@ export const defectNames = [
   "left-timer",
   "left-listener",
 ] as const;
-/** The name of a defect. */
 export type DefectName = (typeof defectNames)[number];
 
 let invented = 1n;
 const longer = 60;
 function listen(): void {}
 
-/** Defects that the checkers must find. The provider is correct except for one of them. */
+/** Deliberate bugs that the checkers must catch. A control run adds one of them to a correct provider. */
 const defects: Readonly<Record<DefectName, Defect>> = {
   /** Every request is granted. */
   "no-exclusion": {
@@ -40,9 +39,9 @@ const defects: Readonly<Record<DefectName, Defect>> = {
       tryAcquire: async (deadline) => ((await claim.tryAcquire(deadline)) === undefined ? undefined : 1n),
     }),
   },
-  /** Every renewal succeeds, because the backend is not asked. */
+  /** Every renewal succeeds without a request to the backend. */
   "blind-renewal": { claim: () => ({ renew: async () => true }) },
-  /** An answer that takes a third of the ttl does not count, and the next renewal is no faster. */
+  /** A renewal fails if its reply takes a third of the ttl, and its retry is just as slow. */
   "hasty-renewal": {
     claim: (claim) => ({
       renew: async (ttl) => {
@@ -51,18 +50,18 @@ const defects: Readonly<Record<DefectName, Defect>> = {
       },
     }),
   },
-  /** A waiter polls, and so overtakes others. */
+  /** Waiters poll instead of queuing, so they overtake each other. */
   "no-queue": { request: (request) => ({ ...request, join: false }), claim: () => ({ waitTurn: undefined }) },
-  /** The hold of a dead holder lasts much too long. */
+  /** The lease of a dead holder lasts far too long. */
   "eternal-lease": { request: (request) => ({ ...request, ttl: longer * request.ttl }) },
-  /** Leaves a timer that nobody clears. */
+  /** Leaks a timer. */
   "left-timer": {
     claim: () => {
       setTimeout(() => {}, 60_000);
       return {};
     },
   },
-  /** Leaves a listener that nobody removes. */
+  /** Leaks a listener. */
   "left-listener": {
     claim: () => {
       if (!process.listeners("exit").includes(listen)) process.on("exit", listen);
@@ -71,7 +70,6 @@ const defects: Readonly<Record<DefectName, Defect>> = {
   },
 };
 
-/** Adds a defect to a provider. */
 export function addDefect(provider: LockProvider, name: DefectName): LockProvider {
   const defect = defects[name];
   return {
@@ -94,7 +92,7 @@ export function addDefect(provider: LockProvider, name: DefectName): LockProvide
 
 /** Opens the provider that `createLocks` would open for the entry, so that a defect can be added. */
 export async function openBackend(entry: BackendEntry): Promise<LockProvider> {
-  if (entry.url === undefined) throw new Error("what is broken on purpose is opened by a URL");
+  if (entry.url === undefined) throw new Error("--defect needs a setup whose workers connect with a URL.");
   const scheme = /^[a-z]+/.exec(entry.url)?.[0] ?? "";
   const adapter = scheme.startsWith("redis") ? "redis" : scheme === "zookeeper" ? "zookeeper" : "sql";
   const { createProvider } = (await import(`@dlock/${adapter}`)) as { readonly createProvider: ProviderFactory };

@@ -1,7 +1,7 @@
 import { getEventListeners } from "node:events";
 import { setImmediate } from "node:timers/promises";
 
-/** Compares the number of listeners of this process and of a signal with an earlier state. */
+/** Detects listeners that were leaked on the process or on a signal. */
 export class Listeners {
   readonly #signal: AbortSignal;
   readonly #before: number;
@@ -12,16 +12,16 @@ export class Listeners {
   }
 
   static async of(signal: AbortSignal): Promise<Listeners> {
-    // Loading the program, and the first use of a terminal, add listeners too. They must be counted from the beginning.
+    // Loading the program and the first use of a terminal also add listeners, so the baseline must include those.
     await setImmediate([process.stdout, process.stderr]);
     return new Listeners(signal);
   }
 
-  /** Returns a description of the listeners that were added and not removed, or undefined if there are none. */
+  /** Describes the listeners that were added and not removed. Returns `undefined` if there are none. */
   left(): string | undefined {
     const [ofSignal, ofProcess] = [getEventListeners(this.#signal, "abort").length, toProcess() - this.#before];
     if (ofSignal === 0 && ofProcess === 0) return undefined;
-    return `${ofSignal} listeners to a signal, ${ofProcess} more to the process`;
+    return `${ofSignal} listeners on the signal, ${ofProcess} more on the process`;
   }
 }
 

@@ -2,7 +2,7 @@ import type { AcquireOptions } from "@dlock/core";
 import type { Random } from "@dlock/testbed/random";
 import { type WorkerConfig, limit } from "./worker-config.js";
 
-/** Number of ttls after which a request to a silent backend is no longer valid. */
+/** The `backendTimeout` of every attempt, as a multiple of the ttl. */
 export const requestTtls = 2;
 
 /** The next attempt of a worker. */
@@ -14,21 +14,20 @@ export interface AttemptPlan {
     readonly autoRenew: boolean;
     readonly waitTimeout: number;
   };
-  /** Time in ms that the hold lasts. */
   readonly holdFor: number;
-  /** True if the attempt has a place in the queue of its own, as in a process of its own. */
+  /** True if the attempt gets its own queue entry, as if it came from a separate process. */
   readonly alone: boolean;
-  /** True if the holder writes to the registers. Only an exclusive holder may. */
+  /** True if the holder writes to the registers, which only an exclusive holder may do. */
   readonly writes: boolean;
 }
 
-/** The settings on which attempts depend. */
+/** The settings that attempts depend on. */
 export type PlanTerms = Pick<WorkerConfig, "keys" | "ttl" | "timeScale" | "localHandoffs">;
 
-/** The share of holds that end around the ttl or after it. The others last a few ms. */
+/** Fractions of holds that last about a ttl or longer. All other holds last a few milliseconds. */
 export const longHolds = { few: 0.02, usual: 0.07, many: 0.15 } as const;
 
-/** Chooses the next attempt of a worker at random. `long`: the share of long holds. */
+/** Chooses a worker's next attempt at random. */
 export function planAttempt(random: Random, terms: PlanTerms, long: number = longHolds.usual): AttemptPlan {
   const { keys, ttl, timeScale, localHandoffs } = terms;
   const key = random.pick([...keys.exclusive, ...keys.shared, ...keys.limited]);

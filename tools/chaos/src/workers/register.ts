@@ -3,8 +3,8 @@ import { type Event, now, type RegisterName } from "../history/event.js";
 type Take = Omit<Extract<Event, { op: "take" }>, "ts" | "proc" | "op">;
 
 /**
- * The resources that the locks protect. The fenced register remembers the largest token and refuses smaller ones; the unfenced one accepts
- * every write.
+ * The resources that the locks protect. The fenced register remembers the largest token of each key, and rejects writes
+ * with a smaller one. The unfenced register accepts every write.
  */
 export class Registers {
   readonly #largest = new Map<string, bigint>();
@@ -15,12 +15,12 @@ export class Registers {
     this.#record = record;
   }
 
-  /** Number of holds that entered a section. */
+  /** The number of holds that entered their critical section. */
   get sections(): number {
     return this.#holds.size;
   }
 
-  /** Counts a section that writes nothing: that of a reader or of a semaphore holder. */
+  /** Counts the critical section of a reader or a semaphore holder, which does not write. */
   read(hold: string): void {
     this.#holds.add(hold);
   }

@@ -13,7 +13,8 @@ export async function passThroughTicket(locks: Locks, lock: Lock, plan: AttemptP
     (ticket) => Promise.allSettled([resumeTicket(locks, ticket, options), resumeTicket(locks, ticket, options)]),
     () => [],
   );
-  const [winner, duplicate] = results.flatMap((result) => (result.status === "fulfilled" && result.value) || []);
+  const resumed = results.map((result) => (result.status === "fulfilled" ? result.value : undefined));
+  const [winner, duplicate] = resumed.filter((resumedLock) => resumedLock !== undefined);
   if (winner !== undefined && duplicate !== undefined) {
     // An uncaught error counts as a crashed worker, which fails the run.
     queueMicrotask(() => {

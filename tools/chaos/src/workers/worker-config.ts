@@ -2,37 +2,37 @@ import { randomBytes } from "node:crypto";
 import type { BackendEntry } from "./backend-entry.js";
 import type { DefectName } from "./defect.js";
 
-/** Settings that a worker process gets when it starts. */
+/** The settings that a worker process receives as its argument. */
 export interface WorkerConfig {
   readonly proc: string;
-  /** The backend that keeps the locks. */
   readonly entry: BackendEntry;
   readonly folder: string;
   readonly seed: number;
   readonly keys: Keys;
-  /** The ttl of the locks in ms. */
+  /** The ttl of the locks, in milliseconds. */
   readonly ttl: number;
-  /** Time in ms on which the length of long holds is based. */
+  /** The duration of a long hold is a random multiple of this. */
   readonly timeScale: number;
-  /** Number of attempts that run at the same time. */
+  /** The number of concurrent attempts. */
   readonly loops: number;
-  /** The callers of the process hand a lock on among themselves so many times; default: they do not. */
+  /** How many consecutive hand-offs the process may make. By default, there are none. */
   readonly localHandoffs?: number | undefined;
   /** If true, the worker passes each exclusive lock through a ticket before it uses it. */
   readonly usesTickets?: boolean | undefined;
-  /** The defect of the provider; default: none. */
+  /** A deliberate bug to add to the provider. */
   readonly defect?: DefectName | undefined;
 }
 
-/** The keys of a campaign, by the kind of lock that they are used for. */
+/** The keys of a campaign, by kind of lock. */
 export interface Keys {
   readonly exclusive: readonly string[];
   /** Used by readers and writers. */
   readonly shared: readonly string[];
+  /** Used as semaphores. */
   readonly limited: readonly string[];
 }
 
-/** Makes new keys, so that nothing from an earlier campaign counts. */
+/** Creates unique keys, so that leftovers of an earlier campaign cannot affect this one. */
 export function keysFor(modes: readonly string[], exclusive = 6): Keys {
   const name = randomBytes(3).toString("hex");
   const some = (kind: string, count: number): string[] =>
@@ -44,23 +44,28 @@ export function keysFor(modes: readonly string[], exclusive = 6): Keys {
   };
 }
 
-/** The limit of all semaphores. */
 export const limit = 3;
 
 /** A command for a running worker. */
 export type WorkerCommand =
+  /** Makes the worker inject the fault into itself the next time that it holds or waits for a lock. */
   | { readonly command: "strike"; readonly selfFault: SelfFault; readonly target: "holder" | "waiter" }
-  /** Cancels `strike`. */
+  /** Cancels a pending `strike`. */
   | { readonly command: "spare" }
-  /** Sets the share of long holds. */
+  /** Sets the fraction of long holds. */
   | { readonly command: "mix"; readonly long: number }
+  /** Makes the worker finish its attempts and exit. */
   | { readonly command: "leave" }
-  /** The answer of a register to a write. */
+  /** A register's reply to a write. */
   | { readonly command: "took"; readonly id: number; readonly accepted: boolean };
 
 /**
- * A fault that a worker causes in itself: SIGSTOP, SIGKILL, an event loop that is blocked for `ms`, one that is blocked for `each` ms
- * again and again during `ms`, or a pool whose connections are all busy for `ms`.
+ * A fault that a worker injects into itself:
+ *
+ * - `stop` and `kill` send SIGSTOP and SIGKILL.
+ * - `block` blocks the event loop for `ms`.
+ * - `fill` keeps all connections of the application's pool busy for `ms`.
+ * - `stutter` repeatedly blocks the event loop for `each` milliseconds, until `ms` have passed.
  */
 export type SelfFault =
   | { readonly how: "stop" | "kill" }
@@ -70,9 +75,9 @@ export type SelfFault =
 /** A message from a worker. */
 export type WorkerMessage =
   | { readonly report: "ready" | "left" }
-  /** The worker is about to cause the fault in itself. */
+  /** The worker is about to inject the fault into itself. */
   | { readonly report: "struck" }
-  /** The worker is in a section that writes nothing. */
+  /** The worker has entered a critical section that does not write. */
   | { readonly report: "read"; readonly hold: string }
   | {
       readonly report: "write";

@@ -7,10 +7,10 @@ import type { Registers } from "./register.js";
 import type { SelfFault, WorkerConfig, WorkerCommand, WorkerMessage } from "./worker-config.js";
 
 const program = new URL("worker.js", import.meta.url);
-/** Time in ms within which a worker must end by itself after it has closed its locks. */
+/** How long a worker may take to exit after it has closed its locks. */
 const timeout = 5_000;
 
-/** A worker process, as the campaign sees it: it can be told to fail, and be killed. */
+/** Controls one worker process from the campaign's process. */
 export class WorkerProcess {
   readonly #child: ChildProcess;
   readonly #gone: Promise<unknown>;
@@ -18,7 +18,7 @@ export class WorkerProcess {
   readonly #record: (event: Event) => void;
   #struck: () => void = () => {};
   #left = false;
-  /** True if it was killed on purpose. */
+  /** True if the worker was killed deliberately. */
   #killed = false;
 
   private constructor(config: WorkerConfig, registers: Registers, record: (event: Event) => void) {
@@ -26,12 +26,12 @@ export class WorkerProcess {
     this.#record = record;
     const errors = UncaughtErrors.watch();
     this.#child = fork(program, [JSON.stringify(config)], { execArgv: [], env: { ...process.env, ...errors.env } });
-    // A stopped process would not notice that its parent is gone.
+    // A process that is paused by SIGSTOP cannot notice that its parent has exited, so it must be killed.
     const { pid } = this.#child;
     const forget = pid === undefined ? () => {} : removeOnExit({ kind: "process", pid });
     this.#gone = once(this.#child, "exit").then(([code, signal]) => {
       forget();
-      // An uncaught error counts, also if the worker lived on or was killed after it.
+      // An uncaught error counts as a crash, even if the worker survived it or was killed later.
       const [uncaught] = errors.take();
       errors.close();
       if (uncaught === undefined && (code === 0 || this.#killed)) return;
@@ -57,19 +57,23 @@ export class WorkerProcess {
     return worker;
   }
 
-  /** Lets the worker cause a fault in itself as soon as it holds a lock, or waits for one. Resolves with false if that did not happen within 3 s. */
+  /**
+   * Makes the worker inject a fault into itself as soon as it holds or waits for a lock. Resolves with false if that
+   * does not happen within 3 seconds.
+   */
   async strike(target: "holder" | "waiter", selfFault: SelfFault): Promise<boolean> {
-    const struck = new Promise<boolean>((resolve) => (this.#struck = () => resolve(true)));
+    const struck = new Promise<boolean>((resolve) => {
+      this.#struck = () => resolve(true);
+    });
     this.#killed ||= selfFault.how === "kill";
     this.#send({ command: "strike", target, selfFault });
     if (await Promise.race([struck, sleep(3_000, false, { ref: false })])) return true;
     this.#send({ command: "spare" });
-    // The worker may have begun just before the command was cancelled.
+    // The worker may have paused itself just before the cancellation arrived. If so, resume it.
     this.#struck = () => setTimeout(() => this.continue(), 50);
     return false;
   }
 
-  /** Sets the share of long holds. */
   mix(long: number): void {
     this.#send({ command: "mix", long });
   }
@@ -78,7 +82,7 @@ export class WorkerProcess {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }
 
-  /** Sends SIGKILL, whatever the worker does at this moment. */
+  /** Sends SIGKILL, regardless of what the worker is doing. */
   kill(): void {
     this.#killed = true;
     this.#child.kill("SIGKILL");
@@ -89,12 +93,11 @@ export class WorkerProcess {
     this.#child.kill("SIGCONT");
   }
 
-  /** Resolves when the process has ended. */
   async gone(): Promise<void> {
     await this.#gone;
   }
 
-  /** Ends the worker in an orderly way. Resolves with true if the process ended by itself. */
+  /** Shuts the worker down gracefully. Resolves with false if it did not exit and had to be killed. */
   async leave(): Promise<boolean> {
     if (this.isGone) return true;
     this.#send({ command: "leave" });
@@ -107,7 +110,10 @@ export class WorkerProcess {
     return ended;
   }
 
-  /** Its sections may take their time. After it has closed its locks, the process must end soon. */
+  /**
+   * Resolves when the worker is overdue. It gets a minute to finish its critical sections and close its locks, but must
+   * exit soon after that.
+   */
   async #stuck(): Promise<false> {
     const latest = now() + 60_000;
     while (!this.#left && now() < latest) await sleep(50, undefined, { ref: false });
@@ -119,7 +125,7 @@ export class WorkerProcess {
   }
 }
 
-/** All workers of a campaign. A worker that was killed is replaced. */
+/** The workers of a campaign. Faults that kill a worker call `replace` when they are healed. */
 export class WorkerPool {
   readonly #start: (index: number) => Promise<WorkerProcess>;
   readonly #processes: WorkerProcess[] = [];
@@ -141,14 +147,14 @@ export class WorkerPool {
   async replace(worker: WorkerProcess): Promise<void> {
     await worker.gone();
     const index = this.#processes.indexOf(worker);
-    // Already replaced: two faults may have ended the same worker.
+    // Two faults may have killed the same worker, in which case the first has already replaced it.
     if (index < 0) return;
     this.#processes[index] = await this.#start(index);
   }
 
-  /** Ends all workers. Resolves with the number of those that did not end by themselves. */
+  /** Shuts all workers down. Resolves with the number of workers that had to be killed. */
   async leave(): Promise<number> {
     const ended = await Promise.all(this.#processes.map((worker) => worker.leave()));
-    return ended.filter((one) => !one).length;
+    return ended.filter((hasExited) => !hasExited).length;
   }
 }

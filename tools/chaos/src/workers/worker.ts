@@ -16,14 +16,17 @@ import type { SelfFault, WorkerConfig, WorkerCommand, WorkerMessage } from "./wo
 type Strike = Extract<WorkerCommand, { command: "strike" }>;
 type Body<Value> = Value extends Event ? Omit<Value, "proc" | "ts"> & { readonly ts?: number } : never;
 
-/** The program of a worker process. It takes locks, writes to the registers that they protect, and records everything that it does and sees. */
+/**
+ * The program of a worker process. It acquires locks, writes to the registers that they protect, and records every
+ * event.
+ */
 class Worker {
   readonly #config: WorkerConfig;
   readonly #random: Random;
   readonly #history: History;
   readonly #opened: Opened;
   readonly #writes = new Map<number, (accepted: boolean) => void>();
-  /** One signal for the whole process, as applications have it. Code that listens to it must remove its listeners. */
+  /** One signal for the whole process, as in a typical application. dlock must remove the listeners that it adds. */
   readonly #end: AbortSignal;
   readonly #held = new Set<Lock>();
   readonly #stalls: StallWatch;
@@ -45,7 +48,7 @@ class Worker {
     );
     const { locks } = opened;
     locks.on("contended", ({ key, owner }) => {
-      // The owner is the name of the attempt if the attempt has a place in the queue of its own.
+      // The owner identifies the attempt only if the attempt has its own queue entry.
       if (owner !== this.#config.proc) this.#record({ op: "wait", hold: owner, key });
       if (this.#strike?.target === "waiter") setTimeout(() => void this.#hit("waiter"), this.#random.between(0, 20));
     });
@@ -60,11 +63,15 @@ class Worker {
   }
 
   hear(command: WorkerCommand): void {
-    if (command.command === "leave") this.#leaving = true;
-    else if (command.command === "strike") this.#strike = command;
-    else if (command.command === "mix") this.#long = command.long;
-    else if (command.command === "spare") this.#strike = undefined;
-    else {
+    if (command.command === "leave") {
+      this.#leaving = true;
+    } else if (command.command === "strike") {
+      this.#strike = command;
+    } else if (command.command === "mix") {
+      this.#long = command.long;
+    } else if (command.command === "spare") {
+      this.#strike = undefined;
+    } else {
       this.#writes.get(command.id)?.(command.accepted);
       this.#writes.delete(command.id);
     }
@@ -73,7 +80,8 @@ class Worker {
   async #loop(): Promise<void> {
     while (!this.#leaving) {
       const plan = planAttempt(this.#random, this.#config, this.#long);
-      await this.#attempt(plan, `${this.#config.proc}.${++this.#attempts}`);
+      this.#attempts += 1;
+      await this.#attempt(plan, `${this.#config.proc}.${this.#attempts}`);
       await sleep(this.#random.between(0, 10));
     }
   }
@@ -90,7 +98,7 @@ class Worker {
       lock = await locks.acquire(key, { ...options, owner, signal: this.#end });
       if (this.#config.usesTickets && plan.writes) lock = await passThroughTicket(locks, lock, plan, owner);
     } catch (error) {
-      // The errors of an earlier release are of its own classes.
+      // Compare the code instead of using `instanceof`, because an earlier release has its own error classes.
       const phase = (error as LockError).code === "LOCK_BACKEND" ? "info" : "fail";
       this.#record({ op: "acquire", phase, hold, key, why: (error as Error).message });
       return;
@@ -102,7 +110,7 @@ class Worker {
     signal.addEventListener("abort", told);
     this.#record({ op: "acquire", phase: "ok", hold, key, token: String(lock.fencingToken) });
     this.#held.add(lock);
-    // A grant that came late may end before the next look.
+    // If the grant arrived late, the hold may expire before the next scheduled check for stalls.
     if (isEnding(lock)) this.#stalls.look();
     await this.#section(plan, hold, lock);
     this.#held.delete(lock);
@@ -116,7 +124,7 @@ class Worker {
     const end = now() + holdFor;
     let entered = false;
     do {
-      // Read before the check: the hold was certain at this moment if the check succeeds.
+      // Read the time before the check, so that a successful check proves that the hold was certain at `ts`.
       const ts = now();
       const certain = certainty(lock, lock.ttl);
       if (certain === undefined) {
@@ -126,7 +134,7 @@ class Worker {
       this.#record({ op: "claim", hold, key, ts, until: ts + certain });
       if (!entered && !writes) say({ report: "read", hold });
       entered = true;
-      // Between the check and the write that relies on it a pause does the most harm.
+      // A pause does the most harm here, between the check and the write that relies on it.
       if (this.#strike?.target === "holder") await this.#hit("holder");
       if (writes) await this.#write(hold, key, lock);
       await sleep(Math.min(this.#random.between(5, 100), Math.max(0, end - now())));
@@ -137,7 +145,8 @@ class Worker {
     const token = String(lock.fencingToken);
     const write = async (register: RegisterName): Promise<void> => {
       this.#record({ op: "write", phase: "invoke", hold, key, register });
-      const id = ++this.#written;
+      this.#written += 1;
+      const id = this.#written;
       const accepted = new Promise<boolean>((resolve) => this.#writes.set(id, resolve));
       say({ report: "write", id, register, hold, key, token });
       this.#record({ op: "write", phase: (await accepted) ? "ok" : "fail", hold, key, register });
@@ -149,17 +158,24 @@ class Worker {
     const strike = this.#strike;
     if (strike?.target !== target) return;
     this.#strike = undefined;
-    // Waits until the message is sent, because nothing is sent any more when the process stands still.
+    // Wait until the message has been sent, because a paused or killed process cannot send it.
     await new Promise<void>((resolve) => process.send?.({ report: "struck" } satisfies WorkerMessage, () => resolve()));
     this.#suffer(strike.selfFault);
   }
 
   #suffer(selfFault: SelfFault): void {
-    if (selfFault.how === "block") return block(selfFault.ms);
-    if (selfFault.how === "fill") return void this.#opened.fill?.(selfFault.ms);
-    if (selfFault.how === "stutter") return void stutter(selfFault);
-    if (selfFault.how === "kill") this.#record({ op: "end", how: "killed" });
-    process.kill(process.pid, selfFault.how === "kill" ? "SIGKILL" : "SIGSTOP");
+    if (selfFault.how === "block") {
+      block(selfFault.ms);
+    } else if (selfFault.how === "fill") {
+      void this.#opened.fill?.(selfFault.ms);
+    } else if (selfFault.how === "stutter") {
+      void stutter(selfFault);
+    } else if (selfFault.how === "kill") {
+      this.#record({ op: "end", how: "killed" });
+      process.kill(process.pid, "SIGKILL");
+    } else {
+      process.kill(process.pid, "SIGSTOP");
+    }
   }
 
   #trouble(error: unknown): void {
@@ -171,25 +187,25 @@ class Worker {
   }
 }
 
-/** Blocks the event loop. A busy loop would also take a processor from the servers and the other workers. */
+/** Blocks the event loop without a busy loop, which would take CPU time from the servers and the other workers. */
 function block(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }
 
-/** Between the blocked times the event loop runs for a moment and handles what has arrived. */
+/** Blocks the event loop repeatedly. In between, the loop runs briefly and handles pending I/O. */
 async function stutter({ ms, each }: { readonly ms: number; readonly each: number }): Promise<void> {
   for (const end = now() + ms; now() < end; await sleep(each / 5)) block(each);
 }
 
 function say(report: WorkerMessage): void {
-  // The parent may be gone. Then this process ends soon.
+  // Ignore errors. Sending fails if the parent has exited, and then this process is about to exit too.
   process.send?.(report, () => {});
 }
 
 async function main(): Promise<void> {
   const config = JSON.parse(process.argv[2] ?? "") as WorkerConfig;
   const history = new History(config.folder, config.proc);
-  // A worker whose parent process has ended is of no use.
+  // A worker is of no use once its parent has exited.
   const orphaned = (): void => process.exit(1);
   process.on("disconnect", orphaned);
   let worker: Worker | undefined;
@@ -198,8 +214,8 @@ async function main(): Promise<void> {
   const listeners = await Listeners.of(end.signal);
   const broken: LockProvider | undefined = config.defect && addDefect(await openBackend(config.entry), config.defect);
   const opened = await openLocks(config.entry, {}, broken);
-  // A worker lives for seconds, in which the optimizing compiler costs more processor time than it saves. Only now, because with a flag of V8
-  // Node has to compile its own modules as well.
+  // A worker lives only for seconds, so the optimizing compiler costs more CPU time than it saves. Set the flag only
+  // now, because with a V8 flag Node has to compile its built-in modules too.
   setFlagsFromString("--no-opt");
   worker = new Worker(config, history, opened, end.signal);
   say({ report: "ready" });
@@ -208,7 +224,7 @@ async function main(): Promise<void> {
   const left = listeners.left();
   if (left !== undefined) history.record({ ts: now(), proc: config.proc, op: "end", how: "heard", why: left });
   say({ report: "left" });
-  // From now on the process stays alive only because of something that was not closed.
+  // From here on, only a leaked timer or socket can keep the process alive.
   process.off("disconnect", orphaned).disconnect?.();
 }
 

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { endings } from "../../src/checkers/endings.js";
 import { story, runOf } from "../history/story.js";
 
-test("a process that crashed, or did not end by itself, is a violation; one that was killed is none", () => {
+test("reports workers that crashed, hung or leaked listeners, but not killed ones", () => {
   const events = story(
     [1, "a", { op: "end", how: "crashed", why: "1" }],
     [2, "b", { op: "end", how: "stuck" }],

@@ -4,7 +4,7 @@ import { fault, stay, story, runOf } from "../history/story.js";
 import { second, asks } from "./example-holds.js";
 
 describe("fairness", () => {
-  /** An earlier attempt of the same process, which waited. */
+  /** An earlier attempt that waited, so that the process is already subscribed. */
   const listener = [
     ...stay({ hold: "a0", token: 1, from: -1_000, until: -900, releaseStarted: -950 }),
     ...story([-1_001, "a", { op: "wait", hold: "a0", key: "k" }]),
@@ -24,21 +24,21 @@ describe("fairness", () => {
       [900, "a", { op: "acquire", phase: "fail", hold: "a1", key: "k", why: "late" }],
     );
 
-  test("is broken by who came later and was first", () => expect(fairness(runOf(overtaking))).toHaveLength(1));
+  test("reports a later attempt that got the lock first", () => expect(fairness(runOf(overtaking))).toHaveLength(1));
 
-  test("is not asked of a backend without order, nor near a fault", () => {
+  test("ignores unordered backends, and attempts shortly after a fault", () => {
     const guarantees = { order: "none", fencing: "always", alive: "lease" } as const;
     expect(fairness(runOf(overtaking, { guarantees }))).toEqual([]);
     expect(fairness(runOf([...overtaking, ...fault("link-cut", 50, 60)]))).toEqual([]);
   });
 
-  test("ends with the patience of who waits, however late that is noticed", () => {
+  test("ignores a waiter after its timeout, even if it notices the timeout late", () => {
     const next = stay({ ...second, from: 320, releaseStarted: 400 });
     expect(fairness(runOf([...listener, ...leaver(300), ...next]))).toHaveLength(1);
     expect(fairness(runOf([...listener, ...leaver(200), ...next]))).toEqual([]);
   });
 
-  test("does not count a waiter before its process could be told that a lock is free", () => {
+  test("ignores a waiter until its process has had time to subscribe", () => {
     const next = stay({ ...second, from: 320, releaseStarted: 400 });
     const terms = { untilListening: 1_000 };
     expect(fairness(runOf([...leaver(300), ...next], terms))).toEqual([]);
@@ -46,16 +46,16 @@ describe("fairness", () => {
     expect(fairness(runOf([...waiter, ...next], terms))).toHaveLength(1);
   });
 
-  test("counts the first waiter of a process where nobody has to listen", () => {
+  test("checks the first waiter of a process if the backend needs no subscription", () => {
     const next = stay({ ...second, from: 320, releaseStarted: 400 });
     expect(fairness(runOf([...first, ...next]))).toHaveLength(1);
   });
 
-  test("does not count who came before", () => {
+  test("allows an earlier attempt to get the lock first", () => {
     expect(fairness(runOf([...waiter, ...stay({ ...second, from: 109, releaseStarted: 400 })]))).toEqual([]);
   });
 
-  test("allows a process that hands the lock on a few holds more", () => {
+  test("allows a few extra holds for a process that uses hand-offs", () => {
     const later = (count: number) =>
       Array.from({ length: count }, (_, n) => {
         const from = 200 + 50 * n;

@@ -3,18 +3,18 @@ import { ghosts } from "../../src/checkers/ghosts.js";
 import { fault, stay, story, runOf } from "../history/story.js";
 import { first } from "./example-holds.js";
 
-test("a ghost is seen to hold long after its process was killed, not within its ttl", () => {
+test("reports a hold that is listed long after its process was killed, but not within its ttl", () => {
   const seen = (asked: number) => story([asked, "monitor", { op: "seen", hold: "a1", key: "k", asked }]);
   const events = [...stay(first), ...story([300, "a", { op: "end", how: "killed" }])];
   expect(ghosts(runOf([...events, ...seen(1_600)]))).toEqual([]);
   expect(ghosts(runOf([...events, ...seen(1_800)]))).toHaveLength(1);
   expect(ghosts(runOf([...stay({ ...first, releaseStarted: 200 }), ...seen(1_800)]))).toEqual([]);
-  // The request may have put it in the queue without its knowledge. Then it is granted late, but holds no longer than others.
+  // A request in flight may have queued the attempt. It is then granted late, but lasts no longer than other holds.
   expect(ghosts(runOf([...events, ...seen(1_600), ...seen(2_100)]))).toEqual([]);
   expect(ghosts(runOf([...events, ...seen(1_600), ...seen(2_300)]))).toHaveLength(1);
 });
 
-test("a ghost is none while its session does not age for want of a leader, and for as long as it takes from then on", () => {
+test("allows extra time while sessions cannot expire because there is no leader", () => {
   const seen = story([3_000, "monitor", { op: "seen", hold: "a1", key: "k", asked: 3_000 }]);
   const events = [...stay(first), ...story([300, "a", { op: "end", how: "killed" }]), ...seen];
   const judge = (healed: number) =>
@@ -23,7 +23,7 @@ test("a ghost is none while its session does not age for want of a leader, and f
   expect(judge(1_500)).toHaveLength(1);
 });
 
-test("a ghost of a process that lives is none while the backend does not answer it", () => {
+test("allows extra time while a live process cannot reach the backend", () => {
   const seen = story([3_000, "monitor", { op: "seen", hold: "a1", key: "k", asked: 3_000 }]);
   const events = [
     ...stay(first),
@@ -36,7 +36,7 @@ test("a ghost of a process that lives is none while the backend does not answer 
   expect(ghosts(runOf([...events, ...trouble(1_500, "a"), ...trouble(1_800, "b")]))).toHaveLength(1);
 });
 
-test("a ghost is none where a lock lives by a connection, and the last token is shown for whoever has it", () => {
+test("ignores backends whose locks end with their connection", () => {
   const events = [
     ...stay({ ...first, releaseStarted: 200 }),
     ...story([210, "a", { op: "release", phase: "ok", hold: "a1", key: "k" }]),

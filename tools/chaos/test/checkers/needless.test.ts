@@ -2,19 +2,19 @@ import { describe, expect, test } from "vitest";
 import { needless } from "../../src/checkers/needless.js";
 import { fault, stay, story, runOf } from "../history/story.js";
 
-describe("a needless loss", () => {
+describe("needless", () => {
   const lost = { hold: "a1", token: 1, from: 5_000, until: 5_300, lossToldAt: 5_396 };
   const look = (asked: number, ts: number) => story([ts, "monitor", { op: "look", asked }]);
   const looked = look(5_200, 5_210);
   const judge = (events: ReturnType<typeof story>, terms: Parameters<typeof runOf>[1] = {}) =>
     needless(runOf(events, { sparingHolds: ["answers-slow"], ...terms }));
 
-  test("is that of a hold that was renewed, and nothing happened", () => {
+  test("reports an automatically renewed hold that was lost without a fault", () => {
     expect(judge([...stay(lost), ...looked])).toMatchObject([{ holds: ["a1"], announced: false }]);
     expect(judge([...stay({ ...lost, renews: false }), ...looked])).toEqual([]);
   });
 
-  test("is that of a hold that was lost before it could be used", () => {
+  test("reports a hold that was lost before its first use", () => {
     const terms = { key: "k", mode: "exclusive", limit: 1, alone: true, renews: true, waitTimeout: 0 } as const;
     const unused = story(
       [5_000, "a", { op: "acquire", phase: "invoke", hold: "a1", ...terms }],
@@ -24,7 +24,7 @@ describe("a needless loss", () => {
     expect(judge([...unused, ...looked])).toHaveLength(1);
   });
 
-  test("is none near a fault, unless that one spares holds", () => {
+  test("ignores a loss shortly after a fault, unless that fault must keep holds", () => {
     const events = [...stay(lost), ...looked];
     expect(judge([...events, ...fault("link-frozen", 5_100, 5_200)])).toEqual([]);
     expect(judge([...events, ...fault("link-frozen", 3_900, 4_000)])).toEqual([]);
@@ -33,7 +33,7 @@ describe("a needless loss", () => {
     expect(judge([...events, ...fault("answers-slow", 4_900, 5_500), ...fault("x", 5_300, 5_310, 2)])).toEqual([]);
   });
 
-  test("is none where its process, the links or the server stood still for more than a tenth of the ttl, or nobody knows", () => {
+  test("ignores a loss after a stall of more than a tenth of the ttl, or without a recent poll of the server", () => {
     const stall = (proc: string, ms: number) => story([5_300 + ms, proc, { op: "stall", from: 5_300 }]);
     const events = stay(lost);
     for (const proc of ["a", "nemesis"]) {
@@ -46,7 +46,7 @@ describe("a needless loss", () => {
     expect(judge([...events, ...look(4_500, 4_510)])).toEqual([]);
   });
 
-  test("is not asked for where sessions and connections keep locks alive", () => {
+  test("ignores backends whose locks end with their session", () => {
     const guarantees = { order: "none", fencing: "always", alive: "session" } as const;
     expect(judge([...stay(lost), ...looked], { guarantees })).toEqual([]);
   });

@@ -5,13 +5,13 @@ import { fault, stay, story, runOf } from "../history/story.js";
 import { first, second } from "./example-holds.js";
 
 describe("overlap", () => {
-  test("is two writers at the same time", () => {
+  test("reports two simultaneous writers", () => {
     expect(overlap(runOf([...stay(first), ...stay(second)]))).toMatchObject([
       { holds: ["b1", "a1"], announced: false },
     ]);
   });
 
-  test("ends with the signal, the deadline, the beginning of the release and the end of the process", () => {
+  test("ends a hold at its signal, its deadline, the start of its release or the death of its process", () => {
     const ended = [
       stay({ ...first, lossToldAt: 250 }),
       stay({ ...first, until: 299 }),
@@ -21,20 +21,20 @@ describe("overlap", () => {
     for (const before of ended) expect(overlap(runOf([...before, ...stay(second)]))).toEqual([]);
   });
 
-  test("is not readers among themselves, but a reader and a writer", () => {
+  test("allows two readers, but reports a reader and a writer", () => {
     const reader = stay({ ...first, mode: "shared" });
     expect(overlap(runOf([...reader, ...stay({ ...second, mode: "shared" })]))).toEqual([]);
     expect(overlap(runOf([...reader, ...stay(second)]))).toHaveLength(1);
   });
 
-  test("is one permit too many", () => {
+  test("reports one permit too many", () => {
     const permit = (hold: string, from: number) => stay({ hold, token: from, from, until: 900, limit: 3 });
     const three = [...permit("a1", 100), ...permit("b1", 101), ...permit("c1", 102)];
     expect(overlap(runOf(three))).toEqual([]);
     expect(overlap(runOf([...three, ...permit("d1", 103)]))).toHaveLength(1);
   });
 
-  test("is announced where the backend may have forgotten the first hold, and only there", () => {
+  test("marks an overlap as allowed only if the backend may have forgotten the first hold", () => {
     const events = [...stay(first), ...stay(second)];
     const forgetting = ["flushall"];
     expect(overlap(runOf([...events, ...fault("flushall", 250, 260)], { forgetting }))).toMatchObject([
@@ -49,7 +49,7 @@ describe("overlap", () => {
   });
 });
 
-test("a lock that lived by a connection that was cut may pass on while the news travels, and no longer", () => {
+test("after a cut connection, an overlap is allowed only for the short time that the holder needs to notice", () => {
   const judge = (toldAt: number, alive: "connection" | "lease", cut = "link-cut", stall = 0) => {
     const loser = { hold: "a1", token: 1, from: 100, until: 800, lossToldAt: toldAt };
     const events = [...stay(loser), ...stay(second), ...fault(cut, 280, 290)];
@@ -66,7 +66,7 @@ test("a lock that lived by a connection that was cut may pass on while the news 
   expect(judge(390, "connection", "link-slow")).toEqual([false, false]);
 });
 
-test("a fault that ends connections when it is healed excuses nothing before that", () => {
+test("a fault that closes connections when it is healed excuses no earlier overlap", () => {
   const judge = (healed: number) => {
     const loser = { hold: "a1", token: 1, from: 100, until: 800, lossToldAt: 350 };
     const events = [...stay(loser), ...stay(second), ...fault("replies-dropped", 200, healed)];

@@ -20,13 +20,13 @@ describe("recovery", () => {
     },
   ]);
 
-  test("takes too long", () => {
+  test("reports a grant that comes too late after a fault", () => {
     const events = [...waits, ...fault("server-killed", 50, 100), ...stay({ ...second, from: 1_200, until: 1_300 })];
     expect(recovery(runOf(events))).toMatchObject([{ at: 100 }]);
     expect(recovery(runOf(events, { recovery: 2_000 }))).toEqual([]);
   });
 
-  test("does not count the time in which the machine stood still", () => {
+  test("does not count stalls of the machine", () => {
     const late = stay({ ...second, from: 1_500, until: 1_600 });
     const stall = (from: number, to: number) => story([to, "nemesis", { op: "stall", from }]);
     const events = [...waits, ...fault("server-killed", 50, 100), ...late];
@@ -34,7 +34,7 @@ describe("recovery", () => {
     expect(recovery(runOf([...events, ...stall(0, 300), ...stall(1_450, 2_000)]))).toMatchObject([{ at: 100 }]);
   });
 
-  test("is asked for where the next fault leaves time for it", () => {
+  test("checks a fault only if the next one leaves enough time to recover", () => {
     const next = (begun: number) => fault("server-killed", begun, begun + 100, 2);
     const late = stay({ ...second, from: 9_000, until: 9_100 });
     const events = [...waits, ...fault("server-killed", 50, 100), ...late];
@@ -47,7 +47,7 @@ describe("recovery", () => {
     expect(recovery(runOf([...events, ...nothing]))).toMatchObject([{ at: 100 }]);
   });
 
-  test("takes too long when nobody gets it any more", () => {
+  test("reports a key that is never granted again", () => {
     const givesUp = (at: number) =>
       story([at, "a", { op: "acquire", phase: "fail", hold: "a0", key: "k", why: "late" }]);
     const events = [...waits, ...fault("server-killed", 50, 100)];

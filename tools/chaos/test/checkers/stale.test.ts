@@ -8,18 +8,18 @@ describe("stale writes", () => {
   const take = (ts: number, hold: string, register: "fenced" | "unfenced") =>
     story([ts, "registers", { op: "take", register, hold, key: "k", token: "7" }]);
 
-  test("are those of a former holder after a later one's, whatever their tokens", () => {
+  test("include a former holder's write after a later holder's, regardless of their tokens", () => {
     const events = [...holds, ...take(310, "b1", "fenced"), ...take(320, "a1", "fenced")];
     expect(stale(runOf(events))).toMatchObject([{ holds: ["b1", "a1"] }]);
   });
 
-  test("are counted for each register by itself", () => {
+  test("are counted separately for each register", () => {
     const events = [...holds, ...take(310, "b1", "unfenced"), ...take(320, "a1", "unfenced")];
     expect(stale(runOf(events))).toEqual([]);
     expect(staleWrites(runOf(events), "unfenced")).toHaveLength(1);
   });
 
-  test("are not those before the later holder's first", () => {
+  test("do not include a write before the later holder's first write", () => {
     const events = [...holds, ...take(310, "a1", "fenced"), ...take(320, "b1", "fenced")];
     expect(stale(runOf(events))).toEqual([]);
   });

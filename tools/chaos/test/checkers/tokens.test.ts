@@ -4,7 +4,7 @@ import { fault, stay, story, runOf } from "../history/story.js";
 import { first, second, asks } from "./example-holds.js";
 
 describe("tokens", () => {
-  test("do not grow", () => {
+  test("are reported if they do not increase", () => {
     for (const token of [1, 0]) {
       expect(tokens(runOf([...stay({ ...first, releaseStarted: 200 }), ...stay({ ...second, token })]))).toHaveLength(
         1,
@@ -12,7 +12,7 @@ describe("tokens", () => {
     }
   });
 
-  test("of a hold that was forgotten before it looked are announced, unless it asked when the next one held", () => {
+  test("may be lower for a hold that was forgotten before its first check, unless it started after the next grant", () => {
     const late = (asked: number) =>
       story(
         asks(asked, 9),
@@ -30,7 +30,7 @@ describe("tokens", () => {
     expect(judge(98, [])).toMatchObject([{ announced: false }]);
   });
 
-  test("may come again when data were lost in between and the clock was moved, and only then", () => {
+  test("may repeat only if data was lost in between and the clock was moved", () => {
     const again = [...stay({ ...first, releaseStarted: 200 }), ...stay({ ...second, token: 1 })];
     const judge = (events: ReturnType<typeof fault>) =>
       tokens(runOf([...again, ...events], { losingTokens: ["wiped"], movingClock: ["clock"] })).map(
@@ -43,7 +43,7 @@ describe("tokens", () => {
     expect(judge([...moved, ...fault("wiped", 40, 50, 2)])).toEqual([false]);
   });
 
-  test("that a process handed on may be from before the loss of data, for as long as its lease lasts", () => {
+  test("from a hand-off may predate the data loss by up to one lease", () => {
     const again = [...stay({ ...first, token: 9, releaseStarted: 200 }), ...stay(second)];
     const events = [...again, ...fault("clock", 20, 30), ...fault("wiped", 40, 50, 2)];
     const terms = { losingTokens: ["wiped"], movingClock: ["clock"], localHandoffs: 4 };
@@ -53,19 +53,19 @@ describe("tokens", () => {
     };
     expect(after("a0", 8, 400)).toEqual([true]);
     expect(after("a0", 8, 10)).toEqual([false]);
-    // The backend gave the token itself.
+    // In these cases there was no hand-off, so the token came from the backend.
     expect(after("c0", 8, 400)).toEqual([false]);
     expect(after("a0", 7, 400)).toEqual([false]);
     expect(after("a0", 8, 400, 90)).toEqual([false]);
   });
 
-  test("are not ordered among readers, but differ", () => {
+  test("are unordered among readers, but must be unique", () => {
     const reader = (hold: string, token: number) => stay({ ...first, hold, token, mode: "shared" });
     expect(tokens(runOf([...reader("a1", 5), ...reader("b1", 4)]))).toEqual([]);
     expect(tokens(runOf([...reader("a1", 5), ...reader("b1", 5)]))).toHaveLength(1);
   });
 
-  test("of a writer exceed those of all readers before it, and readers exceed the last writer", () => {
+  test("of a writer exceed those of all earlier readers, and those of readers exceed the last writer's", () => {
     const reader = stay({ ...first, token: 9, mode: "shared", releaseStarted: 200 });
     expect(tokens(runOf([...reader, ...stay({ ...second, token: 8 })]))).toHaveLength(1);
     const writer = stay({ ...first, token: 9, releaseStarted: 200 });

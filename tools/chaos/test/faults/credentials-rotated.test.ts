@@ -20,7 +20,7 @@ async function start() {
 }
 
 describe.runIf(isSelected("redis"))("credentials-rotated", () => {
-  test("lets in who reads the file by then, and nobody with the password of before", async () => {
+  test("accepts a client that rereads the file, and rejects one with the old password", async () => {
     const { redis, file } = await start();
     const url = application.url(redis.url);
     const [reader, other] = await Promise.all([
@@ -35,7 +35,7 @@ describe.runIf(isSelected("redis"))("credentials-rotated", () => {
     await reader.withLock("k", () => {});
   });
 
-  test("took no effect when nobody had logged in meanwhile", async () => {
+  test("has no effect if no client logs in during the fault", async () => {
     const { redis, file } = await start();
     const heal = await redisRotation([redis.client], file).strike(scene);
     expect(await heal?.()).toBe(false);

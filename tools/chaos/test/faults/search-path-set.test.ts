@@ -13,7 +13,7 @@ afterEach(async () => {
 });
 
 describe.runIf(isSelected("postgres") && isSelected("pgbouncer"))("search-path-set", () => {
-  test("leaves its path to whoever has the sessions next, and takes effect when that is one of ours", async () => {
+  test("leaves its search path to the next client, and has an effect if that client is dlock", async () => {
     postgres = await startPostgres();
     pooler = await startPgbouncer(postgres, { default_pool_size: "8" });
     const fault = searchPathSet(pooler.url, postgres);

@@ -14,7 +14,7 @@ afterEach(async () => {
   await redis.stop();
 });
 
-/** A client of the application that reconnects when its connection ends, as drivers do, without selecting its database. */
+/** Creates a client that reconnects automatically, and continues even if it cannot select its database. */
 function connect(): StartedRedis["client"] {
   const client = redis.client.duplicate({
     username: application.user,
@@ -33,7 +33,7 @@ async function databases(): Promise<readonly string[]> {
 }
 
 describe.runIf(isSelected("redis"))("select-denied", () => {
-  test("ends half of the connections, which come back in another database", async () => {
+  test("closes half of the connections, which reconnect to the wrong database", async () => {
     redis = await startRedis(application.config);
     await Promise.all([connect(), connect(), connect(), connect()].map((client) => client.connect()));
     const heal = await selectDenied([redis.client], application.user).strike(scene);
@@ -42,13 +42,13 @@ describe.runIf(isSelected("redis"))("select-denied", () => {
     await expect.poll(databases).toEqual(["3", "3", "3", "3"]);
   });
 
-  test("took no effect when nobody came back meanwhile", async () => {
+  test("has no effect if no client reconnects during the fault", async () => {
     redis = await startRedis(application.config);
     const heal = await selectDenied([redis.client], application.user).strike(scene);
     expect(await heal?.()).toBe(false);
   });
 
-  test("finds its user after a start without data", async () => {
+  test("keeps the application's user after a restart without data", async () => {
     redis = await startRedis(application.config);
     await redis.server.restart({ keepData: false });
     await connect().connect();

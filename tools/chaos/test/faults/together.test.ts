@@ -18,7 +18,7 @@ function noting(name: string, log: string[], heals?: unknown): Fault {
   };
 }
 
-test("both are in effect until both are healed", async () => {
+test("injects both faults, and heals them in reverse order", async () => {
   const log: string[] = [];
   const both = together(noting("a", log), noting("b", log));
   const heal = await both.strike(scene);
@@ -27,7 +27,7 @@ test("both are in effect until both are healed", async () => {
   expect(log).toEqual(["a strikes", "b strikes", "b heals", "a heals"]);
 });
 
-test("one that hits nothing makes a miss of both", async () => {
+test("a pair has no effect if either fault has none", async () => {
   const pairs: readonly (readonly [Fault, Fault])[] = [
     [noting("a", [], false), noting("b", [])],
     [noting("a", []), noting("b", [], false)],
@@ -36,7 +36,7 @@ test("one that hits nothing makes a miss of both", async () => {
   for (const pair of pairs) expect(await (await together(...pair).strike(scene))?.()).toBe(false);
 });
 
-test("one that cannot be healed at once does not keep the other from it, which is healed once", async () => {
+test("if healing one fault fails, the other is still healed, and only once", async () => {
   const log: string[] = [];
   let failures = 0;
   const stubborn: Fault = {
@@ -52,14 +52,14 @@ test("one that cannot be healed at once does not keep the other from it, which i
   expect(log).toEqual(["a strikes", "a heals", "b heals"]);
 });
 
-test("when the second fails the first does not stay", async () => {
+test("heals the first fault if injecting the second fails", async () => {
   const log: string[] = [];
   const failing: Fault = { name: "b", strike: () => Promise.reject(new Error("no effect")) };
   await expect(together(noting("a", log), failing).strike(scene)).rejects.toThrow("no effect");
   expect(log).toEqual(["a strikes", "a heals"]);
 });
 
-test("of pairs, what is excused is no part", async () => {
+test("random pairs leave out server faults that excuse violations", async () => {
   const log: string[] = [];
   const [pair] = twoAtOnce([noting("a", log)], [{ ...noting("b", log), forgets: true }, noting("c", log)]);
   for (let n = 0; n < 9; n++) await pair?.strike(scene);

@@ -18,7 +18,7 @@ async function start(name?: string): Promise<void> {
   await database.query("create table dlock_leases (id int)");
 }
 
-/** Writes to the table until it is disposed of. Its session may be ended before. */
+/** Writes to the table until it is disposed of, or until its session is terminated. */
 async function write(): Promise<AsyncDisposable> {
   const client = await createConnection(database.url.replace(/^mariadb:/, "mysql:"));
   let over = false;
@@ -33,13 +33,13 @@ async function write(): Promise<AsyncDisposable> {
   return { [Symbol.asyncDispose]: stop };
 }
 
-/** Reads in one statement the server's time in ms since 1970, and by how many hours its local time is ahead of UTC. */
+/** Reads the server's time in milliseconds and its UTC offset in hours, in one statement. */
 async function look(): Promise<{ readonly at: number; readonly ahead: number }> {
   const [row] = await database.query(`${clock}, timestampdiff(second, utc_timestamp(), now()) / 3600 as ahead`);
   return { at: Number(row?.["ms"]), ahead: Number(row?.["ahead"]) };
 }
 
-/** Repeats the fault until it takes effect: a machine that stands still may keep the writer from writing. */
+/** Retries the fault until it takes effect, because a stalled machine may keep the writer from writing. */
 async function isEffective(fault: Fault | undefined): Promise<boolean> {
   for (let strikes = 0; strikes < 4; strikes++) if (await (await fault?.strike(scene))?.()) return true;
   return false;
@@ -47,44 +47,48 @@ async function isEffective(fault: Fault | undefined): Promise<boolean> {
 
 afterAll(() => zone.remove());
 
-// In a container there is no clock that can be moved, and no time zone of ours.
-describe.runIf(isSelected("mariadb") && process.platform === "linux")("a zone that changes", () => {
+// In a container, the clock cannot be moved and the generated time zone does not exist.
+describe.runIf(isSelected("mariadb") && process.platform === "linux")("a server in a ChangingZone", () => {
   beforeAll(() => start(zone.name));
   afterAll(() => database.stop());
 
-  test.concurrent("has an autumn and a spring again and again, when it says", async () => {
+  test.concurrent("switches daylight saving time repeatedly, at the predicted times", async () => {
     const changes: number[] = [];
     for (let last = 0; changes.length < 3;) {
       const { at, ahead } = await look();
       const now = at + 0.001;
       const isSummer = zone.next("summer-time-ends", now) < zone.next("summer-time-begins", now);
       expect(ahead, `at ${at}`).toBe(isSummer ? 2 : 1);
-      if (ahead !== last) changes.push((last = ahead));
+      if (ahead !== last) changes.push(ahead);
+      last = ahead;
       await sleep(10);
     }
     expect(new Set(changes)).toEqual(new Set([1, 2]));
   });
 
-  test.concurrent("catches statements under way, and sees whether there were any", async () => {
+  test.concurrent("the fault has an effect only if it blocks a statement", async () => {
     const [ends, begins] = changeFaults({ database, tables, clock }, zone);
     expect(await (await ends?.strike(scene))?.()).toBe(false);
     await using _writer = await write();
-    for (const one of [begins, ends]) expect(await isEffective(one)).toBe(true);
-    // The tables are not locked any more.
+    for (const fault of [begins, ends]) expect(await isEffective(fault)).toBe(true);
+    // The tables must be unlocked again.
     await database.query("insert into dlock_leases values (1)");
   });
 });
 
-describe.runIf(isSelected("mariadb"))("of a server with another zone", () => {
+describe.runIf(isSelected("mariadb"))("a server in a fixed time zone", () => {
   beforeAll(() => start(process.platform === "linux" ? "Asia/Kolkata" : undefined));
   afterAll(() => database.stop());
 
-  test.runIf(process.platform === "linux")("the changes have to be its own, or nothing happens to it", async () => {
-    const [ends] = changeFaults({ database, tables, clock }, zone);
-    await expect(ends?.strike(scene)).rejects.toThrow("the clock did not change");
-  });
+  test.runIf(process.platform === "linux")(
+    "a daylight saving fault fails, because the local time does not change",
+    async () => {
+      const [ends] = changeFaults({ database, tables, clock }, zone);
+      await expect(ends?.strike(scene)).rejects.toThrow("local time did not change");
+    },
+  );
 
-  test("zone-changed gives new sessions another one, ends some, and puts the old one back", async () => {
+  test("zone-changed sets another zone, terminates some sessions, and restores the old zone", async () => {
     await using _writer = await write();
     const strike = (ends: boolean) => {
       const random = Object.assign(new Random(1), { chance: () => ends });

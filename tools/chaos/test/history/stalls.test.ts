@@ -19,25 +19,25 @@ function watching(isUrgent: () => boolean) {
   return { stalls, watch };
 }
 
-/** Lets the next look happen at this time. */
+/** Runs the next check at this time. */
 function lookAt(ms: number): void {
   time = ms;
   vi.advanceTimersToNextTimer();
 }
 
-test("while it is urgent, a stall counts from the last look", () => {
+test("in urgent mode, a stall counts from the last check", () => {
   const { stalls } = watching(() => true);
   for (const ms of [3, 10, 18]) lookAt(ms);
   expect(stalls).toEqual([[10, 18]]);
 });
 
-test("otherwise the pause between two looks is no part of a stall", () => {
+test("otherwise, the interval between two checks does not count as a stall", () => {
   const { stalls } = watching(() => false);
   for (const ms of [25, 54, 154]) lookAt(ms);
   expect(stalls).toEqual([[76, 154]]);
 });
 
-test("what becomes urgent during a pause is watched from then on", () => {
+test("an explicit check switches to urgent mode immediately", () => {
   let isUrgent = false;
   const { stalls, watch } = watching(() => isUrgent);
   [time, isUrgent] = [5, true];

@@ -5,7 +5,7 @@ type Said = Event extends infer One ? (One extends Event ? Omit<One, "proc" | "t
 
 export type Line = readonly [ts: number, proc: string, said: Said];
 
-/** A made-up history: the events of each process, with their times in ms. */
+/** Builds a history from events, each with its time in milliseconds and its process. */
 export function story(...lines: readonly Line[]): readonly Event[] {
   return lines.map(([ts, proc, said]) => ({ ts, proc, ...said }) as Event);
 }
@@ -16,9 +16,9 @@ interface Stay {
   readonly hold: string;
   readonly token: number;
   readonly from: number;
-  /** Time until which the hold claims to be certain. */
+  /** The time until which the holder considers the hold certain. */
   readonly until: number;
-  /** Time at which the holder starts to release, if it does. */
+  /** When the holder starts to release the lock, if it does. */
   readonly releaseStarted?: number;
   readonly lossToldAt?: number;
   readonly mode?: "exclusive" | "shared";
@@ -26,7 +26,7 @@ interface Stay {
   readonly renews?: boolean;
 }
 
-/** The events of one hold from its attempt to its end. The first letter of its name is its process. */
+/** Returns the events of one hold, from its attempt to its end. The first letter of its name is its process. */
 export function stay({
   hold,
   token,

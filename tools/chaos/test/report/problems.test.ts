@@ -6,29 +6,29 @@ import { summary } from "../run/summary.js";
 const controls = checkerNames.map((name) => ({ defect: "one-token" as const, noticed: [name] }));
 const minimum = { sections: 2_000, faults: 20 };
 
-test("a run whose checkers notice what is broken, and whose pauses do harm, is beyond doubt", () => {
+test("a run has no problems if the checkers catch the defects and pauses cause stale writes", () => {
   const summaries = [summary({ fault: "holder-paused", unfenced: 1 }), summary({ fault: "none", unfenced: 0 })];
   expect(reportProblems(summaries, controls)).toEqual([]);
 });
 
-test("a checker that finds nothing in anything broken is blind, and a defect may go unnoticed", () => {
+test("a checker that catches no defect is reported, and so is a defect that no checker catches", () => {
   const some = controls.map(({ defect, noticed }) => ({
     defect,
     noticed: noticed.filter((name) => name !== "loss-notice"),
   }));
   expect(reportProblems([], some)).toEqual([
-    "loss-notice finds nothing where something is broken on purpose",
-    "one-token goes unnoticed",
+    "the loss-notice checker caught none of the deliberate defects",
+    "no checker caught the defect one-token",
   ]);
 });
 
-test("pauses that do the unfenced register no harm prove nothing", () => {
+test("pauses that cause no stale write to the unfenced register are reported", () => {
   expect(reportProblems([summary({ fault: "holder-paused", unfenced: 0 })], controls)).toEqual([
-    "redis: the unfenced register shows no harm when holders are paused",
+    "redis: paused holders caused no stale write to the unfenced register",
   ]);
 });
 
-test("a cell that is not full is named", () => {
+test("a cell below its minimum is reported", () => {
   expect(belowMinimum([summary({}), summary({ fault: "none", effective: 0 })], minimum)).toEqual([]);
   expect(belowMinimum([summary({ sections: 1_999 }), summary({ effective: 19 })], minimum)).toEqual([
     "redis × link-cut: only 1999 sections",

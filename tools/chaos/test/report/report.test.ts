@@ -12,26 +12,32 @@ const run = { summaries, controls: [], sections: 2_000, faults: 20, seed: 1, com
 
 test("the page names its commit, and has one row for all setups of a server", () => {
   const page = pageOf({ ...run, setups: ["redis", "redis-quorum"] });
-  expect(page).toContain("of the commit `bbbbbbbb`");
-  expect(page).toContain("Cells of earlier builds, at most 5 commits of the packages away: 1.");
-  expect(page).toContain("do not announce: 1.");
-  expect(page).toContain("| redis | 2 | 4 000 | 40 | `flushall` 5 |");
-  expect(page).not.toContain("have not run");
+  expect(page).toContain("at commit `bbbbbbbb`");
+  expect(page).toContain("Of the 2 cells, 1 ran on earlier builds, whose packages were at most 5 commits behind.");
+  expect(page).toContain("found 1 violations that the guarantees forbid.");
+  expect(page).toContain("| redis | 2 | 4,000 | 40 | `flushall` 5 |");
+  expect(page).not.toContain("do not include");
 });
 
-test("it names the setups that have no cell", () => {
-  expect(pageOf({ ...run, setups: ["sqlite", "redis", "mariadb"] })).toContain("have not run:** `mariadb`, `sqlite`.");
+test("the page names the setups without results, and which of them the short run covers", () => {
+  const page = pageOf({ ...run, setups: ["sqlite-tickets", "redis", "mariadb"] });
+  expect(page).toContain("do not include these setups:** `mariadb`, `sqlite-tickets`.");
+  expect(page).toContain("run in CI covers `mariadb`.");
 });
 
-test("each row of the data has the commit of its cell", () => {
+test("the page has the section about the simulation", () => {
+  expect(pageOf({ ...run, setups: [] })).toContain("## Deterministic simulation");
+});
+
+test("each CSV row has the commit of its cell", () => {
   expect(cellsAsCsv(summaries)).toMatch(/^backend,fault,commit,.*\nredis,flushall,aaaaaaaa,.*\n.*,bbbbbbbb,/);
 });
 
-test("the rows give the summaries back, with announced violations and others", () => {
+test("summaries survive a round trip through CSV, with allowed and forbidden violations", () => {
   const cells = [
     summary({ fault: "link-cut,flushall", begun: 1_700_000_000_123, noticeAfter: 0, recoveredAfter: 0 }),
     summary({ violations: { overlap: 4, "loss-notice": 1 }, announced: 3, announcedBy: { overlap: 3 } }),
   ];
   expect(cellsFromCsv(cellsAsCsv(cells))).toEqual(cells);
-  expect(() => cellsFromCsv("backend,fault\nredis,none\n")).toThrow("other columns");
+  expect(() => cellsFromCsv("backend,fault\nredis,none\n")).toThrow("different columns");
 });

@@ -3,7 +3,7 @@ import { isWhole, sumOf, summaryOf } from "../../src/run/cell-summary.js";
 import { fault, story, runOf } from "../history/story.js";
 import { summary } from "./summary.js";
 
-test("rounds of one cell are added up, their worst times are kept", () => {
+test("combining campaigns adds up their counts and keeps their worst times", () => {
   const one = summary({
     violations: { overlap: 2, "loss-notice": 1 },
     announced: 2,
@@ -27,12 +27,12 @@ test("rounds of one cell are added up, their worst times are kept", () => {
   });
 });
 
-test("only what the guarantees announce leaves a cell whole", () => {
+test("a cell passes only if the guarantees allow all its violations", () => {
   expect(isWhole(summary({ violations: { overlap: 2 }, announced: 2 }))).toBe(true);
   expect(isWhole(summary({ violations: { overlap: 2, stale: 1 }, announced: 2 }))).toBe(false);
 });
 
-test("a fault that hit nothing is injected, and took no effect", () => {
+test("a fault without an effect counts as injected, but not as effective", () => {
   const about = { backend: "redis", fault: "link-cut", commit: "0123abcd", begun: 0 };
   const ended = story([160, "nemesis", { op: "fault", phase: "healed", id: 1, fault: "link-cut", missed: true }]);
   const missed = [...fault("link-cut", 100, 160).filter((event) => event.ts < 160), ...ended];

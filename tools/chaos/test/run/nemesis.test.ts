@@ -8,7 +8,7 @@ import type { WorkerPool } from "../../src/workers/worker-pool.js";
 
 const recovery = 500;
 
-// Time passes only where the nemesis waits.
+// Time advances only while the nemesis sleeps.
 vi.mock("node:timers/promises", () => ({
   setTimeout: (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms)),
 }));
@@ -20,7 +20,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-/** Returns the ms between the end of each effective fault and the beginning of the next one. */
+/** Returns the milliseconds between the end of each injected fault and the start of the next. */
 async function gaps(strike: Fault["strike"], faults: number): Promise<readonly number[]> {
   const events: Event[] = [];
   const environment = { ttl: 1, recovery } as Environment;
@@ -37,20 +37,20 @@ async function gaps(strike: Fault["strike"], faults: number): Promise<readonly n
   );
 }
 
-test("after every seventh fault there is time to recover", async () => {
+test("pauses for recovery after every seventh fault", async () => {
   const found = await gaps(async () => async () => {}, 16);
   const calm = found.flatMap((gap, at) => (gap >= recovery ? [at + 1] : []));
   expect(calm).toEqual([7, 14]);
 });
 
-test("faults that do not come about take none of it", async () => {
+test("faults without a target do not count towards the next pause", async () => {
   let strikes = 0;
   const found = await gaps(async () => (++strikes % 2 === 0 ? async () => {} : undefined), 16);
   const calm = found.flatMap((gap, at) => (gap >= recovery ? [at + 1] : []));
   expect(calm).toEqual([7, 14]);
 });
 
-test("no kind of fault comes again before all others have come", async () => {
+test("no kind of fault repeats before all others have occurred", async () => {
   const struck: string[] = [];
   const names = ["a", "b", "c", "d", "e", "f"];
   const faults = names.map((name): Fault => ({ name, strike: async () => async () => void struck.push(name) }));

@@ -10,7 +10,7 @@ import { adoptSummaries, folderFor, isDone, readSummaries, writeSummary } from "
 import { summary } from "./summary.js";
 
 const [home, root] = [process.cwd(), mkdtempSync(join(tmpdir(), "dlock-commits-"))];
-/** Seven commits of `packages/`, and then one of a page. */
+/** Seven commits to `packages/`, followed by one that changes only a page. */
 const commits: string[] = [];
 
 beforeAll(() => {
@@ -35,22 +35,22 @@ function isKept(what: Partial<CellSummary>): boolean {
   return isDone(root, "redis", "link-cut", { commit: commits[7]!, sections: 2_000, faults: 20 });
 }
 
-test("a resumed run keeps a cell that is five commits of the packages behind, and redoes one that is six behind", () => {
+test("a resumed run keeps a cell that is five commits behind, and repeats one that is six behind", () => {
   expect(isKept({ commit: commits[1]! })).toBe(true);
   expect(isKept({ commit: commits[0]! })).toBe(false);
 });
 
-test("it redoes a cell that had too little", () => {
+test("a resumed run repeats a cell that is below its minimum", () => {
   expect(isKept({ commit: commits[7]!, effective: 19 })).toBe(false);
 });
 
-test("a violation stays on its build, also after the commit of a page, and is looked for again on the next", () => {
+test("a failed cell is repeated only after the code has changed", () => {
   expect(isKept({ commit: commits[7]!, violations: { overlap: 1 } })).toBe(true);
   expect(isKept({ commit: commits[6]!, violations: { overlap: 1 } })).toBe(true);
   expect(isKept({ commit: commits[5]!, violations: { overlap: 1 } })).toBe(false);
 });
 
-test("of a cell that ran here and elsewhere the later one counts, but it hides no violation of the same build", () => {
+test("the later of a local and an imported cell counts, unless that would hide a violation on the same build", () => {
   const kept = (here: Partial<CellSummary>, there: Partial<CellSummary>) => {
     writeSummary(folderFor(root, "redis", "link-cut"), summary({ commit: commits[7]!, ...here }));
     adoptSummaries(root, [summary({ commit: commits[7]!, ...there })], commits[7]!);
@@ -65,7 +65,7 @@ test("of a cell that ran here and elsewhere the later one counts, but it hides n
   expect(kept({ begun: 1 }, { begun: 2, fault: "flushall", commit: commits[0]! })).toEqual([1]);
 });
 
-test("a report names the builds that are old, or were not committed", () => {
+test("a report names the builds that are old or uncommitted", () => {
   writeFileSync("packages/source", "changed");
   const builds = [commits[0]!, commits[1]!, currentCommit()];
   const problems = oldBuilds(

@@ -1,6 +1,6 @@
 import type { CellSummary } from "../../src/run/cell-summary.js";
 
-/** The summary of a cell with enough sections and no violation, except for the values in `what`. */
+/** Returns the summary of a passed cell that has reached its minimum, with the given overrides. */
 export function summary(what: Partial<CellSummary>): CellSummary {
   return {
     backend: "redis",

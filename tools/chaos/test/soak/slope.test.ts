@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { Sample } from "../../src/soak/sample.js";
 import { soakProblems } from "../../src/soak/slope.js";
 
-/** Sixty samples that scatter around a level, but for what `change` returns. */
+/** Returns sixty samples that scatter around a constant level, with the overrides that `change` returns. */
 function samples(change: (n: number, sample: Sample) => Partial<Sample> = () => ({})): readonly Sample[] {
   const random = new Random(1);
   return Array.from({ length: 60 }, (_, n) => {
@@ -13,23 +13,25 @@ function samples(change: (n: number, sample: Sample) => Partial<Sample> = () => 
   });
 }
 
-test("noise is no slope, and neither is what fills in the first third", () => {
+test("neither noise nor growth during the warm-up counts as a leak", () => {
   expect(soakProblems(samples(), false)).toEqual([]);
   const filling = samples((n) => ({ heap: 1e6 * Math.min(n, 20) }));
   expect(soakProblems(filling, false)).toEqual([]);
 });
 
-test("a slope shows through noise", () => {
+test("detects steady growth despite noise", () => {
   const leaking = samples((n, { stored }) => ({ stored: stored + n }));
   expect(soakProblems(leaking, false)).toEqual([expect.stringMatching(/^stored grew by/)]);
 });
 
-test("a control fails by each measure in which it does not grow", () => {
+test("a control fails for each measure that does not grow", () => {
   const leaking = samples((n) => ({ heap: 1e5 * n, handles: n, stored: n }));
-  expect(soakProblems(leaking, true)).toEqual([expect.stringMatching(/^a leak goes unnoticed: connections/)]);
+  expect(soakProblems(leaking, true)).toEqual([
+    expect.stringMatching(/^the deliberate leak was not detected: connections/),
+  ]);
 });
 
-test("a load that has stopped proves nothing", () => {
+test("fails if the load has stopped", () => {
   const stopped = samples((n) => ({ sections: Math.min(n, 45) }));
-  expect(soakProblems(stopped, false)).toEqual([expect.stringMatching(/^no lock was taken/)]);
+  expect(soakProblems(stopped, false)).toEqual([expect.stringMatching(/^no lock was acquired/)]);
 });

@@ -5,7 +5,7 @@ const listen = (): void => {};
 
 afterEach(() => void process.off("exit", listen));
 
-test("whoever listens no more has left nothing", async () => {
+test("a removed listener is not a leak", async () => {
   const { signal } = new AbortController();
   process.on("exit", listen);
   const listeners = await Listeners.of(signal);
@@ -14,13 +14,13 @@ test("whoever listens no more has left nothing", async () => {
   expect(listeners.left()).toBeUndefined();
 });
 
-test("one listener is seen, wherever it is, also when another one has gone", async () => {
+test("counts listeners on the signal and on the process separately", async () => {
   const { signal } = new AbortController();
   process.on("exit", listen);
   const listeners = await Listeners.of(signal);
   process.off("exit", listen);
   signal.addEventListener("abort", listen);
-  expect(listeners.left()).toMatch("1 listeners to a signal, -1 more to the process");
+  expect(listeners.left()).toMatch("1 listeners on the signal, -1 more on the process");
   signal.removeEventListener("abort", listen);
   expect(listeners.left()).toMatch("-1 more");
 });

@@ -25,11 +25,11 @@ export async function mongodbEnvironment(workers: number): Promise<Environment> 
   };
 }
 
-/** Starts a replica set of three members. Each fault of the primary lasts until another member has taken over. */
+/** Starts a replica set of three members. Each fault on the primary lasts until another member has taken over. */
 export async function replicaSetEnvironment(workers: number): Promise<Environment> {
   const set = await startMongoDBReplicaSet({ electionTimeoutMs });
   const clientLinks = await Promise.all(Array.from({ length: workers }, () => set.link()));
-  // Long enough that many holds outlive a failover, which then must not grant them again.
+  // The ttl is long enough for many holds to outlive a failover. The new primary must not grant those locks again.
   const ttl = 4_000;
   return {
     name: "mongodb-replica-set",
@@ -49,7 +49,7 @@ export async function replicaSetEnvironment(workers: number): Promise<Environmen
         await server.pause();
         return () => server.resume();
       }),
-      // The clients still reach the old primary, and what it accepts meanwhile is rolled back.
+      // The clients can still reach the old primary, and the writes that it accepts meanwhile are rolled back.
       primaryFault(set, "primary-partitioned", async (primary) => {
         const links = set.around(primary);
         links.freeze();
@@ -76,7 +76,8 @@ function primaryFault(
       return async () => {
         await heal();
         await set.settle();
-        // A new primary accepts writes before a majority follows it. The next fault would prolong the same outage.
+        // A new primary accepts writes before a majority replicates from it. Wait for a majority write, or the next
+        // fault would prolong the same outage.
         await set.client
           .db()
           .collection("probe")
@@ -87,7 +88,7 @@ function primaryFault(
 }
 
 function contentsOf(client: MongoDB["client"]): Pick<Environment, "residue" | "census"> {
-  // A document without a live entry stays by design, until the TTL index removes it.
+  // A document without a live queue entry remains by design, until the TTL index removes it.
   const liveKeys = (): Promise<string[]> =>
     client
       .db()

@@ -6,8 +6,8 @@ import { redisDrivers, untilListening } from "./redis-application.js";
 import { redisCensus, redisResidue } from "./redis-residue.js";
 
 /**
- * Starts three masters that share the slots, with one replica each. Clients learn the addresses of the nodes from the nodes themselves, so a
- * URL alone cannot lead them through links.
+ * Starts a cluster of three masters with one replica each. This setup has no links, because clients discover the
+ * addresses of the nodes from the cluster and would bypass a proxy.
  */
 export async function clusterEnvironment(workers: number): Promise<Environment> {
   const config = { "cluster-node-timeout": "1000", "cluster-require-full-coverage": "no" };
@@ -16,7 +16,7 @@ export async function clusterEnvironment(workers: number): Promise<Environment> 
   const one = async () => {
     const masters = await cluster.masters();
     const master = masters[next++ % masters.length];
-    if (!master) throw new Error("nobody serves");
+    if (!master) throw new Error("The cluster has no master.");
     return master;
   };
   const promoted: Fault = {
@@ -31,7 +31,7 @@ export async function clusterEnvironment(workers: number): Promise<Environment> 
       };
     },
   };
-  // The replica is not promoted, so acknowledged holds are kept.
+  // These faults do not promote the replica, so acknowledged holds must survive them.
   const standing = serverFaults(async () => (await one()).server).map((fault): Fault => ({
     ...fault,
     async strike(scene) {
@@ -45,7 +45,7 @@ export async function clusterEnvironment(workers: number): Promise<Environment> 
     drivers: redisDrivers,
     clientLinks: [],
     directEntry: { url: cluster.url },
-    // A promotion takes two to three seconds. A shorter hold would have ended by then.
+    // A failover takes two to three seconds, and holds must be able to outlive it.
     ttl: 4_000,
     timeScale: 1_200,
     recovery: 10_000,

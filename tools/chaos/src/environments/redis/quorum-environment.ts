@@ -15,7 +15,7 @@ export async function quorumEnvironment(workers: number): Promise<Environment> {
   const file = new PasswordFile(application.password);
   const clientLinks = await Promise.all(Array.from({ length: workers }, () => group.link()));
   let next = 0;
-  // Takes the servers in turn, so that only one is gone at a time.
+  // Pick the servers round-robin, so that only one is down at a time.
   const one = () => group.nodes[next++ % group.nodes.length] as (typeof group.nodes)[number];
   const majorityPaused: Fault = {
     name: "majority-paused",

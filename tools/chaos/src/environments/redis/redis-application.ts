@@ -1,18 +1,18 @@
 interface Application {
   readonly user: string;
   readonly database: number;
-  /** The databases in which locks may be found: that of the application, and the one in which they must not be. */
+  /** The databases to search for locks: the application's, and database 0, where a missed SELECT would put them. */
   readonly databases: readonly number[];
-  /** Configuration of the server. The user has all rights and exists again after every start. */
+  /** The server configuration. It recreates the user, with all permissions, after every restart. */
   readonly config: Readonly<Record<"user", readonly string[]>>;
   readonly password: string;
-  /** Returns the URL of one or several servers for the application, without the password. */
+  /** Adds the application's user and database to a URL, but not its password. */
   url(servers: string): string;
 }
 
 const [user, password, database] = ["app", "secret", 3];
 
-/** The user and the database of the workers. Both differ from those that a new connection has, so a forgotten login or SELECT shows. */
+/** The workers' user and database. Both differ from the defaults, so that a missed AUTH or SELECT is noticed. */
 export const application: Application = {
   user,
   password,
@@ -22,8 +22,10 @@ export const application: Application = {
   url: (servers) => `${servers.replace("://", `://${user}@`)}/${database}`,
 };
 
-/** The values of the option `driver`. */
+/** The values of the `driver` option. */
 export const redisDrivers: readonly string[] = ["ioredis", "node-redis"];
 
-/** Time in ms that a process needs, at most, to subscribe after its first wait. Before that, its claims get no place in the queue. */
+/**
+ * The longest time that a process needs to subscribe after its first wait. Until then, its claims get no queue entry.
+ */
 export const untilListening = 1_000;

@@ -28,19 +28,19 @@ export async function redisEnvironment(workers: number, clock: boolean): Promise
       return async () => holds > 0;
     },
   };
-  /** The server refuses all commands that need memory. */
+  /** The server rejects all commands that need memory. */
   const full: Fault = {
     name: "memory-full",
     async strike() {
       await redis.client.config("SET", "maxmemory", 1);
       const refusal: unknown = await redis.client.set("dlock-full", "").catch((error: unknown) => error);
-      if (!String(refusal).includes("OOM")) throw new Error("there is memory left");
+      if (!String(refusal).includes("OOM")) throw new Error("Redis still accepts writes despite maxmemory.");
       return async () => {
         await redis.client.config("SET", "maxmemory", 0);
       };
     },
   };
-  /** The server accepts fewer clients than it had. */
+  /** The server accepts fewer connections than it had before. */
   const short = slotsShort(async () => {
     const { connected_clients: count = "" } = await redis.info("clients");
     await redis.client.config("SET", "maxclients", Math.ceil(Number(count) * 0.75));

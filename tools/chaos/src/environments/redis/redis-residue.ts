@@ -6,8 +6,8 @@ interface AdminConnection {
 }
 
 /**
- * Resolves with all keys and client connections. Fence counters are left out, because they stay by design (at most one per slot), and so are
- * our own connection, replicas and sentinels.
+ * Lists all keys and client connections. It omits the fencing counters, which remain by design (at most one per slot),
+ * and the connections of this tool, of replicas and of sentinels.
  */
 export async function redisResidue(
   servers: readonly AdminConnection[],
@@ -24,7 +24,7 @@ export async function redisResidue(
   return (await Promise.all(looks)).flat();
 }
 
-/** Counts all connections, and all keys except the fence counters. */
+/** Counts all connections, and all keys except the fencing counters. */
 export async function redisCensus(
   servers: readonly AdminConnection[],
   databases: readonly number[] = [0],
@@ -34,7 +34,8 @@ export async function redisCensus(
   return { connections: clients.flatMap((list) => String(list).trim().split("\n")).length, stored: keys.flat().length };
 }
 
-// A SELECT inside a script applies only to that script. The note that a process may not publish stays by design until it expires.
+// A SELECT inside a script applies only to that script. The `silence` key records a publish failure, and remains by
+// design until it expires.
 const allKeys = `
 local keys = {}
 for _, database in ipairs(ARGV) do
@@ -45,7 +46,7 @@ for _, database in ipairs(ARGV) do
 end
 return keys`;
 
-/** Resolves with all keys of these databases except the fence counters. */
+/** Lists all keys in these databases except the fencing counters. */
 export async function locksIn(
   server: Pick<AdminConnection, "eval">,
   databases: readonly number[],
@@ -54,7 +55,6 @@ export async function locksIn(
   return keys.filter((key) => !isFence(key));
 }
 
-/** Fence counters stay by design. */
 function isFence(key: string): boolean {
   return key.endsWith("}\0dlock:fence");
 }

@@ -5,7 +5,10 @@ import type { Environment } from "../environment.js";
 import { redisDrivers, untilListening } from "./redis-application.js";
 import { redisCensus, redisResidue } from "./redis-residue.js";
 
-/** Starts a primary, its replica and a sentinel that promotes it. Clients learn the addresses from the sentinel, so there are no links. */
+/**
+ * Starts a primary, a replica and a sentinel. This setup has no links, because clients get the primary's address from
+ * the sentinel.
+ */
 export async function sentinelEnvironment(workers: number): Promise<Environment> {
   const redis = await startRedisSentinel();
   const promotion = (name: string, how: "kill" | "pause", behind: boolean): Fault => ({
@@ -26,7 +29,7 @@ export async function sentinelEnvironment(workers: number): Promise<Environment>
     drivers: redisDrivers,
     clientLinks: [],
     directEntry: { url: redis.url },
-    // A promotion takes two to three seconds. A shorter hold would have ended by then.
+    // A failover takes two to three seconds, and holds must be able to outlive it.
     ttl: 4_000,
     timeScale: 1_200,
     recovery: 10_000,

@@ -5,7 +5,10 @@ import type { LimitConnections } from "../../faults/slots-short.js";
 /** The lowest limit that MySQL and MariaDB accept. */
 const fewest = 10;
 
-/** Returns a function that ends half of the sessions and limits the number of connections. `most` is the limit that the server normally has. */
+/**
+ * Returns a function that terminates about half of the sessions and limits new connections. `maxConnections` is the
+ * server's normal limit.
+ */
 export function limitConnections(database: StartedDatabase, most: number): LimitConnections {
   return async (random) => {
     const sessions = await database.sessions();
@@ -14,7 +17,7 @@ export function limitConnections(database: StartedDatabase, most: number): Limit
       await database.query(`set global max_connections = ${Math.max(fewest, Math.ceil(sessions.length * 0.75))}`);
     }
     const ended = sessions.filter(() => random.chance(0.5));
-    // Some sessions have ended by themselves meanwhile.
+    // A session may have ended in the meantime.
     for (const { id } of ended) await database.terminate(id).catch(() => {});
     const open = isPostgres
       ? await fill(database.url, most)
@@ -23,7 +26,10 @@ export function limitConnections(database: StartedDatabase, most: number): Limit
   };
 }
 
-/** PostgreSQL cannot change its limit while it runs, so this opens all connections that are left. Resolves with a function that closes them. */
+/**
+ * Occupies all remaining connections, because PostgreSQL cannot change its limit at runtime. Resolves with a function
+ * that closes them.
+ */
 async function fill(url: string, most: number): Promise<() => Promise<void>> {
   const clients: Client[] = [];
   const take = async (): Promise<void> => {
@@ -39,6 +45,8 @@ async function fill(url: string, most: number): Promise<() => Promise<void>> {
     }
   };
   await Promise.all(Array.from({ length: 8 }, take));
-  // A restart of the server may have ended them already.
-  return async () => void (await Promise.all(clients.map((client) => client.end().catch(() => {}))));
+  return async () => {
+    // A server restart may have closed them already.
+    await Promise.all(clients.map((client) => client.end().catch(() => {})));
+  };
 }

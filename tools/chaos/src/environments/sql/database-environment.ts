@@ -21,15 +21,14 @@ interface Software {
     readonly clock: boolean;
     readonly zone?: string | undefined;
   }) => Promise<StartedDatabase>;
-  /** A query for the clock of the server as `ms`. */
+  /** A query that returns the server's time in the column `ms`. */
   readonly clock: string;
-  /** An expression for the same time in µs, as our tables store it. */
+  /** An expression for the server's time in microseconds, as dlock's tables store it. */
   readonly micros: string;
-  /** A query for the `name` of each of our tables. */
+  /** A query that returns dlock's tables in the column `name`. */
   readonly tables: string;
 }
 
-/** Number of connections that the server accepts. */
 const slots = 200;
 const micros = "timestampdiff(microsecond, '1970-01-01', utc_timestamp(6))";
 const mysql = {
@@ -49,8 +48,9 @@ const software: Readonly<Record<"postgres" | "mariadb" | "mysql", Software>> = {
 };
 
 /**
- * Returns an environment with one server and a strategy. With `pooled` the workers connect through pgbouncer in transaction mode. With `lent`
- * they hand a pool of their application to dlock, that of the driver or a knex, and the only fault is that they fill it.
+ * Returns a setup with one database server and one strategy. With `usesPgbouncer`, workers connect through pgbouncer in
+ * transaction mode. With `usesApplicationPool`, they pass their own driver pool or knex instance to dlock, and the only
+ * fault is that they exhaust it.
  */
 export function databaseEnvironment(
   name: keyof typeof software,
@@ -59,16 +59,16 @@ export function databaseEnvironment(
 ): OpenEnvironment {
   const { start, clock, micros, tables } = software[name];
   return async (workers, hasClock) => {
-    // PostgreSQL uses UTC whatever its time zone is.
+    // PostgreSQL uses UTC regardless of its time zone.
     const zone = name === "postgres" ? undefined : new ChangingZone();
     const database = await start({ clock: hasClock, zone: zone?.name });
-    // The pooler tries again at once to reach a server that was away, not after 15 seconds.
+    // Make pgbouncer reconnect to a restarted server immediately, instead of after 15 seconds.
     const pooler = pooled ? await startPgbouncer(database, { server_login_retry: "0.1" }) : undefined;
     const supervisor = pooler && new Supervisor(pooler.server, "pgbouncer");
     const links = await Promise.all(Array.from({ length: workers }, () => (pooler ?? database).link()));
     const cut = async (): Promise<number> => {
       const sessions = await database.sessions();
-      // Some sessions have ended by themselves meanwhile.
+      // A session may have ended in the meantime.
       for (const { id } of sessions) await database.terminate(id).catch(() => {});
       return sessions.length;
     };
@@ -82,7 +82,7 @@ export function databaseEnvironment(
       },
     };
     const { username, password } = new URL(database.url);
-    // A pooler has its own list of passwords.
+    // pgbouncer has its own list of passwords, so the password is not rotated behind it.
     const file = pooled ? undefined : new PasswordFile(password);
     const rotated = file && {
       ...credentialsRotated({
@@ -116,15 +116,16 @@ export function databaseEnvironment(
       },
     };
     const shows = async (): Promise<number> => Number((await database.query(clock))[0]?.["ms"]);
-    // Where a lock lives by its connection and by timeouts, nothing depends on the wall clock. In PostgreSQL this cannot be tested: a signal that
-    // arrives during a wait makes libfaketime show the real time, and timeouts come early or never.
+    // The other strategies rely on connections and timeouts, so moving the wall clock must be harmless. That cannot be
+    // tested on PostgreSQL: a signal during a wait makes libfaketime return the real time, and timeouts then fire early
+    // or never.
     const clocked =
       strategy === "version"
         ? clockFaults({ server: database.server, shows })
         : name === "postgres"
           ? []
           : idleClockFaults(database.server, async () => ({ server: database.server, shows }));
-    // In a container the clock cannot be moved, and our time zone does not exist.
+    // In a container, the clock cannot be moved and the generated time zone does not exist.
     const zoned =
       zone && strategy === "version"
         ? [...(database.server.clock ? changeFaults({ database, tables, clock }, zone) : []), zoneChanged(database)]
@@ -135,9 +136,9 @@ export function databaseEnvironment(
         ? postgresReadOnly(database)
         : mysqlReadOnly(database, name === "mysql" ? "transaction_read_only" : "tx_read_only", cut);
     const poolerFaults = pooler ? serverFaults(() => pooler.server, { what: "pooler" }) : [];
-    // MySQL and MariaDB count in whole seconds how long a connection may be silent before they end it with its locks.
+    // MySQL and MariaDB take the idle timeout, which closes a connection and frees its locks, in whole seconds.
     const inSeconds = name !== "postgres" && strategy !== "version";
-    // Without TLS, the first login to MySQL with a password needs the server's key: see docs/tls-and-passwords.md.
+    // Without TLS, the first password login to MySQL needs the server's public key. See docs/tls-and-passwords.md.
     const query = name === "mysql" ? "?allowPublicKeyRetrieval=true" : "";
     const entry = (url: string) => ({
       url: (file ? url.replace(`:${password}@`, "@") : url) + query,
@@ -159,7 +160,8 @@ export function databaseEnvironment(
       directEntry: entry(database.url),
       ttl: inSeconds ? 1_000 : 600,
       recovery: 6_000,
-      // The wait of a dead client goes on in the server. If its connection gets the lock, the server ends it after a ttl of silence.
+      // The server keeps waiting on behalf of a dead client. If that connection gets the lock, the server closes it
+      // after it has been idle for a ttl.
       deadWaiter: inSeconds ? 1_000 : 0,
       ...(strategy === "version" ? { placeTtl: 10_000 } : {}),
       faults: [

@@ -9,7 +9,7 @@ const micros = "cast(extract(epoch from clock_timestamp()) * 1000000 as bigint)"
 const tables = "select schemaname || '.' || tablename as name from pg_tables where tablename like 'dlock%'";
 const common = { clientLinks: [], ttl: 600, recovery: 6_000, deadWaiter: 0, placeTtl: 10_000 } as const;
 
-/** The workers log in as two roles. Each role has a schema of its own, which the default search path names first. */
+/** The workers log in as two roles. Each role has its own schema, which comes first in the default search path. */
 export async function rolesEnvironment(workers: number): Promise<Environment> {
   const database = await startPostgres({ max_connections: "200" });
   const roles = ["one", "other"];
@@ -26,7 +26,8 @@ export async function rolesEnvironment(workers: number): Promise<Environment> {
     ...common,
     name: "postgres-roles",
     entries: Array.from({ length: workers }, (_, n) => ({ url: urlOf(roles[n % roles.length]) })),
-    // The monitor comes first. As a role without a schema it would make the table in `public`, where every worker finds it.
+    // The monitor connects first. As a role without a schema, it would create the table in `public`, where every worker
+    // finds it, and the setup would test nothing.
     directEntry: { url: urlOf(roles[0]) },
     faults: [],
     residue: async () => [
@@ -38,7 +39,7 @@ export async function rolesEnvironment(workers: number): Promise<Environment> {
   };
 }
 
-/** The workers use a knex instance with a search path, behind a pooler whose few sessions they share with another application. */
+/** The workers use knex with a search path, and share the few sessions of a pooler with another application. */
 export async function searchPathEnvironment(workers: number): Promise<Environment> {
   const database = await startPostgres({ max_connections: "200" });
   const schema = "tenant";
@@ -62,7 +63,9 @@ export async function searchPathEnvironment(workers: number): Promise<Environmen
   };
 }
 
-/** Runs statements of another application, so that sessions change hands. Returns a function that ends this. */
+/**
+ * Simulates another application, so that the pooler keeps reassigning its sessions. Returns a function that stops it.
+ */
 function load(url: string): () => Promise<void> {
   const pool = new Pool({ connectionString: url, max: 4 });
   pool.on("error", () => {});

@@ -3,13 +3,17 @@ import type { Census } from "../environment.js";
 
 type Ask = (sql: string) => Promise<readonly Readonly<Record<string, unknown>>[]>;
 
-/** The row in which `advisory` and `for-update` count tokens names the last claim, and has no end. */
+/**
+ * Excludes the rows in which `advisory` and `for-update` count tokens. They name the last claim, but have no expiry.
+ */
 const notFree = "claim <> '' and expires > 0";
 
 /**
- * Resolves with rows that still name a client. These are leases that were not released, even expired ones, because every key was taken and
- * released once more after all workers had ended; and shared holders and waiters that have not expired. `now` is an expression for the time
- * as these tables store it. Free leases stay for a day, because the next tokens continue from them, and so do the rows of dead readers.
+ * Lists the rows that still belong to a client. `now` is an SQL expression for the time as these tables store it.
+ *
+ * An unreleased lease counts even if it has expired, because the probe acquired and released every key after the
+ * workers exited. Shared holders and waiters count until they expire. Free leases remain for a day by design, because
+ * the next tokens continue from them, and so do the expired rows of dead readers.
  */
 export async function sqlResidue(ask: Ask, tables: string, now: string): Promise<readonly string[]> {
   const names = (await ask(tables)).map(({ name }) => String(name));
@@ -24,7 +28,7 @@ export async function sqlResidue(ask: Ask, tables: string, now: string): Promise
   return (await Promise.all(looks)).flat();
 }
 
-/** Counts the rows of all tables. Free leases and the rows that `for-update` locks are left out, because they stay by design. */
+/** Counts the rows of all tables, except free leases and the rows that `for-update` locks, which remain by design. */
 export async function storedRows(ask: Ask, tables: string): Promise<number> {
   const names = (await ask(tables)).map(({ name }) => String(name)).filter((name) => !name.endsWith("_rows"));
   const counts = await Promise.all(

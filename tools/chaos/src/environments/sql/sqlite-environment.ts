@@ -18,7 +18,7 @@ const Libsql = createRequire(import.meta.url)("libsql") as new (file: string) =>
 
 const tables = "select name from sqlite_schema where type = 'table' and name like 'dlock%'";
 
-/** Uses a file. There is no server and no network that could have faults. */
+/** Creates a database file. This setup has no server or network faults. */
 export async function sqliteEnvironment(workers: number): Promise<Environment> {
   const disk = await SmallDisk.make(8_000_000);
   const folder = disk?.path ?? (await mkdtemp(join(tmpdir(), "dlock-chaos-")));
@@ -37,7 +37,7 @@ export async function sqliteEnvironment(workers: number): Promise<Environment> {
       look.close();
     }
   };
-  /** Another program writes for a long time. */
+  /** Another program keeps a write transaction open. */
   const busy: Fault = {
     name: "busy",
     async strike() {
@@ -71,7 +71,7 @@ function diskFull(disk: SmallDisk, open: () => Connection): Fault {
     async strike() {
       const side = open();
       try {
-        // Otherwise the database could reuse space that its log already has.
+        // Truncate the write-ahead log, or SQLite could reuse the space that it already occupies.
         side.exec("pragma wal_checkpoint(truncate)");
         disk.fill();
         side.exec("create table room (is_left)");
@@ -84,7 +84,7 @@ function diskFull(disk: SmallDisk, open: () => Connection): Fault {
         side.close();
       }
       disk.clear();
-      throw new Error("there is room left");
+      throw new Error("SQLite still accepts writes on the full disk.");
     },
   };
 }

@@ -2,11 +2,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Server } from "@dlock/testbed";
 import type { Fault, Heal } from "../../faults/fault.js";
 
-/** Restarts a server that ended by itself, as a service manager does. */
+/** Restarts a server that has exited unexpectedly, as a service manager would. */
 export class Supervisor {
   readonly #server: Server;
   readonly #what: string;
-  /** Faults that are in effect and may have ended the server on purpose. */
+  /** One marker for each active fault that may have stopped the server deliberately. */
   readonly #meant = new Set<object>();
   #over = false;
   readonly #keeping: Promise<void>;
@@ -17,7 +17,7 @@ export class Supervisor {
     this.#keeping = this.#keep();
   }
 
-  /** Returns the same fault. While it is in effect, the supervisor does not restart the server. */
+  /** Wraps a fault so that the supervisor does not restart the server while the fault is active. */
   spare(fault: Fault): Fault {
     return {
       ...fault,
@@ -30,7 +30,7 @@ export class Supervisor {
         } finally {
           if (!heal) this.#meant.delete(meant);
         }
-        // If healing fails, the supervisor restarts the server.
+        // Remove the marker even if healing fails, so that the supervisor then restarts the server.
         return heal && (() => heal().finally(() => this.#meant.delete(meant)));
       },
     };
@@ -43,7 +43,7 @@ export class Supervisor {
 
   async #keep(): Promise<void> {
     for (; !this.#over; await sleep(100)) {
-      // A fault may end the server again during the restart.
+      // Ignore errors, because a fault may kill the server again during the restart.
       await this.#revive().catch(() => {});
     }
   }
@@ -51,7 +51,7 @@ export class Supervisor {
   async #revive(): Promise<void> {
     if (this.#meant.size > 0 || (await this.#server.isRunning())) return;
     const reason = (await this.#server.log()).split("\n").findLast((line) => line.includes("FATAL")) ?? "";
-    console.log(`  ${this.#what} ended by itself, and is started again: ${reason}`);
+    console.log(`  Restarting ${this.#what}, which exited unexpectedly: ${reason}`);
     await this.#server.restart({ keepData: true });
   }
 }

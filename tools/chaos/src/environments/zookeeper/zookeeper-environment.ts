@@ -9,7 +9,7 @@ import { untilServing } from "./serving.js";
 
 const [sessionTimeout, tickTime] = [1_000, 100];
 
-/** Returns the environment of an ensemble with so many servers. */
+/** Returns a setup with an ensemble of `size` servers. */
 export function zookeeperEnvironment(name: string, size: number): OpenEnvironment {
   return (workers, clock) => open(name, size, workers, clock);
 }
@@ -51,7 +51,7 @@ async function open(name: string, size: number, workers: number, clock: boolean)
       const between = ensemble.between(leader, random.pick(followers));
       const before = between.touched;
       between.freeze();
-      // A cut that is shorter than a session harms nobody.
+      // A partition that is shorter than the session timeout has no effect.
       await sleep(sessionTimeout);
       return async () => {
         between.heal();
@@ -73,7 +73,7 @@ async function open(name: string, size: number, workers: number, clock: boolean)
       };
     },
   };
-  // Sessions use the monotonic clock, and tokens come from transaction ids, so the wall clock does not matter.
+  // Sessions use the monotonic clock and tokens come from transaction ids, so moving the wall clock must be harmless.
   const leaderClock = async () => {
     const leader = await ensemble.leader();
     return { server: leader.server, shows: () => leader.tree.clock() };
@@ -106,7 +106,7 @@ async function open(name: string, size: number, workers: number, clock: boolean)
       const counters = await Promise.all(ensemble.nodes.map((node) => node.counters()));
       const each = (name: string): readonly number[] => counters.map((one) => Number(one[name]));
       const connections = each("num_alive_connections").reduce((sum, count) => sum + count);
-      if (Number.isNaN(connections)) throw new Error("a server does not serve");
+      if (Number.isNaN(connections)) throw new Error("A ZooKeeper server is not serving requests.");
       return { connections, stored: Math.max(...each("znode_count")) };
     },
     stop: async () => {

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { startRedis, type StartedRedis } from "@dlock/testbed";
 import type { Fault } from "../fault.js";
 
-/** Time in ms within which the replica must have the data of the primary. */
+/** How long a replica may take to synchronize with its primary. */
 const timeout = 10_000;
 
 interface MovableLink {
@@ -10,8 +10,8 @@ interface MovableLink {
 }
 
 /**
- * Leads the workers' address to a replica, which becomes the primary. The old primary lives on with its connections. A failover behind a
- * proxy or a virtual address looks like this. Healing leads the address back.
+ * Simulates a failover behind a proxy or a virtual IP address. The workers' address switches to a replica, which
+ * becomes the primary, while the old primary keeps its connections. Healing switches the address back.
  */
 export function addressMoved(
   home: StartedRedis,
@@ -43,7 +43,7 @@ async function caughtUp(replica: StartedRedis): Promise<void> {
   for (const end = performance.now() + timeout; performance.now() < end; await sleep(20)) {
     if ((await replica.info("replication"))["master_link_status"] === "up") return;
   }
-  throw new Error("the replica does not follow");
+  throw new Error("The replica did not synchronize with its primary in time.");
 }
 
 async function move(from: StartedRedis, to: StartedRedis, clientLinks: readonly MovableLink[]): Promise<void> {

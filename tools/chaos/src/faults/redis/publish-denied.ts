@@ -1,13 +1,13 @@
 import type { Fault } from "../fault.js";
 import { type Administrator, refusals } from "./refusals.js";
 
-/** Takes the right to publish from a user, so that no waiter hears of its turn. That must not cost a hold. */
+/** Revokes a user's permission to publish, so that waiters get no notifications. No hold may be lost. */
 export function publishDenied(servers: readonly Administrator[], user: string): Fault {
   const change = (right: string) => Promise.all(servers.map((server) => server.call("ACL", "SETUSER", user, right)));
   return {
     name: "publish-denied",
     sparesHolds: true,
-    // A grant that cannot be announced waits for the next poll of its waiter.
+    // Without a notification, a waiter discovers its grant only at its next poll.
     deadWaiter: 5_200,
     async strike() {
       const before = await refusals(servers, "publish");

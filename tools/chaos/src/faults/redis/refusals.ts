@@ -1,9 +1,9 @@
-/** A connection with all rights. */
+/** A connection with all permissions. */
 export interface Administrator {
   call(command: string, ...args: readonly (string | number)[]): Promise<unknown>;
 }
 
-/** Resolves with how often these servers have refused a command, also in a script. */
+/** Counts how often these servers have rejected a command, including calls from scripts. */
 export async function refusals(servers: readonly Administrator[], command: string): Promise<number> {
   const stats = await Promise.all(servers.map((server) => server.call("INFO", "commandstats")));
   const rejected = new RegExp(`^cmdstat_${command}:.*rejected_calls=(\\d+)`, "m");

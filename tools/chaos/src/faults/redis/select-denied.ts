@@ -1,7 +1,10 @@
 import type { Fault, Scene } from "../fault.js";
 import { type Administrator, refusals } from "./refusals.js";
 
-/** Takes the right to select a database from a user, and ends half of its connections. The new connections cannot reach their own database. */
+/**
+ * Revokes a user's permission to run SELECT, and closes half of its connections. When they reconnect, they cannot
+ * switch to their database.
+ */
 export function selectDenied(servers: readonly Administrator[], user: string): Fault {
   const everywhere = <Value>(work: (server: Administrator) => Promise<Value>): Promise<readonly Value[]> =>
     Promise.all(servers.map(work));
@@ -14,7 +17,8 @@ export function selectDenied(servers: readonly Administrator[], user: string): F
       return async () => {
         const refused = await refusals(servers, "select");
         await everywhere((server) => server.call("ACL", "SETUSER", user, "+select"));
-        // Connections that are in the wrong database would stay there. The next time, all workers could meet in it.
+        // Close the connections that are stuck in the wrong database. Otherwise all workers could end up there
+        // together, and the next occurrence of this fault would test nothing.
         await everywhere((server) => server.call("CLIENT", "KILL", "USER", user));
         return refused > before;
       };

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { removeOnExit } from "@dlock/testbed";
 
-/** A change of the local time by an hour, forward or back. */
+/** A daylight saving transition, which moves the local time forward or back by an hour. */
 export type Change = "summer-time-begins" | "summer-time-ends";
 
 const every = 2;
@@ -14,28 +14,28 @@ const types = [
 ] as const;
 
 /**
- * A time zone that changes between summer time and standard time every few seconds. So a test can wait for a change, and need not move the
- * clock to one.
+ * A time zone that switches between daylight saving time and standard time every few seconds. A test can then wait for
+ * a transition instead of moving the clock to one.
  */
 export class ChangingZone {
-  /** The value for the environment variable `TZ` of a local server. */
+  /** The value for the `TZ` environment variable of a local server. */
   readonly name: string;
   readonly #folder: string;
   readonly #forget: () => void;
-  /** Time of the first change in s since 1970. Summer time begins then. */
+  /** The time of the first transition, in seconds since the epoch. It starts daylight saving time. */
   readonly #first = 2 * every * Math.floor((Date.now() / 1_000 - before) / (2 * every));
 
   constructor() {
     this.#folder = mkdtempSync(join(tmpdir(), "dlock-zone-"));
     this.#forget = removeOnExit({ kind: "folder", path: this.#folder });
-    // The user that the server runs as must be able to read it.
+    // The server may run as a different user, who must be able to read the file.
     chmodSync(this.#folder, 0o755);
     const file = join(this.#folder, "zone");
     writeFileSync(file, this.#compiled());
     this.name = `:${file}`;
   }
 
-  /** Returns the time of the next change of this kind after `from`, both in ms since 1970. */
+  /** Returns the time of the next such transition after `from`. Both are in milliseconds since the epoch. */
   next(change: Change, from: number): number {
     const first = (this.#first + (change === "summer-time-begins" ? 0 : every)) * 1_000;
     const period = 2 * every * 1_000;
@@ -47,7 +47,7 @@ export class ChangingZone {
     this.#forget();
   }
 
-  /** Returns a file as `zic` writes it: TZif, version 2, whose first half is for readers of version 1 (RFC 9636). */
+  /** Returns the zone in the TZif version 2 format of `zic` (RFC 9636). The first half is for readers of version 1. */
   #compiled(): Buffer {
     const count = (before + after) / every;
     const [times, kinds] = [Buffer.alloc(count * 8), Buffer.alloc(count)];

@@ -3,7 +3,7 @@ import type { StartedDatabase } from "@dlock/testbed";
 import { poolSize } from "../../workers/application-pool.js";
 import type { Fault } from "../fault.js";
 
-/** While a worker holds a lock, its application keeps every connection of the pool that it has lent busy. That must not cost a hold. */
+/** While a worker holds a lock, its application exhausts the pool that it passed to dlock. No hold may be lost. */
 export function poolFilled(database: StartedDatabase): Fault {
   return {
     name: "pool-filled",

@@ -2,16 +2,16 @@ import type { Pgbouncer } from "@dlock/testbed";
 import { Client } from "pg";
 import type { Fault } from "../fault.js";
 
-/** Number of sessions that pgbouncer has by default for one database and user. */
+/** The default number of sessions that pgbouncer opens per database and user. */
 const sessions = 20;
 
-/** Another application takes all sessions of the pooler. Takes effect if clients of the pooler had to wait. */
+/** Another application occupies all sessions of the pooler. The fault had an effect if any client had to wait. */
 export function poolerFilled(pooler: Pgbouncer): Fault {
   return {
     name: "pooler-filled",
     async strike() {
       const clients = Array.from({ length: sessions }, () => new Client({ connectionString: pooler.url }));
-      // A transaction keeps its session. One that does not get any is as good as one that waits for it.
+      // An open transaction occupies a session. Errors are ignored, because it does not matter if a client gets none.
       for (const client of clients) {
         void client
           .on("error", () => {})

@@ -1,7 +1,7 @@
 import type { StartedDatabase } from "@dlock/testbed";
 import type { Fault } from "../fault.js";
 
-/** PostgreSQL takes no writes for a while, also in the sessions that exist. */
+/** Makes PostgreSQL reject writes, including those of existing sessions. */
 export function postgresReadOnly(database: StartedDatabase): Fault {
   const change = async (how: string): Promise<void> => {
     await database.query(`alter system ${how}`);
@@ -21,8 +21,9 @@ export function postgresReadOnly(database: StartedDatabase): Fault {
 }
 
 /**
- * MySQL or MariaDB takes no writes for a while. Unlike `read_only`, this `variable` binds users with all rights too, but only in new
- * sessions. So `cut` ends those that exist, and resolves with their number.
+ * Makes MySQL or MariaDB reject writes. Unlike `read_only`, the given `variable` also applies to privileged users, but
+ * only in new sessions. The fault therefore terminates the existing sessions with `disconnectAll`, which resolves with
+ * their number.
  */
 export function mysqlReadOnly(database: StartedDatabase, variable: string, cut: () => Promise<number>): Fault {
   const change = async (to: 0 | 1): Promise<number> => {
@@ -34,7 +35,7 @@ export function mysqlReadOnly(database: StartedDatabase, variable: string, cut: 
     endsConnections: true,
     async strike() {
       await change(1);
-      // The sessions that exist then could not write.
+      // The fault had an effect if there are sessions to terminate, because they were read-only.
       return async () => (await change(0)) > 0;
     },
   };

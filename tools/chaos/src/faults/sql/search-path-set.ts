@@ -5,8 +5,8 @@ import type { Fault } from "../fault.js";
 const sessions = 8;
 
 /**
- * Another application behind the same pooler sets a search path. It stays in the sessions that the application used, and the next users of
- * these sessions get it.
+ * Another application behind the same pooler sets a search path. The setting remains in the pooler's sessions, so their
+ * next clients inherit it.
  */
 export function searchPathSet(pooler: string, database: StartedDatabase): Fault {
   return {
@@ -17,14 +17,14 @@ export function searchPathSet(pooler: string, database: StartedDatabase): Fault 
       return async () => {
         const users = await database.sessions();
         await everywhere(pooler, "reset search_path");
-        // True if a statement about locks has run in one of these sessions since.
+        // The fault had an effect if dlock has since run a statement in one of these sessions.
         return users.some(({ id, statement }) => touched.has(String(id)) && statement.includes("dlock"));
       };
     },
   };
 }
 
-/** Runs a statement in several sessions of the pooler at the same time. Resolves with the ids of the server processes behind them. */
+/** Runs a statement in several sessions of the pooler concurrently. Resolves with their server process ids. */
 async function everywhere(pooler: string, statement: string): Promise<readonly unknown[]> {
   const clients = Array.from({ length: sessions }, () => new Client({ connectionString: pooler }));
   const visits = clients.map(async (client) => {
@@ -32,7 +32,7 @@ async function everywhere(pooler: string, statement: string): Promise<readonly u
     await client.connect();
     await client.query("begin");
     await client.query(statement);
-    // At this moment all clients are in a transaction, so that each has a session of its own.
+    // The sleep keeps all clients in a transaction at the same time, so that each gets a different session.
     const { rows } = await client.query<{ pid: number }>("select pg_backend_pid() as pid from pg_sleep(0.1)");
     await client.query("commit");
     return rows[0]?.pid;

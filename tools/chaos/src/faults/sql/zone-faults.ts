@@ -8,16 +8,16 @@ type Query = (sql: string) => Promise<readonly Readonly<Record<string, unknown>>
 /** A database server, and the queries that read its tables and its clock. */
 export interface Watched {
   readonly database: StartedDatabase;
-  /** A query for the `name` of each of our tables. */
+  /** A query that returns dlock's tables in the column `name`. */
   readonly tables: string;
-  /** A query for the UTC time as `ms`. */
+  /** A query that returns the UTC time in the column `ms`. */
   readonly clock: string;
 }
 
-/** Time in ms before and after the change during which the tables are locked. */
+/** How long before and after the transition the tables are locked. */
 const [before, after] = [100, 20];
 
-/** Returns faults that keep statements waiting while the server's local time changes to summer time or back. The server must use `zone`. */
+/** Returns faults that block statements across a daylight saving transition. The server must run in `zone`. */
 export function changeFaults({ database, tables, clock }: Watched, zone: ChangingZone): readonly Fault[] {
   const query: Query = (sql) => database.query(sql);
   const shows = async (): Promise<number> => Number((await query(clock))[0]?.["ms"]);
@@ -35,7 +35,7 @@ export function changeFaults({ database, tables, clock }: Watched, zone: Changin
         const ahead = await offset(query);
         await query(barrier);
         if ((await shows()) < due) return { due, ahead };
-        // The machine stood still, and the tables were locked too late for this change.
+        // The machine stalled, so the tables were locked too late for this transition. Try the next one.
         await query("unlock tables");
         return raise();
       };
@@ -49,14 +49,15 @@ export function changeFaults({ database, tables, clock }: Watched, zone: Changin
       } finally {
         await query("unlock tables");
       }
-      if (Math.abs((await offset(query)) - ahead) < 3_000) throw new Error(`${change}, and the clock did not change`);
+      if (Math.abs((await offset(query)) - ahead) < 3_000)
+        throw new Error(`${change}: the server's local time did not change.`);
       return async () => waiting > 0;
     },
   });
   return [at("summer-time-ends"), at("summer-time-begins")];
 }
 
-/** Gives the server another time zone. New sessions use it; old sessions keep the one they had. */
+/** Changes the server's time zone. New sessions use the new zone, while existing sessions keep the old one. */
 export function zoneChanged(database: StartedDatabase): Fault {
   return {
     name: "zone-changed",
@@ -75,13 +76,13 @@ export function zoneChanged(database: StartedDatabase): Fault {
   };
 }
 
-/** Returns by how many seconds local time is ahead of UTC. */
+/** Returns how many seconds the local time is ahead of UTC. */
 async function offset(query: Query): Promise<number> {
   const [row] = await query("select timestampdiff(second, utc_timestamp(), sysdate()) as s");
   return Number(row?.["s"]);
 }
 
-/** Returns how many statements wait for the locked tables. */
+/** Counts the statements that are waiting for the locked tables. */
 async function waits(query: Query): Promise<number> {
   const sessions = await query("show full processlist");
   return sessions.filter(({ State: state }) => String(state).startsWith("Waiting for")).length;

@@ -1,7 +1,10 @@
 import type { ZooKeeperEnsemble } from "@dlock/testbed";
 import type { Fault } from "../fault.js";
 
-/** All servers lose what happened since a backup, and a new leader was elected since. Holds may be forgotten by that, but no token may be given again. */
+/**
+ * Takes a backup, forces a leader election, and then restores all servers from the backup. Holds may be forgotten, but
+ * no fencing token may be issued twice.
+ */
 export function restored(ensemble: ZooKeeperEnsemble): Fault {
   return {
     name: "restored",

@@ -2,12 +2,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { ServerLinks, ZooKeeperEnsemble } from "@dlock/testbed";
 import type { Fault } from "../fault.js";
 
-/** Time in ms in which the others elect a leader. */
+/** How long the other servers may take to elect a leader. */
 const electionTimeout = 5_000;
 
 /**
- * The leader and some workers are cut off from the other servers, which elect another leader. The old one goes on leading for a while, and
- * answers its workers. Takes effect if two servers led at the same time.
+ * Creates a split brain. The leader and some workers are partitioned from the other servers, which elect a new leader.
+ * The old leader keeps replying to its workers for a while. The fault had an effect if both servers were leaders at the
+ * same time.
  */
 export function twoLeaders(ensemble: ZooKeeperEnsemble, clientLinks: readonly ServerLinks[]): Fault {
   return {
@@ -16,7 +17,7 @@ export function twoLeaders(ensemble: ZooKeeperEnsemble, clientLinks: readonly Se
     async strike({ random, environment }) {
       const leader = await ensemble.leader();
       const others = ensemble.nodes.filter((node) => node !== leader);
-      // One worker at least is on each side.
+      // Put at least one worker on each side, unless both picks are the same worker.
       const [near, far] = [random.pick(clientLinks), random.pick(clientLinks)];
       const nearLinks = clientLinks.filter((links) => links === near || (links !== far && random.chance(0.5)));
       const toLeader = clientLinks.map(({ each }) => each[ensemble.nodes.indexOf(leader)]);
@@ -30,7 +31,8 @@ export function twoLeaders(ensemble: ZooKeeperEnsemble, clientLinks: readonly Se
         areTwo = (await leader.role()) === "leader";
         break;
       }
-      // They come to the old leader while the others still keep their sessions. What it promises then would last for longer than that.
+      // Let those workers reach the old leader while their sessions are still alive in the majority. A lease that the
+      // old leader confirms then would outlast the session.
       await sleep(0.25 * environment.ttl);
       for (const [n, links] of clientLinks.entries()) if (nearLinks.includes(links)) toLeader[n]?.heal();
       await sleep(2 * environment.ttl);
