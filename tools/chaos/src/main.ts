@@ -7,18 +7,18 @@ import { shareDataTemplates } from "@dlock/testbed";
 import { environmentNamed, environments, faultsOn } from "./environments/all-environments.js";
 import { type Environment, withAllDrivers } from "./environments/environment.js";
 import { cellsFile, cellsFromCsv } from "./report/cells.js";
-import { oldBuilds, reportProblems } from "./report/problems.js";
+import { oldBuildProblems, reportProblems } from "./report/problems.js";
 import { writeReport } from "./report/report.js";
 import { currentCommit } from "./run/build.js";
-import { belowMinimum } from "./run/cell-minimum.js";
+import { minimumProblems } from "./run/cell-minimum.js";
 import type { CellMinimum } from "./run/cell-minimum.js";
-import { isWhole } from "./run/cell-summary.js";
+import { hasPassed } from "./run/cell-summary.js";
 import { faultsOf, movesClock, runCell } from "./run/cell.js";
 import type { Cell } from "./run/cell.js";
 import { runControls } from "./run/controls.js";
 import { runInParallel } from "./run/parallel-runs.js";
-import { shortCells, shortened, shortMinimum } from "./run/short-cells.js";
-import { adoptSummaries, isDone, readSummaries } from "./run/summary-files.js";
+import { shortCells, forShortRun, shortMinimum } from "./run/short-cells.js";
+import { importSummaries, isDone, readSummaries } from "./run/summary-files.js";
 import { defectNames } from "./workers/defect.js";
 import type { DefectName } from "./workers/defect.js";
 
@@ -63,35 +63,35 @@ function shortCellsOn(name: string): readonly Cell[] {
 
 function cellsOn(environment: Environment): readonly Cell[] {
   if (values.short) return shortCellsOn(environment.name);
-  const untilFull = values.seconds === undefined && minimum.sections + minimum.faults > 0;
+  const stopsAtMinimum = values.seconds === undefined && minimum.sections + minimum.faults > 0;
   const seconds = Number(
-    values.seconds ?? ((untilFull ? 150 : 50) * (environment.timeScale ?? environment.ttl)) / 1_000,
+    values.seconds ?? ((stopsAtMinimum ? 150 : 50) * (environment.timeScaleMs ?? environment.ttl)) / 1_000,
   );
   const each = environment.cells ?? ["none", ...faultsOn(environment).map(({ name }) => name)];
-  return (nemesis === "each" ? each : [nemesis]).map((name) => ({ nemesis: name, seconds, untilFull }));
+  return (nemesis === "each" ? each : [nemesis]).map((name) => ({ nemesis: name, seconds, stopsAtMinimum }));
 }
 
 async function runOn(name: string): Promise<void> {
   const open = environmentNamed(name);
-  const terms = {
+  const options = {
     seed,
     commit,
     ...minimum,
     folder: history,
-    say: (line: string) => console.log(line),
+    log: (line: string) => console.log(line),
     defect: values.defect as DefectName | undefined,
   };
-  const wanted = values.short ? shortCellsOn(name).map((cell) => cell.nemesis) : [nemesis];
+  const nemeses = values.short ? shortCellsOn(name).map((cell) => cell.nemesis) : [nemesis];
   // A server with an adjustable clock needs much more CPU time, so only the cells that move the clock get one.
-  for (const clock of [false, true]) {
-    if (!wanted.some((one) => one === "each" || movesClock(one) === clock)) continue;
-    const environment = (values.short ? shortened : withAllDrivers)(await open(Number(values.workers), clock));
+  for (const hasClock of [false, true]) {
+    if (!nemeses.some((cellName) => cellName === "each" || movesClock(cellName) === hasClock)) continue;
+    const environment = (values.short ? forShortRun : withAllDrivers)(await open(Number(values.workers), hasClock));
     try {
-      const cells = cellsOn(environment).filter((cell) => movesClock(cell.nemesis) === clock);
+      const cells = cellsOn(environment).filter((cell) => movesClock(cell.nemesis) === hasClock);
       // Reject an unknown fault name before any cell has run.
       for (const cell of cells) faultsOf(environment, cell.nemesis);
       for (const cell of cells) {
-        if (!isDone(history, name, cell.nemesis, terms)) await runCell(environment, cell, terms);
+        if (!isDone(history, name, cell.nemesis, options)) await runCell(environment, cell, options);
       }
     } finally {
       await environment.stop();
@@ -99,7 +99,7 @@ async function runOn(name: string): Promise<void> {
   }
 }
 
-function chosen(): readonly string[] {
+function chosenSetups(): readonly string[] {
   if (values.backend !== undefined && values.backend !== "all") return values.backend.split(",");
   return Object.keys(values.short ? shortCells : environments);
 }
@@ -108,42 +108,45 @@ async function main(): Promise<void> {
   if (values.defect !== undefined && !(defectNames as readonly string[]).includes(values.defect)) {
     throw new Error(`Unknown --defect "${values.defect}". Use one of: ${defectNames.join(", ")}.`);
   }
-  const names = chosen();
+  const names = chosenSetups();
   const [only = ""] = names;
   // A run with several setups forks one child process per setup, and the parent adds up their results.
   const isChild = process.send !== undefined;
   if (isChild) {
     // If the parent has exited, the result is of no use.
-    const orphaned = (): void => process.exit(1);
-    process.on("disconnect", orphaned);
+    const onDisconnect = (): void => process.exit(1);
+    process.on("disconnect", onDisconnect);
     await runOn(only);
     // The IPC channel keeps the process alive while it has a listener.
-    process.off("disconnect", orphaned).disconnect?.();
+    process.off("disconnect", onDisconnect).disconnect?.();
     return;
   }
   console.log(`commit ${commit}, seed ${seed}, histories in ${history}`);
-  if (values.resume) adoptSummaries(history, cellsFromCsv(readFileSync(cellsFile, "utf8")), commit);
+  if (values.resume) importSummaries(history, cellsFromCsv(readFileSync(cellsFile, "utf8")), commit);
   // Each database is initialized once, and then copied for every further server and after every wipe.
-  const forgetTemplates = shareDataTemplates();
+  const removeTemplates = shareDataTemplates();
   const controls = values.report === undefined ? [] : await runControls(history, seed);
   const args = [...process.argv.slice(2), "--seed", String(seed), "--history", history, "--commit", commit];
-  const broken = names.length > 1 ? await runInParallel(names, Number(values.parallel), args) : [];
+  const crashed = names.length > 1 ? await runInParallel(names, Number(values.parallel), args) : [];
   if (names.length === 1) await runOn(only);
-  forgetTemplates();
+  removeTemplates();
   const summaries = readSummaries(history);
-  const problems = [...broken.map((name) => `${name}: exited without a result`), ...belowMinimum(summaries, minimum)];
+  const problems = [
+    ...crashed.map((name) => `${name}: exited without a result`),
+    ...minimumProblems(summaries, minimum),
+  ];
   if (values.report !== undefined) {
-    problems.push(...reportProblems(summaries, controls), ...oldBuilds(summaries, commit));
+    problems.push(...reportProblems(summaries, controls), ...oldBuildProblems(summaries, commit));
     writeReport(values.report, { ...minimum, summaries, controls, setups: Object.keys(environments), seed, commit });
     // `npm run check` requires formatted pages.
     spawnSync("oxfmt", [values.report]);
   }
   // Repeat the failures at the end, where they are easy to find in a long output.
-  for (const { backend, fault, findings } of summaries.filter((summary) => !isWhole(summary))) {
+  for (const { backend, fault, findings } of summaries.filter((summary) => !hasPassed(summary))) {
     console.log([`FAILED ${backend} × ${fault}`, ...findings].join("\n  "));
   }
   for (const problem of problems) console.log(`FAILED ${problem}`);
-  const passed = summaries.filter(isWhole).length;
+  const passed = summaries.filter(hasPassed).length;
   const failed = summaries.length - passed + problems.length;
   console.log(`${passed} passed, ${failed} failed`);
   if (failed === 0 && values.history === undefined) rmSync(history, { recursive: true });

@@ -8,7 +8,7 @@ import { environmentNamed, environments } from "./environments/all-environments.
 import { withAllDrivers } from "./environments/environment.js";
 import { currentCommit } from "./run/build.js";
 import { measures, type Sample } from "./soak/sample.js";
-import { slopeOf, soakProblems, warm } from "./soak/slope.js";
+import { slopeOf, soakProblems, afterWarmUp } from "./soak/slope.js";
 import { soak } from "./soak/soak-run.js";
 
 const { values } = parseArgs({
@@ -17,8 +17,8 @@ const { values } = parseArgs({
 const seconds = 60 * Number(values.minutes);
 if (!(seconds > 0)) throw new Error("--minutes must be a number greater than 0.");
 /** These setups are skipped by default, because they differ from another setup only under faults. */
-const alike = /-(?:five|roles|search-path|pool|released)$|^(?:postgres|zookeeper)-handoff$/;
-const names = values.backend?.split(",") ?? Object.keys(environments).filter((name) => !alike.test(name));
+const redundantSetups = /-(?:five|roles|search-path|pool|released)$|^(?:postgres|zookeeper)-handoff$/;
+const names = values.backend?.split(",") ?? Object.keys(environments).filter((name) => !redundantSetups.test(name));
 const runs = [
   ...names.map((name) => ({ name, open: environmentNamed(name), isControl: false })),
   ...["redis", "postgres"].map((name) => ({ name: `${name}-control`, open: environmentNamed(name), isControl: true })),
@@ -26,7 +26,7 @@ const runs = [
 const commit = currentCommit();
 console.log(`commit ${commit}, ${runs.length} setups for ${values.minutes} minutes`);
 
-const forgetTemplates = shareDataTemplates();
+const removeTemplates = shareDataTemplates();
 const opened = [];
 // Start the setups one at a time. If all servers started together, they would time out.
 for (const run of runs) opened.push({ ...run, environment: withAllDrivers(await run.open(2, false)) });
@@ -43,7 +43,7 @@ const results = await Promise.all(
   }),
 );
 for (const { environment } of opened) await environment.stop();
-forgetTemplates();
+removeTemplates();
 
 const slopes = results.map(({ name, samples }) => ({
   setup: name,
@@ -52,7 +52,7 @@ const slopes = results.map(({ name, samples }) => ({
   sections: samples.at(-1)?.sections ?? 0,
   ...Object.fromEntries(
     measures.flatMap((measure) => {
-      const { growth, noise } = slopeOf(warm(samples), measure);
+      const { growth, noise } = slopeOf(afterWarmUp(samples), measure);
       return Object.entries({ [measure]: growth, [`${measure} noise`]: noise });
     }),
   ),

@@ -1,5 +1,5 @@
 import { byKey, conflict, type Hold } from "../history/hold.js";
-import { during } from "../history/incident.js";
+import { isNearFault } from "../history/incident.js";
 import type { ObservedRun, Violation } from "../history/observed-run.js";
 
 /**
@@ -8,47 +8,56 @@ import type { ObservedRun, Violation } from "../history/observed-run.js";
  */
 export function fairness(run: ObservedRun): readonly Violation[] {
   if (run.guarantees.order !== "fifo") return [];
-  const listening = listeningSince(run);
-  const calm = run.holds.filter(
-    (hold) => hold.alone && !during(run.incidents, hold.invoked, endOf(hold), run.recovery),
+  const subscribed = subscribedSince(run);
+  const undisturbed = run.holds.filter(
+    (hold) => hold.hasOwnQueueEntry && !isNearFault(run.incidents, hold.invokedAt, endOf(hold), run.maxRecoveryMs),
   );
-  const check = (waiter: Hold, holds: readonly Hold[], most: number): readonly Violation[] =>
-    waiter.waits === undefined
+  const check = (waiter: Hold, holds: readonly Hold[], maxOvertakes: number): readonly Violation[] =>
+    waiter.waitingSince === undefined
       ? []
-      : overtaken(waiter, Math.max(waiter.waits, listening.get(waiter.proc) ?? 0), holds, most);
+      : checkOvertaking(waiter, Math.max(waiter.waitingSince, subscribed.get(waiter.proc) ?? 0), holds, maxOvertakes);
   const { localHandoffs } = run;
   if (localHandoffs === undefined) {
-    return byKey(calm).flatMap((holds) => holds.flatMap((waiter) => check(waiter, holds, 0)));
+    return byKey(undisturbed).flatMap((holds) => holds.flatMap((waiter) => check(waiter, holds, 0)));
   }
   // With hand-offs, another process may both hold the lock and have a queue entry ahead of the waiter. Each of the two
   // allows one hold plus `localHandoffs` more.
-  const most = 2 * (localHandoffs + 1);
+  const maxOvertakes = 2 * (localHandoffs + 1);
   return byKey(run.holds).flatMap((holds) =>
-    holds.filter((hold) => calm.includes(hold)).flatMap((waiter) => check(waiter, holds, most)),
+    holds.filter((hold) => undisturbed.includes(hold)).flatMap((waiter) => check(waiter, holds, maxOvertakes)),
   );
 }
 
 /** Returns, for each process, the time from which it is certain to be subscribed to notifications. */
-function listeningSince({ holds, untilListening = 0 }: ObservedRun): ReadonlyMap<string, number> {
+function subscribedSince({ holds, maxSubscribeMs = 0 }: ObservedRun): ReadonlyMap<string, number> {
   const since = new Map<string, number>();
-  for (const { proc, waits = Number.POSITIVE_INFINITY } of holds) {
-    since.set(proc, Math.min(since.get(proc) ?? Number.POSITIVE_INFINITY, waits + untilListening));
+  for (const { proc, waitingSince = Number.POSITIVE_INFINITY } of holds) {
+    since.set(proc, Math.min(since.get(proc) ?? Number.POSITIVE_INFINITY, waitingSince + maxSubscribeMs));
   }
   return since;
 }
 
 /** Returns a violation if a single process overtook the waiter more than `maxOvertakes` times. */
-function overtaken(waiter: Hold, waits: number, holds: readonly Hold[], most: number): readonly Violation[] {
+function checkOvertaking(
+  waiter: Hold,
+  waitingSince: number,
+  holds: readonly Hold[],
+  maxOvertakes: number,
+): readonly Violation[] {
   const { id, key } = waiter;
-  const past = holds.filter(
-    (hold) => hold.invoked > waits && Number(hold.granted) < endOf(waiter) && conflict(hold, waiter),
+  const overtakers = holds.filter(
+    (hold) => hold.invokedAt > waitingSince && Number(hold.grantedAt) < endOf(waiter) && conflict(hold, waiter),
   );
-  const [first] = past;
-  if (!first || past.every(({ proc }) => past.filter((other) => other.proc === proc).length <= most)) return [];
-  const what = `${id}, in the queue since ${waits.toFixed(3)}, was overtaken by ${past.map((hold) => hold.id).join(", ")}`;
-  return [{ checker: "fairness", key, at: Number(first.granted), what, holds: [id, first.id], announced: false }];
+  const [first] = overtakers;
+  if (
+    !first ||
+    overtakers.every(({ proc }) => overtakers.filter((other) => other.proc === proc).length <= maxOvertakes)
+  )
+    return [];
+  const what = `${id}, in the queue since ${waitingSince.toFixed(3)}, was overtaken by ${overtakers.map((hold) => hold.id).join(", ")}`;
+  return [{ checker: "fairness", key, at: Number(first.grantedAt), what, holds: [id, first.id], announced: false }];
 }
 
-function endOf({ resolved, refused, waitEnds }: Hold): number {
-  return resolved ?? Math.min(refused ?? Number.POSITIVE_INFINITY, waitEnds);
+function endOf({ resolvedAt, failedAt, waitDeadline }: Hold): number {
+  return resolvedAt ?? Math.min(failedAt ?? Number.POSITIVE_INFINITY, waitDeadline);
 }

@@ -8,27 +8,27 @@ export function overlap(run: ObservedRun): readonly Violation[] {
 
 function overlaps(run: ObservedRun, held: readonly Held[]): readonly Violation[] {
   const found: Violation[] = [];
-  let present: Held[] = [];
+  let active: Held[] = [];
   for (const hold of held) {
-    const at = hold.granted;
-    present = present.filter((other) => claimedUntil(other) > at);
+    const at = hold.grantedAt;
+    active = active.filter((other) => claimedUntil(other) > at);
     if (claimedUntil(hold) <= at) continue;
-    const crowd = present.filter((other) => conflict(hold, other));
-    if (hold.limit > 1 && present.length >= hold.limit) crowd.push(...present);
-    if (crowd.length > 0) {
-      const others = crowd.map((other) => `${other.id} (until ${claimedUntil(other).toFixed(3)})`);
+    const conflicting = active.filter((other) => conflict(hold, other));
+    if (hold.limit > 1 && active.length >= hold.limit) conflicting.push(...active);
+    if (conflicting.length > 0) {
+      const others = conflicting.map((other) => `${other.id} (until ${claimedUntil(other).toFixed(3)})`);
       found.push({
         checker: "overlap",
         key: hold.key,
         at,
         what: `${hold.id} got the lock at ${at.toFixed(3)} while it was held by ${others.join(", ")}`,
-        holds: [hold.id, ...crowd.map(({ id }) => id)],
+        holds: [hold.id, ...conflicting.map(({ id }) => id)],
         announced:
-          mayBeForgotten(run, Math.min(...crowd.map(({ invoked }) => invoked)), at) ||
-          crowd.every((other) => wasCutOff(run, other, at)),
+          mayBeForgotten(run, Math.min(...conflicting.map(({ invokedAt }) => invokedAt)), at) ||
+          conflicting.every((other) => wasCutOff(run, other, at)),
       });
     }
-    present.push(hold);
+    active.push(hold);
   }
   return found;
 }

@@ -8,19 +8,19 @@ export interface Recovery {
   readonly key: string;
   readonly incident: Incident;
   /** The time from the end of the fault to the next grant, or to the last attempt if there was no grant. */
-  readonly took: number;
+  readonly durationMs: number;
 }
 
 /** Returns the recovery time after each fault, for each key that had a waiter when the fault ended. */
 export function recoveries({ holds, incidents }: ObservedRun): readonly Recovery[] {
-  const ended = incidents.filter(({ struck, healed }) => struck && Number.isFinite(healed));
+  const ended = incidents.filter(({ wasInjected, healedAt }) => wasInjected && Number.isFinite(healedAt));
   return byKey(holds).flatMap((ofKey) => {
-    const granted = ofKey.flatMap(({ granted: at }) => (at === undefined ? [] : [at])).toSorted((a, b) => a - b);
+    const granted = ofKey.flatMap(({ grantedAt: at }) => (at === undefined ? [] : [at])).toSorted((a, b) => a - b);
     const last = ofKey.reduce((latest, hold) => Math.max(latest, triedUntil(hold)), 0);
     return ended.flatMap((incident) => {
-      if (!ofKey.some((hold) => pendingAt(hold, incident.healed))) return [];
-      const first = granted.find((at) => at > incident.healed) ?? last;
-      return [{ key: String(ofKey[0]?.key), incident, took: first - incident.healed }];
+      if (!ofKey.some((hold) => isPendingAt(hold, incident.healedAt))) return [];
+      const first = granted.find((at) => at > incident.healedAt) ?? last;
+      return [{ key: String(ofKey[0]?.key), incident, durationMs: first - incident.healedAt }];
     });
   });
 }
@@ -33,31 +33,31 @@ export function recoveries({ holds, incidents }: ObservedRun): readonly Recovery
 export function recovery(run: ObservedRun): readonly Violation[] {
   const stalls = stallsOf(run).get("nemesis") ?? [];
   return recoveries(run)
-    .filter(({ took, incident }) => {
-      const from = incident.healed;
-      const to = from + Math.min(took, calmAfter(run, incident));
-      return to - from - stalledBetween(stalls, from, to) > run.recovery;
+    .filter(({ durationMs, incident }) => {
+      const from = incident.healedAt;
+      const to = from + Math.min(durationMs, msUntilNextFault(run, incident));
+      return to - from - stalledBetween(stalls, from, to) > run.maxRecoveryMs;
     })
-    .map(({ key, incident, took }) => ({
+    .map(({ key, incident, durationMs }) => ({
       checker: "recovery",
       key,
-      at: incident.healed,
-      what: `the next grant came ${took.toFixed(0)} ms after the end of ${incident.fault}`,
+      at: incident.healedAt,
+      what: `the next grant came ${durationMs.toFixed(0)} ms after the end of ${incident.fault}`,
       holds: [],
       announced: false,
     }));
 }
 
 /** Returns the milliseconds until the next injected fault. A fault that found no target does not count. */
-function calmAfter({ incidents }: ObservedRun, { id, healed }: Incident): number {
-  const next = incidents.find((other) => other.id > id && other.struck);
-  return next === undefined ? Number.POSITIVE_INFINITY : next.begun - healed;
+function msUntilNextFault({ incidents }: ObservedRun, { id, healedAt }: Incident): number {
+  const next = incidents.find((other) => other.id > id && other.wasInjected);
+  return next === undefined ? Number.POSITIVE_INFINITY : next.startedAt - healedAt;
 }
 
-function triedUntil({ resolved, refused, died, invoked }: Hold): number {
-  return resolved ?? refused ?? died ?? invoked;
+function triedUntil({ resolvedAt, failedAt, killedAt, invokedAt }: Hold): number {
+  return resolvedAt ?? failedAt ?? killedAt ?? invokedAt;
 }
 
-function pendingAt(hold: Hold, at: number): boolean {
-  return hold.invoked < at && (hold.resolved ?? hold.refused ?? Number.POSITIVE_INFINITY) > at + 200;
+function isPendingAt(hold: Hold, at: number): boolean {
+  return hold.invokedAt < at && (hold.resolvedAt ?? hold.failedAt ?? Number.POSITIVE_INFINITY) > at + 200;
 }

@@ -6,7 +6,7 @@ import type { ObservedRun, Violation } from "../history/observed-run.js";
  * their grant times, so the check does not rely on the tokens that it tests.
  */
 export function staleWrites(run: ObservedRun, register: RegisterName): readonly Violation[] {
-  const granted = new Map(run.held.map((hold) => [hold.id, hold.granted]));
+  const granted = new Map(run.held.map((hold) => [hold.id, hold.grantedAt]));
   const latest = new Map<string, { readonly hold: string; readonly at: number }>();
   return run.events.flatMap((event) => {
     if (event.op !== "take" || event.register !== register) return [];

@@ -8,16 +8,16 @@ import { mayBeForgotten, type ObservedRun, type Violation } from "../history/obs
 export function tokens(run: ObservedRun): readonly Violation[] {
   return byKey(run.held).flatMap((held) => {
     let [highest, writer]: (Held | undefined)[] = [];
-    const known = new Map<bigint, Held>();
+    const byToken = new Map<bigint, Held>();
     return held.flatMap((hold) => {
       // Only an exclusive hold conflicts with itself.
       const before = conflict(hold, hold) ? highest : writer;
-      const twin = known.get(hold.token);
+      const duplicate = byToken.get(hold.token);
       const found: Violation[] = [];
       if (before && before.token >= hold.token) found.push(violation(run, before, hold));
       // Holders without an order must still have different tokens.
-      else if (twin) found.push(violation(run, twin, hold));
-      known.set(hold.token, hold);
+      else if (duplicate) found.push(violation(run, duplicate, hold));
+      byToken.set(hold.token, hold);
       if (!highest || hold.token > highest.token) highest = hold;
       if (conflict(hold, hold) && (!writer || hold.token > writer.token)) writer = hold;
       return found;
@@ -28,31 +28,32 @@ export function tokens(run: ObservedRun): readonly Violation[] {
 function violation(run: ObservedRun, before: Held, hold: Held): Violation {
   // This hold may really have been granted first and then forgotten by the backend. Its holder made its first check
   // only after the next holder had the lock.
-  const late = hold.token < before.token && hold.invoked < before.granted;
+  const mayBeOutOfOrder = hold.token < before.token && hold.invokedAt < before.grantedAt;
   return {
     checker: "tokens",
     key: hold.key,
-    at: hold.granted,
+    at: hold.grantedAt,
     what: `${hold.id} has token ${hold.token} after ${before.id} had ${before.token}`,
     holds: [before.id, hold.id],
     announced:
       run.guarantees.fencing === "best-effort" ||
-      (late && mayBeForgotten(run, hold.invoked, hold.granted)) ||
+      (mayBeOutOfOrder && mayBeForgotten(run, hold.invokedAt, hold.grantedAt)) ||
       lostWithClock(run, before, hold),
   };
 }
 
 /** Returns true if data was lost between the two grants and the clock was moved. Only then may a token repeat. */
 function lostWithClock(run: ObservedRun, before: Held, hold: Held): boolean {
-  const { guarantees, incidents, losingTokens, movingClock, ttl } = run;
+  const { guarantees, incidents, tokenLosingFaults, clockMovingFaults, ttl } = run;
   // A process keeps handing off tokens that it reserved earlier, until it notices that its lease is gone.
-  const given = before.granted - (wasHandedOn(run, before) ? ttl : 0);
+  const issuedAt = before.grantedAt - (wasHandedOff(run, before) ? ttl : 0);
   return (
     guarantees.fencing === "unless-data-and-clock-lost" &&
     incidents.some(
-      ({ fault, begun, healed }) => losingTokens.includes(fault) && begun <= hold.granted && healed >= given,
+      ({ fault, startedAt, healedAt }) =>
+        tokenLosingFaults.includes(fault) && startedAt <= hold.grantedAt && healedAt >= issuedAt,
     ) &&
-    incidents.some(({ fault, begun }) => movingClock.includes(fault) && begun <= hold.granted)
+    incidents.some(({ fault, startedAt }) => clockMovingFaults.includes(fault) && startedAt <= hold.grantedAt)
   );
 }
 
@@ -60,7 +61,7 @@ function lostWithClock(run: ObservedRun, before: Held, hold: Held): boolean {
  * The history does not record hand-offs. This infers one if the caller was waiting while its own process held the
  * preceding token.
  */
-function wasHandedOn({ localHandoffs, holds }: ObservedRun, { proc, key, token, invoked }: Held): boolean {
+function wasHandedOff({ localHandoffs, holds }: ObservedRun, { proc, key, token, invokedAt }: Held): boolean {
   const last = holds.find((hold) => hold.proc === proc && hold.key === key && hold.token === token - 1n);
-  return localHandoffs !== undefined && last?.releaseStarted !== undefined && invoked < last.releaseStarted;
+  return localHandoffs !== undefined && last?.releaseStartedAt !== undefined && invokedAt < last.releaseStartedAt;
 }

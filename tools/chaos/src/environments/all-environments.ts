@@ -1,10 +1,10 @@
 import { isSelected } from "@dlock/testbed";
 import type { Fault } from "../faults/fault.js";
 import { linkFaultsOn } from "../faults/link-faults.js";
-import { processFaults, killedUnheard } from "../faults/process-faults.js";
+import { processFaults, killedInFlight } from "../faults/process-faults.js";
 import { twoAtOnce } from "../faults/together.js";
 import {
-  asVariant,
+  withFewerCells,
   type Environment,
   type OpenEnvironment,
   withHandoffs,
@@ -29,20 +29,25 @@ const postgresAdvisory = databaseEnvironment("postgres", "advisory");
 const mariadb = databaseEnvironment("mariadb", "version");
 const onMysql = {
   mysql: databaseEnvironment("mysql", "version"),
-  "mysql-for-update": asVariant(databaseEnvironment("mysql", "for-update"), "link-frozen"),
-  "mysql-advisory": asVariant(databaseEnvironment("mysql", "advisory"), "link-frozen"),
+  "mysql-for-update": withFewerCells(databaseEnvironment("mysql", "for-update"), "link-frozen"),
+  "mysql-advisory": withFewerCells(databaseEnvironment("mysql", "advisory"), "link-frozen"),
 };
 
 /** All setups, by the name that `--backend` takes. The slowest come first, or they would end up running alone. */
 export const environments: Readonly<Record<string, OpenEnvironment>> = {
-  "zookeeper-five": asVariant(
+  "zookeeper-five": withFewerCells(
     zookeeperEnvironment("zookeeper-five", 5),
     "two-leaders",
     "leader-killed",
     "follower-cut-off",
     "majority-lost",
   ),
-  "mongodb-replica-set": asVariant(replicaSetEnvironment, "primary-killed", "primary-paused", "primary-partitioned"),
+  "mongodb-replica-set": withFewerCells(
+    replicaSetEnvironment,
+    "primary-killed",
+    "primary-paused",
+    "primary-partitioned",
+  ),
   mongodb: mongodbEnvironment,
   "mariadb-for-update": databaseEnvironment("mariadb", "for-update"),
   "mariadb-advisory": databaseEnvironment("mariadb", "advisory"),
@@ -50,24 +55,24 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   mariadb,
   // MySQL runs only on request, because Debian has no package for it.
   ...(isSelected("mysql") ? onMysql : {}),
-  "postgres-pgbouncer": databaseEnvironment("postgres", "version", { pooled: true }),
+  "postgres-pgbouncer": databaseEnvironment("postgres", "version", { usesPgbouncer: true }),
   postgres,
-  "zookeeper-handoff": asVariant(withHandoffs(zookeeper), "link-frozen"),
-  "postgres-notify": asVariant(withOptions(postgres, "notify", { notify: true }), "link-cut"),
-  "postgres-handoff": asVariant(withHandoffs(postgres), "link-frozen"),
+  "zookeeper-handoff": withFewerCells(withHandoffs(zookeeper), "link-frozen"),
+  "postgres-notify": withFewerCells(withOptions(postgres, "notify", { notify: true }), "link-cut"),
+  "postgres-handoff": withFewerCells(withHandoffs(postgres), "link-frozen"),
   "postgres-for-update": postgresForUpdate,
   "postgres-advisory": postgresAdvisory,
   "redis-quorum": quorumEnvironment,
   redis: redisEnvironment,
-  "redis-handoff": asVariant(withHandoffs(redisEnvironment), "link-frozen"),
-  "redis-redisson": asVariant(withOptions(redisEnvironment, "redisson", { layout: "redisson" }), "link-frozen"),
+  "redis-handoff": withFewerCells(withHandoffs(redisEnvironment), "link-frozen"),
+  "redis-redisson": withFewerCells(withOptions(redisEnvironment, "redisson", { layout: "redisson" }), "link-frozen"),
   "redis-cluster": clusterEnvironment,
   "redis-sentinel": sentinelEnvironment,
   sqlite: sqliteEnvironment,
-  "redis-tickets": asVariant(withTickets(redisEnvironment), "link-frozen", "link-cut"),
-  "postgres-tickets": asVariant(withTickets(postgres), "link-frozen", "link-cut"),
-  "mariadb-tickets": asVariant(withTickets(mariadb), "link-frozen", "link-cut"),
-  "sqlite-tickets": asVariant(withTickets(sqliteEnvironment)),
+  "redis-tickets": withFewerCells(withTickets(redisEnvironment), "link-frozen", "link-cut"),
+  "postgres-tickets": withFewerCells(withTickets(postgres), "link-frozen", "link-cut"),
+  "mariadb-tickets": withFewerCells(withTickets(mariadb), "link-frozen", "link-cut"),
+  "sqlite-tickets": withFewerCells(withTickets(sqliteEnvironment)),
   "postgres-roles": rolesEnvironment,
   "postgres-search-path": searchPathEnvironment,
   "zookeeper-released": withReleases(zookeeper),
@@ -78,8 +83,8 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   "redis-released": withReleases(redisEnvironment),
   "redis-quorum-released": withReleases(quorumEnvironment),
   "sqlite-released": withReleases(sqliteEnvironment),
-  "postgres-pool": databaseEnvironment("postgres", "version", { lent: true }),
-  "mariadb-pool": databaseEnvironment("mariadb", "version", { lent: true }),
+  "postgres-pool": databaseEnvironment("postgres", "version", { usesApplicationPool: true }),
+  "mariadb-pool": databaseEnvironment("mariadb", "version", { usesApplicationPool: true }),
 };
 
 /** Returns the function that starts the named setup. Throws if the name is unknown. */
@@ -91,10 +96,10 @@ export function environmentNamed(name: string): OpenEnvironment {
 
 /** Returns all faults that can be injected into an environment. */
 export function faultsOn(environment: Environment): readonly Fault[] {
-  const near = [
+  const clientFaults = [
     ...processFaults,
-    ...(environment.clientLinks.length > 0 ? [killedUnheard, ...linkFaultsOn(environment)] : []),
+    ...(environment.clientLinks.length > 0 ? [killedInFlight, ...linkFaultsOn(environment)] : []),
   ];
-  const all = [...near, ...environment.faults, ...twoAtOnce(near, environment.faults)];
-  return all.filter(({ name }) => environment.only?.includes(name) ?? true);
+  const all = [...clientFaults, ...environment.faults, ...twoAtOnce(clientFaults, environment.faults)];
+  return all.filter(({ name }) => environment.onlyFaults?.includes(name) ?? true);
 }

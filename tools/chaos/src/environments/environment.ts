@@ -11,25 +11,25 @@ export interface Environment extends FaultSite {
   /** A backend entry that bypasses the links, so that link faults do not affect it. */
   readonly directEntry: BackendEntry;
   /** The durations of holds and faults are random multiples of this. The default is the ttl. */
-  readonly timeScale?: number;
+  readonly timeScaleMs?: number;
   /** How many consecutive hand-offs a process may make. By default, there are none. */
   readonly localHandoffs?: number;
   /** If true, workers pass each exclusive lock through a ticket before they use it. */
   readonly usesTickets?: boolean;
   /** How long after its first wait a process is certain to get queue entries for its claims. The default is 0. */
-  readonly untilListening?: number;
+  readonly maxSubscribeMs?: number;
   /** True if this setup does not serve waiters in order, even though the current build guarantees that. */
-  readonly unordered?: true;
+  readonly isUnordered?: true;
   /** How soon after the end of a fault every key must be available again, unless it is held for that long. */
-  readonly recovery: number;
+  readonly maxRecoveryMs: number;
   /** How long a dead waiter may delay the waiters behind it. */
-  readonly deadWaiter: number;
+  readonly deadWaiterDelayMs: number;
   /** How long the backend may keep the queue entry of a dead waiter. The default is the ttl. */
-  readonly placeTtl?: number;
+  readonly queueEntryTtlMs?: number;
   /** The faults that are specific to this backend. `faultsOn` adds those of processes and links. */
   readonly faults: readonly Fault[];
   /** Restricts the faults to these names. Names that the setup does not have are ignored. */
-  readonly only?: readonly string[];
+  readonly onlyFaults?: readonly string[];
   /** The cells that `--nemesis each` runs. The default is one per fault, and one without faults. */
   readonly cells?: readonly string[];
   /** Resolves when the servers are ready to serve requests. */
@@ -54,8 +54,8 @@ export type OpenEnvironment = (workers: number, clock: boolean) => Promise<Envir
  * Reduces the number of cells, for a setup that differs from another in only one setting. Paused holders, killed
  * workers and each of `extraFaults` get their own cell, and one more cell mixes all faults.
  */
-export function asVariant(open: OpenEnvironment, ...more: readonly string[]): OpenEnvironment {
-  const cells = ["none", "holder-paused", "holder-killed", "waiter-killed", ...more, "all"];
+export function withFewerCells(open: OpenEnvironment, ...extraFaults: readonly string[]): OpenEnvironment {
+  const cells = ["none", "holder-paused", "holder-killed", "waiter-killed", ...extraFaults, "all"];
   return async (workers, clock) => ({ ...(await open(workers, clock)), cells });
 }
 

@@ -8,7 +8,7 @@ import type { OpenEnvironment } from "./environment.js";
  * A mixed fleet tests that stored data and protocols are compatible. It gets only basic faults, because this build
  * cannot guarantee how an earlier release handles the others.
  */
-const only = ["holder-paused", "holder-killed", "waiter-killed", "link-cut", "server-killed", "leader-killed"];
+const basicFaults = ["holder-paused", "holder-killed", "waiter-killed", "link-cut", "server-killed", "leader-killed"];
 
 /** Returns a setup in which each released version runs in one worker, and the current build in at least two more. */
 export function withReleases(open: OpenEnvironment): OpenEnvironment {
@@ -24,8 +24,15 @@ export function withReleases(open: OpenEnvironment): OpenEnvironment {
       // The fencing counters of 0.1.0 on Redis have a different name, but remain by design like the current ones.
       const residue = async () => (await environment.residue()).filter((what) => !what.endsWith("}:dlock:fence"));
       // 0.1.0 passes a lock on within its own queue, which 0.2.0 never joins.
-      const order = environment.name === "redis" && { unordered: true as const };
-      return { ...environment, ...order, name: `${environment.name}-released`, entries, only, residue };
+      const order = environment.name === "redis" && { isUnordered: true as const };
+      return {
+        ...environment,
+        ...order,
+        name: `${environment.name}-released`,
+        entries,
+        onlyFaults: basicFaults,
+        residue,
+      };
     } catch (error) {
       await environment.stop();
       throw error;
@@ -33,11 +40,11 @@ export function withReleases(open: OpenEnvironment): OpenEnvironment {
   };
 }
 
-function entryFor(release: Release, today: BackendEntry): BackendEntry {
+function entryFor(release: Release, current: BackendEntry): BackendEntry {
   const core = released(release)?.resolve("@dlock/core");
   if (core === undefined) throw new Error(`A mixed fleet needs the commit of ${release}. Run: git fetch --unshallow`);
   // 0.1.0 does not support `passwordFile`, so put the password in the URL.
-  const { passwordFile, ...entry } = today as ProviderEntry & { readonly passwordFile?: string };
+  const { passwordFile, ...entry } = current as ProviderEntry & { readonly passwordFile?: string };
   const url = passwordFile ? entry.url.replace("@", `:${readFileSync(passwordFile, "utf8")}@`) : entry.url;
   return { released: { core, entry: { ...entry, url } } };
 }

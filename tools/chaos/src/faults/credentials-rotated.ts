@@ -23,7 +23,7 @@ export function credentialsRotated({ file, password, change, cut }: Login): Faul
   };
   return {
     name: "credentials-rotated",
-    async strike() {
+    async inject() {
       await rotate(`${password} rotated`);
       // The fault had an effect if there are connections to close, because they logged in with the new password.
       return async () => (await rotate(password)) > 0;

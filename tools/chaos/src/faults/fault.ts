@@ -6,7 +6,7 @@ import type { WorkerPool } from "../workers/worker-pool.js";
 export interface Fault {
   readonly name: string;
   /** True if the guarantees or the manual allow the backend to forget acknowledged holds after this fault. */
-  readonly forgets?: true;
+  readonly mayForgetHolds?: true;
   /** True if the fault deletes the last fencing tokens. The backend then derives new tokens from its clock. */
   readonly losesTokens?: true;
   /** True if the fault moves the clock. In combination with `losesTokens`, tokens may then repeat. */
@@ -17,28 +17,28 @@ export interface Fault {
    */
   readonly endsConnections?: true;
   /** Like `endsConnections`, for a fault that closes connections only when it is healed. */
-  readonly endsConnectionsLast?: true;
+  readonly endsConnectionsOnHeal?: true;
   /**
    * True if the sessions of dead clients do not expire during the fault. Their timeouts restart afterwards, because the
    * leader measures them.
    */
-  readonly keepsSessions?: true;
+  readonly pausesSessionExpiry?: true;
   /** True if no automatically renewed hold may be lost, because every request gets its reply well within a ttl. */
-  readonly sparesHolds?: true;
+  readonly mustKeepHolds?: true;
   /** How long a waiter that dies during the fault may delay the others, if that exceeds the environment's value. */
-  readonly deadWaiter?: number;
+  readonly deadWaiterDelayMs?: number;
   /** True if the fault is a single event, which the nemesis heals almost immediately. */
-  readonly brief?: true;
+  readonly isInstant?: true;
   /**
    * True if the fault is harmful only when it outlasts a ttl. Its duration is then based on the ttl instead of
    * `timeScaleMs`.
    */
-  readonly outlasts?: true;
+  readonly scalesWithTtl?: true;
   /**
    * Injects the fault. Resolves with a function that heals it, or with `undefined` if there was no target. Rejects if
    * the injection had no effect.
    */
-  strike(scene: Scene): Promise<Heal | undefined>;
+  inject(context: FaultContext): Promise<Heal | undefined>;
 }
 
 /** Heals a fault. */
@@ -46,16 +46,16 @@ export interface Heal {
   /** Resolves with false if the fault turned out to have had no effect. */
   (): Promise<unknown>;
   /** Describes the variant of the fault, if it was chosen at random. */
-  readonly what?: string;
+  readonly variant?: string;
 }
 
 /** Everything that a fault needs in order to choose its target. */
-export interface Scene {
+export interface FaultContext {
   readonly random: Random;
   readonly workers: WorkerPool;
   readonly environment: FaultSite;
   /** The time until the fault is healed. */
-  readonly lasts: number;
+  readonly durationMs: number;
 }
 
 /** The TCP proxies between one worker and its servers. A fault disturbs all of them together. */
@@ -68,5 +68,5 @@ export interface FaultSite {
   /** The ttl of every hold, in milliseconds. */
   readonly ttl: number;
   /** True if requests queue for a small pool of connections, each of which serves one request at a time. */
-  readonly queues?: true;
+  readonly queuesRequests?: true;
 }

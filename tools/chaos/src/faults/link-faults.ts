@@ -1,28 +1,28 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Fault, FaultSite, ClientLink } from "./fault.js";
 
-const delay = 60;
+const slowLinkDelayMs = 60;
 
 /** Heals the links. Returns true if the fault affected any traffic since the count `before` was taken. */
-function healed(clientLinks: readonly ClientLink[], before: number): boolean {
+function healLinks(clientLinks: readonly ClientLink[], before: number): boolean {
   for (const link of clientLinks) link.heal();
-  return touchedOf(clientLinks) > before;
+  return affectedCount(clientLinks) > before;
 }
 
-function touchedOf(clientLinks: readonly ClientLink[]): number {
+function affectedCount(clientLinks: readonly ClientLink[]): number {
   return clientLinks.reduce((sum, link) => sum + link.touched, 0);
 }
 
 /** Creates a fault that disturbs either one worker's link or all links. */
-function linkFault(name: string, disturb: (link: ClientLink) => void, more: Partial<Fault> = {}): Fault {
+function linkFault(name: string, disturb: (link: ClientLink) => void, traits: Partial<Fault> = {}): Fault {
   return {
     name,
-    ...more,
-    async strike({ environment, random }) {
+    ...traits,
+    async inject({ environment, random }) {
       const clientLinks = random.chance(0.5) ? environment.clientLinks : [random.pick(environment.clientLinks)];
-      const before = touchedOf(clientLinks);
+      const before = affectedCount(clientLinks);
       for (const link of clientLinks) disturb(link);
-      return async () => healed(clientLinks, before);
+      return async () => healLinks(clientLinks, before);
     },
   };
 }
@@ -33,30 +33,30 @@ function linkFault(name: string, disturb: (link: ClientLink) => void, more: Part
  */
 const lateThenFrozen: Fault = {
   name: "late-then-frozen",
-  async strike({ environment, random }) {
+  async inject({ environment, random }) {
     const spared = random.pick(environment.clientLinks);
     // Leave one worker connected, so that it can acquire the lock next.
     const clientLinks = environment.clientLinks.filter((link) => link !== spared);
     for (const link of clientLinks) link.delay(environment.ttl / 6, "replies");
     await sleep(environment.ttl);
-    const before = touchedOf(clientLinks);
+    const before = affectedCount(clientLinks);
     for (const link of clientLinks) link.freeze();
-    return async () => healed(clientLinks, before);
+    return async () => healLinks(clientLinks, before);
   },
 };
 
 /** Replies take between a third and half of a ttl, so each renewal arrives just in time. */
-const answersSlow = ({ queues }: FaultSite): Fault => ({
+const answersSlow = ({ queuesRequests }: FaultSite): Fault => ({
   name: "answers-slow",
   // A renewal that also has to wait for a free connection is unavoidably late.
-  ...(queues ? {} : { sparesHolds: true }),
-  async strike({ environment, random }) {
+  ...(queuesRequests ? {} : { mustKeepHolds: true }),
+  async inject({ environment, random }) {
     const clientLinks = random.chance(0.5) ? environment.clientLinks : [random.pick(environment.clientLinks)];
-    const before = touchedOf(clientLinks);
+    const before = affectedCount(clientLinks);
     for (const link of clientLinks) link.delay(random.between(0.35, 0.38) * environment.ttl, "replies");
     // Wait until a lock that is granted now has needed several renewals.
     await sleep(3 * environment.ttl);
-    return async () => healed(clientLinks, before);
+    return async () => healLinks(clientLinks, before);
   },
 });
 
@@ -67,9 +67,9 @@ export const linkFaultsOn = (environment: FaultSite): readonly Fault[] => [
   linkFault("requests-frozen", (link) => link.freeze("requests")),
   linkFault("replies-frozen", (link) => link.freeze("replies")),
   // A TCP stream cannot continue after a gap, so healing closes the connections that lost a reply.
-  linkFault("replies-dropped", (link) => link.dropReplies(), { endsConnectionsLast: true }),
+  linkFault("replies-dropped", (link) => link.dropReplies(), { endsConnectionsOnHeal: true }),
   linkFault("reply-truncated", (link) => link.truncate(), { endsConnections: true }),
   lateThenFrozen,
   answersSlow(environment),
-  linkFault("link-slow", (link) => link.delay(delay)),
+  linkFault("link-slow", (link) => link.delay(slowLinkDelayMs)),
 ];

@@ -1,7 +1,7 @@
 import type { Server } from "@dlock/testbed";
 import type { Fault } from "./fault.js";
 
-interface About {
+interface ServerFaultOptions {
   /** What a restart without data loses. If omitted, the server is never wiped. */
   readonly loses?: "holds" | "tables" | undefined;
   /** The prefix of the faults' names. */
@@ -11,12 +11,12 @@ interface About {
 /** Returns the faults that pause, kill and wipe a server. `pick` chooses the server each time that a fault starts. */
 export function serverFaults(
   pick: () => Server | Promise<Server>,
-  { loses, what = "server" }: About = {},
+  { loses, what = "server" }: ServerFaultOptions = {},
 ): readonly Fault[] {
-  const down = (name: string, keepData: boolean, more: Partial<Fault> = {}): Fault => ({
+  const down = (name: string, keepData: boolean, traits: Partial<Fault> = {}): Fault => ({
     name,
-    ...more,
-    async strike() {
+    ...traits,
+    async inject() {
       const server = await pick();
       await server.kill();
       return () => server.restart({ keepData });
@@ -24,7 +24,7 @@ export function serverFaults(
   });
   const paused: Fault = {
     name: `${what}-paused`,
-    async strike() {
+    async inject() {
       const server = await pick();
       await server.pause();
       return () => server.resume();
@@ -32,7 +32,7 @@ export function serverFaults(
   };
   const wiped = down(`${what}-wiped`, false, {
     losesTokens: true,
-    ...(loses === "holds" ? { forgets: true } : {}),
+    ...(loses === "holds" ? { mayForgetHolds: true } : {}),
   });
   return [paused, down(`${what}-killed`, true), ...(loses === undefined ? [] : [wiped])];
 }

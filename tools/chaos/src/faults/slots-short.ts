@@ -11,12 +11,12 @@ export type LimitConnections = (random: Random) => Promise<{
 }>;
 
 /** Closes some connections while the server accepts few new ones, so that the workers must manage with the rest. */
-export function slotsShort(close: LimitConnections): Fault {
+export function slotsShort(limitConnections: LimitConnections): Fault {
   return {
     name: "slots-short",
     endsConnections: true,
-    async strike({ random }) {
-      const { ended, open } = await close(random);
+    async inject({ random }) {
+      const { ended, open } = await limitConnections(random);
       return async () => {
         await open();
         return ended > 0;

@@ -1,21 +1,21 @@
 import type { LockMode } from "@dlock/core";
 
 /** The fields that every event has. */
-interface Stamped {
+interface BaseEvent {
   /** The result of `now()`, which is comparable between processes. */
   readonly ts: number;
   readonly proc: string;
 }
 
 /** An event of one attempt to acquire a lock. `hold` names the attempt, whether or not it succeeds. */
-interface OfHold extends Stamped {
+interface HoldEvent extends BaseEvent {
   readonly hold: string;
   readonly key: string;
 }
 
 /** One line of a history file. As in Jepsen, the phase `info` means that the outcome is unknown. */
 export type Event =
-  | (OfHold & {
+  | (HoldEvent & {
       readonly op: "acquire";
       readonly phase: "invoke";
       readonly mode: LockMode;
@@ -27,33 +27,33 @@ export type Event =
       /** True if the hold is renewed automatically. */
       readonly renews: boolean;
     })
-  | (OfHold & { readonly op: "acquire"; readonly phase: "ok"; readonly token: string })
-  | (OfHold & { readonly op: "acquire"; readonly phase: "fail" | "info"; readonly why: string })
+  | (HoldEvent & { readonly op: "acquire"; readonly phase: "ok"; readonly token: string })
+  | (HoldEvent & { readonly op: "acquire"; readonly phase: "fail" | "info"; readonly why: string })
   /** The lock was contended, so the attempt is waiting from now on. */
-  | (OfHold & { readonly op: "wait" })
+  | (HoldEvent & { readonly op: "wait" })
   /** A check at `ts` showed that the hold was certain until `until`. */
-  | (OfHold & { readonly op: "claim"; readonly until: number })
-  | (OfHold & { readonly op: "lost"; readonly by: "signal" | "step"; readonly why?: string })
-  | (OfHold & { readonly op: "release"; readonly phase: "invoke" | "ok" | "info" })
-  | (OfHold & { readonly op: "write"; readonly phase: "invoke" | "ok" | "fail"; readonly register: RegisterName })
+  | (HoldEvent & { readonly op: "claim"; readonly until: number })
+  | (HoldEvent & { readonly op: "lost"; readonly by: "signal" | "step"; readonly why?: string })
+  | (HoldEvent & { readonly op: "release"; readonly phase: "invoke" | "ok" | "info" })
+  | (HoldEvent & { readonly op: "write"; readonly phase: "invoke" | "ok" | "fail"; readonly register: RegisterName })
   /** A register accepted a write. The register records these events itself, so they are in its order. */
-  | (OfHold & { readonly op: "take"; readonly register: RegisterName; readonly token: string })
+  | (HoldEvent & { readonly op: "take"; readonly register: RegisterName; readonly token: string })
   /** The server listed this hold in reply to a request that the monitor sent at `asked`. */
-  | (OfHold & { readonly op: "seen"; readonly asked: number })
+  | (HoldEvent & { readonly op: "seen"; readonly asked: number })
   /** The monitor polled the server directly, without a proxy, at `asked`, and had all replies at `ts`. */
-  | (Stamped & { readonly op: "look"; readonly asked: number })
+  | (BaseEvent & { readonly op: "look"; readonly asked: number })
   /** The event loop was blocked from `from` to `ts`. */
-  | (Stamped & { readonly op: "stall"; readonly from: number })
+  | (BaseEvent & { readonly op: "stall"; readonly from: number })
   /** A renewal, a release or another request failed, and the worker continued. */
-  | (Stamped & { readonly op: "trouble"; readonly what: string })
+  | (BaseEvent & { readonly op: "trouble"; readonly what: string })
   /** The last event of a process. `left` is a normal exit, and `heard` means that the process leaked listeners. */
-  | (Stamped & {
+  | (BaseEvent & {
       readonly op: "end";
       readonly how: "killed" | "left" | "crashed" | "stuck" | "heard";
       readonly why?: string;
     })
   /** The nemesis started to inject a fault, injected it, failed to inject it, or healed it. */
-  | (Stamped & {
+  | (BaseEvent & {
       readonly op: "fault";
       readonly phase: "invoke" | "ok" | "fail" | "healed";
       readonly id: number;

@@ -24,5 +24,5 @@ export function readHistory(folder: string): readonly Event[] {
   const files = readdirSync(folder).filter((file) => file.endsWith(".jsonl"));
   const lines = files.flatMap((file) => readFileSync(join(folder, file), "utf8").split("\n"));
   const events = lines.filter((line) => line !== "").map((line) => JSON.parse(line) as Event);
-  return events.toSorted((one, other) => one.ts - other.ts);
+  return events.toSorted((a, b) => a.ts - b.ts);
 }

@@ -5,12 +5,12 @@ export interface Incident {
   readonly id: number;
   readonly fault: string;
   /** The earliest time at which the fault may have been active. */
-  readonly begun: number;
-  healed: number;
+  readonly startedAt: number;
+  healedAt: number;
   /** True if the fault found a target and was injected. */
-  struck: boolean;
+  wasInjected: boolean;
   /** True if the injection failed, or if healing showed that the fault had had no effect. */
-  missed: boolean;
+  hadNoEffect: boolean;
 }
 
 /** Returns all faults of a history. */
@@ -21,18 +21,25 @@ export function incidentsOf(events: readonly Event[]): readonly Incident[] {
     const { id, fault, ts, phase } = event;
     const incident = incidents.get(id);
     if (!incident) {
-      incidents.set(id, { id, fault, begun: ts, healed: Number.POSITIVE_INFINITY, struck: false, missed: false });
+      incidents.set(id, {
+        id,
+        fault,
+        startedAt: ts,
+        healedAt: Number.POSITIVE_INFINITY,
+        wasInjected: false,
+        hadNoEffect: false,
+      });
     } else if (phase === "ok") {
-      incident.struck = true;
+      incident.wasInjected = true;
     } else {
-      incident.healed = ts;
-      incident.missed = event.missed ?? phase === "fail";
+      incident.healedAt = ts;
+      incident.hadNoEffect = event.missed ?? phase === "fail";
     }
   }
   return [...incidents.values()];
 }
 
 /** Returns true if a fault was active between `from` and `to`, or ended at most `graceMs` before `from`. */
-export function during(incidents: readonly Incident[], from: number, to: number, after: number): boolean {
-  return incidents.some(({ begun, healed }) => begun <= to && healed + after >= from);
+export function isNearFault(incidents: readonly Incident[], from: number, to: number, graceMs: number): boolean {
+  return incidents.some(({ startedAt, healedAt }) => startedAt <= to && healedAt + graceMs >= from);
 }

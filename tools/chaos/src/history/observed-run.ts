@@ -17,26 +17,26 @@ export interface ObservedRun extends RunConditions {
 export interface RunConditions {
   readonly guarantees: Pick<Guarantees, "order" | "fencing" | "alive">;
   readonly ttl: number;
-  readonly recovery: number;
+  readonly maxRecoveryMs: number;
   /** How long a dead waiter may delay the waiters behind it. */
-  readonly deadWaiter: number;
+  readonly deadWaiterDelayMs: number;
   /** How many consecutive hand-offs a process may make while other processes wait. By default, there are none. */
   readonly localHandoffs?: number | undefined;
   /** How long after its first wait a process is certain to get queue entries for its claims. The default is 0. */
-  readonly untilListening?: number | undefined;
+  readonly maxSubscribeMs?: number | undefined;
   /** The names of the faults after which the backend may forget acknowledged holds. */
-  readonly forgetting: readonly string[];
+  readonly forgettingFaults: readonly string[];
   /** The names of the faults that delete the last fencing tokens. */
-  readonly losingTokens: readonly string[];
-  readonly movingClock: readonly string[];
+  readonly tokenLosingFaults: readonly string[];
+  readonly clockMovingFaults: readonly string[];
   /** The names of the faults that close connections. */
-  readonly cutting: readonly string[];
+  readonly disconnectingFaults: readonly string[];
   /** The names of the faults that close connections only when they are healed. */
-  readonly cuttingLast: readonly string[];
+  readonly disconnectingOnHealFaults: readonly string[];
   /** The names of the faults during which sessions do not expire. Session timeouts restart after such a fault. */
-  readonly keepingSessions: readonly string[];
+  readonly sessionPausingFaults: readonly string[];
   /** The names of the faults under which no automatically renewed hold may be lost. */
-  readonly sparingHolds: readonly string[];
+  readonly holdKeepingFaults: readonly string[];
 }
 
 /** A violation that a checker found. It is written to `violations.json`. */
@@ -55,36 +55,39 @@ export interface Violation {
 export type Checker = (run: ObservedRun) => readonly Violation[];
 
 /** Prepares the events of a run for the checkers. */
-export function observedRun(events: readonly Event[], terms: RunConditions): ObservedRun {
+export function observedRun(events: readonly Event[], conditions: RunConditions): ObservedRun {
   const holds = holdsOf(events);
-  return { ...terms, events, holds, held: heldOf(holds), incidents: incidentsOf(events) };
+  return { ...conditions, events, holds, held: heldOf(holds), incidents: incidentsOf(events) };
 }
 
 /** How much later than the server a holder may notice that its connection has closed. */
-const noticeDelay = 100;
+const maxNoticeDelayMs = 100;
 
 /** Returns true if the holder's connection was closed, and the holder noticed that shortly after the next grant. */
 export function wasCutOff(
   run: ObservedRun,
-  { proc, granted, lossToldAt, releaseStarted }: Held,
-  next: number,
+  { proc, grantedAt, lossNoticedAt, releaseStartedAt }: Held,
+  nextGrantAt: number,
 ): boolean {
-  const { incidents, cutting, cuttingLast, guarantees } = run;
-  const over = Math.min(lossToldAt ?? Number.POSITIVE_INFINITY, releaseStarted ?? Number.POSITIVE_INFINITY);
+  const { incidents, disconnectingFaults, disconnectingOnHealFaults, guarantees } = run;
+  const endedAt = Math.min(lossNoticedAt ?? Number.POSITIVE_INFINITY, releaseStartedAt ?? Number.POSITIVE_INFINITY);
   if (guarantees.alive !== "connection") return false;
   // A stalled process cannot notice anything, so its stalls do not count towards the delay.
-  if (over - stalledBetween(stallsOf(run).get(proc) ?? [], next, over) > next + noticeDelay) return false;
-  return incidents.some(({ fault, begun, healed }) => {
-    if (healed < granted) return false;
-    if (cutting.includes(fault)) return begun <= next;
+  if (endedAt - stalledBetween(stallsOf(run).get(proc) ?? [], nextGrantAt, endedAt) > nextGrantAt + maxNoticeDelayMs)
+    return false;
+  return incidents.some(({ fault, startedAt, healedAt }) => {
+    if (healedAt < grantedAt) return false;
+    if (disconnectingFaults.includes(fault)) return startedAt <= nextGrantAt;
     // The nemesis records the end of a fault slightly after it happens.
-    return cuttingLast.includes(fault) && healed - noticeDelay <= next;
+    return disconnectingOnHealFaults.includes(fault) && healedAt - maxNoticeDelayMs <= nextGrantAt;
   });
 }
 
 /** Returns true if a fault between `from` and `to` may have made the backend forget a hold. */
-export function mayBeForgotten({ incidents, forgetting }: ObservedRun, from: number, to: number): boolean {
-  return incidents.some(({ fault, begun, healed }) => forgetting.includes(fault) && begun <= to && healed >= from);
+export function mayBeForgotten({ incidents, forgettingFaults }: ObservedRun, from: number, to: number): boolean {
+  return incidents.some(
+    ({ fault, startedAt, healedAt }) => forgettingFaults.includes(fault) && startedAt <= to && healedAt >= from,
+  );
 }
 
 /** The result of a campaign. */

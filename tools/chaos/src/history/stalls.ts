@@ -7,35 +7,35 @@ export interface Stall {
 }
 
 /** The time between two checks. Always using the short interval would cost a third of a worker's CPU time. */
-const every = { urgent: 3, otherwise: 25 };
-const noticed = 7;
+const intervalMs = { urgent: 3, otherwise: 25 };
+const minStallMs = 7;
 
 /**
  * Calls `onStall` after each stall of the event loop. The checkers excuse a stalled process, because it cannot notice
  * anything. While `isUrgent` returns false, a stall may be missed or appear shorter, which only makes the checkers
  * stricter.
  */
-export class StallWatch {
-  readonly #tell: (from: number, to: number) => void;
+export class StallMonitor {
+  readonly #onStall: (from: number, to: number) => void;
   readonly #isUrgent: () => boolean;
   #timer: NodeJS.Timeout | undefined;
   /** The time from which a delay counts as a stall. */
-  #from = now();
+  #stallsSince = now();
 
-  constructor(tell: (from: number, to: number) => void, isUrgent: () => boolean) {
-    this.#tell = tell;
+  constructor(onStall: (from: number, to: number) => void, isUrgent: () => boolean) {
+    this.#onStall = onStall;
     this.#isUrgent = isUrgent;
-    this.look();
+    this.check();
   }
 
   /** Checks for a stall immediately. Call this when `isUrgent` may have just become true. */
-  look(): void {
+  check(): void {
     const at = now();
-    if (at - this.#from > noticed) this.#tell(this.#from, at);
-    const pause = this.#isUrgent() ? every.urgent : every.otherwise;
-    this.#from = at + pause - every.urgent;
+    if (at - this.#stallsSince > minStallMs) this.#onStall(this.#stallsSince, at);
+    const delayMs = this.#isUrgent() ? intervalMs.urgent : intervalMs.otherwise;
+    this.#stallsSince = at + delayMs - intervalMs.urgent;
     this.stop();
-    this.#timer = setTimeout(() => this.look(), pause).unref();
+    this.#timer = setTimeout(() => this.check(), delayMs).unref();
   }
 
   stop(): void {

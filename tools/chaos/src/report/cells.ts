@@ -17,9 +17,9 @@ const columns: Readonly<Record<string, (summary: CellSummary) => string | number
   effective: ({ effective }) => effective,
   losses: ({ losses }) => losses,
   unknown: ({ unknown }) => unknown,
-  announced: ({ announcedBy }) => byChecker((checker) => announcedBy[checker] ?? 0),
+  announced: ({ announcedBy }) => formatCounts((checker) => announcedBy[checker] ?? 0),
   unannounced: ({ violations, announcedBy }) =>
-    byChecker((checker) => (violations[checker] ?? 0) - (announcedBy[checker] ?? 0)),
+    formatCounts((checker) => (violations[checker] ?? 0) - (announcedBy[checker] ?? 0)),
   unfenced: ({ unfenced }) => unfenced,
   refused: ({ refused }) => refused,
   noticed: ({ noticeAfter }) => Math.round(noticeAfter) || "",
@@ -36,14 +36,14 @@ export function cellsAsCsv(summaries: readonly CellSummary[]): string {
 
 /** Parses the output of `cellsAsCsv`. The summaries have no `findings`, and their times are rounded. */
 export function cellsFromCsv(csv: string): readonly CellSummary[] {
-  const [names = [], ...rows] = csv.trimEnd().split(/\r?\n/).map(valuesOf);
+  const [names = [], ...rows] = csv.trimEnd().split(/\r?\n/).map(parseCsvLine);
   if (names.join() !== Object.keys(columns).join()) {
     throw new Error("cells.csv has different columns than this version writes. Run again without --resume.");
   }
   return rows.map((row) => {
     const text = (column: string): string => row[names.indexOf(column)] ?? "";
     const number = (column: string): number => Number(text(column));
-    const announcedBy = countsOf(text("announced"));
+    const announcedBy = parseCounts(text("announced"));
     return {
       backend: text("backend"),
       fault: text("fault"),
@@ -56,7 +56,7 @@ export function cellsFromCsv(csv: string): readonly CellSummary[] {
       effective: number("effective"),
       losses: number("losses"),
       unknown: number("unknown"),
-      violations: countsOf(`${text("announced")}; ${text("unannounced")}`),
+      violations: parseCounts(`${text("announced")}; ${text("unannounced")}`),
       announced: Object.values(announcedBy).reduce((sum, count) => sum + count, 0),
       announcedBy,
       findings: [],
@@ -68,12 +68,12 @@ export function cellsFromCsv(csv: string): readonly CellSummary[] {
   });
 }
 
-function valuesOf(line: string): readonly string[] {
+function parseCsvLine(line: string): readonly string[] {
   return [...line.matchAll(/(?:^|,)(?:"([^"]*)"|([^,]*))/g)].map(([, quoted, plain]) => quoted ?? plain ?? "");
 }
 
 /** Parses the output of `formatCounts`. If a checker appears twice, its counts are added up. */
-function countsOf(text: string): Readonly<Record<string, number>> {
+function parseCounts(text: string): Readonly<Record<string, number>> {
   const counts: Record<string, number> = {};
   for (const [, checker = "", count] of text.matchAll(/([\w-]+) (\d+)/g)) {
     counts[checker] = (counts[checker] ?? 0) + Number(count);
@@ -81,7 +81,7 @@ function countsOf(text: string): Readonly<Record<string, number>> {
   return counts;
 }
 
-function byChecker(count: (checker: string) => number): string {
+function formatCounts(count: (checker: string) => number): string {
   return checkerNames
     .filter((checker) => count(checker) > 0)
     .map((checker) => `${checker} ${count(checker)}`)

@@ -1,4 +1,4 @@
-import { isRecent, mostBehind } from "../run/build.js";
+import { isRecent, maxCommitsBehind } from "../run/build.js";
 import type { CellSummary } from "../run/cell-summary.js";
 import type { Control } from "../run/controls.js";
 
@@ -19,20 +19,23 @@ export const checkerNames = [
 
 /** Returns the reasons why a run proves nothing: checkers or defects that failed the controls, and harmless pauses. */
 export function reportProblems(summaries: readonly CellSummary[], controls: readonly Control[]): readonly string[] {
-  const blind = checkerNames.filter((name) => !controls.some(({ noticed }) => noticed.includes(name)));
-  const harmless = summaries.filter(({ fault, unfenced }) => fault === "holder-paused" && unfenced === 0);
+  const blindCheckers = checkerNames.filter((name) => !controls.some(({ caughtBy }) => caughtBy.includes(name)));
+  const harmlessPauses = summaries.filter(({ fault, unfenced }) => fault === "holder-paused" && unfenced === 0);
   return [
-    ...blind.map((name) => `the ${name} checker caught none of the deliberate defects`),
+    ...blindCheckers.map((name) => `the ${name} checker caught none of the deliberate defects`),
     ...controls
-      .filter(({ noticed }) => noticed.length === 0)
+      .filter(({ caughtBy }) => caughtBy.length === 0)
       .map(({ defect }) => `no checker caught the defect ${defect}`),
-    ...harmless.map(({ backend }) => `${backend}: paused holders caused no stale write to the unfenced register`),
+    ...harmlessPauses.map(({ backend }) => `${backend}: paused holders caused no stale write to the unfenced register`),
   ];
 }
 
 /** Returns a message for each build whose cells are too old to count as evidence for the `current` commit. */
-export function oldBuilds(summaries: readonly CellSummary[], current: string): readonly string[] {
+export function oldBuildProblems(summaries: readonly CellSummary[], current: string): readonly string[] {
   return [...new Set(summaries.map(({ commit }) => commit))]
     .filter((commit) => !isRecent(commit, current))
-    .map((commit) => `cells ran on ${commit}, which is not within ${mostBehind} commits of packages/ from ${current}`);
+    .map(
+      (commit) =>
+        `cells ran on ${commit}, which is not within ${maxCommitsBehind} commits of packages/ from ${current}`,
+    );
 }

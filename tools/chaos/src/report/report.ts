@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { mostBehind } from "../run/build.js";
+import { maxCommitsBehind } from "../run/build.js";
 import type { CellMinimum } from "../run/cell-minimum.js";
 import type { CellSummary } from "../run/cell-summary.js";
 import type { Control } from "../run/controls.js";
@@ -25,20 +25,20 @@ The simulation does not cover the real adapters: their Lua scripts, their SQL, t
 
 /** Writes the summary of a run to the Markdown file `page`, and one row per cell to `results/cells.csv`. */
 export function writeReport(page: string, data: ReportData): void {
-  writeFileSync(page, pageOf(data));
+  writeFileSync(page, formatPage(data));
   writeFileSync(cellsFile, cellsAsCsv(data.summaries));
 }
 
 /** Returns the text of docs/fault-injection.md. Its table combines all setups of a server in one row. */
-export function pageOf({ summaries, controls, setups, sections, faults, seed, commit }: ReportData): string {
+export function formatPage({ summaries, controls, setups, sections, faults, seed, commit }: ReportData): string {
   const total = (count: (summary: CellSummary) => number): string => sumOf(summaries, count);
-  const rows = [...new Set(summaries.map(serverOf))].toSorted().map((name) => rowOf(name, summaries));
+  const rows = [...new Set(summaries.map(serverOf))].toSorted().map((name) => formatRow(name, summaries));
   const day = new Date(Math.max(...summaries.map(({ begun }) => begun))).toISOString().slice(0, 10);
   const earlier = summaries.filter((cell) => cell.commit !== commit).length;
   const earlierNote =
     earlier === 0
       ? ""
-      : ` Of the ${summaries.length} cells, ${earlier} ran on earlier builds, whose packages were at most ${mostBehind} commits behind.`;
+      : ` Of the ${summaries.length} cells, ${earlier} ran on earlier builds, whose packages were at most ${maxCommitsBehind} commits behind.`;
   const missing = setups.filter((name) => !summaries.some(({ backend }) => backend === name)).toSorted();
   return `# Fault injection
 
@@ -50,7 +50,7 @@ dlock is tested under failures on real servers. Worker processes compete for loc
 - **The checkers found ${total(unannounced)} violations that the guarantees forbid.**
 - They found ${total((cell) => cell.announced)} violations that the guarantees allow. In these cases, the backend forgot a lock or expired it early, fencing tokens went backwards after both data loss and a clock jump, or the server noticed a closed connection milliseconds before the holder did.
 - A resource that checks fencing tokens accepted **${total((cell) => cell.violations["stale"] ?? 0)} stale writes** from former holders, and rejected ${total((cell) => cell.refused)}. A resource without that check accepted ${total((cell) => cell.unfenced)}.
-- As a control, the checkers caught ${controls.filter(({ noticed }) => noticed.length > 0).length} of ${controls.length} deliberately broken providers.
+- As a control, the checkers caught ${controls.filter(({ caughtBy }) => caughtBy.length > 0).length} of ${controls.length} deliberately broken providers.
 
 | server | setups | critical sections | faults | violations that the guarantees allow, by fault |
 | --- | --: | --: | --: | --- |
@@ -83,7 +83,7 @@ function serverOf({ backend }: CellSummary): string {
   return backend.replace(/-.*/, "");
 }
 
-function rowOf(server: string, summaries: readonly CellSummary[]): string {
+function formatRow(server: string, summaries: readonly CellSummary[]): string {
   const cells = summaries.filter((cell) => serverOf(cell) === server);
   const faults = new Set(cells.filter((cell) => cell.announced > 0).map((cell) => cell.fault));
   const announced = [...faults].map(

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 
 /** The number of commits to `packages/` by which a cell's build may differ from the current build. */
-export const mostBehind = 5;
+export const maxCommitsBehind = 5;
 
 /** The paths that affect a build, as git pathspecs. */
 const sources = [":/packages", ":/tools/chaos/src"];
@@ -21,7 +21,7 @@ export function currentCommit(): string {
  * know one of them, such as a dirty build.
  */
 export function isRecent(commit: string, current: string): boolean {
-  return Number(git("rev-list", "--count", `${commit}...${current}`, "--", ":/packages")) <= mostBehind;
+  return Number(git("rev-list", "--count", `${commit}...${current}`, "--", ":/packages")) <= maxCommitsBehind;
 }
 
 /**

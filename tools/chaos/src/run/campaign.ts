@@ -8,15 +8,15 @@ import { now } from "../history/event.js";
 import { History, readHistory } from "../history/history.js";
 import { observedRun } from "../history/observed-run.js";
 import type { Outcome } from "../history/observed-run.js";
-import { StallWatch } from "../history/stalls.js";
+import { StallMonitor } from "../history/stalls.js";
 import type { DefectName } from "../workers/defect.js";
 import { Registers } from "../workers/register.js";
 import { keysFor } from "../workers/worker-config.js";
 import { WorkerPool, WorkerProcess } from "../workers/worker-pool.js";
-import { type CellMinimum, longHoldsFor } from "./cell-minimum.js";
+import { type CellMinimum, longHoldFractionFor } from "./cell-minimum.js";
 import { monitorHolders } from "./holder-monitor.js";
 import { injectFaults } from "./nemesis.js";
-import { guaranteesOf, leftovers, probe } from "./probe.js";
+import { guaranteesOf, checkResidue, probeKeys } from "./probe.js";
 
 export interface CampaignOptions {
   readonly environment: Environment;
@@ -32,16 +32,16 @@ export interface CampaignOptions {
 
 const loops = 4;
 type Trait =
-  | "forgets"
+  | "mayForgetHolds"
   | "losesTokens"
   | "movesClock"
   | "endsConnections"
-  | "endsConnectionsLast"
-  | "keepsSessions"
-  | "sparesHolds";
+  | "endsConnectionsOnHeal"
+  | "pausesSessionExpiry"
+  | "mustKeepHolds";
 
 /** Runs the workers and the nemesis on one setup with one seed. Resolves with the history and its violations. */
-export async function campaign(options: CampaignOptions): Promise<Outcome> {
+export async function runCampaign(options: CampaignOptions): Promise<Outcome> {
   const { faults, folder, seed, defect, minimum } = options;
   const environment = withBoundsOf(faults, options.environment);
   const random = new Random(seed);
@@ -53,11 +53,11 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
   const { localHandoffs } = environment;
   // Hand-offs need contention within a process, so those setups use only two keys.
   const keys = localHandoffs === undefined ? keysFor(guarantees.modes) : keysFor([], 2);
-  let hired = 0;
+  let workerCount = 0;
   const workers = await WorkerPool.of(environment.entries.length, (index) => {
     const entry = environment.entries[index];
     if (!entry) throw new Error(`The setup has no backend entry for worker ${index}.`);
-    const proc = `w${++hired}`;
+    const proc = `w${++workerCount}`;
     const config = {
       proc,
       entry,
@@ -65,7 +65,7 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
       seed: random.fork(),
       keys,
       ttl: environment.ttl,
-      timeScale: environment.timeScale ?? environment.ttl,
+      timeScaleMs: environment.timeScaleMs ?? environment.ttl,
       loops: localHandoffs === undefined ? loops : 2 * loops,
       localHandoffs,
       usesTickets: environment.usesTickets,
@@ -75,57 +75,58 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
   });
   const stopMonitoring = await monitorHolders(environment, keys, record);
   // Under a fault that must not cost a hold, renewals have only milliseconds to spare, so even short stalls matter.
-  const isTight = faults.some(({ sparesHolds }) => sparesHolds);
-  const stalls = new StallWatch(
+  const needsPreciseStalls = faults.some(({ mustKeepHolds }) => mustKeepHolds);
+  const stalls = new StallMonitor(
     (from, ts) => record({ ts, proc: "nemesis", op: "stall", from }),
-    () => isTight,
+    () => needsPreciseStalls,
   );
   let stuck = 0;
   try {
     const end = now() + options.seconds * 1_000;
-    const enough = (effective: number): boolean =>
+    const isEnough = (effective: number): boolean =>
       now() >= end || (minimum !== undefined && effective >= minimum.faults && registers.sections >= minimum.sections);
     const afterFault = (effective: number): boolean => {
-      const long =
-        minimum && effective > 0 && longHoldsFor({ sections: registers.sections, faults: effective }, minimum);
-      if (long) {
-        for (const worker of workers.processes) worker.mix(long);
+      const longHoldFraction =
+        minimum && effective > 0 && longHoldFractionFor({ sections: registers.sections, faults: effective }, minimum);
+      if (longHoldFraction) {
+        for (const worker of workers.processes) worker.setLongHoldFraction(longHoldFraction);
       }
-      return enough(effective);
+      return isEnough(effective);
     };
     if (faults.length > 0) {
       await injectFaults({ faults, environment, workers, random, record }, afterFault);
     } else {
-      while (!enough(Number.POSITIVE_INFINITY)) await sleep(100);
+      while (!isEnough(Number.POSITIVE_INFINITY)) await sleep(100);
     }
     await environment.settle?.();
   } finally {
-    stuck = await workers.leave();
+    stuck = await workers.shutDown();
     await stopMonitoring();
     stalls.stop();
   }
   if (stuck > 0) record({ ts: now(), proc: "pool", op: "end", how: "stuck", why: `${stuck} workers` });
-  const after = [...(await probe(environment, keys)), ...(await leftovers(environment))];
+  const finalViolations = [...(await probeKeys(environment, keys)), ...(await checkResidue(environment))];
   history.close();
-  const { ttl, recovery, deadWaiter } = environment;
-  const having = (trait: Trait): readonly string[] => faults.filter((fault) => fault[trait]).map(({ name }) => name);
-  const judgedBy = {
-    guarantees: environment.unordered ? { ...guarantees, order: "none" as const } : guarantees,
+  const { ttl, maxRecoveryMs, deadWaiterDelayMs } = environment;
+  const faultsWith = (trait: Trait): readonly string[] =>
+    faults.filter((fault) => fault[trait]).map(({ name }) => name);
+  const conditions = {
+    guarantees: environment.isUnordered ? { ...guarantees, order: "none" as const } : guarantees,
     ttl,
-    recovery,
-    deadWaiter,
+    maxRecoveryMs,
+    deadWaiterDelayMs,
     localHandoffs,
-    untilListening: environment.untilListening,
-    forgetting: having("forgets"),
-    losingTokens: having("losesTokens"),
-    movingClock: having("movesClock"),
-    cutting: having("endsConnections"),
-    cuttingLast: having("endsConnectionsLast"),
-    keepingSessions: having("keepsSessions"),
-    sparingHolds: having("sparesHolds"),
+    maxSubscribeMs: environment.maxSubscribeMs,
+    forgettingFaults: faultsWith("mayForgetHolds"),
+    tokenLosingFaults: faultsWith("losesTokens"),
+    clockMovingFaults: faultsWith("movesClock"),
+    disconnectingFaults: faultsWith("endsConnections"),
+    disconnectingOnHealFaults: faultsWith("endsConnectionsOnHeal"),
+    sessionPausingFaults: faultsWith("pausesSessionExpiry"),
+    holdKeepingFaults: faultsWith("mustKeepHolds"),
   };
-  const run = observedRun(readHistory(folder), judgedBy);
-  return { run, violations: [...checkers.flatMap((check) => check(run)), ...after] };
+  const run = observedRun(readHistory(folder), conditions);
+  return { run, violations: [...checkers.flatMap((check) => check(run)), ...finalViolations] };
 }
 
 /**
@@ -133,6 +134,13 @@ export async function campaign(options: CampaignOptions): Promise<Outcome> {
  * longer by the same amount.
  */
 function withBoundsOf(faults: readonly Fault[], environment: Environment): Environment {
-  const deadWaiter = Math.max(environment.deadWaiter, ...faults.map((fault) => fault.deadWaiter ?? 0));
-  return { ...environment, deadWaiter, recovery: environment.recovery + deadWaiter - environment.deadWaiter };
+  const deadWaiterDelayMs = Math.max(
+    environment.deadWaiterDelayMs,
+    ...faults.map((fault) => fault.deadWaiterDelayMs ?? 0),
+  );
+  return {
+    ...environment,
+    deadWaiterDelayMs,
+    maxRecoveryMs: environment.maxRecoveryMs + deadWaiterDelayMs - environment.deadWaiterDelayMs,
+  };
 }

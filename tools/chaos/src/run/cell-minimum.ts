@@ -1,4 +1,4 @@
-import { longHolds } from "../workers/plan.js";
+import { longHoldFractions } from "../workers/plan.js";
 import type { CellSummary } from "./cell-summary.js";
 
 /** The number of critical sections and of effective faults that every cell must reach. */
@@ -11,12 +11,17 @@ export interface CellMinimum {
  * Returns the fraction of long holds that lets sections and faults reach their minimums at about the same time. Long
  * holds leave less time for sections, and a cell takes much longer if it has to continue for only one of the two.
  */
-export function longHoldsFor(had: CellMinimum, minimum: CellMinimum): number {
-  return had.sections * minimum.faults < had.faults * minimum.sections ? longHolds.few : longHolds.many;
+export function longHoldFractionFor(reached: CellMinimum, minimum: CellMinimum): number {
+  return reached.sections * minimum.faults < reached.faults * minimum.sections
+    ? longHoldFractions.few
+    : longHoldFractions.many;
 }
 
 /** Returns a message for each cell that has too few sections or effective faults to prove anything. */
-export function belowMinimum(summaries: readonly CellSummary[], { sections, faults }: CellMinimum): readonly string[] {
+export function minimumProblems(
+  summaries: readonly CellSummary[],
+  { sections, faults }: CellMinimum,
+): readonly string[] {
   return [
     ...summaries
       .filter((summary) => summary.sections < sections)

@@ -4,7 +4,7 @@ import type { Held } from "../history/hold.js";
 import type { Incident } from "../history/incident.js";
 import type { Outcome } from "../history/observed-run.js";
 
-const mostFindings = 8;
+const maxFindings = 8;
 
 /** Numbers of violations, by checker name. */
 type Counts = Readonly<Record<string, number>>;
@@ -44,7 +44,7 @@ export interface CellSummary {
 }
 
 /** The fields of a summary that are known before the cell runs. */
-export interface About {
+export interface CellIdentity {
   readonly backend: string;
   readonly fault: string;
   readonly commit: string;
@@ -52,58 +52,58 @@ export interface About {
 }
 
 /** Counts what happened in a campaign. */
-export function summaryOf({ run, violations }: Outcome, about: About): CellSummary {
+export function summaryOf({ run, violations }: Outcome, identity: CellIdentity): CellSummary {
   const { events, holds, held, incidents } = run;
-  const struck = incidents.filter((incident) => incident.struck);
+  const injected = incidents.filter((incident) => incident.wasInjected);
   const announced = violations.filter((violation) => violation.announced);
   return {
-    ...about,
+    ...identity,
     seconds: ((events.at(-1)?.ts ?? 0) - (events[0]?.ts ?? 0)) / 1_000,
     attempts: holds.length,
     sections: held.length,
-    injected: struck.length,
-    effective: struck.filter(({ missed }) => !missed).length,
-    losses: held.filter(({ lossToldAt }) => lossToldAt !== undefined).length,
+    injected: injected.length,
+    effective: injected.filter(({ hadNoEffect }) => !hadNoEffect).length,
+    losses: held.filter(({ lossNoticedAt }) => lossNoticedAt !== undefined).length,
     unknown: events.filter((event) => "phase" in event && event.phase === "info").length,
     violations: countByChecker(violations),
     announced: announced.length,
     announcedBy: countByChecker(announced),
     findings: violations
       .filter((violation) => !violation.announced)
-      .slice(0, mostFindings)
+      .slice(0, maxFindings)
       .map(({ checker, key, what }) => `${checker} ${key}: ${what}`),
     unfenced: staleWrites(run, "unfenced").length,
     refused: events.filter((event) => event.op === "write" && event.phase === "fail" && event.register === "fenced")
       .length,
-    noticeAfter: worst(held.flatMap((hold) => noticeAfter(struck, run.ttl, hold))),
-    recoveredAfter: worst(recoveries(run).map(({ took }) => took)),
+    noticeAfter: maxOf(held.flatMap((hold) => noticeAfter(injected, run.ttl, hold))),
+    recoveredAfter: maxOf(recoveries(run).map(({ durationMs }) => durationMs)),
   };
 }
 
 /** Returns true if the guarantees allow every violation in the cell. */
-export function isWhole({ violations, announced }: CellSummary): boolean {
+export function hasPassed({ violations, announced }: CellSummary): boolean {
   return Object.values(violations).reduce((sum, count) => sum + count, 0) === announced;
 }
 
 /** Combines the summaries of several campaigns. */
-export function sumOf(rounds: readonly CellSummary[]): CellSummary {
-  return rounds.reduce((one, other) => ({
-    ...one,
-    seconds: one.seconds + other.seconds,
-    attempts: one.attempts + other.attempts,
-    sections: one.sections + other.sections,
-    injected: one.injected + other.injected,
-    effective: one.effective + other.effective,
-    losses: one.losses + other.losses,
-    unknown: one.unknown + other.unknown,
-    violations: merged(one.violations, other.violations),
-    announced: one.announced + other.announced,
-    announcedBy: merged(one.announcedBy, other.announcedBy),
-    findings: [...one.findings, ...other.findings].slice(0, mostFindings),
-    unfenced: one.unfenced + other.unfenced,
-    refused: one.refused + other.refused,
-    noticeAfter: Math.max(one.noticeAfter, other.noticeAfter),
-    recoveredAfter: Math.max(one.recoveredAfter, other.recoveredAfter),
+export function sumOf(campaigns: readonly CellSummary[]): CellSummary {
+  return campaigns.reduce((a, b) => ({
+    ...a,
+    seconds: a.seconds + b.seconds,
+    attempts: a.attempts + b.attempts,
+    sections: a.sections + b.sections,
+    injected: a.injected + b.injected,
+    effective: a.effective + b.effective,
+    losses: a.losses + b.losses,
+    unknown: a.unknown + b.unknown,
+    violations: merged(a.violations, b.violations),
+    announced: a.announced + b.announced,
+    announcedBy: merged(a.announcedBy, b.announcedBy),
+    findings: [...a.findings, ...b.findings].slice(0, maxFindings),
+    unfenced: a.unfenced + b.unfenced,
+    refused: a.refused + b.refused,
+    noticeAfter: Math.max(a.noticeAfter, b.noticeAfter),
+    recoveredAfter: Math.max(a.recoveredAfter, b.recoveredAfter),
   }));
 }
 
@@ -111,21 +111,26 @@ export function sumOf(rounds: readonly CellSummary[]): CellSummary {
  * Returns how long the holder took to notice its loss, if a fault that began during the hold apparently caused it.
  * Otherwise returns an empty array.
  */
-function noticeAfter(struck: readonly Incident[], ttl: number, { granted, lossToldAt }: Held): readonly number[] {
-  if (lossToldAt === undefined) return [];
-  const cause = struck.findLast(
-    ({ begun, healed }) => begun >= granted && begun <= lossToldAt && lossToldAt <= healed + ttl,
+function noticeAfter(
+  injected: readonly Incident[],
+  ttl: number,
+  { grantedAt, lossNoticedAt }: Held,
+): readonly number[] {
+  if (lossNoticedAt === undefined) return [];
+  const cause = injected.findLast(
+    ({ startedAt, healedAt }) =>
+      startedAt >= grantedAt && startedAt <= lossNoticedAt && lossNoticedAt <= healedAt + ttl,
   );
-  return cause ? [lossToldAt - cause.begun] : [];
+  return cause ? [lossNoticedAt - cause.startedAt] : [];
 }
 
-function worst(values: readonly number[]): number {
-  return values.reduce((one, other) => Math.max(one, other), 0);
+function maxOf(values: readonly number[]): number {
+  return values.reduce((a, b) => Math.max(a, b), 0);
 }
 
-function merged(one: Counts, other: Counts): Counts {
-  const sum: Record<string, number> = { ...one };
-  for (const [checker, count] of Object.entries(other)) sum[checker] = (sum[checker] ?? 0) + count;
+function merged(a: Counts, b: Counts): Counts {
+  const sum: Record<string, number> = { ...a };
+  for (const [checker, count] of Object.entries(b)) sum[checker] = (sum[checker] ?? 0) + count;
   return sum;
 }
 

@@ -6,12 +6,12 @@ import type { Fault } from "../faults/fault.js";
 import { together } from "../faults/together.js";
 import type { Outcome } from "../history/observed-run.js";
 import type { DefectName } from "../workers/defect.js";
-import { campaign } from "./campaign.js";
-import { belowMinimum } from "./cell-minimum.js";
+import { runCampaign } from "./campaign.js";
+import { minimumProblems } from "./cell-minimum.js";
 import type { CellMinimum } from "./cell-minimum.js";
 import { sumOf, summaryOf } from "./cell-summary.js";
 import type { CellSummary } from "./cell-summary.js";
-import { folderFor, writeSummary } from "./summary-files.js";
+import { resetCellFolder, writeSummary } from "./summary-files.js";
 
 /** One row of the results: a setup under one fault, or under several alternating faults. */
 export interface Cell {
@@ -20,7 +20,7 @@ export interface Cell {
   /** The duration of the first campaign, and the maximum duration of further ones. */
   readonly seconds: number;
   /** If true, even the first campaign ends as soon as the cell reaches its minimum. */
-  readonly untilFull?: boolean;
+  readonly stopsAtMinimum?: boolean;
 }
 
 /** The options of a cell. Campaigns are repeated until the cell reaches its minimum. */
@@ -30,41 +30,45 @@ export interface CellOptions extends CellMinimum {
   /** The folder for the histories. */
   readonly folder: string;
   readonly defect?: DefectName | undefined;
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
 }
 
 /** A cell that is still below its minimum after this many campaigns stops, and the run reports it as failed. */
-const most = 8;
+const maxCampaigns = 8;
 
 /** Runs campaigns with consecutive seeds, and adds up their results. */
 export async function runCell(environment: Environment, cell: Cell, options: CellOptions): Promise<CellSummary> {
   const { nemesis, seconds } = cell;
   const faults = faultsOf(environment, nemesis);
-  const rounds: CellSummary[] = [];
-  const about = { backend: environment.name, fault: nemesis, commit: options.commit, begun: Date.now() };
-  const cellFolder = folderFor(options.folder, environment.name, nemesis);
+  const campaigns: CellSummary[] = [];
+  const identity = { backend: environment.name, fault: nemesis, commit: options.commit, begun: Date.now() };
+  const cellFolder = resetCellFolder(options.folder, environment.name, nemesis);
   // A cell with many kinds of faults continues until each kind has occurred.
-  const wanted = { sections: options.sections, faults: Math.max(options.faults, faults.length) };
-  for (let round = 0; round < most; round++) {
+  const target = { sections: options.sections, faults: Math.max(options.faults, faults.length) };
+  for (let round = 0; round < maxCampaigns; round++) {
     const seed = options.seed + round;
     const folder = join(cellFolder, String(seed));
     // After the first campaign has used its full duration, further ones run only until the cell reaches its minimum.
-    const minimum = cell.untilFull ? missing(rounds, wanted) : round > 0 ? missing(rounds, options) : undefined;
-    const outcome = await campaign({ environment, faults, seconds, minimum, seed, folder, defect: options.defect });
+    const minimum = cell.stopsAtMinimum
+      ? stillNeeded(campaigns, target)
+      : round > 0
+        ? stillNeeded(campaigns, options)
+        : undefined;
+    const outcome = await runCampaign({ environment, faults, seconds, minimum, seed, folder, defect: options.defect });
     writeFileSync(join(folder, "violations.json"), JSON.stringify(outcome.violations, null, 1));
-    for (const line of findingsOf(outcome, folder)) options.say(line);
-    rounds.push(summaryOf(outcome, about));
-    if (belowMinimum([sumOf(rounds)], options).length === 0) break;
+    for (const line of formatViolations(outcome, folder)) options.log(line);
+    campaigns.push(summaryOf(outcome, identity));
+    if (minimumProblems([sumOf(campaigns)], options).length === 0) break;
   }
-  const summary = sumOf(rounds);
+  const summary = sumOf(campaigns);
   writeSummary(cellFolder, summary);
-  options.say(lineOf(summary));
+  options.log(formatSummary(summary));
   return summary;
 }
 
-function missing(rounds: readonly CellSummary[], { sections, faults }: CellMinimum): CellMinimum {
-  const had = { sections: 0, effective: 0, ...(rounds.length > 0 ? sumOf(rounds) : {}) };
-  return { sections: sections - had.sections, faults: faults - had.effective };
+function stillNeeded(campaigns: readonly CellSummary[], { sections, faults }: CellMinimum): CellMinimum {
+  const reached = { sections: 0, effective: 0, ...(campaigns.length > 0 ? sumOf(campaigns) : {}) };
+  return { sections: sections - reached.sections, faults: faults - reached.effective };
 }
 
 /** Returns true if any fault that `nemesis` names may move a server's clock. */
@@ -89,7 +93,7 @@ export function faultsOf(environment: Environment, nemesis: string): readonly Fa
   return nemesis.split(",").map((names) => names.split("+").map(named).reduce(together));
 }
 
-function findingsOf({ violations }: Outcome, folder: string): readonly string[] {
+function formatViolations({ violations }: Outcome, folder: string): readonly string[] {
   const shown = violations.slice(0, 8);
   const lines = shown.map(
     ({ checker, key, what, announced }) => `  ${checker}${announced ? " (allowed)" : ""} ${key}: ${what}`,
@@ -99,7 +103,7 @@ function findingsOf({ violations }: Outcome, folder: string): readonly string[] 
     : lines;
 }
 
-function lineOf(summary: CellSummary): string {
+function formatSummary(summary: CellSummary): string {
   const found = Object.entries(summary.violations).map(([checker, count]) => `${checker} ${count}`);
   return (
     `${summary.backend} × ${summary.fault}: ${summary.sections} sections in ${summary.attempts} attempts, ${summary.injected} faults (${summary.effective} effective), ` +

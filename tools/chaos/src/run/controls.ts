@@ -7,7 +7,7 @@ import { type Cell, runCell } from "./cell.js";
 /** The result of a control run: a deliberate defect, and the checkers that caught it. */
 export interface Control {
   readonly defect: DefectName;
-  readonly noticed: readonly string[];
+  readonly caughtBy: readonly string[];
 }
 
 /** For each defect, a cell that exposes it. */
@@ -27,13 +27,13 @@ const controlCells: Readonly<Record<DefectName, Cell>> = {
 export async function runControls(root: string, seed: number): Promise<readonly Control[]> {
   const folder = join(root, "controls");
   const environment = await environmentNamed("redis")(4, false);
-  const terms = { seed, commit: "", sections: 0, faults: 0, folder, say: () => {} };
+  const options = { seed, commit: "", sections: 0, faults: 0, folder, log: () => {} };
   const controls: Control[] = [];
   try {
     for (const [name, cell] of Object.entries(controlCells)) {
       const defect = name as DefectName;
-      const { violations } = await runCell(environment, cell, { ...terms, defect });
-      controls.push({ defect, noticed: Object.keys(violations) });
+      const { violations } = await runCell(environment, cell, { ...options, defect });
+      controls.push({ defect, caughtBy: Object.keys(violations) });
     }
   } finally {
     await environment.stop();

@@ -4,7 +4,7 @@ import { type Event, now } from "../history/event.js";
 import { openLocks } from "../workers/backend-entry.js";
 import type { Keys } from "../workers/worker-config.js";
 
-const every = 400;
+const pollIntervalMs = 400;
 
 /**
  * Polls the server for the holders of each lock, because a process may hold a lock without knowing it. Resolves with a
@@ -17,8 +17,8 @@ export async function monitorHolders(
 ): Promise<() => Promise<void>> {
   const { locks, close } = await openLocks(environment.directEntry, { backendTimeout: 1_000 });
   const all = [...keys.exclusive, ...keys.shared, ...keys.limited];
-  let over = false;
-  const look = async (key: string): Promise<void> => {
+  let isStopped = false;
+  const poll = async (key: string): Promise<void> => {
     const asked = now();
     const { holders } = await locks.inspect(key);
     // Only an attempt with its own queue entry has its own owner, such as "w2.5". The others use the process name.
@@ -26,20 +26,20 @@ export async function monitorHolders(
       record({ ts: now(), proc: "monitor", op: "seen", hold: owner, key, asked });
     }
   };
-  const looking = (async () => {
-    while (!over) {
+  const polling = (async () => {
+    while (!isStopped) {
       const asked = now();
       // A fault can also hit the monitor, so its requests may fail.
-      const looks = await Promise.allSettled(all.map(look));
-      if (looks.every(({ status }) => status === "fulfilled")) {
+      const results = await Promise.allSettled(all.map(poll));
+      if (results.every(({ status }) => status === "fulfilled")) {
         record({ ts: now(), proc: "monitor", op: "look", asked });
       }
-      await sleep(every);
+      await sleep(pollIntervalMs);
     }
   })();
   return async () => {
-    over = true;
-    await looking;
+    isStopped = true;
+    await polling;
     await close();
   };
 }

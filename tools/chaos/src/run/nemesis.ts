@@ -14,7 +14,7 @@ interface NemesisOptions {
 }
 
 /** The nemesis pauses after this many faults, so that the recovery of every key can be checked. */
-const calmAfter = 7;
+const faultsBetweenPauses = 7;
 
 /**
  * Injects one fault after another, until `isEnough` returns true for the number of effective faults. Some faults last
@@ -22,45 +22,47 @@ const calmAfter = 7;
  */
 export async function injectFaults(
   { faults, environment, workers, random, record }: NemesisOptions,
-  enough: (effective: number) => boolean,
+  isEnough: (effective: number) => boolean,
 ): Promise<void> {
-  const { ttl, timeScale = ttl } = environment;
-  let [struck, effective, calm] = [0, 0, calmAfter];
-  const left: Fault[] = [];
-  for (let id = 1; !enough(effective); id++) {
-    const rest = struck === calm ? environment.recovery : 0;
-    if (rest > 0) calm += calmAfter;
-    await sleep(random.between(0.3, 1.3) * timeScale + rest);
+  const { ttl, timeScaleMs = ttl } = environment;
+  let [injected, effective, nextPauseAfter] = [0, 0, faultsBetweenPauses];
+  const remaining: Fault[] = [];
+  for (let id = 1; !isEnough(effective); id++) {
+    const pauseMs = injected === nextPauseAfter ? environment.maxRecoveryMs : 0;
+    if (pauseMs > 0) nextPauseAfter += faultsBetweenPauses;
+    await sleep(random.between(0.3, 1.3) * timeScaleMs + pauseMs);
     // Draw without replacement, so that no kind of fault repeats before all others have occurred.
-    if (left.length === 0) left.push(...faults);
-    const fault = random.pick(left);
-    left.splice(left.indexOf(fault), 1);
-    const lasts = fault.brief ? 20 : random.between(0.3, 2.5) * (fault.outlasts ? ttl : timeScale);
-    const say = (phase: "invoke" | "ok" | "fail" | "healed", more: { why?: string; missed?: boolean } = {}): void =>
-      record({ ts: now(), proc: "nemesis", op: "fault", phase, id, fault: fault.name, ...more });
-    say("invoke");
+    if (remaining.length === 0) remaining.push(...faults);
+    const fault = random.pick(remaining);
+    remaining.splice(remaining.indexOf(fault), 1);
+    const durationMs = fault.isInstant ? 20 : random.between(0.3, 2.5) * (fault.scalesWithTtl ? ttl : timeScaleMs);
+    const recordPhase = (
+      phase: "invoke" | "ok" | "fail" | "healed",
+      details: { why?: string; missed?: boolean } = {},
+    ): void => record({ ts: now(), proc: "nemesis", op: "fault", phase, id, fault: fault.name, ...details });
+    recordPhase("invoke");
     try {
-      const heal = await fault.strike({ random, workers, environment, lasts });
+      const heal = await fault.inject({ random, workers, environment, durationMs });
       if (!heal) {
-        say("fail");
+        recordPhase("fail");
       } else {
-        say("ok", heal.what === undefined ? {} : { why: heal.what });
-        struck += 1;
-        await sleep(lasts);
-        const missed = (await persist(heal)) === false;
+        recordPhase("ok", heal.variant === undefined ? {} : { why: heal.variant });
+        injected += 1;
+        await sleep(durationMs);
+        const missed = (await healWithRetries(heal)) === false;
         if (!missed) effective += 1;
-        say("healed", { missed });
+        recordPhase("healed", { missed });
       }
     } catch (error) {
       // The nemesis is not under test, so its own errors are only recorded, and the fault does not count.
-      say("fail", { why: (error as Error).message });
+      recordPhase("fail", { why: (error as Error).message });
       await environment.settle?.();
     }
   }
 }
 
 /** Retries the healing, because a restarting server may briefly find its port in use. */
-async function persist(heal: () => Promise<unknown>): Promise<unknown> {
+async function healWithRetries(heal: () => Promise<unknown>): Promise<unknown> {
   for (let failures = 0; ; failures++) {
     try {
       return await heal();

@@ -16,28 +16,28 @@ export async function guaranteesOf(environment: Environment): Promise<Guarantees
  * Acquires and releases every key after all workers have exited. A key that had readers is first acquired in shared
  * mode. Resolves with a violation for each key that could not be acquired.
  */
-export async function probe(environment: Environment, keys: Keys): Promise<readonly Violation[]> {
+export async function probeKeys(environment: Environment, keys: Keys): Promise<readonly Violation[]> {
   const { locks, close } = await openLocks(environment.directEntry);
   try {
     const all = [...keys.exclusive, ...keys.shared, ...keys.limited];
-    const looks = all.map(async (key): Promise<readonly Violation[]> => {
+    const checks = all.map(async (key): Promise<readonly Violation[]> => {
       try {
         // Pass the limit of a semaphore, because the permits of killed workers may not have expired yet.
-        const terms = {
+        const options = {
           ttl: environment.ttl,
-          waitTimeout: environment.recovery,
+          waitTimeout: environment.maxRecoveryMs,
           ...(keys.limited.includes(key) ? { limit } : {}),
         };
         // A dead writer in the queue might block only readers.
-        if (keys.shared.includes(key)) await (await locks.acquire(key, { ...terms, mode: "shared" })).release();
-        await (await locks.acquire(key, terms)).release();
+        if (keys.shared.includes(key)) await (await locks.acquire(key, { ...options, mode: "shared" })).release();
+        await (await locks.acquire(key, options)).release();
         return [];
       } catch (error) {
-        const what = `could not be acquired within ${environment.recovery} ms after all workers had exited: ${(error as Error).message}`;
+        const what = `could not be acquired within ${environment.maxRecoveryMs} ms after all workers had exited: ${(error as Error).message}`;
         return [{ checker: "afterwards", key, at: now(), what, holds: [], announced: false }];
       }
     });
-    return (await Promise.all(looks)).flat();
+    return (await Promise.all(checks)).flat();
   } finally {
     await close();
   }
@@ -47,8 +47,8 @@ export async function probe(environment: Environment, keys: Keys): Promise<reado
  * Waits for the backend to become empty after all workers have exited. Resolves with a violation for each item that
  * remains.
  */
-export async function leftovers(environment: Environment): Promise<readonly Violation[]> {
-  const end = now() + (environment.placeTtl ?? environment.ttl) + 3_000;
+export async function checkResidue(environment: Environment): Promise<readonly Violation[]> {
+  const end = now() + (environment.queueEntryTtlMs ?? environment.ttl) + 3_000;
   for (;;) {
     // A failed read counts as residue, because it does not prove that the backend is empty.
     const residue = await environment

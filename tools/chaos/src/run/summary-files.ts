@@ -1,13 +1,13 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isRecent, isSameBuild } from "./build.js";
-import { belowMinimum, type CellMinimum } from "./cell-minimum.js";
-import { type CellSummary, isWhole } from "./cell-summary.js";
+import { minimumProblems, type CellMinimum } from "./cell-minimum.js";
+import { type CellSummary, hasPassed } from "./cell-summary.js";
 
 const file = "summary.json";
 
 /** Creates an empty folder for a cell, and deletes any earlier contents. */
-export function folderFor(root: string, backend: string, fault: string): string {
+export function resetCellFolder(root: string, backend: string, fault: string): string {
   const folder = join(root, backend, fault);
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
@@ -19,18 +19,19 @@ export function writeSummary(folder: string, summary: CellSummary): void {
 }
 
 /** Imports the summaries of a run on another machine, if their builds are recent and they supersede the local ones. */
-export function adoptSummaries(root: string, summaries: readonly CellSummary[], current: string): void {
+export function importSummaries(root: string, summaries: readonly CellSummary[], current: string): void {
   for (const summary of summaries.filter(({ commit }) => isRecent(commit, current))) {
     const { backend, fault } = summary;
     const path = join(root, backend, fault, file);
-    if (!existsSync(path) || saysMore(summary, read(path))) writeSummary(folderFor(root, backend, fault), summary);
+    if (!existsSync(path) || supersedes(summary, read(path)))
+      writeSummary(resetCellFolder(root, backend, fault), summary);
   }
 }
 
 /** On the same build, a failed cell supersedes a passed one. Otherwise the later cell supersedes the earlier. */
-function saysMore(one: CellSummary, other: CellSummary): boolean {
-  const differ = isWhole(one) !== isWhole(other) && isSameBuild(one.commit, other.commit);
-  return differ ? !isWhole(one) : one.begun > other.begun;
+function supersedes(a: CellSummary, b: CellSummary): boolean {
+  const conflicts = hasPassed(a) !== hasPassed(b) && isSameBuild(a.commit, b.commit);
+  return conflicts ? !hasPassed(a) : a.begun > b.begun;
 }
 
 /**
@@ -42,20 +43,22 @@ export function isDone(
   root: string,
   backend: string,
   fault: string,
-  terms: CellMinimum & { readonly commit: string },
+  options: CellMinimum & { readonly commit: string },
 ): boolean {
   const path = join(root, backend, fault, file);
   if (!existsSync(path)) return false;
   const summary = read(path);
-  if (!isRecent(summary.commit, terms.commit)) return false;
-  return isWhole(summary) ? belowMinimum([summary], terms).length === 0 : isSameBuild(summary.commit, terms.commit);
+  if (!isRecent(summary.commit, options.commit)) return false;
+  return hasPassed(summary)
+    ? minimumProblems([summary], options).length === 0
+    : isSameBuild(summary.commit, options.commit);
 }
 
 /** Returns the summaries of all cells under `root`, in the order in which they ran. */
 export function readSummaries(root: string): readonly CellSummary[] {
   const files = readdirSync(root, { recursive: true, encoding: "utf8" }).filter((path) => path.endsWith(file));
   const summaries = files.map((path) => read(join(root, path)));
-  return summaries.toSorted((one, other) => one.begun - other.begun);
+  return summaries.toSorted((a, b) => a.begun - b.begun);
 }
 
 function read(path: string): CellSummary {

@@ -8,10 +8,10 @@ export interface Slope {
 }
 
 /** Code compilation and pool growth can also happen late, in single steps that the residuals do not reflect. */
-const leastNoise: Readonly<Record<Measure, number>> = { heap: 1_000_000, handles: 4, connections: 4, stored: 4 };
+const minNoise: Readonly<Record<Measure, number>> = { heap: 1_000_000, handles: 4, connections: 4, stored: 4 };
 
 /** Drops the first third of the samples, during which caches and pools fill up. */
-export function warm(samples: readonly Sample[]): readonly Sample[] {
+export function afterWarmUp(samples: readonly Sample[]): readonly Sample[] {
   return samples.slice(Math.floor(samples.length / 3));
 }
 
@@ -25,13 +25,13 @@ export function slopeOf(samples: readonly Sample[], measure: Measure): Slope {
   const perSecond = mean((sample) => x(sample) * y(sample)) / mean((sample) => x(sample) ** 2);
   const deviation = Math.sqrt(mean((sample) => (y(sample) - perSecond * x(sample)) ** 2));
   const span = (samples.at(-1)?.seconds ?? 0) - (samples[0]?.seconds ?? 0);
-  return { growth: Math.round(perSecond * span), noise: Math.round(Math.max(3 * deviation, leastNoise[measure])) };
+  return { growth: Math.round(perSecond * span), noise: Math.round(Math.max(3 * deviation, minNoise[measure])) };
 }
 
 /** Returns the reasons why a soak test failed. A control run must grow in every measure, and any other run in none. */
 export function soakProblems(all: readonly Sample[], isControl: boolean): readonly string[] {
   if (all.length < 0.9 * sampleCount) return [`only ${all.length} of ${sampleCount} samples`];
-  const samples = warm(all);
+  const samples = afterWarmUp(all);
   const lastFew = samples.slice(-10).map(({ sections }) => sections);
   // An idle process cannot leak, so it would pass without proving anything.
   if (lastFew[0] === lastFew.at(-1)) return ["no lock was acquired during the last ten samples"];

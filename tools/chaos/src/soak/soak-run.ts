@@ -8,7 +8,7 @@ import { keysFor } from "../workers/worker-config.js";
 import type { LoadConfig } from "./load.js";
 import { type ProcessSample, type Sample, sampleCount } from "./sample.js";
 
-const timeout = 60_000;
+const replyTimeoutMs = 60_000;
 
 /** Optimization is off, because compiling hot code would look like a leak for many minutes. */
 const execArgv = ["--expose-gc", "--max-opt=0", "--no-lazy-feedback-allocation"];
@@ -18,11 +18,11 @@ const execArgv = ["--expose-gc", "--max-opt=0", "--no-lazy-feedback-allocation"]
  * exits or stops replying.
  */
 export async function* soak(environment: Environment, seconds: number, isControl: boolean): AsyncGenerator<Sample> {
-  const { entries, directEntry, clientLinks, ttl, timeScale = ttl, localHandoffs } = environment;
+  const { entries, directEntry, clientLinks, ttl, timeScaleMs = ttl, localHandoffs } = environment;
   // Only exclusive locks are handed off.
   const keys = keysFor(localHandoffs === undefined ? (await guaranteesOf(environment)).modes : [], 2);
   const leaksOn = isControl ? directEntry : undefined;
-  const config: LoadConfig = { entries, keys, ttl, timeScale, localHandoffs, leaksOn };
+  const config: LoadConfig = { entries, keys, ttl, timeScaleMs, localHandoffs, leaksOn };
   const load = fork(new URL("load.js", import.meta.url), [JSON.stringify(config)], { execArgv });
   const start = now();
   try {
@@ -30,10 +30,12 @@ export async function* soak(environment: Environment, seconds: number, isControl
       await sleep(Math.max(0, start + (n * seconds * 1_000) / sampleCount - now()));
       if (!load.connected) throw new Error("The load process has exited.");
       load.send("sample");
-      const [own] = (await once(load, "message", { signal: AbortSignal.timeout(timeout) })) as [ProcessSample];
+      const [processSample] = (await once(load, "message", { signal: AbortSignal.timeout(replyTimeoutMs) })) as [
+        ProcessSample,
+      ];
       // Skip the sample if a server is briefly unresponsive. The soak test fails if too many are missing.
       const census = await environment.census().catch(() => undefined);
-      if (census) yield { seconds: Math.round((now() - start) / 100) / 10, ...own, ...census };
+      if (census) yield { seconds: Math.round((now() - start) / 100) / 10, ...processSample, ...census };
       // Cut a link at every fifth sample, because error paths leak more often than the normal path.
       const link = clientLinks[n % clientLinks.length];
       if (n % 5 !== 0 || !link) continue;

@@ -2,7 +2,7 @@ import type { LockProvider } from "@dlock/core";
 import type { SqlSource } from "@dlock/sql";
 
 /** Describes a connection pool that the application owns and passes to dlock. */
-export interface LentPool {
+export interface ApplicationPoolConfig {
   readonly library: "pg" | "mysql2" | "knex";
   readonly url: string;
   /** Only for knex on PostgreSQL. */
@@ -28,10 +28,10 @@ interface OpenedPool {
  * Opens a pool and a provider that uses it. The libraries are imported lazily, because loading them takes longer than
  * the rest of a worker's startup.
  */
-export async function openPool(lent: LentPool): Promise<OpenedPool> {
-  const pool = await poolOf(lent);
+export async function openPool(config: ApplicationPoolConfig): Promise<OpenedPool> {
+  const pool = await poolOf(config);
   const provider = (await import("@dlock/sql")).sqlProvider(pool.source);
-  const sleep = isPostgres(lent) ? "pg_sleep" : "sleep";
+  const sleep = isPostgres(config) ? "pg_sleep" : "sleep";
   return {
     provider,
     async fill(ms) {
@@ -44,8 +44,8 @@ export async function openPool(lent: LentPool): Promise<OpenedPool> {
   };
 }
 
-async function poolOf(lent: LentPool): Promise<Pool> {
-  const { library, url, searchPath } = lent;
+async function poolOf(config: ApplicationPoolConfig): Promise<Pool> {
+  const { library, url, searchPath } = config;
   if (library === "pg") {
     const pool = new (await import("pg")).Pool({ connectionString: url, max: poolSize });
     return { source: pool, query: (sql) => pool.query(sql), end: () => pool.end() };
@@ -55,7 +55,7 @@ async function poolOf(lent: LentPool): Promise<Pool> {
     return { source: pool, query: (sql) => pool.query(sql), end: () => pool.end() };
   }
   const knex = (await import("knex")).default({
-    client: isPostgres(lent) ? "pg" : "mysql2",
+    client: isPostgres(config) ? "pg" : "mysql2",
     connection: url,
     pool: { min: 0, max: poolSize },
     ...(searchPath === undefined ? {} : { searchPath }),
@@ -63,6 +63,6 @@ async function poolOf(lent: LentPool): Promise<Pool> {
   return { source: knex, query: (sql) => knex.raw(sql), end: () => knex.destroy() };
 }
 
-function isPostgres({ url }: LentPool): boolean {
+function isPostgres({ url }: ApplicationPoolConfig): boolean {
   return url.startsWith("postgres");
 }

@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import { createLocks, type Locks, type LockProvider, type LocksOptions } from "@dlock/core";
 import type { ProviderEntry } from "@dlock/core/adapter";
-import { type LentPool, openPool } from "./application-pool.js";
+import { type ApplicationPoolConfig, openPool } from "./application-pool.js";
 
 /**
  * How a worker connects: with a configuration entry, with such an entry and an earlier release, or with its own pool.
@@ -16,11 +16,11 @@ interface ReleasedEntry {
 
 interface PoolEntry {
   readonly url?: undefined;
-  readonly pool: LentPool;
+  readonly pool: ApplicationPoolConfig;
 }
 
 /** A `Locks` instance, and a function that closes it and its provider. */
-export interface Opened {
+export interface OpenedLocks {
   readonly locks: Locks;
   /** Keeps every connection of the application's pool busy for `ms`. Present only if there is such a pool. */
   readonly fill?: (ms: number) => Promise<void>;
@@ -30,22 +30,22 @@ export interface Opened {
 /** Opens a `Locks` instance for the entry, or on `provider` if that is given. */
 export async function openLocks(
   entry: BackendEntry,
-  given: LocksOptions = {},
-  instead?: LockProvider,
-): Promise<Opened> {
+  extraOptions: LocksOptions = {},
+  provider?: LockProvider,
+): Promise<OpenedLocks> {
   // Discard warnings. Faults cause so many that they would bury the results.
-  const options = { ...given, on: { warning() {} } };
-  if (instead) return around(await createLocks(instead, options), instead);
-  if (entry.url !== undefined) return around(await createLocks(entry, options));
+  const options = { ...extraOptions, on: { warning() {} } };
+  if (provider) return withClose(await createLocks(provider, options), provider);
+  if (entry.url !== undefined) return withClose(await createLocks(entry, options));
   if ("released" in entry) {
     const old = createRequire(import.meta.url)(entry.released.core) as { readonly createLocks: typeof createLocks };
-    return around(await old.createLocks(entry.released.entry, options));
+    return withClose(await old.createLocks(entry.released.entry, options));
   }
   const pool = await openPool(entry.pool);
-  return { ...around(await createLocks(pool.provider, options), pool), fill: pool.fill };
+  return { ...withClose(await createLocks(pool.provider, options), pool), fill: pool.fill };
 }
 
-function around(locks: Locks, owned?: Pick<LockProvider, "close">): Opened {
+function withClose(locks: Locks, owned?: Pick<LockProvider, "close">): OpenedLocks {
   const close = async (): Promise<void> => {
     await locks.close();
     await owned?.close?.();

@@ -4,13 +4,13 @@ import type { Lock } from "@dlock/core";
  * Returns for how many more milliseconds the hold is certain, or `undefined` if it is lost. This is a binary search for
  * the largest margin, up to `maxMs`, that `throwIfLost` accepts.
  */
-export function certainty(lock: Lock, most: number): number | undefined {
+export function measureCertainMs(lock: Lock, maxMs: number): number | undefined {
   if (!passes(lock, 0)) return undefined;
-  let [lower, upper] = [0, Math.ceil(most) + 1];
+  let [lower, upper] = [0, Math.ceil(maxMs) + 1];
   // Throwing errors is expensive, so start the search at the value that the lock reports.
-  const said = Math.min(Math.floor(certainFor(lock)), upper - 1);
-  if (passes(lock, said)) lower = said;
-  if (!passes(lock, said + 1)) upper = said + 1;
+  const reportedMs = Math.min(Math.floor(certainFor(lock)), upper - 1);
+  if (passes(lock, reportedMs)) lower = reportedMs;
+  if (!passes(lock, reportedMs + 1)) upper = reportedMs + 1;
   while (upper - lower > 1) {
     const middle = Math.floor((lower + upper) / 2);
     if (passes(lock, middle)) lower = middle;
@@ -23,7 +23,7 @@ export function certainty(lock: Lock, most: number): number | undefined {
  * Returns true if less than half of the ttl remains. The renewal is then overdue, and the holder may soon have to
  * notice a loss.
  */
-export function isEnding(lock: Lock): boolean {
+export function isExpiringSoon(lock: Lock): boolean {
   return certainFor(lock) < lock.ttl / 2;
 }
 

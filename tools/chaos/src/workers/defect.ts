@@ -23,15 +23,15 @@ export const defectNames = [
 ] as const;
 export type DefectName = (typeof defectNames)[number];
 
-let invented = 1n;
-const longer = 60;
+let fakeToken = 1n;
+const ttlFactor = 60;
 function listen(): void {}
 
 /** Deliberate bugs that the checkers must catch. A control run adds one of them to a correct provider. */
 const defects: Readonly<Record<DefectName, Defect>> = {
   /** Every request is granted. */
   "no-exclusion": {
-    claim: (claim) => ({ tryAcquire: async (deadline) => (await claim.tryAcquire(deadline)) ?? (invented += 1n) }),
+    claim: (claim) => ({ tryAcquire: async (deadline) => (await claim.tryAcquire(deadline)) ?? (fakeToken += 1n) }),
   },
   /** All holders get the same token. */
   "one-token": {
@@ -53,7 +53,7 @@ const defects: Readonly<Record<DefectName, Defect>> = {
   /** Waiters poll instead of queuing, so they overtake each other. */
   "no-queue": { request: (request) => ({ ...request, join: false }), claim: () => ({ waitTurn: undefined }) },
   /** The lease of a dead holder lasts far too long. */
-  "eternal-lease": { request: (request) => ({ ...request, ttl: longer * request.ttl }) },
+  "eternal-lease": { request: (request) => ({ ...request, ttl: ttlFactor * request.ttl }) },
   /** Leaks a timer. */
   "left-timer": {
     claim: () => {

@@ -3,7 +3,7 @@ import type { Random } from "@dlock/testbed/random";
 import { type WorkerConfig, limit } from "./worker-config.js";
 
 /** The `backendTimeout` of every attempt, as a multiple of the ttl. */
-export const requestTtls = 2;
+export const backendTimeoutInTtls = 2;
 
 /** The next attempt of a worker. */
 export interface AttemptPlan {
@@ -14,28 +14,32 @@ export interface AttemptPlan {
     readonly autoRenew: boolean;
     readonly waitTimeout: number;
   };
-  readonly holdFor: number;
+  readonly holdMs: number;
   /** True if the attempt gets its own queue entry, as if it came from a separate process. */
-  readonly alone: boolean;
+  readonly hasOwnQueueEntry: boolean;
   /** True if the holder writes to the registers, which only an exclusive holder may do. */
   readonly writes: boolean;
 }
 
 /** The settings that attempts depend on. */
-export type PlanTerms = Pick<WorkerConfig, "keys" | "ttl" | "timeScale" | "localHandoffs">;
+export type PlanSettings = Pick<WorkerConfig, "keys" | "ttl" | "timeScaleMs" | "localHandoffs">;
 
 /** Fractions of holds that last about a ttl or longer. All other holds last a few milliseconds. */
-export const longHolds = { few: 0.02, usual: 0.07, many: 0.15 } as const;
+export const longHoldFractions = { few: 0.02, usual: 0.07, many: 0.15 } as const;
 
 /** Chooses a worker's next attempt at random. */
-export function planAttempt(random: Random, terms: PlanTerms, long: number = longHolds.usual): AttemptPlan {
-  const { keys, ttl, timeScale, localHandoffs } = terms;
+export function planAttempt(
+  random: Random,
+  settings: PlanSettings,
+  longHoldFraction: number = longHoldFractions.usual,
+): AttemptPlan {
+  const { keys, ttl, timeScaleMs, localHandoffs } = settings;
   const key = random.pick([...keys.exclusive, ...keys.shared, ...keys.limited]);
   const limited = keys.limited.includes(key);
   const mode = keys.shared.includes(key) && random.chance(0.7) ? "shared" : "exclusive";
   const autoRenew = random.chance(0.93);
-  const handsOn = localHandoffs !== undefined && autoRenew && random.chance(0.8);
-  const waitTimeout = random.chance(0.1) ? 0 : random.between(0, random.pick([0.3, 5, 5])) * timeScale;
+  const usesHandoff = localHandoffs !== undefined && autoRenew && random.chance(0.8);
+  const waitTimeout = random.chance(0.1) ? 0 : random.between(0, random.pick([0.3, 5, 5])) * timeScaleMs;
   return {
     key,
     options: {
@@ -44,11 +48,11 @@ export function planAttempt(random: Random, terms: PlanTerms, long: number = lon
       ttl,
       autoRenew,
       waitTimeout,
-      backendTimeout: requestTtls * ttl,
-      ...(handsOn && { handoff: { local: localHandoffs } }),
+      backendTimeout: backendTimeoutInTtls * ttl,
+      ...(usesHandoff && { handoff: { local: localHandoffs } }),
     },
-    holdFor: random.chance(1 - long) ? random.between(0, 8) : random.between(0.5, 3.5) * timeScale,
-    alone: !handsOn && waitTimeout > 0 && random.chance(0.7),
+    holdMs: random.chance(1 - longHoldFraction) ? random.between(0, 8) : random.between(0.5, 3.5) * timeScaleMs,
+    hasOwnQueueEntry: !usesHandoff && waitTimeout > 0 && random.chance(0.7),
     writes: mode === "exclusive" && !limited,
   };
 }

@@ -25,14 +25,21 @@ export class Registers {
     this.#holds.add(hold);
   }
 
-  take(take: Take): boolean {
-    this.#holds.add(take.hold);
-    if (take.register === "fenced" && !this.#admits(take)) return false;
-    this.#record({ ts: now(), proc: "registers", op: "take", ...take });
+  write(write: Take): boolean {
+    this.#holds.add(write.hold);
+    if (write.register === "fenced" && !this.#acceptToken(write)) return false;
+    this.#record({ ts: now(), proc: "registers", op: "take", ...write });
     return true;
   }
 
-  #admits({ key, token }: { readonly key: string; readonly token: string; readonly register: RegisterName }): boolean {
+  #acceptToken({
+    key,
+    token,
+  }: {
+    readonly key: string;
+    readonly token: string;
+    readonly register: RegisterName;
+  }): boolean {
     if (BigInt(token) < (this.#largest.get(key) ?? 0n)) return false;
     this.#largest.set(key, BigInt(token));
     return true;

@@ -12,7 +12,7 @@ export interface WorkerConfig {
   /** The ttl of the locks, in milliseconds. */
   readonly ttl: number;
   /** The duration of a long hold is a random multiple of this. */
-  readonly timeScale: number;
+  readonly timeScaleMs: number;
   /** The number of concurrent attempts. */
   readonly loops: number;
   /** How many consecutive hand-offs the process may make. By default, there are none. */
@@ -35,12 +35,12 @@ export interface Keys {
 /** Creates unique keys, so that leftovers of an earlier campaign cannot affect this one. */
 export function keysFor(modes: readonly string[], exclusive = 6): Keys {
   const name = randomBytes(3).toString("hex");
-  const some = (kind: string, count: number): string[] =>
+  const createKeys = (kind: string, count: number): string[] =>
     Array.from({ length: count }, (_, n) => `${name}-${kind}${n}`);
   return {
-    exclusive: some("x", exclusive),
-    shared: modes.includes("shared") ? some("s", 2) : [],
-    limited: modes.includes("semaphore") ? some("l", 2) : [],
+    exclusive: createKeys("x", exclusive),
+    shared: modes.includes("shared") ? createKeys("s", 2) : [],
+    limited: modes.includes("semaphore") ? createKeys("l", 2) : [],
   };
 }
 
@@ -53,7 +53,7 @@ export type WorkerCommand =
   /** Cancels a pending `strike`. */
   | { readonly command: "spare" }
   /** Sets the fraction of long holds. */
-  | { readonly command: "mix"; readonly long: number }
+  | { readonly command: "mix"; readonly longHoldFraction: number }
   /** Makes the worker finish its attempts and exit. */
   | { readonly command: "leave" }
   /** A register's reply to a write. */

@@ -8,18 +8,18 @@ import type { SelfFault, WorkerConfig, WorkerCommand, WorkerMessage } from "./wo
 
 const program = new URL("worker.js", import.meta.url);
 /** How long a worker may take to exit after it has closed its locks. */
-const timeout = 5_000;
+const exitTimeoutMs = 5_000;
 
 /** Controls one worker process from the campaign's process. */
 export class WorkerProcess {
   readonly #child: ChildProcess;
-  readonly #gone: Promise<unknown>;
+  readonly #exited: Promise<unknown>;
   readonly #proc: string;
   readonly #record: (event: Event) => void;
-  #struck: () => void = () => {};
-  #left = false;
+  #onInjected: () => void = () => {};
+  #hasClosedLocks = false;
   /** True if the worker was killed deliberately. */
-  #killed = false;
+  #wasKilled = false;
 
   private constructor(config: WorkerConfig, registers: Registers, record: (event: Event) => void) {
     this.#proc = config.proc;
@@ -28,22 +28,22 @@ export class WorkerProcess {
     this.#child = fork(program, [JSON.stringify(config)], { execArgv: [], env: { ...process.env, ...errors.env } });
     // A process that is paused by SIGSTOP cannot notice that its parent has exited, so it must be killed.
     const { pid } = this.#child;
-    const forget = pid === undefined ? () => {} : removeOnExit({ kind: "process", pid });
-    this.#gone = once(this.#child, "exit").then(([code, signal]) => {
-      forget();
+    const cancelCleanup = pid === undefined ? () => {} : removeOnExit({ kind: "process", pid });
+    this.#exited = once(this.#child, "exit").then(([code, signal]) => {
+      cancelCleanup();
       // An uncaught error counts as a crash, even if the worker survived it or was killed later.
       const [uncaught] = errors.take();
       errors.close();
-      if (uncaught === undefined && (code === 0 || this.#killed)) return;
+      if (uncaught === undefined && (code === 0 || this.#wasKilled)) return;
       record({ ts: now(), proc: config.proc, op: "end", how: "crashed", why: uncaught ?? String(code ?? signal) });
     });
     this.#child.on("message", (report: WorkerMessage) => {
-      if (report.report === "struck") this.#struck();
+      if (report.report === "struck") this.#onInjected();
       if (report.report === "read") registers.read(report.hold);
-      if (report.report === "left") this.#left = true;
+      if (report.report === "left") this.#hasClosedLocks = true;
       if (report.report !== "write") return;
       const { register, hold, key, token, id } = report;
-      this.#send({ command: "took", id, accepted: registers.take({ register, hold, key, token }) });
+      this.#send({ command: "took", id, accepted: registers.write({ register, hold, key, token }) });
     });
   }
 
@@ -53,7 +53,7 @@ export class WorkerProcess {
     record: (event: Event) => void,
   ): Promise<WorkerProcess> {
     const worker = new WorkerProcess(config, registers, record);
-    await Promise.race([once(worker.#child, "message"), worker.#gone]);
+    await Promise.race([once(worker.#child, "message"), worker.#exited]);
     return worker;
   }
 
@@ -61,30 +61,30 @@ export class WorkerProcess {
    * Makes the worker inject a fault into itself as soon as it holds or waits for a lock. Resolves with false if that
    * does not happen within 3 seconds.
    */
-  async strike(target: "holder" | "waiter", selfFault: SelfFault): Promise<boolean> {
+  async injectFault(target: "holder" | "waiter", selfFault: SelfFault): Promise<boolean> {
     const struck = new Promise<boolean>((resolve) => {
-      this.#struck = () => resolve(true);
+      this.#onInjected = () => resolve(true);
     });
-    this.#killed ||= selfFault.how === "kill";
+    this.#wasKilled ||= selfFault.how === "kill";
     this.#send({ command: "strike", target, selfFault });
     if (await Promise.race([struck, sleep(3_000, false, { ref: false })])) return true;
     this.#send({ command: "spare" });
     // The worker may have paused itself just before the cancellation arrived. If so, resume it.
-    this.#struck = () => setTimeout(() => this.continue(), 50);
+    this.#onInjected = () => setTimeout(() => this.continue(), 50);
     return false;
   }
 
-  mix(long: number): void {
-    this.#send({ command: "mix", long });
+  setLongHoldFraction(longHoldFraction: number): void {
+    this.#send({ command: "mix", longHoldFraction });
   }
 
-  get isGone(): boolean {
+  get hasExited(): boolean {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }
 
   /** Sends SIGKILL, regardless of what the worker is doing. */
   kill(): void {
-    this.#killed = true;
+    this.#wasKilled = true;
     this.#child.kill("SIGKILL");
     this.#record({ ts: now(), proc: this.#proc, op: "end", how: "killed" });
   }
@@ -93,19 +93,19 @@ export class WorkerProcess {
     this.#child.kill("SIGCONT");
   }
 
-  async gone(): Promise<void> {
-    await this.#gone;
+  async waitForExit(): Promise<void> {
+    await this.#exited;
   }
 
   /** Shuts the worker down gracefully. Resolves with false if it did not exit and had to be killed. */
-  async leave(): Promise<boolean> {
-    if (this.isGone) return true;
+  async shutDown(): Promise<boolean> {
+    if (this.hasExited) return true;
     this.#send({ command: "leave" });
-    const ended = await Promise.race([this.#gone.then(() => true), this.#stuck()]);
+    const ended = await Promise.race([this.#exited.then(() => true), this.#waitUntilOverdue()]);
     if (!ended) {
-      this.#killed = true;
+      this.#wasKilled = true;
       this.#child.kill("SIGKILL");
-      await this.#gone;
+      await this.#exited;
     }
     return ended;
   }
@@ -114,10 +114,10 @@ export class WorkerProcess {
    * Resolves when the worker is overdue. It gets a minute to finish its critical sections and close its locks, but must
    * exit soon after that.
    */
-  async #stuck(): Promise<false> {
-    const latest = now() + 60_000;
-    while (!this.#left && now() < latest) await sleep(50, undefined, { ref: false });
-    return sleep(timeout, false, { ref: false });
+  async #waitUntilOverdue(): Promise<false> {
+    const deadline = now() + 60_000;
+    while (!this.#hasClosedLocks && now() < deadline) await sleep(50, undefined, { ref: false });
+    return sleep(exitTimeoutMs, false, { ref: false });
   }
 
   #send(command: WorkerCommand): void {
@@ -145,7 +145,7 @@ export class WorkerPool {
   }
 
   async replace(worker: WorkerProcess): Promise<void> {
-    await worker.gone();
+    await worker.waitForExit();
     const index = this.#processes.indexOf(worker);
     // Two faults may have killed the same worker, in which case the first has already replaced it.
     if (index < 0) return;
@@ -153,8 +153,8 @@ export class WorkerPool {
   }
 
   /** Shuts all workers down. Resolves with the number of workers that had to be killed. */
-  async leave(): Promise<number> {
-    const ended = await Promise.all(this.#processes.map((worker) => worker.leave()));
+  async shutDown(): Promise<number> {
+    const ended = await Promise.all(this.#processes.map((worker) => worker.shutDown()));
     return ended.filter((hasExited) => !hasExited).length;
   }
 }

@@ -4,16 +4,16 @@ import type { Lock, LockError, LockProvider } from "@dlock/core";
 import { Random } from "@dlock/testbed/random";
 import { type Event, now, type RegisterName } from "../history/event.js";
 import { History } from "../history/history.js";
-import { StallWatch } from "../history/stalls.js";
-import { type Opened, openLocks } from "./backend-entry.js";
-import { certainty, isEnding } from "./certainty.js";
+import { StallMonitor } from "../history/stalls.js";
+import { type OpenedLocks, openLocks } from "./backend-entry.js";
+import { measureCertainMs, isExpiringSoon } from "./certainty.js";
 import { addDefect, openBackend } from "./defect.js";
-import { Listeners } from "./listeners.js";
+import { ListenerLeakDetector } from "./listeners.js";
 import { type AttemptPlan, planAttempt } from "./plan.js";
 import { passThroughTicket } from "./tickets.js";
 import type { SelfFault, WorkerConfig, WorkerCommand, WorkerMessage } from "./worker-config.js";
 
-type Strike = Extract<WorkerCommand, { command: "strike" }>;
+type FaultCommand = Extract<WorkerCommand, { command: "strike" }>;
 type Body<Value> = Value extends Event ? Omit<Value, "proc" | "ts"> & { readonly ts?: number } : never;
 
 /**
@@ -24,37 +24,38 @@ class Worker {
   readonly #config: WorkerConfig;
   readonly #random: Random;
   readonly #history: History;
-  readonly #opened: Opened;
+  readonly #opened: OpenedLocks;
   readonly #writes = new Map<number, (accepted: boolean) => void>();
   /** One signal for the whole process, as in a typical application. dlock must remove the listeners that it adds. */
-  readonly #end: AbortSignal;
+  readonly #signal: AbortSignal;
   readonly #held = new Set<Lock>();
-  readonly #stalls: StallWatch;
-  #strike: Strike | undefined;
-  #long: number | undefined;
-  #leaving = false;
+  readonly #stalls: StallMonitor;
+  #pendingFault: FaultCommand | undefined;
+  #longHoldFraction: number | undefined;
+  #isStopping = false;
   #attempts = 0;
-  #written = 0;
+  #writeCount = 0;
 
-  constructor(config: WorkerConfig, history: History, opened: Opened, end: AbortSignal) {
-    this.#end = end;
+  constructor(config: WorkerConfig, history: History, opened: OpenedLocks, end: AbortSignal) {
+    this.#signal = end;
     this.#config = config;
     this.#random = new Random(config.seed);
     this.#history = history;
     this.#opened = opened;
-    this.#stalls = new StallWatch(
+    this.#stalls = new StallMonitor(
       (from, ts) => this.#record({ op: "stall", from, ts }),
-      () => [...this.#held].some(isEnding),
+      () => [...this.#held].some(isExpiringSoon),
     );
     const { locks } = opened;
     locks.on("contended", ({ key, owner }) => {
       // The owner identifies the attempt only if the attempt has its own queue entry.
       if (owner !== this.#config.proc) this.#record({ op: "wait", hold: owner, key });
-      if (this.#strike?.target === "waiter") setTimeout(() => void this.#hit("waiter"), this.#random.between(0, 20));
+      if (this.#pendingFault?.target === "waiter")
+        setTimeout(() => void this.#injectPendingFault("waiter"), this.#random.between(0, 20));
     });
-    locks.on("backendFailed", ({ error }) => this.#trouble(error));
-    locks.on("renewFailed", ({ error }) => this.#trouble(error));
-    locks.on("releaseFailed", ({ error }) => this.#trouble(error));
+    locks.on("backendFailed", ({ error }) => this.#recordError(error));
+    locks.on("renewFailed", ({ error }) => this.#recordError(error));
+    locks.on("releaseFailed", ({ error }) => this.#recordError(error));
   }
 
   async work(): Promise<void> {
@@ -62,15 +63,15 @@ class Worker {
     this.#stalls.stop();
   }
 
-  hear(command: WorkerCommand): void {
+  handleCommand(command: WorkerCommand): void {
     if (command.command === "leave") {
-      this.#leaving = true;
+      this.#isStopping = true;
     } else if (command.command === "strike") {
-      this.#strike = command;
+      this.#pendingFault = command;
     } else if (command.command === "mix") {
-      this.#long = command.long;
+      this.#longHoldFraction = command.longHoldFraction;
     } else if (command.command === "spare") {
-      this.#strike = undefined;
+      this.#pendingFault = undefined;
     } else {
       this.#writes.get(command.id)?.(command.accepted);
       this.#writes.delete(command.id);
@@ -78,8 +79,8 @@ class Worker {
   }
 
   async #loop(): Promise<void> {
-    while (!this.#leaving) {
-      const plan = planAttempt(this.#random, this.#config, this.#long);
+    while (!this.#isStopping) {
+      const plan = planAttempt(this.#random, this.#config, this.#longHoldFraction);
       this.#attempts += 1;
       await this.#attempt(plan, `${this.#config.proc}.${this.#attempts}`);
       await sleep(this.#random.between(0, 10));
@@ -87,15 +88,25 @@ class Worker {
   }
 
   async #attempt(plan: AttemptPlan, hold: string): Promise<void> {
-    const { key, options, alone } = plan;
+    const { key, options, hasOwnQueueEntry } = plan;
     const { mode, limit, waitTimeout } = options;
     const renews = options.autoRenew;
-    this.#record({ op: "acquire", phase: "invoke", hold, key, mode, limit, waitTimeout, alone, renews });
+    this.#record({
+      op: "acquire",
+      phase: "invoke",
+      hold,
+      key,
+      mode,
+      limit,
+      waitTimeout,
+      alone: hasOwnQueueEntry,
+      renews,
+    });
     const { locks } = this.#opened;
-    const owner = alone ? hold : this.#config.proc;
+    const owner = hasOwnQueueEntry ? hold : this.#config.proc;
     let lock: Lock;
     try {
-      lock = await locks.acquire(key, { ...options, owner, signal: this.#end });
+      lock = await locks.acquire(key, { ...options, owner, signal: this.#signal });
       if (this.#config.usesTickets && plan.writes) lock = await passThroughTicket(locks, lock, plan, owner);
     } catch (error) {
       // Compare the code instead of using `instanceof`, because an earlier release has its own error classes.
@@ -104,66 +115,66 @@ class Worker {
       return;
     }
     const { signal } = lock;
-    const told = (): void => {
+    const onLost = (): void => {
       this.#record({ op: "lost", by: "signal", hold, key, why: (signal.reason as Error).message });
     };
-    signal.addEventListener("abort", told);
+    signal.addEventListener("abort", onLost);
     this.#record({ op: "acquire", phase: "ok", hold, key, token: String(lock.fencingToken) });
     this.#held.add(lock);
     // If the grant arrived late, the hold may expire before the next scheduled check for stalls.
-    if (isEnding(lock)) this.#stalls.look();
+    if (isExpiringSoon(lock)) this.#stalls.check();
     await this.#section(plan, hold, lock);
     this.#held.delete(lock);
-    signal.removeEventListener("abort", told);
+    signal.removeEventListener("abort", onLost);
     this.#record({ op: "release", phase: "invoke", hold, key });
     const released = await lock.release();
     this.#record({ op: "release", phase: released ? "ok" : "info", hold, key });
   }
 
-  async #section({ key, holdFor, writes }: AttemptPlan, hold: string, lock: Lock): Promise<void> {
-    const end = now() + holdFor;
-    let entered = false;
+  async #section({ key, holdMs, writes }: AttemptPlan, hold: string, lock: Lock): Promise<void> {
+    const end = now() + holdMs;
+    let hasEntered = false;
     do {
       // Read the time before the check, so that a successful check proves that the hold was certain at `ts`.
       const ts = now();
-      const certain = certainty(lock, lock.ttl);
+      const certain = measureCertainMs(lock, lock.ttl);
       if (certain === undefined) {
         this.#record({ op: "lost", by: "step", hold, key });
         return;
       }
       this.#record({ op: "claim", hold, key, ts, until: ts + certain });
-      if (!entered && !writes) say({ report: "read", hold });
-      entered = true;
+      if (!hasEntered && !writes) sendToParent({ report: "read", hold });
+      hasEntered = true;
       // A pause does the most harm here, between the check and the write that relies on it.
-      if (this.#strike?.target === "holder") await this.#hit("holder");
+      if (this.#pendingFault?.target === "holder") await this.#injectPendingFault("holder");
       if (writes) await this.#write(hold, key, lock);
       await sleep(Math.min(this.#random.between(5, 100), Math.max(0, end - now())));
-    } while (now() < end && !lock.signal.aborted && !this.#leaving);
+    } while (now() < end && !lock.signal.aborted && !this.#isStopping);
   }
 
   async #write(hold: string, key: string, lock: Lock): Promise<void> {
     const token = String(lock.fencingToken);
     const write = async (register: RegisterName): Promise<void> => {
       this.#record({ op: "write", phase: "invoke", hold, key, register });
-      this.#written += 1;
-      const id = this.#written;
+      this.#writeCount += 1;
+      const id = this.#writeCount;
       const accepted = new Promise<boolean>((resolve) => this.#writes.set(id, resolve));
-      say({ report: "write", id, register, hold, key, token });
+      sendToParent({ report: "write", id, register, hold, key, token });
       this.#record({ op: "write", phase: (await accepted) ? "ok" : "fail", hold, key, register });
     };
     await Promise.all([write("fenced"), write("unfenced")]);
   }
 
-  async #hit(target: Strike["target"]): Promise<void> {
-    const strike = this.#strike;
+  async #injectPendingFault(target: FaultCommand["target"]): Promise<void> {
+    const strike = this.#pendingFault;
     if (strike?.target !== target) return;
-    this.#strike = undefined;
+    this.#pendingFault = undefined;
     // Wait until the message has been sent, because a paused or killed process cannot send it.
     await new Promise<void>((resolve) => process.send?.({ report: "struck" } satisfies WorkerMessage, () => resolve()));
-    this.#suffer(strike.selfFault);
+    this.#applyFault(strike.selfFault);
   }
 
-  #suffer(selfFault: SelfFault): void {
+  #applyFault(selfFault: SelfFault): void {
     if (selfFault.how === "block") {
       block(selfFault.ms);
     } else if (selfFault.how === "fill") {
@@ -178,7 +189,7 @@ class Worker {
     }
   }
 
-  #trouble(error: unknown): void {
+  #recordError(error: unknown): void {
     this.#record({ op: "trouble", what: error instanceof Error ? error.message : String(error) });
   }
 
@@ -197,7 +208,7 @@ async function stutter({ ms, each }: { readonly ms: number; readonly each: numbe
   for (const end = now() + ms; now() < end; await sleep(each / 5)) block(each);
 }
 
-function say(report: WorkerMessage): void {
+function sendToParent(report: WorkerMessage): void {
   // Ignore errors. Sending fails if the parent has exited, and then this process is about to exit too.
   process.send?.(report, () => {});
 }
@@ -206,26 +217,26 @@ async function main(): Promise<void> {
   const config = JSON.parse(process.argv[2] ?? "") as WorkerConfig;
   const history = new History(config.folder, config.proc);
   // A worker is of no use once its parent has exited.
-  const orphaned = (): void => process.exit(1);
-  process.on("disconnect", orphaned);
+  const onDisconnect = (): void => process.exit(1);
+  process.on("disconnect", onDisconnect);
   let worker: Worker | undefined;
-  process.on("message", (command: WorkerCommand) => worker?.hear(command));
+  process.on("message", (command: WorkerCommand) => worker?.handleCommand(command));
   const end = new AbortController();
-  const listeners = await Listeners.of(end.signal);
+  const listeners = await ListenerLeakDetector.of(end.signal);
   const broken: LockProvider | undefined = config.defect && addDefect(await openBackend(config.entry), config.defect);
   const opened = await openLocks(config.entry, {}, broken);
   // A worker lives only for seconds, so the optimizing compiler costs more CPU time than it saves. Set the flag only
   // now, because with a V8 flag Node has to compile its built-in modules too.
   setFlagsFromString("--no-opt");
   worker = new Worker(config, history, opened, end.signal);
-  say({ report: "ready" });
+  sendToParent({ report: "ready" });
   await worker.work();
   await opened.close();
-  const left = listeners.left();
-  if (left !== undefined) history.record({ ts: now(), proc: config.proc, op: "end", how: "heard", why: left });
-  say({ report: "left" });
+  const leaks = listeners.describeLeaks();
+  if (leaks !== undefined) history.record({ ts: now(), proc: config.proc, op: "end", how: "heard", why: leaks });
+  sendToParent({ report: "left" });
   // From here on, only a leaked timer or socket can keep the process alive.
-  process.off("disconnect", orphaned).disconnect?.();
+  process.off("disconnect", onDisconnect).disconnect?.();
 }
 
 void main();

@@ -1,9 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { checkers } from "../../src/checkers/all-checkers.js";
-import { stay, runOf } from "../history/story.js";
+import { holdEvents, runOf } from "../history/story.js";
 import { first, second } from "./example-holds.js";
 
 describe("a correct history", () => {
-  const orderly = [...stay({ ...first, releaseStarted: 200 }), ...stay({ ...second, releaseStarted: 400 })];
+  const orderly = [
+    ...holdEvents({ ...first, releaseStartedAt: 200 }),
+    ...holdEvents({ ...second, releaseStartedAt: 400 }),
+  ];
   test.each(checkers)("passes checker %#", (check) => expect(check(runOf(orderly))).toEqual([]));
 });

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { endings } from "../../src/checkers/endings.js";
-import { story, runOf } from "../history/story.js";
+import { history, runOf } from "../history/story.js";
 
 test("reports workers that crashed, hung or leaked listeners, but not killed ones", () => {
-  const events = story(
+  const events = history(
     [1, "a", { op: "end", how: "crashed", why: "1" }],
     [2, "b", { op: "end", how: "stuck" }],
     [2, "d", { op: "end", how: "heard", why: "1 listeners to a signal" }],

@@ -1,25 +1,25 @@
 import { describe, expect, test } from "vitest";
 import { fairness } from "../../src/checkers/fairness.js";
-import { fault, stay, story, runOf } from "../history/story.js";
-import { second, asks } from "./example-holds.js";
+import { fault, holdEvents, history, runOf } from "../history/story.js";
+import { second, attemptStart } from "./example-holds.js";
 
 describe("fairness", () => {
   /** An earlier attempt that waited, so that the process is already subscribed. */
   const listener = [
-    ...stay({ hold: "a0", token: 1, from: -1_000, until: -900, releaseStarted: -950 }),
-    ...story([-1_001, "a", { op: "wait", hold: "a0", key: "k" }]),
+    ...holdEvents({ hold: "a0", token: 1, from: -1_000, until: -900, releaseStartedAt: -950 }),
+    ...history([-1_001, "a", { op: "wait", hold: "a0", key: "k" }]),
   ];
-  const first = story(
-    asks(100, 10_000),
+  const first = history(
+    attemptStart(100, 10_000),
     [110, "a", { op: "wait", hold: "a1", key: "k" }],
     [900, "a", { op: "acquire", phase: "ok", hold: "a1", key: "k", token: "9" }],
   );
   const waiter = [...listener, ...first];
-  const overtaking = [...waiter, ...stay({ ...second, releaseStarted: 400 })];
+  const overtaking = [...waiter, ...holdEvents({ ...second, releaseStartedAt: 400 })];
 
-  const leaver = (waitTimeout: number) =>
-    story(
-      asks(100, waitTimeout),
+  const timedOutWaiter = (waitTimeout: number) =>
+    history(
+      attemptStart(100, waitTimeout),
       [110, "a", { op: "wait", hold: "a1", key: "k" }],
       [900, "a", { op: "acquire", phase: "fail", hold: "a1", key: "k", why: "late" }],
     );
@@ -33,33 +33,33 @@ describe("fairness", () => {
   });
 
   test("ignores a waiter after its timeout, even if it notices the timeout late", () => {
-    const next = stay({ ...second, from: 320, releaseStarted: 400 });
-    expect(fairness(runOf([...listener, ...leaver(300), ...next]))).toHaveLength(1);
-    expect(fairness(runOf([...listener, ...leaver(200), ...next]))).toEqual([]);
+    const next = holdEvents({ ...second, from: 320, releaseStartedAt: 400 });
+    expect(fairness(runOf([...listener, ...timedOutWaiter(300), ...next]))).toHaveLength(1);
+    expect(fairness(runOf([...listener, ...timedOutWaiter(200), ...next]))).toEqual([]);
   });
 
   test("ignores a waiter until its process has had time to subscribe", () => {
-    const next = stay({ ...second, from: 320, releaseStarted: 400 });
-    const terms = { untilListening: 1_000 };
-    expect(fairness(runOf([...leaver(300), ...next], terms))).toEqual([]);
-    expect(fairness(runOf([...first, ...next], terms))).toEqual([]);
-    expect(fairness(runOf([...waiter, ...next], terms))).toHaveLength(1);
+    const next = holdEvents({ ...second, from: 320, releaseStartedAt: 400 });
+    const conditions = { maxSubscribeMs: 1_000 };
+    expect(fairness(runOf([...timedOutWaiter(300), ...next], conditions))).toEqual([]);
+    expect(fairness(runOf([...first, ...next], conditions))).toEqual([]);
+    expect(fairness(runOf([...waiter, ...next], conditions))).toHaveLength(1);
   });
 
   test("checks the first waiter of a process if the backend needs no subscription", () => {
-    const next = stay({ ...second, from: 320, releaseStarted: 400 });
+    const next = holdEvents({ ...second, from: 320, releaseStartedAt: 400 });
     expect(fairness(runOf([...first, ...next]))).toHaveLength(1);
   });
 
   test("allows an earlier attempt to get the lock first", () => {
-    expect(fairness(runOf([...waiter, ...stay({ ...second, from: 109, releaseStarted: 400 })]))).toEqual([]);
+    expect(fairness(runOf([...waiter, ...holdEvents({ ...second, from: 109, releaseStartedAt: 400 })]))).toEqual([]);
   });
 
   test("allows a few extra holds for a process that uses hand-offs", () => {
     const later = (count: number) =>
       Array.from({ length: count }, (_, n) => {
         const from = 200 + 50 * n;
-        return stay({ hold: `b${n}`, token: n + 1, from, until: from + 40, releaseStarted: from + 20 });
+        return holdEvents({ hold: `b${n}`, token: n + 1, from, until: from + 40, releaseStartedAt: from + 20 });
       }).flat();
     expect(fairness(runOf([...waiter, ...later(4)], { localHandoffs: 1 }))).toEqual([]);
     expect(fairness(runOf([...waiter, ...later(5)], { localHandoffs: 1 }))).toHaveLength(1);

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { stale, staleWrites } from "../../src/checkers/stale.js";
-import { stay, story, runOf } from "../history/story.js";
+import { holdEvents, history, runOf } from "../history/story.js";
 import { first, second } from "./example-holds.js";
 
 describe("stale writes", () => {
-  const holds = [...stay({ ...first, until: 200 }), ...stay(second)];
+  const holds = [...holdEvents({ ...first, until: 200 }), ...holdEvents(second)];
   const take = (ts: number, hold: string, register: "fenced" | "unfenced") =>
-    story([ts, "registers", { op: "take", register, hold, key: "k", token: "7" }]);
+    history([ts, "registers", { op: "take", register, hold, key: "k", token: "7" }]);
 
   test("include a former holder's write after a later holder's, regardless of their tokens", () => {
     const events = [...holds, ...take(310, "b1", "fenced"), ...take(320, "a1", "fenced")];

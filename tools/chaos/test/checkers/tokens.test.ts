@@ -1,28 +1,28 @@
 import { describe, expect, test } from "vitest";
 import { tokens } from "../../src/checkers/tokens.js";
-import { fault, stay, story, runOf } from "../history/story.js";
-import { first, second, asks } from "./example-holds.js";
+import { fault, holdEvents, history, runOf } from "../history/story.js";
+import { first, second, attemptStart } from "./example-holds.js";
 
 describe("tokens", () => {
   test("are reported if they do not increase", () => {
     for (const token of [1, 0]) {
-      expect(tokens(runOf([...stay({ ...first, releaseStarted: 200 }), ...stay({ ...second, token })]))).toHaveLength(
-        1,
-      );
+      expect(
+        tokens(runOf([...holdEvents({ ...first, releaseStartedAt: 200 }), ...holdEvents({ ...second, token })])),
+      ).toHaveLength(1);
     }
   });
 
   test("may be lower for a hold that was forgotten before its first check, unless it started after the next grant", () => {
-    const late = (asked: number) =>
-      story(
-        asks(asked, 9),
+    const late = (sentAt: number) =>
+      history(
+        attemptStart(sentAt, 9),
         [390, "a", { op: "acquire", phase: "ok", hold: "a1", key: "k", token: "1" }],
         [400, "a", { op: "claim", hold: "a1", key: "k", until: 500 }],
       );
-    const judge = (asked: number, forgetting: readonly string[]) =>
+    const judge = (sentAt: number, forgettingFaults: readonly string[]) =>
       tokens(
-        runOf([...late(asked), ...stay({ ...second, releaseStarted: 350 }), ...fault("flushall", 200, 210)], {
-          forgetting,
+        runOf([...late(sentAt), ...holdEvents({ ...second, releaseStartedAt: 350 }), ...fault("flushall", 200, 210)], {
+          forgettingFaults,
         }),
       );
     expect(judge(98, ["flushall"])).toMatchObject([{ announced: true }]);
@@ -31,9 +31,9 @@ describe("tokens", () => {
   });
 
   test("may repeat only if data was lost in between and the clock was moved", () => {
-    const again = [...stay({ ...first, releaseStarted: 200 }), ...stay({ ...second, token: 1 })];
+    const again = [...holdEvents({ ...first, releaseStartedAt: 200 }), ...holdEvents({ ...second, token: 1 })];
     const judge = (events: ReturnType<typeof fault>) =>
-      tokens(runOf([...again, ...events], { losingTokens: ["wiped"], movingClock: ["clock"] })).map(
+      tokens(runOf([...again, ...events], { tokenLosingFaults: ["wiped"], clockMovingFaults: ["clock"] })).map(
         (one) => one.announced,
       );
     const [wiped, moved] = [fault("wiped", 250, 260, 2), fault("clock", 20, 30)];
@@ -44,12 +44,12 @@ describe("tokens", () => {
   });
 
   test("from a hand-off may predate the data loss by up to one lease", () => {
-    const again = [...stay({ ...first, token: 9, releaseStarted: 200 }), ...stay(second)];
+    const again = [...holdEvents({ ...first, token: 9, releaseStartedAt: 200 }), ...holdEvents(second)];
     const events = [...again, ...fault("clock", 20, 30), ...fault("wiped", 40, 50, 2)];
-    const terms = { losingTokens: ["wiped"], movingClock: ["clock"], localHandoffs: 4 };
-    const after = (hold: string, token: number, ttl: number, releaseStarted = 99) => {
-      const earlier = stay({ hold, token, from: 35, until: 500, releaseStarted });
-      return tokens(runOf([...earlier, ...events], { ...terms, ttl })).map((one) => one.announced);
+    const conditions = { tokenLosingFaults: ["wiped"], clockMovingFaults: ["clock"], localHandoffs: 4 };
+    const after = (hold: string, token: number, ttl: number, releaseStartedAt = 99) => {
+      const earlier = holdEvents({ hold, token, from: 35, until: 500, releaseStartedAt });
+      return tokens(runOf([...earlier, ...events], { ...conditions, ttl })).map((one) => one.announced);
     };
     expect(after("a0", 8, 400)).toEqual([true]);
     expect(after("a0", 8, 10)).toEqual([false]);
@@ -60,15 +60,15 @@ describe("tokens", () => {
   });
 
   test("are unordered among readers, but must be unique", () => {
-    const reader = (hold: string, token: number) => stay({ ...first, hold, token, mode: "shared" });
+    const reader = (hold: string, token: number) => holdEvents({ ...first, hold, token, mode: "shared" });
     expect(tokens(runOf([...reader("a1", 5), ...reader("b1", 4)]))).toEqual([]);
     expect(tokens(runOf([...reader("a1", 5), ...reader("b1", 5)]))).toHaveLength(1);
   });
 
   test("of a writer exceed those of all earlier readers, and those of readers exceed the last writer's", () => {
-    const reader = stay({ ...first, token: 9, mode: "shared", releaseStarted: 200 });
-    expect(tokens(runOf([...reader, ...stay({ ...second, token: 8 })]))).toHaveLength(1);
-    const writer = stay({ ...first, token: 9, releaseStarted: 200 });
-    expect(tokens(runOf([...writer, ...stay({ ...second, token: 8, mode: "shared" })]))).toHaveLength(1);
+    const reader = holdEvents({ ...first, token: 9, mode: "shared", releaseStartedAt: 200 });
+    expect(tokens(runOf([...reader, ...holdEvents({ ...second, token: 8 })]))).toHaveLength(1);
+    const writer = holdEvents({ ...first, token: 9, releaseStartedAt: 200 });
+    expect(tokens(runOf([...writer, ...holdEvents({ ...second, token: 8, mode: "shared" })]))).toHaveLength(1);
   });
 });

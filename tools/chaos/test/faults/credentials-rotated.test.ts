@@ -4,10 +4,10 @@ import { Random } from "@dlock/testbed/random";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { application } from "../../src/environments/redis/redis-application.js";
 import { redisRotation } from "../../src/environments/redis/redis-rotation.js";
-import type { Scene } from "../../src/faults/fault.js";
+import type { FaultContext } from "../../src/faults/fault.js";
 import { PasswordFile } from "../../src/faults/password-file.js";
 
-const scene = { random: new Random(1) } as Scene;
+const context = { random: new Random(1) } as FaultContext;
 
 async function start() {
   const redis = await startRedis(application.config);
@@ -28,7 +28,7 @@ describe.runIf(isSelected("redis"))("credentials-rotated", () => {
       createLocks({ url, password: application.password }),
     ]);
     onTestFinished(async () => void (await Promise.all([reader.close(), other.close()])));
-    const heal = await redisRotation([redis.client], file).strike(scene);
+    const heal = await redisRotation([redis.client], file).inject(context);
     await reader.withLock("k", () => {});
     await expect(other.tryAcquire("k")).rejects.toThrow("WRONGPASS");
     expect(await heal?.()).toBe(true);
@@ -37,7 +37,7 @@ describe.runIf(isSelected("redis"))("credentials-rotated", () => {
 
   test("has no effect if no client logs in during the fault", async () => {
     const { redis, file } = await start();
-    const heal = await redisRotation([redis.client], file).strike(scene);
+    const heal = await redisRotation([redis.client], file).inject(context);
     expect(await heal?.()).toBe(false);
   });
 });

@@ -2,10 +2,10 @@ import { isSelected, startRedis, type StartedRedis } from "@dlock/testbed";
 import { Random } from "@dlock/testbed/random";
 import { afterEach, describe, expect, test } from "vitest";
 import { application } from "../../src/environments/redis/redis-application.js";
-import type { Scene } from "../../src/faults/fault.js";
+import type { FaultContext } from "../../src/faults/fault.js";
 import { selectDenied } from "../../src/faults/redis/select-denied.js";
 
-const scene = { random: new Random(1) } as Scene;
+const context = { random: new Random(1) } as FaultContext;
 let redis: StartedRedis;
 const clients: StartedRedis["client"][] = [];
 
@@ -36,7 +36,7 @@ describe.runIf(isSelected("redis"))("select-denied", () => {
   test("closes half of the connections, which reconnect to the wrong database", async () => {
     redis = await startRedis(application.config);
     await Promise.all([connect(), connect(), connect(), connect()].map((client) => client.connect()));
-    const heal = await selectDenied([redis.client], application.user).strike(scene);
+    const heal = await selectDenied([redis.client], application.user).inject(context);
     await expect.poll(async () => (await databases()).toSorted()).toEqual(["0", "0", "3", "3"]);
     expect(await heal?.()).toBe(true);
     await expect.poll(databases).toEqual(["3", "3", "3", "3"]);
@@ -44,7 +44,7 @@ describe.runIf(isSelected("redis"))("select-denied", () => {
 
   test("has no effect if no client reconnects during the fault", async () => {
     redis = await startRedis(application.config);
-    const heal = await selectDenied([redis.client], application.user).strike(scene);
+    const heal = await selectDenied([redis.client], application.user).inject(context);
     expect(await heal?.()).toBe(false);
   });
 

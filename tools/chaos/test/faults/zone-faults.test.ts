@@ -3,11 +3,11 @@ import { isSelected, startMariadb, type StartedDatabase } from "@dlock/testbed";
 import { Random } from "@dlock/testbed/random";
 import { createConnection } from "mysql2/promise";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Fault, Scene } from "../../src/faults/fault.js";
+import type { Fault, FaultContext } from "../../src/faults/fault.js";
 import { ChangingZone } from "../../src/faults/sql/changing-zone.js";
-import { changeFaults, zoneChanged } from "../../src/faults/sql/zone-faults.js";
+import { daylightSavingFaults, zoneChanged } from "../../src/faults/sql/zone-faults.js";
 
-const scene = { random: new Random(1) } as Scene;
+const context = { random: new Random(1) } as FaultContext;
 const clock = "select cast(timestampdiff(microsecond, '1970-01-01', utc_timestamp(6)) / 1000 as double) as ms";
 const tables = "select table_name as name from information_schema.tables where table_name like 'dlock%'";
 const zone = new ChangingZone();
@@ -34,14 +34,14 @@ async function write(): Promise<AsyncDisposable> {
 }
 
 /** Reads the server's time in milliseconds and its UTC offset in hours, in one statement. */
-async function look(): Promise<{ readonly at: number; readonly ahead: number }> {
+async function poll(): Promise<{ readonly at: number; readonly ahead: number }> {
   const [row] = await database.query(`${clock}, timestampdiff(second, utc_timestamp(), now()) / 3600 as ahead`);
   return { at: Number(row?.["ms"]), ahead: Number(row?.["ahead"]) };
 }
 
 /** Retries the fault until it takes effect, because a stalled machine may keep the writer from writing. */
 async function isEffective(fault: Fault | undefined): Promise<boolean> {
-  for (let strikes = 0; strikes < 4; strikes++) if (await (await fault?.strike(scene))?.()) return true;
+  for (let strikes = 0; strikes < 4; strikes++) if (await (await fault?.inject(context))?.()) return true;
   return false;
 }
 
@@ -55,7 +55,7 @@ describe.runIf(isSelected("mariadb") && process.platform === "linux")("a server 
   test.concurrent("switches daylight saving time repeatedly, at the predicted times", async () => {
     const changes: number[] = [];
     for (let last = 0; changes.length < 3;) {
-      const { at, ahead } = await look();
+      const { at, ahead } = await poll();
       const now = at + 0.001;
       const isSummer = zone.next("summer-time-ends", now) < zone.next("summer-time-begins", now);
       expect(ahead, `at ${at}`).toBe(isSummer ? 2 : 1);
@@ -67,8 +67,8 @@ describe.runIf(isSelected("mariadb") && process.platform === "linux")("a server 
   });
 
   test.concurrent("the fault has an effect only if it blocks a statement", async () => {
-    const [ends, begins] = changeFaults({ database, tables, clock }, zone);
-    expect(await (await ends?.strike(scene))?.()).toBe(false);
+    const [ends, begins] = daylightSavingFaults({ database, tables, clock }, zone);
+    expect(await (await ends?.inject(context))?.()).toBe(false);
     await using _writer = await write();
     for (const fault of [begins, ends]) expect(await isEffective(fault)).toBe(true);
     // The tables must be unlocked again.
@@ -83,8 +83,8 @@ describe.runIf(isSelected("mariadb"))("a server in a fixed time zone", () => {
   test.runIf(process.platform === "linux")(
     "a daylight saving fault fails, because the local time does not change",
     async () => {
-      const [ends] = changeFaults({ database, tables, clock }, zone);
-      await expect(ends?.strike(scene)).rejects.toThrow("local time did not change");
+      const [ends] = daylightSavingFaults({ database, tables, clock }, zone);
+      await expect(ends?.inject(context)).rejects.toThrow("local time did not change");
     },
   );
 
@@ -92,11 +92,11 @@ describe.runIf(isSelected("mariadb"))("a server in a fixed time zone", () => {
     await using _writer = await write();
     const strike = (ends: boolean) => {
       const random = Object.assign(new Random(1), { chance: () => ends });
-      return zoneChanged(database).strike({ random } as unknown as Scene);
+      return zoneChanged(database).inject({ random } as unknown as FaultContext);
     };
     const global = async () => (await database.query("select @@global.time_zone as zone"))[0]?.["zone"];
     const healNothing = await strike(false);
-    expect(await global()).toBe(healNothing?.what);
+    expect(await global()).toBe(healNothing?.variant);
     expect(await healNothing?.()).toBe(false);
     expect(await global()).toBe("SYSTEM");
     const heal = await strike(true);

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { checkerNames, reportProblems } from "../../src/report/problems.js";
-import { belowMinimum } from "../../src/run/cell-minimum.js";
+import { minimumProblems } from "../../src/run/cell-minimum.js";
 import { summary } from "../run/summary.js";
 
-const controls = checkerNames.map((name) => ({ defect: "one-token" as const, noticed: [name] }));
+const controls = checkerNames.map((name) => ({ defect: "one-token" as const, caughtBy: [name] }));
 const minimum = { sections: 2_000, faults: 20 };
 
 test("a run has no problems if the checkers catch the defects and pauses cause stale writes", () => {
@@ -12,9 +12,9 @@ test("a run has no problems if the checkers catch the defects and pauses cause s
 });
 
 test("a checker that catches no defect is reported, and so is a defect that no checker catches", () => {
-  const some = controls.map(({ defect, noticed }) => ({
+  const some = controls.map(({ defect, caughtBy }) => ({
     defect,
-    noticed: noticed.filter((name) => name !== "loss-notice"),
+    caughtBy: caughtBy.filter((name) => name !== "loss-notice"),
   }));
   expect(reportProblems([], some)).toEqual([
     "the loss-notice checker caught none of the deliberate defects",
@@ -29,8 +29,8 @@ test("pauses that cause no stale write to the unfenced register are reported", (
 });
 
 test("a cell below its minimum is reported", () => {
-  expect(belowMinimum([summary({}), summary({ fault: "none", effective: 0 })], minimum)).toEqual([]);
-  expect(belowMinimum([summary({ sections: 1_999 }), summary({ effective: 19 })], minimum)).toEqual([
+  expect(minimumProblems([summary({}), summary({ fault: "none", effective: 0 })], minimum)).toEqual([]);
+  expect(minimumProblems([summary({ sections: 1_999 }), summary({ effective: 19 })], minimum)).toEqual([
     "redis × link-cut: only 1999 sections",
     "redis × link-cut: only 19 faults took effect",
   ]);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { cellsAsCsv, cellsFromCsv } from "../../src/report/cells.js";
-import { pageOf } from "../../src/report/report.js";
+import { formatPage } from "../../src/report/report.js";
 import { summary } from "../run/summary.js";
 
 const summaries = [
@@ -11,7 +11,7 @@ const summaries = [
 const run = { summaries, controls: [], sections: 2_000, faults: 20, seed: 1, commit: "bbbbbbbb" };
 
 test("the page names its commit, and has one row for all setups of a server", () => {
-  const page = pageOf({ ...run, setups: ["redis", "redis-quorum"] });
+  const page = formatPage({ ...run, setups: ["redis", "redis-quorum"] });
   expect(page).toContain("at commit `bbbbbbbb`");
   expect(page).toContain("Of the 2 cells, 1 ran on earlier builds, whose packages were at most 5 commits behind.");
   expect(page).toContain("found 1 violations that the guarantees forbid.");
@@ -20,13 +20,13 @@ test("the page names its commit, and has one row for all setups of a server", ()
 });
 
 test("the page names the setups without results, and which of them the short run covers", () => {
-  const page = pageOf({ ...run, setups: ["sqlite-tickets", "redis", "mariadb"] });
+  const page = formatPage({ ...run, setups: ["sqlite-tickets", "redis", "mariadb"] });
   expect(page).toContain("do not include these setups:** `mariadb`, `sqlite-tickets`.");
   expect(page).toContain("run in CI covers `mariadb`.");
 });
 
 test("the page has the section about the simulation", () => {
-  expect(pageOf({ ...run, setups: [] })).toContain("## Deterministic simulation");
+  expect(formatPage({ ...run, setups: [] })).toContain("## Deterministic simulation");
 });
 
 test("each CSV row has the commit of its cell", () => {

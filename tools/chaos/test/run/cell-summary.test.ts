@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { isWhole, sumOf, summaryOf } from "../../src/run/cell-summary.js";
-import { fault, story, runOf } from "../history/story.js";
+import { hasPassed, sumOf, summaryOf } from "../../src/run/cell-summary.js";
+import { fault, history, runOf } from "../history/story.js";
 import { summary } from "./summary.js";
 
 test("combining campaigns adds up their counts and keeps their worst times", () => {
@@ -28,13 +28,13 @@ test("combining campaigns adds up their counts and keeps their worst times", () 
 });
 
 test("a cell passes only if the guarantees allow all its violations", () => {
-  expect(isWhole(summary({ violations: { overlap: 2 }, announced: 2 }))).toBe(true);
-  expect(isWhole(summary({ violations: { overlap: 2, stale: 1 }, announced: 2 }))).toBe(false);
+  expect(hasPassed(summary({ violations: { overlap: 2 }, announced: 2 }))).toBe(true);
+  expect(hasPassed(summary({ violations: { overlap: 2, stale: 1 }, announced: 2 }))).toBe(false);
 });
 
 test("a fault without an effect counts as injected, but not as effective", () => {
   const about = { backend: "redis", fault: "link-cut", commit: "0123abcd", begun: 0 };
-  const ended = story([160, "nemesis", { op: "fault", phase: "healed", id: 1, fault: "link-cut", missed: true }]);
+  const ended = history([160, "nemesis", { op: "fault", phase: "healed", id: 1, fault: "link-cut", missed: true }]);
   const missed = [...fault("link-cut", 100, 160).filter((event) => event.ts < 160), ...ended];
   const events = [...missed, ...fault("link-cut", 200, 260, 2)];
   expect(summaryOf({ run: runOf(events), violations: [] }, about)).toMatchObject({ injected: 2, effective: 1 });

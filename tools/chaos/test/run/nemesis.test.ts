@@ -21,19 +21,22 @@ afterEach(() => {
 });
 
 /** Returns the milliseconds between the end of each injected fault and the start of the next. */
-async function gaps(strike: Fault["strike"], faults: number): Promise<readonly number[]> {
+async function gaps(strike: Fault["inject"], faults: number): Promise<readonly number[]> {
   const events: Event[] = [];
-  const environment = { ttl: 1, recovery } as Environment;
-  const powers = {
+  const environment = { ttl: 1, maxRecoveryMs: recovery } as Environment;
+  const options = {
     environment,
     workers: {} as WorkerPool,
     random: new Random(1),
     record: (event: Event) => void events.push(event),
   };
-  await injectFaults({ ...powers, faults: [{ name: "a", brief: true, strike }] }, (struck) => struck >= faults);
-  const said = events.flatMap((event) => (event.op === "fault" ? [event] : []));
-  return said.flatMap(({ phase, ts }, at) =>
-    phase === "healed" && said[at + 1] ? [(said[at + 1]?.ts ?? 0) - ts] : [],
+  await injectFaults(
+    { ...options, faults: [{ name: "a", isInstant: true, inject: strike }] },
+    (struck) => struck >= faults,
+  );
+  const faultEvents = events.flatMap((event) => (event.op === "fault" ? [event] : []));
+  return faultEvents.flatMap(({ phase, ts }, at) =>
+    phase === "healed" && faultEvents[at + 1] ? [(faultEvents[at + 1]?.ts ?? 0) - ts] : [],
   );
 }
 
@@ -53,10 +56,10 @@ test("faults without a target do not count towards the next pause", async () => 
 test("no kind of fault repeats before all others have occurred", async () => {
   const struck: string[] = [];
   const names = ["a", "b", "c", "d", "e", "f"];
-  const faults = names.map((name): Fault => ({ name, strike: async () => async () => void struck.push(name) }));
-  const environment = { ttl: 1, recovery } as Environment;
-  const powers = { environment, workers: {} as WorkerPool, random: new Random(1), record: () => {} };
-  await injectFaults({ ...powers, faults }, (effective) => effective >= 12);
+  const faults = names.map((name): Fault => ({ name, inject: async () => async () => void struck.push(name) }));
+  const environment = { ttl: 1, maxRecoveryMs: recovery } as Environment;
+  const options = { environment, workers: {} as WorkerPool, random: new Random(1), record: () => {} };
+  await injectFaults({ ...options, faults }, (effective) => effective >= 12);
   expect([struck.slice(0, 6).toSorted(), struck.slice(6).toSorted()]).toEqual([names, names]);
 });
 

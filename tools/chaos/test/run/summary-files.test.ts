@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { oldBuilds } from "../../src/report/problems.js";
+import { oldBuildProblems } from "../../src/report/problems.js";
 import { currentCommit } from "../../src/run/build.js";
 import type { CellSummary } from "../../src/run/cell-summary.js";
-import { adoptSummaries, folderFor, isDone, readSummaries, writeSummary } from "../../src/run/summary-files.js";
+import { importSummaries, resetCellFolder, isDone, readSummaries, writeSummary } from "../../src/run/summary-files.js";
 import { summary } from "./summary.js";
 
 const [home, root] = [process.cwd(), mkdtempSync(join(tmpdir(), "dlock-commits-"))];
@@ -30,8 +30,8 @@ afterAll(() => {
   rmSync(root, { recursive: true });
 });
 
-function isKept(what: Partial<CellSummary>): boolean {
-  writeSummary(folderFor(root, "redis", "link-cut"), summary(what));
+function isKept(overrides: Partial<CellSummary>): boolean {
+  writeSummary(resetCellFolder(root, "redis", "link-cut"), summary(overrides));
   return isDone(root, "redis", "link-cut", { commit: commits[7]!, sections: 2_000, faults: 20 });
 }
 
@@ -51,9 +51,9 @@ test("a failed cell is repeated only after the code has changed", () => {
 });
 
 test("the later of a local and an imported cell counts, unless that would hide a violation on the same build", () => {
-  const kept = (here: Partial<CellSummary>, there: Partial<CellSummary>) => {
-    writeSummary(folderFor(root, "redis", "link-cut"), summary({ commit: commits[7]!, ...here }));
-    adoptSummaries(root, [summary({ commit: commits[7]!, ...there })], commits[7]!);
+  const kept = (local: Partial<CellSummary>, imported: Partial<CellSummary>) => {
+    writeSummary(resetCellFolder(root, "redis", "link-cut"), summary({ commit: commits[7]!, ...local }));
+    importSummaries(root, [summary({ commit: commits[7]!, ...imported })], commits[7]!);
     return readSummaries(root).map(({ begun }) => begun);
   };
   const violations = { overlap: 1 };
@@ -68,7 +68,7 @@ test("the later of a local and an imported cell counts, unless that would hide a
 test("a report names the builds that are old or uncommitted", () => {
   writeFileSync("packages/source", "changed");
   const builds = [commits[0]!, commits[1]!, currentCommit()];
-  const problems = oldBuilds(
+  const problems = oldBuildProblems(
     builds.map((commit) => summary({ commit })),
     commits[7]!,
   );

@@ -1,7 +1,7 @@
 import type { CellSummary } from "../../src/run/cell-summary.js";
 
 /** Returns the summary of a passed cell that has reached its minimum, with the given overrides. */
-export function summary(what: Partial<CellSummary>): CellSummary {
+export function summary(overrides: Partial<CellSummary>): CellSummary {
   return {
     backend: "redis",
     fault: "link-cut",
@@ -22,6 +22,6 @@ export function summary(what: Partial<CellSummary>): CellSummary {
     refused: 6,
     noticeAfter: 400,
     recoveredAfter: 500,
-    ...what,
+    ...overrides,
   };
 }

@@ -17,8 +17,8 @@ export async function mongodbEnvironment(workers: number): Promise<Environment> 
     clientLinks,
     directEntry: { url: mongodb.url },
     ttl: standaloneTtlMs,
-    recovery: 8_000,
-    deadWaiter: standaloneTtlMs + 300,
+    maxRecoveryMs: 8_000,
+    deadWaiterDelayMs: standaloneTtlMs + 300,
     faults: serverFaults(() => mongodb.server, { loses: "holds" }),
     ...contentsOf(mongodb.client),
     stop: () => mongodb.stop(),
@@ -37,9 +37,9 @@ export async function replicaSetEnvironment(workers: number): Promise<Environmen
     clientLinks,
     directEntry: { url: set.url },
     ttl,
-    timeScale: 1_200,
-    recovery: 15_000,
-    deadWaiter: ttl + 300,
+    timeScaleMs: 1_200,
+    maxRecoveryMs: 15_000,
+    deadWaiterDelayMs: ttl + 300,
     faults: [
       primaryFault(set, "primary-killed", async ({ server }) => {
         await server.kill();
@@ -69,7 +69,7 @@ function primaryFault(
 ): Fault {
   return {
     name,
-    async strike() {
+    async inject() {
       const primary = await set.primary();
       const heal = await disturb(primary);
       await set.primary(set.members.filter((member) => member !== primary));

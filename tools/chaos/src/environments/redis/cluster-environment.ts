@@ -2,7 +2,7 @@ import { startRedisCluster } from "@dlock/testbed";
 import type { Fault } from "../../faults/fault.js";
 import { serverFaults } from "../../faults/server-faults.js";
 import type { Environment } from "../environment.js";
-import { redisDrivers, untilListening } from "./redis-application.js";
+import { redisDrivers, maxSubscribeMs } from "./redis-application.js";
 import { redisCensus, redisResidue } from "./redis-residue.js";
 
 /**
@@ -13,7 +13,7 @@ export async function clusterEnvironment(workers: number): Promise<Environment> 
   const config = { "cluster-node-timeout": "1000", "cluster-require-full-coverage": "no" };
   const cluster = await startRedisCluster(3, config, { replicated: true });
   let next = 0;
-  const one = async () => {
+  const nextMaster = async () => {
     const masters = await cluster.masters();
     const master = masters[next++ % masters.length];
     if (!master) throw new Error("The cluster has no master.");
@@ -21,9 +21,9 @@ export async function clusterEnvironment(workers: number): Promise<Environment> 
   };
   const promoted: Fault = {
     name: "promoted",
-    forgets: true,
-    async strike() {
-      const master = await one();
+    mayForgetHolds: true,
+    async inject() {
+      const master = await nextMaster();
       await cluster.promote(master);
       return async () => {
         await master.server.restart({ keepData: true });
@@ -32,10 +32,10 @@ export async function clusterEnvironment(workers: number): Promise<Environment> 
     },
   };
   // These faults do not promote the replica, so acknowledged holds must survive them.
-  const standing = serverFaults(async () => (await one()).server).map((fault): Fault => ({
+  const outageFaults = serverFaults(async () => (await nextMaster()).server).map((fault): Fault => ({
     ...fault,
-    async strike(scene) {
-      const heal = await fault.strike(scene);
+    async inject(context) {
+      const heal = await fault.inject(context);
       return heal && (() => heal().then(() => cluster.settle()));
     },
   }));
@@ -47,11 +47,11 @@ export async function clusterEnvironment(workers: number): Promise<Environment> 
     directEntry: { url: cluster.url },
     // A failover takes two to three seconds, and holds must be able to outlive it.
     ttl: 4_000,
-    timeScale: 1_200,
-    recovery: 10_000,
-    deadWaiter: 1_600,
-    untilListening,
-    faults: [...standing, promoted],
+    timeScaleMs: 1_200,
+    maxRecoveryMs: 10_000,
+    deadWaiterDelayMs: 1_600,
+    maxSubscribeMs,
+    faults: [...outageFaults, promoted],
     settle: () => cluster.settle(),
     residue: async () => redisResidue((await cluster.masters()).map(({ client }) => client)),
     census: async () => redisCensus((await cluster.masters()).map(({ client }) => client)),

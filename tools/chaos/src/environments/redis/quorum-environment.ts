@@ -16,11 +16,11 @@ export async function quorumEnvironment(workers: number): Promise<Environment> {
   const clientLinks = await Promise.all(Array.from({ length: workers }, () => group.link()));
   let next = 0;
   // Pick the servers round-robin, so that only one is down at a time.
-  const one = () => group.nodes[next++ % group.nodes.length] as (typeof group.nodes)[number];
+  const nextNode = () => group.nodes[next++ % group.nodes.length] as (typeof group.nodes)[number];
   const majorityPaused: Fault = {
     name: "majority-paused",
-    async strike() {
-      const two = [one(), one()];
+    async inject() {
+      const two = [nextNode(), nextNode()];
       await Promise.all(two.map(({ server }) => server.pause()));
       return async () => {
         await Promise.all(two.map(({ server }) => server.resume()));
@@ -36,10 +36,10 @@ export async function quorumEnvironment(workers: number): Promise<Environment> {
     clientLinks,
     directEntry: { url: `${group.url}/${application.database}` },
     ttl: 600,
-    recovery: 6_000,
-    deadWaiter: 0,
+    maxRecoveryMs: 6_000,
+    deadWaiterDelayMs: 0,
     faults: [
-      ...serverFaults(() => one().server, { loses: "holds" }),
+      ...serverFaults(() => nextNode().server, { loses: "holds" }),
       majorityPaused,
       selectDenied(clients, application.user),
       redisRotation(clients, file),

@@ -28,4 +28,4 @@ export const redisDrivers: readonly string[] = ["ioredis", "node-redis"];
 /**
  * The longest time that a process needs to subscribe after its first wait. Until then, its claims get no queue entry.
  */
-export const untilListening = 1_000;
+export const maxSubscribeMs = 1_000;

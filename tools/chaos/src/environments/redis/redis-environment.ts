@@ -8,7 +8,7 @@ import { selectDenied } from "../../faults/redis/select-denied.js";
 import { serverFaults } from "../../faults/server-faults.js";
 import { slotsShort } from "../../faults/slots-short.js";
 import type { Environment } from "../environment.js";
-import { application, redisDrivers, untilListening } from "./redis-application.js";
+import { application, redisDrivers, maxSubscribeMs } from "./redis-application.js";
 import { locksIn, redisCensus, redisResidue } from "./redis-residue.js";
 import { redisRotation } from "./redis-rotation.js";
 
@@ -19,10 +19,10 @@ export async function redisEnvironment(workers: number, clock: boolean): Promise
   const links = await Promise.all(Array.from({ length: workers }, () => redis.link()));
   const flushed: Fault = {
     name: "flushall",
-    forgets: true,
+    mayForgetHolds: true,
     losesTokens: true,
-    brief: true,
-    async strike() {
+    isInstant: true,
+    async inject() {
       const holds = (await locksIn(redis.client, application.databases)).length;
       await redis.client.flushall();
       return async () => holds > 0;
@@ -31,7 +31,7 @@ export async function redisEnvironment(workers: number, clock: boolean): Promise
   /** The server rejects all commands that need memory. */
   const full: Fault = {
     name: "memory-full",
-    async strike() {
+    async inject() {
       await redis.client.config("SET", "maxmemory", 1);
       const refusal: unknown = await redis.client.set("dlock-full", "").catch((error: unknown) => error);
       if (!String(refusal).includes("OOM")) throw new Error("Redis still accepts writes despite maxmemory.");
@@ -47,7 +47,7 @@ export async function redisEnvironment(workers: number, clock: boolean): Promise
     const ended = Number(await redis.client.client("KILL", "USER", application.user));
     return { ended, open: () => redis.client.config("SET", "maxclients", 10_000) };
   });
-  const shows = async (): Promise<number> => {
+  const readClock = async (): Promise<number> => {
     const [seconds, micros] = await redis.client.time();
     return Number(seconds) * 1_000 + Number(micros) / 1_000;
   };
@@ -58,9 +58,9 @@ export async function redisEnvironment(workers: number, clock: boolean): Promise
     clientLinks: links,
     directEntry: { url: `${redis.url}/${application.database}` },
     ttl: 400,
-    recovery: 4_000,
-    deadWaiter: 1_600,
-    untilListening,
+    maxRecoveryMs: 4_000,
+    deadWaiterDelayMs: 1_600,
+    maxSubscribeMs,
     faults: [
       ...serverFaults(() => redis.server, { loses: "holds" }),
       flushed,
@@ -70,7 +70,7 @@ export async function redisEnvironment(workers: number, clock: boolean): Promise
       redisRotation([redis.client], file),
       short,
       addressMoved(redis, links, application.config),
-      ...clockFaults({ server: redis.server, shows }),
+      ...clockFaults({ server: redis.server, readClock }),
     ],
     residue: () => redisResidue([redis.client], application.databases),
     census: () => redisCensus([redis.client], application.databases),

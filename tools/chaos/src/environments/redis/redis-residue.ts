@@ -13,7 +13,7 @@ export async function redisResidue(
   servers: readonly AdminConnection[],
   databases: readonly number[] = [0],
 ): Promise<readonly string[]> {
-  const looks = servers.map(async (server) => {
+  const results = servers.map(async (server) => {
     const keys = await locksIn(server, databases);
     const clients = String(await server.client("LIST")).split("\n");
     return [
@@ -21,7 +21,7 @@ export async function redisResidue(
       ...clients.filter((line) => /\bcmd=(?!client)/.test(line) && !/ name=sentinel-| flags=[MS]/.test(line)),
     ];
   });
-  return (await Promise.all(looks)).flat();
+  return (await Promise.all(results)).flat();
 }
 
 /** Counts all connections, and all keys except the fencing counters. */

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { startRedisSentinel } from "@dlock/testbed";
 import type { Fault } from "../../faults/fault.js";
 import type { Environment } from "../environment.js";
-import { redisDrivers, untilListening } from "./redis-application.js";
+import { redisDrivers, maxSubscribeMs } from "./redis-application.js";
 import { redisCensus, redisResidue } from "./redis-residue.js";
 
 /**
@@ -13,11 +13,11 @@ export async function sentinelEnvironment(workers: number): Promise<Environment>
   const redis = await startRedisSentinel();
   const promotion = (name: string, how: "kill" | "pause", behind: boolean): Fault => ({
     name,
-    forgets: true,
-    async strike({ lasts }) {
+    mayForgetHolds: true,
+    async inject({ durationMs }) {
       if (behind) {
         redis.replication.freeze();
-        await sleep(lasts);
+        await sleep(durationMs);
       }
       await redis.promote(how);
       return () => redis.rejoin();
@@ -31,10 +31,10 @@ export async function sentinelEnvironment(workers: number): Promise<Environment>
     directEntry: { url: redis.url },
     // A failover takes two to three seconds, and holds must be able to outlive it.
     ttl: 4_000,
-    timeScale: 1_200,
-    recovery: 10_000,
-    deadWaiter: 1_600,
-    untilListening,
+    timeScaleMs: 1_200,
+    maxRecoveryMs: 10_000,
+    deadWaiterDelayMs: 1_600,
+    maxSubscribeMs,
     faults: [
       promotion("promoted", "kill", false),
       promotion("promoted-behind", "kill", true),

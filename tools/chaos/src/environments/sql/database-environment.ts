@@ -1,5 +1,5 @@
 import { type StartedDatabase, startMariadb, startMysql, startPgbouncer, startPostgres } from "@dlock/testbed";
-import { clockFaults, idleClockFaults } from "../../faults/clock-faults.js";
+import { clockFaults, harmlessClockFaults } from "../../faults/clock-faults.js";
 import { credentialsRotated } from "../../faults/credentials-rotated.js";
 import type { Fault } from "../../faults/fault.js";
 import { PasswordFile } from "../../faults/password-file.js";
@@ -10,7 +10,7 @@ import { poolFilled } from "../../faults/sql/pool-filled.js";
 import { poolerFilled } from "../../faults/sql/pooler-filled.js";
 import { mysqlReadOnly, postgresReadOnly } from "../../faults/sql/read-only.js";
 import { searchPathSet } from "../../faults/sql/search-path-set.js";
-import { changeFaults, zoneChanged } from "../../faults/sql/zone-faults.js";
+import { daylightSavingFaults, zoneChanged } from "../../faults/sql/zone-faults.js";
 import type { Environment, OpenEnvironment } from "../environment.js";
 import { limitConnections } from "./connection-limit.js";
 import { sqlCensus, sqlResidue } from "./sql-residue.js";
@@ -29,7 +29,7 @@ interface Software {
   readonly tables: string;
 }
 
-const slots = 200;
+const maxConnections = 200;
 const micros = "timestampdiff(microsecond, '1970-01-01', utc_timestamp(6))";
 const mysql = {
   micros,
@@ -38,13 +38,13 @@ const mysql = {
 };
 const software: Readonly<Record<"postgres" | "mariadb" | "mysql", Software>> = {
   postgres: {
-    start: (options) => startPostgres({ max_connections: `${slots}` }, options),
+    start: (options) => startPostgres({ max_connections: `${maxConnections}` }, options),
     clock: "select cast(extract(epoch from clock_timestamp()) * 1000 as float8) as ms",
     micros: "cast(extract(epoch from clock_timestamp()) * 1000000 as bigint)",
     tables: "select schemaname || '.' || tablename as name from pg_tables where tablename like 'dlock%'",
   },
-  mariadb: { start: (options) => startMariadb({ "max-connections": `${slots}` }, options), ...mysql },
-  mysql: { start: (options) => startMysql({ "max-connections": `${slots}` }, options), ...mysql },
+  mariadb: { start: (options) => startMariadb({ "max-connections": `${maxConnections}` }, options), ...mysql },
+  mysql: { start: (options) => startMysql({ "max-connections": `${maxConnections}` }, options), ...mysql },
 };
 
 /**
@@ -55,7 +55,10 @@ const software: Readonly<Record<"postgres" | "mariadb" | "mysql", Software>> = {
 export function databaseEnvironment(
   name: keyof typeof software,
   strategy: "version" | "for-update" | "advisory",
-  { pooled = false, lent = false }: { readonly pooled?: boolean; readonly lent?: boolean } = {},
+  {
+    usesPgbouncer = false,
+    usesApplicationPool = false,
+  }: { readonly usesPgbouncer?: boolean; readonly usesApplicationPool?: boolean } = {},
 ): OpenEnvironment {
   const { start, clock, micros, tables } = software[name];
   return async (workers, hasClock) => {
@@ -63,10 +66,10 @@ export function databaseEnvironment(
     const zone = name === "postgres" ? undefined : new ChangingZone();
     const database = await start({ clock: hasClock, zone: zone?.name });
     // Make pgbouncer reconnect to a restarted server immediately, instead of after 15 seconds.
-    const pooler = pooled ? await startPgbouncer(database, { server_login_retry: "0.1" }) : undefined;
+    const pooler = usesPgbouncer ? await startPgbouncer(database, { server_login_retry: "0.1" }) : undefined;
     const supervisor = pooler && new Supervisor(pooler.server, "pgbouncer");
     const links = await Promise.all(Array.from({ length: workers }, () => (pooler ?? database).link()));
-    const cut = async (): Promise<number> => {
+    const disconnectAll = async (): Promise<number> => {
       const sessions = await database.sessions();
       // A session may have ended in the meantime.
       for (const { id } of sessions) await database.terminate(id).catch(() => {});
@@ -75,15 +78,15 @@ export function databaseEnvironment(
     const terminated: Fault = {
       name: "sessions-terminated",
       endsConnections: true,
-      brief: true,
-      async strike() {
-        const count = await cut();
+      isInstant: true,
+      async inject() {
+        const count = await disconnectAll();
         return async () => count > 0;
       },
     };
     const { username, password } = new URL(database.url);
     // pgbouncer has its own list of passwords, so the password is not rotated behind it.
-    const file = pooled ? undefined : new PasswordFile(password);
+    const file = usesPgbouncer ? undefined : new PasswordFile(password);
     const rotated = file && {
       ...credentialsRotated({
         file,
@@ -94,16 +97,16 @@ export function databaseEnvironment(
               ? `alter role ${username} password '${to}'`
               : `alter user ${username}@'%' identified by '${to}'`,
           ),
-        cut,
+        cut: disconnectAll,
       }),
       endsConnections: true as const,
     };
     const emptied: Fault = {
       name: "rows-deleted",
-      forgets: true,
+      mayForgetHolds: true,
       losesTokens: true,
-      brief: true,
-      async strike() {
+      isInstant: true,
+      async inject() {
         let holds = 0;
         for (const table of await database.query(tables)) {
           const name = String(table["name"]);
@@ -115,29 +118,32 @@ export function databaseEnvironment(
         return async () => holds > 0;
       },
     };
-    const shows = async (): Promise<number> => Number((await database.query(clock))[0]?.["ms"]);
+    const readClock = async (): Promise<number> => Number((await database.query(clock))[0]?.["ms"]);
     // The other strategies rely on connections and timeouts, so moving the wall clock must be harmless. That cannot be
     // tested on PostgreSQL: a signal during a wait makes libfaketime return the real time, and timeouts then fire early
     // or never.
-    const clocked =
+    const timeFaults =
       strategy === "version"
-        ? clockFaults({ server: database.server, shows })
+        ? clockFaults({ server: database.server, readClock })
         : name === "postgres"
           ? []
-          : idleClockFaults(database.server, async () => ({ server: database.server, shows }));
+          : harmlessClockFaults(database.server, async () => ({ server: database.server, readClock }));
     // In a container, the clock cannot be moved and the generated time zone does not exist.
-    const zoned =
+    const zoneFaults =
       zone && strategy === "version"
-        ? [...(database.server.clock ? changeFaults({ database, tables, clock }, zone) : []), zoneChanged(database)]
+        ? [
+            ...(database.server.clock ? daylightSavingFaults({ database, tables, clock }, zone) : []),
+            zoneChanged(database),
+          ]
         : [];
-    const ofOthers = pooler ? [searchPathSet(pooler.url, database), poolerFilled(pooler)] : [];
+    const sharedPoolerFaults = pooler ? [searchPathSet(pooler.url, database), poolerFilled(pooler)] : [];
     const readOnly =
       name === "postgres"
         ? postgresReadOnly(database)
-        : mysqlReadOnly(database, name === "mysql" ? "transaction_read_only" : "tx_read_only", cut);
+        : mysqlReadOnly(database, name === "mysql" ? "transaction_read_only" : "tx_read_only", disconnectAll);
     const poolerFaults = pooler ? serverFaults(() => pooler.server, { what: "pooler" }) : [];
     // MySQL and MariaDB take the idle timeout, which closes a connection and frees its locks, in whole seconds.
-    const inSeconds = name !== "postgres" && strategy !== "version";
+    const hasWholeSecondTimeouts = name !== "postgres" && strategy !== "version";
     // Without TLS, the first password login to MySQL needs the server's public key. See docs/tls-and-passwords.md.
     const query = name === "mysql" ? "?allowPublicKeyRetrieval=true" : "";
     const entry = (url: string) => ({
@@ -153,26 +159,26 @@ export function databaseEnvironment(
         .filter(({ database: of }) => of !== "pgbouncer")
         .map(({ addr, port, state }) => `client ${String(addr)}:${String(port)} ${String(state)}`);
     const environment: Environment = {
-      name: [name, ...(strategy === "version" ? [] : [strategy]), ...(pooled ? ["pgbouncer"] : [])].join("-"),
+      name: [name, ...(strategy === "version" ? [] : [strategy]), ...(usesPgbouncer ? ["pgbouncer"] : [])].join("-"),
       entries: links.map(({ url }) => entry(url)),
       clientLinks: links,
-      queues: true,
+      queuesRequests: true,
       directEntry: entry(database.url),
-      ttl: inSeconds ? 1_000 : 600,
-      recovery: 6_000,
+      ttl: hasWholeSecondTimeouts ? 1_000 : 600,
+      maxRecoveryMs: 6_000,
       // The server keeps waiting on behalf of a dead client. If that connection gets the lock, the server closes it
       // after it has been idle for a ttl.
-      deadWaiter: inSeconds ? 1_000 : 0,
-      ...(strategy === "version" ? { placeTtl: 10_000 } : {}),
+      deadWaiterDelayMs: hasWholeSecondTimeouts ? 1_000 : 0,
+      ...(strategy === "version" ? { queueEntryTtlMs: 10_000 } : {}),
       faults: [
         ...serverFaults(() => database.server, { loses: strategy === "version" ? "holds" : "tables" }),
-        ...poolerFaults.map((fault) => supervisor?.spare(fault) ?? fault),
+        ...poolerFaults.map((fault) => supervisor?.suspendDuring(fault) ?? fault),
         terminated,
-        ...(rotated ? [rotated, slotsShort(limitConnections(database, slots))] : []),
+        ...(rotated ? [rotated, slotsShort(limitConnections(database, maxConnections))] : []),
         ...(strategy === "version" ? [emptied] : []),
-        ...clocked,
-        ...zoned,
-        ...ofOthers,
+        ...timeFaults,
+        ...zoneFaults,
+        ...sharedPoolerFaults,
         readOnly,
       ],
       residue: async () => [
@@ -191,14 +197,14 @@ export function databaseEnvironment(
         file?.remove();
       },
     };
-    if (!lent) return environment;
+    if (!usesApplicationPool) return environment;
     const driver = name === "postgres" ? "pg" : "mysql2";
     return {
       ...environment,
       name: `${environment.name}-pool`,
       entries: links.map(({ url }, n) => ({ pool: { library: n % 2 === 0 ? driver : "knex", url } })),
       faults: [poolFilled(database)],
-      only: ["pool-filled"],
+      onlyFaults: ["pool-filled"],
     };
   };
 }

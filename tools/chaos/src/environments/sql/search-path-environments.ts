@@ -7,7 +7,13 @@ import { sqlCensus, sqlResidue } from "./sql-residue.js";
 
 const micros = "cast(extract(epoch from clock_timestamp()) * 1000000 as bigint)";
 const tables = "select schemaname || '.' || tablename as name from pg_tables where tablename like 'dlock%'";
-const common = { clientLinks: [], ttl: 600, recovery: 6_000, deadWaiter: 0, placeTtl: 10_000 } as const;
+const common = {
+  clientLinks: [],
+  ttl: 600,
+  maxRecoveryMs: 6_000,
+  deadWaiterDelayMs: 0,
+  queueEntryTtlMs: 10_000,
+} as const;
 
 /** The workers log in as two roles. Each role has its own schema, which comes first in the default search path. */
 export async function rolesEnvironment(workers: number): Promise<Environment> {
@@ -45,13 +51,13 @@ export async function searchPathEnvironment(workers: number): Promise<Environmen
   const schema = "tenant";
   await database.query(`create schema ${schema}`);
   const pooler = await startPgbouncer(database, { default_pool_size: "6" });
-  const stopLoad = load(pooler.url);
-  const lend = (url: string) => ({ pool: { library: "knex", url, searchPath: schema } }) as const;
+  const stopLoad = startLoad(pooler.url);
+  const poolEntry = (url: string) => ({ pool: { library: "knex", url, searchPath: schema } }) as const;
   return {
     ...common,
     name: "postgres-search-path",
-    entries: Array.from({ length: workers }, () => lend(pooler.url)),
-    directEntry: lend(database.url),
+    entries: Array.from({ length: workers }, () => poolEntry(pooler.url)),
+    directEntry: poolEntry(database.url),
     faults: [searchPathSet(pooler.url, database)],
     residue: () => sqlResidue((sql) => database.query(sql), tables, micros),
     census: () => sqlCensus(database, tables),
@@ -66,20 +72,20 @@ export async function searchPathEnvironment(workers: number): Promise<Environmen
 /**
  * Simulates another application, so that the pooler keeps reassigning its sessions. Returns a function that stops it.
  */
-function load(url: string): () => Promise<void> {
+function startLoad(url: string): () => Promise<void> {
   const pool = new Pool({ connectionString: url, max: 4 });
   pool.on("error", () => {});
-  let over = false;
-  const ask = async (): Promise<void> => {
-    while (!over) {
+  let isStopped = false;
+  const runQueries = async (): Promise<void> => {
+    while (!isStopped) {
       await pool.query("select pg_sleep(random() / 30)").catch(() => {});
       await sleep(Math.random() * 30);
     }
   };
-  const asking = [ask(), ask(), ask(), ask()];
+  const loops = [runQueries(), runQueries(), runQueries(), runQueries()];
   return async () => {
-    over = true;
-    await Promise.all(asking);
+    isStopped = true;
+    await Promise.all(loops);
     await pool.end();
   };
 }

@@ -1,12 +1,12 @@
 import type { StartedDatabase } from "@dlock/testbed";
 import type { Census } from "../environment.js";
 
-type Ask = (sql: string) => Promise<readonly Readonly<Record<string, unknown>>[]>;
+type Query = (sql: string) => Promise<readonly Readonly<Record<string, unknown>>[]>;
 
 /**
  * Excludes the rows in which `advisory` and `for-update` count tokens. They name the last claim, but have no expiry.
  */
-const notFree = "claim <> '' and expires > 0";
+const isHeld = "claim <> '' and expires > 0";
 
 /**
  * Lists the rows that still belong to a client. `now` is an SQL expression for the time as these tables store it.
@@ -15,24 +15,26 @@ const notFree = "claim <> '' and expires > 0";
  * workers exited. Shared holders and waiters count until they expire. Free leases remain for a day by design, because
  * the next tokens continue from them, and so do the expired rows of dead readers.
  */
-export async function sqlResidue(ask: Ask, tables: string, now: string): Promise<readonly string[]> {
-  const names = (await ask(tables)).map(({ name }) => String(name));
-  const looks = names.map(async (name) => {
-    const due = name.endsWith("_leases") ? notFree : name.endsWith("_holders") ? `expires > ${now}` : "";
-    if (due === "") return [];
-    const rows = await ask(`select claim, owner, expires - ${now} as remaining from ${name} where ${due}`);
+export async function sqlResidue(query: Query, tables: string, now: string): Promise<readonly string[]> {
+  const names = (await query(tables)).map(({ name }) => String(name));
+  const results = names.map(async (name) => {
+    const condition = name.endsWith("_leases") ? isHeld : name.endsWith("_holders") ? `expires > ${now}` : "";
+    if (condition === "") return [];
+    const rows = await query(`select claim, owner, expires - ${now} as remaining from ${name} where ${condition}`);
     return rows.map(
       ({ claim, owner, remaining }) => `${name}: ${String(claim)} of ${String(owner)}, ${String(remaining)} left`,
     );
   });
-  return (await Promise.all(looks)).flat();
+  return (await Promise.all(results)).flat();
 }
 
 /** Counts the rows of all tables, except free leases and the rows that `for-update` locks, which remain by design. */
-export async function storedRows(ask: Ask, tables: string): Promise<number> {
-  const names = (await ask(tables)).map(({ name }) => String(name)).filter((name) => !name.endsWith("_rows"));
+export async function storedRows(query: Query, tables: string): Promise<number> {
+  const names = (await query(tables)).map(({ name }) => String(name)).filter((name) => !name.endsWith("_rows"));
   const counts = await Promise.all(
-    names.map((name) => ask(`select count(*) as n from ${name}${name.endsWith("_leases") ? ` where ${notFree}` : ""}`)),
+    names.map((name) =>
+      query(`select count(*) as n from ${name}${name.endsWith("_leases") ? ` where ${isHeld}` : ""}`),
+    ),
   );
   return counts.reduce((sum, [row]) => sum + Number(row?.["n"]), 0);
 }

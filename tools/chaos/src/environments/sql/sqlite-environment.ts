@@ -29,18 +29,18 @@ export async function sqliteEnvironment(workers: number): Promise<Environment> {
     connection.exec("pragma busy_timeout = 1000");
     return connection;
   };
-  const ask = async (sql: string) => {
-    const look = open();
+  const query = async (sql: string) => {
+    const connection = open();
     try {
-      return look.prepare(sql).all();
+      return connection.prepare(sql).all();
     } finally {
-      look.close();
+      connection.close();
     }
   };
   /** Another program keeps a write transaction open. */
   const busy: Fault = {
     name: "busy",
-    async strike() {
+    async inject() {
       const writer = open();
       writer.exec("begin immediate");
       return async () => {
@@ -56,11 +56,11 @@ export async function sqliteEnvironment(workers: number): Promise<Environment> {
     clientLinks: [],
     directEntry: { url },
     ttl: 600,
-    recovery: 6_000,
-    deadWaiter: 0,
+    maxRecoveryMs: 6_000,
+    deadWaiterDelayMs: 0,
     faults: [busy, ...(disk ? [diskFull(disk, open)] : [])],
-    residue: () => sqlResidue(ask, tables, "CAST(round(unixepoch('subsec') * 1000) AS INTEGER)"),
-    census: async () => ({ connections: 0, stored: await storedRows(ask, tables) }),
+    residue: () => sqlResidue(query, tables, "CAST(round(unixepoch('subsec') * 1000) AS INTEGER)"),
+    census: async () => ({ connections: 0, stored: await storedRows(query, tables) }),
     stop: () => (disk ? disk.remove() : rm(folder, { recursive: true })),
   };
 }
@@ -68,20 +68,20 @@ export async function sqliteEnvironment(workers: number): Promise<Environment> {
 function diskFull(disk: SmallDisk, open: () => Connection): Fault {
   return {
     name: "disk-full",
-    async strike() {
-      const side = open();
+    async inject() {
+      const connection = open();
       try {
         // Truncate the write-ahead log, or SQLite could reuse the space that it already occupies.
-        side.exec("pragma wal_checkpoint(truncate)");
+        connection.exec("pragma wal_checkpoint(truncate)");
         disk.fill();
-        side.exec("create table room (is_left)");
-        side.exec("drop table room");
+        connection.exec("create table room (is_left)");
+        connection.exec("drop table room");
       } catch (error) {
         if (/full/.test(String(error))) return async () => disk.clear();
         disk.clear();
         throw error;
       } finally {
-        side.close();
+        connection.close();
       }
       disk.clear();
       throw new Error("SQLite still accepts writes on the full disk.");

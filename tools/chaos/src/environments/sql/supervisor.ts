@@ -5,53 +5,53 @@ import type { Fault, Heal } from "../../faults/fault.js";
 /** Restarts a server that has exited unexpectedly, as a service manager would. */
 export class Supervisor {
   readonly #server: Server;
-  readonly #what: string;
+  readonly #name: string;
   /** One marker for each active fault that may have stopped the server deliberately. */
-  readonly #meant = new Set<object>();
-  #over = false;
-  readonly #keeping: Promise<void>;
+  readonly #activeFaults = new Set<object>();
+  #isStopped = false;
+  readonly #supervising: Promise<void>;
 
-  constructor(server: Server, what: string) {
+  constructor(server: Server, name: string) {
     this.#server = server;
-    this.#what = what;
-    this.#keeping = this.#keep();
+    this.#name = name;
+    this.#supervising = this.#supervise();
   }
 
   /** Wraps a fault so that the supervisor does not restart the server while the fault is active. */
-  spare(fault: Fault): Fault {
+  suspendDuring(fault: Fault): Fault {
     return {
       ...fault,
-      strike: async (scene) => {
-        const meant = {};
-        this.#meant.add(meant);
+      inject: async (context) => {
+        const marker = {};
+        this.#activeFaults.add(marker);
         let heal: Heal | undefined;
         try {
-          heal = await fault.strike(scene);
+          heal = await fault.inject(context);
         } finally {
-          if (!heal) this.#meant.delete(meant);
+          if (!heal) this.#activeFaults.delete(marker);
         }
         // Remove the marker even if healing fails, so that the supervisor then restarts the server.
-        return heal && (() => heal().finally(() => this.#meant.delete(meant)));
+        return heal && (() => heal().finally(() => this.#activeFaults.delete(marker)));
       },
     };
   }
 
   async stop(): Promise<void> {
-    this.#over = true;
-    await this.#keeping;
+    this.#isStopped = true;
+    await this.#supervising;
   }
 
-  async #keep(): Promise<void> {
-    for (; !this.#over; await sleep(100)) {
+  async #supervise(): Promise<void> {
+    for (; !this.#isStopped; await sleep(100)) {
       // Ignore errors, because a fault may kill the server again during the restart.
-      await this.#revive().catch(() => {});
+      await this.#restartIfExited().catch(() => {});
     }
   }
 
-  async #revive(): Promise<void> {
-    if (this.#meant.size > 0 || (await this.#server.isRunning())) return;
+  async #restartIfExited(): Promise<void> {
+    if (this.#activeFaults.size > 0 || (await this.#server.isRunning())) return;
     const reason = (await this.#server.log()).split("\n").findLast((line) => line.includes("FATAL")) ?? "";
-    console.log(`  Restarting ${this.#what}, which exited unexpectedly: ${reason}`);
+    console.log(`  Restarting ${this.#name}, which exited unexpectedly: ${reason}`);
     await this.#server.restart({ keepData: true });
   }
 }

@@ -1,6 +1,6 @@
 import type { ZooKeeperEnsemble } from "@dlock/testbed";
 
-const attempts = 3;
+const maxAttempts = 3;
 
 /**
  * Resolves when the ensemble has a leader and commits a write.
@@ -9,7 +9,7 @@ const attempts = 3;
  * acknowledge what it proposed in between, nor any later proposal. This state was seen to last for 20 seconds, until
  * the next fault, so this function restarts the leader as an operator would.
  */
-export async function untilServing(ensemble: ZooKeeperEnsemble): Promise<void> {
+export async function waitUntilServing(ensemble: ZooKeeperEnsemble): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     await ensemble.settle();
     const leader = await ensemble.leader();
@@ -18,7 +18,7 @@ export async function untilServing(ensemble: ZooKeeperEnsemble): Promise<void> {
       await leader.tree.clock();
       return;
     } catch (error) {
-      if (attempt === attempts) throw error;
+      if (attempt === maxAttempts) throw error;
       console.log(`  Restarting the ZooKeeper leader, because it commits no writes: ${(error as Error).message}`);
       await leader.server.restart({ keepData: true });
     }

@@ -3,7 +3,7 @@ import { startRedis, type StartedRedis } from "@dlock/testbed";
 import type { Fault } from "../fault.js";
 
 /** How long a replica may take to synchronize with its primary. */
-const timeout = 10_000;
+const timeoutMs = 10_000;
 
 interface MovableLink {
   moveTo(port: number): void;
@@ -14,21 +14,21 @@ interface MovableLink {
  * becomes the primary, while the old primary keeps its connections. Healing switches the address back.
  */
 export function addressMoved(
-  home: StartedRedis,
+  original: StartedRedis,
   clientLinks: readonly MovableLink[],
   config: Parameters<typeof startRedis>[0],
 ): Fault {
   return {
     name: "address-moved",
-    forgets: true,
-    async strike() {
-      const away = await startRedis(config);
-      await follow(away, home);
-      await move(home, away, clientLinks);
+    mayForgetHolds: true,
+    async inject() {
+      const replacement = await startRedis(config);
+      await follow(replacement, original);
+      await move(original, replacement, clientLinks);
       return async () => {
-        await caughtUp(home);
-        await move(away, home, clientLinks);
-        await away.stop();
+        await waitForSync(original);
+        await move(replacement, original, clientLinks);
+        await replacement.stop();
       };
     },
   };
@@ -36,11 +36,11 @@ export function addressMoved(
 
 async function follow(replica: StartedRedis, primary: StartedRedis): Promise<void> {
   await replica.client.replicaof(primary.host, primary.port);
-  await caughtUp(replica);
+  await waitForSync(replica);
 }
 
-async function caughtUp(replica: StartedRedis): Promise<void> {
-  for (const end = performance.now() + timeout; performance.now() < end; await sleep(20)) {
+async function waitForSync(replica: StartedRedis): Promise<void> {
+  for (const end = performance.now() + timeoutMs; performance.now() < end; await sleep(20)) {
     if ((await replica.info("replication"))["master_link_status"] === "up") return;
   }
   throw new Error("The replica did not synchronize with its primary in time.");

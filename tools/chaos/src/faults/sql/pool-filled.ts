@@ -7,10 +7,11 @@ import type { Fault } from "../fault.js";
 export function poolFilled(database: StartedDatabase): Fault {
   return {
     name: "pool-filled",
-    sparesHolds: true,
-    async strike({ workers, random, environment, lasts }) {
+    mustKeepHolds: true,
+    async inject({ workers, random, environment, durationMs }) {
       const { ttl } = environment;
-      if (!(await random.pick(workers.processes).strike("holder", { how: "fill", ms: ttl + lasts }))) return undefined;
+      if (!(await random.pick(workers.processes).injectFault("holder", { how: "fill", ms: ttl + durationMs })))
+        return undefined;
       await sleep(ttl / 2);
       const busy = (await database.sessions()).filter(({ statement }) => statement.includes("sleep("));
       await sleep(ttl / 2);

@@ -9,7 +9,7 @@ const sessions = 20;
 export function poolerFilled(pooler: Pgbouncer): Fault {
   return {
     name: "pooler-filled",
-    async strike() {
+    async inject() {
       const clients = Array.from({ length: sessions }, () => new Client({ connectionString: pooler.url }));
       // An open transaction occupies a session. Errors are ignored, because it does not matter if a client gets none.
       for (const client of clients) {

@@ -9,7 +9,7 @@ export function postgresReadOnly(database: StartedDatabase): Fault {
   };
   return {
     name: "read-only",
-    async strike() {
+    async inject() {
       await change("set default_transaction_read_only = on");
       return async () => {
         const [setting] = await database.query("show transaction_read_only");
@@ -25,15 +25,19 @@ export function postgresReadOnly(database: StartedDatabase): Fault {
  * only in new sessions. The fault therefore terminates the existing sessions with `disconnectAll`, which resolves with
  * their number.
  */
-export function mysqlReadOnly(database: StartedDatabase, variable: string, cut: () => Promise<number>): Fault {
+export function mysqlReadOnly(
+  database: StartedDatabase,
+  variable: string,
+  disconnectAll: () => Promise<number>,
+): Fault {
   const change = async (to: 0 | 1): Promise<number> => {
     await database.query(`set global ${variable} = ${to}`);
-    return cut();
+    return disconnectAll();
   };
   return {
     name: "read-only",
     endsConnections: true,
-    async strike() {
+    async inject() {
       await change(1);
       // The fault had an effect if there are sessions to terminate, because they were read-only.
       return async () => (await change(0)) > 0;

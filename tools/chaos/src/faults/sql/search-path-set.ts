@@ -11,12 +11,12 @@ const sessions = 8;
 export function searchPathSet(pooler: string, database: StartedDatabase): Fault {
   return {
     name: "search-path-set",
-    async strike() {
+    async inject() {
       await database.query("create schema if not exists elsewhere");
-      const touched = new Set((await everywhere(pooler, "set search_path to elsewhere")).map(String));
+      const touched = new Set((await runOnAll(pooler, "set search_path to elsewhere")).map(String));
       return async () => {
         const users = await database.sessions();
-        await everywhere(pooler, "reset search_path");
+        await runOnAll(pooler, "reset search_path");
         // The fault had an effect if dlock has since run a statement in one of these sessions.
         return users.some(({ id, statement }) => touched.has(String(id)) && statement.includes("dlock"));
       };
@@ -25,7 +25,7 @@ export function searchPathSet(pooler: string, database: StartedDatabase): Fault 
 }
 
 /** Runs a statement in several sessions of the pooler concurrently. Resolves with their server process ids. */
-async function everywhere(pooler: string, statement: string): Promise<readonly unknown[]> {
+async function runOnAll(pooler: string, statement: string): Promise<readonly unknown[]> {
   const clients = Array.from({ length: sessions }, () => new Client({ connectionString: pooler }));
   const visits = clients.map(async (client) => {
     client.on("error", () => {});

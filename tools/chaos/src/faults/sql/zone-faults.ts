@@ -6,7 +6,7 @@ import type { Change, ChangingZone } from "./changing-zone.js";
 type Query = (sql: string) => Promise<readonly Readonly<Record<string, unknown>>[]>;
 
 /** A database server, and the queries that read its tables and its clock. */
-export interface Watched {
+export interface DatabaseQueries {
   readonly database: StartedDatabase;
   /** A query that returns dlock's tables in the column `name`. */
   readonly tables: string;
@@ -15,37 +15,40 @@ export interface Watched {
 }
 
 /** How long before and after the transition the tables are locked. */
-const [before, after] = [100, 20];
+const [lockBeforeMs, lockAfterMs] = [100, 20];
 
 /** Returns faults that block statements across a daylight saving transition. The server must run in `zone`. */
-export function changeFaults({ database, tables, clock }: Watched, zone: ChangingZone): readonly Fault[] {
+export function daylightSavingFaults(
+  { database, tables, clock }: DatabaseQueries,
+  zone: ChangingZone,
+): readonly Fault[] {
   const query: Query = (sql) => database.query(sql);
-  const shows = async (): Promise<number> => Number((await query(clock))[0]?.["ms"]);
+  const readClock = async (): Promise<number> => Number((await query(clock))[0]?.["ms"]);
   const at = (change: Change): Fault => ({
     name: change,
-    sparesHolds: true,
-    brief: true,
-    async strike({ random }) {
+    mustKeepHolds: true,
+    isInstant: true,
+    async inject({ random }) {
       const names = (await query(tables)).map(({ name }) => `${String(name)} read`);
       const barrier = random.chance(0.5) ? `lock tables ${names.join(", ")}` : "flush tables with read lock";
-      const raise = async (): Promise<{ readonly due: number; readonly ahead: number }> => {
-        const now = await shows();
-        const due = zone.next(change, now + 2 * before);
-        await sleep(due - before - now);
+      const lockTables = async (): Promise<{ readonly due: number; readonly ahead: number }> => {
+        const now = await readClock();
+        const due = zone.next(change, now + 2 * lockBeforeMs);
+        await sleep(due - lockBeforeMs - now);
         const ahead = await offset(query);
         await query(barrier);
-        if ((await shows()) < due) return { due, ahead };
+        if ((await readClock()) < due) return { due, ahead };
         // The machine stalled, so the tables were locked too late for this transition. Try the next one.
         await query("unlock tables");
-        return raise();
+        return lockTables();
       };
-      const { due, ahead } = await raise();
+      const { due, ahead } = await lockTables();
       let waiting = 0;
       try {
         do {
           await sleep(5);
-          waiting = Math.max(waiting, await waits(query));
-        } while ((await shows()) < due + after);
+          waiting = Math.max(waiting, await countWaiting(query));
+        } while ((await readClock()) < due + lockAfterMs);
       } finally {
         await query("unlock tables");
       }
@@ -62,7 +65,7 @@ export function zoneChanged(database: StartedDatabase): Fault {
   return {
     name: "zone-changed",
     endsConnections: true,
-    async strike({ random }) {
+    async inject({ random }) {
       const zone = random.pick(["+05:30", "-08:00", "+00:00"]);
       await database.query(`set global time_zone = '${zone}'`);
       const ended = (await database.sessions()).filter(() => random.chance(0.5));
@@ -71,7 +74,7 @@ export function zoneChanged(database: StartedDatabase): Fault {
         await database.query("set global time_zone = 'SYSTEM'");
         return ended.length > 0;
       };
-      return Object.assign(heal, { what: zone });
+      return Object.assign(heal, { variant: zone });
     },
   };
 }
@@ -83,7 +86,7 @@ async function offset(query: Query): Promise<number> {
 }
 
 /** Counts the statements that are waiting for the locked tables. */
-async function waits(query: Query): Promise<number> {
+async function countWaiting(query: Query): Promise<number> {
   const sessions = await query("show full processlist");
   return sessions.filter(({ State: state }) => String(state).startsWith("Waiting for")).length;
 }

@@ -8,9 +8,9 @@ import type { Fault } from "../fault.js";
 export function restored(ensemble: ZooKeeperEnsemble): Fault {
   return {
     name: "restored",
-    forgets: true,
-    keepsSessions: true,
-    async strike() {
+    mayForgetHolds: true,
+    pausesSessionExpiry: true,
+    async inject() {
       const restore = await ensemble.backUp();
       const leader = await ensemble.leader();
       await leader.server.restart({ keepData: true });

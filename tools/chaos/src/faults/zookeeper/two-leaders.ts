@@ -3,7 +3,7 @@ import type { ServerLinks, ZooKeeperEnsemble } from "@dlock/testbed";
 import type { Fault } from "../fault.js";
 
 /** How long the other servers may take to elect a leader. */
-const electionTimeout = 5_000;
+const electionTimeoutMs = 5_000;
 
 /**
  * Creates a split brain. The leader and some workers are partitioned from the other servers, which elect a new leader.
@@ -13,8 +13,8 @@ const electionTimeout = 5_000;
 export function twoLeaders(ensemble: ZooKeeperEnsemble, clientLinks: readonly ServerLinks[]): Fault {
   return {
     name: "two-leaders",
-    keepsSessions: true,
-    async strike({ random, environment }) {
+    pausesSessionExpiry: true,
+    async inject({ random, environment }) {
       const leader = await ensemble.leader();
       const others = ensemble.nodes.filter((node) => node !== leader);
       // Put at least one worker on each side, unless both picks are the same worker.
@@ -24,11 +24,15 @@ export function twoLeaders(ensemble: ZooKeeperEnsemble, clientLinks: readonly Se
       for (const links of nearLinks) links.cut();
       for (const link of toLeader) link?.cut();
       ensemble.depose(leader);
-      let areTwo = false;
-      for (const end = performance.now() + electionTimeout; !areTwo && performance.now() < end; await sleep(20)) {
+      let hasTwoLeaders = false;
+      for (
+        const end = performance.now() + electionTimeoutMs;
+        !hasTwoLeaders && performance.now() < end;
+        await sleep(20)
+      ) {
         const roles = await Promise.all(others.map((node) => node.role()));
         if (!roles.includes("leader")) continue;
-        areTwo = (await leader.role()) === "leader";
+        hasTwoLeaders = (await leader.role()) === "leader";
         break;
       }
       // Let those workers reach the old leader while their sessions are still alive in the majority. A lease that the
@@ -40,7 +44,7 @@ export function twoLeaders(ensemble: ZooKeeperEnsemble, clientLinks: readonly Se
         for (const links of clientLinks) links.heal();
         ensemble.around(leader).heal();
         await ensemble.settle();
-        return areTwo;
+        return hasTwoLeaders;
       };
     },
   };
