@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { removeOnExit, UncaughtErrors } from "@dlock/testbed";
 import { type Event, now } from "../history/event.js";
-import type { Registers } from "./register.js";
+import type { Registers } from "./registers.js";
 import type { SelfFault, WorkerConfig, WorkerCommand, WorkerMessage } from "./worker-config.js";
 
 const program = new URL("worker.js", import.meta.url);

@@ -8,7 +8,7 @@ import { StallMonitor } from "../history/stalls.js";
 import { type OpenedLocks, openLocks } from "./backend-entry.js";
 import { measureCertainMs, isExpiringSoon } from "./certainty.js";
 import { addDefect, openBackend } from "./defect.js";
-import { ListenerLeakDetector } from "./listeners.js";
+import { ListenerLeakDetector } from "./listener-leak-detector.js";
 import { type AttemptPlan, planAttempt } from "./plan.js";
 import { passThroughTicket } from "./tickets.js";
 import type { SelfFault, WorkerConfig, WorkerCommand, WorkerMessage } from "./worker-config.js";

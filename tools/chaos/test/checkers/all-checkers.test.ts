@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { checkers } from "../../src/checkers/all-checkers.js";
-import { holdEvents, runOf } from "../history/story.js";
+import { holdEvents, runOf } from "../history/history-builder.js";
 import { first, second } from "./example-holds.js";
 
 describe("a correct history", () => {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { endings } from "../../src/checkers/endings.js";
-import { history, runOf } from "../history/story.js";
+import { history, runOf } from "../history/history-builder.js";
 
 test("reports workers that crashed, hung or leaked listeners, but not killed ones", () => {
   const events = history(

@@ -1,4 +1,4 @@
-import type { Line } from "../history/story.js";
+import type { Line } from "../history/history-builder.js";
 
 /** Two exclusive holds of the same key that overlap. */
 export const first = { hold: "a1", token: 1, from: 100, until: 500 };

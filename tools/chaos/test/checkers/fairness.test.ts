@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { fairness } from "../../src/checkers/fairness.js";
-import { fault, holdEvents, history, runOf } from "../history/story.js";
+import { fault, holdEvents, history, runOf } from "../history/history-builder.js";
 import { second, attemptStart } from "./example-holds.js";
 
 describe("fairness", () => {

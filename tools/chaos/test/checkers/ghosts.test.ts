@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { ghosts } from "../../src/checkers/ghosts.js";
-import { fault, holdEvents, history, runOf } from "../history/story.js";
+import { fault, holdEvents, history, runOf } from "../history/history-builder.js";
 import { first } from "./example-holds.js";
 
 test("reports a hold that is listed long after its process was killed, but not within its ttl", () => {

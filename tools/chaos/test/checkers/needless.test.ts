@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { needless } from "../../src/checkers/needless.js";
-import { fault, holdEvents, history, runOf } from "../history/story.js";
+import { fault, holdEvents, history, runOf } from "../history/history-builder.js";
 
 describe("needless", () => {
   const lost = { hold: "a1", token: 1, from: 5_000, until: 5_300, lossNoticedAt: 5_396 };

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { lossNotice } from "../../src/checkers/loss-notice.js";
 import { overlap } from "../../src/checkers/overlap.js";
-import { fault, holdEvents, history, runOf } from "../history/story.js";
+import { fault, holdEvents, history, runOf } from "../history/history-builder.js";
 import { first, second } from "./example-holds.js";
 
 describe("overlap", () => {

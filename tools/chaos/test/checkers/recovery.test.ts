@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { recovery } from "../../src/checkers/recovery.js";
-import { fault, holdEvents, history, runOf } from "../history/story.js";
+import { fault, holdEvents, history, runOf } from "../history/history-builder.js";
 import { second } from "./example-holds.js";
 
 describe("recovery", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { stale, staleWrites } from "../../src/checkers/stale.js";
-import { holdEvents, history, runOf } from "../history/story.js";
+import { holdEvents, history, runOf } from "../history/history-builder.js";
 import { first, second } from "./example-holds.js";
 
 describe("stale writes", () => {

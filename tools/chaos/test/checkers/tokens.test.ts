@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { tokens } from "../../src/checkers/tokens.js";
-import { fault, holdEvents, history, runOf } from "../history/story.js";
+import { fault, holdEvents, history, runOf } from "../history/history-builder.js";
 import { first, second, attemptStart } from "./example-holds.js";
 
 describe("tokens", () => {

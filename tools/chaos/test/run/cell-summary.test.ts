@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { hasPassed, sumOf, summaryOf } from "../../src/run/cell-summary.js";
-import { fault, history, runOf } from "../history/story.js";
+import { fault, history, runOf } from "../history/history-builder.js";
 import { summary } from "./summary.js";
 
 test("combining campaigns adds up their counts and keeps their worst times", () => {

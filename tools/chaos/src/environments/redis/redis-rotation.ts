@@ -1,7 +1,7 @@
 import { credentialsRotated } from "../../faults/credentials-rotated.js";
 import type { Fault } from "../../faults/fault.js";
 import type { PasswordFile } from "../../faults/password-file.js";
-import type { AdminClient } from "../../faults/redis/refusals.js";
+import type { AdminClient } from "../../faults/redis/admin-client.js";
 import { application } from "./redis-application.js";
 
 /** Returns the fault that changes the password of the workers' user on all servers. */

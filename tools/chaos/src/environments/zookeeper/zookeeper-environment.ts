@@ -5,7 +5,7 @@ import type { Fault } from "../../faults/fault.js";
 import { restored } from "../../faults/zookeeper/restored.js";
 import { twoLeaders } from "../../faults/zookeeper/two-leaders.js";
 import type { Environment, OpenEnvironment } from "../environment.js";
-import { waitUntilServing } from "./serving.js";
+import { waitUntilServing } from "./wait-until-serving.js";
 
 const [sessionTimeout, tickTime] = [1_000, 100];
 

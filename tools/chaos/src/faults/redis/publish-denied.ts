@@ -1,5 +1,5 @@
 import type { Fault } from "../fault.js";
-import { type AdminClient, countRejections } from "./refusals.js";
+import { type AdminClient, countRejections } from "./admin-client.js";
 
 /** Revokes a user's permission to publish, so that waiters get no notifications. No hold may be lost. */
 export function publishDenied(servers: readonly AdminClient[], user: string): Fault {

@@ -1,5 +1,5 @@
 import type { Fault, FaultContext } from "../fault.js";
-import { type AdminClient, countRejections } from "./refusals.js";
+import { type AdminClient, countRejections } from "./admin-client.js";
 
 /**
  * Revokes a user's permission to run SELECT, and closes half of its connections. When they reconnect, they cannot

@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from "vitest";
-import { ListenerLeakDetector } from "../../src/workers/listeners.js";
+import { ListenerLeakDetector } from "../../src/workers/listener-leak-detector.js";
 
 const listen = (): void => {};
 
