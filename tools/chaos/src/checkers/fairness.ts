@@ -52,8 +52,9 @@ function checkOvertaking(
   if (
     !first ||
     overtakers.every(({ proc }) => overtakers.filter((other) => other.proc === proc).length <= maxOvertakes)
-  )
+  ) {
     return [];
+  }
   const what = `${id}, in the queue since ${waitingSince.toFixed(3)}, was overtaken by ${overtakers.map((hold) => hold.id).join(", ")}`;
   return [{ checker: "fairness", key, at: Number(first.grantedAt), what, holds: [id, first.id], announced: false }];
 }

@@ -22,8 +22,9 @@ export function needless(run: ObservedRun): readonly Violation[] {
     if (
       isNearFault(harmfulIncidents, hold.invokedAt, lossNoticedAt, maxRecoveryMs) ||
       !wasStallFree(hold, lossNoticedAt)
-    )
+    ) {
       return [];
+    }
     return [violation(hold, lossNoticedAt, resolvedAt)];
   });
 }

@@ -73,8 +73,9 @@ export function wasCutOff(
   const endedAt = Math.min(lossNoticedAt ?? Number.POSITIVE_INFINITY, releaseStartedAt ?? Number.POSITIVE_INFINITY);
   if (guarantees.alive !== "connection") return false;
   // A stalled process cannot notice anything, so its stalls do not count towards the delay.
-  if (endedAt - stalledBetween(stallsOf(run).get(proc) ?? [], nextGrantAt, endedAt) > nextGrantAt + maxNoticeDelayMs)
+  if (endedAt - stalledBetween(stallsOf(run).get(proc) ?? [], nextGrantAt, endedAt) > nextGrantAt + maxNoticeDelayMs) {
     return false;
+  }
   return incidents.some(({ fault, startedAt, healedAt }) => {
     if (healedAt < grantedAt) return false;
     if (disconnectingFaults.includes(fault)) return startedAt <= nextGrantAt;

@@ -23,8 +23,9 @@ export function importSummaries(root: string, summaries: readonly CellSummary[],
   for (const summary of summaries.filter(({ commit }) => isRecent(commit, current))) {
     const { backend, fault } = summary;
     const path = join(root, backend, fault, file);
-    if (!existsSync(path) || supersedes(summary, read(path)))
+    if (!existsSync(path) || supersedes(summary, read(path))) {
       writeSummary(resetCellFolder(root, backend, fault), summary);
+    }
   }
 }
 

@@ -50,8 +50,9 @@ class Worker {
     locks.on("contended", ({ key, owner }) => {
       // The owner identifies the attempt only if the attempt has its own queue entry.
       if (owner !== this.#config.proc) this.#record({ op: "wait", hold: owner, key });
-      if (this.#pendingFault?.target === "waiter")
+      if (this.#pendingFault?.target === "waiter") {
         setTimeout(() => void this.#injectPendingFault("waiter"), this.#random.between(0, 20));
+      }
     });
     locks.on("backendFailed", ({ error }) => this.#recordError(error));
     locks.on("renewFailed", ({ error }) => this.#recordError(error));

@@ -10,8 +10,9 @@ export function poolFilled(database: StartedDatabase): Fault {
     mustKeepHolds: true,
     async inject({ workers, random, environment, durationMs }) {
       const { ttl } = environment;
-      if (!(await random.pick(workers.processes).injectFault("holder", { how: "fill", ms: ttl + durationMs })))
+      if (!(await random.pick(workers.processes).injectFault("holder", { how: "fill", ms: ttl + durationMs }))) {
         return undefined;
+      }
       await sleep(ttl / 2);
       const busy = (await database.sessions()).filter(({ statement }) => statement.includes("sleep("));
       await sleep(ttl / 2);

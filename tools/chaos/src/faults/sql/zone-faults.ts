@@ -52,8 +52,9 @@ export function daylightSavingFaults(
       } finally {
         await query("unlock tables");
       }
-      if (Math.abs((await offset(query)) - ahead) < 3_000)
+      if (Math.abs((await offset(query)) - ahead) < 3_000) {
         throw new Error(`${change}: the server's local time did not change.`);
+      }
       return async () => waiting > 0;
     },
   });
