@@ -1,4 +1,5 @@
-// Keeps all backends busy side by side, and looks for what grows: `pnpm --filter chaos soak --minutes 120 --results tools/chaos/results/soak`.
+// The soak test keeps all backends busy in parallel, and fails if memory, handles, connections or stored data grow.
+//   pnpm --filter chaos soak --minutes 120 --results tools/chaos/results/soak
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -7,17 +8,17 @@ import { environmentNamed, environments } from "./environments/all-environments.
 import { withAllDrivers } from "./environments/environment.js";
 import { currentCommit } from "./run/build.js";
 import { measures, type Sample } from "./soak/sample.js";
-import { slopeOf, soakProblems, warm } from "./soak/slope.js";
+import { slopeOf, soakProblems, afterWarmUp } from "./soak/slope.js";
 import { soak } from "./soak/soak-run.js";
 
 const { values } = parseArgs({
   options: { backend: { type: "string" }, minutes: { type: "string", default: "120" }, results: { type: "string" } },
 });
 const seconds = 60 * Number(values.minutes);
-if (!(seconds > 0)) throw new Error("--minutes: a number above 0");
-/** These differ from another setup only in ways that matter under faults. */
-const alike = /-(?:five|roles|search-path|pool|released)$|^(?:postgres|zookeeper)-handoff$/;
-const names = values.backend?.split(",") ?? Object.keys(environments).filter((name) => !alike.test(name));
+if (!(seconds > 0)) throw new Error("--minutes must be a number greater than 0.");
+/** These setups are skipped by default, because they differ from another setup only under faults. */
+const redundantSetups = /-(?:five|roles|search-path|pool|released)$|^(?:postgres|zookeeper)-handoff$/;
+const names = values.backend?.split(",") ?? Object.keys(environments).filter((name) => !redundantSetups.test(name));
 const runs = [
   ...names.map((name) => ({ name, open: environmentNamed(name), isControl: false })),
   ...["redis", "postgres"].map((name) => ({ name: `${name}-control`, open: environmentNamed(name), isControl: true })),
@@ -25,9 +26,9 @@ const runs = [
 const commit = currentCommit();
 console.log(`commit ${commit}, ${runs.length} setups for ${values.minutes} minutes`);
 
-const forgetTemplates = shareDataTemplates();
+const removeTemplates = shareDataTemplates();
 const opened = [];
-// One after the other: so many servers that start together would not answer in time.
+// Start the setups one at a time. If all servers started together, they would time out.
 for (const run of runs) opened.push({ ...run, environment: withAllDrivers(await run.open(2, false)) });
 const results = await Promise.all(
   opened.map(async ({ name, environment, isControl }) => {
@@ -36,13 +37,13 @@ const results = await Promise.all(
       for await (const sample of soak(environment, seconds, isControl)) samples.push(sample);
       return { name, samples, problems: soakProblems(samples, isControl) };
     } catch (error) {
-      // The other setups go on.
-      return { name, samples, problems: [`ended after ${samples.length} samples: ${String(error)}`] };
+      // Do not rethrow, so that the other setups continue.
+      return { name, samples, problems: [`stopped after ${samples.length} samples: ${String(error)}`] };
     }
   }),
 );
 for (const { environment } of opened) await environment.stop();
-forgetTemplates();
+removeTemplates();
 
 const slopes = results.map(({ name, samples }) => ({
   setup: name,
@@ -51,7 +52,7 @@ const slopes = results.map(({ name, samples }) => ({
   sections: samples.at(-1)?.sections ?? 0,
   ...Object.fromEntries(
     measures.flatMap((measure) => {
-      const { growth, noise } = slopeOf(warm(samples), measure);
+      const { growth, noise } = slopeOf(afterWarmUp(samples), measure);
       return Object.entries({ [measure]: growth, [`${measure} noise`]: noise });
     }),
   ),

@@ -1,43 +1,54 @@
 import type { Hold } from "../history/hold.js";
-import { during } from "../history/incident.js";
+import { isNearFault } from "../history/incident.js";
 import type { ObservedRun, Violation } from "../history/observed-run.js";
 import { type Stall, stallsOf } from "../history/stalls.js";
 
-/** The part of a ttl for which the processes and the server together may have stood still without making a renewal late. */
-const pardoned = 1 / 10;
+/** The fraction of a ttl for which the processes and the server may stall in total without making a renewal late. */
+const maxStallFraction = 1 / 10;
 
 /**
- * Finds holds that were renewed and reported lost although nothing had happened that can cost a hold: every request was answered within the
+ * Finds automatically renewed holds that were reported lost without a cause. Every request got its reply within the
  * ttl, so the server still had the hold.
  */
 export function needless(run: ObservedRun): readonly Violation[] {
-  const { guarantees, incidents, sparingHolds, recovery } = run;
-  // A session or a connection can also end by the decision of its server.
+  const { guarantees, incidents, holdKeepingFaults, maxRecoveryMs } = run;
+  // A server can also end a session or a connection on its own, so such a loss proves nothing.
   if (guarantees.alive !== "lease") return [];
-  const costly = incidents.filter(({ fault }) => !sparingHolds.includes(fault));
-  const wasInTime = inTime(run);
+  const harmfulIncidents = incidents.filter(({ fault }) => !holdKeepingFaults.includes(fault));
+  const wasStallFree = stallFreeCheck(run);
   return run.holds.flatMap((hold) => {
-    const { lossToldAt, resolved, renews } = hold;
-    if (!renews || lossToldAt === undefined || resolved === undefined) return [];
-    if (during(costly, hold.invoked, lossToldAt, recovery) || !wasInTime(hold, lossToldAt)) return [];
-    return [violation(hold, lossToldAt, resolved)];
+    const { lossNoticedAt, resolvedAt, renews } = hold;
+    if (!renews || lossNoticedAt === undefined || resolvedAt === undefined) return [];
+    if (
+      isNearFault(harmfulIncidents, hold.invokedAt, lossNoticedAt, maxRecoveryMs) ||
+      !wasStallFree(hold, lossNoticedAt)
+    ) {
+      return [];
+    }
+    return [violation(hold, lossNoticedAt, resolvedAt)];
   });
 }
 
 /**
- * Returns a check that nobody stood still for long before a loss: neither the holder, nor this process with the links, nor the server, which
- * the monitor asked at that time.
+ * Returns a function that checks that there was no long stall shortly before a loss. It considers the holder, this
+ * process (which runs the proxies), and the server (whose latency the monitor measured).
  */
-function inTime(run: ObservedRun): (hold: Hold, lossToldAt: number) => boolean {
+function stallFreeCheck(run: ObservedRun): (hold: Hold, lossNoticedAt: number) => boolean {
   const { ttl, events } = run;
   const stalls = stallsOf(run);
-  const looks = events.flatMap((event) => (event.op === "look" ? [{ from: event.asked, to: event.ts }] : []));
-  return ({ proc }, lossToldAt) => {
-    const longest = (stood: readonly Stall[] = []): number =>
-      Math.max(0, ...stood.filter(({ from, to }) => from <= lossToldAt && to >= lossToldAt - 2 * ttl).map(lengthOf));
-    const asked = longest(looks);
-    // Each of them can delay a request and its answer, usually only once.
-    return asked > 0 && longest(stalls.get(proc)) + longest(stalls.get("nemesis")) + asked <= ttl * pardoned;
+  const polls = events.flatMap((event) => (event.op === "look" ? [{ from: event.asked, to: event.ts }] : []));
+  return ({ proc }, lossNoticedAt) => {
+    const longestMs = (periods: readonly Stall[] = []): number =>
+      Math.max(
+        0,
+        ...periods.filter(({ from, to }) => from <= lossNoticedAt && to >= lossNoticedAt - 2 * ttl).map(lengthOf),
+      );
+    const serverLatencyMs = longestMs(polls);
+    // Each of the three can delay a request and its reply, but usually only once.
+    return (
+      serverLatencyMs > 0 &&
+      longestMs(stalls.get(proc)) + longestMs(stalls.get("nemesis")) + serverLatencyMs <= ttl * maxStallFraction
+    );
   };
 }
 
@@ -45,8 +56,8 @@ function lengthOf({ from, to }: Stall): number {
   return to - from;
 }
 
-function violation({ id, key, lossReason }: Hold, lossToldAt: number, resolved: number): Violation {
-  const when = `${(lossToldAt - resolved).toFixed(0)} ms after its grant, with nothing near that could cost it`;
+function violation({ id, key, lossReason }: Hold, lossNoticedAt: number, resolvedAt: number): Violation {
+  const when = `${(lossNoticedAt - resolvedAt).toFixed(0)} ms after its grant, without a fault or stall to explain it`;
   const what = `${id} was reported lost ${when}${lossReason === undefined ? "" : `: ${lossReason}`}`;
-  return { checker: "needless", key, at: lossToldAt, what, holds: [id], announced: false };
+  return { checker: "needless", key, at: lossNoticedAt, what, holds: [id], announced: false };
 }

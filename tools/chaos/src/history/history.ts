@@ -2,7 +2,7 @@ import { closeSync, openSync, readdirSync, readFileSync, writeSync } from "node:
 import { join } from "node:path";
 import type { Event } from "./event.js";
 
-/** The events of one process, as JSON lines. Each is written at once, so that a killed process loses none. */
+/** Writes the events of one process as JSON lines. Writes are synchronous, so that a killed process loses no event. */
 export class History {
   readonly #file: number;
 
@@ -24,5 +24,5 @@ export function readHistory(folder: string): readonly Event[] {
   const files = readdirSync(folder).filter((file) => file.endsWith(".jsonl"));
   const lines = files.flatMap((file) => readFileSync(join(folder, file), "utf8").split("\n"));
   const events = lines.filter((line) => line !== "").map((line) => JSON.parse(line) as Event);
-  return events.toSorted((one, other) => one.ts - other.ts);
+  return events.toSorted((a, b) => a.ts - b.ts);
 }

@@ -1,16 +1,16 @@
 import type { Event } from "./event.js";
 
-/** A fault that was injected. */
+/** One occurrence of a fault, reconstructed from the history. */
 export interface Incident {
   readonly id: number;
   readonly fault: string;
-  /** The time from which it may be in effect. */
-  readonly begun: number;
-  healed: number;
-  /** True if it took effect. */
-  struck: boolean;
-  /** True if it turned out, when it was healed, that it had hit nothing. */
-  missed: boolean;
+  /** The earliest time at which the fault may have been active. */
+  readonly startedAt: number;
+  healedAt: number;
+  /** True if the fault found a target and was injected. */
+  wasInjected: boolean;
+  /** True if the injection failed, or if healing showed that the fault had had no effect. */
+  hadNoEffect: boolean;
 }
 
 /** Returns all faults of a history. */
@@ -21,17 +21,25 @@ export function incidentsOf(events: readonly Event[]): readonly Incident[] {
     const { id, fault, ts, phase } = event;
     const incident = incidents.get(id);
     if (!incident) {
-      incidents.set(id, { id, fault, begun: ts, healed: Number.POSITIVE_INFINITY, struck: false, missed: false });
-    } else if (phase === "ok") incident.struck = true;
-    else {
-      incident.healed = ts;
-      incident.missed = event.missed ?? phase === "fail";
+      incidents.set(id, {
+        id,
+        fault,
+        startedAt: ts,
+        healedAt: Number.POSITIVE_INFINITY,
+        wasInjected: false,
+        hadNoEffect: false,
+      });
+    } else if (phase === "ok") {
+      incident.wasInjected = true;
+    } else {
+      incident.healedAt = ts;
+      incident.hadNoEffect = event.missed ?? phase === "fail";
     }
   }
   return [...incidents.values()];
 }
 
-/** Returns true if a fault was in effect between `from` and `to`, or at most `after` ms before. */
-export function during(incidents: readonly Incident[], from: number, to: number, after: number): boolean {
-  return incidents.some(({ begun, healed }) => begun <= to && healed + after >= from);
+/** Returns true if a fault was active between `from` and `to`, or ended at most `graceMs` before `from`. */
+export function isNearFault(incidents: readonly Incident[], from: number, to: number, graceMs: number): boolean {
+  return incidents.some(({ startedAt, healedAt }) => startedAt <= to && healedAt + graceMs >= from);
 }

@@ -4,47 +4,47 @@ import type { Held } from "../history/hold.js";
 import type { Incident } from "../history/incident.js";
 import type { Outcome } from "../history/observed-run.js";
 
-const mostFindings = 8;
+const maxFindings = 8;
 
-/** Numbers by the name of a checker. */
+/** Numbers of violations, by checker name. */
 type Counts = Readonly<Record<string, number>>;
 
-/** One row of the report. */
+/** The result of one cell. It is stored as `summary.json` and as a row of `cells.csv`, so its field names are fixed. */
 export interface CellSummary {
   readonly backend: string;
   readonly fault: string;
-  /** The build on which the cell ran. */
+  /** The commit that the cell ran on. */
   readonly commit: string;
-  /** Start in ms since 1970; the rows are sorted by it. */
+  /** The start time, in milliseconds since the epoch. Rows are sorted by it. */
   readonly begun: number;
-  /** Time from the first event to the last. */
+  /** The time from the first event to the last. */
   readonly seconds: number;
   readonly attempts: number;
   readonly sections: number;
   readonly injected: number;
-  /** Number of faults that took effect. Each fault checks that itself. */
+  /** The number of faults that took effect. Each fault verifies its own effect. */
   readonly effective: number;
   readonly losses: number;
-  /** Number of attempts and releases with an unknown outcome. */
+  /** The number of attempts and releases whose outcome is unknown. */
   readonly unknown: number;
   readonly violations: Counts;
-  /** Number of violations that the guarantees announce. */
+  /** The number of violations that the guarantees allow. */
   readonly announced: number;
   readonly announcedBy: Counts;
-  /** A sentence for each of the first violations that the guarantees do not announce. */
+  /** Descriptions of the first few violations that the guarantees forbid. */
   readonly findings: readonly string[];
-  /** Number of writes of former holders that the unfenced register accepted. */
+  /** The number of stale writes that the unfenced register accepted. */
   readonly unfenced: number;
-  /** Number of writes that the fenced register refused. */
+  /** The number of writes that the fenced register rejected. */
   readonly refused: number;
-  /** Longest time in ms from the beginning of a fault until the signal of a hold that was lost to it. */
+  /** The longest time from the start of a fault until a holder noticed the resulting loss, in milliseconds. */
   readonly noticeAfter: number;
-  /** Longest time in ms from the end of a fault until a key could be taken again. */
+  /** The longest time from the end of a fault until a key was granted again, in milliseconds. */
   readonly recoveredAfter: number;
 }
 
-/** The names of a cell, its build and its start. */
-export interface About {
+/** The fields of a summary that are known before the cell runs. */
+export interface CellIdentity {
   readonly backend: string;
   readonly fault: string;
   readonly commit: string;
@@ -52,77 +52,85 @@ export interface About {
 }
 
 /** Counts what happened in a campaign. */
-export function summaryOf({ run, violations }: Outcome, about: About): CellSummary {
+export function summaryOf({ run, violations }: Outcome, identity: CellIdentity): CellSummary {
   const { events, holds, held, incidents } = run;
-  const struck = incidents.filter((incident) => incident.struck);
+  const injected = incidents.filter((incident) => incident.wasInjected);
   const announced = violations.filter((violation) => violation.announced);
   return {
-    ...about,
+    ...identity,
     seconds: ((events.at(-1)?.ts ?? 0) - (events[0]?.ts ?? 0)) / 1_000,
     attempts: holds.length,
     sections: held.length,
-    injected: struck.length,
-    effective: struck.filter(({ missed }) => !missed).length,
-    losses: held.filter(({ lossToldAt }) => lossToldAt !== undefined).length,
+    injected: injected.length,
+    effective: injected.filter(({ hadNoEffect }) => !hadNoEffect).length,
+    losses: held.filter(({ lossNoticedAt }) => lossNoticedAt !== undefined).length,
     unknown: events.filter((event) => "phase" in event && event.phase === "info").length,
     violations: countByChecker(violations),
     announced: announced.length,
     announcedBy: countByChecker(announced),
     findings: violations
       .filter((violation) => !violation.announced)
-      .slice(0, mostFindings)
+      .slice(0, maxFindings)
       .map(({ checker, key, what }) => `${checker} ${key}: ${what}`),
     unfenced: staleWrites(run, "unfenced").length,
     refused: events.filter((event) => event.op === "write" && event.phase === "fail" && event.register === "fenced")
       .length,
-    noticeAfter: worst(held.flatMap((hold) => noticeAfter(struck, run.ttl, hold))),
-    recoveredAfter: worst(recoveries(run).map(({ took }) => took)),
+    noticeAfter: maxOf(held.flatMap((hold) => noticeAfter(injected, run.ttl, hold))),
+    recoveredAfter: maxOf(recoveries(run).map(({ durationMs }) => durationMs)),
   };
 }
 
-/** Returns true if the guarantees announce all violations. */
-export function isWhole({ violations, announced }: CellSummary): boolean {
+/** Returns true if the guarantees allow every violation in the cell. */
+export function hasPassed({ violations, announced }: CellSummary): boolean {
   return Object.values(violations).reduce((sum, count) => sum + count, 0) === announced;
 }
 
-/** Adds up several campaigns. */
-export function sumOf(rounds: readonly CellSummary[]): CellSummary {
-  return rounds.reduce((one, other) => ({
-    ...one,
-    seconds: one.seconds + other.seconds,
-    attempts: one.attempts + other.attempts,
-    sections: one.sections + other.sections,
-    injected: one.injected + other.injected,
-    effective: one.effective + other.effective,
-    losses: one.losses + other.losses,
-    unknown: one.unknown + other.unknown,
-    violations: merged(one.violations, other.violations),
-    announced: one.announced + other.announced,
-    announcedBy: merged(one.announcedBy, other.announcedBy),
-    findings: [...one.findings, ...other.findings].slice(0, mostFindings),
-    unfenced: one.unfenced + other.unfenced,
-    refused: one.refused + other.refused,
-    noticeAfter: Math.max(one.noticeAfter, other.noticeAfter),
-    recoveredAfter: Math.max(one.recoveredAfter, other.recoveredAfter),
+/** Combines the summaries of several campaigns. */
+export function sumOf(campaigns: readonly CellSummary[]): CellSummary {
+  return campaigns.reduce((a, b) => ({
+    ...a,
+    seconds: a.seconds + b.seconds,
+    attempts: a.attempts + b.attempts,
+    sections: a.sections + b.sections,
+    injected: a.injected + b.injected,
+    effective: a.effective + b.effective,
+    losses: a.losses + b.losses,
+    unknown: a.unknown + b.unknown,
+    violations: merged(a.violations, b.violations),
+    announced: a.announced + b.announced,
+    announcedBy: merged(a.announcedBy, b.announcedBy),
+    findings: [...a.findings, ...b.findings].slice(0, maxFindings),
+    unfenced: a.unfenced + b.unfenced,
+    refused: a.refused + b.refused,
+    noticeAfter: Math.max(a.noticeAfter, b.noticeAfter),
+    recoveredAfter: Math.max(a.recoveredAfter, b.recoveredAfter),
   }));
 }
 
-/** Returns the time for a hold that existed when a fault began and was apparently lost to it; otherwise an empty list. */
-function noticeAfter(struck: readonly Incident[], ttl: number, { granted, lossToldAt }: Held): readonly number[] {
-  if (lossToldAt === undefined) return [];
-  const cause = struck.findLast(
-    ({ begun, healed }) => begun >= granted && begun <= lossToldAt && lossToldAt <= healed + ttl,
+/**
+ * Returns how long the holder took to notice its loss, if a fault that began during the hold apparently caused it.
+ * Otherwise returns an empty array.
+ */
+function noticeAfter(
+  injected: readonly Incident[],
+  ttl: number,
+  { grantedAt, lossNoticedAt }: Held,
+): readonly number[] {
+  if (lossNoticedAt === undefined) return [];
+  const cause = injected.findLast(
+    ({ startedAt, healedAt }) =>
+      startedAt >= grantedAt && startedAt <= lossNoticedAt && lossNoticedAt <= healedAt + ttl,
   );
-  return cause ? [lossToldAt - cause.begun] : [];
+  return cause ? [lossNoticedAt - cause.startedAt] : [];
 }
 
-function worst(values: readonly number[]): number {
-  return values.reduce((one, other) => Math.max(one, other), 0);
+function maxOf(values: readonly number[]): number {
+  return values.reduce((a, b) => Math.max(a, b), 0);
 }
 
-function merged(one: Counts, other: Counts): Counts {
-  const sum: Record<string, number> = { ...one };
-  for (const [checker, count] of Object.entries(other)) sum[checker] = (sum[checker] ?? 0) + count;
+function merged(a: Counts, b: Counts): Counts {
+  const sum: Record<string, number> = { ...a };
+  for (const [checker, count] of Object.entries(b)) sum[checker] = (sum[checker] ?? 0) + count;
   return sum;
 }
 

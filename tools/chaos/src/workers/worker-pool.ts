@@ -3,47 +3,47 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { removeOnExit, UncaughtErrors } from "@dlock/testbed";
 import { type Event, now } from "../history/event.js";
-import type { Registers } from "./register.js";
+import type { Registers } from "./registers.js";
 import type { SelfFault, WorkerConfig, WorkerCommand, WorkerMessage } from "./worker-config.js";
 
 const program = new URL("worker.js", import.meta.url);
-/** Time in ms within which a worker must end by itself after it has closed its locks. */
-const timeout = 5_000;
+/** How long a worker may take to exit after it has closed its locks. */
+const exitTimeoutMs = 5_000;
 
-/** A worker process, as the campaign sees it: it can be told to fail, and be killed. */
+/** Controls one worker process from the campaign's process. */
 export class WorkerProcess {
   readonly #child: ChildProcess;
-  readonly #gone: Promise<unknown>;
+  readonly #exited: Promise<unknown>;
   readonly #proc: string;
   readonly #record: (event: Event) => void;
-  #struck: () => void = () => {};
-  #left = false;
-  /** True if it was killed on purpose. */
-  #killed = false;
+  #onInjected: () => void = () => {};
+  #hasClosedLocks = false;
+  /** True if the worker was killed deliberately. */
+  #wasKilled = false;
 
   private constructor(config: WorkerConfig, registers: Registers, record: (event: Event) => void) {
     this.#proc = config.proc;
     this.#record = record;
     const errors = UncaughtErrors.watch();
     this.#child = fork(program, [JSON.stringify(config)], { execArgv: [], env: { ...process.env, ...errors.env } });
-    // A stopped process would not notice that its parent is gone.
+    // A process that is paused by SIGSTOP cannot notice that its parent has exited, so it must be killed.
     const { pid } = this.#child;
-    const forget = pid === undefined ? () => {} : removeOnExit({ kind: "process", pid });
-    this.#gone = once(this.#child, "exit").then(([code, signal]) => {
-      forget();
-      // An uncaught error counts, also if the worker lived on or was killed after it.
+    const cancelCleanup = pid === undefined ? () => {} : removeOnExit({ kind: "process", pid });
+    this.#exited = once(this.#child, "exit").then(([code, signal]) => {
+      cancelCleanup();
+      // An uncaught error counts as a crash, even if the worker survived it or was killed later.
       const [uncaught] = errors.take();
       errors.close();
-      if (uncaught === undefined && (code === 0 || this.#killed)) return;
+      if (uncaught === undefined && (code === 0 || this.#wasKilled)) return;
       record({ ts: now(), proc: config.proc, op: "end", how: "crashed", why: uncaught ?? String(code ?? signal) });
     });
     this.#child.on("message", (report: WorkerMessage) => {
-      if (report.report === "struck") this.#struck();
+      if (report.report === "struck") this.#onInjected();
       if (report.report === "read") registers.read(report.hold);
-      if (report.report === "left") this.#left = true;
+      if (report.report === "left") this.#hasClosedLocks = true;
       if (report.report !== "write") return;
       const { register, hold, key, token, id } = report;
-      this.#send({ command: "took", id, accepted: registers.take({ register, hold, key, token }) });
+      this.#send({ command: "took", id, accepted: registers.write({ register, hold, key, token }) });
     });
   }
 
@@ -53,34 +53,38 @@ export class WorkerProcess {
     record: (event: Event) => void,
   ): Promise<WorkerProcess> {
     const worker = new WorkerProcess(config, registers, record);
-    await Promise.race([once(worker.#child, "message"), worker.#gone]);
+    await Promise.race([once(worker.#child, "message"), worker.#exited]);
     return worker;
   }
 
-  /** Lets the worker cause a fault in itself as soon as it holds a lock, or waits for one. Resolves with false if that did not happen within 3 s. */
-  async strike(target: "holder" | "waiter", selfFault: SelfFault): Promise<boolean> {
-    const struck = new Promise<boolean>((resolve) => (this.#struck = () => resolve(true)));
-    this.#killed ||= selfFault.how === "kill";
+  /**
+   * Makes the worker inject a fault into itself as soon as it holds or waits for a lock. Resolves with false if that
+   * does not happen within 3 seconds.
+   */
+  async injectFault(target: "holder" | "waiter", selfFault: SelfFault): Promise<boolean> {
+    const struck = new Promise<boolean>((resolve) => {
+      this.#onInjected = () => resolve(true);
+    });
+    this.#wasKilled ||= selfFault.how === "kill";
     this.#send({ command: "strike", target, selfFault });
     if (await Promise.race([struck, sleep(3_000, false, { ref: false })])) return true;
     this.#send({ command: "spare" });
-    // The worker may have begun just before the command was cancelled.
-    this.#struck = () => setTimeout(() => this.continue(), 50);
+    // The worker may have paused itself just before the cancellation arrived. If so, resume it.
+    this.#onInjected = () => setTimeout(() => this.continue(), 50);
     return false;
   }
 
-  /** Sets the share of long holds. */
-  mix(long: number): void {
-    this.#send({ command: "mix", long });
+  setLongHoldFraction(longHoldFraction: number): void {
+    this.#send({ command: "mix", longHoldFraction });
   }
 
-  get isGone(): boolean {
+  get hasExited(): boolean {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }
 
-  /** Sends SIGKILL, whatever the worker does at this moment. */
+  /** Sends SIGKILL, regardless of what the worker is doing. */
   kill(): void {
-    this.#killed = true;
+    this.#wasKilled = true;
     this.#child.kill("SIGKILL");
     this.#record({ ts: now(), proc: this.#proc, op: "end", how: "killed" });
   }
@@ -89,29 +93,31 @@ export class WorkerProcess {
     this.#child.kill("SIGCONT");
   }
 
-  /** Resolves when the process has ended. */
-  async gone(): Promise<void> {
-    await this.#gone;
+  async waitForExit(): Promise<void> {
+    await this.#exited;
   }
 
-  /** Ends the worker in an orderly way. Resolves with true if the process ended by itself. */
-  async leave(): Promise<boolean> {
-    if (this.isGone) return true;
+  /** Shuts the worker down gracefully. Resolves with false if it did not exit and had to be killed. */
+  async shutDown(): Promise<boolean> {
+    if (this.hasExited) return true;
     this.#send({ command: "leave" });
-    const ended = await Promise.race([this.#gone.then(() => true), this.#stuck()]);
+    const ended = await Promise.race([this.#exited.then(() => true), this.#waitUntilOverdue()]);
     if (!ended) {
-      this.#killed = true;
+      this.#wasKilled = true;
       this.#child.kill("SIGKILL");
-      await this.#gone;
+      await this.#exited;
     }
     return ended;
   }
 
-  /** Its sections may take their time. After it has closed its locks, the process must end soon. */
-  async #stuck(): Promise<false> {
-    const latest = now() + 60_000;
-    while (!this.#left && now() < latest) await sleep(50, undefined, { ref: false });
-    return sleep(timeout, false, { ref: false });
+  /**
+   * Resolves when the worker is overdue. It gets a minute to finish its critical sections and close its locks, but must
+   * exit soon after that.
+   */
+  async #waitUntilOverdue(): Promise<false> {
+    const deadline = now() + 60_000;
+    while (!this.#hasClosedLocks && now() < deadline) await sleep(50, undefined, { ref: false });
+    return sleep(exitTimeoutMs, false, { ref: false });
   }
 
   #send(command: WorkerCommand): void {
@@ -119,7 +125,7 @@ export class WorkerProcess {
   }
 }
 
-/** All workers of a campaign. A worker that was killed is replaced. */
+/** The workers of a campaign. Faults that kill a worker call `replace` when they are healed. */
 export class WorkerPool {
   readonly #start: (index: number) => Promise<WorkerProcess>;
   readonly #processes: WorkerProcess[] = [];
@@ -139,16 +145,16 @@ export class WorkerPool {
   }
 
   async replace(worker: WorkerProcess): Promise<void> {
-    await worker.gone();
+    await worker.waitForExit();
     const index = this.#processes.indexOf(worker);
-    // Already replaced: two faults may have ended the same worker.
+    // Two faults may have killed the same worker, in which case the first has already replaced it.
     if (index < 0) return;
     this.#processes[index] = await this.#start(index);
   }
 
-  /** Ends all workers. Resolves with the number of those that did not end by themselves. */
-  async leave(): Promise<number> {
-    const ended = await Promise.all(this.#processes.map((worker) => worker.leave()));
-    return ended.filter((one) => !one).length;
+  /** Shuts all workers down. Resolves with the number of workers that had to be killed. */
+  async shutDown(): Promise<number> {
+    const ended = await Promise.all(this.#processes.map((worker) => worker.shutDown()));
+    return ended.filter((hasExited) => !hasExited).length;
   }
 }

@@ -4,10 +4,10 @@ import { Random } from "@dlock/testbed/random";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { application } from "../../src/environments/redis/redis-application.js";
 import { redisRotation } from "../../src/environments/redis/redis-rotation.js";
-import type { Scene } from "../../src/faults/fault.js";
+import type { FaultContext } from "../../src/faults/fault.js";
 import { PasswordFile } from "../../src/faults/password-file.js";
 
-const scene = { random: new Random(1) } as Scene;
+const context = { random: new Random(1) } as FaultContext;
 
 async function start() {
   const redis = await startRedis(application.config);
@@ -20,7 +20,7 @@ async function start() {
 }
 
 describe.runIf(isSelected("redis"))("credentials-rotated", () => {
-  test("lets in who reads the file by then, and nobody with the password of before", async () => {
+  test("accepts a client that rereads the file, and rejects one with the old password", async () => {
     const { redis, file } = await start();
     const url = application.url(redis.url);
     const [reader, other] = await Promise.all([
@@ -28,16 +28,16 @@ describe.runIf(isSelected("redis"))("credentials-rotated", () => {
       createLocks({ url, password: application.password }),
     ]);
     onTestFinished(async () => void (await Promise.all([reader.close(), other.close()])));
-    const heal = await redisRotation([redis.client], file).strike(scene);
+    const heal = await redisRotation([redis.client], file).inject(context);
     await reader.withLock("k", () => {});
     await expect(other.tryAcquire("k")).rejects.toThrow("WRONGPASS");
     expect(await heal?.()).toBe(true);
     await reader.withLock("k", () => {});
   });
 
-  test("took no effect when nobody had logged in meanwhile", async () => {
+  test("has no effect if no client logs in during the fault", async () => {
     const { redis, file } = await start();
-    const heal = await redisRotation([redis.client], file).strike(scene);
+    const heal = await redisRotation([redis.client], file).inject(context);
     expect(await heal?.()).toBe(false);
   });
 });

@@ -8,7 +8,7 @@ import type { WorkerPool } from "../../src/workers/worker-pool.js";
 
 const recovery = 500;
 
-// Time passes only where the nemesis waits.
+// Time advances only while the nemesis sleeps.
 vi.mock("node:timers/promises", () => ({
   setTimeout: (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms)),
 }));
@@ -20,43 +20,46 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-/** Returns the ms between the end of each effective fault and the beginning of the next one. */
-async function gaps(strike: Fault["strike"], faults: number): Promise<readonly number[]> {
+/** Returns the milliseconds between the end of each injected fault and the start of the next. */
+async function gaps(strike: Fault["inject"], faults: number): Promise<readonly number[]> {
   const events: Event[] = [];
-  const environment = { ttl: 1, recovery } as Environment;
-  const powers = {
+  const environment = { ttl: 1, maxRecoveryMs: recovery } as Environment;
+  const options = {
     environment,
     workers: {} as WorkerPool,
     random: new Random(1),
     record: (event: Event) => void events.push(event),
   };
-  await injectFaults({ ...powers, faults: [{ name: "a", brief: true, strike }] }, (struck) => struck >= faults);
-  const said = events.flatMap((event) => (event.op === "fault" ? [event] : []));
-  return said.flatMap(({ phase, ts }, at) =>
-    phase === "healed" && said[at + 1] ? [(said[at + 1]?.ts ?? 0) - ts] : [],
+  await injectFaults(
+    { ...options, faults: [{ name: "a", isInstant: true, inject: strike }] },
+    (struck) => struck >= faults,
+  );
+  const faultEvents = events.flatMap((event) => (event.op === "fault" ? [event] : []));
+  return faultEvents.flatMap(({ phase, ts }, at) =>
+    phase === "healed" && faultEvents[at + 1] ? [(faultEvents[at + 1]?.ts ?? 0) - ts] : [],
   );
 }
 
-test("after every seventh fault there is time to recover", async () => {
+test("pauses for recovery after every seventh fault", async () => {
   const found = await gaps(async () => async () => {}, 16);
   const calm = found.flatMap((gap, at) => (gap >= recovery ? [at + 1] : []));
   expect(calm).toEqual([7, 14]);
 });
 
-test("faults that do not come about take none of it", async () => {
+test("faults without a target do not count towards the next pause", async () => {
   let strikes = 0;
   const found = await gaps(async () => (++strikes % 2 === 0 ? async () => {} : undefined), 16);
   const calm = found.flatMap((gap, at) => (gap >= recovery ? [at + 1] : []));
   expect(calm).toEqual([7, 14]);
 });
 
-test("no kind of fault comes again before all others have come", async () => {
+test("no kind of fault repeats before all others have occurred", async () => {
   const struck: string[] = [];
   const names = ["a", "b", "c", "d", "e", "f"];
-  const faults = names.map((name): Fault => ({ name, strike: async () => async () => void struck.push(name) }));
-  const environment = { ttl: 1, recovery } as Environment;
-  const powers = { environment, workers: {} as WorkerPool, random: new Random(1), record: () => {} };
-  await injectFaults({ ...powers, faults }, (effective) => effective >= 12);
+  const faults = names.map((name): Fault => ({ name, inject: async () => async () => void struck.push(name) }));
+  const environment = { ttl: 1, maxRecoveryMs: recovery } as Environment;
+  const options = { environment, workers: {} as WorkerPool, random: new Random(1), record: () => {} };
+  await injectFaults({ ...options, faults }, (effective) => effective >= 12);
   expect([struck.slice(0, 6).toSorted(), struck.slice(6).toSorted()]).toEqual([names, names]);
 });
 

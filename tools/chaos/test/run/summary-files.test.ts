@@ -3,14 +3,14 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { oldBuilds } from "../../src/report/problems.js";
+import { oldBuildProblems } from "../../src/report/problems.js";
 import { currentCommit } from "../../src/run/build.js";
 import type { CellSummary } from "../../src/run/cell-summary.js";
-import { adoptSummaries, folderFor, isDone, readSummaries, writeSummary } from "../../src/run/summary-files.js";
+import { importSummaries, resetCellFolder, isDone, readSummaries, writeSummary } from "../../src/run/summary-files.js";
 import { summary } from "./summary.js";
 
 const [home, root] = [process.cwd(), mkdtempSync(join(tmpdir(), "dlock-commits-"))];
-/** Seven commits of `packages/`, and then one of a page. */
+/** Seven commits to `packages/`, followed by one that changes only a page. */
 const commits: string[] = [];
 
 beforeAll(() => {
@@ -30,30 +30,30 @@ afterAll(() => {
   rmSync(root, { recursive: true });
 });
 
-function isKept(what: Partial<CellSummary>): boolean {
-  writeSummary(folderFor(root, "redis", "link-cut"), summary(what));
+function isKept(overrides: Partial<CellSummary>): boolean {
+  writeSummary(resetCellFolder(root, "redis", "link-cut"), summary(overrides));
   return isDone(root, "redis", "link-cut", { commit: commits[7]!, sections: 2_000, faults: 20 });
 }
 
-test("a resumed run keeps a cell that is five commits of the packages behind, and redoes one that is six behind", () => {
+test("a resumed run keeps a cell that is five commits behind, and repeats one that is six behind", () => {
   expect(isKept({ commit: commits[1]! })).toBe(true);
   expect(isKept({ commit: commits[0]! })).toBe(false);
 });
 
-test("it redoes a cell that had too little", () => {
+test("a resumed run repeats a cell that is below its minimum", () => {
   expect(isKept({ commit: commits[7]!, effective: 19 })).toBe(false);
 });
 
-test("a violation stays on its build, also after the commit of a page, and is looked for again on the next", () => {
+test("a failed cell is repeated only after the code has changed", () => {
   expect(isKept({ commit: commits[7]!, violations: { overlap: 1 } })).toBe(true);
   expect(isKept({ commit: commits[6]!, violations: { overlap: 1 } })).toBe(true);
   expect(isKept({ commit: commits[5]!, violations: { overlap: 1 } })).toBe(false);
 });
 
-test("of a cell that ran here and elsewhere the later one counts, but it hides no violation of the same build", () => {
-  const kept = (here: Partial<CellSummary>, there: Partial<CellSummary>) => {
-    writeSummary(folderFor(root, "redis", "link-cut"), summary({ commit: commits[7]!, ...here }));
-    adoptSummaries(root, [summary({ commit: commits[7]!, ...there })], commits[7]!);
+test("the later of a local and an imported cell counts, unless that would hide a violation on the same build", () => {
+  const kept = (local: Partial<CellSummary>, imported: Partial<CellSummary>) => {
+    writeSummary(resetCellFolder(root, "redis", "link-cut"), summary({ commit: commits[7]!, ...local }));
+    importSummaries(root, [summary({ commit: commits[7]!, ...imported })], commits[7]!);
     return readSummaries(root).map(({ begun }) => begun);
   };
   const violations = { overlap: 1 };
@@ -65,10 +65,10 @@ test("of a cell that ran here and elsewhere the later one counts, but it hides n
   expect(kept({ begun: 1 }, { begun: 2, fault: "flushall", commit: commits[0]! })).toEqual([1]);
 });
 
-test("a report names the builds that are old, or were not committed", () => {
+test("a report names the builds that are old or uncommitted", () => {
   writeFileSync("packages/source", "changed");
   const builds = [commits[0]!, commits[1]!, currentCommit()];
-  const problems = oldBuilds(
+  const problems = oldBuildProblems(
     builds.map((commit) => summary({ commit })),
     commits[7]!,
   );

@@ -2,19 +2,22 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { startRedisSentinel } from "@dlock/testbed";
 import type { Fault } from "../../faults/fault.js";
 import type { Environment } from "../environment.js";
-import { redisDrivers, untilListening } from "./redis-application.js";
+import { redisDrivers, maxSubscribeMs } from "./redis-application.js";
 import { redisCensus, redisResidue } from "./redis-residue.js";
 
-/** Starts a primary, its replica and a sentinel that promotes it. Clients learn the addresses from the sentinel, so there are no links. */
+/**
+ * Starts a primary, a replica and a sentinel. This setup has no links, because clients get the primary's address from
+ * the sentinel.
+ */
 export async function sentinelEnvironment(workers: number): Promise<Environment> {
   const redis = await startRedisSentinel();
   const promotion = (name: string, how: "kill" | "pause", behind: boolean): Fault => ({
     name,
-    forgets: true,
-    async strike({ lasts }) {
+    mayForgetHolds: true,
+    async inject({ durationMs }) {
       if (behind) {
         redis.replication.freeze();
-        await sleep(lasts);
+        await sleep(durationMs);
       }
       await redis.promote(how);
       return () => redis.rejoin();
@@ -26,12 +29,12 @@ export async function sentinelEnvironment(workers: number): Promise<Environment>
     drivers: redisDrivers,
     clientLinks: [],
     directEntry: { url: redis.url },
-    // A promotion takes two to three seconds. A shorter hold would have ended by then.
+    // A failover takes two to three seconds, and holds must be able to outlive it.
     ttl: 4_000,
-    timeScale: 1_200,
-    recovery: 10_000,
-    deadWaiter: 1_600,
-    untilListening,
+    timeScaleMs: 1_200,
+    maxRecoveryMs: 10_000,
+    deadWaiterDelayMs: 1_600,
+    maxSubscribeMs,
     faults: [
       promotion("promoted", "kill", false),
       promotion("promoted-behind", "kill", true),

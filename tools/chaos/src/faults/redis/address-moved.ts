@@ -2,33 +2,33 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { startRedis, type StartedRedis } from "@dlock/testbed";
 import type { Fault } from "../fault.js";
 
-/** Time in ms within which the replica must have the data of the primary. */
-const timeout = 10_000;
+/** How long a replica may take to synchronize with its primary. */
+const timeoutMs = 10_000;
 
 interface MovableLink {
   moveTo(port: number): void;
 }
 
 /**
- * Leads the workers' address to a replica, which becomes the primary. The old primary lives on with its connections. A failover behind a
- * proxy or a virtual address looks like this. Healing leads the address back.
+ * Simulates a failover behind a proxy or a virtual IP address. The workers' address switches to a replica, which
+ * becomes the primary, while the old primary keeps its connections. Healing switches the address back.
  */
 export function addressMoved(
-  home: StartedRedis,
+  original: StartedRedis,
   clientLinks: readonly MovableLink[],
   config: Parameters<typeof startRedis>[0],
 ): Fault {
   return {
     name: "address-moved",
-    forgets: true,
-    async strike() {
-      const away = await startRedis(config);
-      await follow(away, home);
-      await move(home, away, clientLinks);
+    mayForgetHolds: true,
+    async inject() {
+      const replacement = await startRedis(config);
+      await follow(replacement, original);
+      await move(original, replacement, clientLinks);
       return async () => {
-        await caughtUp(home);
-        await move(away, home, clientLinks);
-        await away.stop();
+        await waitForSync(original);
+        await move(replacement, original, clientLinks);
+        await replacement.stop();
       };
     },
   };
@@ -36,14 +36,14 @@ export function addressMoved(
 
 async function follow(replica: StartedRedis, primary: StartedRedis): Promise<void> {
   await replica.client.replicaof(primary.host, primary.port);
-  await caughtUp(replica);
+  await waitForSync(replica);
 }
 
-async function caughtUp(replica: StartedRedis): Promise<void> {
-  for (const end = performance.now() + timeout; performance.now() < end; await sleep(20)) {
+async function waitForSync(replica: StartedRedis): Promise<void> {
+  for (const end = performance.now() + timeoutMs; performance.now() < end; await sleep(20)) {
     if ((await replica.info("replication"))["master_link_status"] === "up") return;
   }
-  throw new Error("the replica does not follow");
+  throw new Error("The replica did not synchronize with its primary in time.");
 }
 
 async function move(from: StartedRedis, to: StartedRedis, clientLinks: readonly MovableLink[]): Promise<void> {

@@ -1,20 +1,21 @@
 import type { Fault } from "../fault.js";
-import { type Administrator, refusals } from "./refusals.js";
+import { type AdminClient, countRejections } from "./admin-client.js";
 
-/** Takes the right to publish from a user, so that no waiter hears of its turn. That must not cost a hold. */
-export function publishDenied(servers: readonly Administrator[], user: string): Fault {
-  const change = (right: string) => Promise.all(servers.map((server) => server.call("ACL", "SETUSER", user, right)));
+/** Revokes a user's permission to publish, so that waiters get no notifications. No hold may be lost. */
+export function publishDenied(servers: readonly AdminClient[], user: string): Fault {
+  const change = (permission: string) =>
+    Promise.all(servers.map((server) => server.call("ACL", "SETUSER", user, permission)));
   return {
     name: "publish-denied",
-    sparesHolds: true,
-    // A grant that cannot be announced waits for the next poll of its waiter.
-    deadWaiter: 5_200,
-    async strike() {
-      const before = await refusals(servers, "publish");
+    mustKeepHolds: true,
+    // Without a notification, a waiter discovers its grant only at its next poll.
+    deadWaiterDelayMs: 5_200,
+    async inject() {
+      const before = await countRejections(servers, "publish");
       await change("-publish");
       return async () => {
         await change("+publish");
-        return (await refusals(servers, "publish")) > before;
+        return (await countRejections(servers, "publish")) > before;
       };
     },
   };

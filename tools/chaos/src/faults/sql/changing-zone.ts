@@ -3,56 +3,57 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { removeOnExit } from "@dlock/testbed";
 
-/** A change of the local time by an hour, forward or back. */
+/** A daylight saving transition, which moves the local time forward or back by an hour. */
 export type Change = "summer-time-begins" | "summer-time-ends";
 
-const every = 2;
-const [before, after] = [2 * 3_600, 48 * 3_600];
+const intervalSeconds = 2;
+const [pastSeconds, futureSeconds] = [2 * 3_600, 48 * 3_600];
 const types = [
   { offset: 3_600, summer: 0, name: "CET" },
   { offset: 7_200, summer: 1, name: "CEST" },
 ] as const;
 
 /**
- * A time zone that changes between summer time and standard time every few seconds. So a test can wait for a change, and need not move the
- * clock to one.
+ * A time zone that switches between daylight saving time and standard time every few seconds. A test can then wait for
+ * a transition instead of moving the clock to one.
  */
 export class ChangingZone {
-  /** The value for the environment variable `TZ` of a local server. */
+  /** The value for the `TZ` environment variable of a local server. */
   readonly name: string;
   readonly #folder: string;
-  readonly #forget: () => void;
-  /** Time of the first change in s since 1970. Summer time begins then. */
-  readonly #first = 2 * every * Math.floor((Date.now() / 1_000 - before) / (2 * every));
+  readonly #cancelCleanup: () => void;
+  /** The time of the first transition, in seconds since the epoch. It starts daylight saving time. */
+  readonly #firstChangeSeconds =
+    2 * intervalSeconds * Math.floor((Date.now() / 1_000 - pastSeconds) / (2 * intervalSeconds));
 
   constructor() {
     this.#folder = mkdtempSync(join(tmpdir(), "dlock-zone-"));
-    this.#forget = removeOnExit({ kind: "folder", path: this.#folder });
-    // The user that the server runs as must be able to read it.
+    this.#cancelCleanup = removeOnExit({ kind: "folder", path: this.#folder });
+    // The server may run as a different user, who must be able to read the file.
     chmodSync(this.#folder, 0o755);
     const file = join(this.#folder, "zone");
-    writeFileSync(file, this.#compiled());
+    writeFileSync(file, this.#toTzif());
     this.name = `:${file}`;
   }
 
-  /** Returns the time of the next change of this kind after `from`, both in ms since 1970. */
+  /** Returns the time of the next such transition after `from`. Both are in milliseconds since the epoch. */
   next(change: Change, from: number): number {
-    const first = (this.#first + (change === "summer-time-begins" ? 0 : every)) * 1_000;
-    const period = 2 * every * 1_000;
+    const first = (this.#firstChangeSeconds + (change === "summer-time-begins" ? 0 : intervalSeconds)) * 1_000;
+    const period = 2 * intervalSeconds * 1_000;
     return first + Math.ceil((from - first) / period) * period;
   }
 
   remove(): void {
     rmSync(this.#folder, { recursive: true });
-    this.#forget();
+    this.#cancelCleanup();
   }
 
-  /** Returns a file as `zic` writes it: TZif, version 2, whose first half is for readers of version 1 (RFC 9636). */
-  #compiled(): Buffer {
-    const count = (before + after) / every;
+  /** Returns the zone in the TZif version 2 format of `zic` (RFC 9636). The first half is for readers of version 1. */
+  #toTzif(): Buffer {
+    const count = (pastSeconds + futureSeconds) / intervalSeconds;
     const [times, kinds] = [Buffer.alloc(count * 8), Buffer.alloc(count)];
     for (let n = 0; n < count; n++) {
-      times.writeBigInt64BE(BigInt(this.#first + n * every), n * 8);
+      times.writeBigInt64BE(BigInt(this.#firstChangeSeconds + n * intervalSeconds), n * 8);
       kinds.writeUInt8((n + 1) % 2, n);
     }
     return Buffer.concat([header(0), typesAndNames, header(count), times, kinds, typesAndNames, Buffer.from("\n\n")]);
