@@ -42,12 +42,12 @@ export interface BackendOptions {
   readonly tls?: object | undefined;
   /**
    * The password of the user in the URL. In code also a function, which dlock calls before each connect. For `redis:`,
-   * `redis+quorum:`, `zookeeper:`, `postgres:`, `mysql:` URLs.
+   * `redis+quorum:`, `zookeeper:`, `mongodb:`, `postgres:`, `mysql:` URLs.
    */
   readonly password?: Secret | undefined;
   /**
    * The path of a file with the password, which dlock reads before each connect. For `redis:`, `redis+quorum:`,
-   * `zookeeper:`, `postgres:`, `mysql:` URLs.
+   * `zookeeper:`, `mongodb:`, `postgres:`, `mysql:` URLs.
    */
   readonly passwordFile?: string | undefined;
   /**
@@ -88,6 +88,10 @@ export interface BackendOptions {
    * URLs.
    */
   readonly sasl?: "digest-md5" | undefined;
+  /**
+   * The collection that stores the locks, in the database of the URL. Default: `"dlock"`. For `mongodb:` URLs.
+   */
+  readonly collection?: string | undefined;
   /**
    * What keeps the lock: a row with a lease, a locked row, or an advisory lock. All processes need the same. Default:
    * `"version"`. For `postgres:`, `mysql:` URLs.
