@@ -1,5 +1,5 @@
 // Writes the API reference in docs/api from the doc comments of the built packages, one page for each entry point.
-// Fails if a call that users start with has no example.
+// Fails if a public member has no doc comment, or if a call that users start with has no example.
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -42,6 +42,20 @@ function prepare(project) {
       else if (child.name === "default") child.name = "Redlock";
     }
   }
+}
+
+/** Inline types that only match the shape of another library's objects. The comment of their owner explains them. */
+const foreignShapes =
+  /\.(?:Signal|Transaction(?:Of|Library)|MongoDBClient|PgQueryable|(?:Meter|Kysely|Typeorm)Like)\.(?:\w+\.)?__type\./;
+
+function requireComments(app, project) {
+  const exempt = Object.values(project.reflections).filter(
+    (each) => each.comment === undefined && foreignShapes.test(each.getFriendlyFullName()),
+  );
+  // TypeDoc's own list of exceptions takes only exact names, so these have a comment while it validates.
+  for (const each of exempt) each.comment = new Comment([{ kind: "text", text: "Exempt." }]);
+  app.validate(project);
+  for (const each of exempt) delete each.comment;
 }
 
 function requireExamples(project, logger) {
@@ -145,7 +159,7 @@ try {
     classPropertiesFormat: "table",
     typeAliasPropertiesFormat: "table",
     typeDeclarationFormat: "table",
-    validation: { notDocumented: false, notExported: false },
+    validation: { notDocumented: true, notExported: false },
     packagesRequiringDocumentation: entryPoints.map(({ name }) => name.split("/", 2).join("/")),
     logLevel: "Warn",
     theme: "compact",
@@ -153,7 +167,7 @@ try {
   app.renderer.defineTheme("compact", CompactTheme);
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => prepare(project));
   const project = await app.convert();
-  app.validate(project);
+  requireComments(app, project);
   requireExamples(project, app.logger);
   removeInheritedMembers(project);
   project.getChildrenByKind(ReflectionKind.Module).forEach(groupNames);

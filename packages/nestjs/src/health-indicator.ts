@@ -4,7 +4,19 @@ import { findProviders } from "./find-providers.js";
 import type { Locks } from "./locks.js";
 
 /** The result of a health check, in the format that Terminus expects. */
-export type LockHealth = Record<string, { status: "up" } | { status: "down"; code: string }>;
+export type LockHealth = Record<
+  string,
+  | {
+      /** The backend granted or denied the probe's lock within the timeout. */
+      status: "up";
+    }
+  | {
+      /** The probe failed, for example because the backend is unreachable or read-only. */
+      status: "down";
+      /** The code of the lock error. The message is left out, because it may contain server addresses. */
+      code: string;
+    }
+>;
 
 /** The options of `pingCheck`. */
 export interface PingOptions {

@@ -24,7 +24,10 @@ export interface ZooKeeperClient {
 /** A `LockProvider` for ZooKeeper. Pass it to `createLocks`. */
 export interface ZooKeeperProvider extends LockProvider {
   /** Creates a claim without sending any request. Throws a `LockConfigError` if the requested mode is not supported. */
-  claim(request: ClaimRequest): SessionClaim & { raise(floor: FencingToken): Promise<boolean> };
+  claim(request: ClaimRequest): SessionClaim & {
+    /** Ensures that all later tokens for this key exceed `floor`. Resolves with false if the lock is not held. */
+    raise(floor: FencingToken): Promise<boolean>;
+  };
   /**
    * Resolves with the key's holders and waiters in queue order. Rejects with a `LockBackendError` if no server replies.
    */

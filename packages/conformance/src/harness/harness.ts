@@ -51,7 +51,12 @@ export interface Quorum {
   /**
    * Opens the whole quorum, like the harness's `openLinked`. `links` has one link for each member, in the same order.
    */
-  readonly openLinked: () => Promise<LinkedPeer & { readonly links: readonly Link[] }>;
+  readonly openLinked: () => Promise<
+    LinkedPeer & {
+      /** One link for each member, in the order of `members`. */
+      readonly links: readonly Link[];
+    }
+  >;
 }
 
 /**

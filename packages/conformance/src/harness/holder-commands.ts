@@ -32,8 +32,11 @@ export interface HoldReport {
  * A critical section, from just after the grant to just before the release. Times come from `process.hrtime.bigint()`.
  */
 export interface SectionSpan {
+  /** The fencing token that the holder had during the section. */
   readonly token: FencingToken;
+  /** When the holder entered the section, in nanoseconds. */
   readonly from: bigint;
+  /** When the holder left the section, in nanoseconds. */
   readonly to: bigint;
 }
 

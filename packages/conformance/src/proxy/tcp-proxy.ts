@@ -32,6 +32,7 @@ export class TcpProxy implements Link {
     this.#target = target;
   }
 
+  /** Starts a proxy for the server at `host` and `port`. It listens on a free port unless you set `listenPort`. */
   static async start(
     { host, port }: { readonly host: string; readonly port: number },
     options: TcpProxyOptions = {},
@@ -112,6 +113,7 @@ export class TcpProxy implements Link {
     return this.#connections.size;
   }
 
+  /** Stops listening and breaks all open connections. */
   async close(): Promise<void> {
     const server = this.#server;
     this.cut();

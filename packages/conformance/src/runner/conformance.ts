@@ -4,6 +4,7 @@ import { laws } from "./runnable-tests.js";
 /** The `test` function of Vitest, node:test, Jest or Bun, or Mocha's `it`. */
 export interface TestFunction {
   (title: string, run: () => Promise<void>, limit?: number): unknown;
+  /** Registers a test that the runner reports as skipped, without running it. */
   skip(title: string, run: () => Promise<void>): unknown;
 }
 

@@ -1,6 +1,8 @@
 /** A period in which a runnable process got no CPU time. Times come from `performance.now()`. */
 export interface Stall {
+  /** When the process stopped running, in milliseconds. */
   readonly from: number;
+  /** When the process ran again, in milliseconds. */
   readonly to: number;
 }
 

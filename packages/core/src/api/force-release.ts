@@ -6,8 +6,18 @@ import type { HolderStatus } from "../contract/lock-status.js";
  * `any: true` to end every hold that the key has at the time of the call.
  */
 export type ForceReleaseOptions = (
-  | { readonly fencingToken: FencingToken; readonly any?: undefined }
-  | { readonly any: true; readonly fencingToken?: undefined }
+  | {
+      /** Ends only the hold with this token, so a holder that acquires the lock in the meantime is not affected. */
+      readonly fencingToken: FencingToken;
+      /** Cannot be combined with `fencingToken`. */
+      readonly any?: undefined;
+    }
+  | {
+      /** Ends every hold that the key has at the time of the call. */
+      readonly any: true;
+      /** Cannot be combined with `any`. */
+      readonly fencingToken?: undefined;
+    }
 ) & {
   /**
    * How long a holder has to release the lock before it is evicted, in milliseconds. The holder learns of the request

@@ -83,7 +83,14 @@ export interface Lock {
    */
   release(): Promise<boolean>;
   /** Serializes the fencing token as a decimal string, because JSON has no bigint. */
-  toJSON(): { readonly key: string; readonly fencingToken: string; readonly ttl: number };
+  toJSON(): {
+    /** The full key, including the prefix. */
+    readonly key: string;
+    /** The token in decimal. `BigInt(fencingToken)` restores it. */
+    readonly fencingToken: string;
+    /** How long a crashed holder blocks others, in milliseconds. */
+    readonly ttl: number;
+  };
   /** Calls `release` and waits up to one second for it. */
   [Symbol.asyncDispose](): Promise<void>;
 }

@@ -55,7 +55,16 @@ export interface Locks {
    * console.log(outcome ? outcome.result : "Another process is writing the report.");
    * ```
    */
-  tryWithLock<Result>(key: string, task: Task<Result>): Promise<{ readonly result: Result } | undefined>;
+  tryWithLock<Result>(
+    key: string,
+    task: Task<Result>,
+  ): Promise<
+    | {
+        /** The task's return value, which may itself be `undefined`. */
+        readonly result: Result;
+      }
+    | undefined
+  >;
   /**
    * Like `withLock` with options, but does not wait. Resolves with `{ result }` if the task ran, and with `undefined`
    * if the lock was not free.
@@ -70,7 +79,13 @@ export interface Locks {
     key: string,
     options: TryOptions | undefined,
     task: Task<Result>,
-  ): Promise<{ readonly result: Result } | undefined>;
+  ): Promise<
+    | {
+        /** The task's return value, which may itself be `undefined`. */
+        readonly result: Result;
+      }
+    | undefined
+  >;
   /**
    * Waits for the lock and resolves with it. You must release it; `withLock` does that for you. Rejects with:
    *

@@ -62,7 +62,12 @@ export interface TryOptions {
    * The waiters must pass the same `handoff`, `ttl`, `owner` and `backendTimeout`. Hand-off requires an exclusive lock
    * with automatic renewal and no `limit`. Default: every acquisition goes through the backend.
    */
-  readonly handoff?: { readonly local: number } | undefined;
+  readonly handoff?:
+    | {
+        /** How many waiters of this process may take over the lock in a row, from 1 to 100. */
+        readonly local: number;
+      }
+    | undefined;
 }
 
 /** The options of `acquire`, `acquireAll` and `withLock`. */

@@ -8,7 +8,15 @@ import { ConfiguredBackends } from "./configured-backends.js";
  * The first argument of `createLocks`: a URL, the path of a configuration file, a provider, a single backend entry, or
  * a whole configuration.
  */
-export type BackendSource = string | { readonly href: string } | LockProvider | BackendConfig | Config;
+export type BackendSource =
+  | string
+  | {
+      /** The URL as a string. This member lets you pass a `URL` object. */
+      readonly href: string;
+    }
+  | LockProvider
+  | BackendConfig
+  | Config;
 
 /** The result of `openProviders`. */
 export interface OpenProviders {
@@ -16,7 +24,12 @@ export interface OpenProviders {
    * One provider per URL in use, including the members of quorums and migrations. `name` is the URL without its
    * credentials and query.
    */
-  readonly providers: readonly { readonly name: string; readonly provider: LockProvider }[];
+  readonly providers: readonly {
+    /** The URL without its credentials and query, which is safe to log. */
+    readonly name: string;
+    /** The provider for this one URL. */
+    readonly provider: LockProvider;
+  }[];
   /** Closes all the providers. */
   readonly close: () => Promise<void>;
 }

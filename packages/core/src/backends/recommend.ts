@@ -8,6 +8,7 @@ import { knownBackends } from "./known-backends.js";
 export interface Candidate {
   /** The backend's name in the configuration, or a kind of backend such as `redis+quorum`. */
   readonly name: string;
+  /** What `locks.guarantees` would report on this backend. */
   readonly guarantees: Guarantees;
 }
 
@@ -16,7 +17,10 @@ export interface Recommendation {
   /** The backends that provide the required guarantees, fastest first. */
   readonly fitting: readonly Candidate[];
   /** The remaining backends, each with the requirements that it does not meet. */
-  readonly others: readonly (Candidate & { readonly shortfalls: readonly Shortfall[] })[];
+  readonly others: readonly (Candidate & {
+    /** One entry for each requirement that the backend does not meet. */
+    readonly shortfalls: readonly Shortfall[];
+  })[];
 }
 
 /**

@@ -21,9 +21,12 @@ export interface HoldStart {
  * the last acknowledged request was sent, so it always expires here before it expires on the server.
  */
 export abstract class HoldValidity {
+  /** The full key, for error messages. */
   protected readonly key: string;
+  /** The claim that acquired the lock. */
   protected readonly claim: Claim;
   protected readonly lease: LeaseValidity;
+  /** The limits that the caller's `ttl`, `autoRenew` and `maxHold` put on the hold. */
   protected readonly requested: RequestedLease;
   /** The error of the last renewal, if it failed. */
   protected failure: unknown;

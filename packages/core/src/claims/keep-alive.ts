@@ -72,6 +72,7 @@ export class KeepAlive extends HoldValidity {
     );
   }
 
+  /** Cancels the renewal and expiry timers, and stops listening to the claim's `lost` signal. */
   protected override stopTimers(): void {
     this.#expiryTimer?.clear();
     this.#renewalTimer.clear();

@@ -2,6 +2,7 @@ import { leaseEnd } from "./lease-validity.js";
 
 /** The options that determine how long a hold may last. */
 export interface LeaseOptions {
+  /** The full key, for error messages. */
   readonly key: string;
   /** The lease duration, in milliseconds. */
   readonly ttl: number;

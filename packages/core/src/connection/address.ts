@@ -2,7 +2,9 @@ import { refuseUrl } from "./url-options.js";
 
 /** A server's host and port. An IPv6 address is stored without brackets. */
 export interface Address {
+  /** A host name or an IP address. */
   readonly host: string;
+  /** The TCP port. `parseAddresses` fills in the default if the URL has none. */
   readonly port: number;
 }
 

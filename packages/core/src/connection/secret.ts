@@ -56,7 +56,12 @@ const fileInUrl = /^([a-z][a-z\d+.-]*:\/\/[^/?#@:]*):\$\{file:([^{}?#]+)\}@/i;
 export function takePassword<Url>(
   url: Url,
   { password, passwordFile }: Password,
-): { readonly url: Url; readonly password: ReadSecret | undefined } {
+): {
+  /** The trimmed URL, without a reference to a password file. */
+  readonly url: Url;
+  /** Reads the current password. Call it before each connect, because the password may have been rotated. */
+  readonly password: ReadSecret | undefined;
+} {
   const text = typeof url === "string" ? url.trim() : "";
   const [whole = "", start = "", file] = fileInUrl.exec(text) ?? [];
   const sources = [userinfo.test(text) || file, password, passwordFile].filter((candidate) => candidate);

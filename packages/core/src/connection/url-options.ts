@@ -36,7 +36,12 @@ export function decodeUrlPart(url: unknown, part: string): string {
  * Splits a URL at the `?` into its address and its parsed query. Throws `LockConfigError` for a malformed or duplicate
  * option.
  */
-export function splitUrl(url: string): { readonly address: string; readonly query: Record<string, string> } {
+export function splitUrl(url: string): {
+  /** Everything before the `?`, including any credentials. */
+  readonly address: string;
+  /** The decoded options by name. The values are not yet converted to numbers or booleans. */
+  readonly query: Record<string, string>;
+} {
   const [address = ""] = url.split("?", 1);
   const text = url.slice(address.length + 1);
   // Exclude the credentials from the check, because a password may contain any character.

@@ -5,7 +5,9 @@ import type { FencingToken } from "./fencing-token.js";
 export interface HolderStatus {
   /** The label that the holder passed as `owner`. */
   readonly owner: string;
+  /** `"shared"` if the holder is a reader, otherwise `"exclusive"`. */
   readonly mode: LockMode;
+  /** Identifies the hold. Pass it to `forceRelease` to end this hold and no other. */
   readonly fencingToken: FencingToken;
   /**
    * True if the token that the holder itself received may be smaller than `fencingToken`, as on ZooKeeper and in a
@@ -26,7 +28,9 @@ export interface HolderStatus {
 
 /** One claim that is waiting for a lock, as reported by `inspect`. */
 export interface WaiterStatus {
+  /** The label that the waiter passed as `owner`. */
   readonly owner: string;
+  /** `"shared"` if the waiter is a reader, otherwise `"exclusive"`. */
   readonly mode: LockMode;
 }
 
@@ -43,6 +47,7 @@ export interface LockStatus {
    * complete key.
    */
   readonly keyIsCut?: true | undefined;
+  /** Empty if the lock is free. A read lock or a semaphore can have several holders. */
   readonly holders: readonly HolderStatus[];
   /** In the order in which they will get the lock, if the backend knows it. */
   readonly waiters: readonly WaiterStatus[];

@@ -108,6 +108,7 @@ export type ProviderFactory = (entry: ProviderEntry, context: ProviderContext) =
 
 /** The URL of a backend, plus any options for its adapter. */
 export interface ProviderEntry {
+  /** The URL of the backend. Its scheme selects the adapter. */
   readonly url: string;
   readonly [option: string]: unknown;
 }

@@ -14,6 +14,7 @@ export type Requirements = {
 
 /** A guarantee that is weaker than required. */
 export interface Shortfall {
+  /** The name of the guarantee, such as `"fencing"`. */
   readonly guarantee: keyof Guarantees;
   /** @deprecated Use `guarantee`. */
   readonly entry: keyof Guarantees;

@@ -121,7 +121,9 @@ export class LockReentryError extends LockError {
 
 /** The options of `LockBackendError`. */
 export interface LockBackendErrorOptions {
+  /** The full key of the lock. Omit it if the failure does not concern one lock. */
   readonly key?: string | undefined;
+  /** The underlying error, usually the driver's. */
   readonly cause?: unknown;
   /**
    * Whether the same call may succeed later. If so, waiting calls keep retrying until `backendTimeout`. Default: false.

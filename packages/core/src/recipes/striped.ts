@@ -41,6 +41,7 @@ export interface Striped {
   keyOf(stripe: number): string;
   /** Runs the task under the lock of the key's stripe, like `Locks.withLock`. */
   withLock<Result>(key: string, task: Task<Result>): Promise<Result>;
+  /** Runs the task under the lock of the key's stripe, with the options of `Locks.withLock`. */
   withLock<Result>(key: string, options: AcquireOptions | undefined, task: Task<Result>): Promise<Result>;
   /**
    * Runs the task under any stripe: a free one if possible, otherwise the first that becomes free. If the task returns
@@ -51,6 +52,7 @@ export interface Striped {
    * separately. Rejects with `LockConfigError` if there are more than 1,000,000 stripes.
    */
   withAnyStripe<Result>(task: StripeTask<Result>): Promise<Exclude<Result, typeof nextStripe> | undefined>;
+  /** Runs the task under any stripe, with the options of `Locks.withLock`. `waitTimeout` limits the total wait. */
   withAnyStripe<Result>(
     options: AcquireOptions | undefined,
     task: StripeTask<Result>,

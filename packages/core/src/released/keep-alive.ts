@@ -15,6 +15,7 @@ interface LegacyLeaseMethods {
 
 /** Renews a hold until it is given up or lost, and reports at any moment whether the lock is certainly still held. */
 export class KeepAlive extends RenamedKeepAlive {
+  /** Tracks until when the lease is certainly valid. It also keeps the method names of earlier releases. */
   declare protected readonly lease: LeaseValidity & LegacyLeaseMethods;
 
   constructor(claim: Claim, start: HoldStart, options: KeepAliveTerms, listener?: KeepAliveListener) {

@@ -11,21 +11,29 @@ interface InstrumentOptions {
 
 /** The subset of `Meter` from `@opentelemetry/api` 1.9 or later that dlock uses. */
 export interface MeterLike {
+  /** Creates an instrument that counts events. */
   createCounter(name: string, options: InstrumentOptions): { add(value: number, attributes: Attributes): void };
+  /** Creates an instrument that records a distribution, such as that of waiting times. */
   createHistogram(name: string, options: InstrumentOptions): { record(value: number, attributes: Attributes): void };
+  /** Creates an instrument that keeps the last value. `@opentelemetry/api` added it in 1.9. */
   createGauge(name: string, options: InstrumentOptions): { record(value: number, attributes: Attributes): void };
 }
 
 /** The subset of `Tracer` from `@opentelemetry/api` that dlock uses. */
 export interface TracerLike {
+  /** Starts a span at `startTime`, which may be in the past. */
   startSpan(name: string, options: { readonly startTime: number; readonly attributes: Attributes }): SpanLike;
 }
 
 /** The subset of `Span` from `@opentelemetry/api` that dlock uses. */
 export interface SpanLike {
+  /** Returns false if the span is not sampled or has ended. */
   isRecording(): boolean;
+  /** Adds an attribute that was not known when the span started. */
   setAttribute(name: string, value: string): unknown;
+  /** Sets OpenTelemetry's `SpanStatusCode`, in which 2 means an error. */
   setStatus(status: { readonly code: number }): unknown;
+  /** Ends the span at `endTime`, on the same clock as its `startTime`. */
   end(endTime: number): void;
 }
 

@@ -45,6 +45,7 @@ export class DeadlineTimer {
     if (!this.#isBackground) beginCall();
   }
 
+  /** Cancels the pending callback, if there is one. You can `set` the timer again afterwards. */
   clear(): void {
     if (this.#timer === undefined) return;
     clearTimeout(this.#timer);

@@ -11,10 +11,12 @@ export class PlainSignal implements MinimalSignal {
   #reason: unknown;
   #listeners: Set<() => void> | undefined;
 
+  /** True once `abort` has been called. */
   get aborted(): boolean {
     return this.#aborted;
   }
 
+  /** The argument of the first `abort` call, or `undefined` before it. */
   get reason(): unknown {
     return this.#reason;
   }
@@ -24,11 +26,13 @@ export class PlainSignal implements MinimalSignal {
     return this as MinimalSignal as Signal;
   }
 
+  /** Adds a listener that `abort` calls synchronously. A listener that is added after the abort is not called. */
   addEventListener(_: "abort", listener: () => void): void {
     this.#listeners ??= new Set();
     this.#listeners.add(listener);
   }
 
+  /** Removes a listener. It does nothing if the listener was never added. */
   removeEventListener(_: "abort", listener: () => void): void {
     this.#listeners?.delete(listener);
   }

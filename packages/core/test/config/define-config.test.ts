@@ -20,6 +20,7 @@ test("defineConfig accepts the options of each backend, and rejects misspelled n
   defineConfig({ url, strategy: "advisory", password: async () => "token", require: { fencing: "always" } });
   defineConfig({ url: "redis://host", replicas: 1, driver: "node-redis", tls: { ca: "…" } });
   defineConfig({ url: "zookeeper://host", sessionTimeout: 4_000 });
+  defineConfig({ url: "mongodb://host/app", collection: "locks" });
   const ownOptions = { region: "north" };
   defineConfig({ url: "other://host", adapter: "other-adapter", ...ownOptions });
 

@@ -6,7 +6,10 @@ import type { Lock } from "./lock.js";
 import type { Settings } from "./settings.js";
 
 /** The signal that `using` passes to its routine. It aborts when the lock is lost, and `error` then holds the cause. */
-export type RedlockAbortSignal = Signal & { error?: Error };
+export type RedlockAbortSignal = Signal & {
+  /** Why the lock was lost. It is set once the signal has aborted. */
+  error?: Error;
+};
 
 /** The delay before a failed extension is retried, while the lock is still valid. */
 const retryDelayMs = 20;

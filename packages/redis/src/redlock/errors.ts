@@ -4,6 +4,7 @@ import type { ExecutionStats } from "./stats.js";
  * One server refused the operation, because a resource is locked by another client or is no longer locked by this one.
  */
 export class ResourceLockedError extends Error {
+  /** The same name as in redlock 5, for programs that compare it. */
   declare readonly name: "ResourceLockedError";
 
   constructor(message?: string, options?: { cause?: unknown }) {
@@ -16,6 +17,7 @@ export class ResourceLockedError extends Error {
 
 /** The operation did not succeed on a majority of the servers. */
 export class ExecutionError extends Error {
+  /** The same name as in redlock 5, for programs that compare it. */
   declare readonly name: "ExecutionError";
   /** The votes of each attempt. */
   declare readonly attempts: readonly Promise<ExecutionStats>[];
@@ -30,6 +32,7 @@ export class ExecutionError extends Error {
 
 /** The error that the redlock 4 methods, such as `lock` and `unlock`, reject with. */
 export class LockError extends Error {
+  /** The same name as in redlock 4, for programs that compare it. */
   override readonly name = "LockError";
   /** The number of attempts. */
   readonly attempts: number | undefined;

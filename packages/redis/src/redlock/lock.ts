@@ -18,7 +18,9 @@ type Votes = readonly Promise<ExecutionStats>[];
 
 /** A lock on one or more resources, compatible with redlock 4 and 5. */
 export class Lock {
+  /** The instance that acquired the lock. `release` and `extend` call it. */
   readonly redlock: LockOwner & LockCalls;
+  /** The Redis keys that this lock covers. */
   readonly resources: string[];
   /** The random string that identifies this lock on every server. */
   readonly value: string;

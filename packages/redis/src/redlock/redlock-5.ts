@@ -16,8 +16,11 @@ type Routine<Result> = (signal: RedlockAbortSignal) => Promise<Result>;
 
 /** The redlock 5 API. It follows https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/ */
 export abstract class Redlock5 extends Emitter {
+  /** One client for each independent server or cluster. A lock needs a majority of them. */
   readonly clients: Set<AnyClient>;
+  /** The constructor's settings, with defaults for the missing ones. Each call can override them. */
   readonly settings: Settings;
+  /** The source and SHA-1 hash of each Lua script, after any customization. */
   readonly scripts: Scripts;
   readonly #ballots: Ballots;
   /**
@@ -99,6 +102,7 @@ export abstract class Redlock5 extends Emitter {
    * and the call rejects with `ExecutionError`, even if the routine ignored the signal.
    */
   using<Result>(resources: string[], duration: number, routine: Routine<Result>): Promise<Result>;
+  /** Runs the routine under an automatically extended lock, with settings for this call only. */
   using<Result>(
     resources: string[],
     duration: number,

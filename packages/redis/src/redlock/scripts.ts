@@ -10,10 +10,15 @@ type ScriptOverride = string | ((script: string) => string) | undefined;
 
 /** Functions that customize the Lua scripts, under their names in redlock 5 and redlock 4. */
 export interface ScriptSettings {
+  /** Customizes the script that sets the keys. */
   readonly acquireScript?: ScriptOverride;
+  /** Customizes the script that renews the keys. */
   readonly extendScript?: ScriptOverride;
+  /** Customizes the script that deletes the keys. */
   readonly releaseScript?: ScriptOverride;
+  /** The redlock 4 name for `acquireScript`. */
   readonly lockScript?: ScriptOverride;
+  /** The redlock 4 name for `releaseScript`. */
   readonly unlockScript?: ScriptOverride;
 }
 

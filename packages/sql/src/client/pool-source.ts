@@ -6,13 +6,17 @@ import { applicationSource, loadServerDriver, withRetryableFailure, type ServerS
 
 /** The members of a `pg` pool that dlock uses. */
 export interface PgPool {
+  /** The pool's settings, which dlock copies for connections of its own. */
   readonly options: object;
+  /** The number of open connections, from which dlock can tell that the pool is exhausted. */
   readonly totalCount: number;
+  /** Only identifies the type. A provider opens its own connections instead of taking the pool's. */
   connect(): Promise<unknown>;
 }
 
 /** The members of a `mysql2` or `mysql2/promise` pool that dlock uses. */
 export interface Mysql2Pool {
+  /** Only identifies the type. A provider opens its own connections instead of taking the pool's. */
   getConnection(...args: never[]): unknown;
 }
 

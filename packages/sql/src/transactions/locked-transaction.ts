@@ -26,7 +26,9 @@ export interface LockedTransactionOptions extends AcquireOptions {
  * and settle only afterwards, with the outcome.
  */
 export interface TransactionalDatabase<Transaction> {
+  /** Runs `scope` in a new transaction. It commits if `scope` resolves, and rolls back if `scope` rejects. */
   transaction<Result>(scope: (trx: Transaction) => Promise<Result>, config?: object): Promise<Result>;
+  /** True if this object is itself a transaction, which `lockedTransaction` rejects. */
   readonly isTransaction?: boolean | undefined;
 }
 

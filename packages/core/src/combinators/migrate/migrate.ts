@@ -56,7 +56,12 @@ export interface Migration {
    * backends are locked in the order of their names, so processes that migrate forward cannot deadlock with processes
    * that roll back.
    */
-  readonly names: { readonly from: string; readonly to: string };
+  readonly names: {
+    /** The name of the backend that the fleet is leaving. */
+    readonly from: string;
+    /** The name of the backend that the fleet is moving to. */
+    readonly to: string;
+  };
 }
 
 /**

@@ -15,7 +15,13 @@ export interface OnceOptions {
    * period is then the time until that tick, up to 24 days. Pass `null` if there is no next tick; the period is then
    * 30,000.
    */
-  readonly next?: { getTime(): number } | null | undefined;
+  readonly next?:
+    | {
+        /** Returns milliseconds since the Unix epoch, as a `Date` does. */
+        getTime(): number;
+      }
+    | null
+    | undefined;
   /**
    * The interval between ticks. At most one process runs the task per interval, or per 24 days if the interval is
    * longer. A monthly job therefore needs a scheduler that calls it monthly.

@@ -41,7 +41,13 @@ export async function once<Result>(
   key: string,
   options: OnceOptions,
   task: Task<Result>,
-): Promise<{ readonly result: Result } | undefined> {
+): Promise<
+  | {
+      /** The task's return value, which may itself be `undefined`. */
+      readonly result: Result;
+    }
+  | undefined
+> {
   const settings = checkOnce(options, checkKey(key));
   if (typeof task !== "function") throw new LockConfigError("task", task, "a function", key);
   const { ttl, atLeast, maxHold, retryFailed, owner } = settings;

@@ -1,12 +1,14 @@
 import { isPromiseNodeRedis, runOnNodeRedis, withScript } from "../clients.js";
 import type { Script } from "../scripts.js";
 
+/** One argument of `EVAL`: the script, the number of keys, a key or a value. */
 export type EvalArg = string | number;
 
 /**
  * An ioredis or node-redis client, or a stub. It also needs `evalsha`, which `@types/redlock` does not declare either.
  */
 export interface CompatibleRedisClient {
+  /** Runs a script from its source. It is called when `evalsha` reports that the server does not have the script. */
   // oxlint-disable-next-line typescript/no-explicit-any -- A stub may declare any type for its reply.
   eval(args: EvalArg[], callback?: (error: Error | null, reply: any) => void): any;
 }

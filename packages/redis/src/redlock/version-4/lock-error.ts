@@ -1,5 +1,6 @@
 /** A lock could not be acquired, extended or released. */
 export class LockError extends Error {
+  /** The same name as in redlock 4, for programs that compare it. */
   declare readonly name: "LockError";
   /** The number of attempts. An error of `unlock` has none. */
   declare attempts: number;

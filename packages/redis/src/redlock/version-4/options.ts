@@ -11,7 +11,10 @@ export interface Options {
   retryDelay?: number | undefined;
   /** Milliseconds by which that delay varies at random. Default: 100. */
   retryJitter?: number | undefined;
+  /** Customizes the script that sets the keys. */
   lockScript?: ScriptFunction | string | undefined;
+  /** Customizes the script that deletes the keys. */
   unlockScript?: ScriptFunction | string | undefined;
+  /** Customizes the script that renews the keys. */
   extendScript?: ScriptFunction | string | undefined;
 }

@@ -24,6 +24,7 @@ type RetryOptions = Pick<options.Options, "retryCount" | "retryDelay">;
  * ```
  */
 export class Lock {
+  /** The instance that acquired the lock. `unlock` and `extend` call it. */
   redlock: Redlock;
   /** An array if the lock came from `lock`, as in redlock 4.2. The type is that of `@types/redlock`. */
   resource: string;
@@ -31,7 +32,9 @@ export class Lock {
   value: string | null;
   /** The `Date.now()` at which the lock expires, or 0 after `unlock`. */
   expiration: number;
+  /** The number of attempts that it took to acquire the lock. */
   attempts: number;
+  /** `retryCount` minus `attempts`, as in redlock 4. It is negative if the last allowed attempt succeeded. */
   attemptsRemaining?: number | undefined;
 
   constructor(
@@ -75,14 +78,23 @@ export class Redlock extends Emitter {
   static Lock: typeof Lock = Lock;
   static LockError: typeof LockError = LockError;
 
+  /** The fraction of a ttl by which clocks may drift. It is subtracted from each lock's validity. */
   driftFactor: number;
+  /** The number of attempts after the first one, or -1 for no limit. */
   retryCount: number;
+  /** Milliseconds between two attempts. */
   retryDelay: number;
+  /** Milliseconds by which `retryDelay` varies at random. */
   retryJitter: number;
+  /** The Lua source that sets the keys, after the option of the same name has been applied. */
   lockScript: string;
+  /** The Lua source that deletes the keys, after the option of the same name has been applied. */
   unlockScript: string;
+  /** The Lua source that renews the keys, after the option of the same name has been applied. */
   extendScript: string;
+  /** The array of clients that was passed to the constructor. It is not a copy, so clients added later take part. */
   servers: clients.CompatibleRedisClient[];
+  /** The source and SHA-1 hash of each script. */
   scripts: Record<"lockScript" | "unlockScript" | "extendScript", Script>;
 
   /** Takes one client for each independent server or cluster. */
@@ -102,10 +114,12 @@ export class Redlock extends Emitter {
     this.servers = servers as clients.CompatibleRedisClient[];
   }
 
+  /** The `Lock` class, which redlock 4 also exposes on each instance. */
   get Lock(): typeof Lock {
     return Lock;
   }
 
+  /** The `LockError` class, which redlock 4 also exposes on each instance. */
   get LockError(): typeof LockError {
     return LockError;
   }

@@ -3,7 +3,9 @@ import { LockConfigError } from "@dlock/core";
 
 /** A knex instance. The type lists only the members that dlock uses, so it fits knex 0.95 and all later versions. */
 export interface KnexLike {
+  /** knex's dialect object, from which dlock takes the driver and the connection settings. */
   readonly client: unknown;
+  /** True for a transaction. A provider rejects one, because a rollback would undo locks. */
   readonly isTransaction?: boolean | undefined;
 }
 

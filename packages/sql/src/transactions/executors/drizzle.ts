@@ -5,6 +5,7 @@ import { driverErrorOf } from "../../families/transport/error-code.js";
 
 /** The members of a Drizzle database or transaction that dlock uses. */
 export interface DrizzleLike<Sql> {
+  /** Runs a query that the `sql` tag built, and resolves with the driver's response. */
   execute(query: Sql): PromiseLike<unknown>;
   /** Only transactions have this method. */
   rollback?(): never;
@@ -13,6 +14,7 @@ export interface DrizzleLike<Sql> {
 /** The members of the `sql` tag from `drizzle-orm` that dlock uses. */
 export interface DrizzleSql<Sql> {
   (strings: TemplateStringsArray, ...values: unknown[]): Sql;
+  /** Binds a value as one parameter, even if it is an array. */
   param(value: unknown): unknown;
 }
 

@@ -8,10 +8,15 @@ import { outermostOf } from "./knex-outermost.js";
 
 /** The members of a knex transaction that dlock uses. It can come from any installed copy of knex. */
 export interface ApplicationTransaction {
+  /** knex's dialect object, through which dlock sends statements on the transaction's connection. */
   readonly client: unknown;
+  /** Tells a transaction from a knex instance. */
   readonly isTransaction?: boolean | undefined;
+  /** Settles when the transaction commits or rolls back. */
   readonly executionPromise: Promise<unknown>;
+  /** The enclosing transaction, if this one is a savepoint. */
   readonly parentTransaction?: ApplicationTransaction | undefined;
+  /** Returns true after a commit or rollback. */
   isCompleted(): boolean;
 }
 

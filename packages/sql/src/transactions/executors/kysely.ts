@@ -3,8 +3,11 @@ import type { SqlExecutor } from "../../families/contract/sql-executor.js";
 
 /** The members of a Kysely instance or transaction that dlock uses. */
 export interface KyselyLike {
+  /** True for a transaction, which `lockInTransaction` requires. */
   readonly isTransaction: boolean;
+  /** Returns the same database without plugins, which could rename the columns of dlock's results. */
   withoutPlugins(): KyselyLike;
+  /** Runs a compiled query. dlock passes raw SQL with its parameters. */
   executeQuery(
     query: object,
   ): Promise<{ readonly rows: readonly unknown[]; readonly numAffectedRows?: bigint | undefined }>;

@@ -4,7 +4,9 @@ import { inTransactionFlag, mysqlTransactions } from "../../families/mysql/trans
 
 /** The members of a `mysql2/promise` connection or pool that dlock uses. */
 export interface Mysql2Queryable {
+  /** Runs a statement that has no parameters. */
   query(sql: string): Promise<readonly unknown[]>;
+  /** Runs a prepared statement, so that the server binds the values. */
   execute(sql: string, values: never[]): Promise<readonly unknown[]>;
 }
 

@@ -5,6 +5,7 @@ import { isNative } from "../../client/pool-source.js";
 
 /** The members of a `pg` client or pool that dlock uses. */
 export interface PgQueryable {
+  /** Runs a statement with `$1`, `$2` and so on as placeholders. */
   query(
     sql: string,
     values?: unknown[],

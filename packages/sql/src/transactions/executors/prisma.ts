@@ -3,7 +3,9 @@ import type { SqlExecutor } from "../../families/contract/sql-executor.js";
 
 /** The members of a Prisma client or transaction that dlock uses. */
 export interface PrismaLike {
+  /** Runs a statement that returns rows. Despite the name, the values are bound as parameters. */
   $queryRawUnsafe(sql: string, ...values: unknown[]): Promise<unknown>;
+  /** Runs a statement, and resolves with the number of affected rows. */
   $executeRawUnsafe(sql: string, ...values: unknown[]): Promise<number>;
   /** Inside a transaction, this creates a savepoint (Prisma 7 and later). */
   $transaction?(work: () => Promise<void>): Promise<unknown>;

@@ -4,7 +4,9 @@ import { mysqlTransactions } from "../../families/mysql/transaction.js";
 
 /** The members of a TypeORM entity manager that dlock uses. */
 export interface TypeormLike {
+  /** Runs raw SQL with bound values. */
   query(sql: string, values?: unknown[]): Promise<unknown>;
+  /** Tells dlock whether the manager is in a transaction. The manager of a data source has none. */
   readonly queryRunner?: { readonly isTransactionActive: boolean } | undefined;
 }
 

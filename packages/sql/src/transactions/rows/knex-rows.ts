@@ -13,8 +13,11 @@ import { SqlFragment } from "./sql-fragment.js";
  */
 export interface ApplicationKnex {
   (table: string): unknown;
+  /** Builds a piece of SQL with bound values. */
   raw(sql: string, bindings: readonly unknown[]): unknown;
+  /** knex's dialect object, which tells dlock the kind of database. */
   readonly client: unknown;
+  /** True for a transaction, in which a conflicting update is not retried. */
   readonly isTransaction?: boolean | undefined;
 }
 

@@ -12,9 +12,13 @@ export class RowConflictError extends Error {
   static {
     this.prototype.name = "RowConflictError";
   }
+  /** Identifies the error. Unlike `instanceof`, it also works across several copies of the package. */
   readonly code = "ROW_CONFLICT";
+  /** The section of the error reference that explains the cause and the fix. */
   readonly helpUrl: string = helpUrl(this.code);
+  /** The table that the update was for. */
   readonly table: string;
+  /** The column values that identify the row. This is not the key of a lock. */
   readonly key: RowKey;
   /** The number of attempts, all of which had a conflict. */
   readonly attempts: number;
@@ -36,9 +40,13 @@ export class RowMissingError extends Error {
   static {
     this.prototype.name = "RowMissingError";
   }
+  /** Identifies the error. Unlike `instanceof`, it also works across several copies of the package. */
   readonly code = "ROW_MISSING";
+  /** The section of the error reference that explains the cause and the fix. */
   readonly helpUrl: string = helpUrl(this.code);
+  /** The table that the update was for. */
   readonly table: string;
+  /** The column values that matched no row. This is not the key of a lock. */
   readonly key: RowKey;
 
   constructor(table: string, key: RowKey) {
