@@ -25,6 +25,8 @@ function siteLink(target: string): string | undefined {
 /** Makes links between files of the repository work on the site. */
 export function repositoryLinks(md: MarkdownRenderer): void {
   md.core.ruler.push("repository-links", ({ tokens, env }) => {
+    // A title in the front matter is rendered on its own, without a page.
+    if (env.path === undefined) return;
     const page = relative(root, env.path);
     const inline = tokens.flatMap(({ children }) => children ?? []);
     for (const [index, token] of inline.entries()) {
