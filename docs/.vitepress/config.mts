@@ -72,7 +72,7 @@ export default defineConfig({
   },
   themeConfig: {
     search: { provider: "local", options: { miniSearch: { searchOptions: { boostDocument: searchRank } } } },
-    socialLinks: repository === undefined ? [] : [{ icon: "github", link: repository }],
+    ...(repository !== undefined && { socialLinks: [{ icon: "github", link: repository }] }),
     nav: [
       { text: "Getting started", link: "/docs/getting-started" },
       { text: "Manual", link: "/docs/" },

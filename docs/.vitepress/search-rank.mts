@@ -1,11 +1,23 @@
-/** Returns the weight of a place in the search: guides come before the reference, and both before what is for people who work on dlock. Runs in the browser, so it uses nothing from outside. */
-export function searchRank(address: string): number {
+/**
+ * Returns the weight of a section in which the search found `word`. Guides rank above the reference, and both above
+ * the pages for contributors. It runs in the browser, so it cannot use anything from outside its body.
+ */
+export function searchRank(address: string, word: string): number {
+  // Many pages mention these words in passing, and word counts alone do not find the page that explains them.
+  const mainPages = [
+    ["throughput latency", "/docs/performance#"],
+    ["instances", "/docs/jobs#scheduled-jobs"],
+    ["deadlock deadlocks", "/docs/recipes/several-keys#"],
+    ["permissions", "/docs/production#permissions"],
+    ["release", "/docs/locks#releasing"],
+    ["add adding", "/docs/writing-an-adapter#"],
+  ];
+  if (mainPages.some(([words = "", page = ""]) => words.split(" ").includes(word) && address.startsWith(page))) {
+    return 5;
+  }
   // People search for what an error says.
   if (address.startsWith("/docs/errors")) return 1.2;
-  if (address === "/docs/writing-an-adapter#writing-an-adapter") return 1.5;
-  if (/^\/(?:bench|chaos|access|docker|CONTRIBUTING|packages\/testbed|docs\/(?:architecture|design))/.test(address)) {
-    return 0.2;
-  }
-  if (/^\/docs\/(?:api|configuration-reference|faults|performance|glossary)|^\/examples/.test(address)) return 0.3;
+  if (/^\/(?:tools|docker|CONTRIBUTING|packages\/testbed|docs\/(?:architecture|design))/.test(address)) return 0.2;
+  if (/^\/docs\/(?:#|api|configuration-reference|glossary)|^\/examples/.test(address)) return 0.3;
   return address.startsWith("/docs/") ? 1 : 0.6;
 }

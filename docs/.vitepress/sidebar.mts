@@ -45,9 +45,12 @@ const packages = readdirSync(inRepository("packages"))
   .map((name) => `packages/${name}/README.md`)
   .filter((path) => existsSync(inRepository(path)) && !listed.includes(path));
 
-export const sidebar: DefaultTheme.SidebarItem[] = [
-  { items: [item("README.md"), item(manual)] },
-  ...sections,
-  folder(api),
-  { text: "Packages", collapsed: true, items: [...packages, "CHANGELOG.md"].map(item) },
-];
+export const sidebar: DefaultTheme.SidebarMulti = {
+  "/": [
+    { items: ["README.md", manual, api].map(item) },
+    ...sections,
+    { text: "Packages", collapsed: true, items: [...packages, "CHANGELOG.md"].map(item) },
+  ],
+  // Below the manual's pages, the entry points would be off the screen.
+  "/docs/api/": [{ ...item(api), items: pagesIn(api).map(item) }, { items: [item(manual)] }],
+};

@@ -12,7 +12,7 @@ const schemes = ["light", "dark"];
 /** The pages of which one has to come first in a search. */
 const searches = {
   timeout: /^\/docs\/(?:errors#lock_timeout|recipes\/timeout)/,
-  release: /^\/docs\/locks#release/,
+  release: /^\/docs\/locks#releas/,
   express: /^\/docs\/recipes\/web-servers/,
   lambda: /^\/docs\/bundlers#serverless/,
   serverless: /^\/docs\/bundlers#serverless/,
@@ -28,11 +28,11 @@ const searches = {
   redlock: /^\/docs\/migrating-to-dlock/,
   throughput: /^\/docs\/performance/,
   latency: /^\/docs\/performance/,
-  contention: /^\/docs\/locks/,
+  contention: /^\/docs\/(?:performance|locks#reducing-contention)/,
   permissions: /^\/docs\/production#permissions/,
-  "race condition": /^\/(?:overview|docs\/getting-started)/,
-  instances: /^\/(?:overview|docs\/(?:getting-started|jobs|recipes\/cron))/,
-  deadlock: /^\/docs\/(?:locks|recipes\/several-keys)/,
+  "race condition": /^\/docs\/recipes\/stock/,
+  instances: /^\/docs\/jobs/,
+  deadlock: /^\/docs\/recipes\/several-keys/,
 };
 const types = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };
 

@@ -86,11 +86,9 @@ export interface LockEvents {
     readonly error: unknown;
   };
   /**
-   * A call to `once` or `runNow` has finished. `took` is its duration, and `outcome` is one of:
-   *
-   * - `"ran"`: this process ran the task.
-   * - `"skipped"`: the lock was not free.
-   * - `"failed"`: the call rejected with `error`, because the task threw, the backend failed, or the lock was lost.
+   * A call to `once` or `runNow` has finished. `took` is its duration. `outcome` is `"ran"` if this process ran the
+   * task, and `"skipped"` if the lock was not free. It is `"failed"` if the call rejected with `error`, because the
+   * task threw, the backend failed, or the lock was lost.
    */
   tickEnded: Pick<CallInfo, "key" | "owner"> & {
     /** Whether this process ran the task, found the lock taken, or failed. */

@@ -84,10 +84,10 @@ export interface BaseClaim {
    * Moves an exclusive lease between this claim and a ticket in one atomic step. A ticket holds the lock as a claim
    * does, but no process renews it. Only a backend with leases offers this, and only for a claim with `limit: 1`.
    *
-   * - If the source holds the lock, the target holds it from now on, for exactly `ttl`, with a larger fencing token.
-   * - If the target already holds it, as after a lost reply or in an extension, it keeps its token and owner, and its
-   *   lease lasts for at least `ttl` from now.
-   * - Otherwise nothing changes, also if the lock is free or the hold has expired or was revoked.
+   * If the source holds the lock, the target holds it from now on, for exactly `ttl`, with a larger fencing token.
+   * If the target already holds it, as after a lost reply or in an extension, it keeps its token and owner, and its
+   * lease lasts for at least `ttl` from now. Otherwise nothing changes, also if the lock is free or the hold has
+   * expired or was revoked.
    *
    * Resolves with the target's token, or with `undefined` if nothing changed. The rules of `tryAcquire` about
    * `deadline`, errors and `release` apply.
