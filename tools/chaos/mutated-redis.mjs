@@ -14,7 +14,7 @@ export const redisParts = [
   part(["acquisition"], {
     "lock/attempts": all,
     "lock/waiters": all,
-    "released/rights.slow": all,
+    "released/permissions.slow": all,
     "lock/hand-over": "never asked",
     "lock/tokens": all,
   }),
@@ -26,29 +26,29 @@ export const redisParts = [
     "lock/inspection": "by their token",
   }),
   part(["lease", "renewals"], { "lock/renewals": "^(?!who waits)", "lock/notices": "by a renewal" }),
-  part(["queue-place"], { "lock/waiters": all, "lock/attempts": "leaves its place|subscribes anew" }),
+  part(["queue-entry"], { "lock/waiters": all, "lock/attempts": "leaves its place|subscribes anew" }),
   part(["deployment"], {
     "lock/waiters": all,
-    "released/rights.slow": all,
+    "released/permissions.slow": all,
     "lock/notices": all,
     "lock/attempts": "free lock|taken back|for good|mistaken",
     "redisson/layout": "a hash with one field",
   }),
   part(["lease-provider", "lock-names", "lock-status"], {
     "lock/inspection": all,
-    "released/rights.slow": "sees its readers",
+    "released/permissions.slow": "sees its readers",
   }),
   part(["retry-delay"], { "lock/retry-delay": all }),
   part(["script-error"], {
     "lock/attempts": "another type|three times|no answer",
-    "released/rights.slow": "not about the keys",
+    "released/permissions.slow": "not about the keys",
     "lock/renewals": "refuses to renew|trouble that passes",
     "redisson/layout": "a counter that is no number",
     "lock/poison.slow": '^"inf" grants|^a list grants|^alone, never, is|of another type',
   }),
   part(["open-provider", "redis-provider"], {
     "servers/options": "unknown ones|which library|what is no client|is never used|key prefix|prefix as the namespace",
-    "laws/laws": "guarantees and offers",
+    "conformance/standalone": "guarantees and offers",
     "redisson/layout": "a hash with one field",
   }),
 ];

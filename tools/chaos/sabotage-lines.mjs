@@ -1,6 +1,6 @@
 /**
- * The lines on which safety rests, each with what has to notice that it is missing: a cell of the short version (`backend`, `nemesis`), or a
- * `test`, of which those run whose names match the `title`.
+ * The lines on which safety rests. Each entry names what has to notice that its line is missing: a cell of the short
+ * fault run (`backend`, `nemesis`), or the tests in the file `test` whose names match the pattern `title`.
  */
 export const lines = [
   {
@@ -22,11 +22,11 @@ export const lines = [
     file: "packages/core/src/claims/lease-validity.ts",
     edits: [
       [
-        "this.#end = Math.max(this.#end, this.#open.get(restart) ?? this.#end);",
+        "this.#end = Math.max(this.#end, this.#inFlight.get(restart) ?? this.#end);",
         "this.#end = leaseEnd(new Instant().at, restart.ttl);",
       ],
     ],
-    // The short cell `late-then-frozen` meets it only in some runs.
+    // The short cell `late-then-frozen` reaches it only in some runs.
     test: "packages/core/test/claims/lease-validity.test.ts",
     title: "proves the hold from the time at which that one was sent",
   },
@@ -35,8 +35,8 @@ export const lines = [
     file: "packages/zookeeper/src/lock/queue-entry.ts",
     edits: [
       [
-        "const { before, behind, blocker } = standing;",
-        "const { before, behind } = standing; const blocker = this.waited ? undefined : standing.blocker; this.waited = blocker !== undefined;",
+        "const { before, behind, blocker } = position;",
+        "const { before, behind } = position; const blocker = this.waited ? undefined : position.blocker; this.waited = blocker !== undefined;",
       ],
     ],
     backend: "zookeeper",
@@ -60,44 +60,44 @@ export const lines = [
   {
     name: "order of czxids",
     file: "packages/zookeeper/src/lock/acquisition.ts",
-    edits: [["czxid: location.czxid, clock", "czxid: 0n * location.czxid, clock"]],
+    edits: [["czxid: location.czxid, leaderTime", "czxid: 0n * location.czxid, leaderTime"]],
     backend: "zookeeper",
     nemesis: "none",
   },
   {
     name: "heartbeat through the leader",
     file: "packages/zookeeper/src/client/session.ts",
-    // What a read says, which any server answers by itself.
+    // Replaces the check with a read, which any server answers without the leader.
     edits: [
-      ["if (operation.throughLeader)", "if (true)"],
+      ["if (operation.isThroughLeader)", "if (true)"],
       [
         "new NodeChecks((paths) =>",
         "new NodeChecks(async (paths) => Promise.all(paths.map(async (path) => (await this.exists(path)) ? 0 : -101)), (paths) =>",
       ],
     ],
-    // The short cell `follower-cut-off` meets it only in some runs.
+    // The short cell `follower-cut-off` reaches it only in some runs.
     test: "packages/zookeeper/test/provider/ensemble.slow.test.ts",
     title: "a holder whose follower is cut off from the leader is told before",
   },
   {
     name: "a quorum behind the server that greets",
     file: "packages/zookeeper/src/client/connection/connection.ts",
-    edits: [['if (id !== 0n) await this.#calls.send(check(["/"]));\n', "if (id !== 0n) this.#stepped(since);\n"]],
-    // The short cell `two-leaders` meets it only in some runs.
+    edits: [['await this.#calls.send(check(["/"]));', ""]],
+    // The short cell `two-leaders` reaches it only in some runs.
     test: "packages/zookeeper/test/session/session-ensemble.slow.test.ts",
     title: "the greeting of a leader without a quorum proves nothing",
   },
   {
     name: "tokens after a restore from a backup",
     file: "packages/zookeeper/src/lock/namespace/token-offset.ts",
-    edits: [["return start !== undefined && this.#caughtUp.has(start);", "return start !== undefined || true;"]],
+    edits: [[" && this.#caughtUp.has(incarnation)", " || true"]],
     test: "packages/zookeeper/test/provider/restored.slow.test.ts",
     title: "after a restore tokens go on growing",
   },
   {
     name: "refusal to select a database",
     file: "packages/redis/src/client/driver/select-database.ts",
-    edits: [["    throw refusalOf(database, error, hasOne);", ""]],
+    edits: [["throw selectError(database, error, hasSingleDatabase);", ""]],
     backend: "redis",
     nemesis: "select-denied",
   },
@@ -111,13 +111,13 @@ export const lines = [
   {
     name: "no table by the name of a role",
     file: "packages/sql/src/families/postgres/search-path.ts",
-    // With a second look that finds the table of another role, which would refuse to go on.
+    // The second edit removes the check that would find another role's table and throw.
     edits: [
       [
         "path.filter((name) => name !== userEntry &&",
         "path.map((name) => (name === userEntry ? roles[0] : name)).filter((name) =>",
       ],
-      ["if (having.length > 0)", "if (false)"],
+      ["if (schemasWithTable.length > 0)", "if (false)"],
     ],
     backend: "postgres-roles",
     nemesis: "none",
@@ -126,18 +126,18 @@ export const lines = [
     name: "no local time",
     file: "packages/sql/src/families/mysql/session.ts",
     edits: [['export const utc = "+00:00";', 'export const utc = "SYSTEM";']],
-    // The short cell `summer-time-ends,summer-time-begins` meets it only in some runs.
+    // The short cell `summer-time-ends,summer-time-begins` reaches it only in some runs.
     test: "packages/sql/test/version/changed-clock.slow.test.ts",
     title: "'mariadb' in a zone with summer time",
   },
   {
     name: "what a late answer proves",
     file: "packages/core/src/claims/keep-alive.ts",
-    edits: [["else if (!this.ended) this.#confirm", "else if (!this.ended && !renewal.overdue) this.#confirm"]],
+    edits: [["if (!this.ended) this.#confirm", "if (!this.ended && !renewal.isOverdue) this.#confirm"]],
     backend: "redis",
     nemesis: "answers-slow",
   },
-  // From here on: what no fault meets, for no worker does what it is about.
+  // No cell reaches the remaining lines, because the workers of the fault run do not use these features.
   {
     name: "nothing is sent before a connection is verified",
     file: "packages/redis/src/client/command-connections.ts",
@@ -187,7 +187,7 @@ export const lines = [
   {
     name: "forced release of what was seen, in ZooKeeper",
     file: "packages/zookeeper/src/lock/queue/queue-inspector.ts",
-    // A second look, at whoever holds once the first holder has gone.
+    // Reads the queue again, and so also removes the successor of the first holder.
     edits: [
       [
         "return (await Promise.all(removed)).includes(true);",
@@ -207,7 +207,7 @@ export const lines = [
   {
     name: "a late renewal shortens nothing",
     file: "packages/redis/src/lock/scripts/renew.ts",
-    edits: [["if shortens or left < ttl or left > ${longestHold} then", "if true then"]],
+    edits: [["if shortens or left < ttl or left > ${maxLeaseMs} then", "if true then"]],
     test: "packages/redis/test/connection/resend.test.ts",
     title: "a repeat of a try or a renewal that comes late",
   },
@@ -237,14 +237,16 @@ export const lines = [
   {
     name: "no prefix in an entry",
     file: "packages/core/src/config/check-config.ts",
-    edits: [["refuseLocksOptions((field) => childPath(path, field), placedFields(url, Object.keys(options)));", ""]],
+    edits: [
+      ["rejectLocksOptions((field) => childPath(path, field), withoutRedisPrefix(url, Object.keys(options)));", ""],
+    ],
     test: "packages/core/test/contract/misplaced-option.test.ts",
     title: "is refused",
   },
   {
     name: "no prefix in a URL",
     file: "packages/core/src/config/check-config.ts",
-    edits: [["refuseLocksOptions(() => path, placedFields(url, [...new URLSearchParams(query).keys()]));", ""]],
+    edits: [["rejectLocksOptions(() => path, withoutRedisPrefix(url, [...new URLSearchParams(query).keys()]));", ""]],
     test: "packages/core/test/contract/misplaced-option.test.ts",
     title: "is refused",
   },
@@ -264,7 +266,7 @@ export const lines = [
   },
   {
     name: "no once where a hold ends with its process",
-    file: "packages/core/src/holds/hold-registry.ts",
+    file: "packages/core/src/holds/claim-factory.ts",
     edits: [["if (alive !== undefined && !isLease(claim))", "if (false)"]],
     test: "packages/core/test/released/once-in-process.test.ts",
     title: "where a hold ends with its process",
@@ -272,14 +274,14 @@ export const lines = [
   {
     name: "a shorter request bounds what answers prove",
     file: "packages/core/src/claims/lease-validity.ts",
-    edits: [["this.#open.set(other, Math.min(end, latest));", ";"]],
+    edits: [["this.#inFlight.set(request, Math.min(end, maxEnd));", ";"]],
     test: "packages/core/test/claims/lease-validity.test.ts",
     title: "when a shorter ttl was asked for",
   },
   {
     name: "a shorter request bounds what was proven",
     file: "packages/core/src/claims/lease-validity.ts",
-    edits: [["this.#end = Math.min(this.#end, latest);", ""]],
+    edits: [["this.#end = Math.min(this.#end, maxEnd);", ""]],
     test: "packages/core/test/claims/lease-validity.test.ts",
     title: "when a shorter ttl was asked for",
   },
@@ -293,7 +295,7 @@ export const lines = [
   {
     name: "a majority has given the proposed token",
     file: "packages/core/src/combinators/quorum/proposal.ts",
-    edits: [["given !== token && !this.#released", "given === undefined && !this.#released"]],
+    edits: [["grantedToken !== token && !this.#isReleased", "grantedToken === undefined && !this.#isReleased"]],
     test: "packages/core/test/combinators/proposal.test.ts",
     title: "raises the others to the largest token",
   },
@@ -307,7 +309,7 @@ export const lines = [
   {
     name: "one at a time creates tables",
     file: "packages/sql/src/families/postgres/table-creation.ts",
-    edits: [['SELECT pg_catalog.pg_advisory_xact_lock(${advisoryNumber("create", table)})', "SELECT 1"]],
+    edits: [['SELECT pg_catalog.pg_advisory_xact_lock(${advisoryLockId("create", table)})', "SELECT 1"]],
     test: "packages/sql/test/postgres/schema-resolution.slow.test.ts",
     title: "many who come first",
   },
@@ -321,70 +323,70 @@ export const lines = [
   {
     name: "no node that a restore brings back",
     file: "packages/zookeeper/src/lock/orphaned-nodes.ts",
-    edits: [["ghosts.map((path) => session.delete(path, -1))", "[]"]],
+    edits: [["orphans.map((path) => session.delete(path, -1))", "[]"]],
     test: "packages/zookeeper/test/provider/restored.slow.test.ts",
     title: "a lock that was released long ago is free",
   },
   {
     name: "quorum: no member joins with a larger token",
     file: "packages/core/src/combinators/quorum/member-slot.ts",
-    edits: [["given <= token && ", ""]],
+    edits: [["grantedToken <= token && ", ""]],
     test: "packages/core/test/combinators/proposal.test.ts",
     title: "undoes one with a larger token",
   },
   {
     name: "quorum: a member that joins is raised",
     file: "packages/core/src/combinators/quorum/member-slot.ts",
-    edits: [["given <= token && (await claim.raise(token))", "given <= token"]],
+    edits: [["grantedToken <= token && (await claim.raise(token))", "grantedToken <= token"]],
     test: "packages/core/test/combinators/proposal.test.ts",
     title: "raises a member that joins with a smaller token",
   },
   {
     name: "quorum: a majority confirms a release",
     file: "packages/core/src/combinators/quorum/proposal.ts",
-    edits: [["++freed === this.#needed", "++freed === 1"]],
+    edits: [["freed === this.#needed", "freed === 1"]],
     test: "packages/core/test/combinators/proposal.test.ts",
     title: "does not say that a lock is released which a majority still has",
   },
   {
     name: "quorum: no proposed hold that is nearly over",
     file: "packages/core/src/combinators/quorum/quorum-claim.ts",
-    edits: [[" && lastsLongEnough(askedAt, this.request.ttl)", ""]],
+    edits: [[" && lastsLongEnough(sentAt, this.request.ttl)", ""]],
     test: "packages/core/test/combinators/proposal.test.ts",
     title: "counts a hold that would end soon as refused",
   },
   {
     name: "forceRelease: certain only with proof",
     file: "packages/core/src/client/force-release.ts",
-    edits: [["certain: await allKnow(holds)", "certain: true"]],
+    edits: [["certain: await allHoldersAware(holds)", "certain: true"]],
     test: "packages/core/test/client/force-release.test.ts",
     title: "a hold that something else ends during the wait",
   },
   {
     name: "forceRelease: a revoked hold keeps others out while its section ends",
     file: "packages/core/src/holds/hold.ts",
-    edits: [["reason.revoked && this.shares > 0", "false"]],
+    edits: [["reason.revoked && this.handleCount > 0", "false"]],
     test: "packages/core/test/client/force-release.test.ts",
     title: "a holder that hangs keeps others out",
   },
   {
     name: "forceRelease: the same token while the offset grows",
     file: "packages/zookeeper/src/lock/queue/queue-inspector.ts",
-    edits: [["if (keepTokens) this.#keptTokens.keep(id, fencingToken);", ""]],
+    edits: [["if (keepTokens) this.#tokenCache.set(id, fencingToken);", ""]],
     test: "packages/zookeeper/test/queue/forced-release.test.ts",
     title: "waits for the holder that it has found",
   },
   {
     name: "queue: no mark on the lease of a transaction",
     file: "packages/sql/src/families/contract/statements/queue.ts",
-    edits: [[" AND owner NOT LIKE '%${inTransaction}'", ""]],
+    edits: [[" AND owner NOT LIKE '%${transactionOwnerSuffix}'", ""]],
     test: "packages/sql/test/version/order.test.ts",
     title: "'postgres'.* waiters leave the lease of a transaction as it is",
   },
   {
     name: "queue: the end of a place deletes no holder",
     file: "packages/sql/src/families/contract/statements/queue.ts",
-    edits: [["AND claim IN (:claims) AND ${group} = '${place}'`", "AND claim IN (:claims)`"]],
+    edits: [["AND claim IN (:claims) AND ${group} = '${queueGroup}'`", "AND claim IN (:claims)`"]],
     test: "packages/sql/test/version/order.test.ts",
     title: "a waiter can downgrade at once",
   },
@@ -405,8 +407,41 @@ export const lines = [
   {
     name: "transaction: the lease lives until it is pinned",
     file: "packages/sql/src/transactions/lease-pinning.ts",
-    edits: [["this.#keptAlive(pinning, deadline)", "pinning"]],
+    edits: [["this.#renewWhilePinning(pinning, deadline)", "pinning"]],
     test: "packages/sql/test/transaction/transactions.slow.test.ts",
     title: "a transaction that is busy for longer than its lease lasts",
+  },
+  {
+    name: "tickets: resuming needs the ticket",
+    file: "packages/core/src/holds/ticket-transfer.ts",
+    edits: [
+      [
+        "claim.transfer?.({ fromTicket: ticketId, owner, ttl }, deadline);",
+        "(await claim.transfer?.({ fromTicket: ticketId, owner, ttl }, deadline)) ?? claim.tryAcquire(deadline);",
+      ],
+    ],
+    test: "packages/core/test/recipes/tickets.test.ts",
+    title: "a lock that was released by force gives no ticket",
+  },
+  {
+    name: "tickets: resuming consumes the ticket, in memory",
+    file: "packages/core/src/memory/memory-store.ts",
+    edits: [["holds.delete(sourceId);", ""]],
+    test: "packages/core/test/recipes/tickets.test.ts",
+    title: "each resumed by two competing clients",
+  },
+  {
+    name: "tickets: only an unused ticket is resumed, in Redis",
+    file: "packages/redis/src/lock/scripts/transfer.ts",
+    edits: [["if not isHeldBy(ARGV[3]) then", "if not holder then"]],
+    test: "packages/redis/test/conformance/standalone.test.ts",
+    title: "of several processes that resume one ticket",
+  },
+  {
+    name: "permits: a failed call returns all that it has collected",
+    file: "packages/core/src/recipes/permits.ts",
+    edits: [["await awaitConfirmation(releaseAll(collected));", ""]],
+    test: "packages/core/test/recipes/permits.test.ts",
+    title: "a caller that gets only a part returns it",
   },
 ];

@@ -16,8 +16,8 @@ const { values } = parseArgs({
     simulation: { type: "boolean", default: false },
   },
 });
-// The simulated clients get a provider, and read no configuration.
-const isSimulated = ({ file }) => file.startsWith("packages/core/") && !file.startsWith("packages/core/src/config/");
+// Simulated clients get a simulated provider, so they use neither configuration files nor the memory backend.
+const isSimulated = ({ file }) => /^packages\/core\/src\/(?!config\/|memory\/)/.test(file);
 const candidates = values.simulation ? lines.filter(isSimulated) : lines;
 const chosen = candidates.filter(({ name }) => new RegExp(values.only).test(name));
 if (chosen.length === 0) throw new Error(`--only: no line has ${values.only} in its name`);
