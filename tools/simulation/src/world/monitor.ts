@@ -38,8 +38,8 @@ export class Monitor {
   readonly #sections = new Set<Section>();
   /** The largest tokens that clients have seen for each key: of any lock, and of an exclusive one. */
   readonly #tokens = new Map<string, { any: FencingToken; exclusive: FencingToken }>();
-  /** The owners whose hold was evicted or forgotten. The manual says that they learn of it at their next renewal. */
-  readonly #exemptOwners = new Set<string>();
+  /** The holds that were evicted or forgotten, and whose owners need not know that yet. */
+  readonly #exemptHolds = new Set<Hold>();
   readonly #releaseListeners = new Map<string, () => void>();
   /** Whether the scenario causes such losses. It then has to give each call an owner of its own. */
   #allowsForcedLosses = false;
@@ -54,7 +54,7 @@ export class Monitor {
     return this.#sectionCount;
   }
 
-  /** Exempts the owners whose hold is evicted or forgotten from now on. */
+  /** From now on, the owner of a hold that is evicted or forgotten may learn of it late, as the manual says. */
   allowForcedLosses(): void {
     this.#allowsForcedLosses = true;
   }
@@ -87,14 +87,11 @@ export class Monitor {
     };
   }
 
-  holdChanged({ claimant: { request } }: Hold, change: Change): void {
-    if (this.#allowsForcedLosses && (change === "evicted" || change === "forgotten")) {
-      this.#exemptOwners.add(request.owner);
-    }
-    if (change === "released") this.#releaseListeners.get(request.owner)?.();
-    for (const section of this.#sections) {
-      if (section.lock.key === request.key && this.#reliesOnLock(section)) this.#checkBacking(section);
-    }
+  holdChanged(server: Machine, hold: Hold, change: Change): void {
+    const { key, owner } = hold.claimant.request;
+    if (this.#allowsForcedLosses && (change === "evicted" || change === "forgotten")) this.#exempt(server, hold);
+    if (change === "released") this.#releaseListeners.get(owner)?.();
+    this.#checkSectionsOf(key);
   }
 
   /** No timer has run yet, so the signal may be late. But `throwIfLost` has to be exact. */
@@ -106,8 +103,28 @@ export class Monitor {
     }
   }
 
+  /**
+   * The owner's next renewal may get lost, but it has to know by the time its lease would have expired. A session has
+   * no such bound, because heartbeats keep it certain without a renewal.
+   */
+  #exempt(server: Machine, hold: Hold): void {
+    this.#exemptHolds.add(hold);
+    if (hold.expiresAt === undefined) return;
+    server.after(Math.max(0, hold.expiresAt - server.now), () => {
+      this.#exemptHolds.delete(hold);
+      this.#checkSectionsOf(hold.claimant.request.key);
+    });
+  }
+
   #reliesOnLock({ holder: { machine }, lock, owner }: Section): boolean {
-    return !lock.signal.aborted && !machine.hasCrashed && !machine.isPaused && !this.#exemptOwners.has(owner);
+    const isExempt = [...this.#exemptHolds].some(({ claimant }) => claimant.request.owner === owner);
+    return !lock.signal.aborted && !machine.hasCrashed && !machine.isPaused && !isExempt;
+  }
+
+  #checkSectionsOf(key: string): void {
+    for (const section of this.#sections) {
+      if (section.lock.key === key && this.#reliesOnLock(section)) this.#checkBacking(section);
+    }
   }
 
   #checkBacking(section: Section): void {

@@ -82,7 +82,7 @@ export class Simulation {
 
   startServer(options: ServerOptions): Server {
     const machine = this.#machine(`server${this.servers.length + 1}`);
-    const onChange = this.monitor.holdChanged.bind(this.monitor);
+    const onChange = this.monitor.holdChanged.bind(this.monitor, machine);
     const server = new Server(machine, options, { random: this.#fork(), trace: this.trace, onChange });
     this.servers.push(server);
     return server;
