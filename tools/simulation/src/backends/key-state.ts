@@ -1,4 +1,4 @@
-import type { FencingToken, LockMode } from "@dlock/core";
+import type { FencingToken, LockMode, Signal } from "@dlock/core";
 import type { ClaimRequest } from "@dlock/core/adapter";
 import type { Machine, Timer } from "../time/scheduler.js";
 
@@ -10,6 +10,8 @@ export interface Claimant {
   readonly label: string;
   /** The identity of its session, on a server with sessions. */
   readonly session: object | undefined;
+  /** Aborts when core calls the claim's `release`. Only the checks read this: a server cannot know it. */
+  readonly released: Signal;
   /** Sends a notification that the lock may be free. */
   notify(): void;
 }

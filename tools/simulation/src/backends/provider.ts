@@ -58,7 +58,7 @@ class SimulatedClaim implements LeaseClaim {
     this.#link = link;
     this.#session = session;
     const notify = (): void => link.notify(() => this.#wakeUp.now());
-    this.#claimant = { request, client: link.client, label, session, notify };
+    this.#claimant = { request, client: link.client, label, session, released: this.#steps.released, notify };
     if (session === undefined) this.transfer = (transfer, deadline) => this.#transfer(transfer, deadline);
     if (!link.server.options.hasQueue) return;
     this.waitTurn = (signal) => {

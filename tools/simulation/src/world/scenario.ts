@@ -28,7 +28,10 @@ export async function checkedRelease(
   soleOwner?: string,
 ): Promise<void> {
   const { key } = lock;
-  const holds = soleOwner === undefined ? [] : client.servers.flatMap((server) => holdsOfOwner(server, key, soleOwner));
+  const owned = soleOwner === undefined ? [] : client.servers.flatMap((server) => holdsOfOwner(server, key, soleOwner));
+  // An earlier attempt of the same call may have a hold too, whose release is still on its way. That hold is no part of
+  // this lock, and `checkNothingIsLeft` covers it.
+  const holds = owned.filter(({ claimant }) => !claimant.released.aborted);
   if (!(await lock.release())) return;
   lock.signal.addEventListener("abort", () => simulation.fail("release", `${client.name} loses a released lock`, key));
   const freed = client.servers.filter((server) => !server.holdsOf(key).some((hold) => holds.includes(hold)));
