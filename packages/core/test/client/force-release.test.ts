@@ -1,10 +1,9 @@
 import { createLocks, type LockProvider } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { sleep } from "../support.js";
+import { expect, test, vi } from "vitest";
+import { sleep, useOwnTime } from "../support.js";
 
-beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance", "Date"] }));
-afterEach(() => void vi.useRealTimers());
+useOwnTime();
 
 /** A holder, and an operator whose provider has only these of the optional methods. */
 async function held(...methods: readonly (keyof LockProvider)[]) {
