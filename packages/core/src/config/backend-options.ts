@@ -42,12 +42,12 @@ export interface BackendOptions {
   readonly tls?: object | undefined;
   /**
    * The password of the user in the URL. In code also a function, which dlock calls before each connect. For `redis:`,
-   * `redis+quorum:`, `zookeeper:`, `postgres:`, `mysql:` URLs.
+   * `redis+quorum:`, `zookeeper:`, `mongodb:`, `postgres:`, `mysql:` URLs.
    */
   readonly password?: Secret | undefined;
   /**
    * The path of a file with the password, which dlock reads before each connect. For `redis:`, `redis+quorum:`,
-   * `zookeeper:`, `postgres:`, `mysql:` URLs.
+   * `zookeeper:`, `mongodb:`, `postgres:`, `mysql:` URLs.
    */
   readonly passwordFile?: string | undefined;
   /**
@@ -89,6 +89,10 @@ export interface BackendOptions {
    */
   readonly sasl?: "digest-md5" | undefined;
   /**
+   * The collection that stores the locks, in the database of the URL. Default: `"dlock"`. For `mongodb:` URLs.
+   */
+  readonly collection?: string | undefined;
+  /**
    * What keeps the lock: a row with a lease, a locked row, or an advisory lock. All processes need the same. Default:
    * `"version"`. For `postgres:`, `mysql:` URLs.
    *
@@ -115,8 +119,13 @@ export interface BackendOptions {
    */
   readonly connections?: number | undefined;
   /**
-   * With the strategy version: a release notifies the waiters, which otherwise ask every 100 ms. Default: `false`. For
-   * `postgres:` URLs.
+   * With the strategy advisory: numeric makes the key the id of the lock, to share it with plain SQL. The key "42" is
+   * pg_advisory_lock(42), and "7,42" is pg_advisory_lock(7, 42). Default: `"hashed"`. For `postgres:` URLs.
+   */
+  readonly keys?: "hashed" | "numeric" | undefined;
+  /**
+   * With the strategy version: a release wakes waiters through NOTIFY, so they poll only every 2 seconds as a
+   * fallback. Default: `false`. For `postgres:` URLs.
    */
   readonly notify?: boolean | undefined;
   /**

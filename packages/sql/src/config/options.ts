@@ -26,8 +26,25 @@ export interface SqlOptions {
    */
   readonly connections?: number | undefined;
   /**
-   * Wakes waiters with NOTIFY when a lock is released, so they do not have to poll every 100 ms. Requires PostgreSQL
-   * and the `version` strategy. Default: false.
+   * How a key becomes the ID of an advisory lock. With `numeric`, the key is the ID itself, so dlock shares its locks
+   * with code that calls `pg_advisory_lock` directly, and rejects keys that are not numbers. Requires PostgreSQL and
+   * the `advisory` strategy. Default: `hashed`.
+   *
+   * @example
+   * ```ts
+   * import { createLocks } from "@dlock/core";
+   * import { sqlProvider } from "@dlock/sql";
+   *
+   * const url = "postgres://app@localhost/shop";
+   * const numbered = await createLocks(sqlProvider({ url }, { strategy: "advisory", keys: "numeric" }));
+   * await numbered.withLock("42", async () => {}); // pg_advisory_lock(42)
+   * await numbered.withLock("7,42", async () => {}); // pg_advisory_lock(7, 42)
+   * ```
+   */
+  readonly keys?: "hashed" | "numeric" | undefined;
+  /**
+   * Wakes waiters with NOTIFY when a lock is released, so they poll only every 2 seconds as a fallback. Requires
+   * PostgreSQL and the `version` strategy. Default: false.
    */
   readonly notify?: boolean | undefined;
   /**
@@ -50,6 +67,7 @@ export interface Settings {
   /** Validated later, because the naming rules depend on the database. */
   readonly schema: string | undefined;
   readonly connections: number | undefined;
+  readonly keys: NonNullable<SqlOptions["keys"]>;
   readonly notify: boolean;
   readonly queue: boolean;
   readonly emit: ProviderContext["emit"];
@@ -58,7 +76,15 @@ export interface Settings {
 /** The default name of the lease table. */
 export const defaultTable = "dlock_leases";
 /** The options that can also be set in a URL's query string. */
-export const urlOptionNames: readonly string[] = ["strategy", "table", "schema", "connections", "notify", "queue"];
+export const urlOptionNames: readonly string[] = [
+  "strategy",
+  "table",
+  "schema",
+  "connections",
+  "notify",
+  "queue",
+  "keys",
+];
 
 const emitProcessWarning: ProviderContext["emit"] = (notice) =>
   warnProcess({ ...notice, helpUrl: helpUrl(notice.code) });
@@ -85,7 +111,17 @@ export function resolveSettings(options: SqlOptions): Settings {
     throw new LockConfigError("queue", queue, `true with strategy "${strategy}", whose waiters queue in the database`);
   }
   if (typeof emit !== "function") throw new LockConfigError("emit", emit, "a function");
-  return { strategy, table: checkTable(table), schema, connections, notify, queue, emit };
+  const keys = checkKeysOption(options.keys, strategy);
+  return { strategy, table: checkTable(table), schema, connections, keys, notify, queue, emit };
+}
+
+/** Validates the `keys` option and applies its default. */
+export function checkKeysOption(keys: SqlOptions["keys"], strategy: Strategy): Settings["keys"] {
+  if (keys === undefined) return "hashed";
+  checkOneOf("keys", keys, ["hashed", "numeric"]);
+  if (strategy === "advisory") return keys;
+  const accepted = `no value with strategy "${strategy}": the option needs PostgreSQL and strategy "advisory"`;
+  throw new LockConfigError("keys", keys, accepted);
 }
 
 /** Validates the options for SQLite and applies defaults. Throws `LockConfigError` for options that need a server. */

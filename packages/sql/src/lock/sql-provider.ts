@@ -29,6 +29,7 @@ import { fileSource, type FileSource, knexFileSource } from "../families/sqlite/
 import { openFile } from "./version/file-strategy.js";
 import { diagnoseServer } from "./diagnose-server.js";
 import { openAdvisory, openForUpdate } from "./connection-locks/connection-provider.js";
+import { openNumeric } from "./connection-locks/numeric-provider.js";
 import { openVersion } from "./version/version-strategy.js";
 import { checkTlsOption } from "../config/tls-option.js";
 import { parseUrl } from "../config/url.js";
@@ -135,11 +136,15 @@ export function sqliteProvider(field: string, file: SqliteFile, options: SqlOpti
 /** Creates the provider for a server. */
 export function openServer(source: ServerSource, options: SqlOptions): SqlProvider {
   const settings = resolveSettings(options);
+  if (options.keys !== undefined && source.family.name !== "postgres") {
+    throw new LockConfigError("keys", options.keys, "no value: only PostgreSQL identifies advisory locks by number");
+  }
   const location = new TableLocation(source, settings);
   const connector = new Connector(source, settings.emit, settings.strategy);
   const parts = { ...settings, connector, location };
   const diagnose = () => keepProcessAlive(diagnoseServer(parts));
-  const provider = Object.assign(strategies[settings.strategy](parts), { diagnose });
+  const open = settings.keys === "numeric" ? openNumeric : strategies[settings.strategy];
+  const provider = Object.assign(open(parts), { diagnose });
   serverProviders.set(provider, { provider, settings, source, location });
   return provider;
 }

@@ -1,6 +1,7 @@
 import { LockConfigError } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
 import type { InTransactionLock } from "../families/contract/transaction-family.js";
+import { numericLockId } from "../lock/connection-locks/numeric-key.js";
 import { isReaderGroup } from "../lock/leases/holder-group.js";
 import { corruptRow } from "../families/tables/corrupt-row.js";
 import { createBackoff, type TransactionWait, retryUntilAcquired } from "./lock-attempts.js";
@@ -90,9 +91,10 @@ export async function lockDirectly(
  */
 export async function lockAdvisory(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
   const { inTransactionLocks: own } = trx.family;
-  const id = trx.server?.advisoryLocks.idOf(wait.table, wait.key);
+  const { keys, table, key } = wait;
+  const id = keys === "numeric" ? numericLockId(table, key) : trx.server?.advisoryLocks.idOf(table, key);
   if (own !== undefined && id !== undefined) return lockDirectly(trx, wait, async () => own.advisory(id));
   const accepted =
     "another strategy: MySQL and MariaDB release a GET_LOCK lock when the connection ends, not when the transaction ends";
-  throw new LockConfigError("strategy", "advisory", accepted, wait.key);
+  throw new LockConfigError("strategy", "advisory", accepted, key);
 }

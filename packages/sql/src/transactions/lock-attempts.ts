@@ -8,12 +8,14 @@ import {
   onAbort,
   withDeadline,
 } from "@dlock/core/adapter";
+import type { Settings } from "../config/options.js";
 
 /** The lock that a transaction requests, and how long it waits for it. */
 export interface TransactionWait {
   readonly key: string;
   readonly table: string;
   readonly schema: string | undefined;
+  readonly keys: Settings["keys"];
   /** In milliseconds. 0 means a single attempt. */
   readonly waitTimeout: number;
   /** When the wait times out. It is infinite for a single attempt, which only the attempt timeout limits. */

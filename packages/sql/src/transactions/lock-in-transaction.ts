@@ -1,6 +1,6 @@
 import { LockBackendError, type LockStatus, type Signal } from "@dlock/core";
 import { checkDuration, checkFields, checkKey, checkOneOf, monotonicNow } from "@dlock/core/adapter";
-import { defaultTable } from "../config/options.js";
+import { checkKeysOption, defaultTable, type SqlOptions } from "../config/options.js";
 import { type Strategy } from "../families/contract/strategy.js";
 import { isExecutor, type SqlExecutor } from "../families/contract/sql-executor.js";
 import type { SqlProvider } from "../lock/strategy/sql-provider.js";
@@ -42,6 +42,8 @@ export interface TransactionLockOptions {
    * own settings. Cannot be combined with `locks`.
    */
   readonly schema?: string | undefined;
+  /** That provider's `keys` option, for the `advisory` strategy. Default: `hashed`. Cannot be combined with `locks`. */
+  readonly keys?: SqlOptions["keys"];
 }
 
 type Acquire = (trx: TransactionRunner, wait: TransactionWait) => Promise<void>;
@@ -78,7 +80,7 @@ export async function lockInTransaction(
   key: string,
   options: TransactionLockOptions = {},
 ): Promise<void> {
-  checkFields("options", options, ["waitTimeout", "signal", "locks", "strategy", "table", "schema"]);
+  checkFields("options", options, ["waitTimeout", "signal", "locks", "strategy", "table", "schema", "keys"]);
   const { waitTimeout = Number.POSITIVE_INFINITY, signal, locks, ...tableOptions } = options;
   const parts = locks === undefined ? undefined : serverProviderOf(locks);
   // The provider already determines the strategy, table and schema.
@@ -88,12 +90,13 @@ export async function lockInTransaction(
   if (isExecutor(trx) && trx.transaction === undefined) await trx.checkTransaction?.();
   const runner = new TransactionRunner(trx, parts);
   checkOneOf("strategy", strategy, runner.family.strategies);
+  const keys = parts?.settings.keys ?? checkKeysOption(tableOptions.keys, strategy);
   if (schema !== undefined) runner.family.checkSchema(schema);
   checkDuration("waitTimeout", waitTimeout, 0, checkKey(key));
   const deadline = waitTimeout === 0 ? Number.POSITIVE_INFINITY : monotonicNow() + waitTimeout;
   const locked = lockedKeys.get(runner.outermost) ?? new Set();
   lockedKeys.set(runner.outermost, locked);
-  const wait = { key, table: checkTable(table), schema, waitTimeout, deadline, signal };
+  const wait = { key, table: checkTable(table), schema, keys, waitTimeout, deadline, signal };
   const take = (until: Signal | undefined) => acquireByStrategy[strategy](runner, { ...wait, signal: until });
   const { pool } = runner;
   try {

@@ -50,7 +50,7 @@ export function openAdvisory(parts: StrategyParts): SqlProvider {
 }
 
 /** The provider for the `for-update` and `advisory` strategies, whose locks last as long as their connections. */
-class ConnectionProvider implements SqlProvider {
+export class ConnectionProvider implements SqlProvider {
   readonly guarantees: Guarantees;
   readonly capacityFor: LockProvider["capacityFor"];
   readonly #connector: Connector;

@@ -14,17 +14,34 @@ export function advisoryLockId(table: string, key: string): string {
 /** Releases all of the session's advisory locks. */
 export const freeAll = "SELECT pg_catalog.pg_advisory_unlock_all()";
 
-const boundId = "CAST(:id AS bigint)";
+/**
+ * Builds a call of the advisory lock function `name`. `id` is an SQL expression of type text: either one bigint, or two
+ * integers with a comma between them. PostgreSQL keeps these two kinds of ID apart.
+ */
+export function advisoryCall(name: string, id: string): string {
+  const part = (position: number) => `CAST(pg_catalog.split_part(${id}, ',', ${position}) AS integer)`;
+  return `CASE pg_catalog.strpos(${id}, ',') WHEN 0 THEN pg_catalog.${name}(CAST(${id} AS bigint))
+  ELSE pg_catalog.${name}(${part(1)}, ${part(2)}) END`;
+}
+
+const boundId = "CAST(:id AS text)";
+const call = (name: string) => advisoryCall(name, boundId);
+
+/** A row source with the `id`, `pid` and `mode` of every advisory lock that is held in this database. */
+export const grantedLocks = `(SELECT pid, mode, CASE objsubid
+  WHEN 1 THEN CAST((CAST(classid AS bigint) << 32) | CAST(objid AS bigint) AS text)
+  ELSE pg_catalog.concat(CAST(classid AS integer), ',', CAST(objid AS integer)) END AS id
+FROM pg_catalog.pg_locks
+JOIN pg_catalog.pg_database ON pg_database.oid = pg_locks.database AND datname = pg_catalog.current_database()
+WHERE locktype = 'advisory' AND granted) AS granted_lock`;
 
 /** Returns the FROM and WHERE parts of a query for the sessions that hold an advisory lock in the given mode. */
-const granted = (id: string, mode: "ExclusiveLock" | "ShareLock") => `pg_catalog.pg_locks
-JOIN pg_catalog.pg_database ON pg_database.oid = pg_locks.database AND datname = pg_catalog.current_database()
-WHERE locktype = 'advisory' AND objsubid = 1 AND granted AND mode = '${mode}'
-AND (CAST(classid AS bigint) << 32) | CAST(objid AS bigint) = ${id}`;
+const granted = (id: string, mode: "ExclusiveLock" | "ShareLock") =>
+  `${grantedLocks} WHERE id = ${id} AND mode = '${mode}'`;
 
 /**
- * Builds a statement that returns a row if a claim holds the lock exclusively. `id` is an SQL expression. It excludes
- * application transactions, which hold the lock in both modes and are not issued a token.
+ * Builds a statement that returns a row if a claim holds the lock exclusively. `id` is an SQL expression of type text.
+ * It excludes application transactions, which hold the lock in both modes and are not issued a token.
  */
 export function advisoryHeld(id: string): string {
   return `SELECT 1 AS held FROM ${granted(id, "ExclusiveLock")}
@@ -45,39 +62,39 @@ AND pid NOT IN (SELECT pid FROM ${granted(id, "ShareLock")} AND pid IS NOT NULL)
 export const takeAndIssueTokens = (table: string, requests: string): readonly string[] => [
   "SELECT pg_catalog.set_config('lock_timeout', '200ms', true)",
   `WITH lock AS (
-  SELECT key, claim, owner, pg_catalog.pg_try_advisory_lock(id) AS taken FROM ${requests}
+  SELECT key, claim, owner, ${advisoryCall("pg_try_advisory_lock", "id")} AS taken FROM ${requests}
 ), counted AS (
 ${issueToken(`${inSchema}"${table}"`, `SELECT key, claim, owner, ${tokenColumns} FROM lock WHERE taken`)}
 ) SELECT claim, taken, token FROM lock LEFT JOIN counted USING (claim)`,
 ];
 
-const waitToShare = `CAST(pg_catalog.pg_advisory_lock_shared(${boundId}) AS text) = ''`;
+const waitToShare = `CAST(${call("pg_advisory_lock_shared")} AS text) = ''`;
 
 /** Advisory locks on PostgreSQL. */
 export const postgresAdvisoryLocks: AdvisoryLockStatements = {
   idOf: advisoryLockId,
   exclusive: {
-    take: `SELECT pg_catalog.pg_try_advisory_lock(${boundId}) AS taken`,
-    wait: `SELECT CAST(pg_catalog.pg_advisory_lock(${boundId}) AS text) = '' AS taken`,
-    free: `SELECT pg_catalog.pg_advisory_unlock(${boundId})`,
+    take: `SELECT ${call("pg_try_advisory_lock")} AS taken`,
+    wait: `SELECT CAST(${call("pg_advisory_lock")} AS text) = '' AS taken`,
+    free: `SELECT ${call("pg_advisory_unlock")}`,
   },
   batch: {
-    free: `SELECT pg_catalog.pg_advisory_unlock(CAST(id AS bigint))
+    free: `SELECT ${advisoryCall("pg_advisory_unlock", "id")}
 FROM pg_catalog.json_array_elements_text(CAST(:ids AS json)) AS id`,
     take: (table) =>
       takeAndIssueTokens(
         table,
-        "pg_catalog.json_to_recordset(CAST(:wanted AS json)) AS wanted (id bigint, key text, claim text, owner text)",
+        "pg_catalog.json_to_recordset(CAST(:wanted AS json)) AS wanted (id text, key text, claim text, owner text)",
       ),
   },
   shared: {
-    take: `SELECT pg_catalog.pg_try_advisory_lock_shared(${boundId}) AS taken`,
+    take: `SELECT ${call("pg_try_advisory_lock_shared")} AS taken`,
     wait: `SELECT ${waitToShare} AS taken`,
-    free: `SELECT pg_catalog.pg_advisory_unlock_shared(${boundId})`,
+    free: `SELECT ${call("pg_advisory_unlock_shared")}`,
   },
   // A session's own locks never conflict, so the blocking function grants the shared lock immediately. The `try`
   // variant would fail while a writer is waiting.
-  downgrade: `SELECT CASE WHEN ${waitToShare} THEN pg_catalog.pg_advisory_unlock(${boundId}) END AS taken`,
+  downgrade: `SELECT CASE WHEN ${waitToShare} THEN ${call("pg_advisory_unlock")} END AS taken`,
   freeAll,
   held: advisoryHeld(boundId),
   // A process ID can be reused, so the table may contain leftover rows for it. A session holds a lock only once, so the

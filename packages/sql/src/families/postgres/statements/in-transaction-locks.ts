@@ -1,5 +1,6 @@
 import type { InTransactionLock } from "../../contract/transaction-family.js";
 import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
+import { advisoryCall } from "./advisory-locks.js";
 import { now, today } from "./leases.js";
 
 /** Returns an SQL expression for the value of a duration setting, in milliseconds. */
@@ -39,20 +40,24 @@ END`.replaceAll("'", "''")}'`;
 const noHolderColumns = "NULL AS holder, NULL AS odd";
 
 /**
- * Tries to acquire an advisory lock, whose ID must be bound twice. It also acquires the lock in shared mode, which
- * tells `inspect` that the last token does not belong to this holder. For that, the blocking function succeeds
- * immediately, whereas the `try` variant would fail while a writer is waiting.
+ * Tries to acquire an advisory lock. `call` builds the call of a function for that lock. It also acquires the lock in
+ * shared mode, which tells `inspect` that the last token does not belong to this holder. For that, the blocking
+ * function succeeds immediately, whereas the `try` variant would fail while a writer is waiting.
  */
-const tryAdvisoryLock = `CASE WHEN pg_catalog.pg_try_advisory_xact_lock(CAST(? AS bigint))
-  THEN CAST(pg_catalog.pg_advisory_xact_lock_shared(CAST(? AS bigint)) AS text) = '' ELSE false END`;
+const tryAdvisoryLock = (call: (name: string) => string) => `CASE WHEN ${call("pg_try_advisory_xact_lock")}
+  THEN CAST(${call("pg_advisory_xact_lock_shared")} AS text) = '' ELSE false END`;
+
+/** Tries to acquire a gate, whose ID must be bound twice. */
+const tryGate = tryAdvisoryLock((name) => `pg_catalog.${name}(CAST(? AS bigint))`);
 
 /** Returns the in-transaction lock for the `advisory` strategy. */
 export function advisoryLockInTransaction(id: string): InTransactionLock {
   return {
-    take: `SELECT 1 AS taken WHERE ${tryAdvisoryLock}`,
-    values: [id, id],
+    take: `SELECT 1 AS taken FROM (SELECT CAST(? AS text) AS id) AS wanted
+WHERE ${tryAdvisoryLock((name) => advisoryCall(name, "id"))}`,
+    values: [id],
     prepare: prepare(noHolderColumns, ""),
-    wait: wait("PERFORM pg_catalog.pg_advisory_xact_lock(CAST(dlock_wanted AS bigint));"),
+    wait: wait(`PERFORM ${advisoryCall("pg_advisory_xact_lock", "dlock_wanted")};`),
   };
 }
 
@@ -63,8 +68,8 @@ export function advisoryLockInTransaction(id: string): InTransactionLock {
  */
 export function rowLockInTransaction(table: string, key: string, gate: string): InTransactionLock {
   return {
-    take: `SELECT 1 AS taken FROM (SELECT key FROM ${table} WHERE key = ? AND ${tryAdvisoryLock} FOR UPDATE SKIP LOCKED) AS locked
-UNION ALL SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = ?) AND ${tryAdvisoryLock}`,
+    take: `SELECT 1 AS taken FROM (SELECT key FROM ${table} WHERE key = ? AND ${tryGate} FOR UPDATE SKIP LOCKED) AS locked
+UNION ALL SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = ?) AND ${tryGate}`,
     values: [key, gate, gate, key, gate, gate],
     prepare: prepare(noHolderColumns, ""),
     wait: wait(`PERFORM pg_catalog.pg_advisory_xact_lock(CAST(pg_catalog.current_setting('dlock.gate') AS bigint));

@@ -7,6 +7,7 @@ import { advisoryHeld, advisoryLockId, freeAll, takeAndIssueTokens } from "./adv
  * are granted in order, so every claim first acquires this advisory lock as a gate, and holds it as long as the row.
  */
 const gate = "CAST(:gate AS bigint)";
+const gateId = "CAST(:gate AS text)";
 
 /** The statements of the `for-update` strategy on PostgreSQL. */
 export function postgresLockRows(table: string): LockRowStatements {
@@ -23,7 +24,7 @@ export function postgresLockRows(table: string): LockRowStatements {
     begin: "BEGIN ISOLATION LEVEL READ COMMITTED",
     releaseSnapshot: ["SHOW lock_timeout"],
     free: ["ROLLBACK", freeAll],
-    takeGate: takeAndIssueTokens(table, `(VALUES (${gate}, :key, :claim, :owner)) AS wanted (id, key, claim, owner)`),
+    takeGate: takeAndIssueTokens(table, `(VALUES (${gateId}, :key, :claim, :owner)) AS wanted (id, key, claim, owner)`),
     take: {
       exclusive: `SELECT key FROM ${rows} WHERE key = :key AND pg_catalog.pg_try_advisory_xact_lock(${gate}) FOR UPDATE SKIP LOCKED`,
       shared: `SELECT key FROM ${rows} WHERE key = :key AND pg_catalog.pg_try_advisory_xact_lock_shared(${gate}) FOR SHARE SKIP LOCKED`,
@@ -37,7 +38,7 @@ export function postgresLockRows(table: string): LockRowStatements {
     insertConflicts: [],
     gateOf: (key) => advisoryLockId(`${table}_rows`, key),
     // Check the gate instead of the row, because probing the row would briefly lock it.
-    held: advisoryHeld(gate),
+    held: advisoryHeld(gateId),
     idle: `SELECT key FROM ${rows} AS idle WHERE NOT EXISTS (SELECT 1 FROM ${inSchema}"${table}" AS lease WHERE lease.key = idle.key) LIMIT 128`,
     // Skip locked rows. While waiting for one, the DELETE would keep all the other rows in the batch locked.
     remove: `DELETE FROM ${rows} WHERE key IN (SELECT key FROM ${rows} WHERE key IN (:keys) FOR UPDATE SKIP LOCKED)`,

@@ -1,0 +1,40 @@
+import type { FencingToken } from "@dlock/core";
+import { claimInSession } from "../../families/postgres/statements/numeric-locks.js";
+import { AdvisoryLock } from "./advisory-lock.js";
+import type { AcquiredLock, LockStep } from "./lock-primitive.js";
+import { numericLockId } from "./numeric-key.js";
+import type { ReaderTable } from "./reader-table.js";
+import type { TokenTable } from "./token-table.js";
+
+/**
+ * A PostgreSQL advisory lock whose ID is the key itself. Other code takes the same lock without a token, so the last
+ * token need not belong to the holder. Each token therefore records the session that it was issued to.
+ */
+export class NumericLock extends AdvisoryLock {
+  readonly #table: string;
+
+  constructor(table: string, tokens: TokenTable, readers: ReaderTable) {
+    super(table, tokens, readers);
+    this.#table = table;
+  }
+
+  override idOf(key: string): string {
+    return numericLockId(this.#table, key);
+  }
+
+  override async tryAcquire(step: LockStep): Promise<AcquiredLock | undefined> {
+    return super.tryAcquire(await withSessionInClaim(step));
+  }
+
+  override async nextToken(step: LockStep): Promise<FencingToken> {
+    return super.nextToken(await withSessionInClaim(step));
+  }
+}
+
+async function withSessionInClaim(step: LockStep): Promise<LockStep> {
+  const { session, target, deadline } = step;
+  // A reader's row has a column for its session.
+  if (target.mode === "shared") return step;
+  const { id } = await session.opened(deadline);
+  return { ...step, target: { ...target, claim: claimInSession(target.claim, id.backend) } };
+}
