@@ -1,7 +1,8 @@
+import { Socket } from "node:net";
 import { createLocks } from "@dlock/core";
 import { type SqlOptions, sqlProvider } from "@dlock/sql";
 import { until, win } from "@dlock/testbed/kit";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { as } from "../helpers/fresh-database.js";
 import { servedOrder } from "../helpers/order.js";
 import { keyColumn, micros, newKey, newTable, openServers, provide } from "../helpers/server.js";
@@ -42,6 +43,33 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
       expect(await queueEntries(key)).toEqual([]);
     },
   );
+
+  test.runIf(postgres)("a notified waiter unsubscribes in a fast queue, and subscribes for a long hold", async () => {
+    const key = newKey();
+    const [holder, waiter] = [claim(open({ notify: true }), key), claim(open({ notify: true }), key)];
+    await ask(holder);
+    const ends = `${micros(server)} + 19000000`;
+    const ahead = Array.from({ length: 4 }, (_, at) => `('${key}', 'ahead ${at}', 'place', '', ${at + 1}, ${ends})`);
+    await database.query(`INSERT INTO ${table}_holders VALUES ${ahead.join(", ")}`);
+    const write = vi.spyOn(Socket.prototype, "write");
+    onTestFinished(() => write.mockRestore());
+    /** The subscription commands so far, without the repeats that check the connection. */
+    const commands = () =>
+      write.mock.calls
+        .flatMap(([data]) => new RegExp(`(?:UN)?LISTEN(?= "${table}")`).exec(String(data))?.[0] ?? [])
+        .filter((command, at, all) => command !== all[at - 1]);
+    const winning = win(waiter, 30_000);
+    await until(async () => (await waiting(key)) === 5 && commands().length > 0);
+    expect(commands()).toEqual(["LISTEN"]);
+
+    // The four waiters ahead have each held the lock for a millisecond, and the next hold does not end.
+    await database.query(`WITH served AS (DELETE FROM ${table}_holders WHERE key = '${key}' AND claim LIKE 'ahead%')
+      UPDATE ${table} SET version = version + 4000 WHERE key = '${key}'`);
+    await until(() => commands().length === 3, 10_000);
+    expect(commands()).toEqual(["LISTEN", "UNLISTEN", "LISTEN"]);
+    await holder.release();
+    await winning;
+  });
 
   test("a waiter is queued under its key, even if JSON would escape that key", async () => {
     const [key, table] = [`${newKey()} "a" \\ é 🔑`, newTable()];

@@ -65,6 +65,20 @@ test("a waiter that has moved to the front retries without delay only near the e
   expect(look(entry, { at: 136, taken: 118, ahead: 0 }, false)).toBeGreaterThan(0);
 });
 
+test("a queue is fast after several brief holds, and slow during a long one", () => {
+  const paces = (...polls: readonly Record<"at" | "taken" | "ahead", number>[]) => {
+    const entry = new QueueEntry("key", "mine");
+    return polls.map((poll) => {
+      look(entry, poll, true);
+      return entry.pace;
+    });
+  };
+  const first = { at: 101, taken: 100, ahead: 3 };
+  const brief = [first, { at: 113, taken: 112, ahead: 1 }, { at: 119, taken: 118, ahead: 0 }];
+  expect(paces(...brief, { at: 170, taken: 118, ahead: 0 })).toEqual([undefined, undefined, "fast", "slow"]);
+  expect(paces(first, { at: 191, taken: 190, ahead: 0 })).toEqual([undefined, undefined]);
+});
+
 test("a waiter that was first from the start only polls", () => {
   const entry = new QueueEntry("key", "mine");
   expect(look(entry, { at: 101, taken: 100, ahead: 0 }, false)).toBeGreaterThan(0);

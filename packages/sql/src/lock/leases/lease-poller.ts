@@ -63,6 +63,10 @@ export class LeasePoller<State = number> {
     return this.#inFlightSince;
   }
 
+  get hasWaits(): boolean {
+    return this.#waits.size > 0;
+  }
+
   /**
    * Resolves when `timeLeft` returns zero or less for the key's state, or when the signal aborts. The result tells
    * whether any poll found the lease held. Rejects if a poll fails.

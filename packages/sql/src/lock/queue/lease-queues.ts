@@ -28,12 +28,18 @@ export class LeaseQueues {
   readonly #rows: QueueRows;
   /** The entries that are currently waiting, by stored key. */
   readonly #waiting = new Map<string, Set<QueueEntry>>();
+  readonly #onPaceChange: () => void;
+  #isFast = false;
   #isSubscribed = false;
   #disabledUntil = 0;
 
-  /** `beforePoll` is called before each poll. If it throws, the waits fail with that error. */
-  constructor(rows: QueueRows, beforePoll: () => void) {
+  /**
+   * `beforePoll` is called before each poll. If it throws, the waits fail with that error. `onPaceChange` is called when
+   * `isFast` changes.
+   */
+  constructor(rows: QueueRows, beforePoll: () => void, onPaceChange: () => void) {
     this.#rows = rows;
+    this.#onPaceChange = onPaceChange;
     this.poller = new LeasePoller((keys, deadline) => {
       beforePoll();
       return this.#trackFailure(this.#poll(keys, { deadline }));
@@ -42,6 +48,11 @@ export class LeaseQueues {
 
   get isAvailable(): boolean {
     return this.#disabledUntil === 0 || monotonicNow() >= this.#disabledUntil;
+  }
+
+  /** Becomes true when this process waits in a single queue that moves fast, and false when any queue moves slowly. */
+  get isFast(): boolean {
+    return this.#isFast;
   }
 
   /** Set this to true once the poller receives a notification for every release. */
@@ -55,7 +66,11 @@ export class LeaseQueues {
     const entries = this.#waiting.get(entry.key) ?? new Set();
     this.#waiting.set(entry.key, entries.add(entry));
     try {
-      const timeLeft = (snapshot: QueueSnapshot) => entry.update(snapshot, this.#isSubscribed);
+      const timeLeft = (snapshot: QueueSnapshot) => {
+        const delayMs = entry.update(snapshot, this.#isSubscribed);
+        this.#recordPace(entry);
+        return delayMs;
+      };
       const wasHeld = await this.poller.wait(entry.key, signal, timeLeft, () => entry.onReleaseNotification());
       return wasHeld || entry.turn === turns.early;
     } catch (error) {
@@ -89,6 +104,13 @@ export class LeaseQueues {
   /** Wakes the local waiters after this process has released the stored key, unless a notification will do that. */
   onLocalRelease(key: string): void {
     if (!this.#isSubscribed) this.poller.wake(key);
+  }
+
+  #recordPace({ pace }: QueueEntry): void {
+    const isFast = this.#isFast ? pace !== "slow" : pace === "fast" && this.#waiting.size === 1;
+    if (isFast === this.#isFast) return;
+    this.#isFast = isFast;
+    this.#onPaceChange();
   }
 
   async #poll(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, QueueSnapshot>> {

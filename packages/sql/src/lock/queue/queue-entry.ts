@@ -19,6 +19,12 @@ const timerSlackMs = 2;
 /** The assumed time from a release until the next claim holds the lease. */
 const acquireMs = 2;
 
+/** An entry has to move up this many positions before it can tell that the queue moves fast. */
+const minPaceSample = 3;
+
+/** One hold of this length makes a queue slow. It is well above `shortHoldMs`, so that the pace seldom changes. */
+const longHoldMs = 50;
+
 /** The longest delay between polls for a claim with `ahead` entries in front of it. */
 const maxPollDelayMs = (ahead: number): number => 100 + handOffMs * ahead;
 
@@ -88,6 +94,15 @@ export class QueueEntry implements NewQueueEntry {
   get isHoldEnding(): boolean {
     const remainingMs = this.#expectedEndAt - monotonicNow();
     return remainingMs > 0 && remainingMs < timerSlackMs;
+  }
+
+  /** How fast the queue was moving at the last poll, or `undefined` if it was neither clearly fast nor slow. */
+  get pace(): "fast" | "slow" | undefined {
+    if (this.#start === undefined) return undefined;
+    if (monotonicNow() - this.#lease.since > longHoldMs) return "slow";
+    const moved = this.#start.ahead - this.ahead;
+    const elapsedMs = (Number(this.#lease.version) - this.#start.version) / 1_000;
+    return moved >= minPaceSample && elapsedMs < moved * shortHoldMs ? "fast" : undefined;
   }
 
   /** Records a statement that writes the row, and schedules the next refresh. */

@@ -62,7 +62,13 @@ export class LeaseProvider implements VersionProvider {
         this.#listen();
         return holders.rows.occupancies(keys, { deadline });
       }, pollInterval),
-      queues: queueRows && new LeaseQueues(queueRows, () => this.#listen()),
+      queues:
+        queueRows &&
+        new LeaseQueues(
+          queueRows,
+          () => this.#listen(),
+          () => this.#pauseWhileQueueIsFast(),
+        ),
     };
   }
 
@@ -142,6 +148,7 @@ export class LeaseProvider implements VersionProvider {
   /** Subscribes to release notifications, if they are enabled, so that the pollers can slow down. */
   #listen(): void {
     const { leasePoller, groupPoller, queues } = this.#context;
+    this.#pauseWhileQueueIsFast();
     this.#listener?.start({
       onRelease: (key) => {
         for (const poller of [leasePoller, groupPoller, queues?.poller]) poller?.wake(key);
@@ -154,6 +161,16 @@ export class LeaseProvider implements VersionProvider {
         if (queues) queues.isSubscribed = isListening;
       },
     });
+  }
+
+  /**
+   * PostgreSQL wakes every listening session for each release. In a queue of brief holds, that costs more than polling,
+   * and gains nothing, because the first waiter can predict its turn. Waiters outside the queue cannot.
+   */
+  #pauseWhileQueueIsFast(): void {
+    if (this.#listener === undefined) return;
+    const { leasePoller, groupPoller, queues } = this.#context;
+    this.#listener.isPaused = queues?.isFast === true && !leasePoller.hasWaits && !groupPoller.hasWaits;
   }
 }
 

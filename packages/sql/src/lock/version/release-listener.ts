@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import { backoff, monotonicNow, delay } from "@dlock/core/adapter";
+import { backoff, monotonicNow, delay, withAnySignal } from "@dlock/core/adapter";
 import type { Connection } from "../../client/connection.js";
 import type { Connector } from "../../client/connector.js";
 import { storedKeyLength } from "../../families/tables/stored-key.js";
@@ -27,6 +27,9 @@ export class ReleaseListener {
   readonly #connector: Connector;
   readonly #channel: string;
   #isStarted = false;
+  #isPaused = false;
+  /** Aborts when `isPaused` changes. */
+  #changed = new AbortController();
   #configError: LockConfigError | undefined;
 
   constructor(connector: Connector, channel: string) {
@@ -45,6 +48,12 @@ export class ReleaseListener {
     void this.#keepListening(handler);
   }
 
+  /** Unsubscribes while it is true. The connection stays open, so resuming takes one round trip. */
+  set isPaused(isPaused: boolean) {
+    if (isPaused !== this.#isPaused) this.#changed.abort();
+    this.#isPaused = isPaused;
+  }
+
   /** Checks that a connection can be opened that is able to receive notifications. */
   async check(): Promise<void> {
     const opened = await this.#open();
@@ -60,13 +69,18 @@ export class ReleaseListener {
         connection.onNotification((_, key) => {
           if (key.length <= storedKeyLength) handler.onRelease(key);
         });
-        // Repeat LISTEN as the health check until it fails. Repeating it on the same connection loses no notifications.
+        // Repeat the command as the health check until it fails. Repeating LISTEN loses no notifications.
         for (;;) {
-          await connection.run(`LISTEN "${this.#channel}"`, [], monotonicNow() + listenTimeoutMs);
-          if (!isListening) handler.onListeningChange(true);
-          isListening = true;
+          this.#changed = new AbortController();
+          const shouldListen = !this.#isPaused;
+          const command = shouldListen ? "LISTEN" : "UNLISTEN";
+          await connection.run(`${command} "${this.#channel}"`, [], monotonicNow() + listenTimeoutMs);
+          if (isListening !== shouldListen) handler.onListeningChange(shouldListen);
+          isListening = shouldListen;
           failures = 0;
-          await delay(healthCheckIntervalMs, { background: true, signal: connection.lost });
+          await withAnySignal([connection.lost, this.#changed.signal], (signal) =>
+            delay(healthCheckIntervalMs, { background: true, signal }),
+          );
         }
       } catch {
         // Waiters fall back to polling. Destroy the connection, because a server that rejects LISTEN (a replica) would
