@@ -354,14 +354,17 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
     expect((await locks.acquire(key, { waitTimeout: 3_000 })).fencingToken).toBeGreaterThan(fencingToken);
   });
 
-  test.runIf(postgres)("an uncontended lock costs two round trips", async () => {
+  // On MySQL and MariaDB, `for-update` locks the row, issues the token on another connection, proves that it still has
+  // the row, and rolls back.
+  const roundTrips = !postgres && strategy === "for-update" ? 4 : 2;
+  test(`an uncontended lock costs ${roundTrips} round trips`, async () => {
     const locks = await locksOf(provide());
     const key = newKey();
     for (let times = 0; times < 3; times++) await locks.withLock(key, async () => {});
     const write = vi.spyOn(Socket.prototype, "write");
     onTestFinished(() => write.mockRestore());
     await locks.withLock(key, async () => {});
-    expect(write).toHaveBeenCalledTimes(2);
+    expect(write).toHaveBeenCalledTimes(roundTrips);
   });
 
   // Creating an index blocks all writes to the table. A row lock blocks writes to that row.

@@ -2,6 +2,7 @@ import { createLocks } from "@dlock/core";
 import { sqlProvider } from "@dlock/sql";
 import { sleep } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { opened } from "../helpers/fresh-database.js";
 import { application, keyColumn, newKey, newTable, openServers } from "../helpers/server.js";
 import { ask, claim } from "../helpers/store.js";
 
@@ -27,6 +28,24 @@ describe.each(servers)("while another session has locked the whole table on $nam
       if (!postgres) await backup.raw("UNLOCK TABLES");
     });
     for (const key of [known, unknown, dead]) expect(await locks.tryAcquire(key)).toBeDefined();
+  });
+
+  test("a held advisory lock is still reported as held", async () => {
+    const [key, table] = [newKey(), newTable()];
+    const open = () => opened(database.url, { table, strategy: "advisory" });
+    const [holder, other] = [claim(open(), key), open()];
+    await ask(holder);
+    await other.connect();
+    await application(database.url).transaction(async (backup) => {
+      await backup.raw(postgres ? `LOCK TABLE ${table} IN SHARE MODE` : `LOCK TABLES ${table} READ`);
+      // The deadline is shorter than the five seconds for which a lock's session waits by default.
+      const attempt = claim(other, key).tryAcquire(performance.now() + 4_500);
+      const outcome = await attempt.catch((error: unknown) => error);
+      if (!postgres) await backup.raw("UNLOCK TABLES");
+      expect(outcome).toBeUndefined();
+    });
+    await holder.release();
+    expect(await ask(claim(other, key))).toBeTypeOf("bigint");
   });
 
   test("a blocked attempt on a free lock does not lose other locks on the same connection", async () => {

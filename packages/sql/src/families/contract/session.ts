@@ -23,6 +23,11 @@ export interface SessionSettings {
   readonly needsOwnSession?: boolean | undefined;
   /** Whether the session will hold locks, in which case another connection may have to terminate it. */
   readonly holdsLocks?: boolean | undefined;
+  /**
+   * Whether the session will hold row locks. MySQL and MariaDB then turn autocommit off, so that the statement that
+   * locks a row also begins its transaction.
+   */
+  readonly locksRows?: boolean | undefined;
 }
 
 /** The server's dialect and version. */

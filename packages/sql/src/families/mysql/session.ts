@@ -45,7 +45,7 @@ export const mysqlSession: SessionStatements = {
   ],
   // Terminate immediately, because nothing else cancels the session's running statement.
   terminateAfterMs: 0,
-  set({ idleTimeoutMs = 0, lockTimeoutMs = 1_000 }, { dialect }) {
+  set({ idleTimeoutMs = 0, lockTimeoutMs = 1_000, locksRows }, { dialect }) {
     const settings: Record<string, string | number> = {
       // The driver encodes keys in the session's character set. If that differed between two processes, they would
       // store the same key as different bytes, and both would get the lock.
@@ -53,7 +53,7 @@ export const mysqlSession: SessionStatements = {
       character_set_connection: "utf8mb4",
       character_set_results: "utf8mb4",
       sql_mode: "'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION'",
-      autocommit: 1,
+      autocommit: locksRows ? 0 : 1,
       completion_type: 0,
       time_zone: `'${utc}'`,
       innodb_lock_wait_timeout: toSeconds(lockTimeoutMs),

@@ -16,6 +16,7 @@ export class AdvisoryLock implements LockPrimitive {
   readonly downgrade: LockPrimitive["downgrade"];
   readonly heldQuery: string;
   readonly #statements: AdvisoryLockStatements;
+  readonly #takeWithToken: string | undefined;
   readonly #table: string;
   readonly #tokens: TokenTable;
   readonly readerTable: ReaderTable | undefined;
@@ -25,6 +26,7 @@ export class AdvisoryLock implements LockPrimitive {
   constructor(table: string, tokens: TokenTable, readers: ReaderTable | undefined) {
     this.#statements = tokens.family.advisoryLocks;
     this.heldQuery = this.#statements.held;
+    this.#takeWithToken = this.#statements.takeWithToken?.(table);
     this.#table = table;
     this.#tokens = tokens;
     this.readerTable = readers;
@@ -49,15 +51,26 @@ export class AdvisoryLock implements LockPrimitive {
   }
 
   async tryAcquire(step: LockStep): Promise<AcquiredLock | undefined> {
-    const batch = this.#batchFor(step);
-    if (batch === undefined) return (await this.#runAcquire(step, this.#statementsFor(step).take)) ? {} : undefined;
+    const acquiring = this.#acquireWithToken(step);
+    if (acquiring === undefined) return (await this.#runAcquire(step, this.#statementsFor(step).take)) ? {} : undefined;
     try {
-      const token = this.#tokens.tokenFromResult(await batch.add(step, true), step.target.key);
+      const token = await acquiring;
       return token === undefined ? undefined : { token };
     } catch (error) {
       if (!this.#tokens.isLockTimeout(error)) throw error;
     }
     return this.#acquireThenIssueToken(step);
+  }
+
+  /** Tries the lock and issues its token in one round trip. Returns `undefined` if this step cannot do that. */
+  #acquireWithToken(step: LockStep): Promise<FencingToken | undefined> | undefined {
+    const { key } = step.target;
+    const batch = this.#batchFor(step);
+    if (batch !== undefined) return batch.add(step, true).then((row) => this.#tokens.tokenFromResult(row, key));
+    // This statement can wait for seconds, which would block the heartbeats of a shared session.
+    if (this.#takeWithToken === undefined || step.session.isShared) return undefined;
+    const replies = this.#tokens.runAllOn(step, [this.#takeWithToken]);
+    return replies.then(([reply]) => this.#tokens.tokenFromInsert(reply, key));
   }
 
   /** The fallback for when another session has locked the lease table. The advisory lock itself can still be tried. */

@@ -105,10 +105,11 @@ export class RowLock implements LockPrimitive {
     const { begin, takeGate, take, releaseSnapshot: forget, free } = this.#rows;
     if (takeGate === undefined || step.target.mode === "shared") return { isLocked: await this.#lockRow("take", step) };
     // The token must be committed before the holder uses it.
-    const statements = [begin, ...takeGate, "COMMIT AND CHAIN", take.exclusive, ...forget];
+    const statements = [...begin, ...takeGate, "COMMIT AND CHAIN", take.exclusive, ...forget];
     try {
       const replies = await this.#tokens.runAllOn(step, statements);
-      const token = this.#tokens.tokenFromResult(replies[takeGate.length]?.rows[0], step.target.key);
+      const gateReply = replies[begin.length + takeGate.length - 1];
+      const token = this.#tokens.tokenFromResult(gateReply?.rows[0], step.target.key);
       return { isLocked: hasRow(replies[statements.indexOf(take.exclusive)]), token };
     } catch (error) {
       if (!this.#tokens.isLockTimeout(error)) throw error;
@@ -122,7 +123,7 @@ export class RowLock implements LockPrimitive {
   /** Locks the row without issuing a token. */
   async #lockRow(operation: "take" | "wait", step: LockStep): Promise<boolean> {
     const { begin, [operation]: lock } = this.#rows;
-    return hasRow((await this.#tokens.runAllOn(step, [begin, lock[step.target.mode]])).at(-1));
+    return hasRow((await this.#tokens.runAllOn(step, [...begin, lock[step.target.mode]])).at(-1));
   }
 
   /** Inserts the row in its own transaction, so that other sessions never wait for an uncommitted insert. */
@@ -134,7 +135,8 @@ export class RowLock implements LockPrimitive {
     }
     const insertLock = { ...step, target: { ...step.target, id: alone.idOf(step.target.key) } };
     await this.#tokens.runOn(insertLock, alone.enter);
-    // No `finally` is needed: after a failure the caller ends the session, which releases this insert lock.
+    // No `finally` is needed: after a failure the caller ends the session. It must, because the session still has
+    // this insert lock, and is in autocommit mode, in which it could not keep a row locked.
     if (!hasRow(await this.#tokens.runOn(step, look))) {
       await this.#tokens.runOn(step, insert).catch((error: unknown) => {
         // An application transaction may have inserted the row, because it does not take the insert lock.

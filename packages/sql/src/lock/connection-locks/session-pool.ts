@@ -1,6 +1,7 @@
 import { LockClosedError, LockConfigError, type Signal } from "@dlock/core";
 import { isRetryable, monotonicNow, defaultBackendTimeout } from "@dlock/core/adapter";
 import { waitSliceMs } from "../../families/contract/session.js";
+import type { Strategy } from "../../families/contract/strategy.js";
 import { ConnectionQueue } from "../../client/connection-queue.js";
 import type { Connector, OpenConnection } from "../../client/connector.js";
 import { LockSession } from "./lock-session.js";
@@ -9,13 +10,12 @@ import { LockSession } from "./lock-session.js";
 export class SessionPool {
   readonly #connector: Connector;
   readonly size: number;
-  readonly #strategy: string;
+  readonly #strategy: Strategy;
   readonly #sessions = new Set<LockSession>();
   readonly #queue: ConnectionQueue;
   #isClosed = false;
 
-  /** `strategy` is only used in the error for a server that cannot support it. */
-  constructor(connector: Connector, size: number, strategy: string) {
+  constructor(connector: Connector, size: number, strategy: Strategy) {
     this.#connector = connector;
     this.size = size;
     this.#strategy = strategy;
@@ -132,6 +132,7 @@ export class SessionPool {
       lockTimeoutMs: waitSliceMs,
       needsOwnSession: true,
       holdsLocks: true,
+      locksRows: this.#strategy === "for-update",
     });
     const { connection, dialect, version, isDirect } = opened;
     const oldest = this.#connector.source.family.session.minVersions[dialect]?.sessions;

@@ -28,8 +28,14 @@ export interface AdvisoryLockStatements {
   /** Returns the `:id` for a key. A hash collision is safe: it only makes the two keys wait for each other. */
   idOf(table: string, key: string): string;
   readonly exclusive: AdvisoryModeStatements;
-  /** If omitted, each claim acquires its lock and its token with separate requests. */
+  /** Omitted if the server cannot return several tokens from one statement. */
   readonly batch?: BatchStatements | undefined;
+  /**
+   * For servers without `batch`: returns a statement that acquires one exclusive lock if it is free, and only then
+   * issues its token. It affects a row if it got the lock. Its insert ID is the token, or 0 if the stored version
+   * cannot be incremented. If the lease table is locked, it fails like a batch.
+   */
+  takeWithToken?(table: string): string;
   /** Omitted if the server has no shared advisory locks. */
   readonly shared?: AdvisoryModeStatements | undefined;
   /** Atomically converts an exclusive lock to a shared lock. */

@@ -7,8 +7,8 @@ import type { AuxiliaryTable } from "../database.js";
  * holding the lock. `:key` is a stored key, and `:gate` is the result of `gateOf`.
  */
 export interface LockRowStatements extends AuxiliaryTable {
-  /** Begins the transaction that keeps the row locked. */
-  readonly begin: string;
+  /** Begins the transaction that keeps the row locked. Empty if `SessionSettings.locksRows` turns autocommit off. */
+  readonly begin: readonly string[];
   /**
    * Statements to send after locking the row. PostgreSQL keeps a statement's snapshot until the next statement runs,
    * and CREATE INDEX CONCURRENTLY waits for all older snapshots. These statements take no snapshot, so they drop the
@@ -39,7 +39,7 @@ export interface LockRowStatements extends AuxiliaryTable {
   /**
    * A mutex around `insert`, for servers on which an insert blocks if another session has inserted and locked the same
    * row in the meantime. A claim runs `enter` with `:id` set to `idOf(key)`, and checks for the row again before it
-   * inserts.
+   * inserts. The session is in autocommit mode between `enter` and `leave`, so it must be ended if `leave` did not run.
    */
   readonly insertMutex?:
     | { readonly enter: string; readonly leave: string; readonly idOf: (key: string) => string }

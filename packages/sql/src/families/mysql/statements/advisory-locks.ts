@@ -1,6 +1,8 @@
 import { createHash } from "node:crypto";
 import { waitSliceMs } from "../../contract/session.js";
 import type { AdvisoryLockStatements } from "../../contract/statements/advisory-locks.js";
+import { inSchema } from "../../tables/schema-prefix.js";
+import { issueToken, tokenRow } from "./leases.js";
 
 /**
  * An SQL expression for the lock's name. It includes the database because named locks are server-wide, and it is hashed
@@ -13,6 +15,19 @@ export function lockId(table: string, key: string): string {
   return createHash("sha256").update(`${table}:${key}`).digest().toString("hex");
 }
 
+/**
+ * True if the session has the lock or gets it now. Named locks are reentrant, so without the first test, a server that
+ * evaluated the condition twice would hold the lock twice, and the release would not free it.
+ */
+const isAcquired = `IF(IS_USED_LOCK(${lockName}) = CONNECTION_ID(), 1, GET_LOCK(${lockName}, 0)) = 1`;
+
+/**
+ * The server locks the table before it tries the named lock, so a backup would delay even the reply that the lock is
+ * held. This INSERT waits as briefly as each server allows. Each treats the other's syntax as a comment.
+ */
+const insertWithoutWaiting =
+  "/*M! SET STATEMENT lock_wait_timeout = 0 FOR */ INSERT /*+ SET_VAR(lock_wait_timeout = 1) */";
+
 /** Advisory locks on MySQL and MariaDB, built on GET_LOCK, which has no shared mode. */
 export const mysqlAdvisoryLocks: AdvisoryLockStatements = {
   idOf: lockId,
@@ -21,5 +36,7 @@ export const mysqlAdvisoryLocks: AdvisoryLockStatements = {
     wait: `SELECT GET_LOCK(${lockName}, ${Math.ceil(waitSliceMs / 1_000)}) AS taken`,
     free: `SELECT RELEASE_LOCK(${lockName})`,
   },
+  takeWithToken: (table) =>
+    `${insertWithoutWaiting} ${issueToken(`${inSchema}\`${table}\``, `SELECT ${tokenRow} FROM DUAL WHERE ${isAcquired}`)}`,
   held: `SELECT 1 AS held FROM DUAL WHERE IS_USED_LOCK(${lockName}) IS NOT NULL`,
 };

@@ -31,6 +31,21 @@ export const beforeDeadline: string = `${now} < CAST(:deadline AS SIGNED)`;
 export const tableExists = (name: string, columns = "1"): string =>
   `SELECT ${columns} FROM information_schema.tables WHERE table_schema = :schema AND table_name = '${name}'`;
 
+/** The values of a row that only issues tokens and is not a lease. */
+export const tokenRow: string = `:key, :claim, :owner, LAST_INSERT_ID(${now}), 0, ${today}`;
+
+/**
+ * Builds the part after INSERT of a statement that issues the next token as its insert ID. `source` is a VALUES list or
+ * a SELECT that yields `tokenRow`. An insert ID of 0 signals that the version cannot be incremented. Assignments are
+ * applied from left to right, so `version` must come last.
+ */
+export const issueToken = (table: string, source: string): string =>
+  `INTO ${table} (\`key\`, claim, owner, version, expires, day)
+${source} ON DUPLICATE KEY UPDATE
+  claim = IF(${canIncrement("version")}, :claim, claim), owner = IF(${canIncrement("version")}, :owner, owner),
+  day = IF(${canIncrement("version")}, ${today}, day),
+  version = IF(${canIncrement("version")}, LAST_INSERT_ID(GREATEST(version + 1, ${now})), IF(LAST_INSERT_ID(0) = 0, version, NULL))`;
+
 /**
  * The lease statements for MySQL and MariaDB. An UPDATE cannot use `RETURNING` there, so the token is returned through
  * LAST_INSERT_ID. Times, versions and days work as in `postgresLeases`.
@@ -64,13 +79,7 @@ SELECT :key, :claim, :owner, LAST_INSERT_ID(${now}), ${now} + ${ttl}, ${today} F
   // This no-op write fails if another session has locked the whole table, which distinguishes that case from a locked
   // row.
   const touch = `UPDATE ${table} SET day = day WHERE FALSE`;
-  // Assignments are applied from left to right, so `version` must come last. An insert ID of 0 signals that the version
-  // cannot be incremented.
-  const incrementVersion = `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
-VALUES (:key, :claim, :owner, LAST_INSERT_ID(${now}), 0, ${today}) ON DUPLICATE KEY UPDATE
-  claim = IF(${canIncrement("version")}, :claim, claim), owner = IF(${canIncrement("version")}, :owner, owner),
-  day = IF(${canIncrement("version")}, ${today}, day),
-  version = IF(${canIncrement("version")}, LAST_INSERT_ID(GREATEST(version + 1, ${now})), IF(LAST_INSERT_ID(0) = 0, version, NULL))`;
+  const incrementVersion = `INSERT ${issueToken(table, `VALUES (${tokenRow})`)}`;
   const insertLayout = `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
 VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON DUPLICATE KEY UPDATE day = 2147483647`;
   return {

@@ -17,7 +17,7 @@ export function mysqlLockRows(table: string): LockRowStatements {
   \`key\` VARBINARY(${storedKeyLength}) NOT NULL PRIMARY KEY -- the lock (never written again: whoever has the row locked, holds)
 ) ENGINE=InnoDB`,
     ],
-    begin: "START TRANSACTION",
+    begin: [],
     releaseSnapshot: [],
     free: ["ROLLBACK"],
     take: { exclusive: `${find} FOR UPDATE SKIP LOCKED`, shared: `${find} ${forShare} SKIP LOCKED` },
@@ -28,8 +28,8 @@ export function mysqlLockRows(table: string): LockRowStatements {
     // A duplicate key, or a timeout while waiting for the session that inserted and locked the row first.
     insertConflicts: [1062, 1205],
     insertMutex: {
-      enter: `SELECT GET_LOCK(${lockName}, 1) AS taken`,
-      leave: `SELECT RELEASE_LOCK(${lockName})`,
+      enter: `SET SESSION autocommit = 1, @dlock_inserting = GET_LOCK(${lockName}, 1)`,
+      leave: `SET SESSION autocommit = 0, @dlock_inserting = RELEASE_LOCK(${lockName})`,
       idOf: (key) => lockId(`${table}_rows`, key),
     },
     held: `SELECT 1 AS held FROM ${rows} WHERE \`key\` = :key

@@ -21,7 +21,7 @@ export function postgresLockRows(table: string): LockRowStatements {
     ],
     // At a higher isolation level, a concurrently inserted row would cause an error. READ WRITE is left to the
     // session's default, because a standby would reject it as unsupported, which is not a retryable error.
-    begin: "BEGIN ISOLATION LEVEL READ COMMITTED",
+    begin: ["BEGIN ISOLATION LEVEL READ COMMITTED"],
     releaseSnapshot: ["SHOW lock_timeout"],
     free: ["ROLLBACK", freeAll],
     takeGate: takeAndIssueTokens(table, `(VALUES (${gateId}, :key, :claim, :owner)) AS wanted (id, key, claim, owner)`),
