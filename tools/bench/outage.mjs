@@ -1,5 +1,5 @@
-// Records, asserts nothing: what one process with many waiting keys costs a server that is away, and a Redis that cannot tell it of a grant;
-// and what it loses when a database gives it one connection only.
+// Measures the load that one process with many waiters puts on a server that is down, or on a Redis server that cannot
+// notify it. Also measures how many locks a process loses when its database allows only one connection.
 //   pnpm --filter bench outage [seconds]
 import { createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -8,7 +8,7 @@ import { startPostgres, startRedis } from "@dlock/testbed";
 
 const [seconds = "4"] = process.argv.slice(2);
 const span = 1_000 * Number(seconds);
-/** ms in which pauses grow as long as they get. */
+/** Long enough, in ms, for the backoff to reach its maximum. */
 const settling = 3_000;
 
 for (const backend of ["redis:", "postgres:", "mysql:", "zookeeper:"]) {
@@ -25,7 +25,7 @@ for (const keys of polls) await moved(keys);
 for (const keys of polls) await untold(keys);
 for (const keys of [100, 400]) await short(keys);
 
-/** Nobody gets through: every connection is closed at once. */
+/** Simulates a server that closes every connection immediately. */
 async function away(backend, keys, clients) {
   let connections = 0;
   const server = createServer((socket) => {
@@ -44,15 +44,15 @@ async function away(backend, keys, clients) {
   server.close();
 }
 
-/** The address leads to another server; the one before lives on, as its replica, and keeps its connections. */
+/** Simulates a failover: the address leads to a new primary, and the old one keeps its connections as a replica. */
 async function moved(keys) {
   const [before, after] = [await startRedis({ appendonly: "no" }), await startRedis({ appendonly: "no" })];
   const link = await before.link();
   const [holder, waiter] = await openAll(link.url, 2);
   await hold(keys, holder);
-  // It listens where it was connected to when it first had to wait.
+  // The waiter stays subscribed on the server that it was connected to at its first wait.
   const stopFirst = new AbortController();
-  // It ends by its signal.
+  // Its signal aborts this call.
   const first = waiter.acquire("bench-0", { signal: stopFirst.signal }).catch(() => {});
   await until(async () => (await waitingAt(before)) === 1);
   await after.client.replicaof(before.host, before.port);
@@ -70,7 +70,7 @@ async function moved(keys) {
   await Promise.all([before.stop(), after.stop()]);
 }
 
-/** The user of the waiters may not subscribe. */
+/** The waiters' user has no permission to subscribe. */
 async function untold(keys) {
   const redis = await startRedis({ appendonly: "no" });
   await redis.client.acl("SETUSER", "mute", "reset", "on", ">secret", "~*", "+@all", "-subscribe");
@@ -85,7 +85,7 @@ async function untold(keys) {
   await redis.stop();
 }
 
-/** The role of the holder may have one connection. */
+/** The holder's role is limited to one connection. */
 async function short(keys) {
   const postgres = await startPostgres();
   for (const statement of [
@@ -120,7 +120,7 @@ function hold(keys, locks) {
 function waitFor(keys, locks) {
   const stop = new AbortController();
   const { signal } = stop;
-  // They end by their signal.
+  // Their signal aborts these calls.
   const waits = Array.from({ length: keys }, (_, place) =>
     locks[place % locks.length].acquire(`bench-${place}`, { signal }).catch(() => {}),
   );
@@ -141,7 +141,7 @@ async function report(title, keys, redis) {
   console.log(`${title}, ${keys} waiting keys: ${rate} scripts a second, ${busy} % of a core`);
 }
 
-/** How much a count grows in a second, and what this process computes for it. */
+/** Measures a counter's growth per second, and this process's CPU usage meanwhile. */
 async function during(count) {
   await sleep(settling);
   const [before, cpu, since] = [await count(), process.cpuUsage(), performance.now()];

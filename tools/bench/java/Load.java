@@ -6,7 +6,6 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -18,16 +17,38 @@ import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
 /**
- * run-load.ts and measuring-window.ts for the JVM, with the locks of Curator and Redisson. Each line of the input is a measurement: lock, URL, key, clients,
- * callers of each, true if all want one key, ms for which a lock is held, ms of warm-up, ms that count. The answer is a `LoadSample`.
+ * The JVM's version of run-load.ts and measuring-window.ts, for the locks of Curator and Redisson. It reads one command
+ * per line and replies to each with one line:
+ *
+ * <pre>
+ * connect LOCK URL KEY CLIENTS CALLERS IS_CONTENDED HOLD_MS
+ * run RAMP_UP_MS WINDOW_MS    (the reply is a LoadSample in JSON)
+ * disconnect
+ * </pre>
  */
 public class Load {
     private static final OperatingSystemMXBean machine =
             (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
     public static void main(String[] args) throws Exception {
-        BufferedReader jobs = new BufferedReader(new InputStreamReader(System.in));
-        for (String line; (line = jobs.readLine()) != null;) System.out.println(new Load(line.split(" ")).run());
+        // The threads of the libraries would keep the JVM alive after an error.
+        Thread.setDefaultUncaughtExceptionHandler((thread, error) -> {
+            error.printStackTrace();
+            System.exit(1);
+        });
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
+        Load load = null;
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            String[] fields = line.split(" ");
+            String reply = "ok";
+            switch (fields[0]) {
+                case "connect" -> load = new Load(fields);
+                case "run" -> reply = load.run(Long.parseLong(fields[1]), Long.parseLong(fields[2]));
+                case "disconnect" -> load.clients.forEach(client -> client.close().run());
+                default -> throw new IllegalArgumentException(line);
+            }
+            System.out.println(reply);
+        }
         System.exit(0);
     }
 
@@ -65,77 +86,67 @@ public class Load {
         }, client::shutdown);
     }
 
-    private final String kind, key;
-    private final URI url;
-    private final int clients, callers;
-    private final boolean oneKey;
-    private final long hold, warmUp, length;
-    private final int[] served;
+    private final List<Client> clients = new ArrayList<>();
+    private final List<Lock> locks = new ArrayList<>();
     private final List<Double> waits = new ArrayList<>();
-    private long start, opened, openedCpu, span, cpu, total;
-    private volatile boolean over;
+    private final long holdMs;
+    private final int[] served;
+    private long opensAt, closesAt, total;
+    private volatile boolean isOver;
 
-    private Load(String[] job) {
-        kind = job[0];
-        url = URI.create(job[1]);
-        key = job[2];
-        clients = Integer.parseInt(job[3]);
-        callers = Integer.parseInt(job[4]);
-        oneKey = Boolean.parseBoolean(job[5]);
-        hold = Long.parseLong(job[6]);
-        warmUp = Long.parseLong(job[7]) * 1_000_000;
-        length = Long.parseLong(job[8]) * 1_000_000;
-        served = new int[clients * callers];
+    private Load(String[] fields) throws Exception {
+        String kind = fields[1], key = fields[3];
+        URI url = URI.create(fields[2]);
+        int clientCount = Integer.parseInt(fields[4]), callers = Integer.parseInt(fields[5]);
+        boolean isContended = Boolean.parseBoolean(fields[6]);
+        holdMs = Long.parseLong(fields[7]);
+        served = new int[clientCount * callers];
+        while (clients.size() < clientCount) {
+            Client client = kind.equals("curator") ? curator(url) : redisson(url, kind.equals("redisson-fair"));
+            clients.add(client);
+            client.locks().apply(key).acquire().close();
+            for (int n = 0; n < callers; n++) {
+                locks.add(client.locks().apply(isContended ? key : key + "-" + locks.size()));
+            }
+        }
     }
 
-    private String run() throws Exception {
-        List<Client> all = new ArrayList<>();
+    private String run(long rampUpMs, long windowMs) throws Exception {
         List<Thread> threads = new ArrayList<>();
-        for (int n = 0; n < clients; n++) all.add(kind.equals("curator") ? curator(url) : redisson(url, kind.equals("redisson-fair")));
-        for (int n = 0; n < served.length; n++) {
+        for (int n = 0; n < locks.size(); n++) {
             int caller = n;
-            Lock lock = all.get(n / callers).locks().apply(oneKey ? key : key + "-" + n);
-            threads.add(new Thread(() -> call(lock, caller)));
+            threads.add(new Thread(() -> runCaller(caller)));
         }
-        start = System.nanoTime() + warmUp;
+        long cpuAtStart = machine.getProcessCpuTime();
+        opensAt = System.nanoTime() + rampUpMs * 1_000_000;
+        closesAt = opensAt + windowMs * 1_000_000;
         for (Thread thread : threads) thread.start();
         for (Thread thread : threads) thread.join();
-        for (Client client : all) client.close().run();
-        return String.format(Locale.ROOT, "{\"span\":%f,\"cpu\":%d,\"served\":%s,\"waits\":%s,\"total\":%d}",
-                span / 1e6, cpu / 1_000, Arrays.toString(served), waits, total);
+        long cpu = (machine.getProcessCpuTime() - cpuAtStart) / 1_000;
+        return "{\"served\":" + Arrays.toString(served) + ",\"waits\":" + waits + ",\"total\":" + total + ",\"cpu\":" + cpu + "}";
     }
 
-    private void call(Lock lock, int caller) {
+    private void runCaller(int caller) {
         try {
-            while (!over) {
-                long asked = System.nanoTime();
-                AutoCloseable held = lock.acquire();
-                long entered = System.nanoTime();
-                if (hold > 0) Thread.sleep(hold);
-                held.close();
-                count(caller, asked, entered);
+            while (!isOver) {
+                long calledAt = System.nanoTime();
+                AutoCloseable hold = locks.get(caller).acquire();
+                double waitMs = (System.nanoTime() - calledAt) / 1e6;
+                if (holdMs > 0) Thread.sleep(holdMs);
+                hold.close();
+                record(caller, waitMs);
             }
         } catch (Exception error) {
-            error.printStackTrace();
-            System.exit(1);
+            throw new IllegalStateException(error);
         }
     }
 
-    private synchronized void count(int caller, long asked, long entered) {
+    private synchronized void record(int caller, double waitMs) {
         total++;
         long now = System.nanoTime();
-        if (opened == 0) {
-            if (now < start) return;
-            opened = now;
-            openedCpu = machine.getProcessCpuTime();
-            return;
-        }
-        waits.add((entered - asked) / 1e6);
-        if (over) return;
-        served[caller]++;
-        if (now - opened < length) return;
-        span = now - opened;
-        cpu = machine.getProcessCpuTime() - openedCpu;
-        over = true;
+        if (now < opensAt) return;
+        waits.add(waitMs);
+        if (now < closesAt) served[caller]++;
+        else isOver = true;
     }
 }

@@ -1,4 +1,4 @@
-// Records, asserts nothing: how the cost of some calls grows with their work.
+// Measures how the cost of some calls grows with the size of their work.
 //   pnpm --filter bench growth [--only routes,sqlite*] [--rounds 3] [--write]
 import { randomUUID } from "node:crypto";
 import { type GrowthCase, growthCases, type Measure } from "./growth/cases.js";
@@ -6,22 +6,24 @@ import { formatRatio } from "./report/format-figure.js";
 import { writePage } from "./report/page.js";
 import { printTable } from "./report/print-table.js";
 import { writeTable } from "./report/results.js";
-import { isWanted, readSettings } from "./run/settings.js";
+import { isSelected, readSettings } from "./run/settings.js";
 import { startServer } from "./servers/start-server.js";
 
 const { only, rounds, write } = readSettings(process.argv.slice(2));
-if (write && only.length > 0) throw new Error("--write replaces the whole table: leave out --only");
+if (write && only.length > 0) throw new Error("--write replaces the whole table. Remove --only.");
 const table = [["case", "cost", "smaller", "ms", "larger", "ms", "ratio"]];
-for (const each of growthCases) if (isWanted(each.name, only)) table.push(await rowOf(each));
+for (const growthCase of growthCases) {
+  if (isSelected(growthCase.name, only)) table.push(await rowOf(growthCase));
+}
 printTable("Growth", table);
 if (write) {
   writeTable("growth", table);
   writePage();
 }
 
-/** Takes the least cost of all rounds: the first one warms up, and other programs only add to it. */
+/** Uses the lowest cost of all rounds, because the first round is cold and noise only adds to the cost. */
 async function rowOf({ name, server: serverName, sizes, cost, run }: GrowthCase): Promise<string[]> {
-  const clock = cost === "elapsed" ? () => performance.now() : processorTime;
+  const clock = cost === "elapsed" ? () => performance.now() : cpuTimeMs;
   const measure: Measure = async (work) => {
     globalThis.gc?.();
     const before = clock();
@@ -42,7 +44,7 @@ async function rowOf({ name, server: serverName, sizes, cost, run }: GrowthCase)
   return [name, cost ?? "processor", ...figures.map(String)];
 }
 
-function processorTime(): number {
+function cpuTimeMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
 }

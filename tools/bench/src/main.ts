@@ -1,5 +1,5 @@
 import { Rotation } from "./run/rotation.js";
-import { isWanted, readSettings, type Settings } from "./run/settings.js";
+import { isSelected, readSettings, type Settings } from "./run/settings.js";
 import { readVersions } from "./run/versions.js";
 import { writePage } from "./report/page.js";
 import { printTable } from "./report/print-table.js";
@@ -13,11 +13,12 @@ import { workloads } from "./workloads/all-workloads.js";
 
 const args = process.argv.slice(2);
 const settings = readSettings(args);
-if (!settings.report) for (const each of comparisons) if (isWanted(each.name, settings.only)) await run(each, settings);
+const selected = settings.report ? [] : comparisons.filter(({ name }) => isSelected(name, settings.only));
+for (const comparison of selected) await run(comparison, settings);
 if (settings.write || settings.report) writePage();
 
-async function run(comparison: Comparison, { workload: wanted, write }: Settings): Promise<void> {
-  const chosen = workloads.filter(({ name }) => comparison.workloads.includes(name) && isWanted(name, wanted));
+async function run(comparison: Comparison, { workload: patterns, write }: Settings): Promise<void> {
+  const chosen = workloads.filter(({ name }) => comparison.workloads.includes(name) && isSelected(name, patterns));
   if (chosen.length === 0) return;
   const server = await startServer(comparison.server);
   const rotation = new Rotation(comparison, server, settings);
@@ -29,12 +30,18 @@ async function run(comparison: Comparison, { workload: wanted, write }: Settings
       printTable(`${comparison.title}: ${workload.title}`, workloadTable(measured));
     }
     if (!write) return;
-    // The folder of another build is nobody else's.
+    // Keep local paths out of the stored results.
     const command = ["pnpm --filter bench start", ...args].join(" ").replace(/(--against[= ])\S+/g, "$1…");
     const date = new Date().toISOString().slice(0, 10);
-    const { ground, packages } = readVersions(await server.version?.());
+    const { environment, packages } = readVersions(await server.version?.());
     const names = chosen.map(({ name }) => name).join(" ");
-    const about = { workloads: names, date, command, environment: ground.join("; "), packages: packages.join("; ") };
+    const about = {
+      workloads: names,
+      date,
+      command,
+      environment: environment.join("; "),
+      packages: packages.join("; "),
+    };
     writeResult(comparison.name, about, summarize(measurements));
   } finally {
     rotation.stop();

@@ -1,19 +1,19 @@
-// Records, asserts nothing: what a fleet costs its server. One process simulates it, with a `createLocks` for each of its processes.
+// Measures the load that a fleet puts on its server. Each simulated process is one `createLocks` in this process.
 //   pnpm --filter bench sizing [--only redis] [--write]
 import { readdirSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { createLocks, type Lock, type Locks } from "@dlock/core";
 import { printTable } from "./report/print-table.js";
 import { writeTable } from "./report/results.js";
-import { isWanted, readSettings } from "./run/settings.js";
+import { isSelected, readSettings } from "./run/settings.js";
 import { childrenCpu } from "./servers/child-usage.js";
 import { type BenchServer, type ServerName, startServer } from "./servers/start-server.js";
 
 type Fleet = readonly [processes: number, held: number];
 
-/** ms between two renewals of a lock, at the default ttl. */
-const period = 10_000;
-/** docs/sizing.md calculates with the costs of the small fleet, and checks the results against the others. */
+/** The interval between renewals at the default ttl. */
+const renewalIntervalMs = 10_000;
+/** docs/sizing.md extrapolates from the small fleet, and checks the results against the larger fleets. */
 const small: Fleet = [20, 3_000];
 const fleets: readonly (readonly [ServerName, readonly Fleet[]])[] = [
   ["redis", [small, [100, 10_000], [1_000, 10_000]]],
@@ -24,7 +24,7 @@ const fleets: readonly (readonly [ServerName, readonly Fleet[]])[] = [
 
 const { only, write } = readSettings(process.argv.slice(2));
 for (const [name, sizes] of fleets) {
-  if (!isWanted(name, only)) continue;
+  if (!isSelected(name, only)) continue;
   const table = [["processes", "held", "lost", "connections", "bytes", "% of a core", "µs of a lock"]];
   for (const fleet of sizes) {
     const server = await startServer(name);
@@ -38,7 +38,7 @@ for (const [name, sizes] of fleets) {
   if (write) writeTable(`sizing-${name}`, table);
 }
 
-/** Resolves with a row of the table. The share of a core is that of holding all locks; the µs are those of taking and releasing one. */
+/** Resolves with a row of the table. The CPU share is for holding all locks, and the µs are per acquire and release. */
 async function simulate(server: BenchServer, [processes, held]: Fleet): Promise<readonly number[]> {
   const files = openFiles();
   const all: Locks[] = [];
@@ -49,35 +49,35 @@ async function simulate(server: BenchServer, [processes, held]: Fleet): Promise<
   }
   const empty = (await server.size?.()) ?? Number.NaN;
   const [holds, taking] = await costOf(() =>
-    Promise.all(all.map((locks, at) => takeSpread(locks, at, [processes, held]))),
+    Promise.all(all.map((locks, at) => acquireSpread(locks, at, [processes, held]))),
   );
   const start = performance.now();
-  const [, holding] = await costOf(() => delay(period));
+  const [, holding] = await costOf(() => delay(renewalIntervalMs));
   const share = holding / 1_000 / (performance.now() - start);
   const connections = openFiles() - files;
   const bytes = ((await server.size?.()) ?? Number.NaN) - empty;
   const lost = holds.flat().filter(({ signal }) => signal.aborted).length;
-  const [, releasing] = await costOf(() => Promise.all(holds.map(releaseInTurn)));
+  const [, releasing] = await costOf(() => Promise.all(holds.map(releaseSequentially)));
   await Promise.all(all.map((locks) => locks.close()));
   return [processes, held, lost, connections, bytes, 100 * share, (taking + releasing) / held];
 }
 
-/** Takes the locks of one process at even intervals within a period, so that their renewals share no requests. */
-async function takeSpread(locks: Locks, process: number, [processes, held]: Fleet): Promise<readonly Lock[]> {
+/** Spreads the acquisitions of one process over a renewal interval, so that their renewals are not batched. */
+async function acquireSpread(locks: Locks, process: number, [processes, held]: Fleet): Promise<readonly Lock[]> {
   const start = performance.now();
   const holds: Lock[] = [];
   for (let at = process; at < held; at += processes) {
-    await delay(Math.max(0, start + (period * at) / held - performance.now()));
+    await delay(Math.max(0, start + (renewalIntervalMs * at) / held - performance.now()));
     holds.push(await locks.acquire(`order:${String(at).padStart(14, "0")}`));
   }
   return holds;
 }
 
-async function releaseInTurn(holds: readonly Lock[]): Promise<void> {
+async function releaseSequentially(holds: readonly Lock[]): Promise<void> {
   for (const lock of holds) await lock.release();
 }
 
-/** Resolves with the result of the work, and the µs of processor time that the server used meanwhile. */
+/** Resolves with the result of the work, and the µs of CPU time that the server used meanwhile. */
 async function costOf<Value>(work: () => Promise<Value>): Promise<readonly [Value, number]> {
   const before = childrenCpu();
   return [await work(), childrenCpu() - before];

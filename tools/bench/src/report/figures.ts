@@ -1,11 +1,16 @@
-/** The names of all figures, in the order of the tables. */
+/** The names of all figures, in column order. */
 export const figureNames = [
   "rate",
   "cpu",
   "p50",
   "p99",
-  "least",
-  "most",
+  "maxWait",
+  "minServed",
+  "maxServed",
+  "requests",
+  "roundTrips",
+  "pingP50",
+  "pingP99",
   "serverCpu",
   "scripts",
   "commands",

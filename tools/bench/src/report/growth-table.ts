@@ -3,7 +3,7 @@ import { columns, formatRatio } from "./format-figure.js";
 import type { ComparisonResult } from "./results.js";
 import type { Table } from "./workload-table.js";
 
-/** A figure under a load, and under a larger one of the same kind. */
+/** Each step compares one figure under a smaller and a larger workload of the same kind. */
 const steps: readonly (readonly [smaller: string, larger: string, FigureName])[] = [
   ["callers-64", "callers-1000", "cpu"],
   ["holds-1000", "holds-10000", "heapPerHold"],

@@ -10,7 +10,7 @@ export interface Measurement {
   readonly rounds: readonly Figures[];
 }
 
-/** What is kept of a measurement: the median of each figure, and two ratios. */
+/** The stored form of a measurement: the median of each figure, and two ratios. */
 export interface Summary extends Omit<Measurement, "rounds">, Figures {
   /** The rate of the workload's first dlock subject, divided by this subject's rate in the same round. */
   readonly dlockRateRatio?: number;
@@ -20,13 +20,13 @@ export interface Summary extends Omit<Measurement, "rounds">, Figures {
 
 /** Reduces the rounds of one comparison to medians. */
 export function summarize(measurements: readonly Measurement[]): readonly Summary[] {
-  return measurements.map((each) => {
-    const { workload, subject, kind } = each;
+  return measurements.map((measurement) => {
+    const { workload, subject, kind } = measurement;
     const dlock = measurements.find((other) => other.workload === workload && other.kind === "dlock");
     const figures = [
-      ...figureNames.map((figure) => [figure, median(each, figure)] as const),
-      ["dlockRateRatio", dlock && medianRatio(dlock, each, "rate")] as const,
-      ["dlockCpuRatio", dlock && medianRatio(dlock, each, "cpu")] as const,
+      ...figureNames.map((figure) => [figure, median(measurement, figure)] as const),
+      ["dlockRateRatio", dlock && medianRatio(dlock, measurement, "rate")] as const,
+      ["dlockCpuRatio", dlock && medianRatio(dlock, measurement, "cpu")] as const,
     ];
     const rounded = figures.flatMap(([name, value]) =>
       value === undefined ? [] : [[name, Number(value.toPrecision(4))]],
@@ -35,14 +35,14 @@ export function summarize(measurements: readonly Measurement[]): readonly Summar
   });
 }
 
-/** Returns the median of a figure over the rounds; `undefined` if it was not measured. */
+/** Returns the median of a figure over the rounds, or `undefined` if it was not measured. */
 export function median({ rounds }: Measurement, figure: FigureName): number | undefined {
-  return middle(rounds.map((round) => round[figure]));
+  return medianOf(rounds.map((round) => round[figure]));
 }
 
 /** Returns the median of the ratios to another subject in the same round. */
 export function medianRatio(measurement: Measurement, base: Measurement, figure: FigureName): number | undefined {
-  return middle(
+  return medianOf(
     measurement.rounds.map((round, turn) => {
       const [own, other] = [round[figure], base.rounds[turn]?.[figure]];
       return own === undefined || other === undefined ? undefined : own / other;
@@ -50,7 +50,7 @@ export function medianRatio(measurement: Measurement, base: Measurement, figure:
   );
 }
 
-function middle(values: readonly (number | undefined)[]): number | undefined {
-  const sorted = values.filter((value) => value !== undefined).toSorted((one, other) => one - other);
+function medianOf(values: readonly (number | undefined)[]): number | undefined {
+  const sorted = values.filter((value) => value !== undefined).toSorted((a, b) => a - b);
   return sorted[Math.floor(sorted.length / 2)];
 }

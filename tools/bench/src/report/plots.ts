@@ -1,44 +1,44 @@
 import * as Plot from "@observablehq/plot";
 import { parseHTML } from "linkedom";
 import { columns, formatRatio } from "./format-figure.js";
-import { freeLocksOf } from "./free-locks.js";
+import { bareRatiosOf } from "./bare-ratios.js";
 import type { ComparisonResult } from "./results.js";
 import { titleOf } from "./titles.js";
 
 interface Bar {
-  /** Bars of one group stand together. */
+  /** Bars of the same group are drawn together. */
   readonly group: string;
   readonly name: string;
   readonly value: number;
   readonly text: string;
-  readonly ours: boolean;
+  readonly isDlock: boolean;
 }
 
-/** Returns an SVG: the rate at which dlock takes free locks on every backend, as a part of the bare driver's. */
-export function plotFreeLocks(results: readonly ComparisonResult[]): string {
+/** Returns an SVG chart of dlock's uncontended throughput on each backend, relative to the bare driver. */
+export function plotBareRatios(results: readonly ComparisonResult[]): string {
   const bars = results.flatMap((result) =>
-    freeLocksOf(result).map(({ title, inFlight, rate }) => ({
+    bareRatiosOf(result).map(({ title, inFlight, ratio }) => ({
       group: title,
       name: inFlight === 1 ? "1 in flight" : "many in flight",
-      value: rate,
-      text: formatRatio(rate),
-      ours: true,
+      value: ratio,
+      text: formatRatio(ratio),
+      isDlock: true,
     })),
   );
-  return draw(bars, "free locks a second; 1 is the bare driver");
+  return draw(bars, "throughput (bare driver = 1)");
 }
 
-/** Returns an SVG: one figure of all subjects, under some workloads. */
+/** Returns an SVG chart of one figure, for all subjects of the workloads. */
 export function plotSubjects(
   { measurements }: ComparisonResult,
   workloads: readonly string[],
   figure: "rate" | "cpu" | "p99",
 ): string {
-  const bars = measurements.flatMap((each) => {
-    const value = each[figure];
-    if (!workloads.includes(each.workload) || value === undefined) return [];
-    const [group, text] = [titleOf(each.workload), columns[figure].format(value)];
-    return [{ group, name: each.subject, value, text, ours: each.kind === "dlock" }];
+  const bars = measurements.flatMap((summary) => {
+    const value = summary[figure];
+    if (!workloads.includes(summary.workload) || value === undefined) return [];
+    const [group, text] = [titleOf(summary.workload), columns[figure].format(value)];
+    return [{ group, name: summary.subject, value, text, isDlock: summary.kind === "dlock" }];
   });
   return draw(bars, columns[figure].title);
 }
@@ -48,10 +48,10 @@ function draw(bars: readonly Bar[], label: string): string {
   const groups = [...new Set(bars.map(({ group }) => group))];
   const names = [...new Set(bars.map(({ name }) => name))];
   const marginLeft = 16 + 6 * Math.max(...names.map(({ length }) => length));
-  const place = { x: "value", y: "name", fy: "group" };
+  const channels = { x: "value", y: "name", fy: "group" };
   const svg = Plot.plot({
     document,
-    // Narrow enough to be read on a telephone.
+    // Narrow enough for a phone.
     width: 400,
     height: 60 + groups.length * (28 + 18 * names.length),
     marginTop: 46,
@@ -72,8 +72,8 @@ function draw(bars: readonly Bar[], label: string): string {
     fy: { axis: null, domain: groups },
     marks: [
       Plot.text(groups, { fy: String, frameAnchor: "top-left", dx: 4 - marginLeft, dy: 6, fontWeight: "bold" }),
-      Plot.barX(bars, { ...place, fill: ({ ours }: Bar) => (ours ? "#2563eb" : "#a3a3a3") }),
-      Plot.text(bars, { ...place, text: "text", textAnchor: "start", dx: 4 }),
+      Plot.barX(bars, { ...channels, fill: ({ isDlock }: Bar) => (isDlock ? "#2563eb" : "#a3a3a3") }),
+      Plot.text(bars, { ...channels, text: "text", textAnchor: "start", dx: 4 }),
     ],
   });
   svg.setAttribute("xmlns", "http://www.w3.org/2000/svg");

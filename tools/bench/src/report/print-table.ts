@@ -6,7 +6,9 @@ export function printTable(title: string, table: Table): void {
   console.log(`\n${title}`);
   for (const row of table) {
     console.log(
-      row.map((cell, at) => (at === 0 ? cell.padEnd(widths[0] ?? 0) : cell.padStart(widths[at] ?? 0))).join("  "),
+      row
+        .map((cell, column) => (column === 0 ? cell.padEnd(widths[0] ?? 0) : cell.padStart(widths[column] ?? 0)))
+        .join("  "),
     );
   }
 }

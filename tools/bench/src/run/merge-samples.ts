@@ -1,22 +1,37 @@
-import type { Figures } from "../report/figures.js";
+import { figureNames, type Figures } from "../report/figures.js";
 import type { LoadSample } from "../worker/measuring-window.js";
 
-/** Returns the figures of processes that worked at the same time. `compete`: their callers wanted the same key. */
-export function mergeSamples(samples: readonly LoadSample[], compete: boolean): Figures {
+/** Returns the figures of processes that ran in the same window. */
+export function mergeSamples(samples: readonly LoadSample[], windowMs: number, isContended: boolean): Figures {
   const served = samples.flatMap((sample) => sample.served);
-  const waits = Float64Array.from(samples.flatMap((sample) => sample.waits)).sort();
-  const pairsOf = (sample: LoadSample) => sample.served.reduce((sum, one) => sum + one, 0);
-  const sum = (figure: (sample: LoadSample) => number) => samples.reduce((total, one) => total + figure(one), 0);
-  const quantile = (part: number) => waits[Math.floor(waits.length * part)] ?? 0;
+  const wait = quantilesOf(samples.flatMap((sample) => sample.waits));
   return {
-    // Divides by the longest window. Processes that end early leave the lock to the others, so their own windows would give too high a rate.
-    rate: (1_000 * sum(pairsOf)) / Math.max(...samples.map(({ span }) => span)),
-    cpu: sum(({ cpu }) => cpu) / sum(pairsOf),
-    p50: quantile(0.5),
-    p99: quantile(0.99),
-    ...(compete && {
-      least: served.reduce((least, one) => Math.min(least, one)),
-      most: served.reduce((most, one) => Math.max(most, one)),
-    }),
+    rate: (1_000 * sum(served)) / windowMs,
+    cpu: sum(samples.map(({ cpu }) => cpu)) / sectionsIn(samples),
+    p50: wait(0.5),
+    p99: wait(0.99),
+    ...(isContended && { maxWait: wait(1), minServed: Math.min(...served), maxServed: Math.max(...served) }),
   };
 }
+
+/** Returns how much each counter has grown per critical section. */
+export function usagePerSection(before: Figures, after: Figures, samples: readonly LoadSample[]): Figures {
+  const counters = figureNames.filter((name) => name in after);
+  return Object.fromEntries(
+    counters.map((name) => [name, ((after[name] ?? 0) - (before[name] ?? 0)) / sectionsIn(samples)]),
+  );
+}
+
+/** Returns the figures of the pings that were sent during a measurement. */
+export function pingFigures(timesMs: readonly number[]): Figures {
+  const time = quantilesOf(timesMs);
+  return { pingP50: time(0.5), pingP99: time(0.99) };
+}
+
+function quantilesOf(values: readonly number[]): (fraction: number) => number {
+  const sorted = Float64Array.from(values).sort();
+  return (fraction) => sorted[Math.min(Math.floor(sorted.length * fraction), sorted.length - 1)] ?? Number.NaN;
+}
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+const sectionsIn = (samples: readonly LoadSample[]): number => sum(samples.map(({ total }) => total));

@@ -1,15 +1,16 @@
 import type { Figures } from "../report/figures.js";
 import type { Measurement } from "../report/measurement.js";
+import { type Network, startNetwork } from "../servers/network.js";
 import type { BenchServer } from "../servers/start-server.js";
 import type { Comparison } from "../subjects/comparison.js";
 import type { Subject } from "../subjects/subject.js";
+import type { Timing } from "../worker/measuring-window.js";
 import type { Workload } from "../workloads/workload.js";
-import { isWanted, type Settings } from "./settings.js";
+import { isSelected, type Settings } from "./settings.js";
 import { SubjectWorkers } from "./subject-workers.js";
 
-/** ms before each measurement in which its callers already work. */
-const rampUp = 200;
-/** The warm-up has turns too: a process that stood still while all others warmed up would begin cold again. */
+const rampUpMs = 200;
+/** Subjects also take turns to warm up, because a process that idles while all others warm up starts cold again. */
 const warmUpTurns = 3;
 
 interface Contender {
@@ -18,14 +19,17 @@ interface Contender {
   readonly workers: SubjectWorkers;
 }
 
-/** Measures the subjects of a comparison in turns, so that whatever disturbs the machine disturbs all of them. */
+/** Measures the subjects of a comparison in turns, so that noise on the machine affects all of them alike. */
 export class Rotation {
   readonly #settings: Settings;
+  readonly #server: BenchServer;
   readonly #contenders: readonly Contender[];
-  readonly #warm = new Set<string>();
+  readonly #warmPaths = new Set<string>();
+  #network: Network | undefined;
 
   constructor({ name: comparison, subjects }: Comparison, server: BenchServer, settings: Settings) {
     this.#settings = settings;
+    this.#server = server;
     const contender = (subject: Subject, name: string, core?: string): Contender => ({
       name,
       subject,
@@ -36,35 +40,40 @@ export class Rotation {
         contender(subject, subject.name),
         ...(subject.kind === "dlock" ? settings.against : []).map(({ name, core }) => contender(subject, name, core)),
       ])
-      .filter(({ name }) => isWanted(name, settings.subject));
+      .filter(({ name }) => isSelected(name, settings.subject));
   }
 
-  /** Resolves with a measurement for each subject that can do the work. One that fails is left out, with its error. */
+  /** Resolves with a measurement for each subject that supports the workload. Reports and omits subjects that fail. */
   async run(workload: Workload): Promise<readonly Measurement[]> {
-    const able = this.#contenders.filter(({ subject }) => isAble(subject, workload));
-    const rounds = new Map<Contender, Figures[]>(able.map((contender) => [contender, []]));
-    const attempt = async (contender: Contender, measure: () => Promise<Figures | undefined>) => {
+    const contenders = this.#contenders.filter(({ subject }) => supports(subject, workload));
+    const rounds = new Map<Contender, Figures[]>(contenders.map((contender) => [contender, []]));
+    const measure = async (contender: Contender, work: Workload, timing: Timing, network?: Network) => {
       try {
-        const figures = await measure();
-        if (figures !== undefined) rounds.get(contender)?.push(figures);
+        return await contender.workers.measure(adaptTo(contender.subject, work), timing, network);
       } catch (error) {
         console.error(`${contender.name} failed: ${String(error)}`);
         process.exitCode = 1;
         rounds.delete(contender);
         contender.workers.stop();
+        return {};
       }
     };
-    const cold = able.filter((contender) => this.#isCold(contender, workload));
-    for (let turn = 0; turn < warmUpTurns; turn++) {
-      for (const contender of cold) await attempt(contender, () => this.#warmUp(contender, workload));
+
+    const warmUp = this.#nextWarmUp(workload);
+    const warmUpTiming = { rampUpMs: 0, windowMs: this.#settings.warmUpMs / warmUpTurns };
+    for (let turn = 0; warmUp !== undefined && turn < warmUpTurns; turn++) {
+      for (const contender of rounds.keys()) await measure(contender, warmUp, warmUpTiming);
     }
-    const count = workload.once ? 1 : this.#settings.rounds;
-    for (let round = 0; round < count; round++) {
-      for (const contender of rounds.keys()) {
-        await attempt(contender, () => contender.workers.measure(workload, this.#times(workload)));
+
+    if (workload.network) this.#network ??= await startNetwork(this.#server.url);
+    const network = workload.network ? this.#network : undefined;
+    const roundCount = workload.once ? 1 : this.#settings.rounds;
+    for (let round = 0; round < roundCount; round++) {
+      for (const [contender, figures] of rounds) {
+        figures.push(await measure(contender, workload, this.#timing(workload), network));
       }
     }
-    for (const { workers } of able) if (workload.fresh) workers.stop();
+    if (workload.fresh) this.#stopWorkers();
     return [...rounds].map(([{ name, subject }, figures]) => ({
       workload: workload.name,
       subject: name,
@@ -74,36 +83,51 @@ export class Rotation {
   }
 
   stop(): void {
+    this.#stopWorkers();
+    this.#network?.stop();
+  }
+
+  #stopWorkers(): void {
     for (const { workers } of this.#contenders) workers.stop();
   }
 
-  /** True once for code that takes free locks, and once for code that waits. */
-  #isCold({ name }: Contender, { work, fresh }: Workload): boolean {
-    if (work.task !== "load" || fresh) return false;
-    const path = `${name} ${work.keys} ${work.processes ?? 1}`;
-    if (this.#warm.has(path)) return false;
-    this.#warm.add(path);
-    return true;
+  /**
+   * Returns the work that warms up the code path of a workload, or `undefined` if that path is already warm. The
+   * warm-up has no holds and no network, so that the JIT compiler sees as many calls as possible.
+   */
+  #nextWarmUp(workload: Workload): Workload | undefined {
+    const { work, fresh } = workload;
+    if (work.task !== "load" || fresh) return undefined;
+    const path = `${work.keys} ${work.processes ?? 1}`;
+    if (this.#warmPaths.has(path)) return undefined;
+    this.#warmPaths.add(path);
+    return { ...workload, work: { ...work, holdMs: 0 } };
   }
 
-  async #warmUp({ workers }: Contender, workload: Workload): Promise<undefined> {
-    await workers.measure(workload, { warmUp: 0, length: this.#settings.warmUp / warmUpTurns });
-  }
-
-  #times({ fresh = false, work }: Workload) {
-    const { length } = this.#settings;
-    if (fresh) return { warmUp: 0, length: 1_000 };
-    // Those who poll do it a few times a second: a short window would not see how long some of them wait.
-    return { warmUp: rampUp, length: work.task === "load" && work.keys === "one" ? 2 * length : length };
+  #timing({ fresh = false, work }: Workload): Timing {
+    if (fresh) return { rampUpMs: 0, windowMs: 1_000 };
+    const { windowMs } = this.#settings;
+    // Some libraries poll only a few times per second, so a short window would cut off their longest waits.
+    return { rampUpMs, windowMs: work.task === "load" && work.keys === "one" ? 3 * windowMs : windowMs };
   }
 }
 
-function isAble(subject: Subject, { only, work }: Workload): boolean {
-  const { kind, waits = true, faults = true } = subject;
-  if (work.task === "load" && work.fault !== undefined && !faults) return false;
+function supports(subject: Subject, { only, work }: Workload): boolean {
+  const { kind, canWait = true, toleratesFaults = true } = subject;
+  if (work.task === "load" && work.fault !== undefined && !toleratesFaults) return false;
   if ("start" in subject && work.task !== "load") return false;
   if (only !== undefined && only !== kind) return false;
-  // Those who wait by hand do not look after a holder that never came.
+  // The bare scripts do not recover if the next waiter never takes its turn.
   if (kind === "scripts" && work.task === "waiters") return false;
-  return waits || work.task === "first-lock" || (work.task === "load" && work.keys === "own");
+  return canWait || work.task === "first-lock" || (work.task === "load" && work.keys === "own");
+}
+
+/**
+ * Runs all clients of a JVM subject in one process, each with its own connections. Many JVMs on a few cores would spend
+ * the measurement compiling.
+ */
+function adaptTo(subject: Subject, workload: Workload): Workload {
+  const { work } = workload;
+  if (!("start" in subject) || work.task !== "load") return workload;
+  return { ...workload, work: { ...work, processes: 1, clients: (work.processes ?? 1) * (work.clients ?? 1) } };
 }

@@ -3,21 +3,21 @@ import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { commitOf } from "./commit.js";
 
-/** Another build of dlock, as a subject beside this one. */
+/** Another build of dlock, which is measured as an additional subject. */
 interface OtherBuild {
   readonly name: string;
-  /** URL of its module @dlock/core. */
+  /** The URL of its module @dlock/core. */
   readonly core: string;
 }
 
-/** The settings from the command line. Times are ms. */
+/** The settings from the command line. */
 export interface Settings {
   readonly only: readonly string[];
   readonly workload: readonly string[];
   readonly subject: readonly string[];
-  readonly length: number;
+  readonly windowMs: number;
   readonly rounds: number;
-  readonly warmUp: number;
+  readonly warmUpMs: number;
   readonly against: readonly OtherBuild[];
   readonly write: boolean;
   readonly report: boolean;
@@ -26,12 +26,12 @@ export interface Settings {
 const quick = { seconds: "0.3", rounds: "1", "warm-up": "1" };
 const thorough = { seconds: "0.5", rounds: "3", "warm-up": "6" };
 
-/** Returns the settings. Throws if an argument is unknown or no number. */
+/** Returns the settings. Throws if an argument is unknown or invalid. */
 export function readSettings(args: readonly string[]): Settings {
   const { values } = parseArgs({
     args: [...args],
     options: {
-      // Names with commas.
+      // These are comma-separated names.
       only: { type: "string", default: "" },
       workload: { type: "string", default: "" },
       subject: { type: "string", default: "" },
@@ -39,7 +39,7 @@ export function readSettings(args: readonly string[]): Settings {
       rounds: { type: "string" },
       "warm-up": { type: "string" },
       quick: { type: "boolean", default: false },
-      // Folder of another checkout, which is built.
+      // The folder of another checkout, which must already be built.
       against: { type: "string", multiple: true, default: [] },
       write: { type: "boolean", default: false },
       report: { type: "boolean", default: false },
@@ -47,32 +47,32 @@ export function readSettings(args: readonly string[]): Settings {
   });
   const defaults = values.quick ? quick : thorough;
   const numberOf = (name: keyof typeof defaults) => {
-    const given = Number(values[name] ?? defaults[name]);
-    if (!(given > 0)) throw new Error(`--${name} expects a number above 0`);
-    return given;
+    const value = Number(values[name] ?? defaults[name]);
+    if (!(value > 0)) throw new Error(`--${name} must be a number greater than 0.`);
+    return value;
   };
   const namesIn = (list: string) => list.split(",").filter((name) => name !== "");
   if (values.write && values.subject !== "") {
-    throw new Error("--write replaces the results of all subjects of a workload: leave out --subject");
+    throw new Error("--write replaces the results of all subjects of a workload. Remove --subject.");
   }
   return {
     only: namesIn(values.only),
     workload: namesIn(values.workload),
     subject: namesIn(values.subject),
-    length: 1_000 * numberOf("seconds"),
+    windowMs: 1_000 * numberOf("seconds"),
     rounds: numberOf("rounds"),
-    warmUp: 1_000 * numberOf("warm-up"),
+    warmUpMs: 1_000 * numberOf("warm-up"),
     against: values.against.map(otherBuild),
     write: values.write,
     report: values.report,
   };
 }
 
-/** True if a name is among the wanted ones, or if none is wanted. A `*` at the end stands for any characters. */
-export function isWanted(name: string, wanted: readonly string[]): boolean {
-  return (
-    wanted.length === 0 || wanted.some((one) => (one.endsWith("*") ? name.startsWith(one.slice(0, -1)) : name === one))
-  );
+/** True if the name matches one of the patterns, or if there are none. A trailing `*` matches any characters. */
+export function isSelected(name: string, patterns: readonly string[]): boolean {
+  const matches = (pattern: string) =>
+    pattern.endsWith("*") ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
+  return patterns.length === 0 || patterns.some(matches);
 }
 
 function otherBuild(folder: string): OtherBuild {

@@ -1,14 +1,14 @@
 import { randomUUID } from "node:crypto";
-import type { BenchServer } from "../servers/start-server.js";
-import { usagePerPair } from "../servers/redis-usage.js";
 import type { Figures } from "../report/figures.js";
+import type { Network } from "../servers/network.js";
+import type { BenchServer } from "../servers/start-server.js";
 import type { WorkerSubject } from "../worker/job.js";
-import type { Times } from "../worker/run-load.js";
-import type { Workload } from "../workloads/workload.js";
-import { mergeSamples } from "./merge-samples.js";
+import type { Timing } from "../worker/measuring-window.js";
+import type { Load, Workload } from "../workloads/workload.js";
+import { mergeSamples, pingFigures, usagePerSection } from "./merge-samples.js";
 import { Worker } from "./worker.js";
 
-/** The processes that measure one subject. They live on between its turns, and stay warm. */
+/** The processes that measure one subject. They stay alive between its turns, so that their code stays optimized. */
 export class SubjectWorkers {
   readonly #subject: WorkerSubject;
   readonly #server: BenchServer;
@@ -19,32 +19,47 @@ export class SubjectWorkers {
     this.#server = server;
   }
 
-  /** Resolves with the figures of one measurement. */
-  async measure({ work, fresh = false }: Workload, times: Times): Promise<Figures> {
+  /** Resolves with the figures of one measurement. With a `network`, the clients connect through it. */
+  async measure({ work, fresh = false }: Workload, timing: Timing, network?: Network): Promise<Figures> {
     if (fresh) this.stop();
-    const { processes = 1, delay = 0, fault } = work.task === "load" ? work : {};
-    while (this.#workers.length < processes) this.#workers.push(new Worker(this.#subject));
-    await this.#server.disturb?.(fault);
-    const url = delay > 0 ? await this.#server.delayed?.(delay) : this.#server.url;
-    if (url === undefined) throw new Error(`${this.#subject.comparison}: nothing can be disturbed there`);
-
-    const before = await this.#server.usage?.();
-    const job = { ...times, url, key: `bench-${randomUUID()}`, work };
-    const results = await Promise.all(this.#workers.slice(0, processes).map((worker) => worker.perform(job)));
-    const after = await this.#server.usage?.();
-
-    const samples = results.flatMap((result) => ("sample" in result ? [result.sample] : []));
-    if (samples.length === 0) {
-      return Object.assign({}, ...results.map((result) => "figures" in result && result.figures));
-    }
-    const figures = mergeSamples(samples, work.task === "load" && work.keys === "one");
-    if (before === undefined || after === undefined) return figures;
-    const pairs = samples.reduce((sum, { total }) => sum + total, 0);
-    const { cpu: serverCpu, ...usage } = usagePerPair(before, after, pairs);
-    return { ...figures, ...usage, serverCpu };
+    const key = `bench-${randomUUID()}`;
+    if (work.task === "load") return this.#measureLoad(work, key, timing, network);
+    return this.#worker(0).call("measure", { url: this.#server.url, key, work });
   }
 
   stop(): void {
     for (const worker of this.#workers.splice(0)) worker.stop();
+  }
+
+  async #measureLoad(work: Load, key: string, timing: Timing, network: Network | undefined): Promise<Figures> {
+    const workers = Array.from({ length: work.processes ?? 1 }, (_, index) => this.#worker(index));
+    await this.#server.injectFault?.(work.fault);
+    const { url } = network ?? this.#server;
+    await Promise.all(workers.map((worker) => worker.call("connect", { url, key, work })));
+
+    const before = await this.#readCounters(network);
+    const running = Promise.all(workers.map((worker) => worker.call("run", timing)));
+    const [samples, pings] = await Promise.all([running, network?.pingDuring(running)]);
+    const after = await this.#readCounters(network);
+
+    await Promise.all(workers.map((worker) => worker.call("disconnect")));
+    return {
+      ...mergeSamples(samples, timing.windowMs, work.keys === "one"),
+      ...usagePerSection(before, after, samples),
+      ...(pings && pingFigures(pings)),
+    };
+  }
+
+  async #readCounters(network: Network | undefined): Promise<Figures> {
+    const usage = (await this.#server.usage?.()) ?? {};
+    if (network === undefined) return usage;
+    const { roundTrips, redisCommands } = await network.traffic();
+    // Redis clients pipeline their commands, and ZooKeeper reports its own count in `usage`. In the other protocols,
+    // each request is one round trip on its connection.
+    return { roundTrips, requests: network.url.startsWith("redis") ? redisCommands : roundTrips, ...usage };
+  }
+
+  #worker(index: number): Worker {
+    return (this.#workers[index] ??= new Worker(this.#subject));
   }
 }

@@ -6,19 +6,19 @@ import { commitOf } from "./commit.js";
 
 /** The versions that a result depends on. */
 export interface Versions {
-  /** Machine, Node and server of the comparison. */
-  readonly ground: readonly string[];
-  /** Packages of the subjects. */
+  /** The server, Node and the machine. */
+  readonly environment: readonly string[];
+  /** The subjects' packages. */
   readonly packages: readonly string[];
 }
 
 const { dependencies } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8")) as {
   readonly dependencies: Readonly<Record<string, string>>;
 };
-/** They measure, and are not measured. */
+/** These packages are not subjects, or are versioned with dlock. */
 const tools = /^(?:@dlock\/.*|@observablehq\/plot|linkedom)$/;
 
-/** Returns the versions that are installed. `server`: what the server says about itself. */
+/** Returns the installed versions. `server` is the name and version that the server reports. */
 export function readVersions(server: string | undefined): Versions {
   const packages = Object.keys(dependencies).filter((name) => !tools.test(name));
   const versionOf = (name: string) => {
@@ -28,7 +28,7 @@ export function readVersions(server: string | undefined): Versions {
   const machine = `${cpus().length} × ${cpus()[0]?.model.trim() ?? "unknown processor"}`;
   const dlock = `dlock at ${commitOf(fileURLToPath(new URL("..", import.meta.url)))}`;
   return {
-    ground: [...(server === undefined ? [] : [server]), `Node ${process.version.slice(1)}`, machine],
+    environment: [...(server === undefined ? [] : [server]), `Node ${process.version.slice(1)}`, machine],
     packages: [
       dlock,
       ...packages.map((name) => `${name.replace(/^redlock-\d$/, "redlock")} ${versionOf(name)}`),

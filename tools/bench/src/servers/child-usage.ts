@@ -1,4 +1,4 @@
-// What the servers use that this process has started. It reads /proc, so it needs Linux, and servers outside of Docker.
+// Measures the servers that this process has started. It reads /proc, so it needs Linux and servers outside Docker.
 import { execFile } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { promisify } from "node:util";
@@ -7,19 +7,19 @@ interface Process {
   readonly pid: number;
   readonly name: string;
   readonly parent: number;
-  /** µs, with those of its children that have ended. */
+  /** CPU time in µs, including that of children that have exited. */
   readonly cpu: number;
 }
 
-/** µs in a tick of /proc. */
+/** The length of a clock tick in /proc, in µs. */
 const tick = 10_000;
 
-/** Returns the µs of processor time that all descendants of this process have used. */
+/** Returns the CPU time of all descendants of this process, in µs. */
 export function childrenCpu(): number {
   return descendants().reduce((sum, { cpu }) => sum + cpu, 0);
 }
 
-/** Resolves with the bytes of all objects that are alive in the JVM that this process has started. Needs `jcmd` of a JDK. */
+/** Resolves with the live heap, in bytes, of the JVM that this process has started. Needs the JDK's `jcmd`. */
 export async function liveJavaHeap(): Promise<number> {
   const java = descendants().find(({ name }) => name === "java");
   if (java === undefined) throw new Error("this process has started no JVM");
@@ -34,12 +34,17 @@ function descendants(): readonly Process[] {
   return below(process.pid);
 }
 
-/** Returns `undefined` if the process has just ended. */
+/** Returns `undefined` if the process has just exited. */
 function read(pid: number): Process | undefined {
   try {
     const [, name = "", rest = ""] = /\((.*)\) (.*)/.exec(readFileSync(`/proc/${pid}/stat`, "utf8")) ?? [];
     const fields = rest.split(" ").map(Number);
-    return { pid, name, parent: fields[1] ?? 0, cpu: tick * fields.slice(11, 15).reduce((sum, one) => sum + one, 0) };
+    return {
+      pid,
+      name,
+      parent: fields[1] ?? 0,
+      cpu: tick * fields.slice(11, 15).reduce((sum, ticks) => sum + ticks, 0),
+    };
   } catch {
     return undefined;
   }

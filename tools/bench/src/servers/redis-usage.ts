@@ -1,19 +1,8 @@
 import type { Redis } from "@dlock/testbed";
+import type { Figures } from "../report/figures.js";
 
-/** The work of a server for its clients. */
-export interface Usage {
-  /** Commands, with those inside scripts. */
-  readonly commands: number;
-  /** Scripts that were called. */
-  readonly scripts: number;
-  /** Bytes that it received and sent. */
-  readonly bytes: number;
-  /** µs of CPU. */
-  readonly cpu: number;
-}
-
-/** Resolves with what a Redis has done since it started. */
-export async function redisUsage(redis: Redis): Promise<Usage> {
+/** Resolves with the work that a Redis server has done since it started. `commands` includes those inside scripts. */
+export async function redisUsage(redis: Redis): Promise<Figures> {
   const [stats, cpu, commands] = await Promise.all([
     redis.info("stats"),
     redis.info("cpu"),
@@ -26,16 +15,6 @@ export async function redisUsage(redis: Redis): Promise<Usage> {
     commands: Object.keys(commands).reduce((total, name) => total + callsOf(name.replace("cmdstat_", "")), 0),
     scripts: callsOf("evalsha") + callsOf("eval"),
     bytes: sum(stats, "total_net_input_bytes", "total_net_output_bytes"),
-    cpu: 1e6 * sum(cpu, "used_cpu_user", "used_cpu_sys"),
-  };
-}
-
-/** Returns what was done between two readings, for each of `pairs`. */
-export function usagePerPair(before: Usage, after: Usage, pairs: number): Usage {
-  return {
-    commands: (after.commands - before.commands) / pairs,
-    scripts: (after.scripts - before.scripts) / pairs,
-    bytes: (after.bytes - before.bytes) / pairs,
-    cpu: (after.cpu - before.cpu) / pairs,
+    serverCpu: 1e6 * sum(cpu, "used_cpu_user", "used_cpu_sys"),
   };
 }

@@ -13,32 +13,30 @@ import {
   startZooKeeper,
   startZooKeeperEnsemble,
 } from "@dlock/testbed";
+import type { Figures } from "../report/figures.js";
 import type { Load } from "../workloads/workload.js";
 import { liveJavaHeap } from "./child-usage.js";
-import { redisUsage, type Usage } from "./redis-usage.js";
+import { redisUsage } from "./redis-usage.js";
 
-/** A server that the testbed starts, or what is none: a file, the process itself. */
+/** The name of a backend. The testbed starts a server for all except `memory` and `sqlite`. */
 export type ServerName = keyof typeof starters;
 
 /** The server of a comparison. */
 export interface BenchServer {
   readonly url: string;
-  /** Resolves with a URL that leads there through a link on which every request takes `ms` longer. */
-  delayed?(ms: number): Promise<string>;
-  /** Brings the fault about, on several servers. A pause lasts until the next call. */
-  disturb?(fault: Load["fault"]): Promise<void>;
-  /** Resolves with what the server has done since it started. */
-  usage?(): Promise<Usage>;
-  /** Resolves with the bytes that its data take. */
+  /** Injects a fault into a backend with several servers. A pause lasts until the next call. */
+  injectFault?(fault: Load["fault"]): Promise<void>;
+  /** Resolves with the server's counters, which only grow. */
+  usage?(): Promise<Figures>;
+  /** Resolves with the size of the server's data in bytes. */
   size?(): Promise<number>;
-  /** Resolves with the name and version of the program. */
+  /** Resolves with the server's name and version. */
   version?(): Promise<string>;
   stop(): unknown;
 }
 
-interface Linked {
+interface StartedServer {
   readonly url: string;
-  link(): Promise<{ readonly url: string; delay(ms: number, direction: "requests"): void }>;
   stop(): Promise<void>;
 }
 
@@ -52,7 +50,7 @@ const starters = {
     const redis = await startRedis({ appendonly: "no" });
     const version = async () => `Redis ${(await redis.info("server"))["redis_version"]}`;
     const size = async () => Number((await redis.info("memory"))["used_memory"]);
-    return { ...behindLinks(redis), version, size, usage: () => redisUsage(redis) };
+    return { ...basicsOf(redis), version, size, usage: () => redisUsage(redis) };
   },
   postgres: async (): Promise<BenchServer> => {
     const postgres = await startPostgres({ max_connections: "600" });
@@ -60,7 +58,7 @@ const starters = {
       Number((await postgres.query("SELECT pg_total_relation_size('dlock_leases') AS size"))[0]?.["size"]);
     const version = async () =>
       `PostgreSQL ${String((await postgres.query("SHOW server_version"))[0]?.["server_version"])}`;
-    return { ...behindLinks(postgres), version, size };
+    return { ...basicsOf(postgres), version, size };
   },
   pgbouncer: async (): Promise<BenchServer> => {
     const postgres = await startPostgres();
@@ -81,17 +79,18 @@ const starters = {
     };
     const version = async () =>
       `MariaDB ${String((await mariadb.query("SELECT version() AS version"))[0]?.["version"])}`;
-    return { ...behindLinks(mariadb), version, size };
+    return { ...basicsOf(mariadb), version, size };
   },
   zookeeper: async (): Promise<BenchServer> => {
     const zookeeper = await startZooKeeper();
     const version = async () => `ZooKeeper ${/version: ([\d.]+)/.exec(await zookeeper.say("srvr"))?.[1]}`;
-    return { ...behindLinks(zookeeper), version, size: liveJavaHeap };
+    const usage = async () => ({ requests: (await zookeeper.counters())["packets_received"] ?? Number.NaN });
+    return { ...basicsOf(zookeeper), version, usage, size: liveJavaHeap };
   },
   mongodb: async (): Promise<BenchServer> => {
     const mongodb = await startMongoDB();
     const version = async () => `MongoDB ${String((await mongodb.client.db().admin().buildInfo())["version"])}`;
-    return { ...behindLinks(mongodb), version };
+    return { ...basicsOf(mongodb), version };
   },
   "mongodb-replica-set": (): Promise<BenchServer> => startMongoDBReplicaSet(),
   "redis-quorum": async (): Promise<BenchServer> => {
@@ -104,44 +103,29 @@ const starters = {
   },
 };
 
-/** Starts the server. Only MongoDB waits for the disk, because the write concern of its locks demands that. */
+/** Starts the server. Only MongoDB waits for the disk, because the write concern of its locks requires it. */
 export function startServer(name: ServerName): Promise<BenchServer> {
   return starters[name]();
 }
 
-function behindLinks(server: Linked): BenchServer {
-  const links = new Map<number, string>();
-  return {
-    url: server.url,
-    delayed: async (ms) => {
-      let url = links.get(ms);
-      if (url === undefined) {
-        const link = await server.link();
-        link.delay(ms, "requests");
-        links.set(ms, (url = link.url));
-      }
-      return url;
-    },
-    stop: () => server.stop(),
-  };
+function basicsOf(server: StartedServer): BenchServer {
+  return { url: server.url, stop: () => server.stop() };
 }
 
-/** `find`: resolves with those that a majority can spare. */
+/** `findMinority` resolves with servers that can fail while a majority remains. */
 function severalServers(
-  servers: { readonly url: string; stop(): Promise<void> },
-  find: () => Promise<readonly { readonly server: Server }[]>,
+  servers: StartedServer,
+  findMinority: () => Promise<readonly { readonly server: Server }[]>,
 ): BenchServer {
   let killed: Promise<void> | undefined;
   let paused: readonly Server[] = [];
-  const disturb = async (fault: Load["fault"]): Promise<void> => {
+  const injectFault = async (fault: Load["fault"]): Promise<void> => {
     await Promise.all(paused.map((server) => server.resume()));
-    paused = fault === "paused" ? (await find()).map(({ server }) => server) : [];
+    paused = fault === "paused" ? (await findMinority()).map(({ server }) => server) : [];
     await Promise.all(paused.map((server) => server.pause()));
-    if (fault === "killed") await (killed ??= find().then(([member]) => member?.server.kill()));
+    if (fault !== "killed") return;
+    killed ??= findMinority().then(([member]) => member?.server.kill());
+    await killed;
   };
-  return {
-    url: servers.url,
-    disturb,
-    stop: () => servers.stop(),
-  };
+  return { ...basicsOf(servers), injectFault };
 }

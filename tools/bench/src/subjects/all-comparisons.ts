@@ -6,13 +6,13 @@ import { stripes } from "./stripes.js";
 import type { NodeSubject, Subject } from "./subject.js";
 
 type Module = () => Promise<{ readonly open: Awaited<ReturnType<NodeSubject["load"]>> }>;
-const subject = (name: string, kind: Subject["kind"], module: Module, waits = true): Subject => ({
+const subject = (name: string, kind: Subject["kind"], module: Module, canWait = true): Subject => ({
   name,
   kind,
-  waits,
+  canWait,
   load: async () => (await module()).open,
 });
-const bare = (name: string, module: Module, waits = false) => subject(name, "bare", module, waits);
+const bare = (name: string, module: Module, canWait = false) => subject(name, "bare", module, canWait);
 const peer = (name: string, module: Module) => subject(name, "peer", module);
 
 const lease = () => import("./sql/lease.js");
@@ -37,18 +37,21 @@ const transactions = [
   ),
 ] as const;
 const requests = ["requests-25", "requests-100"];
-const free = ["first-lock", "uncontended-1", "uncontended-8", "uncontended-32", "delayed-8"];
+const network = ["network-1", "network-64", "network-contended"];
+const uncontended = ["first-lock", "uncontended-1", "uncontended-8", "uncontended-32"];
 const severalServers = ["uncontended-1", "uncontended-8", "faulty-8"];
 
-const everything = workloads
+const redisWorkloads = workloads
   .map(({ name }) => name)
-  .filter((name) => !["uncontended-32", "clients-16-long", "paused-1", "faulty-8", ...requests].includes(name));
+  .filter(
+    (name) => !["uncontended-32", "clients-16-long", "paused-1", "faulty-8", ...requests, ...network].includes(name),
+  );
 
 /** All comparisons, in the order in which they run. */
 export const comparisons: readonly Comparison[] = [
   {
     name: "memory",
-    title: "In one process",
+    title: "Memory",
     server: "memory",
     workloads: [
       "first-lock",
@@ -66,7 +69,7 @@ export const comparisons: readonly Comparison[] = [
     name: "redis",
     title: "Redis",
     server: "redis",
-    workloads: everything,
+    workloads: redisWorkloads,
     subjects: [
       bare("SET NX PX + Lua delete", () => import("./redis/bare.js")),
       subject("scripts of dlock, by hand", "scripts", () => import("./redis/bare-scripts.js")),
@@ -79,26 +82,41 @@ export const comparisons: readonly Comparison[] = [
     ],
   },
   {
-    name: "redis-quorum",
-    title: "Redis, a majority of five",
-    server: "redis-quorum",
-    workloads: [...severalServers, "paused-1"],
+    name: "redis-network",
+    title: "Redis",
+    server: "redis",
+    workloads: network,
     subjects: [
-      { ...peer("redlock 5", () => import("./redis/redlock-5.js")), faults: false },
-      { ...peer("redis-semaphore", () => import("./redis/redis-semaphore.js")), faults: false },
+      bare("SET NX PX + Lua delete", () => import("./redis/bare.js")),
+      dlock(),
+      peer("verrou", () => import("./redis/verrou.js")),
+      peer("redlock 5", () => import("./redis/redlock-5.js")),
+      peer("redis-semaphore", () => import("./redis/redis-semaphore.js")),
+      ...onJvm("Redisson", "redisson"),
+      ...onJvm("Redisson, fair", "redisson-fair"),
+    ],
+  },
+  {
+    name: "redis-quorum",
+    title: "Redis, quorum of five",
+    server: "redis-quorum",
+    workloads: [...severalServers, ...network, "paused-1"],
+    subjects: [
+      { ...peer("redlock 5", () => import("./redis/redlock-5.js")), toleratesFaults: false },
+      { ...peer("redis-semaphore", () => import("./redis/redis-semaphore.js")), toleratesFaults: false },
       dlock(),
     ],
   },
   {
     name: "redisson",
-    title: "Redis, beside a JVM",
+    title: "Redis, compared with Redisson",
     server: "redis",
     workloads: ["uncontended-1", "uncontended-64", "clients-16"],
     subjects: [dlock(), ...onJvm("Redisson", "redisson"), ...onJvm("Redisson, fair", "redisson-fair")],
   },
   {
     name: "redis-handoff",
-    title: "Redis, hand-offs inside the process",
+    title: "Redis, local hand-offs",
     server: "redis",
     workloads: ["callers-64"],
     subjects: [
@@ -119,12 +137,12 @@ export const comparisons: readonly Comparison[] = [
     name: "postgres-version",
     title: "PostgreSQL, version",
     server: "postgres",
-    workloads: [...free, "clients-16", "callers-64"],
+    workloads: [...uncontended, ...network, "clients-16", "callers-64"],
     subjects: [bare("upsert + delete", lease), dlock("?strategy=version")],
   },
   {
     name: "postgres-handoff",
-    title: "PostgreSQL, version, hand-offs inside the process",
+    title: "PostgreSQL, version, local hand-offs",
     server: "postgres",
     workloads: ["callers-64"],
     subjects: [dlock("?strategy=version"), dlockWithHandoff("?strategy=version")],
@@ -145,14 +163,14 @@ export const comparisons: readonly Comparison[] = [
     name: "postgres-for-update",
     title: "PostgreSQL, for-update",
     server: "postgres",
-    workloads: free,
+    workloads: [...uncontended, "network-1"],
     subjects: [bare("begin + select for update + commit", forUpdate, true), dlock("?strategy=for-update")],
   },
   {
     name: "postgres-advisory",
     title: "PostgreSQL, advisory",
     server: "postgres",
-    workloads: free,
+    workloads: [...uncontended, "network-1"],
     subjects: [bare("advisory lock + unlock", advisory, true), dlock("?strategy=advisory")],
   },
   {
@@ -173,7 +191,7 @@ export const comparisons: readonly Comparison[] = [
     name: "mariadb-version",
     title: "MariaDB, version",
     server: "mariadb",
-    workloads: [...free, "clients-16", "callers-64"],
+    workloads: [...uncontended, ...network, "clients-16", "callers-64"],
     subjects: [bare("upsert + delete", lease), dlock("?strategy=version")],
   },
   {
@@ -191,14 +209,14 @@ export const comparisons: readonly Comparison[] = [
     name: "mariadb-for-update",
     title: "MariaDB, for-update",
     server: "mariadb",
-    workloads: free,
+    workloads: [...uncontended, "network-1"],
     subjects: [bare("begin + select for update + commit", forUpdate, true), dlock("?strategy=for-update")],
   },
   {
     name: "mariadb-advisory",
     title: "MariaDB, advisory",
     server: "mariadb",
-    workloads: free,
+    workloads: [...uncontended, "network-1"],
     subjects: [bare("GET_LOCK + RELEASE_LOCK", advisory, true), dlock("?strategy=advisory")],
   },
   {
@@ -212,7 +230,7 @@ export const comparisons: readonly Comparison[] = [
     name: "zookeeper",
     title: "ZooKeeper",
     server: "zookeeper",
-    workloads: ["uncontended-1", "uncontended-64", "delayed-8", "clients-16", "callers-64", "first-lock"],
+    workloads: ["uncontended-1", "uncontended-64", ...network, "clients-16", "callers-64", "first-lock"],
     subjects: [
       bare("create + getChildren + delete", () => import("./zookeeper/bare.js")),
       dlock(),
@@ -228,7 +246,7 @@ export const comparisons: readonly Comparison[] = [
   },
   {
     name: "zookeeper-handoff",
-    title: "ZooKeeper, hand-offs inside the process",
+    title: "ZooKeeper, local hand-offs",
     server: "zookeeper",
     workloads: ["callers-64"],
     subjects: [dlock(), dlockWithHandoff()],
@@ -237,15 +255,7 @@ export const comparisons: readonly Comparison[] = [
     name: "mongodb",
     title: "MongoDB",
     server: "mongodb",
-    workloads: [
-      "uncontended-1",
-      "uncontended-64",
-      "delayed-8",
-      "clients-16",
-      "callers-64",
-      "holds-10000",
-      "first-lock",
-    ],
+    workloads: ["uncontended-1", "uncontended-64", ...network, "clients-16", "callers-64", "holds-10000", "first-lock"],
     subjects: [bare("insert + delete", () => import("./mongodb/bare.js")), dlock()],
   },
   {

@@ -6,8 +6,8 @@ export interface Comparison {
   readonly name: string;
   readonly title: string;
   readonly server: ServerName;
-  /** Names of workloads. */
+  /** The names of the workloads. */
   readonly workloads: readonly string[];
-  /** The first one is what the others are compared with. */
+  /** The first subject is the baseline of the printed ratios. */
   readonly subjects: readonly [Subject, ...Subject[]];
 }

@@ -2,12 +2,12 @@ import type { AcquireOptions } from "@dlock/core";
 import type { OpenLocker } from "./locker.js";
 import type { Subject } from "./subject.js";
 
-/** Returns dlock as a subject. `query` is put behind the URL of the server. */
+/** Returns dlock as a subject. `query` is appended to the server's URL. */
 export function dlock(query = "", name = "dlock"): Subject {
   return { name, kind: "dlock", load: (core) => loadDlock(query, {}, core) };
 }
 
-/** Returns dlock with hand-offs inside the process. */
+/** Returns dlock with local hand-offs. */
 export function dlockWithHandoff(query = ""): Subject {
   const handoff = { local: 32 };
   return { name: "dlock, handoff 32", kind: "dlock", load: (core) => loadDlock(query, { handoff }, core) };

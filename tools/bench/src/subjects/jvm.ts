@@ -1,20 +1,19 @@
 import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import type { LoadSample } from "../worker/measuring-window.js";
-import type { ForeignSubject, RunForeignLoad } from "./subject.js";
+import type { ConnectForeignLoad, ForeignSubject } from "./subject.js";
 
-/** The locks that Load.java knows. */
+/** The locks that Load.java supports. */
 type JvmLock = "curator" | "redisson" | "redisson-fair";
 
-/** Beside the built program. */
+/** The path is relative to the built program in dist. */
 const folder = fileURLToPath(new URL("../java/", import.meta.url));
 const jars = join(folder, "target", "dependency");
 
-/** Returns a lock on a JVM as a subject; none until `mvn -f tools/bench/java` has fetched the libraries. */
+/** Returns a JVM lock as a subject, or no subject until `mvn -f tools/bench/java` has fetched the libraries. */
 export function onJvm(name: string, lock: JvmLock): readonly ForeignSubject[] {
   return existsSync(jars) ? [{ name, kind: "peer", start: () => start(lock) }] : [];
 }
@@ -26,20 +25,23 @@ export function jvmVersions(): readonly string[] {
   );
 }
 
-/** The JVM lives as long as this process and gets warm. It does the whole work, so that no lock waits for this process. */
-async function start(lock: JvmLock): Promise<RunForeignLoad> {
+/** The JVM stays alive as long as this process. It runs the callers itself, so no lock waits for this process. */
+function start(lock: JvmLock): ConnectForeignLoad {
   const args = ["-cp", join(jars, "*"), join(folder, "Load.java")];
   const jvm = spawn("java", args, { stdio: ["pipe", "pipe", "inherit"] });
-  const answers = createInterface({ input: jvm.stdout });
-  const ended = once(jvm, "close").then(([status]): never => {
-    throw new Error(`java ended with ${status}`);
-  });
-  // Only a measurement has to hear of it.
-  ended.catch(() => {});
-  return async (url, { clients = 1, callers, keys, hold = 0 }, key, { warmUp, length }) => {
-    const job = [lock, url, key, clients, callers, keys === "one", hold, Math.round(warmUp), Math.round(length)];
-    jvm.stdin.write(`${job.join(" ")}\n`);
-    const [answer] = (await Promise.race([once(answers, "line"), ended])) as [string];
-    return JSON.parse(answer) as LoadSample;
+  const replies = createInterface({ input: jvm.stdout })[Symbol.asyncIterator]();
+  const send = async (...fields: readonly (string | number | boolean)[]): Promise<string> => {
+    jvm.stdin.write(`${fields.join(" ")}\n`);
+    const reply = await replies.next();
+    if (reply.done) throw new Error("The JVM has exited.");
+    return reply.value;
+  };
+  return async ({ url, key, work: { clients = 1, callers, keys, holdMs = 0 } }) => {
+    await send("connect", lock, url, key, clients, callers, keys === "one", holdMs);
+    return {
+      run: async ({ rampUpMs, windowMs }) =>
+        JSON.parse(await send("run", Math.round(rampUpMs), Math.round(windowMs))) as LoadSample,
+      disconnect: () => send("disconnect"),
+    };
   };
 }

@@ -1,15 +1,15 @@
-/** Gives the lock back. Resolves when the server has answered. */
+/** Releases the lock. Resolves when the server has replied. */
 export type Release = () => unknown;
 
 /** One client of a subject, with the connections that this subject opens by default. */
 export interface Locker {
-  /** Waits for the lock. `shared`: beside other readers. */
+  /** Waits for the lock. With `shared`, it acquires a read lock. */
   acquire(key: string, shared?: boolean): Promise<Release>;
   close(): Promise<unknown>;
 }
 
-/** Opens one more client of the server at `url`. */
+/** Opens a new client for the server at `url`. */
 export type OpenLocker = (url: string) => Locker | Promise<Locker>;
 
-/** The error of a bare subject that found the lock taken: it cannot wait. */
+/** Creates the error for a subject that cannot wait and finds the lock taken. */
 export const takenError = (key: string): Error => new Error(`${key} is taken, and this subject does not wait`);

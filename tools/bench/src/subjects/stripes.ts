@@ -9,7 +9,7 @@ export const stripes = (count: number): Subject => ({
 });
 
 async function loadStriped(count: number): Promise<OpenLocker> {
-  // Other subjects, whose start is measured, must not find it imported.
+  // Import lazily, or the `first-lock` workload of other subjects would find dlock already loaded.
   const [{ createLocks }, { striped }] = await Promise.all([import("@dlock/core"), import("@dlock/core/recipes")]);
   return async (url) => {
     const locks = await createLocks(url);

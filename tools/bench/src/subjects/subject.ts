@@ -1,34 +1,34 @@
-import type { LoadSample } from "../worker/measuring-window.js";
-import type { Times } from "../worker/run-load.js";
+import type { Job } from "../worker/job.js";
+import type { ConnectedLoad } from "../worker/run-load.js";
 import type { Load } from "../workloads/workload.js";
 import type { OpenLocker } from "./locker.js";
 
-/** One way to lock, which workloads compare with others. */
+/** A lock implementation that the benchmarks measure. */
 export type Subject = NodeSubject | ForeignSubject;
 
-interface SubjectTerms {
+interface BaseSubject {
   readonly name: string;
   /**
-   * `bare`: the statements that a lock needs at least, on the driver. `scripts`: those that dlock sends, by hand.
-   * `peer`: another library.
+   * `bare` sends the minimal statements for a lock through the driver. `scripts` sends dlock's Lua scripts without
+   * dlock's client. `peer` is another lock library.
    */
   readonly kind: "bare" | "scripts" | "dlock" | "peer";
-  /** False if it fails where the lock is taken. Default true. */
-  readonly waits?: boolean;
-  /** False if it waits for a server that was killed or is paused. Default true. */
-  readonly faults?: boolean;
+  /** False if it fails when the lock is taken. The default is true. */
+  readonly canWait?: boolean;
+  /** False if it waits for a server that was killed or paused. The default is true. */
+  readonly toleratesFaults?: boolean;
 }
 
-export interface NodeSubject extends SubjectTerms {
-  /** Imports what the subject needs. `core`: URL of the module @dlock/core of another build. */
+export interface NodeSubject extends BaseSubject {
+  /** Imports the subject's modules. `core` is the URL of the module @dlock/core in another build. */
   readonly load: (core?: string) => Promise<OpenLocker>;
 }
 
 /** A library for another platform. */
-export interface ForeignSubject extends SubjectTerms {
-  /** Starts a program that does what `runLoad` does. */
-  readonly start: () => Promise<RunForeignLoad>;
+export interface ForeignSubject extends BaseSubject {
+  /** Starts the program that runs the library. */
+  readonly start: () => ConnectForeignLoad;
 }
 
-/** Runs the callers in another program. `key` as in `runLoad`. */
-export type RunForeignLoad = (url: string, load: Load, key: string, times: Times) => Promise<LoadSample>;
+/** The equivalent of `connectLoad` in another program. */
+export type ConnectForeignLoad = (job: Job<Load>) => Promise<ConnectedLoad>;

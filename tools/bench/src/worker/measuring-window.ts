@@ -1,62 +1,55 @@
-/** The work of one process in a window. */
-export interface LoadSample {
-  /** Length of the window, ms. */
-  readonly span: number;
-  /** µs of CPU in it. */
-  readonly cpu: number;
-  /** Locks that each caller got in it. */
-  readonly served: readonly number[];
-  /** ms that they waited for. */
-  readonly waits: readonly number[];
-  /** Locks before, in and after it. */
-  readonly total: number;
+/** The callers work for `rampUpMs` before the window opens, and the window lasts for `windowMs`. */
+export interface Timing {
+  readonly rampUpMs: number;
+  readonly windowMs: number;
 }
 
-/**
- * The time that counts, between the warm-up and the end of the callers. The callers themselves open and close it: a timer might never come
- * between callers that only wait for promises.
- */
+/** What one process did in one measurement. */
+export interface LoadSample {
+  /** The number of critical sections that each caller completed inside the window. */
+  readonly served: readonly number[];
+  /** The durations of the acquire calls, in ms. */
+  readonly waits: readonly number[];
+  /** The number of critical sections before, inside and after the window. */
+  readonly total: number;
+  /** The CPU time for all of those sections, in µs. */
+  readonly cpu: number;
+}
+
+/** Counts the critical sections of one process. All processes use the same window, even if their callers starve. */
 export class MeasuringWindow {
-  readonly #start: number;
-  readonly #length: number;
-  #opened: { readonly at: number; readonly cpu: NodeJS.CpuUsage } | undefined;
-  #closed: { readonly span: number; readonly cpu: number } | undefined;
+  readonly #opensAt: number;
+  readonly #closesAt: number;
+  readonly #cpuAtStart = process.cpuUsage();
   readonly #served: number[];
   readonly #waits: number[] = [];
   #total = 0;
+  #isOver = false;
 
-  /** Times are ms. */
-  constructor(callers: number, warmUp: number, length: number) {
-    this.#start = performance.now() + warmUp;
-    this.#length = length;
+  constructor(callers: number, { rampUpMs, windowMs }: Timing) {
+    this.#opensAt = performance.now() + rampUpMs;
+    this.#closesAt = this.#opensAt + windowMs;
     this.#served = Array.from({ length: callers }, () => 0);
   }
 
   get isOver(): boolean {
-    return this.#closed !== undefined;
+    return this.#isOver;
   }
 
-  /** Counts a lock that a caller asked for, got and gave back. */
-  count(caller: number, asked: number, entered: number): void {
+  /** Records a completed critical section. */
+  record(caller: number, waitMs: number): void {
     this.#total++;
     const now = performance.now();
-    if (this.#opened === undefined) {
-      if (now >= this.#start) this.#opened = { at: now, cpu: process.cpuUsage() };
-      return;
-    }
-    // Who still waits when the window closes has waited in it: without these, the longest waits would be missing.
-    this.#waits.push(entered - asked);
-    if (this.#closed !== undefined) return;
-    this.#served[caller] = (this.#served[caller] ?? 0) + 1;
-    const span = now - this.#opened.at;
-    if (span < this.#length) return;
-    const { user, system } = process.cpuUsage(this.#opened.cpu);
-    this.#closed = { span, cpu: user + system };
+    if (now < this.#opensAt) return;
+    // A wait that ends after the window still counts, or the longest waits would be missing.
+    this.#waits.push(waitMs);
+    if (now < this.#closesAt) this.#served[caller] = (this.#served[caller] ?? 0) + 1;
+    else this.#isOver = true;
   }
 
-  /** Returns what was counted. To be called when all callers have ended. */
+  /** Call this after all callers have finished. */
   sample(): LoadSample {
-    if (this.#closed === undefined) throw new Error("the window is still open");
-    return { ...this.#closed, served: this.#served, waits: this.#waits, total: this.#total };
+    const { user, system } = process.cpuUsage(this.#cpuAtStart);
+    return { served: this.#served, waits: this.#waits, total: this.#total, cpu: user + system };
   }
 }

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from "node:timers/promises";
 
-/** Resolves with the part of a core, from 0 to 1, that this process uses for so many ms. */
-export async function coreShare(length: number): Promise<number> {
+/** Resolves with the fraction of a core that this process uses during the next `durationMs`. */
+export async function coreShare(durationMs: number): Promise<number> {
   const [since, before] = [performance.now(), process.cpuUsage()];
-  await delay(length);
+  await delay(durationMs);
   const { user, system } = process.cpuUsage(before);
   return (user + system) / 1_000 / (performance.now() - since);
 }

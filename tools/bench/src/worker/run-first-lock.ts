@@ -1,7 +1,7 @@
 import type { Figures } from "../report/figures.js";
 import type { OpenLocker } from "../subjects/locker.js";
 
-/** Imports a subject and takes one lock with it. To be called in a new process. */
+/** Imports a subject and acquires one lock with it. Call this in a new process. */
 export async function runFirstLock(load: () => Promise<OpenLocker>, url: string, key: string): Promise<Figures> {
   const start = performance.now();
   const open = await load();

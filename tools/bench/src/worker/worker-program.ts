@@ -1,37 +1,56 @@
-// A process that measures one subject, so that no other one's code, memory or connections are in its way.
+// A process that measures one subject, isolated from the code, memory and connections of the other subjects.
 import { comparisons } from "../subjects/all-comparisons.js";
+import type { ConnectForeignLoad } from "../subjects/subject.js";
 import type { OpenLocker } from "../subjects/locker.js";
-import type { RunForeignLoad } from "../subjects/subject.js";
-import type { Job, JobResult, WorkerSubject } from "./job.js";
+import type { WorkerMethods, WorkerReply, WorkerRequest, WorkerSubject } from "./job.js";
 import { runFirstLock } from "./run-first-lock.js";
 import { runHolds } from "./run-holds.js";
-import { runLoad } from "./run-load.js";
+import { type ConnectedLoad, connectLoad } from "./run-load.js";
 import { runWaiters } from "./run-waiters.js";
 
-const wanted = JSON.parse(process.argv[2] ?? "") as WorkerSubject;
+const selected = JSON.parse(process.argv[2] ?? "") as WorkerSubject;
 const subject = comparisons
-  .find(({ name }) => name === wanted.comparison)
-  ?.subjects.find(({ name }) => name === wanted.subject);
-if (subject === undefined) throw new Error(`there is no subject ${wanted.subject} in ${wanted.comparison}`);
+  .find(({ name }) => name === selected.comparison)
+  ?.subjects.find(({ name }) => name === selected.subject);
+if (subject === undefined) throw new Error(`${selected.comparison} has no subject "${selected.subject}".`);
 let loaded: Promise<OpenLocker> | undefined;
-let started: Promise<RunForeignLoad> | undefined;
+let connectForeign: ConnectForeignLoad | undefined;
+let connected: ConnectedLoad | undefined;
 
-const perform = async ({ url, key, work, ...times }: Job): Promise<JobResult> => {
-  if ("start" in subject) {
-    if (work.task !== "load") throw new Error(`${subject.name} does no ${work.task}`);
-    return { sample: await (await (started ??= subject.start()))(url, work, key, times) };
-  }
-  const load = () => subject.load(wanted.core);
-  if (work.task === "first-lock") return { figures: await runFirstLock(load, url, key) };
-  const open = await (loaded ??= load());
-  if (work.task === "load") return { sample: await runLoad(open, url, work, key, times) };
-  const run = work.task === "holds" ? runHolds : runWaiters;
-  return { figures: await run(open, url, work.count, key) };
+const load = (): Promise<OpenLocker> => {
+  if ("start" in subject) throw new Error(`${subject.name} does not run on Node.`);
+  return (loaded ??= subject.load(selected.core));
 };
 
+const methods: WorkerMethods = {
+  connect: async (job) => {
+    if ("start" in subject) connectForeign ??= subject.start();
+    connected = connectForeign ? await connectForeign(job) : await connectLoad(await load(), job);
+  },
+  run: (timing) => {
+    if (connected === undefined) throw new Error("Call connect before run.");
+    return connected.run(timing);
+  },
+  disconnect: async () => {
+    await connected?.disconnect();
+    connected = undefined;
+  },
+  measure: async ({ url, key, work }) => {
+    if (work.task === "first-lock") return runFirstLock(load, url, key);
+    const run = work.task === "holds" ? runHolds : runWaiters;
+    return run(await load(), url, work.count, key);
+  },
+};
+
+async function handle({ method, args }: WorkerRequest): Promise<WorkerReply> {
+  try {
+    return { value: await Reflect.apply(methods[method], methods, args) };
+  } catch (error) {
+    return { error: error instanceof Error ? (error.stack ?? "") : String(error) };
+  }
+}
+
 process.on("disconnect", () => process.exit());
-process.on("message", (job: Job) => {
-  void perform(job)
-    .catch((error: unknown): JobResult => ({ error: error instanceof Error ? (error.stack ?? "") : String(error) }))
-    .then((result) => process.send?.(result));
+process.on("message", (request: WorkerRequest) => {
+  void handle(request).then((reply) => process.send?.(reply));
 });

@@ -1,44 +1,44 @@
-/** The work that callers repeat. It is the same for all subjects. */
+/** Callers that acquire, hold and release a lock in a loop. */
 export interface Load {
   readonly task: "load";
-  /** Number of processes. Default 1. */
+  /** The number of processes. The default is 1. */
   readonly processes?: number;
-  /** Clients of a process, each with connections of its own. Default 1. */
+  /** The number of clients per process, each with its own connections. The default is 1. */
   readonly clients?: number;
-  /** Callers of a client, each of which waits for its lock, holds it and gives it back. */
+  /** The number of concurrent callers per client. */
   readonly callers: number;
-  /** `own`: each caller has a key that nobody else wants. `one`: all want the same. */
+  /** With `own`, each caller has its own key. With `one`, all callers contend for the same key. */
   readonly keys: "own" | "one";
-  /** ms for which a lock is held. Default 0. */
-  readonly hold?: number;
-  /** Nine of ten callers read. */
+  /** How long a caller holds the lock. The default is 0. */
+  readonly holdMs?: number;
+  /** True if nine out of ten callers take a shared lock. */
   readonly readers?: boolean;
-  /** ms that each request takes longer on its way to the server. */
-  readonly delay?: number;
-  /** `killed`: one of several servers was killed, for good. `paused`: as many stand still as a majority can spare. */
+  /** `killed` kills one of several servers permanently. `paused` pauses the largest possible minority. */
   readonly fault?: "killed" | "paused";
 }
 
-/** Many locks that are held and renewed, or many callers that wait, each for a key of its own. */
-export interface Standing {
+/** Many locks that are held and renewed, or many callers that each wait for a different key. */
+export interface SteadyState {
   readonly task: "holds" | "waiters";
   readonly count: number;
 }
 
-/** The start of a program, until it holds its first lock. */
+/** The time from the start of a program until it holds its first lock. */
 export interface FirstLock {
   readonly task: "first-lock";
 }
 
-/** A kind of work that is measured. */
+/** The work that every subject does in one measurement. */
 export interface Workload {
   readonly name: string;
   readonly title: string;
-  /** True if each measurement has a new process, which nothing has warmed up. */
+  /** True if the clients reach the server through a simulated network with a 1 ms round trip. */
+  readonly network?: boolean;
+  /** True if each measurement starts a new process, without a warm-up. */
   readonly fresh?: boolean;
-  /** True if one round tells enough, because it is long or has many callers. */
+  /** True if one round is enough, because it is long or has many callers. */
   readonly once?: boolean;
-  /** Default: every subject that can. */
+  /** By default, every subject that supports the work takes part. */
   readonly only?: "dlock";
-  readonly work: Load | Standing | FirstLock;
+  readonly work: Load | SteadyState | FirstLock;
 }

@@ -1,7 +1,7 @@
 import { Mutex } from "async-mutex";
 import type { OpenLocker } from "../locker.js";
 
-/** The mutexes of this process by their keys, as a program would keep them. */
+/** One mutex per key, as an application would keep them. */
 const mutexes = new Map<string, Mutex>();
 
 /** async-mutex with its defaults. */

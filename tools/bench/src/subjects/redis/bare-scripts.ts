@@ -1,5 +1,5 @@
 import { Redis } from "ioredis";
-// From the source: the package does not export them, and the build takes them along.
+// The package does not export these, so they are imported from its source and bundled.
 import { currentLayout } from "../../../../../packages/redis/src/client/keys/layout.js";
 import { lockKeysOf } from "../../../../../packages/redis/src/client/keys/lock-keys.js";
 import { newClaimName, newProcessName } from "../../../../../packages/redis/src/lock/names/claim-name.js";
@@ -9,14 +9,14 @@ import { tryScript } from "../../../../../packages/redis/src/lock/scripts/try.js
 import type { OpenLocker } from "../locker.js";
 
 /**
- * The scripts of dlock, sent by hand: two for a free lock, and a message and a third one for a lock that has to be waited for. What is left of
- * dlock's time belongs to its client.
+ * Sends dlock's Lua scripts directly through the driver. An uncontended lock takes two scripts, and a contended lock
+ * adds a notification and a third. The difference between this subject and dlock is the cost of dlock's client.
  */
 export const open: OpenLocker = async (url) => {
   const redis = new Redis(url);
   for (const { lua } of [tryScript, releaseScript]) await redis.script("LOAD", lua);
   const run = ({ script, keys, argv }: ScriptCall) => redis.evalsha(script.sha, keys.length, ...keys, ...argv);
-  // Later than any clock: the scripts refuse what comes after its deadline.
+  // The scripts refuse requests that arrive after their deadline, so use one in the far future.
   const request = { ttl: 30_000, deadline: "9000000000000000", mode: "join", ticket: "", polls: false } as const;
   const [process, owned] = [
     currentLayout.mark + newProcessName(),
@@ -27,19 +27,19 @@ export const open: OpenLocker = async (url) => {
     acquire: async (key) => {
       const [keys, claimName] = [lockKeysOf(key), newClaimName(process, owned)];
       const args = { ...request, claimName };
-      const ask = async () => tryScript.decode(await run(tryScript.call(keys, args)), args).outcome === "held";
-      while (!(await ask())) await turns.next(claimName);
+      const tryAcquire = async () => tryScript.decode(await run(tryScript.call(keys, args)), args).outcome === "held";
+      while (!(await tryAcquire())) await turns.next(claimName);
       return () => run(releaseScript.call(keys, { claimName }));
     },
     close: () => Promise.all([redis.quit(), turns.close()]),
   };
 };
 
-/** Listens for the messages that tell a claim of this process to ask again. */
+/** Subscribes to the notifications that tell a claim of this process to retry. */
 async function openTurns(redis: Redis, channel: string) {
   const subscriber = redis.duplicate();
   const waiting = new Map<string, () => void>();
-  /** Claims whose message came before the answer to their first question. */
+  /** The claims whose notification arrived before the reply to their first request. */
   const early = new Set<string>();
   subscriber.on("message", (_, message: string) => {
     const [delay, claimName = ""] = message.split(" ");

@@ -4,7 +4,7 @@ import { type OpenLocker, takenError } from "../locker.js";
 
 const removeOwn = "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0";
 
-/** `SET NX PX`, and a script that deletes only what it set; the driver has its defaults. */
+/** Acquires with `SET NX PX` and releases with a compare-and-delete script, using the driver's defaults. */
 export const open: OpenLocker = (url) => {
   const redis = new Redis(url, { scripts: { removeOwn: { lua: removeOwn, numberOfKeys: 1 } } }) as Redis & {
     removeOwn(key: string, token: string): Promise<number>;

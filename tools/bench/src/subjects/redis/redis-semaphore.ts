@@ -4,7 +4,7 @@ import { connectAll } from "./connect.js";
 
 const options = { lockTimeout: 30_000, acquireTimeout: Number.POSITIVE_INFINITY };
 
-/** The mutex of redis-semaphore with its defaults, but it waits without end. */
+/** The mutex of redis-semaphore with its defaults, except that it waits without a timeout. */
 export const open: OpenLocker = (url) => {
   const clients = connectAll(url);
   const only = clients.length === 1 ? clients[0] : undefined;

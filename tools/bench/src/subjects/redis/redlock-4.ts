@@ -2,7 +2,7 @@ import { Redis } from "ioredis";
 import Redlock from "redlock-4";
 import type { OpenLocker } from "../locker.js";
 
-/** redlock 4 with its defaults, but it waits without end. */
+/** redlock 4 with its defaults, except that it waits without a timeout. */
 export const open: OpenLocker = (url) => {
   const redis = new Redis(url);
   const redlock = new Redlock([redis], { retryCount: -1 });

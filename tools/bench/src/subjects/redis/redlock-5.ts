@@ -2,7 +2,7 @@ import Redlock from "redlock-5";
 import type { OpenLocker } from "../locker.js";
 import { connectAll } from "./connect.js";
 
-/** redlock 5 with its defaults, but it waits without end. */
+/** redlock 5 with its defaults, except that it waits without a timeout. */
 export const open: OpenLocker = (url) => {
   const clients = connectAll(url);
   const redlock = new Redlock(clients, { retryCount: -1 });

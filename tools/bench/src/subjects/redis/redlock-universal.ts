@@ -2,7 +2,7 @@ import { Redis } from "ioredis";
 import { createLock, IoredisAdapter } from "redlock-universal";
 import type { OpenLocker } from "../locker.js";
 
-/** redlock-universal with its defaults, but it waits without end. */
+/** redlock-universal with its defaults, except that it waits without a timeout. */
 export const open: OpenLocker = (url) => {
   const redis = new Redis(url);
   const adapter = new IoredisAdapter(redis);

@@ -1,4 +1,4 @@
-// Version 4 has no types, and version 5 does not say where its types are.
+// Version 4 has no types, and version 5 does not export its types.
 declare module "redlock-4" {
   import type { Redis } from "ioredis";
   interface Lock {

@@ -3,7 +3,7 @@ import { redisStore } from "@verrou/core/drivers/redis";
 import { Redis } from "ioredis";
 import { type OpenLocker, takenError } from "../locker.js";
 
-/** verrou with its defaults; it waits without end. */
+/** verrou with its defaults, which have no timeout. */
 export const open: OpenLocker = (url) => {
   const redis = new Redis(url);
   const verrou = new Verrou({ default: "redis", stores: { redis: { driver: redisStore({ connection: redis }) } } });

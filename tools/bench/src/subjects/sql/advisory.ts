@@ -7,7 +7,7 @@ const postgres = {
 };
 const mysql = { lock: "SELECT GET_LOCK(?, 3600)", unlock: "SELECT RELEASE_LOCK(?)" };
 
-/** The lock function of the database, and its counterpart, on one connection. */
+/** Calls the database's lock and unlock functions on one connection. */
 export const open: OpenLocker = (url) => {
   const pool = openPool(url, 20);
   const { lock, unlock } = url.startsWith("postgres") ? postgres : mysql;

@@ -11,7 +11,7 @@ const mysql = {
   lock: "SELECT name FROM bare_row WHERE name = ? FOR UPDATE",
 };
 
-/** `BEGIN`, `SELECT … FOR UPDATE` of a row that is there, `COMMIT`. */
+/** Runs `BEGIN`, `SELECT … FOR UPDATE` on an existing row, and `COMMIT`. */
 export const open: OpenLocker = async (url) => {
   const pool = openPool(url, 20);
   const { insert, lock } = url.startsWith("postgres") ? postgres : mysql;

@@ -16,7 +16,7 @@ const mysql = {
   remove: "DELETE FROM bare_lease WHERE name = ? AND owner = ?",
 };
 
-/** A row with an end: one upsert, one delete. */
+/** Upserts a row with an expiry time, and deletes it to release the lock. */
 export const open: OpenLocker = async (url) => {
   const pool = openPool(url, 4);
   const { create, take, remove } = url.startsWith("postgres") ? postgres : mysql;

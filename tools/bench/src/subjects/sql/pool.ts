@@ -4,20 +4,20 @@ import pg from "pg";
 /** Runs one statement. Resolves with the number of rows that it changed or returned. */
 type Query = (sql: string, values?: readonly string[]) => Promise<number>;
 
-/** One connection, until it is given back. */
+/** A connection that is checked out of the pool. */
 interface Connection {
   readonly query: Query;
   free(): void;
 }
 
-/** Connections to a database by its driver, which has its defaults. */
+/** The driver's connection pool, with its defaults. */
 export interface Pool {
   readonly query: Query;
   connect(): Promise<Connection>;
   close(): Promise<unknown>;
 }
 
-/** Opens as many connections as dlock does, so that no subject has more of them. */
+/** Opens as many connections as dlock does, to keep the comparison fair. */
 export function openPool(url: string, size: number): Pool {
   return url.startsWith("postgres") ? openPostgres(url, size) : openMysql(url, size);
 }

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import Database from "libsql";
 import { type OpenLocker, takenError } from "../locker.js";
 
-/** Two synchronous statements on a file, which is opened as dlock opens it. */
+/** Runs two synchronous statements on a file that is opened with dlock's settings. */
 export const open: OpenLocker = async (url) => {
   const database = new Database(url.replace(/^sqlite:/, ""));
   database.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL");

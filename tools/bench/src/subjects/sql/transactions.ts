@@ -3,12 +3,12 @@ import { lockInTransaction, pgExecutor, sqlProvider } from "@dlock/sql";
 import pg from "pg";
 import type { OpenLocker } from "../locker.js";
 
-/** Connections that the application has. */
+/** The size of the application's pool. */
 const max = 20;
 
 type Lock = (client: pg.PoolClient, key: string) => Promise<void>;
 
-/** Returns a locker of transactions that run one statement; `lock` is called first in each. */
+/** Returns a locker that runs one statement per transaction, after calling `lock`. */
 function inTransactions(pool: pg.Pool, lock: Lock, close: () => Promise<void>): Awaited<ReturnType<OpenLocker>> {
   return {
     acquire: async (key) => {
@@ -45,7 +45,7 @@ export const openInside: OpenLocker = async (url) => {
   return inTransactions(pool, lock, () => provider.close());
 };
 
-/** Requests that have the lock before they take a connection, as `lockedTransaction` does it. */
+/** Requests that acquire the lock before they take a connection, as `lockedTransaction` does. */
 export const openBefore: OpenLocker = async (url) => {
   const pool = new pg.Pool({ connectionString: url, max });
   const provider = sqlProvider(pool);

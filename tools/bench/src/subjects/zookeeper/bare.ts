@@ -1,7 +1,7 @@
 import zookeeper from "node-zookeeper-client";
 import { type OpenLocker, takenError } from "../locker.js";
 
-/** An ephemeral sequential node and the list of its siblings, sent together, and the removal of the node. */
+/** Creates an ephemeral sequential node and lists its siblings in one round trip, then deletes the node. */
 export const open: OpenLocker = async (url) => {
   const client = zookeeper.createClient(new URL(url).host);
   await new Promise<void>((resolve) => {
@@ -12,21 +12,21 @@ export const open: OpenLocker = async (url) => {
   return {
     acquire: async (key) => {
       const parent = `/bare/${key}`;
-      if (!parents.has(parent)) await answer((done) => client.mkdirp(parent, done));
+      if (!parents.has(parent)) await toPromise((done) => client.mkdirp(parent, done));
       parents.add(parent);
       const [path, names] = await Promise.all([
-        answer<string>((done) => client.create(`${parent}/lock-`, zookeeper.CreateMode.EPHEMERAL_SEQUENTIAL, done)),
-        answer<string[]>((done) => client.getChildren(parent, done)),
+        toPromise<string>((done) => client.create(`${parent}/lock-`, zookeeper.CreateMode.EPHEMERAL_SEQUENTIAL, done)),
+        toPromise<string[]>((done) => client.getChildren(parent, done)),
       ]);
       if (names.length !== 1) throw takenError(key);
-      return () => answer((done) => client.remove(path, done));
+      return () => toPromise((done) => client.remove(path, done));
     },
     close: async () => client.close(),
   };
 };
 
-function answer<Value>(ask: (done: (error: unknown, value?: Value) => void) => void): Promise<Value> {
+function toPromise<Value>(send: (done: (error: unknown, value?: Value) => void) => void): Promise<Value> {
   return new Promise((resolve, reject) =>
-    ask((error, value) => (error === null || error === undefined ? resolve(value as Value) : reject(error as Error))),
+    send((error, value) => (error === null || error === undefined ? resolve(value as Value) : reject(error as Error))),
   );
 }
