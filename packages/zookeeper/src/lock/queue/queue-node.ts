@@ -57,15 +57,19 @@ export function queueNodesIn(children: readonly string[]): QueueNode[] {
 
 /** Parses a node's name. Returns `undefined` if the name is not that of a queue node. */
 export function parseQueueNode(name: string): QueueNode | undefined {
-  const exclusive = { name, mode: "exclusive", limit: 1, replacedCzxid: undefined } as const;
-  if (name === soleNodeName) return { ...exclusive, sequence: Number.NEGATIVE_INFINITY };
-  const [, digits] = sequential.exec(name) ?? [];
+  // Every hand-off parses the whole queue. Spreading shared defaults into these objects would make that much slower.
+  if (name === soleNodeName) {
+    return { name, sequence: Number.NEGATIVE_INFINITY, mode: "exclusive", limit: 1, replacedCzxid: undefined };
+  }
+  const digits = sequential.exec(name)?.[1];
   if (digits === undefined) return undefined;
   const sequence = Number(digits);
-  if (!reader.test(name)) return { ...exclusive, sequence, limit: Number(permit.exec(name)?.[1] ?? 1) };
-  const [, czxid] = downgraded.exec(name) ?? [];
-  const replacedCzxid = czxid === undefined ? undefined : BigInt(czxid);
-  return { ...exclusive, sequence, mode: "shared", replacedCzxid };
+  if (!reader.test(name)) {
+    const limit = Number(permit.exec(name)?.[1] ?? 1);
+    return { name, sequence, mode: "exclusive", limit, replacedCzxid: undefined };
+  }
+  const czxid = downgraded.exec(name)?.[1];
+  return { name, sequence, mode: "shared", limit: 1, replacedCzxid: czxid === undefined ? undefined : BigInt(czxid) };
 }
 
 /** Appended to a node's data to revoke its hold. Owner labels cannot contain this character. */
