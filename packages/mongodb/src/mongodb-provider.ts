@@ -24,9 +24,15 @@ export type MongoDBClient =
  * Creates a provider that stores locks in MongoDB. It connects on first use, and never closes a client that you pass.
  * A `MongoClient` selects the database of its URL. Throws `LockConfigError` for an invalid argument.
  *
+ * @example
  * ```ts
- * const locks = await createLocks(mongodbProvider(client.db("shop")));
- * await locks.withLock("order:42", () => ship(42));
+ * import { createLocks } from "@dlock/core";
+ * import { mongodbProvider } from "@dlock/mongodb";
+ * import { MongoClient } from "mongodb";
+ *
+ * const client = new MongoClient("mongodb://db1,db2,db3/?replicaSet=rs0");
+ * const fromDb = await createLocks(mongodbProvider(client.db("shop"), { collection: "locks" }));
+ * const fromUrl = await createLocks(mongodbProvider({ url: "mongodb://localhost:27017/shop" }));
  * ```
  */
 export function mongodbProvider(where: MongoDBServer | MongoDBClient, options: MongoDBOptions = {}): MongoDBProvider {
@@ -45,10 +51,10 @@ export function mongodbProvider(where: MongoDBServer | MongoDBClient, options: M
 
 /** Creates the provider for a `mongodb:` or `mongodb+srv:` URL in dlock's configuration. Throws `LockConfigError`. */
 export function createProvider(entry: ProviderEntry, context: ProviderContext): MongoDBProvider {
-  const { url, ...beside } = entry;
-  checkFields("entry", beside, ["collection", ...passwordFields]);
+  const { url, ...options } = entry;
+  checkFields("entry", options, ["collection", ...passwordFields]);
   // `mongodbProvider` checks the types of the values.
-  const { collection, ...secret } = beside as Password & MongoDBOptions;
+  const { collection, ...secret } = options as Password & MongoDBOptions;
   return mongodbProvider({ url, ...secret }, { collection, emit: (notice) => context.emit(notice) });
 }
 

@@ -133,7 +133,9 @@ describe("a server that is down at first", () => {
     const link = await mongodb.link();
     link.cut();
     const provider = providerFor(open(`${link.url}&serverSelectionTimeoutMS=200`));
-    await expect(provider.connect()).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
+    // Without `noEffect`, a scheduled job would not be retried during an outage.
+    const attempt = provider.claim(requestFor(name())).tryAcquire(soon(10_000));
+    await expect(attempt).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true, noEffect: true });
     link.heal();
     await (await locksFor(provider)).withLock(name(), () => {});
   });

@@ -19,6 +19,14 @@ test("a client that prefers secondaries still reads from the primary", async () 
   );
 });
 
+test("the database local is refused, because its writes are not replicated", async () => {
+  const locks = await locksFor(providerFor(clientFor(set.url).client.db("local")));
+  await expect(locks.acquire(name())).rejects.toMatchObject({
+    message: expect.stringMatching(/"local" is not replicated/),
+    retryable: false,
+  });
+});
+
 test("a single try that is in flight when the primary steps down succeeds on the next one", async () => {
   const old = await set.primary();
   const admin = old.client.db("admin");

@@ -26,7 +26,7 @@ test("a lock is stored as LAYOUT.md describes it", async () => {
       limit: 1,
       token,
       queue: [
-        { id: "a", owner: "web-1", mode: "exclusive", token, since, expiresAt },
+        { id: "a", owner: "web-1", mode: "exclusive", token, since, renewedAt: since, expiresAt },
         { id: "b", owner: "web-2", mode: "exclusive", expiresAt: expect.any(Date) },
       ],
       version: 2,
@@ -102,8 +102,12 @@ test("an uncontended acquire, its release and a refused try take one request eac
 test("renewals that are due together share requests, and listing pages through all keys", async () => {
   const { client, commands } = clientFor(url);
   const provider = providerFor(client, { collection: name() });
-  const claims = Array.from({ length: 300 }, (_, index) => provider.claim(requestFor(`key-${index}`)));
-  await Promise.all(claims.map((claim) => claim.tryAcquire(soon(60_000))));
+  const claims = Array.from({ length: 300 }, (_, index) =>
+    provider.claim(requestFor(`key-${index}`, { ttl: 300_000 })),
+  );
+  for (let start = 0; start < claims.length; start += 10) {
+    await Promise.all(claims.slice(start, start + 10).map((claim) => claim.tryAcquire(soon(10_000))));
+  }
 
   commands.length = 0;
   expect(await Promise.all(claims.map((claim) => claim.renew(600_000)))).not.toContain(false);
@@ -111,7 +115,7 @@ test("renewals that are due together share requests, and listing pages through a
 
   const renewed = new Set<string>();
   for await (const { key, holders } of provider.list("*")) {
-    if (holders.every(({ expiresIn = 0 }) => expiresIn > 60_000)) renewed.add(key);
+    if (holders.every(({ expiresIn = 0 }) => expiresIn > 300_000)) renewed.add(key);
   }
   expect(renewed.size).toBe(300);
 });
@@ -128,6 +132,17 @@ test("in a batch of renewals, each hold of a key gets its own outcome and ttl", 
   expect(outcomes).toEqual([false, false, true, true, true]);
   expect(claims.map(({ revoked }) => revoked)).toEqual([false, true, false, false, false]);
   expect((await provider.inspect("c")).holders[0]?.expiresIn).toBeLessThanOrEqual(30_000);
+});
+
+test("in a batch of renewals, an id that holds two keys does not stand in for a hold that has ended", async () => {
+  const provider = providerFor({ url }, { collection: name() });
+  const evicted = provider.claim(requestFor("a", { id: "evicted" }));
+  await provider.evict("a", (await evicted.tryAcquire(soon(10_000))) ?? 0n);
+  // A migration between two prefixes of one provider uses one id for two keys.
+  const [onA, onB] = [provider.claim(requestFor("a", { id: "both" })), provider.claim(requestFor("b", { id: "both" }))];
+  await Promise.all([onA.tryAcquire(soon(10_000)), onB.tryAcquire(soon(10_000))]);
+
+  expect(await Promise.all([evicted.renew(60_000), onB.renew(60_000)])).toEqual([false, true]);
 });
 
 test("doctor reports a missing TTL index and one that deletes held locks", async () => {

@@ -23,7 +23,7 @@ test.each([
   [{ url: "mongodb://app:hunter2@127.0.0.1/shop?collection=" }, /collection/],
   [{ url: "mongodb://app:hunter2@127.0.0.1/shop", collection: "system.locks" }, /collection name/],
   [{ url: "mongodb://app:hunter2@127.0.0.1/shop", table: "locks" }, /table/],
-  [{ url: "mongodb://app:hunter2@127.0.0.1/shop", password: "hunter2" }, /single place/],
+  [{ url: "mongodb://app:hunter2@127.0.0.1/shop", password: "hunter2" }, /set more than once/],
   [{ url: "mongodb://127.0.0.1/shop", password: "hunter2" }, /a user for the password/],
   [{ url: "mongodb://app:hunter2/hunter2@127.0.0.1/shop" }, /%2F/],
   [{ url: "mongodb://app:hunter2?hunter2@127.0.0.1/shop" }, /%3F/],

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { startMongoDB } from "@dlock/testbed";
 import { name, requestFor, soon } from "@dlock/testbed/kit";
 import type { Document } from "mongodb";
@@ -28,6 +29,35 @@ test("a write that a majority did not acknowledge is neither a grant nor a renew
   const grant = provider.claim(requestFor(name())).tryAcquire(soon());
   expect(await Promise.allSettled([grant, first.renew(20_000)])).toMatchObject([unknown, unknown]);
   expect(await Promise.allSettled([first.renew(20_000), second.renew(20_000)])).toMatchObject([unknown, unknown]);
+});
+
+test("a batch of renewals that a later renewal overtakes does not shorten the lease", async () => {
+  const provider = providerFor({ url });
+  const admin = mongodb.client.db("admin");
+  const key = name();
+  const [first, second] = [provider.claim(requestFor(key)), provider.claim(requestFor(name()))];
+  await Promise.all([first.tryAcquire(soon(10_000)), second.tryAcquire(soon(10_000))]);
+  const expiry = async (): Promise<number> => {
+    const document = await mongodb.client.db().collection("dlock").findOne({ key });
+    return Number(document?.["queue"][0].expiresAt);
+  };
+
+  // This fail point stops a batch after the server has read its clock, and lets a single renewal pass.
+  const failPoint = "hangWithLockDuringBatchUpdate";
+  const { count } = await admin.command({ configureFailPoint: failPoint, mode: "alwaysOn" });
+  const resume = async (): Promise<void> => {
+    await admin.command({ configureFailPoint: failPoint, mode: "off" });
+  };
+  onTestFinished(resume);
+  const batch = Promise.all([first.renew(60_000), second.renew(60_000)]);
+  await admin.command({ waitForFailPoint: failPoint, timesEntered: count + 1, maxTimeMS: 10_000 });
+  await sleep(10);
+  expect(await first.renew(60_000)).toBe(true);
+  const confirmedExpiry = await expiry();
+
+  await resume();
+  expect(await batch).toEqual([true, true]);
+  expect(await expiry()).toBe(confirmedExpiry);
 });
 
 test("a server that lacks a feature gives one clear error", async () => {

@@ -55,6 +55,7 @@ export class Connection {
     return this.#send(request, this.#ready(), deadline);
   }
 
+  /** Reads matching documents from the primary. */
   find<Result extends Document>(filter: Document, options: FindOptions): Promise<Result[]> {
     return this.#send((database, limits) => {
       const cursor = database
@@ -65,16 +66,15 @@ export class Connection {
   }
 
   /** Asks the primary to describe itself. Rejects if locks cannot work there as declared. */
-  async hello(): Promise<Hello> {
-    const hello = await this.#send(async (database, { signal }) => {
+  hello(): Promise<Hello> {
+    return this.#send(async (database, { signal }) => {
       const sentAt = monotonicNow();
-      const reply = (await database.command({ hello: 1 }, { signal })) as Hello;
-      this.clock.learn(reply.localTime.getTime() * 1_000, sentAt);
-      return reply;
+      const hello = (await database.command({ hello: 1 }, { signal })) as Hello;
+      const problem = unsupported(hello, database.databaseName, this.#source.isReplicated);
+      if (problem !== undefined) throw new LockBackendError(problem, { noEffect: true });
+      this.clock.learn(hello.localTime.getTime() * 1_000, sentAt);
+      return hello;
     });
-    const problem = unsupported(hello, this.#source.isReplicated);
-    if (problem !== undefined) throw new LockBackendError(problem, { noEffect: true });
-    return hello;
   }
 
   /** Never rejects. The driver ends its sessions at the server first, which must not delay a shutdown for long. */
@@ -93,31 +93,36 @@ export class Connection {
   }
 
   async #send<Reply>(request: Request<Reply>, ready?: Promise<Hello>, callerDeadline = Infinity): Promise<Reply> {
-    // A request to a silent primary has to end even if its caller would wait longer, so that a retry finds the next one.
+    // A request to a silent primary has to end even if its caller would wait longer, so that a retry finds the new one.
     const deadline = Math.min(callerDeadline, monotonicNow() + defaultBackendTimeout);
     const aborter = new AbortController();
     let namespace = this.collection;
+    let wasSent = false;
+    const createTimeoutError = (): LockBackendError => timeoutError(!wasSent);
     const call = async (): Promise<Reply> => {
       await ready;
       // Without this check, the request would open a new client.
       if (this.#isClosed) throw new LockBackendError("The MongoDB provider is closed.", { noEffect: true });
-      const database = await this.#source.database();
-      namespace = `${database.databaseName}.${this.collection}`;
-      const maxTimeMS = Math.ceil(deadline - monotonicNow());
-      if (maxTimeMS <= 0) throw timeoutError();
-      return request(database, { maxTimeMS, signal: aborter.signal });
+      return this.#source.use((database) => {
+        namespace = `${database.databaseName}.${this.collection}`;
+        const maxTimeMS = Math.ceil(deadline - monotonicNow());
+        if (maxTimeMS <= 0) throw createTimeoutError();
+        wasSent = true;
+        return request(database, { maxTimeMS, signal: aborter.signal });
+      });
     };
     try {
-      return await withDeadline(call, deadline, timeoutError, { background: true });
+      return await withDeadline(call, deadline, createTimeoutError, { background: true });
     } catch (error) {
       void delay(abortDelayMs, { background: true }).then(() => aborter.abort());
-      void this.#source.recover(error);
-      throw lockError(error, namespace);
+      throw lockError(error, namespace, wasSent);
     }
   }
 }
 
-function unsupported({ maxWireVersion, msg, setName }: Hello, expectsReplicaSet: boolean): string | undefined {
+/** Explains why locks would not be safe on this server. Returns `undefined` if they are. */
+function unsupported(hello: Hello, databaseName: string, expectsReplicaSet: boolean): string | undefined {
+  const { maxWireVersion, msg, setName } = hello;
   if (maxWireVersion < minWireVersion) return "This server is not supported. Use MongoDB 5.0 or later.";
   if (msg === "isdbgrid") {
     return "Sharded clusters are not supported, because each mongos would expire locks by its own clock. Use a replica set.";
@@ -125,9 +130,12 @@ function unsupported({ maxWireVersion, msg, setName }: Hello, expectsReplicaSet:
   if (expectsReplicaSet && setName === undefined) {
     return "Expected a replica set but reached a standalone server. Connect to it with mongodb://host:port.";
   }
+  if (setName !== undefined && databaseName === "local") {
+    return 'The database "local" is not replicated, so a failover would lose its locks. Choose another database.';
+  }
   return undefined;
 }
 
-function timeoutError(): LockBackendError {
-  return new LockBackendError("MongoDB did not answer in time.", { retryable: true });
+function timeoutError(noEffect = false): LockBackendError {
+  return new LockBackendError("MongoDB did not answer in time.", { retryable: true, noEffect });
 }

@@ -4,10 +4,8 @@ import type { Db, MongoClient } from "mongodb";
 export interface DatabaseSource {
   /** True if the connection settings rule out a standalone server. */
   readonly isReplicated: boolean;
-  /** Called before each request, because the client may have been replaced since the last one. */
-  database(): Promise<Db>;
-  /** Called after a request failed, to replace or reconnect a client that would keep failing. Never rejects. */
-  recover(error: unknown): Promise<void>;
+  /** Runs a request on the current client. After a failure, repairs a client that would otherwise keep failing. */
+  use<Reply>(request: (database: Db) => Promise<Reply>): Promise<Reply>;
   /** Closes the client if dlock opened it. */
   close(): Promise<void>;
 }

@@ -11,8 +11,8 @@ interface MongooseConnection {
 }
 
 /**
- * Wraps the application's `MongoClient`, `Db`, Mongoose connection or Mongoose instance, and returns `undefined` for any
- * other value. They are recognized by their members, because Mongoose brings its own copy of the driver.
+ * Wraps the application's `MongoClient`, `Db`, Mongoose connection or Mongoose instance, and returns `undefined` for
+ * any other value. They are recognized by their members, because Mongoose brings its own copy of the driver.
  */
 export function existingClient(value: unknown): DatabaseSource | undefined {
   if (hasMethods<MongooseConnection>(value, "getClient", "asPromise")) {
@@ -34,9 +34,14 @@ export function existingClient(value: unknown): DatabaseSource | undefined {
 function sourceOf(client: MongoClient | undefined, database: () => Promise<Db>): DatabaseSource {
   return {
     isReplicated: client ? expectsReplication(client) : false,
-    database,
-    async recover(error) {
-      if (client && isTopologyClosed(error)) await reconnect(client).catch(() => {});
+    async use(request) {
+      try {
+        return await request(await database());
+      } catch (error) {
+        // If this fails, the next request reports it and tries again.
+        if (client && isTopologyClosed(error)) reconnect(client).catch(() => {});
+        throw error;
+      }
     },
     async close() {},
   };

@@ -20,14 +20,34 @@ const atlasError = 8000;
 const unsupported = new Set([59, 115, 168, 303, 40_324]);
 /** `InvalidNamespace`, `DocumentValidationFailure`, `CommandNotSupportedOnView` and `OptionNotSupportedOnView`. */
 const unusableCollection = new Set([73, 121, 166, 167]);
+const noServerSelected = new Set<unknown>([
+  "MongoServerSelectionError",
+  "MongoTopologyClosedError",
+  "MongoNotConnectedError",
+]);
 
-/** Translates an error of the driver. `namespace` is the database and the collection, as in `shop.dlock`. */
-export function lockError(error: unknown, namespace: string): LockError {
+/**
+ * Translates an error of the driver. `namespace` is the database and the collection, as in `shop.dlock`. `wasSent` is
+ * true once the request was handed to the driver.
+ */
+export function lockError(error: unknown, namespace: string, wasSent: boolean): LockError {
   if (isLockError(error)) return error;
+  const noEffect = !wasSent || wasNotExecuted(error);
   const problem = permanentProblem(error, namespace);
-  // Any other failure may pass, and a write whose reply or majority acknowledgement is missing may have taken effect.
-  const options = { cause: error, retryable: problem === undefined };
-  return new LockBackendError(problem ?? `The request to MongoDB failed: ${messageOf(error)}`, options);
+  if (problem === undefined) return transientError(error, noEffect);
+  return new LockBackendError(problem, { cause: error, noEffect });
+}
+
+/** Wraps an error of the driver after which a retry may succeed. */
+export function transientError(error: unknown, noEffect: boolean = wasNotExecuted(error)): LockError {
+  const options = { cause: error, retryable: true, noEffect };
+  return new LockBackendError(`The request to MongoDB failed: ${messageOf(error)}`, options);
+}
+
+/** After any other error, a write whose reply or majority acknowledgement is missing may have taken effect. */
+function wasNotExecuted(error: unknown): boolean {
+  const code = serverCode(error);
+  return code === authenticationFailed || code === unauthorized || noServerSelected.has(errorName(error));
 }
 
 /** Explains a failure that a retry cannot fix. Returns `undefined` for all others. */

@@ -2,8 +2,9 @@ import { LockConfigError } from "@dlock/core";
 import { DriverModules, messageOf, passwordHint, type ReadSecret } from "@dlock/core/adapter";
 import type { Db, MongoClient, MongoClientOptions } from "mongodb";
 import { type DatabaseSource, expectsReplication } from "./database-source.js";
-import { authenticationFailed, serverCode } from "./lock-error.js";
+import { authenticationFailed, serverCode, transientError } from "./lock-error.js";
 
+/** Finds the driver that the application has installed. */
 export const driverModules: DriverModules = new DriverModules();
 
 /** The client that dlock opens for a URL. It connects on the first request. */
@@ -23,14 +24,18 @@ export class OwnClient implements DatabaseSource {
     this.isReplicated = expectsReplication(createClient(url, this.#options));
   }
 
-  database(): Promise<Db> {
+  async use<Reply>(request: (database: Db) => Promise<Reply>): Promise<Reply> {
     this.#database ??= this.#connect();
-    return this.#database;
-  }
-
-  async recover(error: unknown): Promise<void> {
-    // The password may have been rotated, and the next client reads it again.
-    if (serverCode(error) === authenticationFailed) await this.close();
+    const opening = this.#database;
+    const database = await opening;
+    try {
+      return await request(database);
+    } catch (error) {
+      // This client has logged in before, so its password may have been rotated. The next client reads it again.
+      const isPasswordStale = this.#readPassword !== undefined && serverCode(error) === authenticationFailed;
+      if (isPasswordStale && this.#database === opening) void this.close();
+      throw this.#database === opening ? error : transientError(error);
+    }
   }
 
   async close(): Promise<void> {

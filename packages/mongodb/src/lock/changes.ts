@@ -1,10 +1,13 @@
-// The lock algorithm, as aggregation expressions. The server evaluates them atomically on one document, by its own clock.
+// The lock algorithm, as aggregation expressions. The server evaluates each atomically, by its own clock.
 import type { FencingToken } from "@dlock/core";
 import type { ClaimRequest } from "@dlock/core/adapter";
 import type { Document } from "mongodb";
 
 /** An expression that evaluates to the fields that change. It sees a `$queue` without expired entries. */
 export type Change = Document;
+
+/** The id of a claim, or an expression that evaluates to it. */
+type ClaimId = string | Document;
 
 /** The entries whose lease has not expired. */
 export const liveQueue: Document = {
@@ -14,7 +17,7 @@ export const liveQueue: Document = {
 /** Follows the clock in microseconds, so that tokens still grow after the TTL index has removed the document. */
 const nextToken = { $toLong: { $max: [{ $add: ["$token", 1] }, { $multiply: [{ $toLong: "$$NOW" }, 1_000] }] } };
 
-/** Returns the update pipeline for a change. It applies the change only while the server's clock is before `notAfter`. */
+/** Returns the update pipeline that applies a change, unless the server's clock has reached `notAfter`. */
 export function pipeline(change: Change, notAfter?: Date): Document[] {
   const fields = notAfter === undefined ? change : { $cond: [{ $lt: ["$$NOW", notAfter] }, change, {}] };
   // A raised token may be ahead of the clock. The document has to stay until the clock has caught up.
@@ -33,9 +36,9 @@ export function pipeline(change: Change, notAfter?: Date): Document[] {
 }
 
 /**
- * Grants the lock if no entry ahead of the claim conflicts with it, and restarts the lease of a claim that already holds
- * it. Otherwise a claim that joins keeps its position for `waiterTtlMs`. Entries are appended and never reordered, so an
- * admitted claim stays admitted.
+ * Grants the lock if no entry ahead of the claim conflicts with it, and restarts the lease of a claim that already
+ * holds it. Otherwise a claim that joins keeps its position for `waiterTtlMs`. Entries are appended and never
+ * reordered, so an admitted claim stays admitted.
  */
 export function acquire({ key, id, owner, mode, limit, ttl, join }: ClaimRequest, waiterTtlMs: number): Change {
   const entry = { id: text(id), owner: text(owner), mode };
@@ -52,12 +55,13 @@ export function acquire({ key, id, owner, mode, limit, ttl, join }: ClaimRequest
     ],
   });
   // The stored entry overrides the new one, so a hold keeps its token, its start and the mode of a downgrade.
-  const hold = [
-    { ...entry, token: "$$token", since: "$$NOW" },
-    { $arrayElemAt: ["$queue", "$$position"] },
-    { expiresAt: after(ttl) },
-  ];
-  const grant = { key: text(key), limit, token: "$$token", queue: withEntry({ $mergeObjects: hold }) };
+  const hold = {
+    $let: {
+      vars: { this: { $arrayElemAt: ["$queue", "$$position"] } },
+      in: { $mergeObjects: [{ ...entry, token: "$$token", since: "$$NOW" }, "$$this", restartedLease(ttl)] },
+    },
+  };
+  const grant = { key: text(key), limit, token: "$$token", queue: withEntry(hold) };
   const wait = join ? { queue: withEntry({ ...entry, expiresAt: after(waiterTtlMs) }) } : {};
   const isLimitCompatible = { $or: [{ $eq: ["$queue", []] }, { $eq: ["$limit", limit] }] };
   const decision = { $let: { vars: { position, token: nextToken }, in: { $cond: [isAdmitted, grant, wait] } } };
@@ -69,32 +73,39 @@ export function release(id: string): Change {
   return removeEntries({ $eq: ["$$this.id", text(id)] });
 }
 
-/** Restarts the leases of those claims that are renewable. */
-export function renew(ids: readonly string[], ttlMs: number): Change {
-  return updateEntries(isRenewable(ids), { expiresAt: after(ttlMs) });
+/** Restarts the claim's lease, unless its hold has ended or was revoked. */
+export function renew(id: ClaimId, ttlMs: number): Change {
+  return updateEntries(isRenewable(id), restartedLease(ttlMs));
 }
 
 /** True for a document in which `renew` restarts a lease. */
-export function hasRenewable(ids: readonly string[]): Document {
-  return { $in: [true, { $map: { input: liveQueue, in: isRenewable(ids) } }] };
+export function hasRenewable(id: ClaimId): Document {
+  return { $in: [true, { $map: { input: liveQueue, in: isRenewable(id) } }] };
 }
 
-/** Hands a hold to another id with a larger token, in place. If the target already holds it, only lengthens its lease. */
+/** For a write to several documents: selects the id that belongs to each document's key. */
+export function idByKey(holds: readonly { readonly key: string; readonly id: string }[]): ClaimId {
+  const index = { $indexOfArray: [{ $literal: holds.map(({ key }) => key) }, "$key"] };
+  return { $arrayElemAt: [{ $literal: holds.map(({ id }) => id) }, index] };
+}
+
+/** Moves a hold to another id with a larger token. If the target already holds the lock, only lengthens its lease. */
 export function transfer(sourceId: string, targetId: string, owner: string, ttlMs: number): Change {
   const expiresAt = after(ttlMs);
-  const lengthened = updateEntries(isRenewable([targetId]), { expiresAt: { $max: ["$$this.expiresAt", expiresAt] } });
+  const lengthened = updateEntries(isRenewable(targetId), { expiresAt: { $max: ["$$this.expiresAt", expiresAt] } });
   const target = { id: text(targetId), owner: text(owner), token: nextToken, since: "$$NOW", expiresAt };
-  const moved = { token: nextToken, ...updateEntries(isRenewable([sourceId]), target) };
-  return { $cond: [hasRenewable([targetId]), lengthened, moved] };
+  const moved = { token: nextToken, ...updateEntries(isRenewable(sourceId), target) };
+  return { $cond: [hasRenewable(targetId), lengthened, moved] };
 }
 
+/** Turns the claim's hold into a shared one. */
 export function downgrade(id: string): Change {
-  return updateEntries(isHoldOf([id]), { mode: "shared" });
+  return updateEntries(isHoldOf(id), { mode: "shared" });
 }
 
 /** Makes all later tokens larger than `floor`, if the claim holds the lock. */
 export function raise(id: string, floor: FencingToken): Change {
-  const holds = { $in: [true, { $map: { input: "$queue", in: isHoldOf([id]) } }] };
+  const holds = { $in: [true, { $map: { input: "$queue", in: isHoldOf(id) } }] };
   return { $cond: [holds, { token: { $max: ["$token", long(floor)] } }, {}] };
 }
 
@@ -103,6 +114,7 @@ export function revoke(token: FencingToken): Change {
   return updateEntries({ $eq: ["$$this.token", long(token)] }, { revoked: true });
 }
 
+/** Removes the holds that have these tokens. */
 export function evict(tokens: readonly FencingToken[]): Change {
   return removeEntries({ $in: ["$$this.token", tokens.map(long)] });
 }
@@ -116,12 +128,21 @@ function removeEntries(condition: Document): Change {
   return { queue: { $filter: { input: "$queue", cond: { $not: condition } } } };
 }
 
-function isHoldOf(ids: readonly string[]): Document {
-  return { $and: ["$$this.token", { $in: ["$$this.id", { $literal: ids }] }] };
+function isHoldOf(id: ClaimId): Document {
+  return { $and: ["$$this.token", { $eq: ["$$this.id", typeof id === "string" ? text(id) : id] }] };
 }
 
-function isRenewable(ids: readonly string[]): Document {
-  return { $and: [isHoldOf(ids), { $not: "$$this.revoked" }] };
+function isRenewable(id: ClaimId): Document {
+  return { $and: [isHoldOf(id), { $not: "$$this.revoked" }] };
+}
+
+/**
+ * `$$NOW` is the time at which the operation began. A slow write can reach the document after a later renewal, and
+ * counting from its own `$$NOW` would then shorten a lease that the holder already relies on.
+ */
+function restartedLease(ttlMs: number): Document {
+  const renewedAt = { $max: ["$$NOW", "$$this.renewedAt"] };
+  return { renewedAt, expiresAt: { $add: [renewedAt, ttlMs] } };
 }
 
 function after(ms: number): Document {

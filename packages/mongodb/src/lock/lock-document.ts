@@ -28,6 +28,7 @@ export function documentId(key: string): Uint8Array {
   return Buffer.from(key);
 }
 
+/** Returns the fencing token of a holder, or `undefined` for a waiter. */
 export function tokenOf(entry: QueueEntry | undefined): FencingToken | undefined {
   return entry?.token === undefined ? undefined : BigInt(entry.token.toString());
 }
@@ -37,7 +38,7 @@ export function holdOf(state: LockState | undefined, id: string): QueueEntry | u
   return state?.queue.find((entry) => entry.id === id && entry.token !== undefined);
 }
 
-/** Returns how many entries have to leave before a claim is admitted. The server decides by the same rule in `acquire`. */
+/** Returns how many entries have to leave before a claim is admitted, by the same rule as `acquire`. */
 export function countBlockers(queue: readonly QueueEntry[], { id, mode, limit }: ClaimRequest): number {
   const position = queue.findIndex((entry) => entry.id === id);
   const ahead = position === -1 ? queue : queue.slice(0, position);
@@ -45,6 +46,7 @@ export function countBlockers(queue: readonly QueueEntry[], { id, mode, limit }:
   return Math.max(0, ahead.length - limit + 1);
 }
 
+/** Converts a document to the result of `inspect`. */
 export function statusOf(key: string, state: LockState | undefined): LockStatus {
   if (state === undefined) return { key, holders: [], waiters: [] };
   const holders = state.queue.flatMap((entry) => {

@@ -1,8 +1,8 @@
 import { LockBackendError } from "@dlock/core";
 import { Batch, monotonicNow, type ProviderContext } from "@dlock/core/adapter";
 import type { Connection } from "../client/connection.js";
-import { serverCode } from "../client/lock-error.js";
-import { type Change, hasRenewable, liveQueue, pipeline, renew } from "./changes.js";
+import { serverCode, unauthorized } from "../client/lock-error.js";
+import { type Change, hasRenewable, idByKey, liveQueue, pipeline, renew } from "./changes.js";
 import { documentId, type LockState } from "./lock-document.js";
 
 interface UpdateOptions {
@@ -44,7 +44,7 @@ export class LockStore {
     this.#emit = emit;
   }
 
-  /** Applies a change in one majority write. Resolves with the new state, or `undefined` if the key has no document. */
+  /** Applies a change in one majority write. Resolves with the new state, or `undefined` if there is no document. */
   async update(key: string, change: Change, options: UpdateOptions = {}): Promise<LockState | undefined> {
     const { deadline, upsert = false } = options;
     if (upsert) this.#requestIndex();
@@ -73,13 +73,13 @@ export class LockStore {
 
   /** Renews holds of different keys in one majority write. Resolves with true if all of them were renewed. */
   async renewAll(holds: readonly Hold[], ttlMs: number, deadline: number): Promise<boolean> {
-    const ids = holds.map(({ id }) => id);
+    const id = idByKey(holds);
     const { nModified } = await this.#connection.command<{ nModified: number }>(() => {
       const filter = {
         _id: { $in: holds.map(({ key }) => documentId(key)) },
-        $expr: { $and: [{ $lt: ["$$NOW", this.#serverTime(deadline)] }, hasRenewable(ids)] },
+        $expr: { $and: [{ $lt: ["$$NOW", this.#serverTime(deadline)] }, hasRenewable(id)] },
       };
-      const update = { q: filter, u: pipeline(renew(ids, ttlMs)), multi: true, collation };
+      const update = { q: filter, u: pipeline(renew(id, ttlMs)), multi: true, collation };
       return { update: this.#connection.collection, updates: [update], writeConcern };
     }, deadline);
     return nModified === holds.length;
@@ -117,9 +117,11 @@ export class LockStore {
     const index = { name: "idleAt_1", key: { idleAt: 1 }, expireAfterSeconds: retentionSeconds };
     const created = this.#connection.command(() => ({ createIndexes: this.#connection.collection, indexes: [index] }));
     created.catch((error: LockBackendError) => {
+      const code = serverCode(error.cause);
       // The index exists with a retention that an administrator chose.
-      if (serverCode(error.cause) === indexOptionsConflict) return;
-      if (error.retryable || error.noEffect) {
+      if (code === indexOptionsConflict) return;
+      // An outage or a failed login says nothing about the index, so the next attempt requests it again.
+      if (code !== unauthorized && (error.retryable || error.noEffect)) {
         this.#hasRequestedIndex = false;
         return;
       }

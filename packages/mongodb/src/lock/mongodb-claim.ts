@@ -4,6 +4,7 @@ import {
   type ClaimRequest,
   ClaimSteps,
   delay,
+  hadNoEffect,
   type LeaseClaim,
   limitConflict,
   monotonicNow,
@@ -114,10 +115,12 @@ export class MongoDBClaim implements LeaseClaim {
     this.#wakeUp.in(this.#waiterTtlMs / 3);
 
     this.#attemptsToUndo += 1;
-    const state = await this.#store.update(request.key, acquire(request, this.#waiterTtlMs), {
-      deadline,
-      upsert: true,
-    });
+    const state = await this.#store
+      .update(request.key, acquire(request, this.#waiterTtlMs), { deadline, upsert: true })
+      .catch((error: unknown) => {
+        if (hadNoEffect(error)) this.#attemptsToUndo -= 1;
+        throw error;
+      });
     const { queue = [], limit = request.limit } = state ?? {};
     if (!queue.some(({ id }) => id === request.id)) this.#attemptsToUndo -= 1;
     if (limit !== request.limit) throw limitConflict(request, limit);

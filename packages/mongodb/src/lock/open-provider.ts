@@ -8,14 +8,15 @@ import { diagnose } from "./diagnose.js";
 import { statusOf } from "./lock-document.js";
 import { LockStore } from "./lock-store.js";
 import { MongoDBClaim } from "./mongodb-claim.js";
-import { Renewals } from "./renewals.js";
 import type { MongoDBProvider } from "./provider.js";
+import { Renewals } from "./renewals.js";
 
+/** Assembles the provider. It sends no request yet. */
 export function openProvider(source: DatabaseSource, { collection, emit }: Settings): MongoDBProvider {
   const connection = new Connection(source, collection);
   const store = new LockStore(connection, emit);
   const renewals = new Renewals(store);
-  // Guarantees are needed before any connection exists. Unless the settings rule it out, the server may be a standalone.
+  // Guarantees are read before any connection exists, so they assume a standalone server unless that is ruled out.
   const guarantees: Guarantees = {
     exclusion: source.isReplicated ? "consensus" : "server",
     failover: source.isReplicated ? "keeps" : "none",

@@ -4,8 +4,8 @@ const maxDelayPerBlockerMs = 50;
 const maxDelayMs = 250;
 
 /**
- * Decides when a waiter polls. It measures how fast the queue moves and sleeps through most of the expected wait, so the
- * waiter at the head polls often and the others seldom.
+ * Decides when a waiter polls. It measures how fast the queue moves and sleeps through most of the expected wait, so
+ * the waiter at the head polls often and the others seldom.
  */
 export class PollSchedule {
   readonly #waitingSince: number;

@@ -23,6 +23,7 @@ export class Renewals {
     this.#store = store;
   }
 
+  /** Restarts a lease. Rejects if the outcome is unknown. */
   renew(key: string, id: string, ttlMs: number): Promise<RenewalOutcome> {
     return new Promise((resolve) => this.#batch.add({ key, id, ttlMs, resolve }));
   }
@@ -40,7 +41,7 @@ export class Renewals {
   }
 
   async #renewOne({ key, id, ttlMs }: Renewal, deadline: number): Promise<RenewalOutcome> {
-    const hold = holdOf(await this.#store.update(key, renew([id], ttlMs), { deadline }), id);
+    const hold = holdOf(await this.#store.update(key, renew(id, ttlMs), { deadline }), id);
     if (hold === undefined) return "gone";
     return hold.revoked ? "revoked" : "renewed";
   }

@@ -1,10 +1,10 @@
 import { inspect } from "node:util";
 import type { ProviderNotice } from "@dlock/core";
 import { startMongoDB } from "@dlock/testbed";
-import { name } from "@dlock/testbed/kit";
+import { name, requestFor, soon } from "@dlock/testbed/kit";
 import { MongoClient } from "mongodb";
 import { afterAll, expect, test } from "vitest";
-import { locksFor, providerFor } from "./support.js";
+import { clientFor, locksFor, providerFor } from "./support.js";
 
 const password = "hunter2/@:$&";
 const mongodb = await startMongoDB(["--auth"]);
@@ -29,7 +29,8 @@ async function createUser(actions: readonly string[]): Promise<string> {
 async function expectRefusal(url: string, message: RegExp): Promise<void> {
   const locks = await locksFor(url);
   const error = await locks.acquire("k").catch((thrown: unknown) => thrown);
-  expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: false, message: expect.stringMatching(message) });
+  expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: false, noEffect: true });
+  expect(String(error)).toMatch(message);
   expect(inspect(error, { depth: null })).not.toContain("hunter");
 }
 
@@ -38,6 +39,17 @@ test("a wrong password, a missing login and a missing action each give one clear
   await expectRefusal(mongodb.url, /denied access to locks\.dlock/);
   await expectRefusal(urlAs(await createUser(["find", "update"])), /denied access to locks\.dlock.*insert/);
   await expect(providerFor({ url: mongodb.url }).connect()).rejects.toThrow(/denied access/);
+});
+
+test("a wrong password is not reported as a missing TTL index, and leaves nothing to undo", async () => {
+  const notices: ProviderNotice[] = [];
+  const url = urlAs(await createUser(["find"]), "hunter3");
+  for (const where of [{ url }, clientFor(url).client]) {
+    const provider = providerFor(where, { emit: (notice) => notices.push(notice) });
+    const attempt = provider.claim(requestFor("k")).tryAcquire(soon(10_000));
+    await expect(attempt).rejects.toMatchObject({ retryable: false, noEffect: true });
+  }
+  expect(notices).toEqual([]);
 });
 
 test("find, insert and update are enough, and the missing TTL index is reported once", async () => {
@@ -54,7 +66,7 @@ test("find, insert and update are enough, and the missing TTL index is reported 
   expect(notices).toHaveLength(1);
 });
 
-test("a password function is called again after a rejected login", async () => {
+test("a password function is called again after a rejected login, and no call fails", async () => {
   const user = await createUser(["find", "insert", "update"]);
   let current = password;
   const link = await mongodb.link();
@@ -65,5 +77,5 @@ test("a password function is called again after a rejected login", async () => {
   await root.db().command({ updateUser: user, pwd: current });
   link.cut();
   link.heal();
-  await expect.poll(() => locks.withLock("k", () => true).catch(() => false)).toBe(true);
+  expect(await locks.withLock("k", () => "done")).toBe("done");
 });
