@@ -13,7 +13,7 @@ const guarantees: LockProvider["guarantees"] = {
   modes: ["exclusive"],
 };
 
-/** Locks in a folder: `{ "url": "file:./locks", "adapter": "dlock-file" }`. What dlock calls an adapter is this one function. */
+/** The adapter's only export. dlock calls it for an entry like `{ "url": "file:./locks", "adapter": "dlock-file" }`. */
 export function createProvider(entry: ProviderEntry): LockProvider {
   const folder = folderOf(entry);
   return {

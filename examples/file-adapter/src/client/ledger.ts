@@ -12,7 +12,7 @@ export interface Page {
   readonly expires: number;
 }
 
-/** The holds of one key, numbered from 1. Only the last file counts; it is never removed, so that no number comes twice. */
+/** The holds of one key, numbered from 1. Only the last file counts. It is never removed, so no number is reused. */
 export class Ledger {
   readonly #folder: string;
 
@@ -30,12 +30,12 @@ export class Ledger {
     }
   }
 
-  /** Adds the page, unless there is one with its number or a larger one. Of several calls for one number, one resolves with true. */
+  /** Adds a page. Resolves with false if a page with this number or a larger one exists, so only one caller wins. */
   append(token: bigint, claim: string, ttl: number): Promise<boolean> {
     return this.#draft(padded(ttl) + claim, async (draft) => {
       if ((await link(draft, this.#path(token)).catch(exists)) === false) return false;
       const numbers = await this.#numbers();
-      // A process that was stopped for long may have written a number that was used before, and whose file is gone.
+      // A process that was paused may have reused an old number whose file had already been removed.
       const isLast = numbers.at(-1) === token;
       const stale = isLast ? numbers.slice(0, -1) : [token];
       await Promise.all(stale.map((number) => unlink(this.#path(number)).catch(missing)));
@@ -52,13 +52,13 @@ export class Ledger {
     await utimes(this.#path(token), 0, 0).catch(missing);
   }
 
-  /** ms on the file system's clock, which all processes share whatever they believe the time to be. */
+  /** Returns the time in ms on the file system's clock, which all processes share. */
   now(): Promise<number> {
     return this.#draft("", async (draft) => (await stat(draft)).mtimeMs);
   }
 
   async #read(token: bigint): Promise<Page> {
-    // In this order, because a new ttl counted from the old time could make the hold look expired.
+    // Read the ttl first, because a new ttl counted from the old time could make the hold look expired.
     const text = await readFile(this.#path(token), "utf8");
     const { mtimeMs } = await stat(this.#path(token));
     return { token, claim: text.slice(ttlDigits), expires: mtimeMs + Number(text.slice(0, ttlDigits)) };

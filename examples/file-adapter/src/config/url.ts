@@ -1,7 +1,7 @@
 import { LockConfigError } from "@dlock/core";
 import { checkFields, type ProviderEntry } from "@dlock/core/adapter";
 
-/** Returns the folder that the entry names. Throws `LockConfigError` for another URL, and for an unknown option. */
+/** Returns the folder in the entry's URL. Throws `LockConfigError` for an invalid URL or an unknown option. */
 export function folderOf(entry: ProviderEntry): string {
   checkFields("entry", entry, ["url"]);
   const folder = /^file:(.+)$/i.exec(entry.url)?.[1];

@@ -2,7 +2,7 @@ import type { FencingToken } from "@dlock/core";
 import { type ClaimRequest, ClaimSteps, type LeaseClaim } from "@dlock/core/adapter";
 import { Ledger, type Page } from "../client/ledger.js";
 
-/** One contender. `ClaimSteps` keeps the deadline of an attempt, and lets no release overtake it. */
+/** One contender. `ClaimSteps` enforces the deadline of an attempt, and keeps a release from overtaking it. */
 export class FileClaim implements LeaseClaim {
   readonly #ledger: Ledger;
   readonly #request: ClaimRequest;
@@ -40,7 +40,7 @@ export class FileClaim implements LeaseClaim {
   }
 
   async #take({ id, ttl }: ClaimRequest): Promise<FencingToken | undefined> {
-    // In this order: a page that had expired before it was read cannot be extended any more.
+    // Read the clock first: a page that had expired before it was read can no longer be extended.
     const now = await this.#ledger.now();
     const page = await this.#ledger.last();
     if (await this.#extend(page, ttl)) return page?.token;

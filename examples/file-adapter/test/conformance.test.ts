@@ -31,7 +31,7 @@ conformance(test.concurrent, {
   spawn: () => spawnHolder(new URL("child/holder.mjs", import.meta.url), folder),
 });
 
-test("whoever was stopped before it looked at the clock does not take a hold that was renewed meanwhile", async () => {
+test("a claim that was paused before it read the clock does not take a hold that was renewed meanwhile", async () => {
   const request = { key: "renewed", owner: "test", ttl: 300, mode: "exclusive", limit: 1, join: false } as const;
   const [holder, late] = ["holder", "late"].map((id) => new FileClaim(folder, { ...request, id })) as [
     FileClaim,
@@ -76,7 +76,7 @@ test("a renewal does not wait for a delayed one, and the delayed one does not sh
   await claim.release();
 });
 
-test("a configuration names it by its package", async () => {
+test("a configuration selects the adapter by its package name", async () => {
   await using locks = await createLocks({
     backends: { files: { url: `file:${folder}`, adapter: "dlock-file", require: { exclusion: "host" } } },
   });
