@@ -60,6 +60,17 @@ test("a batch of renewals that a later renewal overtakes does not shorten the le
   expect(await expiry()).toBe(confirmedExpiry);
 });
 
+test("a server without a journal gives one clear error", async () => {
+  const locks = await locksFor(url);
+  // This is the message of MongoDB 5.0 with --nojournal. Later versions no longer have that option.
+  const errmsg = "cannot use 'j' option when a host does not have journaling enabled";
+  await failWrites({ writeConcernError: { code: 2, errmsg } });
+  await expect(locks.acquire(name())).rejects.toMatchObject({
+    message: expect.stringMatching(/^This server has no journal/),
+    retryable: false,
+  });
+});
+
 test("a server that lacks a feature gives one clear error", async () => {
   const locks = await locksFor(url);
   const commandNotSupported = 115;

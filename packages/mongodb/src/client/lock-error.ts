@@ -67,6 +67,9 @@ function permanentProblem(error: unknown, namespace: string): string | undefined
   if (unsupported.has(code) || /reports (?:maximum|minimum) wire version/.test(reason)) {
     return `This server is not supported (${reason}). Use MongoDB 5.0 or later, in a version that your driver supports.`;
   }
+  if (reason.includes("does not have journaling enabled")) {
+    return "This server has no journal, so a crash would lose its locks. Use WiredTiger without --nojournal.";
+  }
   if (unusableCollection.has(code)) return `${namespace} cannot store locks (${reason}). Choose another collection.`;
   if (name === "MongoNotConnectedError") return "The MongoDB client is closed. Close the locks before their client.";
   if (name === "MongoMissingDependencyError") return `The MongoDB driver needs another package: ${reason}`;
