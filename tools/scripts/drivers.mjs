@@ -18,7 +18,7 @@ const adapters = {
   },
   mongodb: {
     drivers: { mongodb: "6.13.0" },
-    tests: ["laws", "clients", "layout", "options", "access"],
+    tests: ["conformance", "clients", "layout", "options", "permissions"],
     except: [],
   },
   sql: {

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createLocks, type Locks } from "@dlock/core";
 import { acquirePermits, createTicket, releaseTicket, resumeTicket } from "@dlock/core/recipes";
-import { isSelected, openMariadb, openPostgres, openRedis, released, releases } from "@dlock/testbed";
+import { isSelected, openMariadb, openMongoDB, openPostgres, openRedis, released, releases } from "@dlock/testbed";
 import { describe, expect, onTestFinished, test } from "vitest";
 
 const workerTtl = 2_000;
@@ -96,7 +96,8 @@ describe.for([
   { name: "Redis", isAvailable: isSelected("redis"), openUrl: () => serverUrl(openRedis()) },
   { name: "PostgreSQL", isAvailable: isSelected("postgres"), openUrl: () => serverUrl(openPostgres()) },
   { name: "MariaDB", isAvailable: isSelected("mariadb"), openUrl: () => serverUrl(openMariadb()) },
-])("on $name", ({ isAvailable, openUrl }) => {
+  { name: "MongoDB", isAvailable: isSelected("mongodb"), openUrl: () => serverUrl(openMongoDB()) },
+])("on $name", ({ name, isAvailable, openUrl }) => {
   test.runIf(isAvailable)(
     "1,000 tickets, each delivered to two workers that get killed, never overlap",
     { retry: 0 },
@@ -175,7 +176,8 @@ describe.for([
     },
   );
 
-  test.runIf(isAvailable).for(releases)(
+  // Versions up to 0.3.0 have no MongoDB adapter.
+  test.runIf(isAvailable && name !== "MongoDB").for(releases)(
     "version %s sees a ticket as a held lock, and counts each permit",
     async (release, { skip }) => {
       const old = released(release) ?? skip();

@@ -38,7 +38,6 @@ export const shortCells: Readonly<Record<string, readonly Cell[]>> = {
     { nemesis: "two-leaders", seconds: 20 },
     { nemesis: "all", seconds: 20 },
   ],
-  "mongodb-replica-set": [{ nemesis: "primary-killed,primary-paused,primary-partitioned", seconds: 30 }],
   mariadb: [
     { nemesis: "summer-time-ends,summer-time-begins", seconds: 14 },
     { nemesis: "all", seconds: 20 },
@@ -57,4 +56,6 @@ export const shortCells: Readonly<Record<string, readonly Cell[]>> = {
   "mariadb-for-update": [{ nemesis: "all", seconds: 14 }],
   "mariadb-advisory": [{ nemesis: "all", seconds: 14 }],
   sqlite: [{ nemesis: "all", seconds: 12 }],
+  // Last, because majority writes on three members complete too few sections while other cells use the processors.
+  "mongodb-replica-set": [{ nemesis: "primary-killed,primary-paused,primary-partitioned", seconds: 30 }],
 };
