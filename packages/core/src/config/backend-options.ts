@@ -4,87 +4,87 @@ import type { Secret } from "../connection/secret.js";
 /** The options of the built-in backends. `createLocks` rejects an option that the backend of the URL does not have. */
 export interface BackendOptions {
   /**
-   * Text before every lock name. Both together are the key in Redis. Default: `"dlock:"`. For `redis:`,
+   * The prefix that is added to a lock's name to form its Redis key. Default: `"dlock:"`. For `redis:`,
    * `redis+quorum:` URLs.
    */
   readonly namespace?: string | undefined;
   /**
-   * fifo: waiters get the lock in the order in which they came. none: the first to ask gets a free lock. Default:
-   * `"fifo"`. For `redis:`, `zookeeper:` URLs.
+   * With fifo, waiters get the lock in order of arrival. With none, a free lock goes to whichever request arrives
+   * first. Default: `"fifo"`. For `redis:`, `zookeeper:` URLs.
    */
   readonly order?: "fifo" | "none" | undefined;
   /**
-   * redisson, redisson-fenced: locks are stored as RLock or RFencedLock of Redisson. Then namespace is empty by
+   * redisson and redisson-fenced store locks as Redisson's RLock and RFencedLock do. With them, namespace is empty by
    * default, and order is none. Default: `"dlock"`. For `redis:` URLs.
    */
   readonly layout?: "dlock" | "redisson" | "redisson-fenced" | undefined;
   /**
-   * The number of replicas that have to acknowledge a hold before it counts. Default: `0`. For `redis:` URLs.
+   * The number of replicas that have to acknowledge a lock before it is granted. Default: `0`. For `redis:` URLs.
    */
   readonly replicas?: number | undefined;
   /**
-   * ms that the replicas have to acknowledge a hold. Default: `500`. For `redis:` URLs.
+   * How long the replicas have to acknowledge a lock, in milliseconds. Default: `500`. For `redis:` URLs.
    */
   readonly replicaTimeout?: number | undefined;
   /**
-   * The client library that makes the connections. Default: ioredis, or node-redis if ioredis is not installed. For
-   * `redis:`, `redis+quorum:` URLs.
+   * The Redis client library. Default: ioredis, or node-redis if ioredis is not installed. For `redis:`,
+   * `redis+quorum:` URLs.
    *
-   * What opens the file. Default: the first package that is installed and works, else the SQLite of Node. For
+   * The SQLite driver. Default: the first package that is installed and loads, or else Node's built-in SQLite. For
    * `sqlite:` URLs.
    */
   readonly driver?: "ioredis" | "node-redis" | "better-sqlite3" | "libsql" | "node:sqlite" | undefined;
   /**
-   * Options of node:tls for a connection with TLS: ca, cert, key and others. With {}, the server is verified as
-   * browsers do it. In a URL of Redis or ZooKeeper: tls=true. For `redis:`, `redis+quorum:`, `zookeeper:`,
+   * The node:tls options, such as ca, cert and key. With {}, the server is verified against Node's trusted
+   * authorities. In a Redis or ZooKeeper URL, write tls=true. For `redis:`, `redis+quorum:`, `zookeeper:`,
    * `postgres:`, `mysql:` URLs.
    */
   readonly tls?: object | undefined;
   /**
-   * The password of the user in the URL. In code also a function, which dlock calls before each connect. For `redis:`,
-   * `redis+quorum:`, `zookeeper:`, `mongodb:`, `postgres:`, `mysql:` URLs.
+   * The password of the user in the URL. In code it can be a function, which dlock calls before each connection
+   * attempt. For `redis:`, `redis+quorum:`, `zookeeper:`, `mongodb:`, `postgres:`, `mysql:` URLs.
    */
   readonly password?: Secret | undefined;
   /**
-   * The path of a file with the password, which dlock reads before each connect. For `redis:`, `redis+quorum:`,
-   * `zookeeper:`, `mongodb:`, `postgres:`, `mysql:` URLs.
+   * The path of a file that contains the password. dlock reads it before each connection attempt. For `redis:`,
+   * `redis+quorum:`, `zookeeper:`, `mongodb:`, `postgres:`, `mysql:` URLs.
    */
   readonly passwordFile?: string | undefined;
   /**
-   * The user at the sentinels. For `redis:` URLs.
+   * The user name for the sentinels. For `redis:` URLs.
    */
   readonly sentinelUsername?: string | undefined;
   /**
-   * The password at the sentinels. In code also a function. For `redis:` URLs.
+   * The password for the sentinels. In code it can be a function. For `redis:` URLs.
    */
   readonly sentinelPassword?: Secret | undefined;
   /**
-   * ms that one call to one member may take. Default: three quarters of the ttl, 1000 at most. For `redis+quorum:`
-   * URLs.
+   * The timeout for one request to one member, in milliseconds. Default: three quarters of the ttl, and at most 1,000.
+   * For `redis+quorum:` URLs.
    */
   readonly memberTimeout?: number | undefined;
   /**
-   * ms of silence after which the servers end the session of a process, and with it all its locks. The servers limit
-   * it to 2 to 20 of their ticks. Default: `30000`. For `zookeeper:` URLs.
+   * The time without a heartbeat, in milliseconds, after which the servers expire a session and all its locks. The
+   * servers clamp it to between 2 and 20 ticks. Default: `30000`. For `zookeeper:` URLs.
    */
   readonly sessionTimeout?: number | undefined;
   /**
-   * ms of a tick, as in the configuration of the servers. With it, a hold survives a longer disturbance. A value that
-   * is too small is unsafe. Default: unknown. For `zookeeper:` URLs.
+   * The servers' tickTime setting, in milliseconds. If dlock knows it, a lock survives a longer disconnection. A value
+   * that is too small is unsafe. For `zookeeper:` URLs.
    */
   readonly tickTime?: number | undefined;
   /**
-   * The library that uses the same nodes: InterProcessMutex or InterProcessReadWriteLock of Apache Curator, or kazoo.
+   * The library whose node names to use: Apache Curator's InterProcessMutex or InterProcessReadWriteLock, or kazoo.
    * Default: `"mutex"`. For `zookeeper:` URLs.
    */
   readonly curator?: "mutex" | "read-write" | "kazoo" | undefined;
   /**
-   * open: everybody may change the nodes. creator: only clients with the same credentials; the default with sasl.
-   * Default: `"open"`. For `zookeeper:` URLs.
+   * With open, any client may modify the nodes. With creator, which is the default with sasl, only clients with the
+   * same credentials may. Default: `"open"`. For `zookeeper:` URLs.
    */
   readonly acl?: "open" | "creator" | undefined;
   /**
-   * Logs in through SASL with the user and the password. Kerberos is not supported. Default: no SASL. For `zookeeper:`
+   * Authenticates the user and password through SASL. Kerberos is not supported. Default: no SASL. For `zookeeper:`
    * URLs.
    */
   readonly sasl?: "digest-md5" | undefined;
@@ -93,29 +93,29 @@ export interface BackendOptions {
    */
   readonly collection?: string | undefined;
   /**
-   * What keeps the lock: a row with a lease, a locked row, or an advisory lock. All processes need the same. Default:
-   * `"version"`. For `postgres:`, `mysql:` URLs.
+   * How a lock is stored: as a row with a lease, a row lock, or an advisory lock. All processes must use the same
+   * strategy. Default: `"version"`. For `postgres:`, `mysql:` URLs.
    *
    * The only strategy on SQLite. Default: `"version"`. For `sqlite:` URLs.
    */
   readonly strategy?: "version" | "for-update" | "advisory" | undefined;
   /**
-   * The table of the locks. The names of further tables begin with it. Default: `"dlock_leases"`. For `postgres:`,
-   * `mysql:`, `sqlite:` URLs.
+   * The name of the lock table. The names of the other tables start with it. Default: `"dlock_leases"`. For
+   * `postgres:`, `mysql:`, `sqlite:` URLs.
    */
   readonly table?: string | undefined;
   /**
-   * The schema of the table. Default: the one on the search path that has the table, otherwise the first one. For
+   * The table's schema. Default: the schema on the search path that contains the table, or else the first one. For
    * `postgres:` URLs.
    *
-   * The database of the table. Default: the database in the URL. For `mysql:` URLs.
+   * The table's database. Default: the database in the URL. For `mysql:` URLs.
    *
-   * The only schema of a file. Default: `"main"`. For `sqlite:` URLs.
+   * The only schema in an SQLite file. Default: `"main"`. For `sqlite:` URLs.
    */
   readonly schema?: string | undefined;
   /**
-   * The largest number of connections for locks. Default: 4 with the strategy version, otherwise 20. For `postgres:`,
-   * `mysql:` URLs.
+   * The maximum number of connections for locks. Default: 4 with the strategy version, and otherwise 20. For
+   * `postgres:`, `mysql:` URLs.
    */
   readonly connections?: number | undefined;
   /**
@@ -129,8 +129,8 @@ export interface BackendOptions {
    */
   readonly notify?: boolean | undefined;
   /**
-   * With the strategy version: waiters for an exclusive lock are served in order. false is faster for holds of about 1
-   * ms. Default: `true`. For `postgres:`, `mysql:` URLs.
+   * With the strategy version, waiters for an exclusive lock are served in order. false gives higher throughput if
+   * locks are held for about 1 ms. Default: `true`. For `postgres:`, `mysql:` URLs.
    */
   readonly queue?: boolean | undefined;
 }
