@@ -3,7 +3,7 @@ import { startMongoDBReplicaSet } from "@dlock/testbed";
 import { afterAll, test } from "vitest";
 import { fastTtlMonitor, harnessOf, replicaSetGuarantees, withoutRetention } from "./harness.js";
 
-const set = await startMongoDBReplicaSet({ electionTimeoutMs: 4_000, args: fastTtlMonitor });
+const set = await startMongoDBReplicaSet({ args: fastTtlMonitor });
 afterAll(() => set.stop());
 
 const harness: Harness = {

@@ -11,9 +11,9 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   [/ENOTFOUND|EAI_AGAIN/, "check the host name and your DNS settings"],
   [/max number of clients|too many (?:clients|connections)/i, "close connections, or raise the limit of the server"],
   [/ETIMEDOUT|EHOSTUNREACH|no answer(?! from)|did not answer/, "check firewalls and the network path to the server"],
-  [/takes no writes/, "connect to a server that takes writes"],
+  [/does not accept writes/, "connect to a server that accepts writes"],
   [/processes that use it are not excluded/, "set schema in all processes, and remove the other table"],
-  [/may not read who else may change/, "grant this user the right admin there"],
+  [/is not allowed to read the ACL/, "grant this user the admin permission on that node"],
 ];
 
 /** Appends advice to a warning or failure whose message does not already explain what to do. */

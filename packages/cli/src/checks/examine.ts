@@ -18,7 +18,7 @@ export async function examine(provider: LockProvider): Promise<readonly Finding[
     await (await createLocks(provider, { connect: true })).close();
   } catch (error) {
     if (isLockError(error) && error.code === "LOCK_CONFIG") return [failure("configuration", error)];
-    return [failure(/takes no writes|is a replica/.test(String(error)) ? "replica" : "reachable", error)];
+    return [failure(/does not accept writes|is a replica/.test(String(error)) ? "replica" : "reachable", error)];
   }
   const server = (await provider.diagnose?.().catch((error: unknown) => [failure("server", error)])) ?? [];
   const found: readonly Finding[] = [{ check: "reachable", level: "ok", message: "the backend responds" }, ...server];

@@ -8,7 +8,7 @@ import { withDeadline } from "../time/with-deadline.js";
  */
 export async function callBackend<Reply>(call: () => Promise<Reply>, timeoutMs: number, key?: string): Promise<Reply> {
   const createTimeoutError = () =>
-    new LockBackendError(`the backend did not answer within ${timeoutMs} ms`, { key, retryable: true });
+    new LockBackendError(`the backend did not answer within ${Math.round(timeoutMs)} ms`, { key, retryable: true });
   try {
     return await withDeadline(call, monotonicNow() + timeoutMs, createTimeoutError, { background: false });
   } catch (error) {

@@ -35,11 +35,14 @@ export function toServerError(error: unknown, server: string, isConnecting = fal
   if (isServerErrorOfKind("forbidden", error)) {
     return new LockConfigError("database", server, missingPermissionAdvice(serverMessage), undefined, error);
   }
-  return new LockBackendError(`${server} ${isReadOnly(error) ? "takes no writes" : "failed"}: ${serverMessage}`, {
-    cause: error,
-    retryable: !isProtocolViolation(error) && (!isServerReply(error) || isServerErrorOfKind("transient", error)),
-    noEffect: isConnecting || (isServerReply(error) && !endedSession(error)),
-  });
+  return new LockBackendError(
+    `${server} ${isReadOnly(error) ? "does not accept writes" : "failed"}: ${serverMessage}`,
+    {
+      cause: error,
+      retryable: !isProtocolViolation(error) && (!isServerReply(error) || isServerErrorOfKind("transient", error)),
+      noEffect: isConnecting || (isServerReply(error) && !endedSession(error)),
+    },
+  );
 }
 
 /**

@@ -102,9 +102,10 @@ describe.each(servers)("on $name", ({ database, freezes, url }) => {
       if (endsSessions) await endSessions();
       await until(() => held.signal.aborted, 5_000);
       const { cause } = held.signal.reason as LockLostError;
-      if (strategy === "version") expect(cause).toMatchObject({ message: expect.stringMatching(/takes no writes/) });
+      if (strategy === "version")
+        expect(cause).toMatchObject({ message: expect.stringMatching(/does not accept writes/) });
       const refusal = await locks.acquire(newKey(), { waitTimeout: 10_000 }).catch((error: unknown) => error);
-      expect(refusal).toMatchObject({ code: "LOCK_BACKEND", message: expect.stringMatching(/takes no writes/) });
+      expect(refusal).toMatchObject({ code: "LOCK_BACKEND", message: expect.stringMatching(/does not accept writes/) });
       expect(notices.map(({ code }) => code)).toContain("READ_ONLY");
       // A client that only connects gets the error too.
       const told: ProviderNotice[] = [];
@@ -131,7 +132,7 @@ describe.each(servers.filter(({ name }) => name === "postgres"))(
       );
       await database.query("ALTER DATABASE postgres SET default_transaction_read_only = on");
       const locks = await open(url, strategy);
-      await expect(locks.acquire(newKey())).rejects.toThrow(/takes no writes/);
+      await expect(locks.acquire(newKey())).rejects.toThrow(/does not accept writes/);
     });
   },
 );

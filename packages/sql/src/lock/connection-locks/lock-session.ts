@@ -163,7 +163,7 @@ export class LockSession {
     const [isWritable, wasWritable] = [Number(role?.["writes"]) === 1, Number(role?.["wrote"]) === 1];
     this.#wasPrimary ||= isWritable || wasWritable;
     if (isWritable || !this.#wasPrimary) return;
-    const replaced = new LockBackendError("the server takes no writes any more", { retryable: true });
+    const replaced = new LockBackendError("the server does not accept writes any more", { retryable: true });
     await connection.destroy(replaced);
     throw replaced;
   }

@@ -99,7 +99,7 @@ export class AclChecker {
       this.#notice("ACL_OPEN", message);
     }
     if (unreadable.length > 0) {
-      this.#notice("ACL_UNREADABLE", `dlock may not read who else may change ${unreadable.join(", ")}`);
+      this.#notice("ACL_UNREADABLE", `dlock is not allowed to read the ACL of ${unreadable.join(", ")}`);
     }
   }
 
