@@ -20,8 +20,9 @@ export class Command {
   readonly #argv: readonly string[];
   readonly #id = randomUUID();
   /**
-   * dlock's session ID if there is a terminal; the command then shares dlock's session and process group. In a new
-   * session it would lose /dev/tty, from which sudo and ssh read passwords. In a new group it would hang on Ctrl-Z.
+   * dlock's session ID, or `undefined` without a terminal. With a terminal, the command shares dlock's session and
+   * process group. In a new session it would lose /dev/tty, from which sudo and ssh read passwords. In a new group it
+   * would hang on Ctrl-Z.
    */
   readonly #sharedSession = hasTerminal() ? ownEntry()?.session : undefined;
   #pid: number | undefined;

@@ -39,8 +39,8 @@ export function protectStandardStreams(): void {
 
 /**
  * Closes stdin, stdout and stderr; call it just before exiting. On exit, Node restores the original settings of each
- * stream that is still open. That would undo changes made by other processes, and abort this process if the terminal is
- * gone.
+ * stream that is still open. Restoring them would undo changes made by other processes, and abort this process if the
+ * terminal is gone.
  */
 export function closeStandardStreams(): void {
   for (const fd of [0, 1, 2]) closeSync(fd);

@@ -11,8 +11,8 @@ export class ProxyStream {
   readonly #conditions: LinkConditions;
   readonly #deliver: (data: Buffer) => void;
   /**
-   * Events in their order. They are read at once and kept here, like packets on their way through a network: they arrive also when their
-   * sender has died since.
+   * The pending events, in order. They are read immediately and buffered here like packets in transit, so they arrive
+   * even if their sender has since died.
    */
   readonly #queue: { readonly event: Event; readonly due: number }[] = [];
   #timer: NodeJS.Timeout | undefined;

@@ -18,7 +18,7 @@ export function checkTicketSupport(claim: Claim, key: string): void {
 }
 
 /**
- * Returns the claim with a `tryAcquire` that takes the lock over from a ticket. Resuming thus follows the path of any
+ * Wraps the claim so that its `tryAcquire` takes the lock over from a ticket. Resuming thus follows the path of any
  * other single attempt, with its deadlines, its events, and its release after an unknown outcome.
  */
 export function resumingClaim(claim: Claim, { key, owner, ttl }: LockRequest, ticketId: string): Claim {
@@ -35,7 +35,7 @@ export function resumingClaim(claim: Claim, { key, owner, ttl }: LockRequest, ti
 
 /**
  * Sends a transfer, and retries it after retryable errors until `deadline`. A retry is safe because the transfer is
- * idempotent. Rejects with errors of dlock only.
+ * idempotent. Rejects only with dlock errors.
  */
 export async function sendTransfer(
   claim: Claim,
@@ -52,7 +52,7 @@ export async function sendTransfer(
       return await withDeadline(send, deadline, () => noReplyError(key, startedAt), timerOptions);
     } catch (error) {
       const delayMs = backoff(failures);
-      // A later error without effect must not hide that an earlier attempt may have taken effect.
+      // Keep the first error with an unknown outcome: that attempt may have taken effect even if a later one did not.
       if (firstUnknown === undefined && !hadNoEffect(error)) firstUnknown = error;
       if (!isRetryable(error) || monotonicNow() + delayMs >= deadline) throw asLockError(firstUnknown ?? error, key);
       await delay(delayMs, timerOptions);
@@ -60,7 +60,7 @@ export async function sendTransfer(
   }
 }
 
-/** Returns a claim that only serves to send requests about a ticket. */
+/** Returns a claim that is used only to send requests about a ticket. */
 export function claimForTicket(provider: LockProvider, { key, owner, ttl }: LockRequest): Claim {
   const claim = provider.claim({ key, id: newClaimId(), owner, ttl, mode: "exclusive", limit: 1, join: false });
   checkTicketSupport(claim, key);

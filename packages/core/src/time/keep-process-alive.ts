@@ -8,7 +8,8 @@ let pendingCalls = 0;
 let keepAliveTimer: { ref(): unknown; unref(): unknown } | undefined;
 
 /**
- * Keeps the process alive until the matching `endCall`. Open connections and held locks do not do that on their own.
+ * Keeps the process alive until the matching `endCall`. Open connections and held locks do not keep it alive on their
+ * own.
  */
 export function beginCall(): void {
   keepAliveTimer ??= startInterval(() => {}, maxIntervalMs);

@@ -12,8 +12,8 @@ export class LatencyEstimate {
   }
 
   recordReply(latencyMs: number): void {
-    // The estimate at most doubles per reply but drops immediately, because a slow request may have included
-    // connecting.
+    // A fast reply lowers the estimate immediately. A slow reply at most doubles it, because that request may have had
+    // to connect first.
     this.#typicalMs = Math.min(latencyMs, 2 * Math.max(this.#typicalMs ?? latencyMs, 1));
   }
 

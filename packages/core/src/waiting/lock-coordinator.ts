@@ -54,10 +54,12 @@ export class LockCoordinator {
    * Waits for the lock, or re-enters the hold of an enclosing section. With a `waitTimeout` of 0, it makes a single
    * attempt and does not join a queue. It resolves with `undefined` only for `tryAcquire` and `tryWithLock`.
    *
-   * `held` lists the locks, apart from those of enclosing sections, that will not be released until this call finishes.
+   * `held` lists the locks that will not be released until this call finishes. It omits the locks of enclosing
+   * sections.
    */
   async acquire(request: LockRequest, held: readonly LockHandle[] = []): Promise<LockHandle | undefined> {
-    // A non-reentrant try cannot deadlock, so it treats the hold of its own section like any other holder's.
+    // A non-reentrant `tryAcquire` or `tryWithLock` cannot deadlock, so it treats the enclosing section's hold like any
+    // other hold.
     const section = request.isTryCall && !request.reentrant ? undefined : enclosingSection(this.#holds, request.key);
     if (section?.admits(request) === false) return undefined;
     this.checkOpen(request.key);
@@ -117,8 +119,8 @@ export class LockCoordinator {
     this.#isClosed = true;
     this.#lookup.close();
     this.#holds.releases.close();
-    // Let non-blocking attempts finish during the grace period. One may already have the lock, and other processes may
-    // have skipped the work because of that. Failing it now would leave the work undone.
+    // Let non-blocking attempts finish during the grace period. An attempt may already hold the lock, and other
+    // processes may therefore have skipped the work. Failing the attempt now would leave the work undone.
     this.#rejectWaiters((waiter) => graceMs === 0 || waiter.request.waitTimeout > 0);
     await this.endHolds(graceMs);
     await this.#holds.releases.drain(timeoutMs);
@@ -172,8 +174,8 @@ export class LockCoordinator {
     if (capacity !== undefined) {
       waiter.outerHolds = [...enclosingHolds(this.#holds), ...held.map(({ hold }) => hold)];
       if (waiter.outerHolds.length > 0) watchCapacity(capacity, waiter, this.#holds, () => this.#pendingWaiters());
-      // Checking the enclosing locks may have revealed that one is lost. If this call uses that lock's signal, it has
-      // just been aborted.
+      // Checking the enclosing locks may have revealed that one is lost. If this call uses that lock's signal, the call
+      // has just been aborted.
       if (!waiter.isWaiting) return;
     }
     if (this.#queues.get(key) === undefined && !this.#holds.has(key)) {

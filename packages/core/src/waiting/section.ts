@@ -57,8 +57,8 @@ export class Section {
   }
 
   /**
-   * Returns true if the call may re-enter. Returns false for a try that would need an upgrade from shared to exclusive,
-   * and throws for any other call that may not re-enter.
+   * Returns true if the call may re-enter. Returns false for a `tryAcquire` or `tryWithLock` that would need an upgrade
+   * from shared to exclusive, and throws for any other call that may not re-enter.
    */
   admits({ key, mode, limit, alive, reentrant, isTryCall }: LockRequest): boolean {
     const isUpgrade = this.hold.mode === "shared" && mode === "exclusive";

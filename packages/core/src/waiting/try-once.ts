@@ -24,7 +24,8 @@ export async function tryOnce(holds: HoldRegistry, waiter: Waiter): Promise<void
       isUncertain = true;
       holds.claims.reportFailure(request, error);
       return claim.tryAcquireFresh(deadline).catch(() => {
-        // Report the first error, because that attempt may have acquired the lock whatever the second error is.
+        // Report the first error, because the first attempt may have acquired the lock, regardless of how the retry
+        // failed.
         throw error;
       });
     });

@@ -13,7 +13,7 @@ import { groupKeyOf, WaiterGroup } from "./waiter-group.js";
 
 /**
  * Limits how many groups have claims at the same time. Thousands of callers with distinct `owner` values must not
- * create as many claims, because on some backends every claim reads the whole queue or polls.
+ * create thousands of claims, because on some backends every claim reads the whole queue or polls.
  */
 const maxActiveGroups = 100;
 
@@ -66,7 +66,7 @@ export class WaitQueue {
     const claim = new QueuedClaim(tracked);
     if (sentAt === undefined) return this.#startClaim(group, claim);
     this.#outage.recordRequest(claim, sentAt);
-    // If the second call was made from inside the attempt, the attempt's promise does not exist yet. Wait a microtask
+    // If a second call for this key was made from inside the attempt, `attempt.reply` is not set yet. Wait a microtask
     // for it, because a claim must not have two attempts in flight.
     this.#startClaim(group, claim, attempt.reply ?? Promise.resolve().then(() => attempt.reply));
   }
@@ -147,7 +147,7 @@ export class WaitQueue {
   #attempt({ lastDeadline, request }: WaiterGroup, claim: QueuedClaim): Promise<Grant | undefined> | undefined {
     const now = monotonicNow();
     this.#outage.recordRequest(claim, now);
-    // That call may have failed the last waiter, which stops the claim.
+    // `recordRequest` may have failed the last waiter, which stops the claim.
     if (claim.isStopped) return undefined;
     return claim.tracked.tryAcquireFresh(Math.min(lastDeadline, now + request.backendTimeout));
   }

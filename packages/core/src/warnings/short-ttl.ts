@@ -1,6 +1,6 @@
 import type { ProviderNotice } from "../contract/provider.js";
 
-/** A 50 ms pause, such as a garbage collection, makes most leases shorter than this expire. */
+/** With a ttl below this, most leases expire during a 50 ms pause, such as a garbage collection. */
 export const minSafeTtlMs = 100;
 
 /** Creates the warning for a ttl so short that an ordinary process pause can outlast it. */

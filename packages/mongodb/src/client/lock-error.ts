@@ -7,7 +7,7 @@ export function serverCode(error: unknown): number | undefined {
   return typeof code === "number" ? code : undefined;
 }
 
-/** Errors are told apart by name, because `instanceof` fails for those of another copy of the driver. */
+/** Identifies an error by name, because `instanceof` fails for errors from another copy of the driver. */
 export function errorName(error: unknown): unknown {
   return Object(error).name;
 }
@@ -27,8 +27,8 @@ const noServerSelected = new Set<unknown>([
 ]);
 
 /**
- * Translates an error of the driver. `namespace` is the database and the collection, as in `shop.dlock`. `wasSent` is
- * true once the request was handed to the driver.
+ * Translates a driver error. `namespace` is the database and the collection, as in `shop.dlock`. `wasSent` is true once
+ * the request was handed to the driver.
  */
 export function lockError(error: unknown, namespace: string, wasSent: boolean): LockError {
   if (isLockError(error)) return error;
@@ -38,13 +38,16 @@ export function lockError(error: unknown, namespace: string, wasSent: boolean): 
   return new LockBackendError(problem, { cause: error, noEffect });
 }
 
-/** Wraps an error of the driver after which a retry may succeed. */
+/** Wraps a driver error after which a retry may succeed. */
 export function transientError(error: unknown, noEffect: boolean = wasNotExecuted(error)): LockError {
   const options = { cause: error, retryable: true, noEffect };
   return new LockBackendError(`The request to MongoDB failed: ${messageOf(error)}`, options);
 }
 
-/** After any other error, a write whose reply or majority acknowledgement is missing may have taken effect. */
+/**
+ * True if the error proves that the server did not execute the request. After any other error, a write may have taken
+ * effect even though its reply or majority acknowledgement is missing.
+ */
 function wasNotExecuted(error: unknown): boolean {
   const code = serverCode(error);
   return code === authenticationFailed || code === unauthorized || noServerSelected.has(errorName(error));
@@ -59,7 +62,7 @@ function permanentProblem(error: unknown, namespace: string): string | undefined
     return "MongoDB rejected the login. Check the user, the password and authSource.";
   }
   if (code === unauthorized) {
-    // The server's own message quotes the whole command.
+    // Omit the server's message, because it quotes the whole command.
     return `MongoDB denied access to ${namespace}. Log in as a user with the actions find, insert and update on it.`;
   }
   if (code === atlasError) return `MongoDB Atlas refused the request (${reason}). Check the user and its roles.`;

@@ -15,7 +15,7 @@ export interface Settings {
   readonly emit: ProviderContext["emit"];
 }
 
-/** MongoDB allows 255 bytes for the names of a database and a collection together, and 63 for the database. */
+/** MongoDB limits `database.collection` to 255 bytes, of which the database name can take up to 63. */
 const maxCollectionBytes = 191;
 
 /** Throws `LockConfigError` for an unknown or invalid option. */

@@ -22,7 +22,7 @@ export class PollSchedule {
     const turnMs = (now - this.#waitingSince) / Math.max(1, this.#initialBlockers - blockers);
     const expectedMs = turnMs * Math.max(0.8 * (blockers - 1), 0.25);
     const delayMs = Math.max(2, Math.min(expectedMs, maxDelayPerBlockerMs * blockers, maxDelayMs));
-    // Rounding to a common grid makes the polls of different keys fall together, so that they share a request.
+    // Rounding to a common grid makes the polls of different keys coincide, so that they share a request.
     const gridMs = 2 ** Math.floor(Math.log2(delayMs / 2));
     return Math.round((now + delayMs) / gridMs) * gridMs - now;
   }

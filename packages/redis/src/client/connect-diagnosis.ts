@@ -23,7 +23,7 @@ export interface ConnectionHistory {
  */
 export class ConnectDiagnosis implements SocketObserver {
   #bestError: unknown;
-  /** Set when a server closes the connection without a reply. It investigates the cause. */
+  /** Set when a server closes the connection without a reply. Calling it probes that server for the cause. */
   #probe: (() => Promise<unknown>) | undefined;
   #nextProbeAt = 0;
 
@@ -43,7 +43,7 @@ export class ConnectDiagnosis implements SocketObserver {
 
   /** Resolves with the error to show for a connection attempt that failed with `error`. */
   async explain(error: unknown, { hasConnected }: Readonly<ConnectionHistory>): Promise<LockError> {
-    // Transport errors reach us through `failed`. Any other `LockError` is about the server itself and needs no
+    // `failed` records transport errors in `#bestError`. Any other `LockError` is about the server itself and needs no
     // diagnosis.
     if (error instanceof LockError && error !== this.#bestError) return error;
     if (hasConnected) return reconnectError(isErrorReply(error) ? error : (this.#bestError ?? error));
@@ -63,8 +63,8 @@ export class ConnectDiagnosis implements SocketObserver {
 
 /**
  * Ranks an error by how informative it is: 2 for a configuration error, 1 for an error reply or a TLS error, and 0 if
- * the server was merely unreachable. The wrong kind of server rejects many commands, but only a few of those replies
- * reveal the mistake.
+ * the server was merely unreachable. Configuration errors rank highest because the wrong kind of server rejects many
+ * commands, and only a few of its replies reveal the mistake.
  */
 function rankError(error: unknown): number {
   if (findConfigError(error) !== undefined) return 2;

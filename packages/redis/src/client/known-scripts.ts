@@ -21,8 +21,8 @@ export class KnownScripts {
   }
 
   /**
-   * Handles a NOSCRIPT error. Several calls may get one at the same time. Comparing upload IDs makes only the first
-   * resend the source, and the others are pipelined behind it.
+   * Handles a NOSCRIPT error. Several calls may get one at the same time. The upload IDs are compared so that only the
+   * first call resends the source. The other calls are pipelined behind it.
    */
   invalidate(server: ServerName, script: ScriptSource, uploadId: symbol): void {
     const uploads = this.#uploads.get(server);

@@ -106,7 +106,7 @@ export class Acquisition {
   #identityIn(layout: Layout): ClaimIdentity {
     const known = this.identities.find((candidate) => candidate.layout === layout);
     if (known !== undefined) return known;
-    // The user may only access this layout, so a release must not touch the others.
+    // The user may only access this layout, so a release must not touch the other layouts.
     if (layout.neighbour === undefined) this.identities.length = 0;
     const keys = lockKeysOf(this.#deployment.settings.namespace + this.#request.key, layout);
     const identity = { layout, keys, claimName: layout.mark + this.#name };

@@ -65,7 +65,7 @@ export class Ballots {
   }
 
   /**
-   * Calls `listener` when a majority refuses to extend the lock with this value. That may be after `extend` has
+   * Calls `listener` when a majority refuses to extend the lock with this value. The call may come after `extend` has
    * rejected, if errors from other servers arrived first. Returns a function that removes the listener.
    */
   onLoss(value: string, listener: (error: ExecutionError) => void): () => void {

@@ -175,8 +175,8 @@ export class Connector {
     settings: SessionSettings,
     failed: AbortSignal,
   ): Promise<OpenConnection> {
-    // Skip the queries behind a known pooler. Each would wait for a pooled session, as the caller's statement already
-    // does.
+    // Skip the queries behind a known pooler. Each query would wait for a pooled session, and the caller's statement
+    // already has to wait for one.
     if (this.#pooledInfo !== undefined && settings.needsOwnSession !== true) return { connection, ...this.#pooledInfo };
     const { session } = this.source.family;
     const identity = await session.identify((sql) => connection.queryRows(sql));
@@ -184,8 +184,8 @@ export class Connector {
     const server = { dialect, version };
     const isDirect = await this.#isDirect(identity, connection, driver, settings, failed);
     if (identity.isShared) driver.enableInlineValues?.();
-    // PGlite has one session, in which the application has already applied the same settings. Its search path
-    // determines where the table is.
+    // PGlite has one session, in which the application has already applied the same settings. That session's search
+    // path determines where the table is.
     const isPrepared = isDirect || !session.isSharedByPoolers || identity.isShared === true;
     if (isPrepared) await this.source.prepare?.(driver.raw);
     if (isDirect) {

@@ -21,8 +21,8 @@ export function commitFailure(reason: unknown, key: string, state?: ReturnType<C
   if (isPrismaTimeout(reason)) return rolledBackError(key, error);
   const { noEffect } = toServerError(error, "the database") as Partial<LockBackendError>;
   const { code, fatal } = Object(error) as { readonly code?: unknown; readonly fatal?: unknown };
-  // The mariadb driver also sets a SQLSTATE on a broken connection, which would look like a rejected COMMIT. Only
-  // `fatal` tells them apart.
+  // The mariadb driver also sets a SQLSTATE when the connection breaks, so that error looks like a rejected COMMIT.
+  // Only `fatal` distinguishes the two cases.
   if ((noEffect && fatal !== true) || String(code).startsWith("SQLITE_")) return error;
   const message = `the COMMIT under "${key}" got no reply: whether it took effect is not known`;
   return new LockBackendError(message, { key, cause: error });

@@ -9,7 +9,7 @@ import type { TransactionRunner } from "./transaction-runner.js";
 
 /**
  * Implements the `version` strategy in a transaction. The transaction locks the row of the free lease, which excludes
- * all other claims until it ends. If it cannot do that, or would then not see the previous holder's commits, a
+ * all other claims until it ends. If it cannot lock the row, or would then not see the previous holder's commits, a
  * companion connection acquires the lease and the transaction pins it.
  */
 export async function lockLease(trx: TransactionRunner, wait: TransactionWait): Promise<void> {

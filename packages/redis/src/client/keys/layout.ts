@@ -6,7 +6,8 @@ export interface Layout {
   /** The prefix of every lock value and channel name, such as `dlock2.`. */
   readonly mark: string;
   /**
-   * Returns the name of an auxiliary key. With `lock` the key belongs to that lock, and without it to the whole slot.
+   * Returns the name of an auxiliary key. The key belongs to `lock` if it is given, and otherwise to the whole hash
+   * slot.
    */
   readonly nameOf: (tag: string, part: string, lock?: string) => string;
   /** Returns the key of a lock's fencing token counter. By default, all locks in a slot share one counter. */

@@ -21,7 +21,7 @@ export class RedissonProvider extends LeaseProvider<RedissonScripts> {
   protected override readonly isLock: typeof isHash = isHash;
   readonly #channels = new LockChannels(this.deployment);
 
-  /** `baseGuarantees` are those of dlock's native layout. */
+  /** `baseGuarantees` are the guarantees of dlock's native layout. */
   constructor(source: ConnectionSource, settings: Settings, baseGuarantees: Guarantees) {
     const fenced = settings.layout === "redisson-fenced";
     const layout = fenced ? fencedLockLayout : lockLayout;

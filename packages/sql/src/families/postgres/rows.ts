@@ -23,7 +23,7 @@ async function checkTable({ table, quotedName, query }: NamedTable): Promise<voi
   const found = await (schema === undefined
     ? query(privilegesQuery + visible, [unescapeQuotes(name)])
     : query(privilegesQuery + inNamedSchema, [unescapeQuotes(name), unescapeQuotes(schema)]));
-  // The result is unreadable, so leave it to the update to report any problem.
+  // The query's result cannot be read, so skip the check. The update will report any problem.
   if (found === undefined) return;
   const [privileges] = found as readonly Privileges[];
   if (privileges === undefined) {

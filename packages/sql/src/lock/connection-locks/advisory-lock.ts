@@ -62,7 +62,7 @@ export class AdvisoryLock implements LockPrimitive {
     return this.#acquireThenIssueToken(step);
   }
 
-  /** Tries the lock and issues its token in one round trip. Returns `undefined` if this step cannot do that. */
+  /** Tries the lock and issues its token in one round trip. Returns `undefined` if this step cannot combine the two. */
   #acquireWithToken(step: LockStep): Promise<FencingToken | undefined> | undefined {
     const { key } = step.target;
     const batch = this.#batchFor(step);

@@ -6,8 +6,8 @@ import type { Turn } from "../../families/contract/statements/leases.js";
 const revokedPrefix = "revoked/";
 
 /**
- * Returns the id under which a revoked claim is stored. Renewals no longer match the row, not even those of older
- * releases.
+ * Returns the id under which a revoked claim is stored. The changed id stops renewals from matching the row, even
+ * renewals from older dlock versions.
  */
 export function revokedId(id: string): string {
   return revokedPrefix + id;

@@ -36,8 +36,8 @@ export function acquireOperation(table: PreparedTable): BatchOperation<Attempt, 
     const { token, clock, holder, corrupt } = await statements.take(run, bindingsOf(attempt, deadline));
     if (clock !== undefined) table.clock.learn(clock, sentAt);
     if (token !== undefined) return { token };
-    // The server considered the deadline passed, because its clock jumped forward or our estimate of it was poor.
-    // Resend until the deadline has passed on the local clock too.
+    // The deadline had passed on the server's clock, which either jumped forward or was poorly estimated. Resend until
+    // the deadline has passed on the local clock too.
     if (clock !== undefined && clock >= deadline) return take(run, attempt, localDeadline);
     if (corrupt !== undefined) throw corruptRow(table.name, attempt.request.key, corrupt);
     if (holder === attempt.request.id) {

@@ -101,7 +101,7 @@ export class LeaseQueues {
     return entry.leaving;
   }
 
-  /** Wakes the local waiters after this process has released the stored key, unless a notification will do that. */
+  /** Wakes the local waiters after this process has released the stored key, unless a notification will wake them. */
   onLocalRelease(key: string): void {
     if (!this.#isSubscribed) this.poller.wake(key);
   }

@@ -66,7 +66,7 @@ export class QueueEntry implements NewQueueEntry {
    * once.
    */
   #hasSkippedPoll = false;
-  /** Whether a notification has indicated that this entry is now first. That triggers one extra poll. */
+  /** Whether a notification has indicated that this entry is now first. Such a notification triggers one extra poll. */
   #hasPolledAtFront = false;
   /** The last observed state of the lease, and when it was first seen in that state. */
   #lease = { version: "", free: false, since: 0 };

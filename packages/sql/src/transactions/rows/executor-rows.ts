@@ -7,10 +7,7 @@ import { familyOfDialect } from "../../client/families.js";
 import { numberPlaceholders } from "../../families/tables/schema-prefix.js";
 import { SqlFragment } from "./sql-fragment.js";
 
-/**
- * Reads and updates rows through an executor. Names and values are those of the database, without any mapping by an
- * ORM.
- */
+/** Reads and updates rows through an executor. It uses the database's own names and values, without any ORM mapping. */
 export class ExecutorRows implements RowStore {
   readonly #executor: SqlExecutor;
   readonly #server: ServerFamily;

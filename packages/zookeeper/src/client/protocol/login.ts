@@ -28,7 +28,7 @@ export function newSession(timeoutMs: number): SessionTicket {
 /** Returns the first request on a connection, which opens or resumes a session. It has no xid. */
 export function connectRequest({ id, password, timeoutMs }: SessionTicket): Buffer {
   // A server disconnects clients whose `lastSeen` zxid is ahead of its own. After a restore from a backup, every server
-  // would do that, so always send 0.
+  // would disconnect this client, so always send 0.
   const [version, lastSeen] = [0, 0n];
   const request = new RequestWriter().int(version).long(lastSeen).int(timeoutMs).long(id).data(password);
   // Decline a read-only session explicitly. The server logs a message if the flag is missing.

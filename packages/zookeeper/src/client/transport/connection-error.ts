@@ -95,7 +95,7 @@ export function explainDisconnect(
 }
 
 /**
- * True if the server closed the socket before the client could send. A fast server can do that before Node emits
+ * True if the server closed the socket before the client could send. A fast server can close it before Node emits
  * `connect`.
  */
 function isBrokenSocket(error: Error | undefined): boolean {

@@ -6,7 +6,8 @@ import type { Session } from "../../client/session.js";
 const idleMs = 1_000;
 const maxBackoffMs = 60_000;
 /**
- * Until its first claim leaves, a container is almost certainly in use, and a process may hold 100,000 locks for hours.
+ * The backoff limit for a container that no claim has left yet. It is long because such a container is almost certainly
+ * in use, and a process may hold 100,000 locks for hours.
  */
 const maxHeldBackoffMs = 3_600_000;
 const sweepIntervalMs = 250;
@@ -22,8 +23,8 @@ interface Container {
   backoffMs: number;
   dueAt: number;
   /**
-   * The deletion that is in progress or has succeeded. Concurrent sweeps share it, because every request that exceeds a
-   * quota starts a sweep.
+   * The deletion that is in progress or has succeeded. Every request that exceeds a quota starts a sweep, so sweeps can
+   * overlap. They share this deletion.
    */
   attempt?: Promise<void> | undefined;
 }
@@ -68,7 +69,10 @@ export class ContainerSweeper {
     this.#containers.delete(path);
   }
 
-  /** Sweeps the recently vacated containers without waiting until they are idle. Resolves with their paths; never rejects. */
+  /**
+   * Sweeps the recently vacated containers without waiting until they are idle. Resolves with their paths. Never
+   * rejects.
+   */
   async sweepVacated(): Promise<readonly string[]> {
     const vacated = this.#select(({ backoffMs }) => backoffMs === idleMs);
     await this.#sweep(vacated);

@@ -11,7 +11,8 @@ const lockNotAvailable = "55P03";
 export const now: string = "CAST(extract(epoch FROM pg_catalog.clock_timestamp()) * 1000000 AS bigint)";
 /** The current day, in days since 1970. */
 export const today: string = "CAST(extract(epoch FROM pg_catalog.clock_timestamp()) AS bigint) / 86400";
-// This uses the statement's start time, because an index cannot be used with a clock that advances.
+// This uses the statement's start time, because PostgreSQL cannot use an index to compare with `clock_timestamp()`,
+// which advances during the statement.
 const yesterday = "CAST(extract(epoch FROM pg_catalog.statement_timestamp()) AS bigint) / 86400 - 1";
 /** The time one day ago, in Unix µs. */
 export const dayAgo: string =
@@ -22,7 +23,8 @@ export const ttl: string = "CAST(:ttl AS bigint) * 1000";
 export const beforeDeadline: string = `${now} < CAST(:deadline AS bigint)`;
 /**
  * Returns a CTE named `setting` that changes a setting for one statement only, so that it also works behind a pooler.
- * It is mainly used to limit lock waits to the time that dlock's own statements can take.
+ * Its main use is to set `lock_timeout`, so that a statement waits for a lock only as long as dlock's own statements
+ * can take.
  */
 export const setLocal = (name: string, value: string): string =>
   `setting AS (SELECT pg_catalog.set_config('${name}', '${value}', true))`;
@@ -38,7 +40,10 @@ export const notifying = (channel: string, notify: boolean, statement: string): 
 /** Returns an SQL condition that is true if a claim with this `Turn` may acquire the lease. */
 const isFree = (turn: string): string =>
   `expires <= ${now} AND ${canIncrement("version")} AND (day >= 0 OR ${turn} <> 0)`;
-/** Returns the `day` to store when a claim with this `Turn` acquires the lease. A negative day is the queue mark. */
+/**
+ * Returns the `day` to store when a claim with this `Turn` acquires the lease. A negative day is the queue mark: it
+ * shows that claims are waiting, which makes a newcomer's attempt fail.
+ */
 const dayAfter = (turn: string): string => `${today} * CASE WHEN ${turn} < 0 THEN -1 ELSE 1 END`;
 
 type TakeRow = Readonly<Record<"token" | "holder", string | null>> & {
@@ -116,8 +121,8 @@ FROM setting LEFT JOIN taken ON true LEFT JOIN LATERAL (
 ) UPDATE ${table} AS lease
 SET claim = free.claim, owner = free.owner, version = free.next, expires = ${now} + free.ttl * 1000, day = ${dayAfter("free.turn")}
 FROM free WHERE lease.key = free.key RETURNING lease.claim, lease.version AS token`;
-  // This no-op write fails if another session has locked the whole table, which distinguishes that case from a locked
-  // row.
+  // This no-op write distinguishes a locked table from a locked row: it fails only if another session has locked the
+  // whole table.
   const touch = `UPDATE ${table} SET day = day WHERE false`;
   const incrementVersion = issueToken(table, `VALUES (:key, :claim, :owner, ${tokenColumns})`);
   const withNotify = (update: string) => notifying(name, notify, update);
