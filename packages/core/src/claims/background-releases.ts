@@ -5,6 +5,7 @@ import type { TrackedClaim } from "./tracked-claim.js";
 
 /** A healthy backend confirms a release within this time. */
 const maxConfirmationMs = 1_000;
+const retryDelayMs = 1_000;
 
 /**
  * Waits up to one second for a release, and keeps the process alive meanwhile. The wait is bounded so that a failing
@@ -45,13 +46,23 @@ export class BackgroundReleases {
     });
   }
 
+  /**
+   * Repeats a cleanup until it resolves with true, or until the monotonic time `end`. Neither the process nor `close`
+   * waits for this.
+   */
+  async retryUntil(end: number, cleanUp: () => Promise<boolean>): Promise<void> {
+    const { signal } = this.#closed;
+    do await delay(retryDelayMs, { background: true, signal });
+    while (!signal.aborted && monotonicNow() < end && !(await cleanUp()));
+  }
+
   /** Registers a pending release for `drain` to wait for. Call the returned function when the release has finished. */
   begin(): () => void {
     this.#pendingCount += 1;
     return this.#finishRelease;
   }
 
-  /** Cancels all current and future `abandonAt` timers. */
+  /** Cancels all current and future timers of `abandonAt` and `retryUntil`. */
   close(): void {
     this.#closed.abort("closed");
   }

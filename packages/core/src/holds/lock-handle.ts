@@ -99,7 +99,9 @@ export class LockHandle implements Lock {
     const { hold, key } = this;
     checkTicketSupport(hold.tracked.claim, key);
     this.throwIfLost();
-    const isReentered = hold.handleCount > 1 || this.#onRelease !== undefined;
+    // A ticket could end before the time that a nested call passed to `expireIn`.
+    const isKept = hold.keepUntil !== undefined && hold.keepUntil > monotonicNow();
+    const isReentered = hold.handleCount > 1 || this.#onRelease !== undefined || isKept;
     if (hold.mode !== "exclusive" || hold.request.limit !== 1 || isReentered) {
       const accepted = "an exclusive lock without a limit, which no nested call has re-entered";
       const message = `Cannot create a ticket for "${key}". Only ${accepted}, can become a ticket.`;

@@ -37,7 +37,12 @@ export async function releaseToTicket(hold: Hold, ticketId: string, ttlMs: numbe
     onDone();
   } catch (error) {
     hold.finishRelease(error);
-    void discardTicket(context.provider, request, ticketId).then(onDone);
+    const discard = (): Promise<boolean> => discardTicket(context.provider, request, ticketId);
+    void discard().then((isDone) => {
+      onDone();
+      // A ticket can last much longer than an outage.
+      return isDone ? undefined : context.releases.retryUntil(expiresAt, discard);
+    });
     throw error;
   } finally {
     // After a success this only clears the adapter's state: the claim can no longer affect the lock.

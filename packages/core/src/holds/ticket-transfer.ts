@@ -69,16 +69,19 @@ export function claimForTicket(provider: LockProvider, { key, owner, ttl }: Lock
 
 /**
  * Releases the lock if the ticket holds it. This cleans up after a transfer with an unknown outcome: the caller never
- * received the ticket, so the lock would stay held until the ticket expires. Never rejects.
+ * received the ticket, so the lock would stay held until the ticket expires. Resolves with false if a later attempt
+ * could still succeed, and never rejects.
  */
-export async function discardTicket(provider: LockProvider, request: LockRequest, ticketId: string): Promise<void> {
+export async function discardTicket(provider: LockProvider, request: LockRequest, ticketId: string): Promise<boolean> {
   const { key, owner, ttl, backendTimeout } = request;
   try {
     const claim = claimForTicket(provider, request);
     const transfer = { fromTicket: ticketId, owner, ttl };
     await sendTransfer(claim, key, transfer, monotonicNow() + backendTimeout, { background: true });
     await claim.release();
-  } catch {
-    // The caller already has an error about this backend, and the lock still expires.
+    return true;
+  } catch (error) {
+    // The caller already has an error about this backend.
+    return !isRetryable(error);
   }
 }

@@ -149,6 +149,40 @@ test("if no reply confirms a ticket, the call rejects and the lock is released",
   expect(await isHeld(locks, "k")).toBe(false);
 });
 
+test("an unconfirmed ticket is discarded after an outage that outlasts several backend timeouts", async () => {
+  const provider = memoryProvider();
+  let state: "up" | "losing the reply" | "down" = "losing the reply";
+  await using locks = await createLocks({
+    ...provider,
+    claim(request) {
+      const claim = provider.claim(request);
+      const send = claim.transfer!;
+      const value: Claim["transfer"] = async (transfer, deadline) => {
+        if (state === "up") return send(transfer, deadline);
+        if (state === "losing the reply") await send(transfer, deadline);
+        state = "down";
+        throw new LockBackendError("the connection was lost", { retryable: true });
+      };
+      return Object.defineProperty(claim, "transfer", { value });
+    },
+  });
+  const lock = await locks.acquire("k", { backendTimeout: 1_000 });
+  await expect(createTicket(lock, { ttl: 3_600_000 })).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+  await sleep(10_000);
+  expect(await isHeld(locks, "k")).toBe(true);
+  state = "up";
+  await sleep(3_000);
+  expect(await isHeld(locks, "k")).toBe(false);
+});
+
+test("a lock that a nested call keeps with expireIn cannot become a ticket", async () => {
+  await using locks = await createLocks("memory:");
+  await locks.withLock("k", async (outer) => {
+    await locks.withLock("k", { reentrant: true }, (inner) => inner.expireIn(60_000));
+    await expect(createTicket(outer, { ttl: 1_000 })).rejects.toThrow(/re-entered/);
+  });
+});
+
 test("if no reply confirms a resumption, the call rejects and leaves no holder", async () => {
   await using locks = await createLocks(losingReplies(memoryProvider(), ({ toTicket }) => toTicket === undefined));
   const ticket = await createTicket(await locks.acquire("k"), minute);
