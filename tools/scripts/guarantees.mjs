@@ -73,8 +73,8 @@ await update("docs/guarantees.md", between("guarantees", table));
 
 const medians = csvParse(readFileSync("tools/bench/results/medians.csv", "utf8"));
 const sqlTradeOffs = {
-  strengths: "Locks can join your transactions. Exclusive waiters queue.",
-  weaknesses: "Waiters poll by default, and their order is not guaranteed. Adds writes to your database.",
+  strengths: "Locks can join your transactions. A queue keeps writers from starving.",
+  weaknesses: "Waiters poll by default, and the queue is not strictly FIFO. Adds writes to your database.",
 };
 const tradeOffs = [
   {

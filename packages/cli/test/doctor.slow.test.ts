@@ -411,10 +411,10 @@ test.runIf(isSelected("zookeeper"))("dlock release removes a node without a sess
 
 test.runIf(isAll)("every code in docs/errors.md that a server setting can cause has a test case", () => {
   const ofPrograms =
-    /^(?:LOCK_(?:TIMEOUT|LOST|REENTRY|CLOSED)|ROW_.*|SELF_DEADLOCK|SHORT_TTL|MANY_LOCKS|CONNECTIONS_TAKEN|ONCE_IN_PROCESS)$/;
-  const ofOptions = /^(?:CONFIG_.*|OPTION_TWICE|FORMER_NAME)$/;
-  const ofOtherProcesses = /^(?:DEAD_HOLDER|MIXED_NODE_NAMES|OTHER_LIBRARY|OTHER_LAYOUT)$/;
-  const ofEvents = /^(?:NO_ANSWER|RECONNECTED|SESSION_LOST|DATABASE_REPLACED)$/;
+    /^(?:LOCK_(?:TIMEOUT|LOST|REENTRY|CLOSED)|ROW_.*|SELF_DEADLOCK|SHORT_TTL|MANY_LOCKS|CONNECTIONS_TAKEN|ONCE_IN_PROCESS|JOB_BLOCKED|SUPERSEDED_LOCK)$/;
+  const ofOptions = /^(?:CONFIG_.*|OPTION_TWICE|FORMER_NAME|PREFIX_TWICE|ROUTE_SPELLING|STRAY_TEXT)$/;
+  const ofOtherProcesses = /^(?:DEAD_HOLDER|MIXED_NODE_NAMES|OTHER_LIBRARY|OTHER_LAYOUT|TABLE_LOCKED)$/;
+  const ofEvents = /^(?:NO_ANSWER|RECONNECTED|SESSION_LOST|DATABASE_REPLACED|NO_TTL_INDEX)$/;
   const page = readFileSync(new URL("../../../docs/errors.md", import.meta.url), "utf8");
   const codes = (page.match(/(?<=^### )\w+/gm) ?? []).filter(
     (code) => ![ofPrograms, ofOptions, ofOtherProcesses, ofEvents].some((kind) => kind.test(code)),

@@ -37,8 +37,8 @@ export function harnessOf(name: string, deployment: Deployment, guarantees: Guar
     name,
     guarantees,
     offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "downgrade", "transfer", "waitTurn"],
-    // The driver waits 500 ms before it checks a lost server again.
-    timing: { ttl: 1_000, slack: 1_000, deadWaiter: 1_000 },
+    // Every renewal waits for the journal, and the driver waits 500 ms before it checks a lost server again.
+    timing: { ttl: 2_000, slack: 1_000, deadWaiter: 1_000 },
     open: async () => peerOf(deployment.url),
     async openLinked() {
       const link = await deployment.link();

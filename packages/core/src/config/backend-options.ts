@@ -119,12 +119,12 @@ export interface BackendOptions {
    */
   readonly connections?: number | undefined;
   /**
-   * With the strategy advisory: numeric makes the key the id of the lock, to share it with plain SQL. The key "42" is
-   * pg_advisory_lock(42), and "7,42" is pg_advisory_lock(7, 42). Default: `"hashed"`. For `postgres:` URLs.
+   * With the strategy advisory, numeric uses the key as the lock id, so that plain SQL can share the lock. The key
+   * "42" is pg_advisory_lock(42), and "7,42" is pg_advisory_lock(7, 42). Default: `"hashed"`. For `postgres:` URLs.
    */
   readonly keys?: "hashed" | "numeric" | undefined;
   /**
-   * With the strategy version: a release wakes waiters through NOTIFY, so they poll only every 2 seconds as a
+   * With the strategy version, a release wakes waiters through NOTIFY, so they poll only every 2 seconds as a
    * fallback. Default: `false`. For `postgres:` URLs.
    */
   readonly notify?: boolean | undefined;

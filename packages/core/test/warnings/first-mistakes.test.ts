@@ -106,7 +106,9 @@ test("a long section is not a forgotten release", async () => {
 test("a ttl that was meant in seconds causes one warning", async () => {
   const { locks, heard } = await open("memory:");
   for (const ttl of [100, 30, 60]) await (await locks.acquire("k", { ttl })).release();
-  expect(heard).toMatchObject([{ code: "SHORT_TTL", message: expect.stringMatching(/30 ms.*30 seconds are 30000/) }]);
+  expect(heard).toMatchObject([
+    { code: "SHORT_TTL", message: expect.stringMatching(/30 ms.*for 30 seconds, write 30000/) },
+  ]);
 });
 
 test("the tenth createLocks for one address is told, whatever was closed before", async () => {

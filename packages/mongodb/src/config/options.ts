@@ -3,7 +3,7 @@ import { checkFields, checkText, type ProviderContext } from "@dlock/core/adapte
 
 /** The options of `mongodbProvider`. */
 export interface MongoDBOptions {
-  /** The collection that stores the locks. Processes exclude each other only within one. Default: `"dlock"`. */
+  /** The collection that stores the locks. All processes must use the same collection. Default: `"dlock"`. */
   readonly collection?: string | undefined;
   /** Receives the provider's notices, such as `NO_TTL_INDEX`. Must not throw. Default: notices are dropped. */
   readonly emit?: ProviderContext["emit"] | undefined;

@@ -10,13 +10,13 @@ export interface PgPool {
   readonly options: object;
   /** The number of open connections, from which dlock can tell that the pool is exhausted. */
   readonly totalCount: number;
-  /** Only identifies the type. A provider opens its own connections instead of taking the pool's. */
+  /** dlock uses this method only to recognize the pool. A provider opens its own connections. */
   connect(): Promise<unknown>;
 }
 
 /** The members of a `mysql2` or `mysql2/promise` pool that dlock uses. */
 export interface Mysql2Pool {
-  /** Only identifies the type. A provider opens its own connections instead of taking the pool's. */
+  /** dlock uses this method only to recognize the pool. A provider opens its own connections. */
   getConnection(...args: never[]): unknown;
 }
 

@@ -302,9 +302,10 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
   });
 
   test("only requests through the leader extend a session's guarantee, not reads", async () => {
-    const session = await open(zookeeper.port, { timeoutMs: 30_000 });
+    const session = await open(zookeeper.port, { timeoutMs: 4_000 });
     const initial = session.certainUntil();
-    for (const end = performance.now() + 600; performance.now() < end; await sleep(20)) await session.exists("/");
+    // A request through the leader vouches for the reads that ended a quarter of the timeout before it.
+    for (const end = performance.now() + 2_500; performance.now() < end; await sleep(20)) await session.exists("/");
     expect(session.certainUntil()).toBeLessThanOrEqual(initial);
     await session.checkNode("/");
     expect(session.certainUntil()).toBeGreaterThan(initial + 500);
