@@ -64,7 +64,7 @@ async function registryNode(major) {
 }
 
 async function runs(tarballs) {
-  const { folder } = await project("app", [...Object.values(tarballs), "libsql@0.5", "ioredis@6", "pg@8"]);
+  const { folder } = await project("app", [...Object.values(tarballs), "libsql@0.5", "ioredis@6", "pg@8", "mongodb@7"]);
   const nodes = { [process.version]: "node", "Node 22": await registryNode(22), "Node 24": await registryNode(24) };
   for (const [version, node] of Object.entries(nodes)) {
     await step(`an ES module imports it (${version})`, folder, [node, "use.mjs"]);

@@ -102,8 +102,9 @@ describe.each(servers)("on $name", ({ database, freezes, url }) => {
       if (endsSessions) await endSessions();
       await until(() => held.signal.aborted, 5_000);
       const { cause } = held.signal.reason as LockLostError;
-      if (strategy === "version")
+      if (strategy === "version") {
         expect(cause).toMatchObject({ message: expect.stringMatching(/does not accept writes/) });
+      }
       const refusal = await locks.acquire(newKey(), { waitTimeout: 10_000 }).catch((error: unknown) => error);
       expect(refusal).toMatchObject({ code: "LOCK_BACKEND", message: expect.stringMatching(/does not accept writes/) });
       expect(notices.map(({ code }) => code)).toContain("READ_ONLY");
