@@ -64,12 +64,20 @@ async function registryNode(major) {
 }
 
 async function runs(tarballs) {
-  const { folder } = await project("app", [...Object.values(tarballs), "libsql@0.5", "ioredis@6", "pg@8", "mongodb@7"]);
+  // This project has no MongoDB driver, to test the error for a missing driver and the types without one.
+  const packages = [...Object.values(tarballs), "libsql@0.5", "ioredis@6", "pg@8"];
+  const { folder } = await project("app", packages);
   const nodes = { [process.version]: "node", "Node 22": await registryNode(22), "Node 24": await registryNode(24) };
   for (const [version, node] of Object.entries(nodes)) {
     await step(`an ES module imports it (${version})`, folder, [node, "use.mjs"]);
     await step(`a CommonJS module requires it (${version})`, folder, [node, "use.cjs"]);
   }
+  await runsReadmes([...packages, "mongodb@7"], nodes);
+  return folder;
+}
+
+async function runsReadmes(packages, nodes) {
+  const { folder } = await project("readmes", packages);
   // The programs for NestJS need a compiler: `pnpm --filter scripts test:apps` runs them.
   const names = published.filter((name) => name !== "cli" && name !== "nestjs");
   const programs = await Promise.all(names.map((name) => onServer(firstProgram(name))));
@@ -79,7 +87,6 @@ async function runs(tarballs) {
     await step(`the first program of each README runs (${version})`, folder, [node, "readmes.mjs"]);
   }
   await Promise.all(programs.map(({ stop }) => stop()));
-  return folder;
 }
 
 /** Runs the CLI without installing it. Core is listed because npx would fetch that peer from the registry. */
