@@ -30,11 +30,10 @@ async function lockOf() {
 
 for (let done = 0; done < Number(count); done++) {
   const lock = await lockOf();
-  const left = lock.expiration - Date.now();
-  // A process that was killed in its section leaves the mark for as long as its lock at most.
-  if (left > 5 && (await side.set(marker, kind, "PX", left, "NX")) === null && lock.expiration > Date.now()) {
-    console.log("overlap");
-  }
+  // The marker of a killed process must expire before its lock. A relative expiry would start when the request arrives,
+  // which can be much later on a busy machine.
+  const isMarked = (await side.set(marker, kind, "PXAT", lock.expiration, "NX")) !== null;
+  if (!isMarked && lock.expiration > Date.now()) console.log("overlap");
   await sleep(1);
   if (lock.expiration > Date.now()) await side.del(marker);
   // Redlock 5 would retry the release of a lost lock 100,000 times.
