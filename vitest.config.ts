@@ -90,8 +90,9 @@ export default defineConfig({
     ],
     // DLOCK_TEST_BACKENDS can leave out all files of a package.
     passWithNoTests: Boolean(process.env["DLOCK_TEST_BACKENDS"]),
-    // Tests wait more than they work, so three keep a CPU busy. There are ports for twenty processes, child processes included.
-    maxWorkers: Math.min(10, 3 * availableParallelism()),
+    // Tests wait more than they work, so two workers share a CPU. With three, short leases expire while a process waits
+    // for its turn. There are ports for twenty processes, child processes included.
+    maxWorkers: Math.min(10, 2 * availableParallelism()),
     sequence: { sequencer: ConformanceFirst },
     // Prepares the servers, and says at the end which were tested.
     globalSetup: [`${testbed}/vitest.js`],
