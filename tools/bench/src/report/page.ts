@@ -119,7 +119,7 @@ Sixteen processes contend for one key and hold it for 5 ms.
 
 ${markdown(networkTable(results, allBackends, "network-contended", figures), 2)}
 
-Libraries that poll give the lock to the caller that happens to try first, which is often the previous holder. That keeps their median latency low while other callers starve, some of them for the whole measurement. On Redis and ZooKeeper, dlock serves waiters in FIFO order, so each caller waits for the others once. On a quorum, dlock also polls.
+Libraries that poll give the lock to the caller that happens to try first, which is often the previous holder. That keeps their median latency low while other callers starve, some of them for the whole measurement. On Redis and ZooKeeper, dlock serves waiters in FIFO order, so each caller waits for the others once. On a quorum, dlock also polls. redlock 5 has no row there because it did not finish: after a split vote, its waiters block each other until their locks expire.
 
 ${chart("redis-p99", "The p99 latency of a contended lock on Redis", plotSubjects(redis, ["network-contended"], "p99"))}
 

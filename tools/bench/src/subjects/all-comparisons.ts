@@ -102,7 +102,8 @@ export const comparisons: readonly Comparison[] = [
     server: "redis-quorum",
     workloads: [...severalServers, ...network, "paused-1"],
     subjects: [
-      { ...peer("redlock 5", () => import("./redis/redlock-5.js")), toleratesFaults: false },
+      // redlock 5 keeps a minority of the servers between its retries, so a split vote blocks all waiters for the ttl.
+      { ...peer("redlock 5", () => import("./redis/redlock-5.js")), toleratesFaults: false, canWait: false },
       { ...peer("redis-semaphore", () => import("./redis/redis-semaphore.js")), toleratesFaults: false },
       dlock(),
     ],

@@ -13,7 +13,7 @@ interface BaseSubject {
    * dlock's client. `peer` is another lock library.
    */
   readonly kind: "bare" | "scripts" | "dlock" | "peer";
-  /** False if it fails when the lock is taken. The default is true. */
+  /** False if it fails or stalls when the lock is taken. The default is true. */
   readonly canWait?: boolean;
   /** False if it waits for a server that was killed or paused. The default is true. */
   readonly toleratesFaults?: boolean;
