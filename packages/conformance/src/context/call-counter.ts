@@ -4,7 +4,7 @@ import type { Claim } from "@dlock/core/adapter";
 /** A wrapped provider, with the number of method calls on its claims. */
 export interface CallCounter {
   readonly provider: LockProvider;
-  /** Returns how often the method was called, summed over all claims. */
+  /** Returns how many times the method was called, summed over all claims. */
   calls(method: "tryAcquire" | "waitTurn" | "renew" | "release"): number;
 }
 

@@ -37,16 +37,16 @@ export async function acquireInTurn(
     if (token !== undefined) return token;
     const remainingMs = timeoutMs - (await stopwatch.elapsed());
     assert.ok(remainingMs > 0, `${what} was not acquired within ${Math.round(timeoutMs)} ms`);
-    // Wait for at least the slack. A claim that is woken at the last moment is still in time, and gets one more
-    // attempt.
+    // Allow `waitTurn` at least `slackMs`, even if less time remains: a claim that is woken just before the timeout is
+    // still in time, and gets one more attempt.
     if (claim.waitTurn) await listenForTurn(context, claim)(Math.max(remainingMs, context.slackMs));
     else await sleep(5);
   }
 }
 
 /**
- * Asserts that a dead holder's lock stays taken until `expiresAt`, and that the claim gets it soon after `lifetimeMs`
- * from now.
+ * Asserts that a dead holder's lock stays taken until `expiresAt`, and that the claim then acquires it within
+ * `lifetimeMs` plus `slackMs` of this call.
  */
 export async function acquireAfterExpiry(
   context: TestContext,
@@ -55,7 +55,7 @@ export async function acquireAfterExpiry(
   lifetimeMs: number,
 ): Promise<void> {
   const stopwatch = new Stopwatch();
-  // To allow for clock drift, core trusts a lease for 1% plus 2 ms less than its ttl.
+  // To allow for clock drift, core treats a lease as expired early, by 1% of its ttl plus 2 ms.
   for (
     const validUntil = expiresAt - lifetimeMs / 100 - 2;
     now() < validUntil;

@@ -60,7 +60,7 @@ export function laws(harness: Harness): readonly LawTest[] {
       title: test.title,
       skip: skipReason(test, harness),
       limit,
-      // Holds are renewed every third of their ttl. No test depends on anything shorter than that or the slack.
+      // Holds are renewed every `ttl / 3`. No test depends on a duration shorter than both that interval and `slack`.
       run: () => judge(Math.min(ttl / 3, slack), test.title, attempt),
       attempt,
     };

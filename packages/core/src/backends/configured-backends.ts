@@ -18,7 +18,7 @@ import { warnOfStrayText } from "./stray-text.js";
 export class ConfiguredBackends {
   /** The providers created so far, one per URL. */
   readonly opened: { readonly name: string; readonly provider: LockProvider }[] = [];
-  /** The configuration. A single entry is wrapped in a configuration whose only backend is named `where`. */
+  /** The configuration. A single entry is wrapped in a configuration with one backend, which has the name `"where"`. */
   readonly config: Config;
   readonly #isSingle: boolean;
   readonly #folder: string;
@@ -146,8 +146,8 @@ function nameOf(member: BackendRef): string {
     .trim()
     .replace(/\/\/.*@/s, "//")
     .replace(/[?#].*/s, "");
-  // Do not mask `memory:name`: the name would be hidden as a possible password, and different stores would compare
-  // equal.
+  // Do not mask a URL such as `memory:name`. Masking would hide the text after the colon as a possible password, so
+  // different stores would get the same name.
   return /\/\/|@/.test(name) ? maskedValue(name, "url") : name;
 }
 

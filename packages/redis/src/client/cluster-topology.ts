@@ -51,8 +51,8 @@ export class ClusterTopology {
     // A client that was closed during the update has no nodes, which must not look like a cluster without locks.
     if (primaries.length === 0) throw notConnectedError();
     yield* primaries;
-    // The keys of a migrating slot are spread over two nodes, and a new node appears in no slot map until it owns its
-    // first slot.
+    // Comparing slot maps does not reveal a migration in progress. The keys of a migrating slot are spread over two
+    // nodes, and a new node appears in no slot map until it owns its first slot.
     const migrating = await Promise.all(client.primaries().map(isMigrating));
     if (migrating.includes(true) || !(await this.#isConfirmed()) || client.slotOwners !== slotOwners) {
       throw movingSlotsError();
@@ -96,7 +96,7 @@ async function isMigrating(node: ServerConnection): Promise<boolean> {
   try {
     return /\[\d+->-/.test(String(await node.send("CLUSTER", "NODES")));
   } catch (error) {
-    // Earlier releases did not need permission for this command, so existing users may lack it.
+    // Earlier dlock releases did not need permission for CLUSTER NODES, so existing Redis users may lack it.
     if (isErrorReply(error)) return false;
     throw error;
   }

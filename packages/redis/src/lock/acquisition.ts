@@ -14,8 +14,8 @@ import type { TryArgs } from "./scripts/try.js";
 const validToken = /^[1-9]\d{0,18}$/;
 
 /**
- * How often one attempt may resend its request immediately. It does so when the request must go to another layout, or
- * when the server saw it as late, in which case the reply has corrected our estimate of the server's clock.
+ * How many times one attempt may resend its request immediately. It does so when the request must go to another layout,
+ * or when the server saw it as late, in which case the reply has corrected our estimate of the server's clock.
  */
 const maxResends = 3;
 /**

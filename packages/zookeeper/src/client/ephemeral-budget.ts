@@ -1,7 +1,8 @@
 /**
- * When a session ends, ZooKeeper writes the paths of all its ephemeral nodes into one transaction. A server cannot read
- * a transaction larger than twice `jute.maxbuffer` (2 MiB by default), and then fails to restart (ZOOKEEPER-4306).
- * Using only half of that leaves room for nodes that a restore from a backup brings back.
+ * When a session ends, ZooKeeper writes the paths of all its ephemeral nodes into one transaction. If that transaction
+ * exceeds twice `jute.maxbuffer` (a limit of 2 MiB by default), a server cannot read it and fails to restart
+ * (ZOOKEEPER-4306). The budget is about half of that limit, to leave room for deleted nodes that reappear when a backup
+ * is restored.
  */
 export const maxSessionBytes = 1_000_000;
 

@@ -20,7 +20,7 @@ export interface SessionOptions {
   /** The session timeout to request. The server may negotiate a different value: see `Session.timeoutMs`. */
   readonly timeoutMs: number;
   readonly auth?: readonly Credentials[] | undefined;
-  /** See `ConnectionConfig`. */
+  /** True to log in through SASL DIGEST-MD5. See `ConnectionConfig.sasl`. */
   readonly sasl?: boolean | undefined;
   /** Options for `node:tls`. Without them, the connection is unencrypted. */
   readonly tls?: ConnectionOptions | undefined;
@@ -111,7 +111,7 @@ export class Session extends NodeClient {
     return this.#lost.signal;
   }
 
-  /** The incarnation of the connected servers, or `undefined` while there is no connection. */
+  /** Identifies the period between two restarts of the servers. It is `undefined` while there is no connection. */
   get incarnation(): ServerIncarnation | undefined {
     return this.#connections.incarnation;
   }
@@ -123,8 +123,8 @@ export class Session extends NodeClient {
 
   /** True if a request can be sent, in which case `ready` resolves immediately. */
   get isReady(): boolean {
-    // `isConnected` stays true until a broken socket emits `close`. A caller that retried immediately on that basis
-    // would starve the event loop, and the event would never arrive.
+    // Do not use `isConnected` here: it stays true until a broken socket emits `close`. A caller that retried
+    // immediately while it is true would starve the event loop, so `close` would never be emitted.
     return this.#connections.isReady && !this.#validity.isSuspended;
   }
 
@@ -145,8 +145,8 @@ export class Session extends NodeClient {
   async ready(until: number): Promise<void> {
     if (this.#connections.endReason) throw this.#connections.endReason;
     if (this.isReady) return;
-    // The connection works, so the machine must have been suspended. Only a reconnect proves immediately that the
-    // session is still alive.
+    // If the connection is ready but the session is not, the machine was suspended and the session may have expired.
+    // Only a reconnect proves immediately that it is still alive.
     if (this.#connections.isReady) this.#connections.drop(new Error("the machine was suspended"));
     await this.#waiters.wait(until, () =>
       unavailable("CONNECTION_LOSS", "no server was ready in time", this.#connections.lastError),

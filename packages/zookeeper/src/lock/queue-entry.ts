@@ -27,7 +27,9 @@ export class QueueEntry {
   readonly #request: ClaimRequest;
   readonly #node: ClaimNode;
   readonly #watch: QueueWatch;
-  /** The czxid of the claim's node for which the lock node's ACL has passed the check. */
+  /**
+   * The czxid that the claim's node had when the lock node's ACL last passed its check. A new node needs a new check.
+   */
   #checkedFor: bigint | undefined;
 
   constructor(deployment: Deployment, lockPath: string, request: ClaimRequest, node: ClaimNode, wakeUp: WakeUp) {
@@ -55,7 +57,7 @@ export class QueueEntry {
     const { isSole } = this.#node;
     const snapshot = await (this.#node.location === undefined ? this.#enter(session) : this.#read(session));
     if (snapshot === readAgain) return readAgain;
-    // Another claim owns the sole node.
+    // With `order: "none"`, all claims race to create one node, called the sole node. Another claim owns it.
     if (snapshot === undefined) return this.#waitFor(session, soleNodeName);
     const position = await findPosition(session, this.#lockPath, snapshot.nodes, {
       ...this.#request,
@@ -67,7 +69,8 @@ export class QueueEntry {
     }
     const { before, behind, blocker } = position;
     const { join, limit } = this.#request;
-    // Checking the neighbours is enough: if a queue mixes naming schemes, two adjacent nodes differ somewhere.
+    // Each claim checks only its neighbours for another library's node names. That is enough, because a queue that
+    // mixes naming schemes always has two adjacent nodes with different schemes.
     for (const neighbour of [before.at(-1), behind[0]]) {
       if (neighbour?.limit === 1) this.#warnOfMixedNames(neighbour.name);
     }
@@ -157,8 +160,8 @@ export class QueueEntry {
   }
 
   /**
-   * Rereads the queue and verifies the claim's node. The connected server may lag behind the leader, and the session
-   * may have expired, so the check through the leader is sent after the reads.
+   * Rereads the queue and verifies the claim's node through the leader. The verification is sent after the reads,
+   * because the server that answers the reads may lag behind the leader, and the session may have expired.
    */
   async #read(session: Session): Promise<QueueSnapshot> {
     const [acl, snapshot] = await Promise.all([

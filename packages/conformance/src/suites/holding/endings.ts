@@ -89,7 +89,7 @@ async function assertExpiresIn(
   assertNotEarly(await settledWithin(ms + context.slackMs, next, "the next holder"), ms);
 }
 
-/** To allow for clock drift, core trusts a lease for 1% plus 2 ms less than its ttl. */
+/** To allow for clock drift, core treats a lease as expired early, by 1% of its ttl plus 2 ms. */
 function assertNotEarly(at: number, due: number): void {
   assert.ok(
     at >= due * 0.99 - 2,

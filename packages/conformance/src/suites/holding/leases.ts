@@ -98,7 +98,7 @@ async function assertLastsFullTtl(
   assertNotBefore(grantedAt, end, context.ttl);
 }
 
-/** To allow for clock drift, core trusts a lease for 1% plus 2 ms less than its ttl. */
+/** To allow for clock drift, core treats a lease as expired early, by 1% of its ttl plus 2 ms. */
 function assertNotBefore(at: number, end: number, ttl: number): void {
   const early = end - at;
   assert.ok(

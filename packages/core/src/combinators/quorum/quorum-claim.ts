@@ -34,7 +34,7 @@ export abstract class QuorumClaim {
   #adoptedVotes: readonly Promise<boolean>[] = [];
   /** The hold's token, or `undefined` if the lock is not held. */
   #token: FencingToken | undefined;
-  /** All later tokens must exceed this value. Members that join the hold later are raised to it too. */
+  /** All later tokens must exceed this value. Members that join the hold later have their tokens raised to it too. */
   #floor: FencingToken = 0n;
   #ttl: number;
   #isReleased = false;

@@ -7,7 +7,7 @@ import type { MemberSlot } from "./member-slot.js";
 import { lastsLongEnough, majorityHolder, noMajorityError } from "./quorum-members.js";
 
 /**
- * How often a round is retried when competing claims split the vote. Retries use exponential backoff with full jitter.
+ * The maximum number of retries when competing claims split the vote. Retries use exponential backoff with full jitter.
  */
 const maxRetries = 6;
 /** The upper bound of the delay before the first retry. */
@@ -71,7 +71,8 @@ export class VotingRounds {
 
   /** Retries while the vote is split, up to the retry limit or half of the time to the deadline. */
   async #retrySplitVotes(deadline: number, first: Promise<Outcome>): Promise<FencingToken | undefined> {
-    // A round that the deadline cuts off looks like an outage, so the last one keeps half of the time for its replies.
+    // Start no retry after half of the time has passed, so that the last round has the other half for its replies. A
+    // round that runs into the deadline would look like an outage.
     const lastRoundAt = (monotonicNow() + deadline) / 2;
     for (let round = 0; ; round++) {
       const outcome = await (round === 0 ? first : this.#runRound(deadline));
@@ -103,8 +104,9 @@ export class VotingRounds {
         this.#needed,
       );
       await releaseAll(this.#slots, roundDeadline);
-      // Throw only if the failed members could have completed a majority. With an even number of members, half of them
-      // can deny the lock, which is a definite result although fewer than a majority responded.
+      // Throw only if fewer than a majority responded and the failed members could have completed a majority of grants.
+      // The first condition is not enough: with an even number of members, denials from half of them are fewer than a
+      // majority, but they already rule out a win.
       const isUnknown = votes.yes + votes.failed.size >= this.#needed;
       if (isUnknown && votes.yes + votes.no < this.#needed) throw this.#noMajorityError(this.#slots, votes.failed);
       // If no member granted the lock, another client holds it or is about to, so an immediate retry is pointless.
@@ -120,8 +122,9 @@ export class VotingRounds {
   }
 
   /**
-   * Picks the largest of the members' tokens for the hold, and raises the members to it. This must happen before the
-   * caller gets the token: the next majority overlaps this one, but may not include the member that issued the token.
+   * Picks the largest of the members' tokens for the hold, and raises each granting member's token to that value. This
+   * must happen before the caller gets the token: the next majority overlaps this one, but might not include the member
+   * that issued the token.
    */
   async #raiseTokens(): Promise<FencingToken | undefined> {
     const slots = this.#slots.filter((slot) => slot.isHeld);

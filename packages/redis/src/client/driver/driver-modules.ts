@@ -4,8 +4,8 @@ import { DriverModules } from "@dlock/core/adapter";
 export interface DriverPackages {
   readonly names: readonly string[];
   /**
-   * A function that only supported versions export. The application may have an older version installed, and with pnpm
-   * we may even resolve the version that another package depends on.
+   * The name of a function that only the supported versions export. The version needs checking because the application
+   * may have an older one installed, and with pnpm we may even resolve the version that another package depends on.
    */
   readonly requiredExport: string;
 }

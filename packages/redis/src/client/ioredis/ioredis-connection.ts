@@ -39,7 +39,8 @@ class IoredisConnection implements SingleConnection {
     hungUp: SocketObserver["hungUp"],
   ) {
     const failed = (error: unknown): void => {
-      // A server that refuses a connection may also reset it, and the refusal is the more useful error.
+      // Keep the first error unless it is a connection reset or a broken pipe. A server that refuses a connection may
+      // also reset it, and the refusal is the more useful error.
       if (this.#failure === undefined || /^(?:ECONNRESET|EPIPE)$/.test(systemCodeOf(this.#failure))) {
         this.#failure = error;
       }
@@ -74,9 +75,9 @@ class IoredisConnection implements SingleConnection {
     const { username, password, disableClientInfo = true } = this.#client.options;
     try {
       await this.#client.connect();
-      // Early ioredis versions report "ready" before the server has accepted the password. And unless it sends client
-      // info, which those versions never do, ioredis waits for no reply at all, so a proxy with a dead server behind it
-      // would look ready. A PING covers both cases.
+      // Send a PING in the two cases where "ready" is unreliable. First, early ioredis versions report it before the
+      // server has accepted the password. Second, ioredis waits for a reply only if it sends client info, which early
+      // versions never do. Without a reply, a proxy with a dead server behind it would look ready.
       if (username || password || disableClientInfo) await this.#ping();
     } catch (error) {
       throw this.#failure ?? error;
@@ -109,8 +110,8 @@ class IoredisConnection implements SingleConnection {
   }
 
   /**
-   * Any reply counts as success, because the user may lack permission for PING. The exception is a server that rejects
-   * all connections.
+   * Sends a PING. Even an error reply counts as success, because the user may lack permission for PING. The exception
+   * is a reply saying that the server refuses all clients.
    */
   async #ping(): Promise<void> {
     await this.send("ping", []).catch((error: unknown) => {

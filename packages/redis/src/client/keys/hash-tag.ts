@@ -17,8 +17,8 @@ export function hashTagOf(slot: number): string {
 }
 
 /**
- * Hashes the next number. A process's first lock needs thousands of these, so each one extends the checksum of the
- * number without its last digit.
+ * Hashes the next number. A process's first lock needs thousands of checksums, so this reuses the stored checksum of
+ * the number's leading digits and extends it by the last digit.
  */
 function hashNextNumber(): void {
   const next = checksums.length;

@@ -2,10 +2,11 @@ import type { Socket } from "node:net";
 import { nextTick } from "node:process";
 import type { ReplyTimer } from "./reply-timer.js";
 
-/** Larger batches would make the server and this process take turns idling instead of working in parallel. */
+/** With larger batches, the server and this process would wait for each other instead of working in parallel. */
 const maxBatchSize = 8;
 
-// Capture it at load time. Fake timers replace `nextTick`, and the CommonJS build would look it up on every call.
+// Capture `nextTick` at load time. Otherwise the CommonJS build would look it up on every call, and would get the
+// replacement that fake timers install.
 const afterTick = nextTick;
 
 type Method = (...args: unknown[]) => unknown;

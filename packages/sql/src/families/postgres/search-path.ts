@@ -49,7 +49,8 @@ export function chooseSchema({ table, path, roles, found }: SchemaChoice): Chose
   }
   const [schema] = byName;
   if (schema !== undefined) return { schema, exists: true };
-  // A table in a role's own schema is safe if it is the only one: other roles are rejected below and create no other.
+  // A table in a role's own schema is safe if no other schema has a table of that name. Roles that cannot reach the
+  // table get an error below instead of creating a second one.
   const [roleSchema] = byRole;
   if (roleSchema !== undefined && schemasWithTable.length === 1) {
     return { schema: roleSchema, exists: true, isRoleSchema: true };

@@ -107,10 +107,10 @@ export class SessionPool {
     if (this.hasUsableSession && this.#queue.isBackingOff) return undefined;
     const opened = this.#open(idleTimeoutMs, monotonicNow() + defaultBackendTimeout);
     opened.then(
-      // The server accepts connections, so wake a claim that an earlier refusal may have held back.
+      // The server accepted this connection, so wake a claim that may be queued because an earlier one was refused.
       () => this.#queue.wakeNext(),
       (error: unknown) => {
-        // As long as some sessions work, treat the pool as full and let claims queue for those.
+        // While an open session is usable, treat the pool as full, so that claims queue for the existing sessions.
         if (this.hasUsableSession && isRetryable(error)) this.#queue.startBackoff();
       },
     );

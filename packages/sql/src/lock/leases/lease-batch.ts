@@ -2,7 +2,8 @@ import { Batch, isRetryable } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
 import { nextTick } from "node:process";
 
-// Capture it at load time: fake timers replace `nextTick`, and the CommonJS build would look it up on every call.
+// Capture `nextTick` at load time. Otherwise the CommonJS build would look it up on every call, and would get the
+// replacement that fake timers install.
 const realNextTick = nextTick;
 
 /**

@@ -94,7 +94,7 @@ export class ConnectionManager {
     return this.#session.id;
   }
 
-  /** The incarnation of the connected servers, or `undefined` while there is no connection. */
+  /** Identifies the period between two restarts of the servers. It is `undefined` while there is no connection. */
   get incarnation(): ServerIncarnation | undefined {
     return this.#current && this.#incarnation;
   }

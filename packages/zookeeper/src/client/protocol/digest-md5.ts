@@ -45,7 +45,7 @@ function quote(value: string): string {
   return `"${value.replaceAll(/["\\]/g, "\\$&")}"`;
 }
 
-/** The RFC hashes a value in ISO 8859-1 if it fits, even when the messages are in UTF-8. */
+/** RFC 2831 hashes a value as ISO 8859-1 if that encoding has all its characters, even when the messages use UTF-8. */
 function hashedForm(value: string): Buffer {
   return Buffer.from(value, /[\u0100-\uffff]/.test(value) ? "utf8" : "latin1");
 }

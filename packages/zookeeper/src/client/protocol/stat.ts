@@ -8,9 +8,9 @@ export interface Stat {
   readonly ctime: number;
   /** When the node's data last changed, on the same clock. */
   readonly mtime: number;
-  /** How often the node's data has changed. */
+  /** How many times the node's data has changed. */
   readonly version: number;
-  /** How often the node's ACL has changed. */
+  /** How many times the node's ACL has changed. */
   readonly aversion: number;
   /** The id of the session that owns the node, or 0 if the node is not ephemeral. */
   readonly ephemeralOwner: bigint;

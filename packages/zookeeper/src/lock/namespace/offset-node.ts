@@ -71,7 +71,7 @@ export class OffsetNode {
   /**
    * Checks the offset's ACL, and rejects with a `LockConfigError` if other users may change the offset. Resolves with
    * false if the node was recreated or its ACL changed since the offset was read. `checked` is an offset that passed
-   * this check earlier, which saves the request if the node and its ACL are the same.
+   * this check earlier. If it has the same node and ACL version, no request is sent.
    */
   async checkAcl(session: Session, { czxid, aversion }: StoredOffset, checked?: StoredOffset): Promise<boolean> {
     const isKnown = checked?.czxid === czxid && checked.aversion === aversion;

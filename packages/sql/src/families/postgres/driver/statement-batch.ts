@@ -72,7 +72,7 @@ export class StatementBatch implements PgQuery {
       if (known === undefined) {
         connection.parse({ text });
       } else if (!known.isPrepared) {
-        // Close it first, because an earlier batch may have prepared it before failing.
+        // Close the statement first, because an earlier batch may have prepared it on the server and then failed.
         connection.close({ type: "S", name: known.name });
         connection.parse({ name: known.name, text });
         this.#preparing.push(known);
