@@ -1,6 +1,5 @@
 // Runs the conformance tests on the oldest and newest supported versions of Node and the servers, and writes the
-// results
-// into the table in SUPPORT.md. It needs micromamba and Maven.
+// results into the table in SUPPORT.md. It needs micromamba and Maven.
 //
 //   pnpm --filter scripts test:versions                         all versions
 //   pnpm --filter scripts test:versions redis postgresql@14.1   only these

@@ -15,7 +15,7 @@ export interface Harness {
   /** Adjusts the suite's timeouts to the speed of the backend. */
   readonly timing?: Timing | undefined;
   /**
-   * The maximum key length in UTF-8 bytes. Default: 1 024, which is core's limit. Lower it only if the provider adds a
+   * The maximum key length in UTF-8 bytes. Default: 1,024, which is core's limit. Lower it only if the provider adds a
    * prefix.
    */
   readonly longestKey?: number | undefined;

@@ -27,7 +27,7 @@ export interface Emitting {
   listeners(event: EventName): Listener[];
   /** Like `listeners`, but includes the wrappers that `once` creates. */
   rawListeners(event: EventName): Listener[];
-  /** Counts the event's listeners or, if you pass a listener, how often it was added. */
+  /** Counts the event's listeners or, if you pass a listener, how many times it was added. */
   listenerCount(event: EventName, listener?: Listener): number;
   /** Returns the events that have at least one listener. */
   eventNames(): EventName[];

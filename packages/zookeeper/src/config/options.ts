@@ -7,7 +7,7 @@ import { checkFields, checkOneOf, type ProviderContext } from "@dlock/core/adapt
 export interface ZooKeeperOptions {
   /**
    * How long, in milliseconds, the servers keep this process's session and locks without hearing from it. By default,
-   * the servers clamp the value to between 2 and 20 ticks. Default: 30 000, or the session timeout of the client that
+   * the servers clamp the value to between 2 and 20 ticks. Default: 30,000, or the session timeout of the client that
    * you pass.
    */
   readonly sessionTimeout?: number | undefined;
