@@ -8,29 +8,29 @@ import { LetsNewcomersIn } from "./server/broken-queues.js";
 
 /** Correct providers with the same guarantees as the broken ones. They pass every conformance test. */
 export const soundProviders: Readonly<Record<string, () => Harness>> = {
-  "lives by leases": () => modelHarness({ guarantees: family }),
-  "has one holder at a time": () => modelHarness(),
-  "lives by a session": () =>
+  "uses leases": () => modelHarness({ guarantees: family }),
+  "supports only exclusive locks": () => modelHarness(),
+  "ties locks to a session": () =>
     modelHarness({ client: alive("session"), guarantees: { ...family, alive: "session" }, offers: ["downgrade"] }),
-  "lives by a connection": () =>
+  "ties locks to a connection": () =>
     modelHarness({
       client: alive("connection"),
       guarantees: { ...family, alive: "connection" },
       offers: ["downgrade"],
     }),
-  "polls, and keeps no order": () =>
+  "polls without ordering waiters": () =>
     modelHarness({
       store: new LetsNewcomersIn(),
       client: () => (request, remote) => polled(remote(request)),
       guarantees: { ...family, waiting: "poll", order: "none" },
     }),
-  "keeps an order for short waits": orderedForShortWaits,
-  "has two names for the same locks": () => {
+  "orders only short waits": orderedForShortWaits,
+  "has an alias for the same locks": () => {
     const harness = modelHarness();
     return { ...harness, aliases: [wholeAndInParts(harness.open)] };
   },
-  "refuses one of two names for the same locks": aliased("a prefix in the wrong place", refused),
-  "keeps holds at a failover": () => modelHarness({ guarantees: { failover: "keeps" } }),
+  "rejects an alias for the same locks": aliased("a prefix in the wrong place", refused),
+  "keeps locks across a failover": () => modelHarness({ guarantees: { failover: "keeps" } }),
 };
 
 function alive(by: "session" | "connection"): () => Client {

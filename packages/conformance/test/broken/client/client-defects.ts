@@ -29,7 +29,7 @@ function closesOnce(provider: LockProvider): () => Promise<void> {
 }
 
 export const clientDefects: Readonly<Record<string, Defect>> = {
-  "looks whether the lock is free, and takes it in a second step": {
+  "checks and acquires the lock in two non-atomic steps": {
     harness: () => {
       const store = new ModelStore();
       return modelHarness({ store, client: steps.looksThenTakes(store) });
@@ -45,23 +45,23 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
       ],
     },
   },
-  "looks who holds, and renews in a second step": {
+  "checks the owner and renews in two non-atomic steps": {
     harness: () => {
       const store = new ModelStore();
       return modelHarness({ store, client: steps.looksThenRenews(store) });
     },
     breaks: "renewal/in-flight",
   },
-  "gives everybody who renews at the same time the answer to the first": {
+  "reuses the reply to one renewal for all concurrent renewals": {
     harness: behind(claims.sharesRenewals),
     breaks: "renewal/together",
     sometimes: { "a leader that vanished answers for the others": ["leader/vanished"] },
   },
-  "waits for the answer to a renewal for a third of the ttl only": {
+  "times out a renewal after a third of the ttl": {
     harness: behind(claims.forgetsLateRenewals),
     breaks: "renewal/late-answer",
   },
-  "measures holds by the wall clock of the client": {
+  "expires leases by the client's wall clock": {
     harness: () => {
       const store = new ModelStore();
       return modelHarness({ store, client: steps.trustsItsClock(store) });
@@ -69,7 +69,7 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
     breaks: "faults/client-clock",
     sometimes: { "a clock that is set while others run": ["server/restart"] },
   },
-  "gives up all that its process holds": {
+  "releases all locks of the process when one is released": {
     harness: behind(claims.releasesAllOfItsProcess),
     breaks: "exclusion/independent-keys",
     also: {
@@ -77,16 +77,16 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
       "they hold many keys in one process": ["renewal/together", "text/held-at-once", "text/shown", "text/prefixes"],
     },
   },
-  "reports a remembered hold unverified": {
+  "returns a cached token without checking that the lock is still held": {
     harness: behind(claims.remembersItsHold),
     breaks: "exclusion/remembered-hold",
     also: { "what is not asked restarts nothing": ["leases/asked-again"] },
   },
-  "takes a lost answer for a refusal": {
+  "retries under a new owner ID after a lost reply": {
     harness: behind(claims.forgetsUnansweredAttempts),
     breaks: "tokens/lost-reply",
   },
-  "has one owner per process": {
+  "uses one owner ID for all claims of a process": {
     harness: behind(claims.ownsPerProcess),
     breaks: "exclusion/one-holder",
     also: {
@@ -106,7 +106,7 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
       ],
     },
   },
-  "does not undo a success that comes after the release": {
+  "does not undo an acquisition that succeeds after the release": {
     harness: behind(claims.releasesOnlyWhatItKnows),
     breaks: "ownership/release-in-flight",
     also: { "it is the same, on a slow link": ["faults/slow-attempt"] },
@@ -116,7 +116,7 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
     breaks: "faults/late-attempt",
     also: { "an answer that is lost never comes": ["tokens/lost-reply"] },
   },
-  "takes errors for refusals": {
+  "treats an acquisition error as contention": {
     harness: behind(claims.takesErrorsForRefusals),
     breaks: "faults/silent-backend",
     also: {
@@ -124,16 +124,16 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
     },
     sometimes: { "unless core gives up first": ["server/pause"] },
   },
-  "takes errors of renewal for loss": {
+  "treats a renewal error as a lost lock": {
     harness: behind(claims.takesErrorsForLoss),
     breaks: "renewal/brief-cut",
     also: { "an answer that was lost is an error in the end": ["renewal/lost-answers"] },
   },
-  "takes errors of renewal for success": {
+  "treats a renewal error as success": {
     harness: behind(claims.takesErrorsForRenewal),
     breaks: "loss/cut",
   },
-  "asks as soon as a claim is made": {
+  "tries to acquire the lock as soon as a claim is created": {
     harness: behind(claims.asksWhenMade),
     breaks: "input/claim-does-nothing",
     also: {
@@ -141,12 +141,12 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
       "an attempt of no deadline to speak of is on its way": ["faults/late-attempt"],
     },
   },
-  "serves shared holds as exclusive ones": {
+  "silently grants shared requests as exclusive locks": {
     harness: behind(claims.servesAnyMode),
     breaks: "input/shared-refused",
     also: { "and semaphores as plain locks": ["input/limit-refused"] },
   },
-  "fails when many use a new key at once": {
+  "fails when several claims use a new key concurrently": {
     harness: behind(steps.failsAtFirstUse()),
     breaks: "exclusion/first-use",
     also: {
@@ -159,7 +159,7 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
       ],
     },
   },
-  "executes attempts late, under an owner that it forgot": {
+  "executes attempts after their deadline under an owner ID that it never releases": {
     harness: () => modelHarness({ store: new RunsLateAttempts(), client: claims.leavesUnansweredAttempts }),
     breaks: "faults/late-call",
     also: {
@@ -167,7 +167,7 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
       "the call that got no answer holds up the next one": ["faults/silent-backend", "server/pause"],
     },
   },
-  "shows the secret of a claim in place of its label": {
+  "reports a claim's secret instead of its owner label": {
     harness: () =>
       withProvider((provider) => ({
         ...provider,
@@ -176,7 +176,7 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
     breaks: "input/inspect",
     also: { "also to those who look for a leader": ["leader/seen"], "and for odd labels": ["text/shown"] },
   },
-  "takes a question mark in a pattern for any character": {
+  "treats a question mark in a pattern as a wildcard": {
     harness: () =>
       withProvider((provider) => ({
         ...provider,
@@ -186,11 +186,11 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
       })),
     breaks: "input/list",
   },
-  "fails when it is closed again": {
+  "fails when it is closed twice": {
     harness: () => withProvider((provider) => ({ ...provider, close: closesOnce(provider) })),
     breaks: "cleanup/close-twice",
   },
-  "guarantees less than its harness says": {
+  "declares weaker guarantees than its harness": {
     harness: () => {
       const harness = modelHarness();
       return { ...harness, guarantees: { ...harness.guarantees, exclusion: "consensus" } };

@@ -9,12 +9,12 @@ const behind = (client: () => Client) => () => modelHarness({ client });
 
 /** Defects that only show when something is built from locks. */
 export const compositionDefects: Readonly<Record<string, Defect>> = {
-  "renews for the ttl that was asked for at first": {
+  "always renews with the initial ttl": {
     harness: over(broken.RenewsForTheFirstTtl),
     breaks: "reentry/one-hold",
     also: { "also where that is the last renewal": ["expire/ends", "once/next-tick"] },
   },
-  "gives its process the token that it remembers for the key": {
+  "reuses a cached fencing token when a process reacquires a key": {
     harness: behind(broken.remembersTokens),
     breaks: "reentry/left-running",
     also: {
@@ -27,7 +27,7 @@ export const compositionDefects: Readonly<Record<string, Defect>> = {
       ],
     },
   },
-  "has two connections, and keeps one for each hold": {
+  "needs a connection for each held lock and has only two": {
     harness: behind(broken.runsOutOfConnections),
     breaks: "many-keys/any-order",
     also: {
@@ -43,11 +43,11 @@ export const compositionDefects: Readonly<Record<string, Defect>> = {
     },
     sometimes: { "unless it gives them up one after the other": ["cleanup/residue"] },
   },
-  "renews nothing while one of its process waits": {
+  "blocks renewals while another claim of the process waits": {
     harness: behind(broken.renewsAfterItsWaits),
     breaks: "many-keys/kept",
   },
-  "sends only the last of the releases of one moment": {
+  "sends only the last of several concurrent releases": {
     harness: behind(broken.releasesTheLatest),
     breaks: "many-keys/none",
     also: { "they give up several at once as well": ["many-keys/any-order"] },
@@ -56,7 +56,7 @@ export const compositionDefects: Readonly<Record<string, Defect>> = {
       "the timers of two sections fire in one turn of the event loop": ["striped/side-by-side"],
     },
   },
-  "cuts keys at a #": {
+  "truncates keys at a #": {
     harness: over(broken.TakesKeysForUrls),
     breaks: "striped/side-by-side",
     also: { "they have a # in more than one key": ["text/held-at-once", "text/shown"] },
@@ -71,22 +71,22 @@ export const compositionDefects: Readonly<Record<string, Defect>> = {
     breaks: "expire/ends",
     also: { "a section may ask for more": ["reentry/one-hold"] },
   },
-  "renews a hold twelve times at the most": {
+  "renews a lease at most twelve times": {
     harness: over(broken.CapsRenewals),
     breaks: "leader/terms",
   },
-  "adds to the time that is left when it renews": {
+  "adds the ttl to the remaining time on renewal": {
     harness: over(broken.AddsToTheTimeLeft),
     breaks: "leader/vanished",
     also: { "also when it is left to time": ["expire/ends", "once/next-tick"] },
     sometimes: { "half a ttl is about what the test allows": ["leases/renewed"] },
   },
-  "shows the label of the first owner of a key": {
+  "keeps reporting the label of a key's first owner": {
     harness: over(broken.ShowsTheFirstLabel),
     breaks: "leader/seen",
     also: { "a bare key had another label before": ["text/shown"] },
   },
-  "looks whether the lock is free, and takes it in a second step, for those who do not wait": {
+  "checks and acquires the lock in two non-atomic steps for claims that do not wait": {
     harness: () => {
       const store = new ModelStore();
       return modelHarness({ store, client: broken.triesInTwoSteps(store) });
@@ -94,7 +94,7 @@ export const compositionDefects: Readonly<Record<string, Defect>> = {
     breaks: "once/one-a-tick",
     also: { "who looks for a free stripe does not wait either": ["striped/side-by-side"] },
   },
-  "ends the hold of a dead one only for those who wait in the queue": {
+  "expires a crashed holder's lease only for queued claims": {
     harness: over(broken.BuriesTheDeadForThoseWhoWait),
     breaks: "once/dead-runner",
     also: { "who left the lock to time need not live": ["once/next-tick"] },

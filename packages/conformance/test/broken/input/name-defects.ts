@@ -4,19 +4,19 @@ import * as broken from "./broken-names.js";
 
 /** Defects in where the locks of a configuration are. */
 export const nameDefects: Readonly<Record<string, Defect>> = {
-  "leaves it to the session where its locks are": {
+  "lets the session determine the namespace of its locks": {
     harness: aliased("two roles", broken.inASpaceOfItsOwn),
     breaks: "names/aliases",
   },
-  "takes whatever connection there is, with the database that it selected": {
+  "uses whichever database a pooled connection has selected": {
     harness: aliased("a database that somebody selected", broken.nowAndThenElsewhere),
     breaks: "names/aliases",
   },
-  "shares its locks under another name, and not their counter": {
+  "shares its locks with an alias but not its token counter": {
     harness: aliased("another namespace for the counter", broken.countsByItself),
     breaks: "names/aliases",
   },
-  "fails under another name without a word for who configured it": {
+  "rejects an alias with a raw error instead of a configuration error": {
     harness: aliased("a table of somebody else's", broken.failsSomehow),
     breaks: "names/aliases",
   },

@@ -5,7 +5,7 @@ import * as broken from "./broken-text.js";
 
 /** Defects in how keys, labels and prefixes are stored. */
 export const textDefects: Readonly<Record<string, Defect>> = {
-  "drops the characters of a key that nobody sees": {
+  "strips invisible characters from keys": {
     harness: () => modelHarness({ store: new broken.DropsWhatNobodySees() }),
     breaks: "text/held-at-once",
     also: { "it takes one key for another there as well": ["text/shown", "text/prefixes"] },
@@ -15,15 +15,15 @@ export const textDefects: Readonly<Record<string, Defect>> = {
     breaks: "text/held-at-once",
     also: { "it takes one key for another there as well": ["text/shown", "text/prefixes", "input/keys"] },
   },
-  "shows labels in Latin-1": {
+  "reports owner labels in Latin-1": {
     harness: () => withProvider(broken.showsLatin1),
     breaks: "text/shown",
   },
-  "takes off what looks like a prefix of its own": {
+  "strips the start of a key that resembles its own prefix": {
     harness: () => modelHarness({ store: new broken.TakesPrefixesOff() }),
     breaks: "text/prefixes",
   },
-  "makes do with any text": {
+  "sanitizes invalid strings instead of rejecting them": {
     harness: () => withProvider(broken.makesDo),
     breaks: "text/refused",
   },

@@ -13,12 +13,12 @@ const over = (store: () => ModelStore) => () => withFamily({ store: store() })()
 
 /** Defects in how readers and writers share a lock. */
 export const modeDefects: Readonly<Record<string, Defect>> = {
-  "shortens the leases of nobody, nor of those who share": {
+  "never shortens a lease, including those of readers and permits": {
     harness: over(() => new NeverShortensALease()),
     breaks: "expire/shared",
     also: { "permits, and locks of one holder, are leases too": ["expire/permit", "expire/ends", "once/next-tick"] },
   },
-  "lets readers in beside a writer": {
+  "admits readers while a writer holds the lock": {
     harness: over(() => new readers.LetsReadersInBesideAWriter()),
     breaks: "shared/together",
     also: {
@@ -33,7 +33,7 @@ export const modeDefects: Readonly<Record<string, Defect>> = {
       ],
     },
   },
-  "ends the holds of all readers with that of one": {
+  "releases all readers when one reader releases": {
     harness: over(() => new readers.EndsAllReadersAtOnce()),
     breaks: "shared/own-release",
     also: {
@@ -47,93 +47,93 @@ export const modeDefects: Readonly<Record<string, Defect>> = {
       ],
     },
   },
-  "counts its readers, and counts a second release of one": {
+  "decrements its reader count again on a repeated release": {
     harness: over(() => new readers.CountsReaders()),
     breaks: "shared/own-release",
   },
-  "ends all readers when the longest lease of them ends": {
+  "expires all readers together with the longest lease": {
     harness: over(() => new readers.ReadersShareOneExpiry("longest")),
     breaks: "shared/dead-reader",
     also: { "whoever came first": ["shared/outlived", "shared/expiry"] },
   },
-  "ends all readers when the lease of the latest ends": {
+  "expires all readers together with the most recent lease": {
     harness: over(() => new readers.ReadersShareOneExpiry("latest")),
     breaks: "shared/outlived",
     also: { "whoever came first": ["shared/dead-reader", "shared/expiry"] },
   },
-  "renews all readers with one": {
+  "renews all readers when one reader renews": {
     harness: over(() => new readers.RenewsAllReaders()),
     breaks: "shared/outlived",
   },
-  "does not restart the lease of a reader at its renewal": {
+  "does not restart a reader's lease on renewal": {
     harness: over(() => new readers.RenewsNoReader()),
     breaks: "shared/renewed",
     also: { "readers that renew do not last": ["shared/push"], "nor do those left to time": ["expire/shared"] },
   },
-  "ends the leases of readers early": {
+  "expires readers' leases early": {
     harness: over(() => new readers.EndsReadersEarly()),
     breaks: "shared/dead-reader",
     also: { "all of them": ["shared/renewed"] },
     sometimes: { "before it is renewed": ["expire/shared"] },
   },
-  "wakes nobody when the lease of the last reader ends": {
+  "does not wake waiters when the last reader's lease expires": {
     harness: over(() => new readers.WakesNobodyWhenReadersExpire()),
     breaks: "shared/expiry",
     also: { "it may be left to time": ["expire/shared"] },
     sometimes: { "when the last look comes just before the end": ["shared/dead-reader", "shared/renewed"] },
   },
-  "wakes nobody when the last reader leaves": {
+  "does not wake waiters when the last reader releases": {
     harness: over(() => new readers.WakesNobodyAfterTheLastReader()),
     breaks: "shared/wakes-writer",
     also: { "wherever a writer waits for readers": ["shared/upgrade", "shared/stream"] },
     sometimes: { "unless the writer begins to wait after it left": ["shared/enter-together"] },
   },
-  "counts its token for writers only": {
+  "increments the fencing token only for writers": {
     harness: over(() => new readers.CountsOnlyWriters()),
     breaks: "shared/tokens",
   },
-  "lets readers overtake a writer that waits": {
+  "lets readers overtake a waiting writer": {
     harness: over(() => new readers.LetsReadersOvertake()),
     breaks: "shared/writer-first",
     also: { "wherever readers come after a writer": ["shared/enter-together", "shared/leaver", "shared/stream"] },
   },
-  "lets only one of several readers in at a time": {
+  "admits queued readers one at a time": {
     harness: over(() => new readers.CallsOneReaderAtATime()),
     breaks: "shared/enter-together",
     sometimes: { "also when the first one is dead, until its place ends": ["shared/dead-waiter"] },
   },
-  "keeps the place of a writer that gave up": {
+  "keeps the queue entry of a writer that stopped waiting": {
     harness: over(() => new readers.KeepsThePlacesOfWriters()),
     breaks: "shared/leaver",
     also: { "it can be seen": ["shared/inspect"] },
   },
-  "waits for readers that died in the queue": {
+  "waits for queued readers that have crashed": {
     harness: over(() => new readers.WaitsForDeadReaders()),
     breaks: "shared/dead-waiter",
   },
-  "wakes nobody at a downgrade": {
+  "does not wake waiters after a downgrade": {
     harness: over(() => new downgrades.WakesNobodyAtADowngrade()),
     breaks: "shared/downgrade",
   },
-  "downgrades by giving the lock up and taking it again": {
+  "downgrades by releasing and reacquiring the lock": {
     harness: over(() => new downgrades.DowngradesInTwoSteps()),
     breaks: "shared/downgrade-gap",
     also: { "it has no hold in between": ["shared/downgrade"] },
   },
-  "lets a writer in beside a downgraded hold": {
+  "admits a writer while a downgraded lock is held": {
     harness: over(() => new downgrades.ForgetsDowngraded()),
     breaks: "shared/downgrade",
     also: { "whenever it asks": ["shared/downgrade-gap"] },
   },
-  "downgrades whoever holds": {
+  "downgrades without checking the owner": {
     harness: over(() => new downgrades.DowngradesWhoeverHolds()),
     breaks: "shared/lost-downgrade",
   },
-  "forces one of several readers out": {
+  "force-releases only one of several readers": {
     harness: over(() => new readers.ForcesOneReaderOut()),
     breaks: "shared/force-release",
   },
-  "shows one of several readers": {
+  "reports only one of several readers": {
     harness: () =>
       withProvider(
         (provider) => ({
@@ -147,7 +147,7 @@ export const modeDefects: Readonly<Record<string, Defect>> = {
       ),
     breaks: "shared/inspect",
   },
-  "polls for a place beside others, and says that it is pushed": {
+  "declares push notifications but polls for shared locks and permits": {
     harness: withFamily({ client: pollsInSecret }),
     breaks: "shared/push",
     also: { "it does so whatever it waits for": ["semaphore/push", "wake-ups/push"] },

@@ -8,7 +8,7 @@ const over = (store: () => ModelStore) => () => modelHarness({ store: store(), g
 
 /** Defects in how the holders of a semaphore share a lock. */
 export const permitDefects: Readonly<Record<string, Defect>> = {
-  "gives one permit more than its limit": {
+  "grants one permit more than the limit": {
     harness: over(() => new permits.GivesOneMore()),
     breaks: "semaphore/limit",
     also: {
@@ -22,37 +22,37 @@ export const permitDefects: Readonly<Record<string, Defect>> = {
     },
     sometimes: { "when somebody waits for the permit that there is too much": ["semaphore/wakes"] },
   },
-  "counts its permits, and counts a second release of one": {
+  "frees an extra permit on a repeated release": {
     harness: over(() => new permits.CountsPermits()),
     breaks: "semaphore/limit",
   },
-  "gives all permits of a time one token": {
+  "gives concurrent permits the same fencing token": {
     harness: over(() => new permits.GivesPermitsOfATimeOneToken()),
     breaks: "semaphore/tokens",
   },
-  "never gets the permit of a dead holder back": {
+  "never reclaims the permit of a crashed holder": {
     harness: over(() => new permits.KeepsPermitsOfTheDead()),
     breaks: "semaphore/dead-permit",
     also: { "it stays in the store": ["cleanup/dead-residue"], "left to time is the same": ["expire/permit"] },
   },
-  "ends all permits when the lease of the latest ends": {
+  "expires all permits together with the most recent lease": {
     harness: over(() => new permits.PermitsShareOneExpiry()),
     breaks: "semaphore/dead-permit",
   },
-  "accepts another limit in silence": {
+  "silently accepts a conflicting limit": {
     harness: over(() => new permits.AcceptsAnyLimit()),
     breaks: "semaphore/other-limit",
   },
-  "takes a second permit when the answer about the first was lost": {
+  "acquires a second permit after a lost reply": {
     harness: () =>
       modelHarness({ client: permits.takesASecondPermit, guarantees: family, offers: ["raise", "downgrade"] }),
     breaks: "semaphore/lost-reply",
   },
-  "gives permits to whoever asks first": {
+  "ignores the queue order when it grants permits": {
     harness: over(() => new permits.GivesPermitsToWhoeverAsks()),
     breaks: "semaphore/order",
   },
-  "wakes nobody for a permit while others hold": {
+  "does not wake waiters for a free permit while other permits are held": {
     harness: over(() => new permits.WakesNobodyWhileOthersHold()),
     breaks: "semaphore/wakes",
   },

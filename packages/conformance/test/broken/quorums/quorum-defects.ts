@@ -9,16 +9,16 @@ import type { Defect } from "../defect.js";
 type Instead = (claim: Claim, answer: Promise<FencingToken | undefined>, token: FencingToken) => Partial<LeaseClaim>;
 
 export const quorumDefects: Readonly<Record<string, Defect>> = {
-  "gives up a member of its quorum that is a little slower": {
+  "abandons a slightly slower quorum member": {
     harness: whenSlow(() => ({ tryAcquire: () => Promise.reject(new LockBackendError("slow", { retryable: true })) })),
     breaks: "quorum/joins",
   },
-  "leaves a late grant at a member of its quorum": {
+  "does not release a late grant from a quorum member": {
     harness: whenSlow(() => ({ release: async () => {} })),
     breaks: "quorum/late-grant",
     also: { "nobody else gets that member": ["quorum/one-holder-each"] },
   },
-  "counts a member of its quorum whose grant it has undone": {
+  "counts a quorum member whose grant it has released": {
     harness: whenSlow((claim, answer, token) => {
       answer.then(() => claim.release()).catch(() => {});
       return { tryAcquire: async () => token, renew: async () => true, raise: async () => true };

@@ -17,11 +17,11 @@ const tokensOf = async (provider: LockProvider, key: string) =>
   (await provider.inspect!(key)).holders.map(({ fencingToken }) => fencingToken);
 
 export const forceDefects: Readonly<Record<string, Defect>> = {
-  "frees a lock before its holder knows": {
+  "frees a revoked lock before its holder is notified": {
     harness: () => withMethods(({ evict }) => ({ revoke: evict })),
     breaks: "force/told-first",
   },
-  "evicts whoever holds": {
+  "evicts without checking the fencing token": {
     harness: () => withMethods((provider) => ({ evict: async (key) => void (await provider.forceRelease!(key)) })),
     breaks: "force/other-token",
   },
@@ -35,7 +35,7 @@ export const forceDefects: Readonly<Record<string, Defect>> = {
       })),
     breaks: "force/one-reader",
   },
-  "evicts nobody": {
+  "ignores evictions": {
     harness: () => withMethods(() => ({ evict: async () => {} })),
     breaks: "force/silent-holder",
   },

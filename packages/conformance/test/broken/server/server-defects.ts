@@ -8,7 +8,7 @@ import * as lines from "./broken-queues.js";
 const over = (Server: new () => ModelStore) => () => modelHarness({ store: new Server() });
 
 export const serverDefects: Readonly<Record<string, Defect>> = {
-  "releases without looking at the owner": {
+  "releases without checking the owner": {
     harness: over(holds.ReleasesForAnybody),
     breaks: "ownership/stale-release",
     also: {
@@ -22,7 +22,7 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
       "so does a second release, and the release of a lost hold": ["ownership/release-twice", "loss/told-first"],
     },
   },
-  "ends leases earlier than asked": {
+  "expires leases before their ttl": {
     harness: over(holds.EndsLeasesEarly),
     breaks: "leases/full",
     also: {
@@ -32,7 +32,7 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
     },
     sometimes: { "an answer takes half of what there is": ["renewal/late-answer"] },
   },
-  "does not restart the lease at a renewal": {
+  "does not restart the lease on renewal": {
     harness: over(holds.RenewsWithoutRestarting),
     breaks: "leases/renewed",
     also: {
@@ -41,12 +41,12 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
     },
     sometimes: { "when the first renewal that counts comes late": ["renewal/late-answer", "renewal/passing-trouble"] },
   },
-  "measures a hold by the ttl of whoever asks": {
+  "expires the holder's lease by the ttl of a competing claim": {
     harness: over(holds.MeasuresByTheAskersTtl),
     breaks: "leases/own-ttl",
     also: { "they ask again and again": ["once/next-tick"] },
   },
-  "counts its token only when the lock is given up": {
+  "commits the token counter only on release": {
     harness: over(counters.CountsAtRelease),
     breaks: "tokens/expiry",
     also: {
@@ -54,12 +54,12 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
       "nor does it know of a floor": ["tokens/raise"],
     },
   },
-  "counts its token in memory": {
+  "keeps the token counter only in memory": {
     harness: over(counters.CountsInMemory),
     breaks: "server/empty-restart-token",
     also: { "it is the same restart": ["server/empty-restart"], "nor does it know of a floor": ["tokens/raise"] },
   },
-  "counts its token in a row that goes with the lock": {
+  "deletes the token counter together with the lock's row": {
     harness: over(counters.CountsPerRow),
     breaks: "tokens/release",
     also: {
@@ -76,7 +76,7 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
       ],
     },
   },
-  "counts answers, not holds": {
+  "issues a new fencing token for every reply instead of every acquisition": {
     harness: over(counters.CountsAnswers),
     breaks: "tokens/same-hold",
     also: {
@@ -89,7 +89,7 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
       ],
     },
   },
-  "brings a hold back when it is renewed": {
+  "recreates a lost lock on renewal": {
     harness: over(holds.RevivesOnRenewal),
     breaks: "ownership/no-revival",
     also: {
@@ -102,50 +102,50 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
       ],
     },
   },
-  "renews whoever holds": {
+  "renews without checking the owner": {
     harness: over(holds.RenewsForAnybody),
     breaks: "ownership/stale-renew",
     also: { "a holder that was forgotten is never told": ["server/empty-restart"] },
   },
-  "gives everybody a place in the queue": {
+  "queues claims that do not wait": {
     harness: over(lines.JoinsEverybody),
     breaks: "waiting/no-place",
     also: {
       "core asks without joining": ["waiting/try-once", "once/one-a-tick", "once/next-tick", "once/dead-runner"],
     },
   },
-  "never skips a dead head of the queue": {
+  "never skips a crashed waiter at the head of the queue": {
     harness: over(lines.WaitsForTheDead),
     breaks: "faults/dead-head",
     also: { "a waiter that sleeps on is as good as dead": ["exclusion/late-waker"] },
   },
-  "folds the case of keys": {
+  "treats keys as case-insensitive": {
     harness: over(holds.FoldsCase),
     breaks: "input/keys",
     also: { "they have both cases too": ["text/held-at-once", "text/shown", "text/prefixes"] },
   },
-  "cuts long keys": {
+  "truncates long keys": {
     harness: over(holds.CutsKeys),
     breaks: "input/keys",
     also: { "they have long ones too": ["text/held-at-once", "text/shown"] },
   },
-  "serves the last one first": {
+  "serves waiters in LIFO order": {
     harness: over(lines.ServesTheLastFirst),
     breaks: "order/first-come",
     also: {
       "whoever comes or leaves, the order is the wrong one": ["order/leaver", "order/place-kept", "order/processes"],
     },
   },
-  "serves the last one of short waits first": {
+  "serves short waits in LIFO order": {
     harness: () => orderedForShortWaits(new lines.ServesTheLastFirst()),
     breaks: "order/short-waits",
   },
-  "sends whoever asks again to the end of the queue": {
+  "moves a waiter that retries to the end of the queue": {
     harness: over(lines.SendsAskersToTheEnd),
     breaks: "order/place-kept",
     also: { "that those behind are refused is found out by asking": ["order/first-come"] },
   },
-  "lets newcomers in before those who wait": {
+  "lets new claims overtake waiters": {
     harness: over(lines.LetsNewcomersIn),
     breaks: "order/no-barging",
     also: {
@@ -153,12 +153,12 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
     },
     sometimes: { "unless nobody comes at the wrong moment": ["order/processes"] },
   },
-  "keeps a counter per key for ever": {
+  "keeps a counter for each key forever": {
     harness: over(counters.KeepsCounters),
     breaks: "cleanup/residue",
     also: { "also for the keys of the dead": ["cleanup/dead-residue"] },
   },
-  "never sweeps what the dead left": {
+  "never cleans up after crashed processes": {
     harness: over(holds.SweepsNothing),
     breaks: "cleanup/dead-residue",
   },
@@ -166,7 +166,7 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
     harness: over(holds.RunsLateAttempts),
     breaks: "faults/late-attempt",
   },
-  "wakes nobody when a hold expires": {
+  "does not wake waiters when a lease expires": {
     harness: over(lines.ForgetsToWakeAtExpiry),
     breaks: "wake-ups/expiry",
     also: {
@@ -179,7 +179,7 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
     breaks: "ownership/both-release",
     also: { "a lock that was taken over is given up there as well": ["ownership/stale-renew"] },
   },
-  "keeps the places of those who left the queue": {
+  "keeps the queue entries of claims that stopped waiting": {
     harness: () => ({
       ...modelHarness({ store: new lines.KeepsThePlacesOfThoseWhoLeft() }),
       timing: { ttl: 300, slack: 250, deadWaiter: 600 },
@@ -200,19 +200,19 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
     harness: over(holds.UsesKeysAsFileNames),
     breaks: "input/bare-keys",
   },
-  "keeps its token in a double": {
+  "stores the fencing token as a double": {
     harness: over(counters.CountsInDoubles),
     breaks: "tokens/raise",
   },
-  "ends the longest lease at once": {
+  "expires a lease with the maximum ttl immediately": {
     harness: over(holds.EndsLongLeasesAtOnce),
     breaks: "leases/longest",
   },
-  "loses its data at a restart": {
+  "loses its data on restart": {
     harness: over(holds.LosesDataAtRestart),
     breaks: "server/restart",
   },
-  "forgets holds at a failover that it says it keeps": {
+  "declares that locks survive a failover but loses them": {
     harness: () => modelHarness({ store: new holds.LosesDataAtRestart(), guarantees: { failover: "keeps" } }),
     breaks: "guarantees/failover",
     also: { "it forgets them at a restart, too": ["server/restart"] },

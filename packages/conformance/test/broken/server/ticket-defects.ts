@@ -41,7 +41,7 @@ export const ticketDefects: Readonly<Record<string, Defect>> = {
     breaks: "tickets/one-winner",
     also: { "an expired ticket is granted too": ["tickets/expiry"] },
   },
-  "lets the first holder end the lock after the transfer": {
+  "lets the former holder release the lock after a transfer": {
     harness: () =>
       withTransfer((send, _claim, { key }, sound) => async (transfer, deadline) => {
         const token = await send(transfer, deadline);
@@ -66,7 +66,7 @@ export const ticketDefects: Readonly<Record<string, Defect>> = {
     harness: () => withTransfer((send) => (transfer) => send(transfer, Number.POSITIVE_INFINITY)),
     breaks: "tickets/late-request",
   },
-  "takes a free lock for an expired ticket": {
+  "acquires a free lock when an expired ticket is resumed": {
     harness: () =>
       withTransfer((send, claim) => async (transfer, deadline) => {
         return (await send(transfer, deadline)) ?? (transfer.toTicket ? undefined : claim.tryAcquire(deadline));

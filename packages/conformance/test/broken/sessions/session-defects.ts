@@ -8,7 +8,7 @@ const asSession =
     modelHarness({ client, guarantees: { alive: "session" }, offers });
 
 export const sessionDefects: Readonly<Record<string, Defect>> = {
-  "trusts its session for ever": {
+  "assumes that its session never expires": {
     harness: asSession(sessions.trustsItsSession),
     breaks: "loss/told-first",
     also: {
@@ -33,7 +33,7 @@ export const sessionDefects: Readonly<Record<string, Defect>> = {
       ],
     },
   },
-  "says that it lives by a session, and hands out leases": {
+  "declares session-based locks but returns lease claims": {
     harness: () => modelHarness({ guarantees: { alive: "session" } }),
     breaks: "once/in-process",
     also: {
@@ -41,7 +41,7 @@ export const sessionDefects: Readonly<Record<string, Defect>> = {
       "nor does a process keep them": ["guarantees/alive-session"],
     },
   },
-  "calls a lease a session": {
+  "presents a lease as a session and sends no heartbeats": {
     harness: asSession(sessions.neverBeats, []),
     breaks: "guarantees/alive-session",
     also: {
@@ -60,7 +60,7 @@ export const sessionDefects: Readonly<Record<string, Defect>> = {
       "and nobody is told when it ends": ["ownership/no-revival", "ownership/stale-renew"],
     },
   },
-  "counts the time of its session from the answer": {
+  "measures its session's validity from the reply instead of the request": {
     harness: asSession(sessions.countsFromTheAnswer),
     breaks: "loss/slow-answer",
   },

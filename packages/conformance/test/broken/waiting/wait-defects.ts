@@ -5,11 +5,11 @@ import * as waits from "./broken-waits.js";
 const behind = (client: () => Client) => () => modelHarness({ client });
 
 export const waitDefects: Readonly<Record<string, Defect>> = {
-  "takes it that whoever was woken holds": {
+  "assumes that a woken waiter holds the lock": {
     harness: behind(waits.trustsItsWaking),
     breaks: "exclusion/late-waker",
   },
-  "misses a turn that came before it listened": {
+  "misses a wake-up that was sent before it subscribed": {
     harness: behind(waits.subscribesTooLate),
     breaks: "wake-ups/came-before",
     also: { "a release meets a waiter that is about to listen, in one round or another": ["wake-ups/none-lost"] },
@@ -18,19 +18,19 @@ export const waitDefects: Readonly<Record<string, Defect>> = {
       "many wait, and each for too long": ["waiting/everybody-served", "striped/side-by-side"],
     },
   },
-  "waits on when it is aborted": {
+  "keeps waiting after an abort": {
     harness: behind(waits.waitsRegardless),
     breaks: "wake-ups/abort",
   },
-  "leaves its listener on the signal": {
+  "leaks its abort listener": {
     harness: behind(waits.leavesListeners),
     breaks: "wake-ups/abort",
   },
-  "polls, and says that it is pushed": {
+  "declares push notifications but polls": {
     harness: behind(waits.pollsInSecret),
     breaks: "wake-ups/push",
   },
-  "does not subscribe again after its connection broke": {
+  "does not resubscribe after a disconnect": {
     harness: behind(waits.subscribesOnce),
     breaks: "faults/ridden-out",
     also: {
@@ -42,7 +42,7 @@ export const waitDefects: Readonly<Record<string, Defect>> = {
       "nobody asks while it is broken": ["faults/broken-wait"],
     },
   },
-  "does not look what it missed while its connection was broken": {
+  "does not check for missed wake-ups after reconnecting": {
     harness: behind(waits.missesTheGap),
     breaks: "faults/missed-turn",
     also: {
