@@ -57,9 +57,9 @@ async function measure(specs, tarballs) {
   writeFileSync(join(folder, "package.json"), "{}");
   const wanted = specs.split(" ").map((spec) => tarballs[spec] ?? spec);
   const quiet = ["--prefer-offline", "--no-audit", "--no-fund", "--loglevel=error"];
-  const patience = ["--fetch-retry-mintimeout=1000", "--fetch-retry-maxtimeout=5000"];
+  const retryDelays = ["--fetch-retry-mintimeout=1000", "--fetch-retry-maxtimeout=5000"];
   const options = { show: false, cwd: folder };
-  const { status, output } = await run("npm", ["install", ...quiet, ...patience, ...wanted], options);
+  const { status, output } = await run("npm", ["install", ...quiet, ...retryDelays, ...wanted], options);
   if (status !== 0 && unreachable.test(output)) return undefined;
   if (status !== 0) throw new Error(`npm install ${specs}\n${output}`);
   const lock = JSON.parse(readFileSync(join(folder, "package-lock.json"), "utf8"));

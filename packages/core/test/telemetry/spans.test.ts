@@ -19,7 +19,7 @@ async function traced(options: TelemetryOptions = {}, provider: LockProvider = m
 }
 const ms = ([seconds, nanoseconds]: [number, number]) => seconds * 1_000 + nanoseconds / 1e6;
 
-test("wait, hold and release have their times, and are children of the call, whoever releases", async () => {
+test("wait, hold and release spans are timed, and are children of the span that was active at acquire", async () => {
   const slow = faulty({
     tryAcquire: (send) => sleep(30).then(send),
     release: (send) => sleep(30).then(send),

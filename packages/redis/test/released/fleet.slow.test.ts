@@ -10,8 +10,8 @@ afterAll(() => Promise.all([redis.stop(), cluster.stop()]));
 
 const open = opener((close) => onTestFinished(close));
 
-/** ms after which a version has had its turn beside the other one. */
-const patience = 2_000;
+/** The longest that one version may wait for a lock while the other version contends for it. */
+const maxWaitMs = 2_000;
 
 async function opened(create: typeof createLocks, url = redis.url): Promise<Locks> {
   const locks = await create(url);
@@ -49,13 +49,13 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
         holding--;
       };
       const loops = busy.map(async (locks) => {
-        while (!over) await locks.withLock(key, { ...theirs, waitTimeout: 5 * patience }, section);
+        while (!over) await locks.withLock(key, { ...theirs, waitTimeout: 5 * maxWaitMs }, section);
       });
       await until(() => tokens.length > 20);
       const waits: number[] = [];
       for (let turn = 0; turn < 5; turn++) {
         const watch = new Stopwatch();
-        await one.withLock(key, { ...its, waitTimeout: 5 * patience }, section);
+        await one.withLock(key, { ...its, waitTimeout: 5 * maxWaitMs }, section);
         waits.push(await watch.elapsed());
       }
       // The others get theirs too.
@@ -64,7 +64,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
       over = true;
       await Promise.all(loops);
       assertNoOverlap(together, max);
-      expect(Math.max(...waits)).toBeLessThan(patience);
+      expect(Math.max(...waits)).toBeLessThan(maxWaitMs);
       if (max === 1) expect(tokens).toEqual(tokens.toSorted((a, b) => Number(a - b)));
     });
   });
@@ -75,18 +75,18 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
     const reader = { mode: "shared" } as const;
     const readers = [
       await before.acquire(key, reader),
-      await now.acquire(key, { ...reader, waitTimeout: patience }),
-      await before.acquire(key, { ...reader, waitTimeout: patience }),
+      await now.acquire(key, { ...reader, waitTimeout: maxWaitMs }),
+      await before.acquire(key, { ...reader, waitTimeout: maxWaitMs }),
     ];
     for (const lock of readers) {
       for (const locks of [before, now]) expect(await locks.tryAcquire(key)).toBeUndefined();
       await lock.release();
     }
-    for (const locks of [before, now]) await locks.withLock(key, { waitTimeout: patience }, async () => {});
+    for (const locks of [before, now]) await locks.withLock(key, { waitTimeout: maxWaitMs }, async () => {});
   });
 
   test.runIf(old)("a reader of the other version joins an earlier reader in a layout that both know", async () => {
-    const reader = { mode: "shared", waitTimeout: patience } as const;
+    const reader = { mode: "shared", waitTimeout: maxWaitMs } as const;
     for (const [first, second] of [
       ["old", "new"],
       ["new", "old"],
@@ -107,7 +107,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
     const requestOptions = { limit: 3 };
     const permits = [];
     for (const locks of [before, now, before]) {
-      permits.push(await locks.acquire(key, { ...requestOptions, waitTimeout: patience }));
+      permits.push(await locks.acquire(key, { ...requestOptions, waitTimeout: maxWaitMs }));
     }
     for (const locks of [before, now]) expect(await locks.tryAcquire(key, requestOptions)).toBeUndefined();
     for (const lock of permits) await lock.release();

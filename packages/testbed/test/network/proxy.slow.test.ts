@@ -221,7 +221,7 @@ describe("a proxy", () => {
     expect(other.received).toBe("<f");
   });
 
-  it("asks a server that refuses for as long as it has patience, and keeps what is said meanwhile", async () => {
+  it("retries a refused connection until connectTimeout, and buffers the client's data meanwhile", async () => {
     const { port } = server.address() as AddressInfo;
     const patient = await Proxy.start(port, "127.0.0.1", { connectTimeout: 20_000 });
     server.close();
