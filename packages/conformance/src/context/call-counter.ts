@@ -11,7 +11,7 @@ export interface CallCounter {
 /** Wraps a provider so that calls to its claims are counted. */
 export function countCalls(inner: LockProvider): CallCounter {
   const counts = new Map<PropertyKey, number>();
-  const stopwatch = (claim: Claim): Claim =>
+  const withCallCounting = (claim: Claim): Claim =>
     new Proxy(claim, {
       get(target, name) {
         const method: unknown = Reflect.get(target, name, target);
@@ -22,6 +22,9 @@ export function countCalls(inner: LockProvider): CallCounter {
         };
       },
     });
-  const provider: LockProvider = { guarantees: inner.guarantees, claim: (request) => stopwatch(inner.claim(request)) };
+  const provider: LockProvider = {
+    guarantees: inner.guarantees,
+    claim: (request) => withCallCounting(inner.claim(request)),
+  };
   return { provider, calls: (method) => counts.get(method) ?? 0 };
 }
