@@ -30,7 +30,7 @@ export class QueueEntry {
   /**
    * The czxid that the claim's node had when the lock node's ACL last passed its check. A new node needs a new check.
    */
-  #checkedFor: bigint | undefined;
+  #czxidAtAclCheck: bigint | undefined;
 
   constructor(deployment: Deployment, lockPath: string, request: ClaimRequest, node: ClaimNode, wakeUp: WakeUp) {
     const { namespace } = deployment;
@@ -175,7 +175,7 @@ export class QueueEntry {
 
   /** Reads the lock node's ACL if `acl: "creator"` requires a check. The request is sent synchronously. */
   async #readAcl(session: Session): Promise<NodeAcl | undefined> {
-    const isKnown = this.#checkedFor !== undefined && this.#checkedFor === this.#node.location?.czxid;
+    const isKnown = this.#czxidAtAclCheck !== undefined && this.#czxidAtAclCheck === this.#node.location?.czxid;
     return this.#namespace.aclChecker === undefined || isKnown ? undefined : session.getAcl(this.#lockPath);
   }
 
@@ -183,7 +183,7 @@ export class QueueEntry {
     const { path, location } = this.#node;
     if (acl === undefined || location === undefined) return;
     await this.#namespace.aclChecker?.checkLockNode(session, { path, czxid: location.czxid }, acl, this.#request.key);
-    this.#checkedFor = location.czxid;
+    this.#czxidAtAclCheck = location.czxid;
   }
 
   /**

@@ -135,8 +135,8 @@ export class ServerDatabase implements Database {
   }
 
   #checkVersion({ dialect, version }: OpenConnection): void {
-    const oldest = this.#family.session.minVersions[dialect]?.leases;
-    if (oldest === undefined || version >= oldest.version) return;
-    throw new LockConfigError("database", `${dialect} ${version}`, `${dialect} ${oldest.name} or later`);
+    const minimum = this.#family.session.minVersions[dialect]?.leases;
+    if (minimum === undefined || version >= minimum.version) return;
+    throw new LockConfigError("database", `${dialect} ${version}`, `${dialect} ${minimum.name} or later`);
   }
 }

@@ -95,11 +95,11 @@ export class ClaimSessions {
     const { pool, primitive, tokens } = this.#context;
     await tokens.prepare({ deadline: defaultDeadline(), signal });
     const find = () => pool.getDedicated(this.#ttl);
-    for (let queueFirst = false; ; queueFirst = true) {
+    for (let yieldToWaiters = false; ; yieldToWaiters = true) {
       // Waiting needs a dedicated session, but held locks may occupy all of them. `tryAcquire` only needs to share one,
       // so return to it from time to time.
       const sliceDeadline = primitive.sharesSessions ? monotonicNow() + waitSliceMs : Number.POSITIVE_INFINITY;
-      const session = await pool.wait(find, sliceDeadline, signal, queueFirst);
+      const session = await pool.wait(find, sliceDeadline, signal, yieldToWaiters);
       if (session === undefined) return undefined;
       if (await this.#waitOn(session, signal)) return session;
     }
@@ -156,9 +156,9 @@ export class ClaimSessions {
     const find = () =>
       primitive.sharesSessions ? pool.getShared(this.target.id, this.#ttl) : pool.getDedicated(this.#ttl);
     // Do not queue behind claims that need a dedicated session if this lock can share one.
-    const queueFirst = this.#willWait && !primitive.sharesSessions;
+    const yieldToWaiters = this.#willWait && !primitive.sharesSessions;
     const waitDeadline = this.#willWait ? Math.min(deadline, monotonicNow() + briefWaitMs) : deadline;
-    const session = await pool.wait(find, waitDeadline, this.#released, queueFirst);
+    const session = await pool.wait(find, waitDeadline, this.#released, yieldToWaiters);
     if (session !== undefined || this.#willWait) return session;
     if (this.#released.aborted) throw noConnectionError("the call was aborted");
     throw noConnectionError(`all ${pool.size} connections are in use`);

@@ -70,13 +70,13 @@ export class SessionPool {
 
   /**
    * Waits until `find` returns a session. Resolves with `undefined` if the signal aborts or the deadline passes first.
-   * With `queueFirst`, the caller does not overtake claims that are already queued.
+   * With `yieldToWaiters`, the caller does not overtake claims that are already queued.
    */
   async wait(
     find: () => LockSession | undefined,
     deadline: number,
     signal: Signal,
-    queueFirst = false,
+    yieldToWaiters = false,
   ): Promise<LockSession | undefined> {
     for (let waits = 0, since = monotonicNow(); ; waits++) {
       if (signal.aborted) {
@@ -84,7 +84,7 @@ export class SessionPool {
         if (waits > 0) this.#queue.wakeNext();
         return undefined;
       }
-      const found = queueFirst && waits === 0 && this.hasWaiters ? undefined : find();
+      const found = yieldToWaiters && waits === 0 && this.hasWaiters ? undefined : find();
       if (found !== undefined || monotonicNow() >= deadline) return found;
       await this.#queue.wait({ since, deadline, signal, background: false });
     }
@@ -135,10 +135,10 @@ export class SessionPool {
       locksRows: this.#strategy === "for-update",
     });
     const { connection, dialect, version, isDirect } = opened;
-    const oldest = this.#connector.source.family.session.minVersions[dialect]?.sessions;
-    if (isDirect && (oldest === undefined || version >= oldest.version)) return opened;
+    const minimum = this.#connector.source.family.session.minVersions[dialect]?.sessions;
+    if (isDirect && (minimum === undefined || version >= minimum.version)) return opened;
     await connection.close();
-    if (isDirect) throw new LockConfigError("database", version, `${oldest?.name} or later`);
+    if (isDirect) throw new LockConfigError("database", version, `${minimum?.name} or later`);
     throw new LockConfigError(
       "strategy",
       this.#strategy,
