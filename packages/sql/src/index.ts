@@ -1,11 +1,11 @@
-import { driverModules } from "./families/contract/driver/driver-modules.js";
+import { driverModules } from "./families/contract/driver/server-driver.js";
 
 export { createProvider } from "./create-provider.js";
 export type { KnexLike } from "./families/contract/knex-client.js";
 export type { Mysql2Pool, PgPool } from "./client/pool-source.js";
 export type { SqlAnswer, SqlExecutor } from "./families/contract/sql-executor.js";
 export type { SqlOptions } from "./config/options.js";
-export type { Strategy } from "./families/contract/strategy.js";
+export type { Strategy } from "./families/contract/database.js";
 export type { SqlProvider, VersionProvider } from "./lock/strategy/sql-provider.js";
 export { type SqlDialect, schema } from "./lock/schema.js";
 export { type SqliteFile, sqlProvider, type SqlServer, type SqlSource } from "./lock/sql-provider.js";

@@ -1,5 +1,5 @@
 import pg from "pg";
-import { driverModules } from "./families/contract/driver/driver-modules.js";
+import { driverModules } from "./families/contract/driver/server-driver.js";
 
 export type { SqlOptions } from "./config/options.js";
 export type { SqlProvider, VersionProvider } from "./lock/strategy/sql-provider.js";

@@ -9,7 +9,7 @@ import {
 } from "@dlock/core/adapter";
 import type { DriverConnection } from "../families/contract/driver/driver-connection.js";
 import type { ServerVersion, SessionId, SessionIdentity, SessionSettings } from "../families/contract/session.js";
-import type { Strategy } from "../families/contract/strategy.js";
+import type { Strategy } from "../families/contract/database.js";
 import { Connection } from "./connection.js";
 import { logIn } from "./log-in.js";
 import { hasDedicatedSessions } from "./dedicated-sessions.js";

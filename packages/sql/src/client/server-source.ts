@@ -1,6 +1,5 @@
 import { LockBackendError, LockConfigError } from "@dlock/core";
-import { driverModules } from "../families/contract/driver/driver-modules.js";
-import type { ServerConfig } from "../families/contract/driver/server-driver.js";
+import { driverModules, type ServerConfig } from "../families/contract/driver/server-driver.js";
 import { afterCreateOf, checkNoTransaction, type KnexClient, type KnexLike } from "../families/contract/knex-client.js";
 import type { ServerFamily } from "../families/contract/server-family.js";
 import { families, serverFamilyOf } from "./families.js";

@@ -1,6 +1,6 @@
 import { LockConfigError } from "@dlock/core";
 import { checkFields, checkOneOf, helpUrl, type ProviderContext, warnProcess } from "@dlock/core/adapter";
-import { type Strategy, strategyNames } from "../families/contract/strategy.js";
+import { type Strategy, strategyNames } from "../families/contract/database.js";
 import { checkTable } from "../families/tables/table-name.js";
 import { checkSqliteSchema } from "../families/sqlite/schema-name.js";
 

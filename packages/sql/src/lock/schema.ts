@@ -1,6 +1,6 @@
 import { checkOneOf } from "@dlock/core/adapter";
 import { defaultTable } from "../config/options.js";
-import { type Strategy, strategyNames } from "../families/contract/strategy.js";
+import { type Strategy, strategyNames } from "../families/contract/database.js";
 import type { ServerFamily } from "../families/contract/server-family.js";
 import { families } from "../client/families.js";
 import { checkSqliteSchema } from "../families/sqlite/schema-name.js";

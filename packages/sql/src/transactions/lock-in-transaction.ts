@@ -1,7 +1,7 @@
 import { LockBackendError, type LockStatus, type Signal } from "@dlock/core";
 import { checkDuration, checkFields, checkKey, checkOneOf, monotonicNow } from "@dlock/core/adapter";
 import { checkKeysOption, defaultTable, type SqlOptions } from "../config/options.js";
-import { type Strategy } from "../families/contract/strategy.js";
+import { type Strategy } from "../families/contract/database.js";
 import { isExecutor, type SqlExecutor } from "../families/contract/sql-executor.js";
 import type { SqlProvider } from "../lock/strategy/sql-provider.js";
 import { serverProviderOf } from "../lock/sql-provider.js";

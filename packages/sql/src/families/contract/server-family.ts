@@ -1,7 +1,7 @@
 import type { Finding, ProviderNotice } from "@dlock/core";
 import type { ServerDriver, UrlRules } from "./driver/server-driver.js";
 import type { FailureCodes } from "./failure-codes.js";
-import type { Strategy } from "./strategy.js";
+import type { Strategy } from "./database.js";
 import type { RowFamily } from "./row-family.js";
 import type { QuerySession, SessionStatements } from "./session.js";
 import type { AdvisoryLockStatements } from "./statements/advisory-locks.js";

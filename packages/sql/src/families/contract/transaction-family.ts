@@ -1,4 +1,4 @@
-import type { Strategy } from "./strategy.js";
+import type { Strategy } from "./database.js";
 import type { Codes } from "./failure-codes.js";
 import type { SqlAnswer, SqlExecutor } from "./sql-executor.js";
 

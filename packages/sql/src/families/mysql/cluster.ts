@@ -1,5 +1,5 @@
 import type { ProviderNotice } from "@dlock/core";
-import type { Strategy } from "../contract/strategy.js";
+import type { Strategy } from "../contract/database.js";
 import type { QuerySession } from "../contract/session.js";
 
 const perNode = "locks of this strategy exist only on the node that granted them: let all processes use one node";

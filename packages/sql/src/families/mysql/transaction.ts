@@ -1,4 +1,4 @@
-import { strategyNames } from "../contract/strategy.js";
+import { strategyNames } from "../contract/database.js";
 import type { TransactionFamily } from "../contract/transaction-family.js";
 import { storedKey } from "../tables/stored-key.js";
 import { hasCode } from "../transport/error-code.js";

@@ -1,5 +1,5 @@
 import { LockBackendError, LockConfigError } from "@dlock/core";
-import { strategyNames } from "../contract/strategy.js";
+import { strategyNames } from "../contract/database.js";
 import type { TransactionFamily } from "../contract/transaction-family.js";
 import { storedKey } from "../tables/stored-key.js";
 import { hasCode } from "../transport/error-code.js";

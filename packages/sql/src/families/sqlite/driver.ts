@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { LockConfigError } from "@dlock/core";
 import type { Require } from "@dlock/core/adapter";
-import { driverModules } from "../contract/driver/driver-modules.js";
+import { driverModules } from "../contract/driver/server-driver.js";
 import { nodeDriver } from "./node-driver.js";
 
 const packages = ["better-sqlite3", "libsql"] as const;

@@ -1,6 +1,9 @@
 import type { LockConfigError } from "@dlock/core";
 import type { DriverConnection } from "./driver-connection.js";
-import type { ReadSecret } from "@dlock/core/adapter";
+import { DriverModules, type ReadSecret } from "@dlock/core/adapter";
+
+/** Finds the database drivers for this package. The entry points register bundled drivers and search paths here. */
+export const driverModules: DriverModules = new DriverModules();
 
 /** Describes the URLs of one database family. */
 export interface UrlRules {
