@@ -47,7 +47,6 @@ export { released, releases, type Release } from "./machine/released.js";
 export { isOpenToAll } from "./machine/open-to-all.js";
 export { removeOnExit } from "./processes/watchdog.js";
 export { UncaughtErrors } from "./processes/uncaught-errors.js";
-export { fuzz } from "./fuzz/fuzz.js";
-export { fuzzLimit, fuzzRounds, fuzzSeed } from "./fuzz/fuzz-settings.js";
+export { fuzz, fuzzLimit, fuzzRounds, fuzzSeed } from "./fuzz/fuzz.js";
 export type { FuzzSubject } from "./fuzz/fuzz-subject.js";
 export { SpoiledLink, type Mangle, type SpoiledChunk } from "./fuzz/spoiled-link.js";

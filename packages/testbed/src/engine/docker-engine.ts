@@ -3,9 +3,8 @@ import { GenericContainer, getContainerRuntimeClient, ImageName } from "testcont
 import type { ContainerRuntimeClient } from "testcontainers";
 import { settledWithin } from "../processes/until.js";
 import { removeOnExit } from "../processes/watchdog.js";
-import type { Engine, ServerInstance, Program } from "./engine.js";
+import { type Engine, type ServerInstance, type Program, startScript } from "./engine.js";
 import type { Software } from "./software.js";
-import { startScript } from "./start-script.js";
 
 type Container = ReturnType<ContainerRuntimeClient["container"]["getById"]>;
 

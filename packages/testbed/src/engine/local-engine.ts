@@ -12,9 +12,8 @@ import type { User } from "../machine/unprivileged-user.js";
 import { killTree, pauseTree, resumeTree } from "../processes/process-tree.js";
 import { removeFolder } from "../processes/remove-folder.js";
 import { removeOnExit } from "../processes/watchdog.js";
-import type { Engine, ServerInstance, Program } from "./engine.js";
+import { type Engine, type ServerInstance, type Program, startScript } from "./engine.js";
 import type { Software } from "./software.js";
-import { startScript } from "./start-script.js";
 
 /** Returns an engine that runs the locally installed program, or `undefined` if it is not installed. */
 export function findLocalEngine(software: Software): Engine | undefined {

@@ -1,11 +1,19 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { createLocks, type LockProvider, type Locks } from "@dlock/core";
 import { Round, roundTimes } from "./fuzz-round.js";
-import { fuzzRounds, fuzzSeed } from "./fuzz-settings.js";
 import type { FuzzSubject } from "./fuzz-subject.js";
 import { randomMangle } from "./random-mangle.js";
 import type { NamedMangle } from "./random-mangle.js";
 import { Random } from "./random.js";
+
+/** The seed of the first round (`DLOCK_FUZZ_SEED`, default 1). Each later round uses the next integer. */
+export const fuzzSeed: number = Number(process.env["DLOCK_FUZZ_SEED"] ?? 1);
+
+/** The number of rounds (`DLOCK_FUZZ_ROUNDS`, default 12). */
+export const fuzzRounds: number = Number(process.env["DLOCK_FUZZ_ROUNDS"] ?? 12);
+
+/** The test timeout for all rounds of one subject, in milliseconds. */
+export const fuzzLimit: number = 60_000 + fuzzRounds * 10_000;
 
 const concurrency = 8;
 

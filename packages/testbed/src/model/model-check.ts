@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type FencingToken, type LockProvider } from "@dlock/core";
 import { type Claim, isRetryable } from "@dlock/core/adapter";
-import { fuzzRounds, fuzzSeed } from "../fuzz/fuzz-settings.js";
+import { fuzzRounds, fuzzSeed } from "../fuzz/fuzz.js";
 import { ReferenceModel } from "./reference-model.js";
 import { schedules } from "./schedule.js";
 import type { Schedule } from "./schedule.js";

@@ -1,5 +1,5 @@
 import type { MongoClient } from "mongodb";
-import { stopAll } from "../../engine/stop-all.js";
+import { stopAll } from "../../engine/server.js";
 import { loopback } from "../../network/free-port.js";
 import { LinkGroup } from "../../network/link-group.js";
 import type { Proxy } from "../../network/proxy.js";

@@ -1,5 +1,5 @@
 import type { ServerOptions } from "../../engine/engine.js";
-import { stopAll } from "../../engine/stop-all.js";
+import { stopAll } from "../../engine/server.js";
 import { until } from "../../processes/until.js";
 import { RedisGroup, startNodes } from "./redis-group.js";
 import type { RedisConfig } from "./redis-server.js";

@@ -1,5 +1,5 @@
 import type { ServerOptions } from "../../engine/engine.js";
-import { stopAll } from "../../engine/stop-all.js";
+import { stopAll } from "../../engine/server.js";
 import { ServerLinks } from "../../network/server-links.js";
 import type { RedisConfig } from "./redis-server.js";
 import { startRedis } from "./redis.js";

@@ -1,5 +1,5 @@
 import type { ServerOptions } from "../../engine/engine.js";
-import { stopAll } from "../../engine/stop-all.js";
+import { stopAll } from "../../engine/server.js";
 import { loopback } from "../../network/free-port.js";
 import { ServerLinks } from "../../network/server-links.js";
 import { until } from "../../processes/until.js";

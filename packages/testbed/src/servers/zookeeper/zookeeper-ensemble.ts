@@ -1,5 +1,5 @@
 import type { ServerOptions } from "../../engine/engine.js";
-import { stopAll } from "../../engine/stop-all.js";
+import { stopAll } from "../../engine/server.js";
 import { freePort, loopback } from "../../network/free-port.js";
 import type { LinkGroup } from "../../network/link-group.js";
 import { ServerLinks } from "../../network/server-links.js";
