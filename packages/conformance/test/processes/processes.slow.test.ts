@@ -76,7 +76,7 @@ describe("across processes, a provider", () => {
     expect(await surprises(broken, new NeverEndsAHold())).toEqual([]);
   });
 
-  test("that never skips a dead head of the queue fails the test of killed waiters", async () => {
+  test("that never skips a crashed waiter at the head of the queue fails the test of killed waiters", async () => {
     expect(await surprises(["processes/killed-waiter"], new WaitsForTheDead())).toEqual([]);
   });
 
