@@ -1,6 +1,14 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
-import { isSelected, openMariadb, openPostgres, openRedis, openZooKeeper, startRedis } from "@dlock/testbed";
+import {
+  isSelected,
+  openMariadb,
+  openMongoDB,
+  openPostgres,
+  openRedis,
+  openZooKeeper,
+  startRedis,
+} from "@dlock/testbed";
 import { requestFor, win } from "@dlock/testbed/kit";
 import { zookeeperProvider } from "@dlock/zookeeper";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -28,6 +36,7 @@ async function onServer(opening: Promise<Required<Target> & { stop(): Promise<un
 const targets = [
   ["redis", () => onServer(openRedis())],
   ["postgres", () => onServer(openPostgres())],
+  ["mongodb", () => onServer(openMongoDB())],
   ["zookeeper", () => onServer(openZooKeeper(), "/cli?sessionTimeout=4000")],
   ["sqlite", async (): Promise<Target> => ({ url: sqlite() })],
 ] as const;
