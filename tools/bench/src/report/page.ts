@@ -73,7 +73,7 @@ ${scaling()}
 - Other libraries use their defaults, except that they wait without a timeout. Redisson and Curator run all their clients in one JVM, each client with its own connections.
 - Clients, servers and the simulated network share one machine (${machine}, ${node}). With many calls in flight, its CPUs are the limit, so trust the ratios more than the absolute throughput. Only MongoDB waits for the disk, because the write concern of its locks requires it.
 
-[medians.csv](../tools/bench/results/medians.csv) contains every figure, and [runs.csv](../tools/bench/results/runs.csv) the command, date and versions of each run. [Benchmarks](../tools/bench/README.md) explains how to repeat them and regenerate this page.
+[medians.csv](../tools/bench/results/medians.csv) contains every figure, and [runs.csv](../tools/bench/results/runs.csv) the command, date, machine and versions of each run. [Benchmarks](../tools/bench/README.md) explains how to repeat them and regenerate this page.
 `;
 }
 
