@@ -13,6 +13,7 @@ const slow = [
   "a process that",
   "a holder that dies",
   "1 000 local waiters",
+  "1,000 tickets",
   "a hold does its later work",
   ".*starts its successor",
   ".*keeps none of those",

@@ -1,6 +1,10 @@
-// Which tests have to notice a mutant in which sources of the Redis lock. Each file of tests starts a server for each mutant, so they are few.
+// Which tests have to notice a mutant in which sources of the Redis lock. Each test file starts a server for each
+// mutant, so the lists are short.
 
-/** `tests`: the files in the order in which they run, each with a pattern for the titles of the tests that count. */
+/**
+ * `tests`: the files in the order in which they run, each with a pattern for the titles of the tests that count.
+ * A pattern is matched against the test's own title, without the titles of its `describe` blocks.
+ */
 const part = (sources, tests) => ({
   inOrder: true,
   sources: sources.map((name) => `packages/redis/src/lock/${name}.ts`),
@@ -21,7 +25,7 @@ export const redisParts = [
   part(["redis-claim"], {
     "lock/attempts": all,
     "lock/hand-over": all,
-    "lock/waiters": "rests|gives up|order none|first release|its own layout|that release",
+    "lock/waiters": "rests|gives up|order none|its own layout|that release",
     "lock/renewals": "set back|longer renewal|costs one",
     "lock/inspection": "by their token",
   }),
@@ -37,6 +41,11 @@ export const redisParts = [
   part(["lease-provider", "lock-names", "lock-status"], {
     "lock/inspection": all,
     "released/permissions.slow": "sees its readers",
+  }),
+  part(["transfer"], {
+    // The tests of a ticket's expiry are left out: a busy machine can fail them, which would count as a kill.
+    "conformance/standalone": "a ticket keeps|resume one ticket|renewal, transfer|a transfer that|attempt to resume",
+    "released/permissions.slow": "a ticket passes",
   }),
   part(["retry-delay"], { "lock/retry-delay": all }),
   part(["script-error"], {
