@@ -1,7 +1,7 @@
 import { laws, portion } from "@dlock/conformance";
 import { describe, expect, test } from "vitest";
 import { modelHarness } from "../model/model-harness.js";
-import { throwsIntoTheProcess } from "./client/broken-claims.js";
+import { causesUnhandledRejection } from "./client/broken-claims.js";
 import { clientDefects } from "./client/client-defects.js";
 import { compositionDefects } from "./compositions/composition-defects.js";
 import { soundProviders } from "./sound-providers.js";
@@ -59,7 +59,7 @@ describe("a provider", () => {
     process.removeAllListeners("unhandledRejection");
     process.on("unhandledRejection", () => {});
     try {
-      const harness = modelHarness({ client: throwsIntoTheProcess });
+      const harness = modelHarness({ client: causesUnhandledRejection });
       expect(await findSurprises(harness, [unhandled], (id) => id === unhandled)).toEqual([]);
     } finally {
       process.removeAllListeners("unhandledRejection");

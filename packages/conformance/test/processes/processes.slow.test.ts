@@ -3,7 +3,7 @@ import type { LockProvider } from "@dlock/core";
 import type { ClaimRequest } from "@dlock/core/adapter";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { NeverEndsAHold, NeverShortensALease, ReleasesForAnybody } from "../broken/server/broken-holds.js";
-import { WaitsForTheDead } from "../broken/server/broken-queues.js";
+import { WaitsForDeadWaiters } from "../broken/server/broken-queues.js";
 import { findSurprises } from "../broken/surprises.js";
 import { modelHarness } from "../model/model-harness.js";
 import { ModelClaim, ModelProvider } from "../model/model-provider.js";
@@ -77,7 +77,7 @@ describe("across processes, a provider", () => {
   });
 
   test("that never skips a crashed waiter at the head of the queue fails the test of killed waiters", async () => {
-    expect(await surprises(["processes/killed-waiter"], new WaitsForTheDead())).toEqual([]);
+    expect(await surprises(["processes/killed-waiter"], new WaitsForDeadWaiters())).toEqual([]);
   });
 
   test("that leaves its socket open fails the exit test", async () => {

@@ -15,7 +15,7 @@ export const remembersItsHold = clientOf(
   },
 );
 
-/** After a failed attempt the next one uses another owner, for which the hold of the failed attempt is that of a stranger. */
+/** Retries a failed attempt under a new owner ID, so a hold from the failed attempt looks like another client's. */
 function ownsPerAttempt(releases: "all" | "latest"): () => Client {
   return () => (request, remote) => {
     let latest = remote(request);
@@ -45,7 +45,7 @@ export const ownsPerProcess: () => Client = () => {
   return (request, remote) => new Forwarding(remote({ ...request, id }), request);
 };
 
-/** Asks for the first of several renewals that come within 50 ms. */
+/** Sends only the first of the renewals made within 50 ms, and reuses its reply for the others. */
 export const sharesRenewals: () => Client = () => {
   let together: Promise<boolean> | undefined;
   return (request, remote) =>
@@ -57,7 +57,7 @@ export const sharesRenewals: () => Client = () => {
     })(remote(request), request);
 };
 
-/** Releases only holds of which it knows. */
+/** Skips the release while an attempt is in flight and no grant has been received. */
 export const releasesOnlyWhatItKnows = clientOf(
   class extends Forwarding {
     #token: FencingToken | undefined;
@@ -78,7 +78,7 @@ export const releasesOnlyWhatItKnows = clientOf(
   },
 );
 
-export const waitsForAnswersForEver = clientOf(
+export const waitsForRepliesForever = clientOf(
   class extends Forwarding {
     override async tryAcquire(deadline: number): Promise<FencingToken | undefined> {
       try {
@@ -91,7 +91,7 @@ export const waitsForAnswersForEver = clientOf(
   },
 );
 
-/** Like a driver that has a timeout for every command and ignores later answers. */
+/** Like a driver that has a per-command timeout and ignores late replies. */
 export const forgetsLateRenewals = clientOf(
   class extends Forwarding {
     override async renew(ttl: number): Promise<boolean> {
@@ -129,7 +129,7 @@ export const takesErrorsForRenewal = clientOf(
   },
 );
 
-export const asksWhenMade: () => Client = () => (request, remote) => {
+export const acquiresOnCreation: () => Client = () => (request, remote) => {
   const claim = remote(request);
   claim.tryAcquire(monotonicNow() + 1_000).catch(() => {});
   return new Forwarding(claim, request);
@@ -138,7 +138,7 @@ export const asksWhenMade: () => Client = () => (request, remote) => {
 export const servesAnyMode: () => Client = () => (request, remote) =>
   new Forwarding(remote({ ...request, mode: "exclusive", limit: 1 }), request);
 
-/** Like holds that live on one connection, which is closed. */
+/** Like holds that share one connection, which a release closes. */
 export const releasesAllOfItsProcess: () => Client = () => {
   const held = new Set<Claim>();
   return clientOf(
@@ -158,7 +158,7 @@ export const releasesAllOfItsProcess: () => Client = () => {
 };
 
 /** Like an error in an event handler of the driver. */
-export const throwsIntoTheProcess = clientOf(
+export const causesUnhandledRejection = clientOf(
   class extends Forwarding {
     override async renew(ttl: number): Promise<boolean> {
       return super.renew(ttl).catch((error: unknown) => {

@@ -3,8 +3,8 @@ import { clientOf, Forwarding } from "../../model/forwarding.js";
 import type { Client } from "../../model/model-harness.js";
 import type { ModelStore } from "../../model/model-store.js";
 
-/** Takes the lock in two steps where one is needed. */
-export function looksThenTakes(store: ModelStore): () => Client {
+/** Checks and acquires the lock in two steps instead of atomically. */
+export function checksThenAcquires(store: ModelStore): () => Client {
   return clientOf(
     class extends Forwarding {
       override async tryAcquire(deadline: number): Promise<FencingToken | undefined> {
@@ -17,8 +17,8 @@ export function looksThenTakes(store: ModelStore): () => Client {
   );
 }
 
-/** Reads who holds, and writes the lease in a second step. */
-export function looksThenRenews(store: ModelStore): () => Client {
+/** Reads the current holder, then writes the lease in a second step. */
+export function checksThenRenews(store: ModelStore): () => Client {
   return clientOf(
     class extends Forwarding {
       override async renew(ttl: number): Promise<boolean> {
@@ -33,7 +33,7 @@ export function looksThenRenews(store: ModelStore): () => Client {
   );
 }
 
-/** Stores the end of its hold by its own clock, and compares the ends of others with that clock. */
+/** Computes its hold's expiry from its own clock, and checks the expiry of other holds against that clock. */
 export function trustsItsClock(store: ModelStore): () => Client {
   const ends = new Map<string, number>();
   return clientOf(
@@ -55,7 +55,7 @@ export function trustsItsClock(store: ModelStore): () => Client {
   );
 }
 
-/** Inserts the row of a new key after it has looked whether the row exists. */
+/** Checks whether the row of a new key exists, then inserts it in a second step. */
 export function failsAtFirstUse(): () => Client {
   const rows = new Set<string>();
   return clientOf(

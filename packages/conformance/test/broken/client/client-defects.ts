@@ -32,11 +32,11 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
   "checks and acquires the lock in two non-atomic steps": {
     harness: () => {
       const store = new ModelStore();
-      return modelHarness({ store, client: steps.looksThenTakes(store) });
+      return modelHarness({ store, client: steps.checksThenAcquires(store) });
     },
     breaks: "exclusion/crowd",
     also: {
-      "many ask at once": [
+      "many claims try to acquire concurrently": [
         "exclusion/first-use",
         "exclusion/sections",
         "many-keys/any-order",
@@ -48,14 +48,14 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
   "checks the owner and renews in two non-atomic steps": {
     harness: () => {
       const store = new ModelStore();
-      return modelHarness({ store, client: steps.looksThenRenews(store) });
+      return modelHarness({ store, client: steps.checksThenRenews(store) });
     },
     breaks: "renewal/in-flight",
   },
   "reuses the reply to one renewal for all concurrent renewals": {
     harness: behind(claims.sharesRenewals),
     breaks: "renewal/together",
-    sometimes: { "a leader that vanished answers for the others": ["leader/vanished"] },
+    sometimes: { "a partitioned leader's renewal result may be reused for other claims": ["leader/vanished"] },
   },
   "times out a renewal after a third of the ttl": {
     harness: behind(claims.forgetsLateRenewals),
@@ -67,20 +67,25 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
       return modelHarness({ store, client: steps.trustsItsClock(store) });
     },
     breaks: "faults/client-clock",
-    sometimes: { "a clock that is set while others run": ["server/restart"] },
+    sometimes: { "the clock may be changed while other tests run": ["server/restart"] },
   },
   "releases all locks of the process when one is released": {
     harness: behind(claims.releasesAllOfItsProcess),
     breaks: "exclusion/independent-keys",
     also: {
-      "stripes are keys": ["striped/side-by-side"],
-      "they hold many keys in one process": ["renewal/together", "text/held-at-once", "text/shown", "text/prefixes"],
+      "each stripe is a separate key": ["striped/side-by-side"],
+      "these tests hold many keys in one process": [
+        "renewal/together",
+        "text/held-at-once",
+        "text/shown",
+        "text/prefixes",
+      ],
     },
   },
   "returns a cached token without checking that the lock is still held": {
     harness: behind(claims.remembersItsHold),
     breaks: "exclusion/remembered-hold",
-    also: { "what is not asked restarts nothing": ["leases/asked-again"] },
+    also: { "a cached result sends no request, so the lease is not restarted": ["leases/asked-again"] },
   },
   "retries under a new owner ID after a lost reply": {
     harness: behind(claims.forgetsUnansweredAttempts),
@@ -90,7 +95,7 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
     harness: behind(claims.ownsPerProcess),
     breaks: "exclusion/one-holder",
     also: {
-      "claims of one process are one claim, wherever several of them meet": [
+      "contending claims of one process are treated as a single claim": [
         "exclusion/crowd",
         "exclusion/first-use",
         "exclusion/sections",
@@ -109,48 +114,53 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
   "does not undo an acquisition that succeeds after the release": {
     harness: behind(claims.releasesOnlyWhatItKnows),
     breaks: "ownership/release-in-flight",
-    also: { "it is the same, on a slow link": ["faults/slow-attempt"] },
+    also: { "a slow link causes the same race condition": ["faults/slow-attempt"] },
   },
   "ignores the deadline of an attempt": {
-    harness: behind(claims.waitsForAnswersForEver),
+    harness: behind(claims.waitsForRepliesForever),
     breaks: "faults/late-attempt",
-    also: { "an answer that is lost never comes": ["tokens/lost-reply"] },
+    also: { "an attempt whose reply is lost hangs forever": ["tokens/lost-reply"] },
   },
   "treats an acquisition error as contention": {
     harness: behind(claims.takesErrorsForRefusals),
     breaks: "faults/silent-backend",
     also: {
-      "a refusal is an answer": ["faults/late-attempt", "faults/late-call", "faults/broken-wait", "tokens/lost-reply"],
+      "core takes the refusal for a reply from the backend": [
+        "faults/late-attempt",
+        "faults/late-call",
+        "faults/broken-wait",
+        "tokens/lost-reply",
+      ],
     },
-    sometimes: { "unless core gives up first": ["server/pause"] },
+    sometimes: { "the test passes if core times out first": ["server/pause"] },
   },
   "treats a renewal error as a lost lock": {
     harness: behind(claims.takesErrorsForLoss),
     breaks: "renewal/brief-cut",
-    also: { "an answer that was lost is an error in the end": ["renewal/lost-answers"] },
+    also: { "a lost reply eventually becomes a renewal error": ["renewal/lost-answers"] },
   },
   "treats a renewal error as success": {
     harness: behind(claims.takesErrorsForRenewal),
     breaks: "loss/cut",
   },
   "tries to acquire the lock as soon as a claim is created": {
-    harness: behind(claims.asksWhenMade),
+    harness: behind(claims.acquiresOnCreation),
     breaks: "input/claim-does-nothing",
     also: {
-      "a claim that is never used takes the lock": ["cleanup/residue"],
-      "an attempt of no deadline to speak of is on its way": ["faults/late-attempt"],
+      "an unused claim acquires the lock": ["cleanup/residue"],
+      "an extra attempt with a distant deadline is in flight": ["faults/late-attempt"],
     },
   },
   "silently grants shared requests as exclusive locks": {
     harness: behind(claims.servesAnyMode),
     breaks: "input/shared-refused",
-    also: { "and semaphores as plain locks": ["input/limit-refused"] },
+    also: { "it also grants semaphore requests as exclusive locks": ["input/limit-refused"] },
   },
   "fails when several claims use a new key concurrently": {
     harness: behind(steps.failsAtFirstUse()),
     breaks: "exclusion/first-use",
     also: {
-      "a crowd begins with a new key": [
+      "these tests start with many claims contending for a new key": [
         "exclusion/crowd",
         "exclusion/sections",
         "many-keys/any-order",
@@ -163,8 +173,11 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
     harness: () => modelHarness({ store: new RunsLateAttempts(), client: claims.leavesUnansweredAttempts }),
     breaks: "faults/late-call",
     also: {
-      "it is both defects at once": ["faults/late-attempt", "tokens/lost-reply"],
-      "the call that got no answer holds up the next one": ["faults/silent-backend", "server/pause"],
+      "it combines two defects: late attempts and a new owner ID for each retry": [
+        "faults/late-attempt",
+        "tokens/lost-reply",
+      ],
+      "the call that got no reply blocks the next call": ["faults/silent-backend", "server/pause"],
     },
   },
   "reports a claim's secret instead of its owner label": {
@@ -174,7 +187,10 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
         inspect: async (key) => relabelled(await provider.inspect?.(key), key),
       })),
     breaks: "input/inspect",
-    also: { "also to those who look for a leader": ["leader/seen"], "and for odd labels": ["text/shown"] },
+    also: {
+      "leader observers also see the secret": ["leader/seen"],
+      "unusual labels are also replaced by the secret": ["text/shown"],
+    },
   },
   "treats a question mark in a pattern as a wildcard": {
     harness: () =>

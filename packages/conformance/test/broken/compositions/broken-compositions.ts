@@ -6,14 +6,14 @@ import { clientOf, Forwarding } from "../../model/forwarding.js";
 import type { Client } from "../../model/model-harness.js";
 import { ModelStore } from "../../model/model-store.js";
 
-/** Like a ttl that is stored in the row of the lock when the lock is taken. */
+/** Like a ttl that is stored in the lock's row on acquisition. */
 export class RenewsForTheFirstTtl extends ModelStore {
   override renew(request: ClaimRequest): boolean {
     return super.renew(request, request.ttl);
   }
 }
 
-/** Like a token that is read once and kept beside the key. */
+/** Like a token that is read once and cached for the key. */
 export const remembersTokens: () => Client = () => {
   const tokens = new Map<string, FencingToken>();
   return clientOf(
@@ -29,7 +29,7 @@ export const remembersTokens: () => Client = () => {
   )();
 };
 
-/** Each hold needs a connection of its own, and there are two. */
+/** Each hold needs its own connection, and the pool has only two. */
 export const runsOutOfConnections: () => Client = () => {
   const holding = new Set<Claim>();
   return clientOf(
@@ -51,7 +51,7 @@ export const runsOutOfConnections: () => Client = () => {
   )();
 };
 
-/** Like one connection that a wait blocks: renewals are sent when the wait is over. */
+/** Like a single connection that is blocked by a wait: renewals are sent only after the wait ends. */
 export const renewsAfterItsWaits: () => Client = () => {
   const waits = new Set<Promise<void>>();
   return clientOf(
@@ -70,7 +70,7 @@ export const renewsAfterItsWaits: () => Client = () => {
   )();
 };
 
-/** Sends all releases of one turn of the event loop in one message that has room for one key. */
+/** Batches all releases of one event loop iteration into a message that holds only one key. */
 export const releasesTheLatest: () => Client = () => {
   let latest: Promise<void> | undefined;
   let send = async (): Promise<void> => {};
@@ -114,7 +114,7 @@ export class AddsToTheTimeLeft extends ModelStore {
   }
 }
 
-/** Like a label that is written when the row is made, but not when another owner takes the lock. */
+/** Like a label that is written when the row is inserted, but not when another owner acquires the lock. */
 export class ShowsTheFirstLabel extends ModelStore {
   readonly #labels = new Map<string, string>();
 
@@ -129,7 +129,7 @@ export class ShowsTheFirstLabel extends ModelStore {
   }
 }
 
-/** A claim that does not wait tries in two steps. Only claims that wait use the queue. */
+/** A claim that does not wait checks and acquires in two steps. Only waiting claims use the queue. */
 export function triesInTwoSteps(store: ModelStore): () => Client {
   return clientOf(
     class extends Forwarding {
@@ -144,8 +144,8 @@ export function triesInTwoSteps(store: ModelStore): () => Client {
   );
 }
 
-/** A claim that does not wait looks whether there is a row, but not whether it has expired. */
-export class BuriesTheDeadForThoseWhoWait extends ModelStore {
+/** A claim that does not wait checks whether a row exists, but not whether it has expired. */
+export class ExpiresLeasesOnlyForWaiters extends ModelStore {
   override tryAcquire(request: ClaimRequest, deadline: number): FencingToken | undefined {
     const row = this.holds.get(request.key);
     if (!request.join && row?.some(({ id }) => id !== request.id)) return undefined;

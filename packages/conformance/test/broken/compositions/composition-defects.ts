@@ -7,18 +7,18 @@ import * as broken from "./broken-compositions.js";
 const over = (Server: new () => ModelStore) => () => modelHarness({ store: new Server() });
 const behind = (client: () => Client) => () => modelHarness({ client });
 
-/** Defects that only show when something is built from locks. */
+/** Defects that appear only in features that are built on top of locks. */
 export const compositionDefects: Readonly<Record<string, Defect>> = {
   "always renews with the initial ttl": {
     harness: over(broken.RenewsForTheFirstTtl),
     breaks: "reentry/one-hold",
-    also: { "also where that is the last renewal": ["expire/ends", "once/next-tick"] },
+    also: { "the final renewal by expireIn also uses the initial ttl": ["expire/ends", "once/next-tick"] },
   },
   "reuses a cached fencing token when a process reacquires a key": {
     harness: behind(broken.remembersTokens),
     breaks: "reentry/left-running",
     also: {
-      "whenever a process has a lock again": [
+      "a process reacquires a key in these tests": [
         "tokens/release",
         "tokens/lost-reply",
         "server/restart-token",
@@ -31,7 +31,7 @@ export const compositionDefects: Readonly<Record<string, Defect>> = {
     harness: behind(broken.runsOutOfConnections),
     breaks: "many-keys/any-order",
     also: {
-      "they hold more than two as well": [
+      "these tests also hold more than two locks at a time": [
         "many-keys/none",
         "cleanup/dead-residue",
         "input/keys",
@@ -41,7 +41,7 @@ export const compositionDefects: Readonly<Record<string, Defect>> = {
         "text/prefixes",
       ],
     },
-    sometimes: { "unless it gives them up one after the other": ["cleanup/residue"] },
+    sometimes: { "the test passes if the locks are released one at a time": ["cleanup/residue"] },
   },
   "blocks renewals while another claim of the process waits": {
     harness: behind(broken.renewsAfterItsWaits),
@@ -50,26 +50,26 @@ export const compositionDefects: Readonly<Record<string, Defect>> = {
   "sends only the last of several concurrent releases": {
     harness: behind(broken.releasesTheLatest),
     breaks: "many-keys/none",
-    also: { "they give up several at once as well": ["many-keys/any-order"] },
+    also: { "this test also releases several locks concurrently": ["many-keys/any-order"] },
     sometimes: {
-      "several processes release side by side": ["text/held-at-once", "text/shown", "text/prefixes"],
-      "the timers of two sections fire in one turn of the event loop": ["striped/side-by-side"],
+      "several processes release locks concurrently": ["text/held-at-once", "text/shown", "text/prefixes"],
+      "the timers of two critical sections may fire in the same event loop iteration": ["striped/side-by-side"],
     },
   },
   "truncates keys at a #": {
     harness: over(broken.TakesKeysForUrls),
     breaks: "striped/side-by-side",
-    also: { "they have a # in more than one key": ["text/held-at-once", "text/shown"] },
+    also: { "these tests use several keys that contain a #": ["text/held-at-once", "text/shown"] },
   },
   "never shortens a lease": {
     harness: over(NeverShortensALease),
     breaks: "once/next-tick",
-    also: { "it is the same without the recipe": ["expire/ends"] },
+    also: { "expireIn also shortens a lease when it is called without the once recipe": ["expire/ends"] },
   },
   "never lengthens a lease": {
     harness: over(NeverLengthensALease),
     breaks: "expire/ends",
-    also: { "a section may ask for more": ["reentry/one-hold"] },
+    also: { "a nested critical section may request a longer ttl": ["reentry/one-hold"] },
   },
   "renews a lease at most twelve times": {
     harness: over(broken.CapsRenewals),
@@ -78,13 +78,13 @@ export const compositionDefects: Readonly<Record<string, Defect>> = {
   "adds the ttl to the remaining time on renewal": {
     harness: over(broken.AddsToTheTimeLeft),
     breaks: "leader/vanished",
-    also: { "also when it is left to time": ["expire/ends", "once/next-tick"] },
-    sometimes: { "half a ttl is about what the test allows": ["leases/renewed"] },
+    also: { "a lease set by expireIn also lasts too long": ["expire/ends", "once/next-tick"] },
+    sometimes: { "the extra half ttl is close to the test's tolerance": ["leases/renewed"] },
   },
   "keeps reporting the label of a key's first owner": {
     harness: over(broken.ShowsTheFirstLabel),
     breaks: "leader/seen",
-    also: { "a bare key had another label before": ["text/shown"] },
+    also: { "a bare key was held earlier under another label": ["text/shown"] },
   },
   "checks and acquires the lock in two non-atomic steps for claims that do not wait": {
     harness: () => {
@@ -92,11 +92,11 @@ export const compositionDefects: Readonly<Record<string, Defect>> = {
       return modelHarness({ store, client: broken.triesInTwoSteps(store) });
     },
     breaks: "once/one-a-tick",
-    also: { "who looks for a free stripe does not wait either": ["striped/side-by-side"] },
+    also: { "the search for a free stripe also uses claims that do not wait": ["striped/side-by-side"] },
   },
   "expires a crashed holder's lease only for queued claims": {
-    harness: over(broken.BuriesTheDeadForThoseWhoWait),
+    harness: over(broken.ExpiresLeasesOnlyForWaiters),
     breaks: "once/dead-runner",
-    also: { "who left the lock to time need not live": ["once/next-tick"] },
+    also: { "the holder may be gone after it has called expireIn": ["once/next-tick"] },
   },
 };

@@ -4,15 +4,15 @@ import type { Open } from "../../model/aliases.js";
 import { clientOf, Forwarding } from "../../model/forwarding.js";
 
 /** Like a table that is found through the session's search path. */
-export function inASpaceOfItsOwn(open: Open): Open {
+export function inSeparateNamespace(open: Open): Open {
   return async () => {
     const peer = await open();
     return { ...peer, provider: prefix(peer.provider, "other-role:") };
   };
 }
 
-/** Like a connection pool in which somebody left some connections in another database. */
-export function nowAndThenElsewhere(open: Open): Open {
+/** Like a pool in which other code has left some connections switched to another database. */
+export function sometimesInOtherDatabase(open: Open): Open {
   return async () => {
     const peer = await open();
     const { provider } = peer;
@@ -25,8 +25,8 @@ export function nowAndThenElsewhere(open: Open): Open {
   };
 }
 
-/** Like a counter whose place depends on the configuration, while the place of the locks does not. */
-export function countsByItself(open: Open): Open {
+/** Like a counter whose location depends on the configuration, while the location of the locks does not. */
+export function usesSeparateCounter(open: Open): Open {
   const client = clientOf(
     class extends Forwarding {
       override async tryAcquire(deadline: number): Promise<FencingToken | undefined> {
@@ -42,7 +42,7 @@ export function countsByItself(open: Open): Open {
   };
 }
 
-export function failsSomehow(): Open {
+export function failsWithRawError(): Open {
   return async () => {
     throw new Error("relation does not exist");
   };

@@ -2,7 +2,7 @@ import type { LockProvider, LockStatus } from "@dlock/core";
 import { ModelStore } from "../../model/model-store.js";
 
 /** Like a store that compares only the visible characters. */
-export class DropsWhatNobodySees extends ModelStore {
+export class StripsInvisibleCharacters extends ModelStore {
   override name(key: string): string {
     return key.replaceAll(/\p{Cf}/gu, "");
   }
@@ -22,7 +22,7 @@ export class TakesPrefixesOff extends ModelStore {
   }
 }
 
-/** Like a column with one byte for each character. */
+/** Like a column with a single-byte character set. */
 export function showsLatin1(provider: LockProvider): LockProvider {
   const narrow = (text: string) => Buffer.from(text, "latin1").toString("latin1");
   const shown = (status: LockStatus): LockStatus => ({
@@ -33,8 +33,8 @@ export function showsLatin1(provider: LockProvider): LockProvider {
   return { ...provider, ...(inspect && { inspect: async (key: string) => shown(await inspect(key)) }) };
 }
 
-/** Like a driver that turns any input into valid text. */
-export function makesDo(provider: LockProvider): LockProvider {
+/** Like a driver that coerces any input into a valid string. */
+export function sanitizesStrings(provider: LockProvider): LockProvider {
   const tidy = (text: string) =>
     Buffer.from(text.replaceAll("\0", "")).subarray(0, 1_024).toString().replaceAll("\ufffd", "?") || "-";
   const isWhole = (text: string) => text !== "" && !/\0|\p{Surrogate}/u.test(text) && Buffer.byteLength(text) <= 1_024;

@@ -6,14 +6,14 @@ import * as broken from "./broken-text.js";
 /** Defects in how keys, labels and prefixes are stored. */
 export const textDefects: Readonly<Record<string, Defect>> = {
   "strips invisible characters from keys": {
-    harness: () => modelHarness({ store: new broken.DropsWhatNobodySees() }),
+    harness: () => modelHarness({ store: new broken.StripsInvisibleCharacters() }),
     breaks: "text/held-at-once",
-    also: { "it takes one key for another there as well": ["text/shown", "text/prefixes"] },
+    also: { "distinct keys also collide in these tests": ["text/shown", "text/prefixes"] },
   },
   "normalises keys": {
     harness: () => modelHarness({ store: new broken.NormalisesKeys() }),
     breaks: "text/held-at-once",
-    also: { "it takes one key for another there as well": ["text/shown", "text/prefixes", "input/keys"] },
+    also: { "distinct keys also collide in these tests": ["text/shown", "text/prefixes", "input/keys"] },
   },
   "reports owner labels in Latin-1": {
     harness: () => withProvider(broken.showsLatin1),
@@ -24,7 +24,7 @@ export const textDefects: Readonly<Record<string, Defect>> = {
     breaks: "text/prefixes",
   },
   "sanitizes invalid strings instead of rejecting them": {
-    harness: () => withProvider(broken.makesDo),
+    harness: () => withProvider(broken.sanitizesStrings),
     breaks: "text/refused",
   },
 };

@@ -2,7 +2,7 @@ import type { ClaimRequest } from "@dlock/core/adapter";
 import { ModelStore } from "../../model/model-store.js";
 import type { Party } from "../../model/model-store.js";
 
-export class WakesNobodyAtADowngrade extends ModelStore {
+export class SkipsWakeUpOnDowngrade extends ModelStore {
   #quiet = false;
 
   override downgrade(request: ClaimRequest): boolean {
@@ -17,7 +17,7 @@ export class WakesNobodyAtADowngrade extends ModelStore {
   }
 }
 
-/** Releases the lock, and takes it as a reader in a second step. */
+/** Releases the lock, then reacquires it as a reader in a second step. */
 export class DowngradesInTwoSteps extends ModelStore {
   override downgrade(request: ClaimRequest): boolean {
     const { key, id } = request;
@@ -34,7 +34,7 @@ export class DowngradesInTwoSteps extends ModelStore {
   }
 }
 
-/** Removes the flag of the writer and forgets to add the reader. */
+/** Clears the writer flag but does not register the reader. */
 export class ForgetsDowngraded extends ModelStore {
   readonly #downgraded = new Set<string>();
 
@@ -51,7 +51,7 @@ export class ForgetsDowngraded extends ModelStore {
   }
 }
 
-export class DowngradesWhoeverHolds extends ModelStore {
+export class DowngradesWithoutOwnerCheck extends ModelStore {
   override downgrade(request: ClaimRequest): boolean {
     const hold = this.hold(request.key);
     return super.downgrade({ ...request, id: hold?.id ?? request.id });

@@ -4,14 +4,14 @@ import type { Client } from "../../model/model-harness.js";
 import { ModelStore, type ModelHold, type Party } from "../../model/model-store.js";
 import { forgetsUnansweredAttempts } from "../client/broken-claims.js";
 
-/** Compares the count with the limit before it adds itself. */
-export class GivesOneMore extends ModelStore {
+/** Compares the holder count with the limit before it counts the new holder. */
+export class GrantsOneExtraPermit extends ModelStore {
   override fits(party: Party, others: readonly Party[]): boolean {
     return super.fits(party.limit > 1 ? { ...party, limit: party.limit + 1 } : party, others);
   }
 }
 
-/** Like a number of free places that every release increases. */
+/** Like a counter of free permits that every release increments. */
 export class CountsPermits extends ModelStore {
   readonly #more = new Map<string, number>();
   readonly #held = new Set<string>();
@@ -36,19 +36,19 @@ export class CountsPermits extends ModelStore {
   }
 }
 
-export class GivesPermitsOfATimeOneToken extends ModelStore {
+export class SharesTokenBetweenPermits extends ModelStore {
   override nextToken(key: string, request: ClaimRequest): FencingToken {
     return (request.limit > 1 ? this.hold(key)?.token : undefined) ?? super.nextToken(key, request);
   }
 }
 
-export class KeepsPermitsOfTheDead extends ModelStore {
+export class NeverExpiresPermits extends ModelStore {
   override lease(ttl: number, { limit }: ModelHold): number {
     return limit > 1 ? Number.POSITIVE_INFINITY : ttl;
   }
 }
 
-/** Like one key with all holders in it, which expires as a whole. */
+/** Like a single key that stores all holders and expires as a whole. */
 export class PermitsShareOneExpiry extends ModelStore {
   override tryAcquire(request: ClaimRequest, deadline: number): FencingToken | undefined {
     const token = super.tryAcquire(request, deadline);
@@ -62,14 +62,14 @@ export class AcceptsAnyLimit extends ModelStore {
   override checkLimit(): void {}
 }
 
-export class GivesPermitsToWhoeverAsks extends ModelStore {
+export class GrantsPermitsOutOfOrder extends ModelStore {
   override mayTake(key: string, request: ClaimRequest): boolean {
     return request.limit > 1 || super.mayTake(key, request);
   }
 }
 
-/** Like a waiter that listens for the end of the lock, and not for that of a single hold. */
-export class WakesNobodyWhileOthersHold extends ModelStore {
+/** Like a waiter that is notified when the whole lock is free, but not when a single permit is released. */
+export class SkipsWakeUpWhilePermitsAreHeld extends ModelStore {
   #quiet = false;
 
   override release(request: ClaimRequest): void {
@@ -83,7 +83,7 @@ export class WakesNobodyWhileOthersHold extends ModelStore {
   }
 }
 
-/** An attempt that follows one without an answer takes a second place. */
+/** A retry after a lost reply acquires a second permit. */
 export const takesASecondPermit: () => Client = () => {
   const forgetful = forgetsUnansweredAttempts();
   return (request, remote) => (request.limit > 1 ? forgetful(request, remote) : remote(request));

@@ -4,7 +4,7 @@ import type { ClaimRequest } from "@dlock/core/adapter";
 import { ModelStore } from "../../model/model-store.js";
 import type { ModelHold } from "../../model/model-store.js";
 
-/** Looks only at the waiters. */
+/** Checks a reader only against the waiters, not against the holders. */
 export class LetsReadersInBesideAWriter extends ModelStore {
   override isTurn(request: ClaimRequest): boolean {
     return (
@@ -13,7 +13,7 @@ export class LetsReadersInBesideAWriter extends ModelStore {
   }
 }
 
-/** Like a flag that says that there are readers, which any reader removes when it leaves. */
+/** Like a single "has readers" flag that any reader clears on release. */
 export class EndsAllReadersAtOnce extends ModelStore {
   override owns(hold: ModelHold, request: ClaimRequest): boolean {
     return (
@@ -28,7 +28,7 @@ export class EndsAllReadersAtOnce extends ModelStore {
   }
 }
 
-/** Like a number of readers that every release decreases. */
+/** Like a reader count that every release decrements. */
 export class CountsReaders extends ModelStore {
   override release(request: ClaimRequest): void {
     const held = this.mine(request.key, request.id) !== undefined;
@@ -41,7 +41,7 @@ export class CountsReaders extends ModelStore {
   }
 }
 
-/** Like one key with all readers in it, which expires as a whole. */
+/** Like a single key that stores all readers and expires as a whole. */
 export class ReadersShareOneExpiry extends ModelStore {
   readonly #which: (...ends: number[]) => number;
 
@@ -94,15 +94,15 @@ export class EndsReadersEarly extends ModelStore {
   }
 }
 
-/** Like a waiter that looks again only when the lease of a writer ends. */
-export class WakesNobodyWhenReadersExpire extends ModelStore {
+/** Like a waiter that retries when a writer's lease expires, but not when a reader's does. */
+export class SkipsWakeUpOnReaderExpiry extends ModelStore {
   override wakeIn(key: string, ms: number): void {
     if (this.hold(key)?.mode !== "shared") super.wakeIn(key, ms);
   }
 }
 
-/** Like a waiter that listens only for the end of a writer. */
-export class WakesNobodyAfterTheLastReader extends ModelStore {
+/** Like a waiter that is notified only when a writer's hold ends. */
+export class SkipsWakeUpAfterLastReader extends ModelStore {
   #quiet = false;
 
   override release(request: ClaimRequest): void {
@@ -117,7 +117,7 @@ export class WakesNobodyAfterTheLastReader extends ModelStore {
   }
 }
 
-/** Like a counter that only writers increase. */
+/** Like a counter that only writers increment. */
 export class CountsOnlyWriters extends ModelStore {
   readonly #last = new Map<string, FencingToken>();
 
@@ -136,15 +136,15 @@ export class LetsReadersOvertake extends ModelStore {
   }
 }
 
-/** Wakes the next reader only after the one before it has the lock. */
-export class CallsOneReaderAtATime extends ModelStore {
+/** Wakes the next reader only after the previous reader has acquired the lock. */
+export class AdmitsOneReaderAtATime extends ModelStore {
   override mayTake(key: string, request: ClaimRequest): boolean {
     return super.mayTake(key, request) && this.ahead(key, request.id).length === 0;
   }
 }
 
-/** Notices only at its turn that a writer has given up its place. */
-export class KeepsThePlacesOfWriters extends ModelStore {
+/** Notices that a writer has stopped waiting only when that writer's turn comes. */
+export class KeepsStaleWriterEntries extends ModelStore {
   override leave(key: string, id: string): void {
     const place = this.lines.get(key)?.find((one) => one.id === id);
     if (place?.mode === "exclusive" && this.hold(key)?.mode === "shared") return;
@@ -152,7 +152,7 @@ export class KeepsThePlacesOfWriters extends ModelStore {
   }
 }
 
-/** Skips dead readers in the queue only if they stood alone at its head. */
+/** Skips crashed readers in the queue only if they were alone at its head. */
 export class WaitsForDeadReaders extends ModelStore {
   override waiting(key: string): ReturnType<ModelStore["waiting"]> {
     const line = super.waiting(key);
@@ -161,7 +161,7 @@ export class WaitsForDeadReaders extends ModelStore {
   }
 }
 
-/** The readers stay, and only the key of the writer is deleted. */
+/** Deletes only the writer's key, so the readers remain. */
 export class ForcesOneReaderOut extends ModelStore {
   override forceRelease(key: string): boolean {
     const first = this.hold(key);

@@ -16,13 +16,13 @@ export const modeDefects: Readonly<Record<string, Defect>> = {
   "never shortens a lease, including those of readers and permits": {
     harness: over(() => new NeverShortensALease()),
     breaks: "expire/shared",
-    also: { "permits, and locks of one holder, are leases too": ["expire/permit", "expire/ends", "once/next-tick"] },
+    also: { "permits and exclusive locks are also leases": ["expire/permit", "expire/ends", "once/next-tick"] },
   },
   "admits readers while a writer holds the lock": {
     harness: over(() => new readers.LetsReadersInBesideAWriter()),
     breaks: "shared/together",
     also: {
-      "wherever readers meet a writer": [
+      "readers contend with a writer in these tests": [
         "shared/sections",
         "shared/renewed",
         "shared/enter-together",
@@ -37,7 +37,7 @@ export const modeDefects: Readonly<Record<string, Defect>> = {
     harness: over(() => new readers.EndsAllReadersAtOnce()),
     breaks: "shared/own-release",
     also: {
-      "wherever one of several readers leaves": [
+      "one of several readers releases in these tests": [
         "shared/together",
         "shared/dead-reader",
         "shared/enter-together",
@@ -54,12 +54,14 @@ export const modeDefects: Readonly<Record<string, Defect>> = {
   "expires all readers together with the longest lease": {
     harness: over(() => new readers.ReadersShareOneExpiry("longest")),
     breaks: "shared/dead-reader",
-    also: { "whoever came first": ["shared/outlived", "shared/expiry"] },
+    also: { "the readers share one expiry regardless of which acquired first": ["shared/outlived", "shared/expiry"] },
   },
   "expires all readers together with the most recent lease": {
     harness: over(() => new readers.ReadersShareOneExpiry("latest")),
     breaks: "shared/outlived",
-    also: { "whoever came first": ["shared/dead-reader", "shared/expiry"] },
+    also: {
+      "the readers share one expiry regardless of which acquired first": ["shared/dead-reader", "shared/expiry"],
+    },
   },
   "renews all readers when one reader renews": {
     harness: over(() => new readers.RenewsAllReaders()),
@@ -68,25 +70,32 @@ export const modeDefects: Readonly<Record<string, Defect>> = {
   "does not restart a reader's lease on renewal": {
     harness: over(() => new readers.RenewsNoReader()),
     breaks: "shared/renewed",
-    also: { "readers that renew do not last": ["shared/push"], "nor do those left to time": ["expire/shared"] },
+    also: {
+      "readers expire although they renew": ["shared/push"],
+      "expireIn cannot extend a reader's lease": ["expire/shared"],
+    },
   },
   "expires readers' leases early": {
     harness: over(() => new readers.EndsReadersEarly()),
     breaks: "shared/dead-reader",
-    also: { "all of them": ["shared/renewed"] },
-    sometimes: { "before it is renewed": ["expire/shared"] },
+    also: { "renewed leases also expire early": ["shared/renewed"] },
+    sometimes: { "the lease may expire before it is renewed": ["expire/shared"] },
   },
   "does not wake waiters when the last reader's lease expires": {
-    harness: over(() => new readers.WakesNobodyWhenReadersExpire()),
+    harness: over(() => new readers.SkipsWakeUpOnReaderExpiry()),
     breaks: "shared/expiry",
-    also: { "it may be left to time": ["expire/shared"] },
-    sometimes: { "when the last look comes just before the end": ["shared/dead-reader", "shared/renewed"] },
+    also: { "a reader's lease can also expire through expireIn": ["expire/shared"] },
+    sometimes: {
+      "the waiter's last attempt may come just before the lease expires": ["shared/dead-reader", "shared/renewed"],
+    },
   },
   "does not wake waiters when the last reader releases": {
-    harness: over(() => new readers.WakesNobodyAfterTheLastReader()),
+    harness: over(() => new readers.SkipsWakeUpAfterLastReader()),
     breaks: "shared/wakes-writer",
-    also: { "wherever a writer waits for readers": ["shared/upgrade", "shared/stream"] },
-    sometimes: { "unless the writer begins to wait after it left": ["shared/enter-together"] },
+    also: { "a writer waits for readers in these tests": ["shared/upgrade", "shared/stream"] },
+    sometimes: {
+      "the test passes if the writer starts waiting after the last reader has released": ["shared/enter-together"],
+    },
   },
   "increments the fencing token only for writers": {
     harness: over(() => new readers.CountsOnlyWriters()),
@@ -95,38 +104,44 @@ export const modeDefects: Readonly<Record<string, Defect>> = {
   "lets readers overtake a waiting writer": {
     harness: over(() => new readers.LetsReadersOvertake()),
     breaks: "shared/writer-first",
-    also: { "wherever readers come after a writer": ["shared/enter-together", "shared/leaver", "shared/stream"] },
+    also: {
+      "readers arrive after a waiting writer in these tests": [
+        "shared/enter-together",
+        "shared/leaver",
+        "shared/stream",
+      ],
+    },
   },
   "admits queued readers one at a time": {
-    harness: over(() => new readers.CallsOneReaderAtATime()),
+    harness: over(() => new readers.AdmitsOneReaderAtATime()),
     breaks: "shared/enter-together",
-    sometimes: { "also when the first one is dead, until its place ends": ["shared/dead-waiter"] },
+    sometimes: { "a crashed first reader blocks the others until its queue entry expires": ["shared/dead-waiter"] },
   },
   "keeps the queue entry of a writer that stopped waiting": {
-    harness: over(() => new readers.KeepsThePlacesOfWriters()),
+    harness: over(() => new readers.KeepsStaleWriterEntries()),
     breaks: "shared/leaver",
-    also: { "it can be seen": ["shared/inspect"] },
+    also: { "inspect shows the stale queue entry": ["shared/inspect"] },
   },
   "waits for queued readers that have crashed": {
     harness: over(() => new readers.WaitsForDeadReaders()),
     breaks: "shared/dead-waiter",
   },
   "does not wake waiters after a downgrade": {
-    harness: over(() => new downgrades.WakesNobodyAtADowngrade()),
+    harness: over(() => new downgrades.SkipsWakeUpOnDowngrade()),
     breaks: "shared/downgrade",
   },
   "downgrades by releasing and reacquiring the lock": {
     harness: over(() => new downgrades.DowngradesInTwoSteps()),
     breaks: "shared/downgrade-gap",
-    also: { "it has no hold in between": ["shared/downgrade"] },
+    also: { "the claim holds no lock between the two steps": ["shared/downgrade"] },
   },
   "admits a writer while a downgraded lock is held": {
     harness: over(() => new downgrades.ForgetsDowngraded()),
     breaks: "shared/downgrade",
-    also: { "whenever it asks": ["shared/downgrade-gap"] },
+    also: { "the writer is admitted whenever it tries to acquire": ["shared/downgrade-gap"] },
   },
   "downgrades without checking the owner": {
-    harness: over(() => new downgrades.DowngradesWhoeverHolds()),
+    harness: over(() => new downgrades.DowngradesWithoutOwnerCheck()),
     breaks: "shared/lost-downgrade",
   },
   "force-releases only one of several readers": {
@@ -150,6 +165,6 @@ export const modeDefects: Readonly<Record<string, Defect>> = {
   "declares push notifications but polls for shared locks and permits": {
     harness: withFamily({ client: pollsInSecret }),
     breaks: "shared/push",
-    also: { "it does so whatever it waits for": ["semaphore/push", "wake-ups/push"] },
+    also: { "it polls for every kind of lock": ["semaphore/push", "wake-ups/push"] },
   },
 };

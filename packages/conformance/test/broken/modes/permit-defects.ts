@@ -9,10 +9,10 @@ const over = (store: () => ModelStore) => () => modelHarness({ store: store(), g
 /** Defects in how the holders of a semaphore share a lock. */
 export const permitDefects: Readonly<Record<string, Defect>> = {
   "grants one permit more than the limit": {
-    harness: over(() => new permits.GivesOneMore()),
+    harness: over(() => new permits.GrantsOneExtraPermit()),
     breaks: "semaphore/limit",
     also: {
-      "wherever permits run out": [
+      "these tests use up all permits": [
         "semaphore/dead-permit",
         "semaphore/lost-reply",
         "semaphore/order",
@@ -20,20 +20,23 @@ export const permitDefects: Readonly<Record<string, Defect>> = {
         "expire/permit",
       ],
     },
-    sometimes: { "when somebody waits for the permit that there is too much": ["semaphore/wakes"] },
+    sometimes: { "a waiter may get the extra permit": ["semaphore/wakes"] },
   },
   "frees an extra permit on a repeated release": {
     harness: over(() => new permits.CountsPermits()),
     breaks: "semaphore/limit",
   },
   "gives concurrent permits the same fencing token": {
-    harness: over(() => new permits.GivesPermitsOfATimeOneToken()),
+    harness: over(() => new permits.SharesTokenBetweenPermits()),
     breaks: "semaphore/tokens",
   },
   "never reclaims the permit of a crashed holder": {
-    harness: over(() => new permits.KeepsPermitsOfTheDead()),
+    harness: over(() => new permits.NeverExpiresPermits()),
     breaks: "semaphore/dead-permit",
-    also: { "it stays in the store": ["cleanup/dead-residue"], "left to time is the same": ["expire/permit"] },
+    also: {
+      "the permit stays in the store": ["cleanup/dead-residue"],
+      "a permit also never expires after expireIn": ["expire/permit"],
+    },
   },
   "expires all permits together with the most recent lease": {
     harness: over(() => new permits.PermitsShareOneExpiry()),
@@ -49,11 +52,11 @@ export const permitDefects: Readonly<Record<string, Defect>> = {
     breaks: "semaphore/lost-reply",
   },
   "ignores the queue order when it grants permits": {
-    harness: over(() => new permits.GivesPermitsToWhoeverAsks()),
+    harness: over(() => new permits.GrantsPermitsOutOfOrder()),
     breaks: "semaphore/order",
   },
   "does not wake waiters for a free permit while other permits are held": {
-    harness: over(() => new permits.WakesNobodyWhileOthersHold()),
+    harness: over(() => new permits.SkipsWakeUpWhilePermitsAreHeld()),
     breaks: "semaphore/wakes",
   },
 };

@@ -5,7 +5,7 @@ import { quorum } from "@dlock/core/combinators";
 import { memoryMembers, members, quorumGuarantees } from "../../combinators/memory-members.js";
 import type { Defect } from "../defect.js";
 
-/** Returns the claim that takes the place of one whose member is slow. `token`: what the first member has answered. */
+/** Returns the methods to override on the claim of a slow member. `token` is the first member's reply. */
 type Instead = (claim: Claim, answer: Promise<FencingToken | undefined>, token: FencingToken) => Partial<LeaseClaim>;
 
 export const quorumDefects: Readonly<Record<string, Defect>> = {
@@ -16,7 +16,7 @@ export const quorumDefects: Readonly<Record<string, Defect>> = {
   "does not release a late grant from a quorum member": {
     harness: whenSlow(() => ({ release: async () => {} })),
     breaks: "quorum/late-grant",
-    also: { "nobody else gets that member": ["quorum/one-holder-each"] },
+    also: { "no other claim can acquire the lock on that member": ["quorum/one-holder-each"] },
   },
   "counts a quorum member whose grant it has released": {
     harness: whenSlow((claim, answer, token) => {
@@ -24,11 +24,13 @@ export const quorumDefects: Readonly<Record<string, Defect>> = {
       return { tryAcquire: async () => token, renew: async () => true, raise: async () => true };
     }),
     breaks: "quorum/one-holder-each",
-    also: { "it undoes a grant in time too": ["quorum/joins"] },
+    also: { "it also releases a grant that arrives in time": ["quorum/joins"] },
   },
 };
 
-/** A quorum that changes its claim to the last member, if that has not answered 1 ms after the first member's grant. */
+/**
+ * A quorum that alters its claim on the last member if that member has not replied 1 ms after the first one's grant.
+ */
 function whenSlow(instead: Instead): () => Harness {
   const combine = (all: readonly LockProvider[]): LockProvider => {
     const [first, last] = [all[0]!, all.at(-1)!];

@@ -29,7 +29,7 @@ export class CountsInMemory extends ModelStore {
   }
 }
 
-/** Like a counter in the row of the lock, which is deleted at the release. */
+/** Like a counter in the lock's row, which is deleted on release. */
 export class CountsPerRow extends ModelStore {
   readonly #rows = new Map<string, FencingToken>();
 
@@ -45,8 +45,8 @@ export class CountsPerRow extends ModelStore {
   }
 }
 
-/** Gives a new token with every answer instead of every hold. */
-export class CountsAnswers extends ModelStore {
+/** Issues a new token for every reply instead of every acquisition. */
+export class IssuesTokenPerReply extends ModelStore {
   override tryAcquire(request: ClaimRequest, deadline: number): FencingToken | undefined {
     const token = super.tryAcquire(request, deadline);
     const hold = this.hold(request.key);

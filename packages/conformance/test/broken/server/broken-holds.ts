@@ -20,7 +20,10 @@ export class EndsLeasesEarly extends ModelStore {
   }
 }
 
-/** Like a server that applies a renewal only when the lease is nearly over. Core's second renewal, a third before the end, is applied. */
+/**
+ * Like a server that applies a renewal only when the lease has nearly expired. Core's second renewal, sent with a third
+ * of the ttl left, is applied.
+ */
 export class RenewsWithoutRestarting extends ModelStore {
   override renew(request: ClaimRequest, ttl: number): boolean {
     const hold = this.hold(request.key);
@@ -31,8 +34,8 @@ export class RenewsWithoutRestarting extends ModelStore {
   }
 }
 
-/** Like a server that measures a hold by the ttl of the claim that asks. */
-export class MeasuresByTheAskersTtl extends ModelStore {
+/** Like a server that expires a hold by the ttl of the requesting claim instead of the holder's. */
+export class ExpiresByRequestersTtl extends ModelStore {
   readonly #since = new WeakMap<ModelHold, number>();
 
   override tryAcquire(request: ClaimRequest, deadline: number): FencingToken | undefined {
@@ -109,7 +112,7 @@ export class LosesDataAtRestart extends ModelStore {
   }
 }
 
-/** Like an owner column that is written when the row is made, but not when another owner takes the lock. */
+/** Like an owner column that is written when the row is inserted, but not when another owner acquires the lock. */
 export class RemembersTheFirstOwner extends ModelStore {
   readonly #owners = new Map<string, string>();
 

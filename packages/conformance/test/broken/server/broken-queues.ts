@@ -1,13 +1,13 @@
 import type { ClaimRequest } from "@dlock/core/adapter";
 import { ModelStore, partyOf } from "../../model/model-store.js";
 
-export class JoinsEverybody extends ModelStore {
+export class QueuesEveryClaim extends ModelStore {
   override joins(): boolean {
     return true;
   }
 }
 
-export class WaitsForTheDead extends ModelStore {
+export class WaitsForDeadWaiters extends ModelStore {
   override deadWaiterTime(): number {
     return 100_000;
   }
@@ -21,7 +21,7 @@ export class ServesTheLastFirst extends ModelStore {
   }
 }
 
-export class SendsAskersToTheEnd extends ModelStore {
+export class RequeuesOnRetry extends ModelStore {
   override join(key: string, request: ClaimRequest): void {
     this.leave(key, request.id);
     super.join(key, request);
@@ -38,8 +38,8 @@ export class ForgetsToWakeAtExpiry extends ModelStore {
   override wakeIn(): void {}
 }
 
-/** Also waits for them for the full time when their turn comes. */
-export class KeepsThePlacesOfThoseWhoLeft extends ModelStore {
+/** Also waits for the full dead-waiter timeout when a stale entry reaches the head of the queue. */
+export class KeepsStaleQueueEntries extends ModelStore {
   override release(request: ClaimRequest): void {
     if (this.mine(request.key, request.id)) super.release(request);
   }

@@ -3,7 +3,7 @@ import type { FencingToken, LockProvider } from "@dlock/core";
 import { memoryHarness } from "../../memory-harness.js";
 import type { Defect } from "../defect.js";
 
-/** The memory provider, of which each peer has other methods. */
+/** The memory provider, with some methods overridden for each peer. */
 function withMethods(methods: (provider: LockProvider) => Partial<LockProvider>): Harness {
   const harness = memoryHarness();
   const open = async () => {

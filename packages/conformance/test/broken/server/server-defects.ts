@@ -12,58 +12,66 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
     harness: over(holds.ReleasesForAnybody),
     breaks: "ownership/stale-release",
     also: {
-      "a refused claim that is given up frees the holder's lock": [
+      "releasing a refused claim frees the holder's lock": [
         "ownership/stranger",
         "exclusion/one-holder",
         "wake-ups/abort",
         "reentry/one-hold",
         "text/held-at-once",
       ],
-      "so does a second release, and the release of a lost hold": ["ownership/release-twice", "loss/told-first"],
+      "a second release, or the release of a lost hold, frees the next holder's lock": [
+        "ownership/release-twice",
+        "loss/told-first",
+      ],
     },
   },
   "expires leases before their ttl": {
     harness: over(holds.EndsLeasesEarly),
     breaks: "leases/full",
     also: {
-      "every lease is too short": ["leases/renewed", "leases/asked-again", "leases/own-ttl"],
-      "the holder trusts it for longer": ["loss/told-first", "loss/cut", "leader/vanished"],
-      "also one that is left to time": ["expire/ends", "once/one-a-tick", "once/next-tick"],
+      "every lease expires too early": ["leases/renewed", "leases/asked-again", "leases/own-ttl"],
+      "the holder relies on its lease after it has expired": ["loss/told-first", "loss/cut", "leader/vanished"],
+      "a lease set by expireIn also expires early": ["expire/ends", "once/one-a-tick", "once/next-tick"],
     },
-    sometimes: { "an answer takes half of what there is": ["renewal/late-answer"] },
+    sometimes: { "a slow reply uses up half of the shortened lease": ["renewal/late-answer"] },
   },
   "does not restart the lease on renewal": {
     harness: over(holds.RenewsWithoutRestarting),
     breaks: "leases/renewed",
     also: {
-      "a leader renews often": ["leader/vanished"],
-      "the last renewal of a lock that is left to time decides": ["expire/ends", "once/next-tick"],
+      "a leader renews often, so its renewals are ignored": ["leader/vanished"],
+      "expireIn relies on a final renewal to set the expiry": ["expire/ends", "once/next-tick"],
     },
-    sometimes: { "when the first renewal that counts comes late": ["renewal/late-answer", "renewal/passing-trouble"] },
+    sometimes: {
+      "the first renewal that takes effect may arrive too late": ["renewal/late-answer", "renewal/passing-trouble"],
+    },
   },
   "expires the holder's lease by the ttl of a competing claim": {
-    harness: over(holds.MeasuresByTheAskersTtl),
+    harness: over(holds.ExpiresByRequestersTtl),
     breaks: "leases/own-ttl",
-    also: { "they ask again and again": ["once/next-tick"] },
+    also: { "competing claims retry repeatedly": ["once/next-tick"] },
   },
   "commits the token counter only on release": {
     harness: over(counters.CountsAtRelease),
     breaks: "tokens/expiry",
     also: {
-      "nobody gives these holds up either": ["tokens/force-release", "server/empty-restart", "many-keys/lost"],
-      "nor does it know of a floor": ["tokens/raise"],
+      "these holds also end without a release": ["tokens/force-release", "server/empty-restart", "many-keys/lost"],
+      "the counter also ignores the floor set by raise": ["tokens/raise"],
     },
   },
   "keeps the token counter only in memory": {
     harness: over(counters.CountsInMemory),
     breaks: "server/empty-restart-token",
-    also: { "it is the same restart": ["server/empty-restart"], "nor does it know of a floor": ["tokens/raise"] },
+    also: {
+      "this test also restarts the server without its data": ["server/empty-restart"],
+      "the counter also ignores the floor set by raise": ["tokens/raise"],
+    },
   },
   "deletes the token counter together with the lock's row": {
     harness: over(counters.CountsPerRow),
     breaks: "tokens/release",
     also: {
-      "the row goes at every release": [
+      "every release deletes the row and resets the counter": [
         "tokens/lost-reply",
         "server/restart-token",
         "server/empty-restart-token",
@@ -77,10 +85,10 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
     },
   },
   "issues a new fencing token for every reply instead of every acquisition": {
-    harness: over(counters.CountsAnswers),
+    harness: over(counters.IssuesTokenPerReply),
     breaks: "tokens/same-hold",
     also: {
-      "they tell by the token that a hold is still the same": [
+      "these tests compare tokens to check that a hold is unchanged": [
         "ownership/release-twice",
         "ownership/stale-release",
         "ownership/stale-renew",
@@ -93,7 +101,7 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
     harness: over(holds.RevivesOnRenewal),
     breaks: "ownership/no-revival",
     also: {
-      "released, or released by force, it comes back as well": [
+      "a renewal also recreates a released or force-released lock": [
         "ownership/released-renew",
         "tokens/force-release",
         "loss/forced",
@@ -105,35 +113,46 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
   "renews without checking the owner": {
     harness: over(holds.RenewsForAnybody),
     breaks: "ownership/stale-renew",
-    also: { "a holder that was forgotten is never told": ["server/empty-restart"] },
+    also: { "a holder is never notified that the server lost its hold": ["server/empty-restart"] },
   },
   "queues claims that do not wait": {
-    harness: over(lines.JoinsEverybody),
+    harness: over(lines.QueuesEveryClaim),
     breaks: "waiting/no-place",
     also: {
-      "core asks without joining": ["waiting/try-once", "once/one-a-tick", "once/next-tick", "once/dead-runner"],
+      "core makes these attempts with join: false": [
+        "waiting/try-once",
+        "once/one-a-tick",
+        "once/next-tick",
+        "once/dead-runner",
+      ],
     },
   },
   "never skips a crashed waiter at the head of the queue": {
-    harness: over(lines.WaitsForTheDead),
+    harness: over(lines.WaitsForDeadWaiters),
     breaks: "faults/dead-head",
-    also: { "a waiter that sleeps on is as good as dead": ["exclusion/late-waker"] },
+    also: { "a waiter that misses its turn blocks the queue like a crashed one": ["exclusion/late-waker"] },
   },
   "treats keys as case-insensitive": {
     harness: over(holds.FoldsCase),
     breaks: "input/keys",
-    also: { "they have both cases too": ["text/held-at-once", "text/shown", "text/prefixes"] },
+    also: {
+      "these tests also use keys that differ only in case": ["text/held-at-once", "text/shown", "text/prefixes"],
+    },
   },
   "truncates long keys": {
     harness: over(holds.CutsKeys),
     breaks: "input/keys",
-    also: { "they have long ones too": ["text/held-at-once", "text/shown"] },
+    also: { "these tests also use long keys": ["text/held-at-once", "text/shown"] },
   },
   "serves waiters in LIFO order": {
     harness: over(lines.ServesTheLastFirst),
     breaks: "order/first-come",
     also: {
-      "whoever comes or leaves, the order is the wrong one": ["order/leaver", "order/place-kept", "order/processes"],
+      "the order is wrong regardless of which waiters join or leave": [
+        "order/leaver",
+        "order/place-kept",
+        "order/processes",
+      ],
     },
   },
   "serves short waits in LIFO order": {
@@ -141,22 +160,20 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
     breaks: "order/short-waits",
   },
   "moves a waiter that retries to the end of the queue": {
-    harness: over(lines.SendsAskersToTheEnd),
+    harness: over(lines.RequeuesOnRetry),
     breaks: "order/place-kept",
-    also: { "that those behind are refused is found out by asking": ["order/first-come"] },
+    also: { "the test retries later waiters to check that they are refused": ["order/first-come"] },
   },
   "lets new claims overtake waiters": {
     harness: over(lines.LetsNewcomersIn),
     breaks: "order/no-barging",
-    also: {
-      "nor does it look at the order among those who wait": ["order/first-come", "order/leaver", "order/place-kept"],
-    },
-    sometimes: { "unless nobody comes at the wrong moment": ["order/processes"] },
+    also: { "it also ignores the order among waiters": ["order/first-come", "order/leaver", "order/place-kept"] },
+    sometimes: { "the test fails only if an attempt arrives at the wrong moment": ["order/processes"] },
   },
   "keeps a counter for each key forever": {
     harness: over(counters.KeepsCounters),
     breaks: "cleanup/residue",
-    also: { "also for the keys of the dead": ["cleanup/dead-residue"] },
+    also: { "it also keeps the counters for the keys of crashed holders": ["cleanup/dead-residue"] },
   },
   "never cleans up after crashed processes": {
     harness: over(holds.SweepsNothing),
@@ -170,23 +187,28 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
     harness: over(lines.ForgetsToWakeAtExpiry),
     breaks: "wake-ups/expiry",
     also: {
-      "somebody waits behind one that is left to time": ["expire/ends"],
-      "somebody waits behind a dead one": ["faults/dead-head", "loss/told-first", "loss/cut", "leader/vanished"],
+      "a waiter waits for a lease set by expireIn to expire": ["expire/ends"],
+      "a waiter is blocked by a crashed or disconnected client": [
+        "faults/dead-head",
+        "loss/told-first",
+        "loss/cut",
+        "leader/vanished",
+      ],
     },
   },
   "remembers the first owner of a lock that was taken over": {
     harness: over(holds.RemembersTheFirstOwner),
     breaks: "ownership/both-release",
-    also: { "a lock that was taken over is given up there as well": ["ownership/stale-renew"] },
+    also: { "this test also releases a lock that was taken over": ["ownership/stale-renew"] },
   },
   "keeps the queue entries of claims that stopped waiting": {
     harness: () => ({
-      ...modelHarness({ store: new lines.KeepsThePlacesOfThoseWhoLeft() }),
+      ...modelHarness({ store: new lines.KeepsStaleQueueEntries() }),
       timing: { ttl: 300, slack: 250, deadWaiter: 600 },
     }),
     breaks: "order/leaver",
     also: {
-      "a wait that ended leaves a place": [
+      "a wait that has ended leaves its queue entry behind": [
         "waiting/timeout",
         "waiting/late-grant",
         "waiting/abandoned",
@@ -194,7 +216,7 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
         "input/inspect",
       ],
     },
-    sometimes: { "unless the place ends before it is looked for": ["many-keys/none"] },
+    sometimes: { "the queue entry may expire before the test checks for it": ["many-keys/none"] },
   },
   "uses keys as file names": {
     harness: over(holds.UsesKeysAsFileNames),
@@ -215,6 +237,6 @@ export const serverDefects: Readonly<Record<string, Defect>> = {
   "declares that locks survive a failover but loses them": {
     harness: () => modelHarness({ store: new holds.LosesDataAtRestart(), guarantees: { failover: "keeps" } }),
     breaks: "guarantees/failover",
-    also: { "it forgets them at a restart, too": ["server/restart"] },
+    also: { "it also loses its locks on restart": ["server/restart"] },
   },
 };

@@ -9,7 +9,7 @@ import type { Defect } from "../defect.js";
 type Send = NonNullable<Claim["transfer"]>;
 type Breakage = (send: Send, claim: Claim, request: ClaimRequest, sound: LockProvider) => Send;
 
-/** The memory store, with the transfers of every claim changed on the server's side of the wire. */
+/** The memory store, with every claim's `transfer` replaced on the server side of the connection. */
 function withTransfer(breakage: Breakage): Harness {
   const sound = memoryProvider();
   const provider: LockProvider = {

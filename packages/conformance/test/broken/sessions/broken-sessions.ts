@@ -13,7 +13,7 @@ export const trustsItsSession: () => Client = () => (request, remote) => {
 };
 
 /** Nothing renews the hold. */
-export const neverBeats: () => Client = () => (request, remote) => {
+export const sendsNoHeartbeats: () => Client = () => (request, remote) => {
   const claim = remote(request);
   let certain = 0;
   return {
@@ -28,8 +28,8 @@ export const neverBeats: () => Client = () => (request, remote) => {
   };
 };
 
-/** Counts the time of its hold from the answer instead of the request. */
-export const countsFromTheAnswer: () => Client = () => (request, remote) => {
+/** Measures its hold's validity from the reply instead of the request. */
+export const measuresFromReply: () => Client = () => (request, remote) => {
   class Late extends HeartbeatClaim {
     #end = 0;
 

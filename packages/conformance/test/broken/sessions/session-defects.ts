@@ -12,7 +12,7 @@ export const sessionDefects: Readonly<Record<string, Defect>> = {
     harness: asSession(sessions.trustsItsSession),
     breaks: "loss/told-first",
     also: {
-      "the end of a hold is nowhere noticed": [
+      "the holder never detects that its hold has ended": [
         "loss/cut",
         "renewal/together",
         "loss/forced",
@@ -24,7 +24,7 @@ export const sessionDefects: Readonly<Record<string, Defect>> = {
         "many-keys/lost",
         "leader/vanished",
       ],
-      "it promises more than the server keeps": [
+      "it reports a longer validity than the server guarantees": [
         "leases/full",
         "leases/renewed",
         "leases/asked-again",
@@ -37,12 +37,12 @@ export const sessionDefects: Readonly<Record<string, Defect>> = {
     harness: () => modelHarness({ guarantees: { alive: "session" } }),
     breaks: "once/in-process",
     also: {
-      "its claims know better": ["guarantees/declared", "expire/refused"],
-      "nor does a process keep them": ["guarantees/alive-session"],
+      "its claims contradict the declared guarantee": ["guarantees/declared", "expire/refused"],
+      "a live process does not keep its locks without renewal": ["guarantees/alive-session"],
     },
   },
   "presents a lease as a session and sends no heartbeats": {
-    harness: asSession(sessions.neverBeats, []),
+    harness: asSession(sessions.sendsNoHeartbeats, []),
     breaks: "guarantees/alive-session",
     also: {
       "nothing keeps the hold alive": [
@@ -57,11 +57,11 @@ export const sessionDefects: Readonly<Record<string, Defect>> = {
         "many-keys/kept",
         "leader/terms",
       ],
-      "and nobody is told when it ends": ["ownership/no-revival", "ownership/stale-renew"],
+      "the holder is not notified when the hold ends": ["ownership/no-revival", "ownership/stale-renew"],
     },
   },
   "measures its session's validity from the reply instead of the request": {
-    harness: asSession(sessions.countsFromTheAnswer),
+    harness: asSession(sessions.measuresFromReply),
     breaks: "loss/slow-answer",
   },
 };

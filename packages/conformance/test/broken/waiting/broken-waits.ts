@@ -2,8 +2,8 @@ import type { FencingToken, Signal } from "@dlock/core";
 import type { Claim, ClaimRequest } from "@dlock/core/adapter";
 import { clientOf, Forwarding } from "../../model/forwarding.js";
 
-/** A claim that was woken believes that it has the lock. */
-export const trustsItsWaking = clientOf(
+/** A claim that was woken assumes that it holds the lock. */
+export const treatsWakeUpAsGrant = clientOf(
   class extends Forwarding {
     #woken = false;
 
@@ -21,7 +21,7 @@ export const trustsItsWaking = clientOf(
   },
 );
 
-/** Asks whether its turn has come before it starts to listen, and ignores the answer. Only its fallback timer helps. */
+/** Checks for its turn before it subscribes, and ignores the result. Only its fallback timer recovers a missed turn. */
 export const subscribesTooLate = clientOf(
   class extends Forwarding {
     override waitTurn(signal: Signal): Promise<void> {
@@ -30,10 +30,10 @@ export const subscribesTooLate = clientOf(
   },
 );
 
-/** ms from the call until it listens. */
+/** The delay in ms between the call and the subscription. */
 const lateness = 3;
 
-/** Resolves at the next turn. A turn that comes before it listens is noticed only after `fallback` ms. */
+/** Resolves at the next turn. A turn that comes before the subscription is noticed only after `fallback` ms. */
 async function nextTurn(claim: Claim, signal: Signal, fallback: number): Promise<void> {
   const turn = Promise.resolve(claim.waitTurn?.(signal)).then(() => true);
   const there = await Promise.race([turn, new Promise((resolve) => setTimeout(resolve, lateness))]);
@@ -41,7 +41,7 @@ async function nextTurn(claim: Claim, signal: Signal, fallback: number): Promise
   await Promise.race([aborts(signal), new Promise((resolve) => setTimeout(resolve, fallback).unref())]);
 }
 
-export const waitsRegardless = clientOf(
+export const ignoresAbort = clientOf(
   class extends Forwarding {
     override waitTurn(): Promise<void> {
       return super.waitTurn(new AbortController().signal);

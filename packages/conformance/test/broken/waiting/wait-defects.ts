@@ -6,20 +6,24 @@ const behind = (client: () => Client) => () => modelHarness({ client });
 
 export const waitDefects: Readonly<Record<string, Defect>> = {
   "assumes that a woken waiter holds the lock": {
-    harness: behind(waits.trustsItsWaking),
+    harness: behind(waits.treatsWakeUpAsGrant),
     breaks: "exclusion/late-waker",
   },
   "misses a wake-up that was sent before it subscribed": {
     harness: behind(waits.subscribesTooLate),
     breaks: "wake-ups/came-before",
-    also: { "a release meets a waiter that is about to listen, in one round or another": ["wake-ups/none-lost"] },
+    also: { "in at least one round, a release happens just before the waiter subscribes": ["wake-ups/none-lost"] },
     sometimes: {
-      "the same, where there is one round": ["cleanup/close", "order/processes", "reentry/left-running"],
-      "many wait, and each for too long": ["waiting/everybody-served", "striped/side-by-side"],
+      "these tests have only one round in which to hit the race condition": [
+        "cleanup/close",
+        "order/processes",
+        "reentry/left-running",
+      ],
+      "the delays of many waiters can add up": ["waiting/everybody-served", "striped/side-by-side"],
     },
   },
   "keeps waiting after an abort": {
-    harness: behind(waits.waitsRegardless),
+    harness: behind(waits.ignoresAbort),
     breaks: "wake-ups/abort",
   },
   "leaks its abort listener": {
@@ -34,20 +38,20 @@ export const waitDefects: Readonly<Record<string, Defect>> = {
     harness: behind(waits.subscribesOnce),
     breaks: "faults/ridden-out",
     also: {
-      "it is the same when the turn comes meanwhile, and when the server was away": [
+      "it also misses a turn that comes while it is disconnected, or after a server restart": [
         "faults/missed-turn",
         "server/restart-waiter",
         "server/empty-restart",
       ],
-      "nobody asks while it is broken": ["faults/broken-wait"],
+      "the waiter makes no attempt while the connection is broken": ["faults/broken-wait"],
     },
   },
   "does not check for missed wake-ups after reconnecting": {
     harness: behind(waits.missesTheGap),
     breaks: "faults/missed-turn",
     also: {
-      "it is the same when the server was away": ["server/restart-waiter", "server/empty-restart"],
-      "nobody asks while it is broken": ["faults/broken-wait"],
+      "a server restart also disconnects the waiter": ["server/restart-waiter", "server/empty-restart"],
+      "the waiter makes no attempt while the connection is broken": ["faults/broken-wait"],
     },
   },
 };
