@@ -70,7 +70,9 @@ describe("the application's client", () => {
 
     const writes = commands.filter(({ commandName }) => ["findAndModify", "update"].includes(commandName));
     expect(new Set(writes.map(({ commandName }) => commandName)).size).toBe(2);
-    for (const { command } of writes) expect(command["writeConcern"]).toEqual({ w: "majority", j: true });
+    const { setName } = await client.db().command({ hello: 1 });
+    const durable = { w: setName === undefined ? 1 : "majority", j: true };
+    for (const { command } of writes) expect(command["writeConcern"]).toEqual(durable);
   });
 
   test("it stays open when the provider closes, and is not reopened after its own close", async () => {

@@ -47,12 +47,36 @@ export class Connection {
 
   /**
    * Runs a command. Unlike the methods of a collection, it inherits no defaults from the client, can be aborted,
-   * and leaves retries to core. `build` is called right before the command is sent, when `clock` is known.
+   * and leaves retries to core.
    */
-  command<Reply>(build: () => Document, deadline?: number): Promise<Reply> {
+  command<Reply>(command: Document): Promise<Reply> {
     const request: Request<Reply> = (database, { maxTimeMS, signal }) =>
-      database.command({ ...build(), maxTimeMS }, { signal }) as Promise<Reply>;
-    return this.#send(request, this.#ready(), deadline);
+      database.command({ ...command, maxTimeMS }, { signal }) as Promise<Reply>;
+    return this.#send(request, this.#ready());
+  }
+
+  /**
+   * Runs a command that writes, and resolves once the write would survive a crash or a failover. `build` is called
+   * right before the command is sent, when `clock` is known.
+   *
+   * A standalone server needs `w: 1`. With `w: "majority"`, recent versions of MongoDB leave the wait for the journal to
+   * replication, so a standalone server acknowledges a write that a crash can still lose.
+   */
+  write<Reply>(build: () => Document, deadline?: number): Promise<Reply> {
+    const handshake = this.#ready();
+    const request: Request<Reply> = async (database, { maxTimeMS, signal }) => {
+      const isReplicated = (await handshake).setName !== undefined;
+      const writeConcern = { w: isReplicated ? "majority" : 1, j: true };
+      const reply = await database.command({ ...build(), writeConcern, maxTimeMS }, { signal });
+      // A single host may have been restarted in the other role since the handshake, which the driver does not report.
+      // Only the members of a replica set send `operationTime`.
+      const isFromReplicaSet = this.#source.isReplicated || "operationTime" in reply;
+      if (isFromReplicaSet === isReplicated) return reply as Reply;
+      if (this.#handshake === handshake) this.#handshake = undefined;
+      const message = "The MongoDB server has joined or left a replica set, so the write has to be repeated.";
+      throw new LockBackendError(message, { retryable: true });
+    };
+    return this.#send(request, handshake, deadline);
   }
 
   /** Reads matching documents from the primary. */

@@ -33,7 +33,7 @@ async function indexFinding(connection: Connection): Promise<Finding> {
   const remedy = `db.getCollection(${JSON.stringify(collection)}).createIndex({ idleAt: 1 }, { expireAfterSeconds: ${retentionSeconds} })`;
   let indexes: readonly IndexDescriptionInfo[];
   try {
-    const reply = await connection.command<IndexList>(() => ({ listIndexes: collection }));
+    const reply = await connection.command<IndexList>({ listIndexes: collection });
     indexes = reply.cursor.firstBatch.filter(({ expireAfterSeconds }) => expireAfterSeconds !== undefined);
   } catch (error) {
     const code = serverCode((error as Error).cause);

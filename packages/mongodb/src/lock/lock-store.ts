@@ -23,8 +23,6 @@ interface Read {
 
 /** An idle document keeps its token for this long, which covers a new primary whose clock is behind by less. */
 export const retentionSeconds = 600;
-/** Only a write that a majority has journaled survives both a failover and a crash. */
-const writeConcern = { w: "majority", j: true };
 /** Overrides the collection's default, under which different claim ids could compare as equal. */
 const collation = { locale: "simple" };
 const projection = { _id: 0, key: 1, limit: 1, queue: liveQueue, now: "$$NOW" };
@@ -44,13 +42,13 @@ export class LockStore {
     this.#emit = emit;
   }
 
-  /** Applies a change in one majority write. Resolves with the new state, or `undefined` if there is no document. */
+  /** Applies a change in one durable write. Resolves with the new state, or `undefined` if there is no document. */
   async update(key: string, change: Change, options: UpdateOptions = {}): Promise<LockState | undefined> {
     const { deadline, upsert = false } = options;
     if (upsert) this.#requestIndex();
     const sentAt = monotonicNow();
     let notAfter: Date | undefined;
-    const { value: state } = await this.#connection.command<{ value: LockState | null }>(() => {
+    const { value: state } = await this.#connection.write<{ value: LockState | null }>(() => {
       notAfter = deadline === undefined ? undefined : this.#serverTime(deadline);
       return {
         findAndModify: this.#connection.collection,
@@ -61,7 +59,6 @@ export class LockStore {
         new: true,
         fields: projection,
         collation,
-        writeConcern,
       };
     }, deadline);
     if (state === null) return undefined;
@@ -71,16 +68,16 @@ export class LockStore {
     throw new LockBackendError("The request reached MongoDB after its deadline.", { key, retryable: true });
   }
 
-  /** Renews holds of different keys in one majority write. Resolves with true if all of them were renewed. */
+  /** Renews holds of different keys in one durable write. Resolves with true if all of them were renewed. */
   async renewAll(holds: readonly Hold[], ttlMs: number, deadline: number): Promise<boolean> {
     const id = idByKey(holds);
-    const { nModified } = await this.#connection.command<{ nModified: number }>(() => {
+    const { nModified } = await this.#connection.write<{ nModified: number }>(() => {
       const filter = {
         _id: { $in: holds.map(({ key }) => documentId(key)) },
         $expr: { $and: [{ $lt: ["$$NOW", this.#serverTime(deadline)] }, hasRenewable(id)] },
       };
       const update = { q: filter, u: pipeline(renew(id, ttlMs)), multi: true, collation };
-      return { update: this.#connection.collection, updates: [update], writeConcern };
+      return { update: this.#connection.collection, updates: [update] };
     }, deadline);
     return nModified === holds.length;
   }
@@ -115,7 +112,7 @@ export class LockStore {
     if (this.#hasRequestedIndex) return;
     this.#hasRequestedIndex = true;
     const index = { name: "idleAt_1", key: { idleAt: 1 }, expireAfterSeconds: retentionSeconds };
-    const created = this.#connection.command(() => ({ createIndexes: this.#connection.collection, indexes: [index] }));
+    const created = this.#connection.command({ createIndexes: this.#connection.collection, indexes: [index] });
     created.catch((error: LockBackendError) => {
       const code = serverCode(error.cause);
       // The index exists with a retention that an administrator chose.
