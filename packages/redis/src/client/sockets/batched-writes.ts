@@ -2,8 +2,8 @@ import type { Socket } from "node:net";
 import { nextTick } from "node:process";
 import type { ReplyTimer } from "./reply-timer.js";
 
-/** With larger batches, the server and this process would wait for each other instead of working in parallel. */
-const maxBatchSize = 8;
+/** A batch may hold this many commands, however few replies are outstanding. */
+const baseBatchSize = 8;
 
 // Capture `nextTick` at load time. Otherwise the CommonJS build would look it up on every call, and would get the
 // replacement that fake timers install.
@@ -12,9 +12,10 @@ const afterTick = nextTick;
 type Method = (...args: unknown[]) => unknown;
 
 /**
- * Coalesces the commands of one tick into small batches, because the system call is the most expensive part of sending
- * a command. If no reply is outstanding, the server is idle and the command is written immediately. The last batch is
- * flushed at the end of the tick.
+ * Coalesces the commands of one tick into batches, because the system call is the most expensive part of sending a
+ * command. If no reply is outstanding, the server is idle and the command is written immediately. A batch grows with
+ * the number of outstanding replies, so that the server has work to do while this process builds the next batch. The
+ * last batch is flushed at the end of the tick.
  *
  * This relies on undocumented behaviour: the driver writes each command as one string. Verified with ioredis 5.4.1 to
  * 6.2.0 and iovalkey 0.4.0.
@@ -40,7 +41,8 @@ export function batchWrites(stream: Socket, timer: ReplyTimer): void {
       }
       commands += chunk;
       count += 1;
-      if (timer.pendingReplies === 0 || count === maxBatchSize) flush();
+      const isFull = count >= Math.max(baseBatchSize, timer.pendingReplies);
+      if (timer.pendingReplies === 0 || isFull) flush();
       else if (count === 1) afterTick(flush);
       return true;
     },
