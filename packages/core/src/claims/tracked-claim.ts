@@ -33,8 +33,13 @@ export interface Grant {
   readonly since?: number | undefined;
 }
 
-/** An attempt that was sent before its claim was wrapped in a `TrackedClaim`. */
-export interface SentAttempt {
+/**
+ * An attempt that was sent before its claim was wrapped in a `TrackedClaim`.
+ *
+ * This is a class because V8 often decides to allocate the equivalent object literal in the old generation. A dead
+ * attempt then keeps its claim alive until a major collection, which slows a busy quorum down considerably.
+ */
+export class SentAttempt {
   readonly claim: Claim;
   readonly reply: Promise<FencingToken | undefined>;
   readonly asked: Instant;
@@ -42,6 +47,13 @@ export interface SentAttempt {
   readonly deadline: number;
   /** Set once the reply has granted the lock. */
   token: FencingToken | undefined;
+
+  constructor(claim: Claim, reply: Promise<FencingToken | undefined>, asked: Instant, deadline: number) {
+    this.claim = claim;
+    this.reply = reply;
+    this.asked = asked;
+    this.deadline = deadline;
+  }
 }
 
 const inForeground = { background: false };

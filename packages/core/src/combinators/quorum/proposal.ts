@@ -1,4 +1,4 @@
-import type { SentAttempt } from "../../claims/tracked-claim.js";
+import { SentAttempt } from "../../claims/tracked-claim.js";
 import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import { DeadlineTimer } from "../../time/deadline-timer.js";
@@ -65,7 +65,7 @@ export class Proposal {
     let granted = 0;
     for (const claim of claims) {
       const answer = invoke(() => claim.tryAcquire(deadline, token));
-      const attempt: SentAttempt = { claim, reply: answer, asked: this.sent, deadline, token: undefined };
+      const attempt = new SentAttempt(claim, answer, this.sent, deadline);
       this.attempts.push(attempt);
       answer.then((grantedToken) => {
         if (this.#hasEnded) return;
