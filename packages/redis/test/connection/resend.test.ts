@@ -5,7 +5,7 @@ import { assertNoOverlap, name, sleep, soon, until, win } from "@dlock/testbed/k
 import { Cluster } from "ioredis";
 import { createCluster, createSentinel } from "redis";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { allKeys, lockKeysOf } from "../../src/client/keys/lock-keys.js";
+import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
 import { forceReleaseScript } from "../../src/lock/scripts/force-release.js";
 import { releaseScript } from "../../src/lock/scripts/release.js";
 import { renewScript } from "../../src/lock/scripts/renew.js";
@@ -207,7 +207,7 @@ test("a redirect is still followed, because a redirected command was not execute
 describe("a repeat", () => {
   const held = async (key: string) => (await redis.client.get(`dlock:${key}`)) ?? "";
   const run = (script: ScriptSource, key: string, ...args: (string | number)[]) => {
-    const keys = allKeys(lockKeysOf(`dlock:${key}`));
+    const keys = lockKeysOf(`dlock:${key}`).allKeys.names;
     return redis.client.eval(script.lua, keys.length, ...keys, ...args);
   };
 
@@ -277,7 +277,7 @@ describe("a repeat", () => {
       const lease = () => redis.client.pttl(`dlock:${key}`);
       const renewed = (ttl: number, by: string) => {
         const all = lockKeysOf(`dlock:${key}`);
-        const keys = several || by !== "" ? allKeys(all) : [all.lock];
+        const keys = several || by !== "" ? all.allKeys.names : [all.lock];
         return redis.client.eval(renewScript.lua, keys.length, ...keys, owner, String(ttl), by);
       };
       const [seconds] = await redis.client.time();

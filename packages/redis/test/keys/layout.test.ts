@@ -26,8 +26,13 @@ describe("keys", () => {
     const publishFailure = "{30a}\0dlock:silence";
     const first = { queue: "{30a}:dlock:queue:1:dlock:stock:42", fence: "{30a}:dlock:fence" };
     const present = { slot: hashSlotOf("30a"), lock, queue, fence, holders, fences, publishFailure, neighbour: first };
-    expect(lockKeysOf(lock)).toEqual(present);
+    const { allKeys, attemptKeys, ...named } = lockKeysOf(lock);
+    expect(named).toEqual(present);
+    expect(allKeys.names).toEqual([lock, queue, fence, holders, fences, first.queue, first.fence]);
+    expect(attemptKeys.names).toEqual([...allKeys.names, publishFailure]);
     expect(lockKeysOf(lock, legacyLayout)).toEqual({
+      allKeys: expect.anything(),
+      attemptKeys: expect.anything(),
       ...present,
       ...first,
       holders: "{30a}:dlock:holders:1:dlock:stock:42",

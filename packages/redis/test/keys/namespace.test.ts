@@ -8,7 +8,7 @@ import { Cluster, Redis } from "ioredis";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { hashSlotOf } from "../../src/client/keys/hash-slot.js";
 import { hashTagOf } from "../../src/client/keys/hash-tag.js";
-import { allKeys, lockKeysOf } from "../../src/client/keys/lock-keys.js";
+import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
 import { opener } from "../side.js";
 
 const redis = await startRedis();
@@ -29,8 +29,8 @@ function hostile(lock: string): string[] {
   const tag = `{${hashTagOf(hashSlotOf(lock))}}`;
   const first = ["queue:1:", "holders:1:", "fences:1:"].map((what) => `${tag}:dlock:${what}${lock}`);
   const bare = ["queue:2:", "holders:2:", "fences:2:"].map((what) => `dlock:${what}${lock}`);
-  const visible = allKeys(lockKeysOf(lock))
-    .slice(1)
+  const visible = lockKeysOf(lock)
+    .allKeys.names.slice(1)
     .flatMap((own) => ["", ":", " ", "\\0", "\\x00", "\u2400"].map((mark) => own.replaceAll("\0", mark)));
   return [
     lock,

@@ -5,7 +5,7 @@ import { startRedis, startRedisCluster } from "@dlock/testbed";
 import { name, soon, until, win } from "@dlock/testbed/kit";
 import { Cluster } from "ioredis";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { allKeys, type LockKeys, lockKeysOf } from "../../src/client/keys/lock-keys.js";
+import { type LockKeys, lockKeysOf } from "../../src/client/keys/lock-keys.js";
 import { opener } from "../side.js";
 
 const redis = await startRedis();
@@ -259,7 +259,7 @@ test("a script that fails midway may have taken effect, and its writes are undon
     expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: false, noEffect: false });
     expect(await redis.client.zcard(keys.holders)).toBe(1);
     await claim.release();
-    expect(await redis.client.exists(...allKeys(keys).filter((each) => !each.endsWith(":fence")))).toBe(0);
+    expect(await redis.client.exists(...keys.allKeys.names.filter((each) => !each.endsWith(":fence")))).toBe(0);
   }
 });
 

@@ -9,6 +9,7 @@ import { afterAll, describe, onTestFinished, test, vi } from "vitest";
 import { scriptCommand } from "../../src/client/ioredis/script-command.js";
 import { selectedDatabase } from "../../src/client/ioredis/selected-database.js";
 import { resolveSeedNodes } from "../../src/client/ioredis/seed-nodes.js";
+import { KeyList } from "../../src/client/keys/key-list.js";
 import type { NodeRedisClient } from "../../src/client/node-redis/node-redis-client.js";
 import { ServerConnector } from "../../src/client/sockets/server-connector.js";
 import { Script } from "../../src/client/driver/script.js";
@@ -59,10 +60,11 @@ describe.each(copiesOf<Ioredis>("ioredis", "ioredis-5", "ioredis-5.4", "iovalkey
 
   test("sends a command that is not an instance of its own class", async () => {
     const client = await connected();
-    const script = new Script({ lua: "return {KEYS[1], ARGV[1], 7}", argv: () => [], reply: (raw) => raw });
+    const script = new Script({ lua: "return {KEYS[1], KEYS[2], ARGV[1], 7}", argv: () => [], reply: (raw) => raw });
     await client.script("LOAD", script.lua);
-    const reply = client.sendCommand(scriptCommand({ script, keys: ["käse"], argv: [1], slot: 0 })) as Promise<unknown>;
-    const isSent = JSON.stringify(await reply.catch(String)) === '["käse","1",7]';
+    const keys = new KeyList(["🔒"], new KeyList(["käse"]));
+    const reply = client.sendCommand(scriptCommand({ script, keys, argv: [1], slot: 0 })) as Promise<unknown>;
+    const isSent = JSON.stringify(await reply.catch(String)) === '["käse","🔒","1",7]';
     const fact = "sendCommand takes any object with name, args, promise, resolve, reject and toWritable()";
     rests("client/ioredis/script-command.ts", fact, isSent && (await client.ping()) === "PONG");
   });

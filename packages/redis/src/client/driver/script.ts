@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
-import { allKeys, type LockKeys } from "../keys/lock-keys.js";
+import type { KeyList } from "../keys/key-list.js";
+import type { LockKeys } from "../keys/lock-keys.js";
 
 /** A Lua script, and the digest under which the server caches it. */
 export interface ScriptSource {
@@ -13,16 +14,15 @@ export interface ScriptCall {
   readonly script: ScriptSource;
   /** The hash slot of the keys. */
   readonly slot: number;
-  /** KEYS */
-  readonly keys: readonly string[];
+  readonly keys: KeyList;
   /** ARGV */
   readonly argv: readonly (string | number)[];
 }
 
 interface Codec<Args, Reply> {
   readonly lua: string;
-  /** Default: `allKeys`. */
-  readonly keys?: (keys: LockKeys, args: Args) => readonly string[];
+  /** Default: `LockKeys.allKeys`. */
+  readonly keys?: (keys: LockKeys, args: Args) => KeyList;
   readonly argv: (args: Args) => ScriptCall["argv"];
   readonly reply: (raw: unknown, args: NoInfer<Args>) => Reply;
 }
@@ -41,8 +41,8 @@ export class Script<Args, Reply> implements ScriptSource {
 
   /** Encodes a call without sending it. */
   call(keys: LockKeys, args: Args): ScriptCall {
-    const { keys: keysFor = allKeys, argv } = this.#codec;
-    return { script: this, slot: keys.slot, keys: keysFor(keys, args), argv: argv(args) };
+    const { keys: keysFor, argv } = this.#codec;
+    return { script: this, slot: keys.slot, keys: keysFor?.(keys, args) ?? keys.allKeys, argv: argv(args) };
   }
 
   /** Decodes the reply to a call that had these arguments. */

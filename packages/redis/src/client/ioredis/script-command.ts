@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import type { Command } from "ioredis";
 import type { ScriptCall } from "../driver/script.js";
+import { bulkString } from "../keys/key-list.js";
 
 /**
  * Builds an EVALSHA command for ioredis. It is faster than the driver's `Command` class, which checks for options and
@@ -31,7 +32,9 @@ class ScriptCommand {
 
   constructor({ script: { sha }, keys, argv }: ScriptCall) {
     this.args = [sha];
-    this.#text = `*${3 + keys.length + argv.length}\r\n${encodePrefix(sha, keys)}${argv.map(encode).join("")}`;
+    const keyCount = keys.names.length;
+    const start = `*${3 + keyCount + argv.length}\r\n$7\r\nevalsha\r\n$${sha.length}\r\n${sha}\r\n`;
+    this.#text = start + bulkString(keyCount) + keys.encoded + argv.map(bulkString).join("");
     this.promise = new Promise((resolve, reject) => {
       this.#resolve = resolve;
       this.reject = reject;
@@ -44,27 +47,6 @@ class ScriptCommand {
 
   /** ioredis passes the connection's protocol version here. Our scripts reply the same way in RESP2 and RESP3. */
   setReplyContext(): void {}
-}
-
-/** Caches the previous command's prefix, because a quorum sends the same script and keys to each server. */
-let cachedPrefix = { sha: "", keys: [] as readonly string[], text: "" };
-
-/** Encodes everything in the command that precedes ARGV. */
-function encodePrefix(sha: string, keys: readonly string[]): string {
-  if (
-    sha !== cachedPrefix.sha ||
-    keys.length !== cachedPrefix.keys.length ||
-    keys.some((key, index) => key !== cachedPrefix.keys[index])
-  ) {
-    cachedPrefix = { sha, keys, text: ["evalsha", sha, keys.length, ...keys].map(encode).join("") };
-  }
-  return cachedPrefix.text;
-}
-
-/** Encodes one argument as a RESP bulk string. */
-function encode(part: string | number): string {
-  const text = String(part);
-  return `$${Buffer.byteLength(text)}\r\n${text}\r\n`;
 }
 
 /** Converts the buffers in a reply to strings. */

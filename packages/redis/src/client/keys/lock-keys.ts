@@ -1,5 +1,6 @@
 import { hashSlotOf } from "./hash-slot.js";
 import { hashTagOf } from "./hash-tag.js";
+import { KeyList } from "./key-list.js";
 import { type Layout, currentLayout } from "./layout.js";
 
 /** The Redis keys of one lock. They are all in the hash slot of `lock`, even if that name contains braces. */
@@ -19,11 +20,19 @@ export interface LockKeys {
   readonly publishFailure: string;
   /** The queue and counter of the neighbouring layout. If there is no neighbour, these repeat `queue` and `fence`. */
   readonly neighbour: { readonly queue: string; readonly fence: string };
+  /**
+   * The KEYS that most scripts take: 1 lock, 2 queue, 3 fence, 4 holders, 5 fences, 6 the neighbouring layout's queue,
+   * and 7 its fence.
+   */
+  readonly allKeys: KeyList;
+  /** The KEYS of an attempt to acquire the lock: `allKeys`, followed by `publishFailure`. */
+  readonly attemptKeys: KeyList;
 }
 
 /** Caches the keys of recently used locks, because nearly all are used again. A full cache is discarded. */
 const cache = new Map<Layout, Map<string, LockKeys>>();
-const maxCachedLocks = 1_000;
+/** In a larger cache, names that are used only once live long enough for V8 to move them to the old generation. */
+const maxCachedLocks = 200;
 
 /** Returns the keys of a lock. `lock` is namespace + name. */
 export function lockKeysOf(lock: string, layout: Layout = currentLayout): LockKeys {
@@ -43,21 +52,12 @@ function makeKeys(lock: string, layout: Layout): LockKeys {
     queue: nameOf(tag, "queue", lock),
     fence: counterOf?.(lock) ?? nameOf(tag, "fence"),
   });
-  return {
-    slot,
-    lock,
-    ...queueAndCounterIn(layout),
-    holders: layout.nameOf(tag, "holders", lock),
-    fences: layout.nameOf(tag, "fences", lock),
-    publishFailure: (layout.neighbour === undefined ? layout : currentLayout).nameOf(tag, "silence"),
-    neighbour: queueAndCounterIn(layout.neighbour ?? layout),
-  };
-}
-
-/**
- * Returns the KEYS that most scripts take: 1 lock, 2 queue, 3 fence, 4 holders, 5 fences, 6 the neighbouring layout's
- * queue, and 7 its fence.
- */
-export function allKeys({ lock, queue, fence, holders, fences, neighbour }: LockKeys): readonly string[] {
-  return [lock, queue, fence, holders, fences, neighbour.queue, neighbour.fence];
+  const { queue, fence } = queueAndCounterIn(layout);
+  const holders = layout.nameOf(tag, "holders", lock);
+  const fences = layout.nameOf(tag, "fences", lock);
+  const publishFailure = (layout.neighbour === undefined ? layout : currentLayout).nameOf(tag, "silence");
+  const neighbour = queueAndCounterIn(layout.neighbour ?? layout);
+  const allKeys = new KeyList([lock, queue, fence, holders, fences, neighbour.queue, neighbour.fence]);
+  const attemptKeys = new KeyList([publishFailure], allKeys);
+  return { slot, lock, queue, fence, holders, fences, publishFailure, neighbour, allKeys, attemptKeys };
 }

@@ -1,4 +1,5 @@
 import { Script } from "../../client/driver/script.js";
+import { KeyList } from "../../client/keys/key-list.js";
 import type { LockKeys } from "../../client/keys/lock-keys.js";
 import type { ClaimScripts } from "../scripts/claim-scripts.js";
 import { fencingTokenLua, freshFenceLua } from "../scripts/lib/fencing-token.js";
@@ -39,8 +40,8 @@ export const headStartMs = 10;
  * The shared Lua functions for tokens expect the counter in KEYS[3] and KEYS[7]. The lock's key pads the unused
  * positions.
  */
-const allKeys = ({ lock, fence }: LockKeys) => [lock, channelOf(lock), fence, lock, lock, lock, fence];
-const lockAndChannel = ({ lock }: LockKeys) => [lock, channelOf(lock)];
+const allKeys = ({ lock, fence }: LockKeys) => new KeyList([lock, channelOf(lock), fence, lock, lock, lock, fence]);
+const lockAndChannel = ({ lock }: LockKeys) => new KeyList([lock, channelOf(lock)]);
 const isOne = (raw: unknown) => raw === 1;
 
 /**
@@ -154,7 +155,7 @@ if shortens then notify() end
 return 1`,
       // Pass only the keys that we need. During slot migration, a cluster rejects a script if some of its keys do not
       // exist.
-      keys: (keys, { shortenUntil }) => (shortenUntil === "" ? [keys.lock] : lockAndChannel(keys)),
+      keys: (keys, { shortenUntil }) => (shortenUntil === "" ? new KeyList([keys.lock]) : lockAndChannel(keys)),
       argv: ({ claimName, ttl, shortenUntil }) => [claimName, ttl, shortenUntil],
       reply: decodeRenew,
     }),
@@ -168,7 +169,7 @@ for index, lock in ipairs(KEYS) do
   held[index] = isDue and redis.call('PEXPIRE', lock, ttl) or 0
 end
 return held`,
-      keys: (_, renewals) => renewals.map(({ lock }) => lock),
+      keys: (_, renewals) => new KeyList(renewals.map(({ lock }) => lock)),
       argv: (renewals) => renewals.flatMap(({ claimName, ttl }) => [claimName, ttl]),
       reply: (raw) => (raw as readonly unknown[]).map(isOne),
     }),
@@ -214,7 +215,7 @@ return problem or found or {}`,
       lua: `${hash}
 if fenceOf(KEYS[1], ARGV[1]) == ARGV[2] then redis.call('HSET', KEYS[1], ARGV[1], ARGV[2] .. '${revokedMark}') end
 return 0`,
-      keys: ({ lock }) => [lock],
+      keys: ({ lock }) => new KeyList([lock]),
       argv: ({ claimName, fence }) => [claimName, fence],
       reply: () => {},
     }),

@@ -1,6 +1,7 @@
 import { maxLeaseMs } from "./lib/group-holds.js";
 import { lockStringLua, revokedMark } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
+import { KeyList } from "../../client/keys/key-list.js";
 
 /** The renewal of one exclusive hold. */
 export interface LeaseRenewal {
@@ -34,7 +35,7 @@ for index, lock in ipairs(KEYS) do
 end
 return table.concat(held)
 `,
-  keys: (_, renewals) => renewals.map(({ lock }) => lock),
+  keys: (_, renewals) => new KeyList(renewals.map(({ lock }) => lock)),
   argv: (renewals) => renewals.flatMap(({ claimName, ttl }) => [claimName, ttl]),
   reply: (raw) => Array.from(String(raw), (digit) => digit === "1"),
 });

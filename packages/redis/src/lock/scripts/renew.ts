@@ -1,4 +1,4 @@
-import { allKeys } from "../../client/keys/lock-keys.js";
+import { KeyList } from "../../client/keys/key-list.js";
 import { maxLeaseMs } from "./lib/group-holds.js";
 import { maxRetryDelayMs, queueLua } from "./lib/hand-over.js";
 import { lockStringLua, revokedMark } from "./lib/lock-string.js";
@@ -71,8 +71,8 @@ return 1
   // Where possible, pass only keys that exist. During slot migration, a cluster rejects a script if some of its keys
   // are missing.
   keys(keys, { isSoleHolder, shortenUntil }) {
-    if (shortenUntil !== "") return allKeys(keys);
-    return isSoleHolder ? [keys.lock] : [keys.lock, keys.lock, keys.lock, keys.holders, keys.fences];
+    if (shortenUntil !== "") return keys.allKeys;
+    return new KeyList(isSoleHolder ? [keys.lock] : [keys.lock, keys.lock, keys.lock, keys.holders, keys.fences]);
   },
   argv: ({ claimName, ttl, shortenUntil }) => [claimName, ttl, shortenUntil],
   reply: decodeRenew,

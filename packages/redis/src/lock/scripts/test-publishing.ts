@@ -1,4 +1,5 @@
 import { Script } from "../../client/driver/script.js";
+import { KeyList } from "../../client/keys/key-list.js";
 
 export interface TestPublishingArgs {
   /** Any claim of this process. Its name starts with the process's channel. */
@@ -24,7 +25,7 @@ local reason = '&' .. string.sub(ARGV[1], 1, 7) .. '* ' .. reply.err
 redis.pcall('SET', KEYS[1], reason, 'PX', ARGV[2])
 return reason
 `,
-  keys: ({ publishFailure }) => [publishFailure],
+  keys: ({ publishFailure }) => new KeyList([publishFailure]),
   argv: ({ claimName, failureTtlMs }) => [claimName, failureTtlMs],
   reply: String,
 });

@@ -1,4 +1,3 @@
-import { allKeys } from "../../client/keys/lock-keys.js";
 import { fencingTokenLua, freshFenceLua } from "./lib/fencing-token.js";
 import { endlessHoldError, groupHoldsLua, maxLeaseMs } from "./lib/group-holds.js";
 import { handOverLua, maxRetryDelayMs } from "./lib/hand-over.js";
@@ -33,7 +32,7 @@ export interface TryArgs {
  * Makes one attempt. It acquires the lock if it is available and no waiter is ahead of this claim, or confirms a grant
  * that the claim received while it waited. Otherwise it queues the claim, depending on the mode.
  *
- * KEYS  see `allKeys`, followed by `publishFailure`
+ * KEYS  see `attemptKeys`
  * ARGV  1 claim name
  *       2 ttl in ms
  *       3 deadline, as server time in µs
@@ -219,7 +218,7 @@ return {
   type(silence) == 'string' and silence or ''
 }
 `,
-  keys: (keys) => [...allKeys(keys), keys.publishFailure],
+  keys: ({ attemptKeys }) => attemptKeys,
   argv: ({ claimName, ttl, deadline, mode, ticket = "", polls, proposed }) => {
     if (proposed !== undefined) return [claimName, ttl, deadline, mode, ticket, polls ? "1" : "0", String(proposed)];
     return ticket === "" && !polls
