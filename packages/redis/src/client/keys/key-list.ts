@@ -14,7 +14,8 @@ export class KeyList {
 
   /** The names as RESP bulk strings. They are encoded on first use, because node-redis encodes its commands itself. */
   get encoded(): string {
-    return (this.#encoded ??= this.#encode());
+    this.#encoded ??= this.#encode();
+    return this.#encoded;
   }
 
   #encode(): string {
