@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createLocks, type Locks } from "@dlock/core";
-import { redisProvider } from "@dlock/redis";
+import { type RedisProvider, redisProvider } from "@dlock/redis";
 import {
   type Redis as Server,
   startRedis,
@@ -21,9 +21,11 @@ const [redis, cluster, sentinel, quorum] = await Promise.all([
   startRedisQuorum(),
 ]);
 const closing: Locks[] = [];
+const providers: RedisProvider[] = [];
 afterAll(async () => {
   // Together: in a cluster, a call that was cut off is undone for as long as `close` lets it.
   await Promise.all(closing.map((locks) => locks.close()));
+  await Promise.all(providers.map((provider) => provider.close()));
   await Promise.all([redis, cluster, sentinel, quorum].map((server) => server.stop()));
 });
 
@@ -95,7 +97,9 @@ describe.each(Object.entries(kinds))("%s", (_, { servers, lend }) => {
     await rotate(servers, second, "token2");
     const { client, options } = lend({ username: first, password: "token1" });
     onTestFinished(() => client.disconnect());
-    await outlast(await createLocks(redisProvider(client)), async () => {
+    const provider = redisProvider(client);
+    providers.push(provider);
+    await outlast(await createLocks(provider), async () => {
       for (const each of options) Object.assign(each ?? {}, { username: second, password: "token2" });
       await rotate(servers, first, "token3");
     });
