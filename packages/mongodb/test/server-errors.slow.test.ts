@@ -19,7 +19,7 @@ async function failWrites(failure: Document): Promise<void> {
   });
 }
 
-test("a write that a majority did not acknowledge is neither a grant nor a renewal", async () => {
+test("a write whose write concern fails is neither a grant nor a renewal", async () => {
   const provider = providerFor({ url });
   const [first, second] = [provider.claim(requestFor(name())), provider.claim(requestFor(name()))];
   await Promise.all([first.tryAcquire(soon()), second.tryAcquire(soon())]);

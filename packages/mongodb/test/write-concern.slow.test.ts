@@ -1,4 +1,4 @@
-import { startMongoDB, startMongoDBReplicaSet } from "@dlock/testbed";
+import { type MongoDB, startMongoDB, startMongoDBReplicaSet } from "@dlock/testbed";
 import { name, requestFor, soon, until } from "@dlock/testbed/kit";
 import type { MongoClient } from "mongodb";
 import { afterAll, expect, onTestFinished, test } from "vitest";
@@ -8,15 +8,17 @@ const [standalone, replicaSet] = await Promise.all([startMongoDB(), startMongoDB
 afterAll(() => Promise.all([standalone.stop(), replicaSet.stop()]));
 const primary = replicaSet.members[0]!;
 
-/** Stops the server from flushing its journal, until the test ends. */
-async function pauseJournal(client: MongoClient): Promise<void> {
+/** Stops the server from flushing its journal, until the test ends or calls the returned function. */
+async function pauseJournal(client: MongoClient): Promise<() => Promise<void>> {
   const admin = client.db("admin");
   const failPoint = "pauseJournalFlusherBeforeFlush";
   const { count } = await admin.command({ configureFailPoint: failPoint, mode: "alwaysOn" });
-  onTestFinished(async () => {
+  const resume = async (): Promise<void> => {
     await admin.command({ configureFailPoint: failPoint, mode: "off" });
-  });
+  };
+  onTestFinished(resume);
   await admin.command({ waitForFailPoint: failPoint, timesEntered: count + 1, maxTimeMS: 20_000 });
+  return resume;
 }
 
 test.for([
@@ -26,16 +28,15 @@ test.for([
   const provider = providerFor({ url });
   const [first, second] = [provider.claim(requestFor(name())), provider.claim(requestFor(name()))];
   await Promise.all([first.tryAcquire(soon(10_000)), second.tryAcquire(soon(10_000))]);
-  await Promise.all(servers.map(({ client }) => pauseJournal(client)));
+  const resumes = await Promise.all(servers.map(({ client }) => pauseJournal(client)));
 
-  let isRenewed = false;
-  const recordRenewal = (): void => {
-    isRenewed = true;
-  };
-  for (const claim of [first, second]) claim.renew(20_000).then(recordRenewal, () => {});
+  const renewals = [first.renew(20_000), second.renew(20_000)];
   const grant = provider.claim(requestFor(name())).tryAcquire(soon(1_000));
   await expect(grant).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
-  expect(isRenewed).toBe(false);
+  expect(await Promise.race([...renewals, Promise.resolve("pending")])).toBe("pending");
+
+  await Promise.all(resumes.map((resume) => resume()));
+  expect(await Promise.all(renewals)).toEqual([true, true]);
 });
 
 test.for([
@@ -52,21 +53,52 @@ test.for([
   for (const { command } of writes) expect(command["writeConcern"]).toEqual({ w: "majority", j: true });
 });
 
-test.for([
-  { change: "joins a replica set", before: standalone, after: primary, w: "majority" },
-  { change: "leaves its replica set", before: primary, after: standalone, w: 1 },
-])("after a server $change, a grant needs the new write concern", async ({ before, after, w }) => {
+test("a replica set that omits operationTime still grants locks", async () => {
+  const database = clientFor(`${primary.url}?directConnection=true`).client.db();
+  const command = database.command.bind(database);
+  database.command = async (...args) => {
+    const { operationTime: _, ...reply } = await command(...args);
+    return reply;
+  };
+  expect(await providerFor(database).claim(requestFor(name())).tryAcquire(soon())).toBeTruthy();
+});
+
+/** Connects to `before`, replaces it with `after` at the same address, and expects the first grant there to be unknown. */
+async function replaceServer(before: MongoDB, after: MongoDB, query = "") {
   const link = await before.link();
-  const { client, commands } = clientFor(link.url);
+  // The URL of a link already has `directConnection=true`.
+  const { client, commands } = clientFor(link.url + query);
   const provider = providerFor(client);
   await provider.connect();
 
   link.moveTo(after.port);
   link.cut();
   link.heal();
+  // Use up the connections that were cut.
+  const admin = client.db("admin");
+  await until(() => admin.command({ ping: 1 }).then(Boolean, () => false));
   const claim = provider.claim(requestFor(name()));
-  await until(() => claim.tryAcquire(soon()).then(Boolean, () => false));
+  await expect(claim.tryAcquire(soon())).rejects.toMatchObject({
+    message: expect.stringContaining("joined or left a replica set"),
+    retryable: true,
+    noEffect: false,
+  });
+  return { claim, commands };
+}
+
+test.for([
+  { change: "joins a replica set", before: standalone, after: primary, w: "majority" },
+  { change: "leaves its replica set", before: primary, after: standalone, w: 1 },
+])("after a server $change, a grant needs the new write concern", async ({ before, after, w }) => {
+  const { claim, commands } = await replaceServer(before, after);
+  expect(await claim.tryAcquire(soon())).toBeTruthy();
 
   const grant = commands.findLast(({ commandName }) => commandName === "findAndModify");
   expect(grant?.command["writeConcern"]).toEqual({ w, j: true });
+});
+
+test("a server that leaves the replica set of a direct connection grants no more locks", async () => {
+  const { setName } = await primary.client.db("admin").command({ hello: 1 });
+  const { claim } = await replaceServer(primary, standalone, `&replicaSet=${setName}`);
+  await expect(claim.tryAcquire(soon())).rejects.toThrow("Expected a replica set");
 });

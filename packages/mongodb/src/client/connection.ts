@@ -59,21 +59,23 @@ export class Connection {
    * Runs a command that writes, and resolves once the write would survive a crash or a failover. `build` is called
    * right before the command is sent, when `clock` is known.
    *
-   * A standalone server needs `w: 1`. With `w: "majority"`, recent versions of MongoDB leave the wait for the journal to
+   * A standalone server needs `w: 1`. With `w: "majority"`, MongoDB 8.3 leaves the wait for the journal to
    * replication, so a standalone server acknowledges a write that a crash can still lose.
    */
   write<Reply>(build: () => Document, deadline?: number): Promise<Reply> {
     const handshake = this.#ready();
     const request: Request<Reply> = async (database, { maxTimeMS, signal }) => {
-      const isReplicated = (await handshake).setName !== undefined;
+      const isReplicated = isReplicaSet(await handshake);
       const writeConcern = { w: isReplicated ? "majority" : 1, j: true };
       const reply = await database.command({ ...build(), writeConcern, maxTimeMS }, { signal });
       // A single host may have been restarted in the other role since the handshake, which the driver does not report.
       // Only the members of a replica set send `operationTime`.
-      const isFromReplicaSet = this.#source.isReplicated || "operationTime" in reply;
-      if (isFromReplicaSet === isReplicated) return reply as Reply;
+      const hasOperationTime = "operationTime" in reply;
+      if (hasOperationTime === isReplicated) return reply as Reply;
       if (this.#handshake === handshake) this.#handshake = undefined;
-      const message = "The MongoDB server has joined or left a replica set, so the write has to be repeated.";
+      // A member also omits the field, for example until it has the keys to sign it, so ask again.
+      if (isReplicated && (await this.#ready().then(isReplicaSet, () => false))) return reply as Reply;
+      const message = "The MongoDB server may have joined or left a replica set, so the write has to be repeated.";
       throw new LockBackendError(message, { retryable: true });
     };
     return this.#send(request, handshake, deadline);
@@ -142,6 +144,10 @@ export class Connection {
       throw lockError(error, namespace, wasSent);
     }
   }
+}
+
+function isReplicaSet({ setName }: Hello): boolean {
+  return setName !== undefined;
 }
 
 /** Explains why locks would not be safe on this server. Returns `undefined` if they are. */
