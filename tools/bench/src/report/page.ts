@@ -69,7 +69,7 @@ ${scaling()}
 
 ## Method
 
-- Each library runs in its own warmed-up processes, and the libraries take turns, so that noise affects all of them alike. Figures are medians over the rounds, and ratios compare results from the same round.
+- Each library runs in its own warmed-up processes, and the libraries take turns, so that noise affects all of them alike. Figures are medians over the rounds, and ratios compare results from the same round. Ratios that CPU time decides can still differ by about a fifth between runs.
 - Other libraries use their defaults, except that they wait without a timeout. Redisson and Curator run all their clients in one JVM, each client with its own connections.
 - Clients, servers and the simulated network share one machine (${machine}, ${node}). With many calls in flight, its CPUs are the limit, so trust the ratios more than the absolute throughput. Only MongoDB waits for the disk, because the write concern of its locks requires it.
 
