@@ -7,6 +7,36 @@ import { clientFor, locksFor, providerFor } from "./support.js";
 const [standalone, replicaSet] = await Promise.all([startMongoDB(), startMongoDBReplicaSet()]);
 afterAll(() => Promise.all([standalone.stop(), replicaSet.stop()]));
 const primary = replicaSet.members[0]!;
+const roleChange = {
+  message: expect.stringContaining("joined or left a replica set"),
+  retryable: true,
+  noEffect: false,
+};
+
+/** Starts the only member of a replica set. `initiate` resolves when it is primary. */
+async function startMember(): Promise<{ member: MongoDB; initiate: () => Promise<void> }> {
+  const member = await startMongoDB(["--replSet=single"]);
+  onTestFinished(() => member.stop());
+  const admin = member.client.db("admin");
+  const initiate = async (): Promise<void> => {
+    await admin.command({ replSetInitiate: { _id: "single", members: [{ _id: 0, host: new URL(member.url).host }] } });
+    await until(async () => (await admin.command({ hello: 1 }))["isWritablePrimary"]);
+  };
+  return { member, initiate };
+}
+
+/** Puts another server behind the link, and resolves when the client has reconnected. */
+async function moveLink(
+  link: Awaited<ReturnType<MongoDB["link"]>>,
+  server: MongoDB,
+  client: MongoClient,
+): Promise<void> {
+  link.moveTo(server.port);
+  link.cut();
+  link.heal();
+  const admin = client.db("admin");
+  await until(() => admin.command({ ping: 1 }).then(Boolean, () => false));
+}
 
 /** Stops the server from flushing its journal, until the test ends or calls the returned function. */
 async function pauseJournal(client: MongoClient): Promise<() => Promise<void>> {
@@ -53,14 +83,37 @@ test.for([
   for (const { command } of writes) expect(command["writeConcern"]).toEqual({ w: "majority", j: true });
 });
 
-test("a replica set that omits operationTime still grants locks", async () => {
-  const database = clientFor(`${primary.url}?directConnection=true`).client.db();
+test("a member that was reached before its replica set was initiated gets majority writes", async () => {
+  const { member, initiate } = await startMember();
+  const { client, commands } = clientFor(`${member.url}?directConnection=true`);
+  const provider = providerFor(client);
+  await expect(provider.connect()).rejects.toMatchObject({ retryable: true });
+
+  await initiate();
+  expect(await provider.claim(requestFor(name())).tryAcquire(soon())).toBeTruthy();
+
+  const grant = commands.findLast(({ commandName }) => commandName === "findAndModify");
+  expect(grant?.command["writeConcern"]).toEqual({ w: "majority", j: true });
+});
+
+test("without operationTime, a member's write counts unless the member was restarted", async () => {
+  const { member, initiate } = await startMember();
+  await initiate();
+  const link = await member.link();
+  const { client } = clientFor(link.url);
+  const database = client.db();
   const command = database.command.bind(database);
   database.command = async (...args) => {
     const { operationTime: _, ...reply } = await command(...args);
     return reply;
   };
-  expect(await providerFor(database).claim(requestFor(name())).tryAcquire(soon())).toBeTruthy();
+  const provider = providerFor(database);
+  const tryAcquire = () => provider.claim(requestFor(name())).tryAcquire(soon());
+  expect(await tryAcquire()).toBeTruthy();
+
+  await moveLink(link, primary, client);
+  await expect(tryAcquire()).rejects.toMatchObject(roleChange);
+  expect(await tryAcquire()).toBeTruthy();
 });
 
 /** Connects to `before`, replaces it with `after` at the same address, and expects the first grant there to be unknown. */
@@ -71,18 +124,9 @@ async function replaceServer(before: MongoDB, after: MongoDB, query = "") {
   const provider = providerFor(client);
   await provider.connect();
 
-  link.moveTo(after.port);
-  link.cut();
-  link.heal();
-  // Use up the connections that were cut.
-  const admin = client.db("admin");
-  await until(() => admin.command({ ping: 1 }).then(Boolean, () => false));
+  await moveLink(link, after, client);
   const claim = provider.claim(requestFor(name()));
-  await expect(claim.tryAcquire(soon())).rejects.toMatchObject({
-    message: expect.stringContaining("joined or left a replica set"),
-    retryable: true,
-    noEffect: false,
-  });
+  await expect(claim.tryAcquire(soon())).rejects.toMatchObject(roleChange);
   return { claim, commands };
 }
 

@@ -1,6 +1,6 @@
 import { LockBackendError } from "@dlock/core";
 import { defaultBackendTimeout, delay, monotonicNow, ServerClock, withDeadline } from "@dlock/core/adapter";
-import type { Db, Document, FindOptions } from "mongodb";
+import type { Db, Document, FindOptions, ObjectId } from "mongodb";
 import type { DatabaseSource } from "./database-source.js";
 import { lockError } from "./lock-error.js";
 
@@ -9,6 +9,9 @@ export interface Hello {
   readonly localTime: Date;
   readonly maxWireVersion: number;
   readonly setName?: string;
+  /** True, instead of `setName`, on a member whose replica set has not been initiated yet. */
+  readonly isreplicaset?: boolean;
+  readonly topologyVersion?: { readonly processId: ObjectId };
   readonly arbiters?: readonly string[];
   /** `"isdbgrid"` on the router of a sharded cluster. */
   readonly msg?: string;
@@ -65,16 +68,18 @@ export class Connection {
   write<Reply>(build: () => Document, deadline?: number): Promise<Reply> {
     const handshake = this.#ready();
     const request: Request<Reply> = async (database, { maxTimeMS, signal }) => {
-      const isReplicated = isReplicaSet(await handshake);
+      const hello = await handshake;
+      const isReplicated = isReplicaSet(hello);
       const writeConcern = { w: isReplicated ? "majority" : 1, j: true };
       const reply = await database.command({ ...build(), writeConcern, maxTimeMS }, { signal });
       // A single host may have been restarted in the other role since the handshake, which the driver does not report.
       // Only the members of a replica set send `operationTime`.
       const hasOperationTime = "operationTime" in reply;
       if (hasOperationTime === isReplicated) return reply as Reply;
-      if (this.#handshake === handshake) this.#handshake = undefined;
-      // A member also omits the field, for example until it has the keys to sign it, so ask again.
-      if (isReplicated && (await this.#ready().then(isReplicaSet, () => false))) return reply as Reply;
+      // A member also omits the field, for example until it has the keys to sign it.
+      const isStillMember = isReplicated && (await this.#isSameMember(hello));
+      if (isStillMember) return reply as Reply;
+      this.#handshake = undefined;
       const message = "The MongoDB server may have joined or left a replica set, so the write has to be repeated.";
       throw new LockBackendError(message, { retryable: true });
     };
@@ -108,6 +113,15 @@ export class Connection {
     this.#isClosed = true;
     const deadline = monotonicNow() + closeTimeoutMs;
     await withDeadline(() => this.#source.close(), deadline, timeoutError, { background: true }).catch(() => {});
+  }
+
+  /**
+   * Resolves with true if the server is still the process that sent `previous`. Never rejects, because the errors of
+   * `hello` have `noEffect`, which would be wrong for the caller's write.
+   */
+  async #isSameMember(previous: Hello): Promise<boolean> {
+    const current = await this.hello().catch(() => undefined);
+    return current !== undefined && isReplicaSet(current) && processIdOf(current) === processIdOf(previous);
   }
 
   #ready(): Promise<Hello> {
@@ -146,21 +160,25 @@ export class Connection {
   }
 }
 
-function isReplicaSet({ setName }: Hello): boolean {
-  return setName !== undefined;
+function isReplicaSet({ setName, isreplicaset }: Hello): boolean {
+  return setName !== undefined || isreplicaset === true;
+}
+
+function processIdOf({ topologyVersion }: Hello): string | undefined {
+  return topologyVersion?.processId.toHexString();
 }
 
 /** Explains why locks would not be safe on this server. Returns `undefined` if they are. */
 function unsupported(hello: Hello, databaseName: string, expectsReplicaSet: boolean): string | undefined {
-  const { maxWireVersion, msg, setName } = hello;
+  const { maxWireVersion, msg } = hello;
   if (maxWireVersion < minWireVersion) return "This server is not supported. Use MongoDB 5.0 or later.";
   if (msg === "isdbgrid") {
     return "Sharded clusters are not supported, because each mongos would expire locks by its own clock. Use a replica set.";
   }
-  if (expectsReplicaSet && setName === undefined) {
+  if (expectsReplicaSet && !isReplicaSet(hello)) {
     return "Expected a replica set but reached a standalone server. Connect to it with mongodb://host:port.";
   }
-  if (setName !== undefined && databaseName === "local") {
+  if (isReplicaSet(hello) && databaseName === "local") {
     return 'The database "local" is not replicated, so a failover would lose its locks. Choose another database.';
   }
   return undefined;
