@@ -96,7 +96,7 @@ test("a member that was reached before its replica set was initiated gets majori
   expect(grant?.command["writeConcern"]).toEqual({ w: "majority", j: true });
 });
 
-test("without operationTime, a member's write counts unless the member was restarted", async () => {
+test("without operationTime, a member's write counts unless another process took its place", async () => {
   const { member, initiate } = await startMember();
   await initiate();
   const link = await member.link();
