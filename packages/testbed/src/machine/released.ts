@@ -22,8 +22,8 @@ const commits: Readonly<Record<Release, string>> = { "0.1.0": "6afe1c5", "0.2.0"
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 const cache = join(root, "node_modules", ".cache", "dlock-released");
-/** The packages of a release, in build order. */
-const packages = ["core", "conformance", "redis", "sql", "zookeeper"];
+/** The packages that a release may have, in build order. */
+const buildOrder = ["core", "conformance", "redis", "sql", "zookeeper", "mongodb"];
 
 /**
  * Returns a `require` that loads the packages of a release or of any commit. If the Git history lacks that commit, it
@@ -74,6 +74,7 @@ function build(commit: string, target: string): void {
     const sources = listing.toString().trim().split("\n");
     const archive = execFileSync("git", ["archive", commit, ...sources], { cwd: root, maxBuffer: 2 ** 30 });
     execFileSync("tar", ["x"], { cwd: folder, input: archive });
+    const packages = buildOrder.filter((name) => existsSync(join(folder, "packages", name)));
     for (const name of packages) link(folder, `@dlock/${name}`, join(folder, "packages", name));
     for (const name of packages) {
       const cwd = join(folder, "packages", name);
