@@ -5,8 +5,8 @@ import { corruptRow, parseToken } from "../../families/tables/corrupt-row.js";
 import { textOf } from "../../families/tables/stored-key.js";
 import type { PreparedTable } from "./prepared-table.js";
 
-/** The first attempt may count as late only because the server's clock was set forward. */
-const maxAttempts = 3;
+/** An attempt may count as late only because the server's clock was set forward, or may race with another transfer. */
+const maxAttempts = 4;
 
 /** Implements `Claim.transfer`. A ticket holds a lease like any claim, under the id `ticket/…`. */
 export function transferLease(
@@ -20,6 +20,7 @@ export function transferLease(
   const source = fromTicket === undefined ? id : `ticket/${fromTicket}`;
   const target = toTicket === undefined ? id : `ticket/${toTicket}`;
   return table.use(limits, async (run) => {
+    let skippedToken: string | undefined;
     for (let attempt = 0; attempt < maxAttempts; attempt++) {
       const bindings = { key: storedKey, source, claim: target, owner, ttl, deadline: clock.at(limits.deadline) };
       const { affected } = await run(statements.transfer, bindings);
@@ -31,15 +32,21 @@ export function transferLease(
       const [lease] = rows;
       const holder = textOf(lease?.["claim"] ?? "");
       if (holder !== source && holder !== target) return undefined;
-      if (affected === 1 && holder === target) return parseToken(textOf(lease?.["token"]), table.name, key);
-      // The lease is still there, but the update skipped it: the statement was late, or the version cannot grow.
+      const token = textOf(lease?.["token"]);
+      if (affected === 1 && holder === target) return parseToken(token, table.name, key);
+      if (token !== skippedToken) {
+        // The ticket's id may have got the lease between the two statements.
+        skippedToken = token;
+        continue;
+      }
+      // The update skipped a lease that was there all along: the statement was late, or the version cannot grow.
       const sentAt = monotonicNow();
       const [row] = (await run(statements.readLayout, {})).rows;
       const serverTime = Number(row?.["clock"]);
       if (!(serverTime >= bindings.deadline)) throw corruptRow(table.name, key, "version");
       clock.learn(serverTime, sentAt);
     }
-    const message = `The database received the transfer of "${key}" after its deadline. Try again.`;
+    const message = `The database did not execute the transfer of "${key}" in time. Try again.`;
     throw new LockBackendError(message, { key, retryable: true, noEffect: true });
   });
 }
