@@ -42,7 +42,8 @@ export const sections = {
   "@dlock/core/recipes": {
     "Scheduled jobs": "once OnceOptions runNow RunNowOptions checkOnceOptions",
     "Leader election": "leader LeaderOptions Election Term",
-    Tickets: "createTicket resumeTicket .*Ticket TicketOptions ResumeOptions",
+    Tickets: "createTicket resumeTicket .*Ticket .*TicketOptions ResumeOptions RequestOptions",
+    "Locks under an id": "acquireById .*ById.*",
     "Semaphore permits": "acquirePermits PermitOptions",
     "Striped locks": "striped Stripe.* nextStripe",
   },

@@ -413,11 +413,11 @@ export const lines = [
   },
   {
     name: "tickets: resuming needs the ticket",
-    file: "packages/core/src/holds/ticket-transfer.ts",
+    file: "packages/core/src/recipes/tickets/takeover.ts",
     edits: [
       [
-        "claim.transfer?.({ fromTicket: ticketId, owner, ttl }, deadline);",
-        "(await claim.transfer?.({ fromTicket: ticketId, owner, ttl }, deadline)) ?? claim.tryAcquire(deadline);",
+        "this.#claim.transfer?.({ fromTicket: this.#call.ticketId, owner, ttl }, deadline);",
+        "(await this.#claim.transfer?.({ fromTicket: this.#call.ticketId, owner, ttl }, deadline)) ?? this.#claim.tryAcquire(deadline);",
       ],
     ],
     test: "packages/core/test/recipes/tickets.test.ts",

@@ -3,8 +3,17 @@ import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { createLocks, type Locks } from "@dlock/core";
-import { acquirePermits, createTicket, releaseTicket, resumeTicket } from "@dlock/core/recipes";
+import {
+  acquireById,
+  acquirePermits,
+  createTicket,
+  extendById,
+  releaseById,
+  releaseTicket,
+  resumeTicket,
+} from "@dlock/core/recipes";
 import { isSelected, openMariadb, openMongoDB, openPostgres, openRedis, released, releases } from "@dlock/testbed";
 import { describe, expect, onTestFinished, test } from "vitest";
 
@@ -144,6 +153,31 @@ describe.for([
   );
 
   test.runIf(isAvailable)(
+    "extending a lock does not fail while another process acquires it under the same id",
+    async () => {
+      const url = await openUrl();
+      const [locks, other] = [await open(url), await open(url)];
+      const results = new Set<boolean>();
+      let isOver = false;
+      async function extend(): Promise<void> {
+        while (!isOver) {
+          results.add(await extendById(other, "cart", "checkout", { ttl: 60_000 }));
+          await setImmediate();
+        }
+      }
+      async function acquireAndRelease(): Promise<void> {
+        for (let round = 0; round < 50; round++) {
+          await acquireById(locks, "cart", "checkout", { ttl: 60_000 });
+          await setImmediate();
+          expect(await releaseById(locks, "cart", "checkout")).toBe(true);
+        }
+      }
+      await Promise.all([extend(), extend(), acquireAndRelease().finally(() => (isOver = true))]);
+      expect(results).toEqual(new Set([true, false]));
+    },
+  );
+
+  test.runIf(isAvailable)(
     "callers that each need 3 of 4 permits all finish, beside a stream of single permits",
     { retry: 0 },
     async () => {
@@ -178,7 +212,7 @@ describe.for([
 
   // Versions up to 0.3.0 have no MongoDB adapter.
   test.runIf(isAvailable && name !== "MongoDB").for(releases)(
-    "version %s sees a ticket as a held lock, and counts each permit",
+    "version %s sees a ticket and an id as held locks, and counts each permit",
     async (release, { skip }) => {
       const old = released(release) ?? skip();
       const url = await openUrl();
@@ -192,6 +226,11 @@ describe.for([
       await resumed!.extend();
       await resumed!.release();
       expect((await waiting).fencingToken).toBeGreaterThan(resumed!.fencingToken);
+
+      const { fencingToken } = await acquireById(locks, "cart", "checkout", { ttl: 60_000 });
+      expect(await oldLocks.tryAcquire("cart")).toBeUndefined();
+      await releaseById(locks, "cart", "checkout");
+      expect((await oldLocks.acquire("cart")).fencingToken).toBeGreaterThan(fencingToken);
 
       expect(await oldLocks.tryAcquire("gpu", { limit: 4 })).toBeDefined();
       await acquirePermits(locks, "gpu", { permits: 3, limit: 4 });

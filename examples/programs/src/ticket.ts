@@ -1,6 +1,6 @@
 // A request locks an order and enqueues a BullMQ job. A worker resumes the lock, ships the order and releases it.
 import { createLocks } from "@dlock/core";
-import { createTicket, releaseTicket, resumeTicket } from "@dlock/core/recipes";
+import { createTicket, releaseTicket, withTicket } from "@dlock/core/recipes";
 import { type Job, Queue, QueueEvents, Worker } from "bullmq";
 
 const url = process.env["REDIS_URL"] ?? "redis://127.0.0.1:6379";
@@ -17,7 +17,7 @@ const queue = new Queue<Shipment>(name, { connection });
 
 async function placeOrder(order: string): Promise<Job<Shipment>> {
   // The ttl has to cover the job's time in the queue.
-  const ticket = await createTicket(await locks.acquire(order), { ttl: 60_000 });
+  const ticket = await locks.withLock(order, (lock) => createTicket(lock, { ttl: 60_000 }));
   try {
     return await queue.add("ship", { order, ticket });
   } catch (error) {
@@ -27,14 +27,9 @@ async function placeOrder(order: string): Promise<Job<Shipment>> {
 }
 
 async function ship({ data: { order, ticket } }: Job<Shipment>): Promise<string> {
-  const lock = await resumeTicket(locks, ticket);
-  if (!lock) return `${order}: skipped, the ticket is used or expired`;
-  try {
-    lock.throwIfLost();
-    return `${order}: shipped`;
-  } finally {
-    await lock.release();
-  }
+  // These jobs are not retried, so a failure releases the lock instead of returning it to the ticket.
+  const shipped = await withTicket(locks, ticket, { retryTtl: 0 }, () => `${order}: shipped`);
+  return shipped?.result ?? `${order}: skipped, the ticket is used or expired`;
 }
 
 async function printState(order: string): Promise<void> {

@@ -11,4 +11,16 @@ export {
   type ResumeOptions,
   resumeTicket,
   type TicketOptions,
-} from "./recipes/tickets.js";
+  withTicket,
+  type WithTicketOptions,
+} from "./recipes/tickets/tickets.js";
+export {
+  acquireById,
+  type AcquireByIdOptions,
+  type AcquiredById,
+  extendById,
+  type ExtendByIdOptions,
+  inspectById,
+  releaseById,
+} from "./recipes/tickets/by-id.js";
+export type { RequestOptions } from "./recipes/tickets/ticket-calls.js";

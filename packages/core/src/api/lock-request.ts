@@ -1,5 +1,6 @@
 import { checkDuration, checkFields, checkOneOf, checkSignal, checkTtl, maxTimerMs } from "../contract/check.js";
 import type { LockMode } from "../contract/claim-request.js";
+import type { Claim } from "../contract/claim.js";
 import type { Signal } from "../contract/signal.js";
 import { checkText } from "../contract/text.js";
 import { LockConfigError } from "../errors/errors.js";
@@ -32,8 +33,8 @@ export interface LockRequest {
   readonly localHandoffs: number;
   /** Set when a scheduled job makes the call. */
   readonly plan?: TryPlan | undefined;
-  /** If set, the call takes the lock over from this ticket, and never takes a free lock. */
-  readonly ticketId?: string | undefined;
+  /** If set, a single attempt uses this claim instead of a new one. Resuming a ticket sets it. */
+  readonly claim?: Claim | undefined;
 }
 
 /** The values used for options that a call omits. */

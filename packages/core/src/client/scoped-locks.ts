@@ -31,7 +31,7 @@ import { holdersOfFullKey, doublePrefixNotice } from "./full-key.js";
 /** `close` waits at most this long for pending releases, even if `backendTimeout` is longer. */
 const maxCloseWaitMs = 10_000;
 
-interface Scope {
+export interface Scope {
   readonly coordinator: LockCoordinator;
   readonly defaults: Defaults;
   readonly prefix: string;
@@ -241,7 +241,7 @@ function statusWithJson(status: LockStatus): LockStatus {
   return withJson({ ...status, holders: status.holders.map(withJson) });
 }
 
-async function runAndRelease<Result>(lock: LockHandle, task: Task<Result>): Promise<Result> {
+export async function runAndRelease<Result>(lock: LockHandle, task: Task<Result>): Promise<Result> {
   try {
     // Other code in this process may have blocked the event loop since the lock was granted.
     const earlyLoss = lock.hold.keepAlive.loss();

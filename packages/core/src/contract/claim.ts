@@ -95,7 +95,10 @@ export interface BaseClaim {
   readonly transfer?: ((transfer: Transfer, deadline: number) => Promise<FencingToken | undefined>) | undefined;
 }
 
-/** The source and the target of `Claim.transfer`. The id of a ticket is 32 random hexadecimal digits. */
+/**
+ * The source and the target of `Claim.transfer`. The id of a ticket is 32 hexadecimal digits. One id can hold several
+ * keys, and can hold a key again later.
+ */
 export interface Transfer {
   /** The id of the ticket that is the source. If it is absent, the source is the claim itself. */
   readonly fromTicket?: string | undefined;

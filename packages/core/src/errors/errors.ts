@@ -2,7 +2,7 @@ import { isLockErrorCode, type LockErrorCode } from "./error-code.js";
 import { errorFields } from "./error-fields.js";
 import { fieldOf, isError } from "./thrown-values.js";
 import { helpUrl } from "./help-url.js";
-import { isSecret, maskedText, maskedValue } from "./masked-text.js";
+import { isSecret, maskedText, maskedValue, withoutTickets } from "./masked-text.js";
 import { masked, messageOf } from "./masked.js";
 import { firstLine, kindOf, placeholderOf, printable, show, truncate } from "./display-value.js";
 
@@ -203,7 +203,7 @@ export class LockConfigError extends LockError {
     const missing = field === "where" ? "DLOCK_URL" : shownField;
     const mistake = value === undefined ? `${missing} is not set` : `${shownField}: ${show(shown)} is not accepted`;
     const text = message === undefined ? `${mistake}; expected ${expected}` : maskedText(message);
-    super("LOCK_CONFIG", text, key === undefined ? key : truncate(key), cause);
+    super("LOCK_CONFIG", text, key === undefined ? key : truncate(withoutTickets(key)), cause);
     this.field = shownField;
     this.value = typeof shown === "string" ? truncate(shown) : shown;
     this.accepted = expected;

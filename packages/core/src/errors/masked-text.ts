@@ -10,6 +10,7 @@ const lockFields = /^(?:key|keys|routes)$|(?:^|\.)(?:prefix|namespace|owner)$/;
 /** The placeholder with which dlock's own messages show where credentials go in a URL. It must not be masked. */
 const example = /(\[user:password@\])/;
 
+const ticketId = /(dlock-ticket1\.[\w-]*\.)[\da-f]+/g;
 const pem = /-----BEGIN.*?(?:-----END.*?-----|$)/gs;
 const keyMaterial = /[a-z\d+/%]{100,}=*/gi;
 /** V8's `JSON.parse` errors quote the input, which may contain secrets. */
@@ -59,7 +60,7 @@ function truncate(text: string): string {
 
 function maskedProse(text: string): string {
   if (example.test(text)) return text;
-  return withoutJson(text)
+  return withoutJson(withoutTickets(text))
     .replace(pem, hidden)
     .replace(keyMaterial, (found) => (/\d/.test(found) && /[A-Z]/.test(found) && /[a-z]/.test(found) ? hidden : found))
     .replace(unexpected, (_, before: string, word: string) => `${before}${maskedName(word)}'`)
@@ -73,6 +74,11 @@ function maskedProse(text: string): string {
     .replace(quotedSecret, `$1${hidden}`)
     .replace(secretAssignment, `$1${hidden}`)
     .replace(secretAfterLabel, `$1${hidden}`);
+}
+
+/** Hides the id of each ticket, because a ticket gives access to its lock. */
+export function withoutTickets(text: string): string {
+  return text.replace(ticketId, `$1${hidden}`);
 }
 
 function withoutJson(text: string): string {
@@ -103,7 +109,7 @@ function withoutCustomNames(path: string): string {
  */
 export function maskedValue(value: string, path: string, lock = ""): string {
   if (isSecret(path)) return hidden;
-  if (lockFields.test(withoutCustomNames(path)) || (lock !== "" && lock.endsWith(value))) return value;
+  if (lockFields.test(withoutCustomNames(path)) || (lock !== "" && lock.endsWith(value))) return withoutTickets(value);
   if (/^\s*[[{]/.test(value)) return hidden;
   const [, scheme = "", slashes = "", rest = ""] = /^([a-z][a-z\d+.-]+:)?(\/*)(.*)$/is.exec(value) ?? [];
   const isPath = (scheme === "" && slashes.length === 1) || /^(?:\.{1,2}[\\/]|[a-z]:[\\/])/i.test(value);

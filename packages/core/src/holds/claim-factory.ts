@@ -7,7 +7,6 @@ import type { LockProvider } from "../contract/provider.js";
 import { LockConfigError } from "../errors/errors.js";
 import { LatencyEstimate } from "../time/latency-estimate.js";
 import { NoReplyWarning } from "./no-reply-warning.js";
-import { resumingClaim } from "./ticket-transfer.js";
 
 /** Creates the claims on one provider, and collects what their attempts reveal about the backend's health. */
 export class ClaimFactory {
@@ -27,8 +26,8 @@ export class ClaimFactory {
    * Creates a claim without sending a request. Throws `LockConfigError` if the provider does not support the options.
    */
   open(request: LockRequest, { join }: { readonly join: boolean }): TrackedClaim {
-    const { key, owner, ttl, mode, limit, alive, localHandoffs, ticketId } = request;
-    const claim = this.#provider.claim({ key, id: newClaimId(), owner, ttl, mode, limit, join });
+    const { key, owner, ttl, mode, limit, alive, localHandoffs } = request;
+    const claim = request.claim ?? this.#provider.claim({ key, id: newClaimId(), owner, ttl, mode, limit, join });
     // The claim has not sent anything yet, so it needs no release if a check below throws.
     if (alive !== undefined && !isLease(claim)) throw leaseRequiredError(this.#provider.guarantees, key);
     if (localHandoffs > 0 && claim.raise === undefined) {
@@ -36,7 +35,6 @@ export class ClaimFactory {
       const message = `Cannot use handoff for "${key}": this backend cannot reserve fencing tokens. Remove the handoff option.`;
       throw new LockConfigError("handoff", { local: localHandoffs }, accepted, key, undefined, message);
     }
-    if (ticketId !== undefined) return new TrackedClaim(resumingClaim(claim, request, ticketId), request, this.latency);
     return new TrackedClaim(claim, request, this.latency);
   }
 

@@ -10,7 +10,7 @@ import { monotonicNow } from "../time/clock.js";
 import { downgrade, downgradeForReaders } from "./downgrade.js";
 import type { Hold } from "./hold.js";
 import { releaseHandle, releaseToTicket } from "./release.js";
-import { checkTicketSupport } from "./ticket-transfer.js";
+import { checkTicketSupport, type TicketTarget } from "./ticket-transfer.js";
 
 /**
  * The implementation of `Lock`: one caller's reference to a hold. A hold has several handles only after reentrant
@@ -94,8 +94,8 @@ export class LockHandle implements Lock {
     return this.#releaseResult;
   }
 
-  /** Implements `createTicket`. Every check comes before the lock is given up. */
-  async transferToTicket(ticketId: string, ttlMs: number): Promise<void> {
+  /** Resolves with the ticket's token. Every check comes before the lock is given up. */
+  async transferToTicket(target: TicketTarget): Promise<FencingToken> {
     const { hold, key } = this;
     checkTicketSupport(hold.tracked.claim, key);
     this.throwIfLost();
@@ -107,12 +107,12 @@ export class LockHandle implements Lock {
       const message = `Cannot create a ticket for "${key}". Only ${accepted}, can become a ticket.`;
       throw new LockConfigError("lock", key, accepted, key, undefined, message);
     }
-    const transferred = releaseToTicket(hold, ticketId, ttlMs);
+    const transferred = releaseToTicket(hold, target);
     this.#releaseResult = transferred.then(
       () => true,
       () => false,
     );
-    await transferred;
+    return transferred;
   }
 
   toJSON(): { readonly key: string; readonly fencingToken: string; readonly ttl: number } {

@@ -1,10 +1,11 @@
 import type { LocalHandoff } from "../claims/local-handoff.js";
+import type { FencingToken } from "../contract/fencing-token.js";
 import { LockLostError } from "../errors/errors.js";
 import { driftMargin, monotonicNow } from "../time/clock.js";
 import { settledWithin } from "../time/delay.js";
 import { keepProcessAlive } from "../time/keep-process-alive.js";
 import type { Hold } from "./hold.js";
-import { discardTicket, sendTransfer } from "./ticket-transfer.js";
+import { sendTransfer, ticketCleanup, type TicketTarget } from "./ticket-transfer.js";
 
 /**
  * Implements `Lock.release` and, with `end`, `Lock.expireIn`. Only the last handle of a hold gives up the lock: it
@@ -22,32 +23,34 @@ export function releaseHandle(hold: Hold, end?: number): Promise<boolean> {
 }
 
 /** Ends the hold by moving its lease to a ticket. Only the sole handle of the hold may call this. */
-export async function releaseToTicket(hold: Hold, ticketId: string, ttlMs: number): Promise<void> {
+export async function releaseToTicket(hold: Hold, target: TicketTarget): Promise<FencingToken> {
   const { key, request, tracked, context } = hold;
+  const { ticketId, owner, ttlMs } = target;
   hold.removeHandle();
   const deadline = hold.stopRenewing();
   const expiresAt = monotonicNow() + ttlMs;
   const onDone = context.releases.begin();
-  // With the holder's own label, waiters would warn about a dead holder once that process has exited.
-  const transfer = { toTicket: ticketId, owner: `ticket from ${hold.owner}`, ttl: ttlMs };
   try {
-    const token = await sendTransfer(tracked.claim, key, transfer, deadline);
+    const token = await sendTransfer(tracked.claim, { toTicket: ticketId, owner, ttl: ttlMs }, { key, deadline });
     if (token === undefined) throw new LockLostError(key, "was lost before its ticket was created");
     hold.finishRelease(undefined, expiresAt);
-    onDone();
+    return token;
   } catch (error) {
     hold.finishRelease(error);
-    const discard = (): Promise<boolean> => discardTicket(context.provider, request, ticketId);
-    void discard().then((isDone) => {
-      onDone();
-      // A ticket can last much longer than an outage.
-      return isDone ? undefined : context.releases.retryUntil(expiresAt, discard);
-    });
+    if (target.isSecret) void discardTicket(hold, ticketId, monotonicNow() + ttlMs);
     throw error;
   } finally {
     // After a success this only clears the adapter's state: the claim can no longer affect the lock.
     context.releases.abandon(tracked, request.backendTimeout);
+    onDone();
   }
+}
+
+/** `close` waits for the first attempt only. The others continue because a ticket can last much longer than an outage. */
+async function discardTicket({ context, request }: Hold, ticketId: string, expiresAt: number): Promise<void> {
+  const cleanUp = ticketCleanup(context.provider, request, ticketId);
+  const isDone = await cleanUp().finally(context.releases.begin());
+  if (!isDone) await context.releases.retryUntil(expiresAt, cleanUp);
 }
 
 /** Hands the claim to the next waiter in this process, or releases it if that is not possible. */

@@ -3,85 +3,71 @@ import { newClaimId } from "../contract/claim-request.js";
 import type { Claim, Transfer } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { LockProvider } from "../contract/provider.js";
-import { asLockError, hadNoEffect, isRetryable, LockConfigError } from "../errors/errors.js";
-import { backoff, delay } from "../time/delay.js";
+import { isRetryable, LockConfigError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
-import type { TimerOptions } from "../time/deadline-timer.js";
-import { noReplyError, withDeadline } from "../time/with-deadline.js";
+import { type RetryOptions, withRetries } from "../time/with-retries.js";
+
+/** The ticket to which a lock moves. A lock under an id is stored as a ticket whose id derives from the caller's. */
+export interface TicketTarget {
+  readonly ticketId: string;
+  readonly owner: string;
+  readonly ttlMs: number;
+  /**
+   * True if no other call knows the id yet. Only then may an unconfirmed ticket be discarded in the background. With
+   * any other id, that could free a lock that a later call has acquired.
+   */
+  readonly isSecret: boolean;
+}
+
+/** Leaves room for a label's start within the 1,024 bytes that every backend stores. */
+const maxOwnerLength = 320;
+
+/** With the holder's own label, waiters would warn about a dead holder once that process has exited. */
+export function ticketLabel(owner: string, kind = "ticket"): string {
+  return `${kind} from ${owner.slice(0, maxOwnerLength).toWellFormed()}`;
+}
 
 /** Throws `LockConfigError` unless the claim's backend supports tickets. */
 export function checkTicketSupport(claim: Claim, key: string): void {
   if (claim.transfer !== undefined) return;
   const backends = 'Redis, MongoDB, SQL with strategy "version", SQLite or memory';
-  const message = `The backend of "${key}" does not support tickets. Use ${backends}, without a quorum, a migration or Redisson's layout.`;
+  const message = `The backend of "${key}" does not support tickets or locks under an id. Use ${backends}, without a quorum, a migration or Redisson's layout.`;
   throw new LockConfigError("backend", key, backends, key, undefined, message);
 }
 
-/**
- * Wraps the claim so that its `tryAcquire` takes the lock over from a ticket. Resuming thus follows the path of any
- * other single attempt, with its deadlines, its events, and its release after an unknown outcome.
- */
-export function resumingClaim(claim: Claim, { key, owner, ttl }: LockRequest, ticketId: string): Claim {
-  checkTicketSupport(claim, key);
-  const tryAcquire: Claim["tryAcquire"] = async (deadline) =>
-    claim.transfer?.({ fromTicket: ticketId, owner, ttl }, deadline);
-  return new Proxy(claim, {
-    get(target, name) {
-      const member: unknown = name === "tryAcquire" ? tryAcquire : Reflect.get(target, name, target);
-      return typeof member === "function" ? (member.bind(target) as unknown) : member;
-    },
-  });
-}
-
-/**
- * Sends a transfer, and retries it after retryable errors until `deadline`. A retry is safe because the transfer is
- * idempotent. Rejects only with dlock errors.
- */
-export async function sendTransfer(
+/** Sends a transfer with retries, which are safe because a claim recognizes its own earlier transfer. */
+export function sendTransfer(
   claim: Claim,
-  key: string,
   transfer: Transfer,
-  deadline: number,
-  timerOptions: TimerOptions = { background: false },
+  options: RetryOptions,
 ): Promise<FencingToken | undefined> {
-  const startedAt = monotonicNow();
-  const send = async (): Promise<FencingToken | undefined> => claim.transfer?.(transfer, deadline);
-  let firstUnknown: unknown;
-  for (let failures = 0; ; failures++) {
-    try {
-      return await withDeadline(send, deadline, () => noReplyError(key, startedAt), timerOptions);
-    } catch (error) {
-      const delayMs = backoff(failures);
-      // Keep the first error with an unknown outcome: that attempt may have taken effect even if a later one did not.
-      if (firstUnknown === undefined && !hadNoEffect(error)) firstUnknown = error;
-      if (!isRetryable(error) || monotonicNow() + delayMs >= deadline) throw asLockError(firstUnknown ?? error, key);
-      await delay(delayMs, timerOptions);
-    }
-  }
+  return withRetries(async () => claim.transfer?.(transfer, options.deadline), options);
 }
 
 /** Returns a claim that is used only to send requests about a ticket. */
 export function claimForTicket(provider: LockProvider, { key, owner, ttl }: LockRequest): Claim {
-  const claim = provider.claim({ key, id: newClaimId(), owner, ttl, mode: "exclusive", limit: 1, join: false });
-  checkTicketSupport(claim, key);
-  return claim;
+  return provider.claim({ key, id: newClaimId(), owner, ttl, mode: "exclusive", limit: 1, join: false });
 }
 
 /**
- * Releases the lock if the ticket holds it. This cleans up after a transfer with an unknown outcome: the caller never
- * received the ticket, so the lock would stay held until the ticket expires. Resolves with false if a later attempt
- * could still succeed, and never rejects.
+ * Returns a function that releases the lock if the ticket holds it. This cleans up after a transfer with an unknown
+ * outcome: the caller never received the ticket, so the lock would stay held until the ticket expires. The function
+ * resolves with false if a later call could still succeed, and never rejects.
  */
-export async function discardTicket(provider: LockProvider, request: LockRequest, ticketId: string): Promise<boolean> {
+export function ticketCleanup(provider: LockProvider, request: LockRequest, ticketId: string): () => Promise<boolean> {
   const { key, owner, ttl, backendTimeout } = request;
-  try {
-    const claim = claimForTicket(provider, request);
-    const transfer = { fromTicket: ticketId, owner, ttl };
-    await sendTransfer(claim, key, transfer, monotonicNow() + backendTimeout, { background: true });
-    await claim.release();
-    return true;
-  } catch (error) {
-    // The caller already has an error about this backend.
-    return !isRetryable(error);
-  }
+  // All calls share one claim, because an earlier call may have moved the lock to it.
+  let claim: Claim | undefined;
+  return async () => {
+    try {
+      claim ??= claimForTicket(provider, request);
+      const deadline = monotonicNow() + backendTimeout;
+      await sendTransfer(claim, { fromTicket: ticketId, owner, ttl }, { key, deadline, background: true });
+      await claim.release();
+      return true;
+    } catch (error) {
+      // The caller already has an error about this backend.
+      return !isRetryable(error);
+    }
+  };
 }

@@ -1,6 +1,16 @@
 import assert from "node:assert/strict";
 import type { Locks } from "@dlock/core";
-import { createTicket, extendTicket, releaseTicket, resumeTicket } from "@dlock/core/recipes";
+import {
+  acquireById,
+  createTicket,
+  extendById,
+  extendTicket,
+  inspectById,
+  releaseById,
+  releaseTicket,
+  resumeTicket,
+  withTicket,
+} from "@dlock/core/recipes";
 import { hasCode } from "../../context/assertions.js";
 import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
@@ -151,6 +161,54 @@ export const tickets: readonly ConformanceTest[] = [
       await context.assertTaken(other, key);
       assert.equal(await releaseTicket(worker, ticket), true);
       await context.assertFree(other, key);
+    },
+  },
+  {
+    id: "tickets/retry",
+    title: "after a failed task, the same ticket holds the lock again, ahead of a waiter",
+    offer: "transfer",
+    async run(context) {
+      const [worker, other] = [await openLocks(context), await openLocks(context)];
+      const key = context.key();
+      const options = { retryTtl: context.longTtlMs };
+      const ticket = await other.withLock(key, (lock) => createTicket(lock, { ttl: context.longTtlMs }));
+      const waiter = Promise.allSettled([worker.withLock(key, () => {})]);
+      const failure = new Error("the task failed");
+      for (const locks of [worker, other, worker]) {
+        await assert.rejects(
+          withTicket(locks, ticket, options, () => Promise.reject(failure)),
+          failure,
+        );
+      }
+      assert.ok(await withTicket(other, ticket, options, () => {}), "the retry could not resume the ticket");
+      assert.equal((await waiter)[0].status, "fulfilled");
+    },
+  },
+  {
+    id: "tickets/by-id",
+    title: "any process extends and releases a lock by its id, which can hold several keys and be used again",
+    offer: "transfer",
+    async run(context) {
+      const [first, second, other] = [await openLocks(context), await openLocks(context), await context.peer()];
+      const [key, otherKey] = [context.key(), context.key()];
+      const lease = { ttl: context.longTtlMs };
+      const options = { ...lease, waitTimeout: context.longTtlMs };
+      await acquireById(first, otherKey, "id", options);
+      for (let round = 0; round < 2; round++) {
+        const { fencingToken, isNew } = await acquireById(first, key, "id", options);
+        assert.ok(isNew, "the id held the lock already");
+        assert.deepEqual(await acquireById(second, key, "id", options), { fencingToken, isNew: false });
+        assert.equal(await extendById(second, key, "wrong", lease), false);
+        assert.equal(await releaseById(second, key, "wrong"), false);
+        await context.assertTaken(other, key);
+        if (other.provider.inspect !== undefined) {
+          assert.ok(await inspectById(second, key, "id"), "inspect does not report the label of the transfer");
+          assert.equal(await inspectById(second, key, "wrong"), undefined);
+        }
+        assert.equal(await releaseById(second, key, "id"), true);
+      }
+      await context.assertFree(other, key);
+      assert.equal(await extendById(second, otherKey, "id", lease), true, "a release affected another key of the id");
     },
   },
   {

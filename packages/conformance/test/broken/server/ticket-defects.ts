@@ -39,7 +39,7 @@ export const ticketDefects: Readonly<Record<string, Defect>> = {
         return transfer.toTicket ? token : (token ?? (await sound.inspect!(key)).holders[0]?.fencingToken);
       }),
     breaks: "tickets/one-winner",
-    also: { "an expired ticket is granted too": ["tickets/expiry"] },
+    also: { "an expired ticket is granted too": ["tickets/expiry"], "so is a wrong id": ["tickets/by-id"] },
   },
   "lets the former holder release the lock after a transfer": {
     harness: () =>
@@ -72,6 +72,27 @@ export const ticketDefects: Readonly<Record<string, Defect>> = {
         return (await send(transfer, deadline)) ?? (transfer.toTicket ? undefined : claim.tryAcquire(deadline));
       }),
     breaks: "tickets/expiry",
+  },
+  "releases the lock instead of returning it to the ticket that it came from": {
+    harness: () =>
+      withTransfer((send) => {
+        let source: string | undefined;
+        return async (transfer, deadline) => {
+          if (source !== undefined && transfer.toTicket === source) return undefined;
+          source = transfer.fromTicket;
+          return send(transfer, deadline);
+        };
+      }),
+    breaks: "tickets/retry",
+  },
+  "ignores the label of a transfer's target": {
+    harness: () =>
+      withTransfer(
+        (send, _claim, { owner }) =>
+          (transfer, deadline) =>
+            send({ ...transfer, owner }, deadline),
+      ),
+    breaks: "tickets/by-id",
   },
   "only pretends to extend a ticket": {
     harness: () =>

@@ -1,4 +1,5 @@
 import type { ClaimRequest } from "../../contract/claim-request.js";
+import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { Signal } from "../../contract/signal.js";
 import { asLockError, isRetryable, LockBackendError } from "../../errors/errors.js";
@@ -61,6 +62,11 @@ export abstract class MigrationClaim {
     this.#claims = [this.#createClaim(0), this.#createClaim(1)];
     const raise = (floor: FencingToken) => this.#sendToBoth((claim) => claim.raise(floor));
     if (state.raisesTokens) this.raise = raise;
+  }
+
+  /** Lets a ticket be released on either backend. A member of the claim passes through prefixes, routes and observers. */
+  get backendClaims(): readonly Claim[] {
+    return this.#claims.map(({ claim }) => claim);
   }
 
   get holder(): string | undefined {

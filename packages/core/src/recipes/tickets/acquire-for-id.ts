@@ -1,0 +1,85 @@
+import type { FencingToken } from "../../contract/fencing-token.js";
+import type { Signal } from "../../contract/signal.js";
+import { isRetryable, LockLostError, LockTimeoutError } from "../../errors/errors.js";
+import type { LockHandle } from "../../holds/lock-handle.js";
+import { monotonicNow } from "../../time/clock.js";
+import { backoff, delay } from "../../time/delay.js";
+import { withAnySignal } from "../../time/on-abort.js";
+import type { TicketCall } from "./takeover.js";
+import { extend } from "./ticket-calls.js";
+
+/** The backoff step at which a waiter starts to poll for its id, after about a quarter of a second. */
+const firstPollStep = 5;
+const maxPollDelayMs = 5_000;
+
+/**
+ * Acquires an ordinary lock with `claimTtlMs` and moves it to the id, unless the id holds the lock already. A process
+ * that crashes between the two steps thus blocks the key no longer than any other holder.
+ */
+export async function acquireForId(
+  call: TicketCall,
+  label: string,
+  claimTtlMs: number,
+): Promise<{ fencingToken: FencingToken; isNew: boolean }> {
+  const { key, ttl } = call.request;
+  const found = await findHoldOrWait(call, claimTtlMs);
+  if (typeof found === "bigint") return { fencingToken: found, isNew: false };
+  const sentAt = monotonicNow();
+  const token = await found.transferToTicket({ ticketId: call.ticketId, owner: label, ttlMs: ttl, isSecret: false });
+  // The caller counts on most of the ttl, and no signal would tell it that a slow reply has used that up.
+  const fencingToken = monotonicNow() - sentAt < ttl / 2 ? token : await extend(call);
+  if (fencingToken === undefined) {
+    throw new LockLostError(key, `expired before the backend replied: its ttl is ${ttl} ms`);
+  }
+  return { fencingToken, isNew: fencingToken === token };
+}
+
+/** Resolves with the id's token if the id holds the lock or comes to hold it, and otherwise with a new lock. */
+async function findHoldOrWait(call: TicketCall, claimTtlMs: number): Promise<FencingToken | LockHandle> {
+  const { coordinator, request } = call;
+  const { key, waitTimeout, backendTimeout } = request;
+  const deadline = monotonicNow() + waitTimeout;
+  const firstTimeoutMs = waitTimeout === 0 ? backendTimeout : Math.min(backendTimeout, waitTimeout);
+  let token = await extend({ ...call, request: { ...request, backendTimeout: firstTimeoutMs } }).catch(
+    (error: unknown) => {
+      // Like any other waiter, this one waits out an outage.
+      if (isRetryable(error) && waitTimeout > backendTimeout) return undefined;
+      throw error;
+    },
+  );
+  if (token !== undefined) return token;
+
+  const done = new AbortController();
+  void pollForId(call, done.signal).then((polled) => {
+    token = polled;
+    done.abort();
+  });
+  const claimRequest = { ...request, ttl: claimTtlMs, waitTimeout: Math.max(0, deadline - monotonicNow()) };
+  const signals = request.signal === undefined ? [done.signal] : [done.signal, request.signal];
+  try {
+    // Only `tryAcquire` and `tryWithLock` can resolve with `undefined`.
+    return (await withAnySignal(signals, (signal) => coordinator.acquire({ ...claimRequest, signal }))) as LockHandle;
+  } catch (error) {
+    if (token !== undefined) return token;
+    if (!(error instanceof LockTimeoutError)) throw error;
+    // The original error names only the part of the timeout that was left for the wait.
+    throw new LockTimeoutError(key, waitTimeout, error.cause, error.holder);
+  } finally {
+    done.abort();
+  }
+}
+
+/**
+ * Another call with the same id may get the lock first, and this one would then wait for its own id. Resolves with the
+ * id's token in that case, and with `undefined` when the signal aborts.
+ */
+async function pollForId(call: TicketCall, signal: Signal): Promise<FencingToken | undefined> {
+  for (let step = firstPollStep; !signal.aborted; step++) {
+    await delay(backoff(step, maxPollDelayMs), { background: true, signal });
+    if (signal.aborted) break;
+    // The wait for the lock reports a backend that fails.
+    const token = await extend({ ...call, request: { ...call.request, signal } }).catch(() => undefined);
+    if (token !== undefined) return token;
+  }
+  return undefined;
+}

@@ -1,0 +1,130 @@
+import { callInfo, type LockRequest } from "../../api/lock-request.js";
+import type { Claim } from "../../contract/claim.js";
+import type { FencingToken } from "../../contract/fencing-token.js";
+import { hadNoEffect, isRetryable, LockClosedError } from "../../errors/errors.js";
+import type { LockHandle } from "../../holds/lock-handle.js";
+import { checkTicketSupport, ticketLabel } from "../../holds/ticket-transfer.js";
+import { monotonicNow } from "../../time/clock.js";
+import { delay } from "../../time/delay.js";
+import { PlainSignal } from "../../time/plain-signal.js";
+import { noReplyError, withDeadline } from "../../time/with-deadline.js";
+import { withRetries } from "../../time/with-retries.js";
+import type { LockCoordinator } from "../../waiting/lock-coordinator.js";
+
+/** One call about a ticket. */
+export interface TicketCall {
+  readonly coordinator: LockCoordinator;
+  readonly request: LockRequest;
+  readonly ticketId: string;
+  /** True if the id may hold the lock again after this call has taken the lock from it. */
+  readonly isIdReused: boolean;
+}
+
+/** A request without a reply has to be waited out, so it gets a short timeout, which doubles if the backend is slow. */
+const firstRequestTimeoutMs = 2_000;
+
+/**
+ * Moves a lock from a ticket to a claim. It follows the path of any other single attempt, with its events and its
+ * release after an unknown outcome.
+ *
+ * A request without a reply can take effect until its deadline. If the ticket's id holds the lock again by then, that
+ * request takes the lock a second time. A caller whose id is reused therefore awaits `settle` before it lets go.
+ */
+export class Takeover {
+  readonly #call: TicketCall;
+  readonly #claim: Claim;
+  readonly #returnTtl: () => number;
+  readonly #released = new PlainSignal();
+  #requestTimeoutMs: number;
+  /** Resolves when the latest request has a reply or has failed. */
+  #lastRequest: Promise<unknown> | undefined;
+  #uncertainUntil = Number.NEGATIVE_INFINITY;
+  #mayHold = false;
+
+  /** `returnTtl` is read on release. Unless it is 0, the lock then goes back to the ticket for that many ms. */
+  constructor(call: TicketCall, claim: Claim, returnTtl: () => number = () => 0) {
+    checkTicketSupport(claim, call.request.key);
+    this.#call = call;
+    this.#claim = claim;
+    this.#returnTtl = returnTtl;
+    this.#requestTimeoutMs = call.isIdReused ? firstRequestTimeoutMs : Number.POSITIVE_INFINITY;
+  }
+
+  /** Resolves with `undefined` if the ticket does not hold the lock. */
+  acquire(): Promise<LockHandle | undefined> {
+    const claim = new Proxy(this.#claim, { get: (_, name) => this.#member(name) });
+    return this.#call.coordinator.acquire({ ...this.#call.request, claim });
+  }
+
+  /** Resolves when no request can take a reused id's lock any more, which is immediately if all got a reply. */
+  async settle(background = false): Promise<void> {
+    if (!this.#call.isIdReused) return;
+    await this.#lastRequest;
+    const remainingMs = this.#uncertainUntil - monotonicNow();
+    if (remainingMs > 0) await delay(remainingMs, { background });
+  }
+
+  #member(name: PropertyKey): unknown {
+    if (name === "tryAcquire") return (deadline: number) => this.#tryAcquire(deadline);
+    if (name === "release") return () => this.#release();
+    // A hand-over would give the lock to a waiter in this process instead of the ticket.
+    if (name === "handOver" && this.#returnTtl() > 0) return undefined;
+    const member: unknown = Reflect.get(this.#claim, name);
+    return typeof member === "function" ? member.bind(this.#claim) : member;
+  }
+
+  async #tryAcquire(deadline: number): Promise<FencingToken | undefined> {
+    const { coordinator, request, isIdReused } = this.#call;
+    const onRetry = (error: unknown): void =>
+      coordinator.emitter.emit("backendFailed", { ...callInfo(request), error });
+    const options = { key: request.key, deadline, signal: this.#released.signal, onRetry };
+    const token = await withRetries(() => this.#send(deadline), options);
+    if (token !== undefined || !isIdReused || this.#uncertainUntil <= monotonicNow()) return token;
+    // A refused claim is never released, so the refusal counts only if no earlier request can still succeed.
+    await this.settle();
+    return this.#tryAcquire(deadline);
+  }
+
+  #send(callDeadline: number): Promise<FencingToken | undefined> {
+    const { key, owner, ttl } = this.#call.request;
+    const sentAt = monotonicNow();
+    const deadline = Math.min(callDeadline, sentAt + this.#requestTimeoutMs);
+    const send = async (): Promise<FencingToken | undefined> =>
+      this.#claim.transfer?.({ fromTicket: this.#call.ticketId, owner, ttl }, deadline);
+    const reply = withDeadline(send, deadline, () => noReplyError(key, sentAt), { background: false });
+    this.#lastRequest = reply.then(
+      (token) => {
+        this.#mayHold ||= token !== undefined;
+      },
+      (error: unknown) => {
+        if (monotonicNow() - sentAt > this.#requestTimeoutMs / 2) this.#requestTimeoutMs *= 2;
+        if (hadNoEffect(error)) return;
+        this.#mayHold = true;
+        this.#uncertainUntil = Math.max(this.#uncertainUntil, deadline);
+      },
+    );
+    return reply;
+  }
+
+  async #release(): Promise<void> {
+    this.#released.abort(new LockClosedError(this.#call.request.key));
+    const ttl = this.#returnTtl();
+    if (ttl > 0) await this.#returnToTicket(ttl);
+    await this.#claim.release();
+  }
+
+  /** Core repeats this like any release, also in the background. That is safe, because it never frees a lock. */
+  async #returnToTicket(ttl: number): Promise<void> {
+    const { request, ticketId } = this.#call;
+    await this.settle(true);
+    if (!this.#mayHold) return;
+    const transfer = { toTicket: ticketId, owner: ticketLabel(request.owner), ttl };
+    try {
+      await this.#claim.transfer?.(transfer, monotonicNow() + request.backendTimeout);
+    } catch (error) {
+      // Core gives up after such an error, and the claim would keep the lock until its lease expires.
+      if (!isRetryable(error)) await this.#claim.release();
+      throw error;
+    }
+  }
+}

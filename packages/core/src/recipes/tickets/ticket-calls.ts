@@ -1,0 +1,89 @@
+import { callInfo } from "../../api/lock-request.js";
+import type { Locks } from "../../api/locks.js";
+import type { TryOptions } from "../../api/options.js";
+import { type Scope, ScopedLocks } from "../../client/scoped-locks.js";
+import { checkFields, checkTtl } from "../../contract/check.js";
+import type { Claim } from "../../contract/claim.js";
+import type { FencingToken } from "../../contract/fencing-token.js";
+import { LockConfigError } from "../../errors/errors.js";
+import { checkTicketSupport, claimForTicket } from "../../holds/ticket-transfer.js";
+import { monotonicNow } from "../../time/clock.js";
+import { withRetries } from "../../time/with-retries.js";
+import { Takeover, type TicketCall } from "./takeover.js";
+
+/** A call about a ticket or a lock under an id retries until `backendTimeout` has passed or `signal` aborts. */
+export type RequestOptions = Pick<TryOptions, "backendTimeout" | "signal">;
+
+export const requestFields: readonly string[] = ["backendTimeout", "signal"];
+
+export function checkScope(locks: Locks): Scope {
+  const scope = ScopedLocks.scopeOf(locks);
+  if (scope === undefined) throw new LockConfigError("locks", locks, "the result of createLocks or of its prefixed()");
+  return scope;
+}
+
+/** Validates options whose `ttl` is required. Nothing renews the lock, so the default ttl would be a poor guess. */
+export function checkTtlOptions(options: TryOptions | undefined, fields: readonly string[], key?: string): void {
+  if (options === undefined) throw new LockConfigError("options", options, "{ ttl }, in milliseconds", key);
+  checkFields("options", options, fields);
+  checkTtl(options.ttl, key);
+}
+
+/** Creates a claim without sending a request. Throws `LockClosedError` after `close`. */
+export function openClaim({ coordinator, request }: TicketCall): Claim {
+  coordinator.checkOpen(request.key);
+  return claimForTicket(coordinator.provider, request);
+}
+
+/** Sends a request that does no harm if it takes effect late or twice, and retries it until `backendTimeout`. */
+export async function sendHarmless<Reply>(
+  call: TicketCall,
+  send: (claim: Claim, deadline: number) => Promise<Reply>,
+): Promise<Reply> {
+  const { coordinator, request } = call;
+  const { key, signal, backendTimeout } = request;
+  const claim = openClaim(call);
+  checkTicketSupport(claim, key);
+  const deadline = monotonicNow() + backendTimeout;
+  const onRetry = (error: unknown): void => coordinator.emitter.emit("backendFailed", { ...callInfo(request), error });
+  const attempt = (): Promise<Reply> => {
+    // After `close`, another request would reopen a connection.
+    coordinator.checkOpen(key);
+    return send(claim, deadline);
+  };
+  return withRetries(attempt, { key, deadline, signal, onRetry });
+}
+
+/** Makes the ticket last for at least the request's ttl. Resolves with `undefined` if it does not hold the lock. */
+export function extend(call: TicketCall): Promise<FencingToken | undefined> {
+  const { ticketId, request } = call;
+  const transfer = { fromTicket: ticketId, toTicket: ticketId, owner: request.owner, ttl: request.ttl };
+  return sendHarmless(call, async (claim, deadline) => claim.transfer?.(transfer, deadline));
+}
+
+/** Releases the lock if the ticket holds it. During a migration, the ticket may be on either backend. */
+export async function release(call: TicketCall): Promise<boolean> {
+  const claim = openClaim(call);
+  const claims = backendClaimsOf(claim).filter(({ transfer }) => transfer !== undefined);
+  if (claims.length === 0) checkTicketSupport(claim, call.request.key);
+  const results = await Promise.allSettled(claims.map((each) => takeAndRelease(new Takeover(call, each))));
+  if (results.some((result) => result.status === "fulfilled" && result.value)) return true;
+  const failure = results.find((result) => result.status === "rejected");
+  if (failure !== undefined) throw failure.reason;
+  return false;
+}
+
+/** A migration's claim consists of one claim for each backend. */
+function backendClaimsOf(claim: Claim & { readonly backendClaims?: readonly Claim[] }): readonly Claim[] {
+  return claim.backendClaims?.flatMap(backendClaimsOf) ?? [claim];
+}
+
+async function takeAndRelease(takeover: Takeover): Promise<boolean> {
+  const acquisition = takeover.acquire();
+  await Promise.allSettled([acquisition]);
+  // However this call ends, the caller may acquire the lock under the same id next.
+  await takeover.settle();
+  const lock = await acquisition;
+  await lock?.[Symbol.asyncDispose]();
+  return lock !== undefined;
+}

@@ -1,0 +1,192 @@
+import { inspect } from "node:util";
+import { createLocks, type Locks } from "@dlock/core";
+import { migrate, observe, prefix } from "@dlock/core/combinators";
+import { memoryProvider } from "@dlock/core/memory";
+import { createTicket, extendTicket, releaseTicket, resumeTicket, withTicket } from "@dlock/core/recipes";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { useOwnTime } from "../support.js";
+import { FaultyTransfers, sleep } from "./faulty-transfers.js";
+
+useOwnTime();
+
+const minute = { ttl: 60_000 };
+const retry = { retryTtl: 90_000 };
+const failure = new Error("the task failed");
+const fail = () => Promise.reject(failure);
+
+async function setUp() {
+  const backend = new FaultyTransfers();
+  const locks = await createLocks(backend.provider, { on: { warning() {} } });
+  onTestFinished(() => locks.close());
+  const ticket = await locks.withLock("k", (lock) => createTicket(lock, minute));
+  const holders = async () => (await backend.direct.inspect!("k")).holders;
+  return { backend, locks, ticket, holders };
+}
+
+describe("withTicket", () => {
+  test("lets its task re-enter the lock, refuses a second delivery, and consumes the ticket", async () => {
+    const { locks, ticket, holders } = await setUp();
+    const task = () =>
+      locks.withLock("k", { reentrant: true }, async () => [await withTicket(locks, ticket, retry, fail)]);
+    expect(await withTicket(locks, ticket, retry, task)).toEqual({ result: [undefined] });
+    expect(await holders()).toEqual([]);
+    expect(await withTicket(locks, ticket, retry, fail)).toBeUndefined();
+  });
+
+  test("returns the lock to the ticket for retryTtl after a failure, ahead of a waiter", async () => {
+    const { locks, ticket, holders } = await setUp();
+    const waiting = locks.acquire("k");
+    await expect(withTicket(locks, ticket, retry, fail)).rejects.toBe(failure);
+    expect(await holders()).toMatchObject([{ expiresIn: 90_000 }]);
+    await sleep(89_000);
+    const retried = await withTicket(locks, ticket, retry, (lock) => lock.fencingToken);
+    expect((await waiting).fencingToken).toBeGreaterThan(retried!.result);
+  });
+
+  test.for(["exclusive", "shared"] as const)("returns the lock only after a nested %s hold has ended", async (mode) => {
+    const { locks, ticket } = await setUp();
+    const task = () => Promise.all([locks.withLock("k", { reentrant: true, mode }, () => sleep(5_000)), fail()]);
+    await expect(withTicket(locks, ticket, retry, task)).rejects.toBe(failure);
+    expect(await resumeTicket(locks, ticket)).toBeUndefined();
+    await sleep(5_001);
+    expect(await resumeTicket(locks, ticket)).toBeDefined();
+  });
+
+  test("does not return a lock that was lost while a nested task still runs", async () => {
+    const { locks, ticket } = await setUp();
+    const task = async () => {
+      await locks.acquire("k", { reentrant: true });
+      throw failure;
+    };
+    await expect(withTicket(locks, ticket, { ...retry, maxHold: 1_000 }, task)).rejects.toBe(failure);
+    await sleep(2_000);
+    expect(await resumeTicket(locks, ticket)).toBeUndefined();
+  });
+
+  test.for(["release", "downgrade"] as const)("does not return the lock after the task's own %s", async (method) => {
+    const { locks, ticket, holders } = await setUp();
+    await expect(withTicket(locks, ticket, retry, (lock) => lock[method]().then(fail))).rejects.toBe(failure);
+    expect(await holders()).toEqual([]);
+  });
+
+  test("releases the lock after a failure if retryTtl is 0", async () => {
+    const { locks, ticket, holders } = await setUp();
+    await expect(withTicket(locks, ticket, { retryTtl: 0 }, fail)).rejects.toBe(failure);
+    expect(await holders()).toEqual([]);
+  });
+
+  test("rejects only when the ticket is back, if the backend is down for a while", async () => {
+    const { backend, locks, ticket, holders } = await setUp();
+    const task = () => fail().finally(() => backend.goDown(3_000));
+    await expect(withTicket(locks, ticket, retry, task)).rejects.toBe(failure);
+    expect(await holders()).toMatchObject([{ expiresIn: 90_000 }]);
+  });
+
+  test("keeps the returned ticket although an earlier request to resume it arrives late", async () => {
+    const { backend, locks, ticket } = await setUp();
+    backend.next = ["late"];
+    await expect(withTicket(locks, ticket, retry, fail)).rejects.toBe(failure);
+    await sleep(5_000);
+    expect(await resumeTicket(locks, ticket)).toBeDefined();
+  });
+
+  test("never discards a ticket whose return was not confirmed", async () => {
+    const { backend, locks, ticket } = await setUp();
+    backend.always = ({ toTicket }) => (toTicket === undefined ? undefined : "lost reply");
+    await expect(withTicket(locks, ticket, retry, fail)).rejects.toBe(failure);
+    await sleep(15_000);
+    backend.always = () => undefined;
+    await sleep(45_000);
+    expect(await resumeTicket(locks, ticket)).toBeDefined();
+  });
+
+  test("keeps the ticket valid if the signal aborts while the request is in flight", async () => {
+    const { backend, locks, ticket } = await setUp();
+    backend.next = ["slow"];
+    const controller = new AbortController();
+    setTimeout(() => controller.abort("shutdown"), 100);
+    await expect(withTicket(locks, ticket, { ...retry, signal: controller.signal }, fail)).rejects.toBe("shutdown");
+    await sleep(2_000);
+    expect(await resumeTicket(locks, ticket)).toBeDefined();
+  });
+
+  test("rejects bad arguments without using the ticket", async () => {
+    const { locks, ticket } = await setUp();
+    const call = withTicket as (...args: unknown[]) => Promise<unknown>;
+    for (const args of [[fail], [fail, retry], [{}, fail], [{ retryTtl: 10.5 }, fail], [undefined, fail]]) {
+      await expect(call(locks, ticket, ...args)).rejects.toMatchObject({ code: "LOCK_CONFIG" });
+    }
+    expect(await resumeTicket(locks, ticket)).toBeDefined();
+  });
+});
+
+type Call = (locks: Locks, ticket: string, options?: { signal?: AbortSignal }) => Promise<unknown>;
+
+describe.for<[string, Call]>([
+  ["resumeTicket", resumeTicket],
+  ["releaseTicket", releaseTicket],
+  ["extendTicket", (locks, ticket, options) => extendTicket(locks, ticket, { ...minute, ...options })],
+  ["withTicket", (locks, ticket, options) => withTicket(locks, ticket, { ...retry, ...options }, () => {})],
+])("%s", ([, call]) => {
+  test("recognizes its own request after a lost reply and an outage", async () => {
+    const { backend, locks, ticket } = await setUp();
+    backend.next = ["lost reply"];
+    backend.goDown(8_000);
+    expect(await call(locks, ticket)).toBeTruthy();
+  });
+
+  test.for([
+    ["backendTimeout", { code: "LOCK_BACKEND" }],
+    ["close", { code: "LOCK_CLOSED" }],
+    ["abort", { name: "AbortError" }],
+  ] as const)("stops retrying after %s, and leaves the ticket as it was", async ([end, expected]) => {
+    const { backend, locks, ticket, holders } = await setUp();
+    const controller = new AbortController();
+    backend.goDown(end === "backendTimeout" ? 10_000 : 2_000);
+    const outcome = call(locks, ticket, { signal: controller.signal }).catch((error: unknown) => error);
+    if (end === "abort") setTimeout(() => controller.abort(), 500);
+    if (end === "close") setTimeout(() => void locks.close(), 500);
+    await sleep(20_000);
+    expect(await outcome).toMatchObject(expected);
+    expect((await holders())[0]?.expiresIn).toBeCloseTo(40_000, -1);
+  });
+});
+
+test("extendTicket accepts a ttl above the default one", async () => {
+  const { locks, ticket, holders } = await setUp();
+  await extendTicket(locks, ticket, { ttl: 3_600_000 });
+  expect(await holders()).toMatchObject([{ expiresIn: 3_600_000 }]);
+});
+
+test.for(["from", "to"] as const)(
+  "a migration can release a ticket of its %s backend, and nothing else",
+  async (side) => {
+    const sides = { from: memoryProvider(), to: memoryProvider() };
+    await using plain = await createLocks(prefix(sides[side], "app:"));
+    const migration = migrate({ ...sides, names: { from: "a", to: "b" } });
+    await using moving = await createLocks(observe(prefix(migration, "app:"), () => {}));
+    const ticket = await plain.withLock("k", (lock) => createTicket(lock, minute));
+    const refusal = { code: "LOCK_CONFIG" };
+    await expect(resumeTicket(moving, ticket)).rejects.toMatchObject(refusal);
+    await expect(withTicket(moving, ticket, retry, fail)).rejects.toMatchObject(refusal);
+    await expect(extendTicket(moving, ticket, minute)).rejects.toMatchObject(refusal);
+    expect(await releaseTicket(moving, ticket)).toBe(true);
+    expect(await moving.tryAcquire("k")).toBeDefined();
+    expect(await releaseTicket(moving, ticket)).toBe(false);
+  },
+);
+
+test("no error shows a ticket that was passed in the wrong place", async () => {
+  const { locks, ticket } = await setUp();
+  const misplaced = ticket as never;
+  const results = await Promise.allSettled([
+    resumeTicket(misplaced, locks as never),
+    resumeTicket(locks, ticket, misplaced),
+    createTicket(misplaced, minute),
+    extendTicket(locks, ticket, { ttl: misplaced }),
+    withTicket(locks, ticket, retry, misplaced),
+    locks.withLock(ticket, misplaced),
+  ]);
+  expect(results.filter(({ status }) => status === "fulfilled")).toEqual([]);
+  expect(inspect(results, { depth: 5 })).not.toContain(ticket.slice(-32, -24));
+});
