@@ -72,6 +72,7 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   "redis-tickets": withFewerCells(withTickets(redisEnvironment), "link-frozen", "link-cut"),
   "postgres-tickets": withFewerCells(withTickets(postgres), "link-frozen", "link-cut"),
   "mariadb-tickets": withFewerCells(withTickets(mariadb), "link-frozen", "link-cut"),
+  "mongodb-tickets": withFewerCells(withTickets(mongodbEnvironment), "link-frozen", "link-cut"),
   "sqlite-tickets": withFewerCells(withTickets(sqliteEnvironment)),
   "postgres-roles": rolesEnvironment,
   "postgres-search-path": searchPathEnvironment,

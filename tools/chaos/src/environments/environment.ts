@@ -14,7 +14,7 @@ export interface Environment extends FaultSite {
   readonly timeScaleMs?: number;
   /** How many consecutive hand-offs a process may make. By default, there are none. */
   readonly localHandoffs?: number;
-  /** If true, workers pass each exclusive lock through a ticket before they use it. */
+  /** If true, workers pass each exclusive lock through a ticket, or hold it under an id. */
   readonly usesTickets?: boolean;
   /** How long after its first wait a process is certain to get queue entries for its claims. The default is 0. */
   readonly maxSubscribeMs?: number;

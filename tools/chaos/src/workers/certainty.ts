@@ -1,10 +1,13 @@
 import type { Lock } from "@dlock/core";
 
+/** The part of a `Lock` that a worker uses. */
+export type CheckedLock = Pick<Lock, "fencingToken" | "ttl" | "signal" | "certainFor" | "throwIfLost" | "release">;
+
 /**
  * Returns for how many more milliseconds the hold is certain, or `undefined` if it is lost. This is a binary search for
  * the largest margin, up to `maxMs`, that `throwIfLost` accepts.
  */
-export function measureCertainMs(lock: Lock, maxMs: number): number | undefined {
+export function measureCertainMs(lock: CheckedLock, maxMs: number): number | undefined {
   if (!passes(lock, 0)) return undefined;
   let [lower, upper] = [0, Math.ceil(maxMs) + 1];
   // Throwing errors is expensive, so start the search at the value that the lock reports.
@@ -23,16 +26,16 @@ export function measureCertainMs(lock: Lock, maxMs: number): number | undefined 
  * Returns true if less than half of the ttl remains. The renewal is then overdue, and the holder may soon have to
  * notice a loss.
  */
-export function isExpiringSoon(lock: Lock): boolean {
+export function isExpiringSoon(lock: CheckedLock): boolean {
   return certainFor(lock) < lock.ttl / 2;
 }
 
 /** Locks of dlock 0.1.0 have no `certainFor`. */
-function certainFor(lock: Partial<Lock>): number {
+function certainFor(lock: Partial<CheckedLock>): number {
   return lock.certainFor?.() ?? 0;
 }
 
-function passes(lock: Lock, margin: number): boolean {
+function passes(lock: CheckedLock, margin: number): boolean {
   // The search creates many errors, so skip their stack traces.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;

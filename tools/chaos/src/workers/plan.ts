@@ -19,10 +19,12 @@ export interface AttemptPlan {
   readonly hasOwnQueueEntry: boolean;
   /** True if the holder writes to the registers, which only an exclusive holder may do. */
   readonly writes: boolean;
+  /** Set if the lock passes through a ticket, possibly with a failed task, or is held under an id. */
+  readonly transfer: "ticket" | "retried ticket" | "id" | undefined;
 }
 
 /** The settings that attempts depend on. */
-export type PlanSettings = Pick<WorkerConfig, "keys" | "ttl" | "timeScaleMs" | "localHandoffs">;
+export type PlanSettings = Pick<WorkerConfig, "keys" | "ttl" | "timeScaleMs" | "localHandoffs" | "usesTickets">;
 
 /** Fractions of holds that last about a ttl or longer. All other holds last a few milliseconds. */
 export const longHoldFractions = { few: 0.02, usual: 0.07, many: 0.15 } as const;
@@ -37,7 +39,10 @@ export function planAttempt(
   const key = random.pick([...keys.exclusive, ...keys.shared, ...keys.limited]);
   const limited = keys.limited.includes(key);
   const mode = keys.shared.includes(key) && random.chance(0.7) ? "shared" : "exclusive";
-  const autoRenew = random.chance(0.93);
+  const writes = mode === "exclusive" && !limited;
+  const transfer =
+    settings.usesTickets && writes ? random.pick(["ticket", "retried ticket", "id"] as const) : undefined;
+  const autoRenew = transfer !== "id" && random.chance(0.93);
   const usesHandoff = localHandoffs !== undefined && autoRenew && random.chance(0.8);
   const waitTimeout = random.chance(0.1) ? 0 : random.between(0, random.pick([0.3, 5, 5])) * timeScaleMs;
   return {
@@ -52,7 +57,8 @@ export function planAttempt(
       ...(usesHandoff && { handoff: { local: localHandoffs } }),
     },
     holdMs: random.chance(1 - longHoldFraction) ? random.between(0, 8) : random.between(0.5, 3.5) * timeScaleMs,
-    hasOwnQueueEntry: !usesHandoff && waitTimeout > 0 && random.chance(0.7),
-    writes: mode === "exclusive" && !limited,
+    hasOwnQueueEntry: transfer !== "id" && !usesHandoff && waitTimeout > 0 && random.chance(0.7),
+    writes,
+    transfer,
   };
 }

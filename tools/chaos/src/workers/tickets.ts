@@ -1,5 +1,5 @@
 import { type Lock, LockBackendError, type Locks } from "@dlock/core";
-import { createTicket, resumeTicket } from "@dlock/core/recipes";
+import { createTicket, resumeTicket, withTicket } from "@dlock/core/recipes";
 import type { AttemptPlan } from "./plan.js";
 
 /**
@@ -9,8 +9,15 @@ import type { AttemptPlan } from "./plan.js";
 export async function passThroughTicket(locks: Locks, lock: Lock, plan: AttemptPlan, owner: string): Promise<Lock> {
   const { ttl, autoRenew, backendTimeout } = plan.options;
   const options = { ttl, autoRenew, backendTimeout, owner };
+  async function deliver(ticket: string): Promise<Lock | undefined> {
+    if (plan.transfer === "retried ticket") {
+      const fail = (): Promise<never> => Promise.reject(new Error("The first attempt fails."));
+      await Promise.allSettled([withTicket(locks, ticket, { ...options, retryTtl: lock.ttl }, fail)]);
+    }
+    return resumeTicket(locks, ticket, options);
+  }
   const results = await createTicket(lock, { ttl: lock.ttl }).then(
-    (ticket) => Promise.allSettled([resumeTicket(locks, ticket, options), resumeTicket(locks, ticket, options)]),
+    (ticket) => Promise.allSettled([deliver(ticket), deliver(ticket)]),
     () => [],
   );
   const resumed = results.map((result) => (result.status === "fulfilled" ? result.value : undefined));

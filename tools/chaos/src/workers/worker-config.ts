@@ -17,7 +17,7 @@ export interface WorkerConfig {
   readonly loops: number;
   /** How many consecutive hand-offs the process may make. By default, there are none. */
   readonly localHandoffs?: number | undefined;
-  /** If true, the worker passes each exclusive lock through a ticket before it uses it. */
+  /** If true, the worker passes each exclusive lock through a ticket, or holds it under an id. */
   readonly usesTickets?: boolean | undefined;
   /** A deliberate bug to add to the provider. */
   readonly defect?: DefectName | undefined;

@@ -1,13 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
-import type { Lock, LockError, LockProvider } from "@dlock/core";
+import type { LockError, LockProvider } from "@dlock/core";
 import { Random } from "@dlock/testbed/random";
 import { type Event, now, type RegisterName } from "../history/event.js";
 import { History } from "../history/history.js";
 import { StallMonitor } from "../history/stalls.js";
 import { type OpenedLocks, openLocks } from "./backend-entry.js";
-import { measureCertainMs, isExpiringSoon } from "./certainty.js";
+import { type CheckedLock, measureCertainMs, isExpiringSoon } from "./certainty.js";
 import { addDefect, openBackend } from "./defect.js";
+import { IdHolder } from "./ids.js";
 import { ListenerLeakDetector } from "./listener-leak-detector.js";
 import { type AttemptPlan, planAttempt } from "./plan.js";
 import { passThroughTicket } from "./tickets.js";
@@ -28,7 +29,7 @@ class Worker {
   readonly #writes = new Map<number, (accepted: boolean) => void>();
   /** One signal for the whole process, as in a typical application. dlock must remove the listeners that it adds. */
   readonly #signal: AbortSignal;
-  readonly #held = new Set<Lock>();
+  readonly #held = new Set<CheckedLock>();
   readonly #stalls: StallMonitor;
   #pendingFault: FaultCommand | undefined;
   #longHoldFraction: number | undefined;
@@ -80,15 +81,16 @@ class Worker {
   }
 
   async #loop(): Promise<void> {
+    const idHolder = new IdHolder(this.#opened.locks, crypto.randomUUID(), this.#config.ttl);
     while (!this.#isStopping) {
       const plan = planAttempt(this.#random, this.#config, this.#longHoldFraction);
       this.#attempts += 1;
-      await this.#attempt(plan, `${this.#config.proc}.${this.#attempts}`);
+      await this.#attempt(plan, `${this.#config.proc}.${this.#attempts}`, idHolder);
       await sleep(this.#random.between(0, 10));
     }
   }
 
-  async #attempt(plan: AttemptPlan, hold: string): Promise<void> {
+  async #attempt(plan: AttemptPlan, hold: string, idHolder: IdHolder): Promise<void> {
     const { key, options, hasOwnQueueEntry } = plan;
     const { mode, limit, waitTimeout } = options;
     const renews = options.autoRenew;
@@ -103,12 +105,10 @@ class Worker {
       alone: hasOwnQueueEntry,
       renews,
     });
-    const { locks } = this.#opened;
     const owner = hasOwnQueueEntry ? hold : this.#config.proc;
-    let lock: Lock;
+    let lock: CheckedLock;
     try {
-      lock = await locks.acquire(key, { ...options, owner, signal: this.#signal });
-      if (this.#config.usesTickets && plan.writes) lock = await passThroughTicket(locks, lock, plan, owner);
+      lock = await (plan.transfer === "id" ? idHolder.acquire(plan) : this.#acquire(plan, owner));
     } catch (error) {
       // Compare the code instead of using `instanceof`, because an earlier release has its own error classes.
       const phase = (error as LockError).code === "LOCK_BACKEND" ? "info" : "fail";
@@ -132,7 +132,13 @@ class Worker {
     this.#record({ op: "release", phase: released ? "ok" : "info", hold, key });
   }
 
-  async #section({ key, holdMs, writes }: AttemptPlan, hold: string, lock: Lock): Promise<void> {
+  async #acquire(plan: AttemptPlan, owner: string): Promise<CheckedLock> {
+    const { locks } = this.#opened;
+    const lock = await locks.acquire(plan.key, { ...plan.options, owner, signal: this.#signal });
+    return plan.transfer === undefined ? lock : passThroughTicket(locks, lock, plan, owner);
+  }
+
+  async #section({ key, holdMs, writes }: AttemptPlan, hold: string, lock: CheckedLock): Promise<void> {
     const end = now() + holdMs;
     let hasEntered = false;
     do {
@@ -153,7 +159,7 @@ class Worker {
     } while (now() < end && !lock.signal.aborted && !this.#isStopping);
   }
 
-  async #write(hold: string, key: string, lock: Lock): Promise<void> {
+  async #write(hold: string, key: string, lock: CheckedLock): Promise<void> {
     const token = String(lock.fencingToken);
     const write = async (register: RegisterName): Promise<void> => {
       this.#record({ op: "write", phase: "invoke", hold, key, register });

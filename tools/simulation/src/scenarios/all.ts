@@ -6,6 +6,7 @@ import { forceRelease } from "./force-release.js";
 import { jobs } from "./jobs.js";
 import { permits } from "./permits.js";
 import { quorumVotes } from "./quorum-votes.js";
+import { ids, ticketRetries } from "./reused-ids.js";
 import { slowLink } from "./slow-link.js";
 import { tickets } from "./tickets.js";
 
@@ -22,5 +23,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   jobs,
   election,
   tickets,
+  ticketRetries,
+  ids,
   permits,
 };
