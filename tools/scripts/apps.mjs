@@ -32,6 +32,14 @@ const apps = {
   },
   next: nextApp("next build --webpack"),
   turbopack: nextApp("next build --turbopack"),
+  medusa: {
+    with: { ...dependenciesOf("examples/medusa"), ioredis: "5", pg: "8", typescript: "5.9", "@types/node": "20" },
+    files: ["examples/medusa", "tools/scripts/apps/medusa"],
+    steps: [`${tsc} --module node16 provider.ts`, "node locking.cjs REDIS_URL", "node locking.cjs POSTGRES_URL"],
+    says: "released in another process",
+    install: `${npm} --ignore-scripts`,
+    env: { MEDUSA_DISABLE_TELEMETRY: "true" },
+  },
   "ts-jest": {
     with: { ioredis: "6", jest: "29", "ts-jest": "29", typescript: "5.9", "@types/jest": "29", "@types/node": "20" },
     files: ["tools/scripts/apps/ts-jest"],
@@ -88,13 +96,16 @@ function nestApp(version, schedule) {
 
 /** The Next.js example, plus a route that imports a provider explicitly, which Next.js bundles with its driver. */
 function nextApp(build) {
-  const { dependencies } = JSON.parse(readFileSync(join(root, "examples/next/package.json"), "utf8"));
   return {
-    with: { ...dependencies, ioredis: "6" },
+    with: { ...dependenciesOf("examples/next"), ioredis: "6" },
     files: ["examples/next", "tools/scripts/apps/next"],
     steps: [`node node_modules/next/dist/bin/${build}`, "node visit.mjs"],
     says: "sold true, bought, 9 left",
   };
+}
+
+function dependenciesOf(folder) {
+  return JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8")).dependencies;
 }
 
 const names = process.argv.slice(2);
