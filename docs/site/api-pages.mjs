@@ -45,6 +45,7 @@ export const sections = {
     Tickets: "createTicket resumeTicket .*Ticket .*TicketOptions ResumeOptions RequestOptions",
     "Locks under an id": "acquireById .*ById.*",
     "Semaphore permits": "acquirePermits PermitOptions",
+    "Releasing on request": "wantedSignal WantedOptions",
     "Striped locks": "striped Stripe.* nextStripe",
   },
   "@dlock/core/adapter": {

@@ -24,3 +24,4 @@ export {
   releaseById,
 } from "./recipes/tickets/by-id.js";
 export type { RequestOptions } from "./recipes/tickets/ticket-calls.js";
+export { type WantedOptions, wantedSignal } from "./recipes/wanted.js";

@@ -1,6 +1,6 @@
 import { matchesPattern } from "../contract/key-pattern.js";
 import type { LockStatus } from "../contract/lock-status.js";
-import type { LockProvider } from "../contract/provider.js";
+import { type LockProvider, reportsWaiters } from "../contract/provider.js";
 import { checkKey, prefixedKey } from "../contract/text.js";
 import { checkProvider, registerDelegates } from "./combined-guarantees.js";
 
@@ -25,6 +25,7 @@ export function prefix(provider: LockProvider, start: string): LockProvider {
   const prefixed: LockProvider = {
     guarantees: provider.guarantees,
     capacityFor: (key) => provider.capacityFor?.(addPrefix(key)),
+    reportsWaiters: (key, limit) => reportsWaiters(provider, addPrefix(key), limit),
     claim: (request) => provider.claim({ ...request, key: addPrefix(request.key) }),
     ...(inspect && {
       inspect: async (key, options) => stripPrefix(await inspect.call(provider, addPrefix(key), options)),

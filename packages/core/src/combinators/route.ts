@@ -1,6 +1,6 @@
 import type { LockStatus } from "../contract/lock-status.js";
 import { withoutGateTag, withoutMarkTag } from "../contract/mark-key.js";
-import type { LockProvider } from "../contract/provider.js";
+import { type LockProvider, reportsWaiters } from "../contract/provider.js";
 import { checkCount } from "../contract/check.js";
 import { checkText } from "../contract/text.js";
 import { LockConfigError } from "../errors/errors.js";
@@ -61,6 +61,7 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
   const provider: LockProvider = {
     guarantees: combinedGuarantees(all.map(({ guarantees }) => guarantees)),
     capacityFor: (key) => find(key).capacityFor?.(key),
+    reportsWaiters: (key, limit) => reportsWaiters(find(key), key, limit),
     claim: (request) => find(request.key).claim(request),
     ...(supports("inspect") && { inspect: async (key, options) => methodFor("inspect", key)(key, options) }),
     ...(supports("forceRelease") && { forceRelease: async (key: string) => methodFor("forceRelease", key)(key) }),

@@ -28,7 +28,7 @@ export interface HolderStatus {
 
 /** One claim that is waiting for a lock, as reported by `inspect`. */
 export interface WaiterStatus {
-  /** The label that the waiter passed as `owner`. */
+  /** The label that the waiter passed as `owner`. SQL backends do not store it, and name the process instead. */
   readonly owner: string;
   /** `"shared"` if the waiter is a reader, otherwise `"exclusive"`. */
   readonly mode: LockMode;

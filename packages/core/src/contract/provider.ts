@@ -34,6 +34,11 @@ export interface LockProvider {
   /** Resolves with the holders and waiters of a key. */
   readonly inspect?: ((key: string, options?: InspectOptions) => Promise<LockStatus>) | undefined;
   /**
+   * Returns whether `inspect` reports the waiters for a lock with this key and limit, which `wantedSignal` depends on.
+   * Without this method, core assumes that it does if `guarantees.order` is `"fifo"`.
+   */
+  readonly reportsWaiters?: ((key: string, limit: number) => boolean) | undefined;
+  /**
    * Yields the locks that have a holder or a waiter and whose keys match the pattern, in which `*` stands for zero or
    * more characters. It must not load all locks into memory at the same time. A lock that changes hands during the
    * iteration may be skipped or appear twice.
@@ -60,6 +65,12 @@ export interface LockProvider {
   readonly close?: (() => Promise<void>) | undefined;
 }
 
+/** Calls `LockProvider.reportsWaiters`, or applies its default. */
+export function reportsWaiters(provider: LockProvider, key: string, limit: number): boolean {
+  if (provider.inspect === undefined) return false;
+  return provider.reportsWaiters?.(key, limit) ?? provider.guarantees.order === "fifo";
+}
+
 /** The options of `LockProvider.inspect`. */
 export interface InspectOptions {
   /**
@@ -67,6 +78,8 @@ export interface InspectOptions {
    * would get more expensive as the queue grows.
    */
   readonly holdersOnly?: boolean | undefined;
+  /** If true, a provider that can read the holders but not the waiters must reject instead of omitting the waiters. */
+  readonly requireWaiters?: boolean | undefined;
   /**
    * If true, the tokens in the result must keep identifying these holds in this provider's `inspect`, `revoke` and
    * `evict` for as long as the holds last. A backend that stores its tokens meets this automatically.

@@ -12,4 +12,6 @@ export interface HoldContext {
   readonly emitter: Emitter;
   readonly releases: BackgroundReleases;
   readonly successors: Successors;
+  /** Returns true if a call of the same `Locks` is waiting for the key. */
+  readonly hasWaiters: (key: string) => boolean;
 }

@@ -23,11 +23,13 @@ export class HoldRegistry implements HoldContext {
   readonly claims: ClaimFactory;
   readonly releases: BackgroundReleases = new BackgroundReleases();
   readonly successors: Successors = new Successors();
+  readonly hasWaiters: HoldContext["hasWaiters"];
   readonly #holds = new TransientMap<string, Set<Hold>>();
 
-  constructor(provider: LockProvider, emitter: Emitter) {
+  constructor(provider: LockProvider, emitter: Emitter, hasWaiters: HoldContext["hasWaiters"]) {
     this.provider = provider;
     this.emitter = emitter;
+    this.hasWaiters = hasWaiters;
     this.claims = new ClaimFactory(provider, emitter);
     addHoldsOfProcess(this);
   }

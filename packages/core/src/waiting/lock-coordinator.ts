@@ -46,7 +46,7 @@ export class LockCoordinator {
   constructor(provider: LockProvider, emitter: Emitter) {
     this.provider = provider;
     this.emitter = emitter;
-    this.#holds = new HoldRegistry(provider, emitter);
+    this.#holds = new HoldRegistry(provider, emitter, (key) => this.#queues.get(key) !== undefined);
     this.#lookup = new StatusLookup(provider);
   }
 

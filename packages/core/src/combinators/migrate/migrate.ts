@@ -1,7 +1,7 @@
 import { checkRequest, type ClaimRequest } from "../../contract/claim-request.js";
 import type { Guarantees } from "../../contract/guarantees.js";
 import type { HolderStatus, LockStatus } from "../../contract/lock-status.js";
-import type { LockProvider } from "../../contract/provider.js";
+import { type LockProvider, reportsWaiters } from "../../contract/provider.js";
 import { checkText } from "../../contract/text.js";
 import { LockConfigError } from "../../errors/errors.js";
 import { canRaise, checkProvider, combinedGuarantees, smallestCapacity } from "../combined-guarantees.js";
@@ -102,6 +102,7 @@ export function migrate({ from, to, names }: Migration): LockProvider {
   return {
     guarantees: effectiveGuarantees,
     capacityFor: (key) => smallestCapacity(sides, key),
+    reportsWaiters: (key, limit) => sides.every((side) => reportsWaiters(side, key, limit)),
     claim(request) {
       checkRequest(effectiveGuarantees, request);
       const Claim = effectiveGuarantees.alive === "lease" ? LeaseMigrationClaim : SessionMigrationClaim;

@@ -1,0 +1,99 @@
+import type { Lock } from "../api/lock.js";
+import { checkFields, maxTimerMs } from "../contract/check.js";
+import { reportsWaiters } from "../contract/provider.js";
+import type { Signal } from "../contract/signal.js";
+import { asLockError, isRetryable, LockConfigError } from "../errors/errors.js";
+import type { Hold } from "../holds/hold.js";
+import { LockHandle } from "../holds/lock-handle.js";
+import { monotonicNow } from "../time/clock.js";
+import { DeadlineTimer } from "../time/deadline-timer.js";
+import { noReplyError, withDeadline } from "../time/with-deadline.js";
+
+/** The options of `wantedSignal`. */
+export interface WantedOptions {
+  /** The time before each check for waiters, in milliseconds. Default: 500. */
+  readonly interval?: number | undefined;
+}
+
+const defaultIntervalMs = 500;
+const minIntervalMs = 10;
+
+/**
+ * Returns a signal that aborts when another caller waits for the lock. This is only a request: the lock stays held
+ * until you release it. The function polls the backend until the signal aborts or the lock is released or lost. The end
+ * of the lock does not abort the signal, so watch `lock.signal` too.
+ *
+ * Throws `LockConfigError` if the backend does not report the waiters for this lock.
+ *
+ * @example
+ * ```ts
+ * import { wantedSignal } from "@dlock/core/recipes";
+ *
+ * const lock = await locks.acquire("document:42");
+ * wantedSignal(lock).addEventListener("abort", () => void lock.release());
+ * ```
+ */
+export function wantedSignal(lock: Lock, options: WantedOptions = {}): Signal {
+  if (!(lock instanceof LockHandle)) throw new LockConfigError("lock", lock, "a single lock that dlock returned");
+  const { key, context, request } = lock.hold;
+  checkFields("options", options, ["interval"]);
+  const { interval = defaultIntervalMs } = options;
+  if (!Number.isFinite(interval) || interval < minIntervalMs || interval > maxTimerMs) {
+    throw new LockConfigError("interval", interval, `milliseconds from ${minIntervalMs} to ${maxTimerMs}`, key);
+  }
+  if (!reportsWaiters(context.provider, key, request.limit)) {
+    const message = `Cannot tell when "${key}" is wanted, because its backend does not report the waiters for this lock. Use a backend that guarantees order "fifo" or, except for semaphores, an SQL server with the strategy "version" and its queue.`;
+    throw new LockConfigError("lock", key, "a lock whose backend reports waiters", key, undefined, message);
+  }
+  return pollForWaiters(lock, interval);
+}
+
+function pollForWaiters(lock: LockHandle, intervalMs: number): Signal {
+  const { hold, key } = lock;
+  const wanted = new AbortController();
+  const timer = new DeadlineTimer(() => void poll(), { background: true });
+  let hasWarned = false;
+
+  function stop(): void {
+    timer.clear();
+    hold.offEnd(stop);
+  }
+
+  function onFailure(error: unknown): false {
+    // An outage needs no warning, because the hold's renewals report it.
+    if (hasWarned || isRetryable(error) || lock.ended) return false;
+    hasWarned = true;
+    const message = `The holder of "${key}" will not learn that other processes wait, because it cannot read the waiters: ${asLockError(error, key).message}`;
+    hold.context.emitter.warn({ code: "WAITERS_UNREADABLE", message, key, error });
+    return false;
+  }
+
+  async function poll(): Promise<void> {
+    // The handle of a reentrant call can end long before its hold.
+    if (lock.ended) return stop();
+    const isWanted = await blocksWaiter(hold).catch(onFailure);
+    if (lock.ended) return stop();
+    if (!isWanted) return timer.set(monotonicNow() + intervalMs);
+    stop();
+    wanted.abort(new DOMException(`Another caller is waiting for "${key}".`, "AbortError"));
+  }
+
+  timer.set(monotonicNow() + intervalMs);
+  hold.onEnd(stop);
+  return wanted.signal;
+}
+
+async function blocksWaiter(hold: Hold): Promise<boolean> {
+  const { key, context, request } = hold;
+  const isSoleHolder = hold.mode === "exclusive" && request.limit === 1;
+  // The backend may not know of a local waiter: on SQL, readers do not join the queue.
+  if (isSoleHolder && context.hasWaiters(key)) return true;
+  const sentAt = monotonicNow();
+  const inspect = async () => context.provider.inspect?.(key, { requireWaiters: true });
+  const deadline = sentAt + request.backendTimeout;
+  const status = await withDeadline(inspect, deadline, () => noReplyError(key, sentAt), { background: true });
+  const { holders = [], waiters = [] } = status ?? {};
+  // A waiter that can share the lock with this hold is about to be admitted, or is blocked by someone else.
+  if (hold.mode === "shared") return waiters.some(({ mode }) => mode === "exclusive");
+  return waiters.length > 0 && holders.length >= request.limit;
+}
