@@ -1,3 +1,4 @@
+import { hostname } from "node:os";
 import { createLocks } from "@dlock/core";
 import { isSelected, openPostgres, openRedis, openZooKeeper } from "@dlock/testbed";
 import { expect, test } from "vitest";
@@ -22,6 +23,18 @@ test.each(backends.filter(([name]) => name === "sqlite" || isSelected(name)))(
     expect(refused).toMatchObject({ status: 1, stderr: expect.stringContaining('"web:1" holds it\n') });
   },
 );
+
+test.runIf(isSelected("postgres"))("on postgres, inspect names the process that waits", async () => {
+  const { url } = await opened(openPostgres());
+  await using locks = await createLocks(url);
+  const lock = await locks.acquire("awaited");
+  const waiting = locks.withLock("awaited", () => {});
+  await expect.poll(async () => (await locks.inspect("awaited")).waiters).toHaveLength(1);
+  const { stdout } = await dlock(url, "inspect", "awaited");
+  await lock.release();
+  await waiting;
+  expect(stdout).toContain(`awaited  awaited by ${hostname()}:${process.pid}/`);
+});
 
 test("a long wait prints the holder once, but only on a terminal", async (context) => {
   skipWithout(context, ["terminal"]);

@@ -202,7 +202,7 @@ export class LeasePinning {
     const { key } = this.#wait;
     const previousVersion = this.#lockedVersion;
     this.#lockedVersion = undefined;
-    if ((await provider.inspect(key)).holders.length > 0) return false;
+    if ((await provider.inspect(key, { holdersOnly: true })).holders.length > 0) return false;
     if ((await provider.lastAcquisition(key, deadline, "1 = 1")) === undefined) {
       this.#lockedVersion = (await provider.lastAcquisition(key, deadline))?.version;
     }

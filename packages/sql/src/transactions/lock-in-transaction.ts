@@ -116,10 +116,10 @@ async function holdersOf(
   wait: TransactionWait,
   strategy: Strategy,
 ): Promise<LockStatus | undefined> {
-  if (trx.locks !== undefined) return trx.locks.provider.inspect(wait.key);
+  if (trx.locks !== undefined) return trx.locks.provider.inspect(wait.key, { holdersOnly: true });
   if (strategy !== "version") return undefined;
   const { value, release } = shareLeases(trx, wait);
-  return value.provider.inspect(wait.key).finally(release);
+  return value.provider.inspect(wait.key, { holdersOnly: true }).finally(release);
 }
 
 /** Creates the error for a transaction that the server rolled back to break a deadlock. */

@@ -192,6 +192,8 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     await database.query(`GRANT SELECT, INSERT, UPDATE, DELETE ON ${table} TO ${account}`);
     const url = as(role, database.url) + (server.name === "mysql" ? "?allowPublicKeyRetrieval=true" : "");
     const limited = () => provide(url, { table });
+    expect(await limited().inspect(key)).toMatchObject({ holders: [{}], waiters: [] });
+    await expect(limited().inspect(key, { requireWaiters: true })).rejects.toThrow(/denied|GRANT/);
     const waiter = claim(limited(), key);
     expect(await ask(waiter)).toBeUndefined();
     await waiter.waitTurn!(new AbortController().signal);

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
-import { LockBackendError } from "@dlock/core";
+import { hostname } from "node:os";
+import { LockBackendError, type WaiterStatus } from "@dlock/core";
 import type { Bindings, CallLimits, Reply } from "../../families/contract/database.js";
 import { groupColumnOf, putGroupColumn } from "../../families/contract/statements/holders.js";
 import type { NewQueueEntry, QueueStatements } from "../../families/contract/statements/queue.js";
@@ -40,8 +41,8 @@ export class QueueRows {
   readonly #table: PreparedTable;
   readonly #statements: QueueStatements;
   readonly #sweep: string;
-  /** Distinguishes this provider's entries from those of other providers. */
-  readonly #providerId = randomUUID();
+  /** Distinguishes this provider's entries from those of other providers. `inspect` shows it as their owner. */
+  readonly #providerId = `${hostname()}:${process.pid}/${randomUUID().slice(0, 8)}`;
   readonly #departures = new LeaseBatch<NewQueueEntry, true>({
     runOne: (entry, limits) => this.#delete([entry], limits).then(() => true),
     runAll: (entries, limits) => this.#delete(entries, limits).then(() => entries.map(() => true)),
@@ -83,6 +84,12 @@ export class QueueRows {
       snapshot.entries.set(textOf(row["claim"]), { ahead: Number(row["nth"]) - 1, ticket: textOf(row["ticket"]) });
     }
     return snapshots;
+  }
+
+  /** Lists the waiters that have a row. The row of a writer that waits for readers has no owner. */
+  async waiters(key: string, limits: CallLimits): Promise<readonly WaiterStatus[]> {
+    const { rows } = await this.#query(this.#statements.waiters, { key }, limits);
+    return rows.map((row) => ({ owner: textOf(row["owner"]) || "(a writer)", mode: "exclusive" }));
   }
 
   /** Marks the leases as having a queue, so that newcomers cannot acquire them. */

@@ -1,5 +1,5 @@
 import type { LockProvider, LockStatus } from "@dlock/core";
-import type { Claim, ClaimRequest, LeaseClaim } from "@dlock/core/adapter";
+import type { Claim, ClaimRequest, InspectOptions, LeaseClaim } from "@dlock/core/adapter";
 import type { Settings } from "../../config/options.js";
 import type { Connector } from "../../client/connector.js";
 import type { TableLocation } from "../../client/database/table-location.js";
@@ -21,8 +21,8 @@ export interface SqlProvider extends LockProvider {
   createSchema(): Promise<void>;
   /** Starts one request for a lock. Core calls this; applications use the methods of `Locks`. */
   claim(request: ClaimRequest): Claim;
-  /** Resolves with the key's current holders. SQL providers do not report waiters. */
-  inspect(key: string): Promise<LockStatus>;
+  /** Resolves with the key's current holders and, with the `version` strategy on a server, its queued waiters. */
+  inspect(key: string, options?: InspectOptions): Promise<LockStatus>;
   /** Checks that the database is reachable, and creates any missing tables that exclusive locks need. */
   connect(): Promise<void>;
   /** Closes dlock's own connections. A pool or knex instance that you passed in stays open. */

@@ -3,6 +3,8 @@ import {
   checkKey,
   checkRequest,
   type ClaimRequest,
+  type InspectOptions,
+  isRetryable,
   keepProcessAlive,
   type LeaseClaim,
   listLocks,
@@ -37,6 +39,7 @@ export class LeaseProvider implements VersionProvider {
   readonly #context: LeaseContext;
   readonly #listener: ReleaseListener | undefined;
   readonly #pollInterval: PollInterval;
+  readonly #queueRows: QueueRows | undefined;
 
   constructor(leases: LeaseTable, holders: HolderTable, settings: LeaseSettings) {
     const { exclusion, failover, pollInterval, listener, queueRows } = settings;
@@ -51,6 +54,7 @@ export class LeaseProvider implements VersionProvider {
     };
     this.#listener = listener;
     this.#pollInterval = pollInterval;
+    this.#queueRows = queueRows;
     this.#context = {
       leases,
       holders,
@@ -96,19 +100,37 @@ export class LeaseProvider implements VersionProvider {
     return this.#context.leases.lastAcquisition(key, { deadline }, ifUnlockedAnd);
   }
 
-  async inspect(key: string): Promise<LockStatus> {
-    return this.#inspect(checkKey(key));
+  /** The waiters for a semaphore poll without writing a row. */
+  reportsWaiters(_key: string, limit: number): boolean {
+    return this.#queueRows !== undefined && limit === 1;
   }
 
-  async #inspect(key: string): Promise<LockStatus> {
-    const { leases, holders: group } = this.#context;
-    const holder = await keepProcessAlive(leases.holder(key, defaultLimits()));
-    if (holder === undefined) return { key, holders: [], waiters: [] };
-    const holders =
-      "group" in holder
-        ? await keepProcessAlive(group.rows.holders(key, holder.group, defaultLimits()))
-        : ([holder] as const);
-    return { key, holders, waiters: [] };
+  async inspect(key: string, options?: InspectOptions): Promise<LockStatus> {
+    return this.#inspect(checkKey(key), options);
+  }
+
+  async #inspect(key: string, options: InspectOptions = {}): Promise<LockStatus> {
+    const holders = await keepProcessAlive(this.#holders(key));
+    const waiters = await keepProcessAlive(this.#waiters(key, options));
+    return { key, holders, waiters };
+  }
+
+  async #holders(key: string): Promise<LockStatus["holders"]> {
+    const { leases, holders } = this.#context;
+    const holder = await leases.holder(key, defaultLimits());
+    if (holder === undefined) return [];
+    return "group" in holder ? holders.rows.holders(key, holder.group, defaultLimits()) : [holder];
+  }
+
+  async #waiters(key: string, { holdersOnly, requireWaiters }: InspectOptions): Promise<LockStatus["waiters"]> {
+    if (holdersOnly || this.#queueRows === undefined) return [];
+    try {
+      return await this.#queueRows.waiters(this.#context.leases.storedKey(key), defaultLimits());
+    } catch (error) {
+      if (requireWaiters || isRetryable(error)) throw error;
+      // Exclusive locks work without the holders table or permissions on it, so `inspect` must still show their holder.
+      return [];
+    }
   }
 
   list(pattern: string): AsyncIterable<LockStatus> {

@@ -1,4 +1,4 @@
-import { groupColumn as group } from "./holders.js";
+import { groupColumn as group, maxWriterTtlMs, writerGroup } from "./holders.js";
 
 /**
  * One dialect's statements for the queue of waiters on a lease. A queue entry is a row in the holders table, and its
@@ -24,6 +24,8 @@ export interface QueueStatements {
    * `claim`, `ticket`, `waited` (ms) and `nth` (the one-based position).
    */
   readonly read: string;
+  /** Selects the `owner` of each queue entry of `:key` in order, and of each writer that waits for its readers. */
+  readonly waiters: string;
   /** Marks the leases of the `:keys` that `read` reported as `unmarked`. It skips locked rows. */
   readonly mark: string;
   /** Deletes the entries of the `:claims` from the queues of the `:keys`. */
@@ -83,6 +85,11 @@ export function commonQueueStatements({
 ) AS queue WHERE mine OR nth = 1`;
   return {
     read,
+    waiters: `SELECT waiter.owner FROM ${holders} AS waiter JOIN ${leases} AS lease ON lease.${key} = waiter.${key}
+WHERE waiter.${key} = :key AND waiter.${group} IN ('${queueGroup}', '${writerGroup}') AND waiter.claim <> lease.claim
+  AND waiter.expires BETWEEN ${now} AND ${now} +
+    CASE WHEN waiter.${group} = '${queueGroup}' THEN ${2_000 * queueEntryTtlMs} ELSE ${1_000 * maxWriterTtlMs} END
+ORDER BY waiter.token, waiter.claim`,
     dequeue: `DELETE FROM ${holders} WHERE ${key} IN (:keys) AND claim IN (:claims) AND ${group} = '${queueGroup}'`,
     deleteAhead: `DELETE FROM ${holders} WHERE ${key} = :key AND ${group} = '${queueGroup}' AND token < :ticket`,
   };
