@@ -30,6 +30,7 @@ import { leaders } from "../suites/recipes/leader.js";
 import { onlyOnce } from "../suites/recipes/once.js";
 import { stripedLocks } from "../suites/recipes/striped.js";
 import { tickets } from "../suites/recipes/tickets.js";
+import { wanted } from "../suites/recipes/wanted.js";
 import { manyKeys } from "../suites/waiting/many-keys.js";
 import { order } from "../suites/waiting/order.js";
 import { reentry } from "../suites/waiting/reentry.js";
@@ -62,6 +63,7 @@ const testsByArea: readonly ConformanceTest[] = [
   ...leaders,
   ...onlyOnce,
   ...tickets,
+  ...wanted,
   ...cleanup,
   ...input,
   ...listing,

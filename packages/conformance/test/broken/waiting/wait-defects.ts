@@ -1,4 +1,5 @@
 import { modelHarness, type Client } from "../../model/model-harness.js";
+import { withProvider } from "../../model/with-provider.js";
 import type { Defect } from "../defect.js";
 import * as waits from "./broken-waits.js";
 
@@ -21,6 +22,17 @@ export const waitDefects: Readonly<Record<string, Defect>> = {
       ],
       "the delays of many waiters can add up": ["waiting/everybody-served", "striped/side-by-side"],
     },
+  },
+  "omits the waiters when a holder asks for them": {
+    harness: () =>
+      withProvider((provider) => ({
+        ...provider,
+        async inspect(key, options) {
+          const status = await provider.inspect!(key, options);
+          return options?.requireWaiters ? { ...status, waiters: [] } : status;
+        },
+      })),
+    breaks: "wanted/signal",
   },
   "keeps waiting after an abort": {
     harness: behind(waits.ignoresAbort),
