@@ -51,7 +51,12 @@ export function wantedSignal(lock: Lock, options: WantedOptions = {}): Signal {
 function pollForWaiters(lock: LockHandle, intervalMs: number): Signal {
   const { hold, key } = lock;
   const wanted = new AbortController();
-  const timer = new DeadlineTimer(() => void poll(), { background: true });
+  const timer = new DeadlineTimer(
+    () => {
+      void poll();
+    },
+    { background: true },
+  );
   let hasWarned = false;
 
   function stop(): void {

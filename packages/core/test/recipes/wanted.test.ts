@@ -83,7 +83,7 @@ test("stops when a reentrant call ends, although the outer call still holds the 
 test("ignores a reply that arrives after the release", async () => {
   const { provider, locks, inspect, wait } = await setUp();
   const lock = await locks.acquire("k");
-  inspect.mockImplementation((key) => provider.inspect!(key).finally(() => lock.release()));
+  inspect.mockImplementation((key) => provider.inspect!(key).finally(() => void lock.release()));
   const wanted = wantedSignal(lock);
   wait();
   await sleep(2_000);

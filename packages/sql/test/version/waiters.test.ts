@@ -10,7 +10,8 @@ const waitersOf = async (locks: Locks, key: string) => (await locks.inspect(key)
 describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (server) => {
   const { database } = server;
   const table = newTable();
-  const open = (options: SqlOptions = {}) => createLocks(provide(database.url, { table, ...options }));
+  const open = (options: Omit<SqlOptions, "strategy"> = {}) =>
+    createLocks(provide(database.url, { table, ...options }));
 
   test.for(["exclusive", "shared"] as const)("a writer is reported until it follows the %s holder", async (mode) => {
     const key = newKey() + "é".repeat(300);

@@ -95,6 +95,7 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
     harness: behind(claims.ownsPerProcess),
     breaks: "exclusion/one-holder",
     also: {
+      "a second caller in the process enters instead of waiting": ["wanted/signal"],
       "contending claims of one process are treated as a single claim": [
         "exclusion/crowd",
         "exclusion/first-use",

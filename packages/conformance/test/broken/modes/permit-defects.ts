@@ -12,6 +12,7 @@ export const permitDefects: Readonly<Record<string, Defect>> = {
     harness: over(() => new permits.GrantsOneExtraPermit()),
     breaks: "semaphore/limit",
     also: {
+      "the caller that should wait gets a permit": ["wanted/signal"],
       "these tests use up all permits": [
         "semaphore/dead-permit",
         "semaphore/lost-reply",
