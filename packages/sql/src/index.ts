@@ -17,7 +17,8 @@ export {
   type TransactionalDatabase,
   type TransactionalDatabase as TransactionalKnex,
 } from "./transactions/locked-transaction.js";
-export type { TransactionLibrary, TransactionOf } from "./transactions/transaction-of.js";
+export type { TransactionLibrary, TransactionOf } from "./transactions/libraries/transaction-of.js";
+export { allowNestedTransactions } from "./transactions/nesting.js";
 export type { ApplicationTransaction } from "./transactions/executors/knex.js";
 export type { ApplicationKnex } from "./transactions/rows/knex-rows.js";
 export { type DrizzleLike, type DrizzleSql, drizzleExecutor } from "./transactions/executors/drizzle.js";

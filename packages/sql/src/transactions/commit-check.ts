@@ -1,12 +1,10 @@
 import { LockBackendError } from "@dlock/core";
 import { messageOf } from "@dlock/core/adapter";
-import { isExecutor } from "../families/contract/sql-executor.js";
-import type { UncertainTransaction } from "../families/contract/transaction-family.js";
-import { type KyselyLike, kyselyExecutor } from "./executors/kysely.js";
-import { type PrismaLike, prismaExecutor, serverErrorOf } from "./executors/prisma.js";
+import { serverErrorOf } from "./executors/prisma.js";
 import { keepsSavepoints } from "../families/mysql/transaction-check.js";
 import { codeOf, driverErrorOf } from "../families/transport/error-code.js";
 import { firstRow } from "../families/transport/first-row.js";
+import type { Transaction } from "./libraries/library.js";
 import { nestedTransactionError } from "./nesting.js";
 import type { TransactionAge } from "./transaction-age.js";
 
@@ -27,12 +25,9 @@ const unnamedInPostgres = "?column?";
 /** MariaDB's error for a scalar subquery that returns two rows, which the probe provokes outside a transaction. */
 const tooManyRows = 1242;
 const prismaTimeout = "P2028";
-
-/**
- * The methods that run a statement: `query` in pg, mysql2, mariadb and TypeORM, `execute` in Drizzle and MikroORM, and
- * `unsafe` in postgres.js.
- */
-const methods = ["query", "execute", "unsafe"] as const;
+/** PostgreSQL's error for every statement that follows a failed one. Some libraries keep only its message. */
+const abortedCode = "25P02";
+const abortedMessage = "current transaction is aborted";
 
 /**
  * Rejects with `LockBackendError` if COMMIT would not commit the task's work as one transaction. PostgreSQL turns
@@ -41,8 +36,9 @@ const methods = ["query", "execute", "unsafe"] as const;
  *
  * With `age`, it also rejects with `LockConfigError` if a PostgreSQL transaction began before the call.
  */
-export async function checkCommittable(trx: unknown, key: string, age?: TransactionAge): Promise<void> {
-  const statements = statementsIn(Object(trx) as object);
+export async function checkCommittable(trx: Transaction, key: string, age?: TransactionAge): Promise<void> {
+  if (trx.checkCommittable) return trx.checkCommittable(key);
+  const { statements } = trx;
   if (statements === undefined) return;
   let isNested: boolean;
   try {
@@ -53,7 +49,7 @@ export async function checkCommittable(trx: unknown, key: string, age?: Transact
     const cause = driverErrorOf(serverErrorOf(error));
     if (codeOf(cause) === tooManyRows) throw endedEarlyError(key);
     if (unsupportedProbe.test(messageOf(cause)) && !isPrismaTimeout(error)) return;
-    throw rolledBackError(key, cause);
+    throw isPrismaTimeout(error) ? rolledBackError(key, cause) : probeFailure(key, cause);
   }
   throw isNested ? nestedTransactionError() : endedEarlyError(key);
 }
@@ -77,20 +73,13 @@ export function endedEarlyError(key: string): LockBackendError {
   return new LockBackendError(`the transaction under "${key}" was ended by the server, ${why}`, { key });
 }
 
-/**
- * Adapts any supported library's transaction so that statements can be run on it. Returns `undefined` for an unknown
- * library.
- */
-function statementsIn(trx: object): UncertainTransaction | undefined {
-  if (isExecutor(trx)) return trx;
-  // The dialect argument is arbitrary, because this check never reads it.
-  if ("executeQuery" in trx) return kyselyExecutor(trx as KyselyLike, "mysql");
-  if ("$queryRawUnsafe" in trx) return prismaExecutor(trx as PrismaLike, "mysql");
-  if ("sequelize" in trx) {
-    const { sequelize } = trx as { readonly sequelize: { query(sql: string, options: object): PromiseLike<unknown> } };
-    return { run: (sql) => sequelize.query(sql, { transaction: trx }) };
-  }
-  const known = trx as { readonly [method in (typeof methods)[number]]?: (sql: string) => PromiseLike<unknown> };
-  const method = methods.find((name) => typeof known[name] === "function");
-  return method && { run: (sql) => known[method]?.(sql) ?? Promise.resolve() };
+/** Creates the error for a failed probe. It blames the task's statements only if the server does. */
+export function probeFailure(key: string, cause: unknown): LockBackendError {
+  if (codeOf(cause) === abortedCode || messageOf(cause).includes(abortedMessage)) return rolledBackError(key, cause);
+  const hint =
+    codeOf(cause) === undefined
+      ? ". If the query or execute method of your transaction does not take SQL text, let a wrapper pass { trx, query: (sql) => … } to the scope"
+      : "";
+  const message = `the transaction under "${key}" was rolled back: dlock's own statement, which checks it before COMMIT, failed (${messageOf(cause)})${hint}`;
+  return new LockBackendError(message, { key, noEffect: true, cause });
 }

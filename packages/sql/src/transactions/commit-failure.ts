@@ -1,6 +1,6 @@
 import { LockBackendError } from "@dlock/core";
 import { messageOf } from "@dlock/core/adapter";
-import type { CommitProgress } from "./commit-hooks.js";
+import type { CommitProgress } from "./libraries/commit-hooks.js";
 import { serverErrorOf } from "./executors/prisma.js";
 import { toServerError } from "../client/server-failure.js";
 import { driverErrorOf } from "../families/transport/error-code.js";

@@ -1,11 +1,12 @@
 import { type AcquireOptions, type Lock, LockConfigError, LockLostError, type Locks } from "@dlock/core";
 import { ReplyTimeout } from "./reply-timeout.js";
 import { checkCommittable } from "./commit-check.js";
-import { checkKnexCommittable } from "./knex-transaction.js";
-import { libraryOf } from "./library-transaction.js";
-import { workInScope } from "./scoped-transaction.js";
+import type { Transaction as KnownTransaction } from "./libraries/library.js";
+import { recognizeDatabase } from "./libraries/recognize.js";
+import type { TransactionLibrary, TransactionOf } from "./libraries/transaction-of.js";
+import { isNestingAllowed } from "./nesting.js";
+import { checkTransactionEnded, workInScope } from "./scoped-transaction.js";
 import { TransactionAge } from "./transaction-age.js";
-import type { TransactionLibrary, TransactionOf } from "./transaction-of.js";
 
 /** The options of `lockedTransaction`: the usual acquire options, plus options for the transaction. */
 export interface LockedTransactionOptions extends AcquireOptions {
@@ -97,13 +98,15 @@ export async function lockedTransaction<Result>(
 ): Promise<Result> {
   const [allOptions, task] = rest.length === 1 ? [{}, rest[0]] : [rest[0] ?? {}, rest[1]];
   const { margin, transaction, ...options } = allOptions;
-  const { kind, begin } = libraryOf(database, transaction ?? undefined, key);
+  const { mayNest, begin } = recognizeDatabase(database, transaction ?? undefined, key);
   if (margin !== undefined && !(margin >= 0)) throw new LockConfigError("margin", margin, "milliseconds, 0 or more");
-  const age = kind === "wrapper" ? new TransactionAge() : undefined;
-  return locks.withLock(key, options, async (lock) => {
+  const age = mayNest && !isNestingAllowed() ? new TransactionAge() : undefined;
+  let isEndReported = false;
+  const outcome = await locks.withLock(key, options, async (lock) => {
     const replyTimeout = new ReplyTimeout(lock);
     const lostError = (detail: string) => () => new LockLostError(key, `was lost ${detail}`);
-    const work = async (trx: unknown, onTaskDone: () => void) => {
+    const work = async (trx: unknown, known: KnownTransaction, onTaskDone: () => void) => {
+      isEndReported = known.isOpen !== undefined;
       // Some transaction functions retry the work, so the previous run may have left the timeout armed.
       replyTimeout.stop();
       // The lock may have been lost while the transaction waited for a connection.
@@ -112,13 +115,13 @@ export async function lockedTransaction<Result>(
       try {
         result = await task(trx as never, lock);
         replyTimeout.start(lostError("before its COMMIT: nothing was committed"));
-        await flush(trx);
+        await known.flush?.();
       } catch (error) {
         replyTimeout.start(() => error);
         throw error;
       }
       onTaskDone();
-      await (kind === "knex" ? checkKnexCommittable(trx, key) : checkCommittable(trx, key, age));
+      await checkCommittable(known, key, age);
       lock.throwIfLost(margin ?? Math.min(1_000, lock.ttl / 4));
       replyTimeout.start(lostError("during a COMMIT that got no reply: whether it took effect is not known"));
       return result;
@@ -126,13 +129,6 @@ export async function lockedTransaction<Result>(
     await age?.beforeBegin();
     return replyTimeout.race(workInScope(begin, work, key)).finally(() => replyTimeout.stop());
   });
-}
-
-/**
- * Flushes MikroORM's unit of work now. MikroORM would flush it after the scope returns, which is after the last check
- * of the lock.
- */
-async function flush(trx: unknown): Promise<void> {
-  const em = Object(trx) as { readonly getUnitOfWork?: unknown; flush(): Promise<void> };
-  if (typeof em.getUnitOfWork === "function") await em.flush();
+  if (age?.hasSuspect && !isEndReported) await checkTransactionEnded(begin, age);
+  return outcome;
 }

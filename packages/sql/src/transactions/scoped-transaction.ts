@@ -2,20 +2,20 @@
 import { setImmediate } from "node:timers";
 import { LockConfigError } from "@dlock/core";
 import { commitFailure } from "./commit-failure.js";
-import { type CommitProgress, watchCommit } from "./commit-hooks.js";
-import { nestedTransactionError, nestingOf } from "./nesting.js";
-
-/** Begins a transaction, calls `scope`, and commits if it resolves. Most libraries have a function of this shape. */
-export type Begin<Transaction> = (scope: (trx: Transaction) => Promise<void>) => Promise<void>;
+import type { CommitProgress } from "./libraries/commit-hooks.js";
+import type { Begin, Scope, Transaction } from "./libraries/library.js";
+import { recognizeTransaction } from "./libraries/recognize.js";
+import { checkNestingAllowed, isNestingAllowed, nestedTransactionError, nestingRemedy } from "./nesting.js";
+import type { TransactionAge } from "./transaction-age.js";
 
 /**
  * Runs `work` in a transaction and resolves with its result after the COMMIT. If `work` fails, it rejects with that
  * error after the rollback. If the transaction cannot begin, it rejects with the library's error. `work` must call
  * `onTaskDone` when the application's statements have finished.
  */
-export async function workInScope<Transaction, Result>(
-  library: Begin<Transaction>,
-  work: (trx: Transaction, onTaskDone: () => void) => Promise<Result>,
+export async function workInScope<Result>(
+  library: Begin,
+  work: (trx: unknown, transaction: Transaction, onTaskDone: () => void) => Promise<Result>,
   key: string,
 ): Promise<Result> {
   /** The outcome of the last run. Some transaction functions run the work again after a rejected COMMIT. */
@@ -23,7 +23,7 @@ export async function workInScope<Transaction, Result>(
   /** Resolves when the statements of the last run have finished. */
   let working: Promise<void> | undefined;
   let commit: CommitProgress | undefined;
-  let isOpen = (): boolean => false;
+  let transaction: Transaction | undefined;
   try {
     await begin(library, async (trx) => {
       let onTaskDone = () => {};
@@ -31,12 +31,11 @@ export async function workInScope<Transaction, Result>(
         onTaskDone = resolve;
       });
       try {
-        const nesting = nestingOf(trx);
-        if (nesting.isSavepoint) throw nestedTransactionError();
-        isOpen = () => nesting.isOpen();
-        outcome = { result: await work(trx, onTaskDone) };
+        transaction = recognizeTransaction(trx);
+        if (transaction.isSavepoint) checkNestingAllowed();
+        outcome = { result: await work(trx, transaction, onTaskDone) };
         commit?.stop();
-        commit = watchCommit(trx);
+        commit = transaction.watchCommit?.();
       } catch (error) {
         outcome = { error };
         throw error;
@@ -44,6 +43,7 @@ export async function workInScope<Transaction, Result>(
         onTaskDone();
       }
     });
+    await transaction?.confirmCommit?.();
   } catch (error) {
     if (outcome === undefined) throw error;
     // Prefer the work's own error, because the library may have wrapped it.
@@ -55,7 +55,7 @@ export async function workInScope<Transaction, Result>(
   }
   // If the transaction is still open, a wrapper has joined an outer one, and the error lets its owner roll back. The
   // exception is when a COMMIT was observed: then this is the next transaction on the same connection.
-  if (commit?.state() !== "committed" && isOpen()) throw nestedTransactionError();
+  if (commit?.state() !== "committed" && transaction?.isOpen?.()) checkNestingAllowed();
   if (outcome && "result" in outcome) return outcome.result;
   const accepted = "a function that calls the scope and resolves only after the COMMIT";
   const message =
@@ -64,30 +64,50 @@ export async function workInScope<Transaction, Result>(
 }
 
 /**
+ * Decides whether a wrapper joined an open transaction when the clocks could not, as after a long task. It calls the
+ * wrapper again, and rejects with `LockConfigError` if that leads into the same transaction. Asking the first
+ * transaction would be unsafe, because its connection may belong to another caller by now.
+ */
+export async function checkTransactionEnded(library: Begin, age: TransactionAge): Promise<void> {
+  let isSame = false;
+  try {
+    await library(async (trx) => {
+      const { statements } = recognizeTransaction(trx);
+      isSame = statements !== undefined && (await age.isSuspect(statements));
+      // A COMMIT would repeat whatever the wrapper itself writes.
+      throw new Error("dlock rolls back this empty transaction, with which it checked for nesting.");
+    });
+  } catch {
+    // The task's work is done, so a failure of this check must not look like a failure of that work.
+  }
+  if (isSame) throw nestedTransactionError();
+}
+
+/**
  * Begins a transaction, but guards against synchronous drivers, which end it before the scope has awaited anything. For
  * those it throws `LockConfigError` and never runs the scope.
  */
-function begin<Transaction>(library: Begin<Transaction>, scope: (trx: Transaction) => Promise<void>): Promise<void> {
+function begin(library: Begin, scope: Scope): Promise<void> {
   let allowScope = () => {};
   const scopeAllowed = new Promise<void>((resolve) => {
     allowScope = resolve;
   });
   let scoped: Promise<void> | undefined;
-  const accepted = "a driver that waits for the task";
-  const message =
-    "The database driver is synchronous: it ends the transaction before the task has awaited anything. Use a driver that waits for the task.";
-  const synchronousDriverError = (cause?: unknown) =>
-    new LockConfigError("database", "synchronous", accepted, undefined, cause, message);
+  let received: unknown;
   let transaction: Promise<void>;
   try {
     transaction = library((trx) => {
+      received = trx;
       scoped = scopeAllowed.then(() => scope(trx));
       return scoped;
     });
   } catch (error) {
     throw scoped === undefined ? error : synchronousDriverError(error);
   }
-  if (transaction === scoped) throw synchronousDriverError();
+  // A function that returns the scope's own promise does nothing after the task, so it cannot commit.
+  if (transaction === scoped && !isNestingAllowed()) {
+    throw recognizeTransaction(received).isOpen?.() ? nestedTransactionError() : noCommitError();
+  }
   if (scoped === undefined) {
     allowScope();
   } else {
@@ -102,4 +122,16 @@ function begin<Transaction>(library: Begin<Transaction>, scope: (trx: Transactio
     });
   }
   return transaction;
+}
+
+function synchronousDriverError(cause: unknown): LockConfigError {
+  const message =
+    "The database driver is synchronous: it ends the transaction before the task has awaited anything. Use a driver that waits for the task.";
+  return new LockConfigError("database", "synchronous", "a driver that waits for the task", undefined, cause, message);
+}
+
+function noCommitError(): LockConfigError {
+  const accepted = "a function that commits after the task";
+  const message = `The transaction function does not commit after the task. Either its driver cannot wait for a task, and you need an asynchronous one, or it joins an open transaction. ${nestingRemedy}`;
+  return new LockConfigError("database", "synchronous", accepted, undefined, undefined, message);
 }

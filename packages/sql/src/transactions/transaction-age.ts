@@ -22,7 +22,8 @@ const realSetTimeout = setTimeout;
  */
 const realNow = (): number => process.uptime() * 1_000;
 
-const age = `SELECT CAST(1000 * extract(epoch FROM pg_catalog.clock_timestamp() - pg_catalog.transaction_timestamp()) AS text) AS ms`;
+const age = `SELECT CAST(1000 * extract(epoch FROM pg_catalog.clock_timestamp() - pg_catalog.transaction_timestamp()) AS text) AS ms,
+  pg_catalog.concat(pg_catalog.pg_backend_pid(), ' ', extract(epoch FROM pg_catalog.transaction_timestamp())) AS id`;
 
 /**
  * Detects on PostgreSQL that a transaction is older than the call that was supposed to begin it. That means the call
@@ -31,6 +32,13 @@ const age = `SELECT CAST(1000 * extract(epoch FROM pg_catalog.clock_timestamp() 
 export class TransactionAge {
   readonly #calledAt = realNow();
   #begunAt = this.#calledAt;
+  /** Identifies a transaction that seemed older than the call, but by no more than drift or a slow reply explains. */
+  #suspectId: unknown;
+
+  /** True if `isOlder` could not decide. */
+  get hasSuspect(): boolean {
+    return this.#suspectId !== undefined;
+  }
 
   /** Must be awaited before BEGIN. It often resolves immediately, because acquiring the lock took long enough. */
   async beforeBegin(): Promise<void> {
@@ -46,14 +54,25 @@ export class TransactionAge {
   async isOlder(trx: UncertainTransaction): Promise<boolean> {
     for (let probes = 0; probes < maxProbes; probes++) {
       const sentAt = realNow();
-      const row: { readonly ms?: unknown } = firstRow(await trx.run(age, [])) ?? {};
+      const row = await readAge(trx);
       const elapsedMs = realNow() - this.#begunAt;
       const ageMs = Number(row.ms);
       if (ageMs > elapsedMs * (1 + maxDrift) + resolutionMs) return true;
       // The server read its clock at some point between request and reply, so a slow reply is inconclusive and needs
       // another probe.
-      if (ageMs < sentAt - this.#calledAt) return false;
+      const isNew = ageMs < sentAt - this.#calledAt && ageMs <= elapsedMs + resolutionMs;
+      this.#suspectId = isNew ? undefined : row.id;
+      if (isNew) return false;
     }
     return false;
   }
+
+  /** Resolves with true if `trx` is the very transaction about which `isOlder` could not decide. */
+  async isSuspect(trx: UncertainTransaction): Promise<boolean> {
+    return (await readAge(trx)).id === this.#suspectId;
+  }
+}
+
+async function readAge(trx: UncertainTransaction): Promise<{ readonly ms?: unknown; readonly id?: unknown }> {
+  return firstRow(await trx.run(age, [])) ?? {};
 }

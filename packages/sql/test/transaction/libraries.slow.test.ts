@@ -1,5 +1,6 @@
 import { createLocks, type Locks } from "@dlock/core";
-import { lockedTransaction } from "@dlock/sql";
+import { allowNestedTransactions, lockedTransaction } from "@dlock/sql";
+import { sleep } from "@dlock/testbed/kit";
 import { createPool as createCallbackPool } from "mariadb/callback";
 import { createPool as createMariadbPool } from "mariadb";
 import { createPool } from "mysql2";
@@ -8,7 +9,7 @@ import { Sequelize } from "sequelize";
 import { DataSource } from "typeorm";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { newTable, openServers, type Server } from "../helpers/server.js";
-import { key, libraryCases, mikroOrm, type Run, wrapper } from "./library-cases.js";
+import { key, libraryCases, lucid, mikroOrm, type Run, wrapper } from "./library-cases.js";
 
 const servers = await Promise.all(
   (await openServers("postgres", "mariadb", "mysql")).map(async (server) => ({
@@ -87,12 +88,43 @@ describe.each(servers)("on $name", (server) => {
       await expect(dropping).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "transaction" });
     });
 
-    test("refuses an open transaction", async () => {
-      const locks = await memory();
-      const inside = library.transaction((outer) =>
-        lockedTransaction(locks, outer as never, key, () => expect.fail("the task ran")),
-      );
+    test("refuses an open transaction, and names the way for test suites", async () => {
+      const [locks, task] = [await memory(), vi.fn()];
+      const inside = library.transaction((outer) => lockedTransaction(locks, outer as never, key, task));
       await expect(inside).rejects.toMatchObject({ code: "LOCK_CONFIG" });
+      await expect(inside).rejects.toThrow("allowNestedTransactions()");
+      // Only the server knows that Slonik is in a transaction, and dlock asks it after the task.
+      expect(task).toHaveBeenCalledTimes(library.title === "Slonik" ? 1 : 0);
+    });
+
+    test("runs in the transaction of a test once that is allowed, and undoes only a failed task", async () => {
+      const [locks, { table, balance, withdraw }] = [await memory(), await account(server)];
+      onTestFinished(allowNestedTransactions());
+      const [mine, endOfTest] = [new Error("mine"), new Error("the end of the test")];
+      const task = async (trx: unknown) => library.run(trx as never, withdraw);
+      const inside = library.transaction(async (outer) => {
+        await lockedTransaction(locks, outer as never, key, { transaction: library.serializable }, task);
+        const failing = lockedTransaction(locks, outer as never, key, (trx) =>
+          task(trx).then(() => Promise.reject(mine)),
+        );
+        await expect(failing).rejects.toBe(mine);
+        const joining = wrapper((scope) => scope(outer));
+        await lockedTransaction(locks, joining, key, task);
+        const rows = await library.run(outer as never, `SELECT balance FROM ${table}`);
+        expect(JSON.stringify(rows)).toContain('"balance":80');
+        throw endOfTest;
+      });
+      await expect(inside).rejects.toBe(endOfTest);
+      expect(await balance()).toBe(100);
+    });
+
+    test("says that a wrapper which returns the scope's promise may be in an open transaction", async () => {
+      const locks = await memory();
+      const inside = library.transaction((outer) => {
+        const joining = wrapper((scope) => scope(outer));
+        return lockedTransaction(locks, joining, key, () => expect.fail("the task ran"));
+      });
+      await expect(inside).rejects.toThrow("an open transaction");
     });
 
     test.runIf("savepoint" in library)("refuses a wrapper that makes a savepoint", async () => {
@@ -105,7 +137,7 @@ describe.each(servers)("on $name", (server) => {
       expect(await balance()).toBe(100);
     });
 
-    const canTell = server.postgres || ["knex", "Prisma", "TypeORM", "Sequelize", "MikroORM"].includes(library.title);
+    const canTell = server.postgres || /knex|Lucid|Prisma|TypeORM|Sequelize|MikroORM/.test(library.title);
     test.runIf(canTell)("refuses a wrapper that joins an open transaction", async () => {
       const [locks, { balance, withdraw }] = [await memory(), await account(server)];
       const inside = library.transaction((outer) => {
@@ -129,6 +161,69 @@ describe.each(servers)("on $name", (server) => {
     test.runIf(server.postgres)("reports that a caught error has rolled the transaction back", async () => {
       const caught = library.locked(await memory(), {}, (run) => Promise.resolve(run("SELECT 1 / 0")).catch(() => {}));
       await expect(caught).rejects.toMatchObject({ code: "LOCK_BACKEND", noEffect: true });
+    });
+
+    test("reports through a wrapper that the server has aborted or ended the transaction", async () => {
+      const sql = server.postgres ? "SELECT 1 / 0" : `CREATE TABLE ${newTable()} (id int)`;
+      const ended = lockedTransaction(await memory(), wrapped, key, (trx) =>
+        Promise.resolve(library.run(trx, sql)).catch(() => {}),
+      );
+      await expect(ended).rejects.toThrow(server.postgres ? "a statement in it had failed" : "was ended by the server");
+    });
+
+    test.runIf(server.postgres)("rejects when the server refuses the COMMIT", async () => {
+      const { table, balance, withdraw } = await account(server);
+      await server.database.query(`ALTER TABLE ${table} ADD parent int REFERENCES ${table} INITIALLY DEFERRED`);
+      const orphan = library.locked(await memory(), {}, async (run) => run(`${withdraw}, parent = 2`));
+      await expect(orphan).rejects.toThrow(/foreign.?key/i);
+      expect(await balance()).toBe(100);
+    });
+  });
+
+  test("Lucid's global transaction is accepted only while nesting is allowed", async () => {
+    const [locks, { balance, withdraw }, db] = [await memory(), await account(server), lucid(server)];
+    onTestFinished(() => db.manager.closeAll());
+    const call = () => lockedTransaction(locks, db, key, (trx) => trx.rawQuery(withdraw));
+    await db.beginGlobalTransaction();
+    try {
+      const restore = allowNestedTransactions();
+      await call().finally(restore);
+      await expect(call()).rejects.toMatchObject(nested);
+    } finally {
+      await db.rollbackGlobalTransaction();
+    }
+    expect(await balance()).toBe(100);
+  });
+
+  describe.runIf(server.postgres)("a wrapper of an unknown library", () => {
+    const library = server.cases.find(({ title }) => title === "pg")!;
+
+    test("is refused if it joins a transaction, even when the task outlasts the allowance for drift", async () => {
+      const locks = await memory();
+      const inside = library.transaction((outer) => {
+        const joining = wrapper(async (scope) => await scope(outer));
+        return lockedTransaction(locks, joining, key, () => sleep(12_000));
+      });
+      await expect(inside).rejects.toMatchObject(nested);
+    });
+
+    test("commits its own writes once if slow statements leave the transaction's age in doubt", async () => {
+      const { balance, withdraw } = await account(server);
+      const slow = wrapper((scope) =>
+        library.transaction(async (trx) => {
+          await library.run(trx as never, withdraw);
+          await scope({ query: (sql: string) => sleep(100).then(() => library.run(trx as never, sql)) });
+        }),
+      );
+      expect(await lockedTransaction(await memory(), slow, key, () => "done")).toBe("done");
+      expect(await balance()).toBe(90);
+    });
+
+    test("is told that dlock's own statement failed if its query method takes no SQL", async () => {
+      const query = () => Promise.reject(new TypeError("expected a builder"));
+      const database = wrapper((scope) => library.transaction(() => scope({ query })));
+      const call = lockedTransaction(await memory(), database, key, () => {});
+      await expect(call).rejects.toThrow(/dlock's own statement.*expected a builder/);
     });
   });
 

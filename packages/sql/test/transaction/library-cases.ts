@@ -1,3 +1,4 @@
+import { Database as Lucid } from "@adonisjs/lucid/database";
 import type { Locks } from "@dlock/core";
 import { lockedTransaction, type LockedTransactionOptions, type TransactionalDatabase } from "@dlock/sql";
 import { MikroORM as MikroOnMysql } from "@mikro-orm/mysql";
@@ -9,10 +10,13 @@ import { drizzle as drizzleOnPostgresJs } from "drizzle-orm/postgres-js";
 import createKnex from "knex";
 import { Kysely, sql as kyselySql, MysqlDialect, PostgresDialect } from "kysely";
 import { createPool as createMariadbPool } from "mariadb";
+import { MikroORM as Mikro7OnMysql } from "mikro-orm-7-mysql";
+import { MikroORM as Mikro7OnPostgres } from "mikro-orm-7-postgresql";
 import { createPool } from "mysql2";
 import pg from "pg";
 import postgres from "postgres";
 import { Sequelize } from "sequelize";
+import { type CommonQueryMethods, createPool as createSlonikPool, sql as slonikSql } from "slonik";
 import { DataSource } from "typeorm";
 import { afterAll } from "vitest";
 import { type PrismaClient, prismaClient } from "../executors/prisma-client.js";
@@ -54,7 +58,9 @@ export async function libraryCases(server: Server): Promise<readonly LibraryCase
     await typeormCase(server),
     sequelizeCase(url),
     await mikroOrmCase(server),
-    ...(server.postgres ? postgresCases(url) : mysqlCases(url)),
+    await mikroOrm7Case(server, url),
+    lucidCase(server),
+    ...(server.postgres ? [...postgresCases(url), await slonikCase(url)] : mysqlCases(url)),
   ];
 }
 
@@ -144,6 +150,59 @@ async function mikroOrmCase(server: Server): Promise<LibraryCase> {
     transaction: (scope) => em.fork().transactional(scope),
     savepoint: (outer: EntityManager, scope) => outer.transactional(scope),
     run: (fork: EntityManager, sql) => fork.execute(sql),
+  };
+}
+
+async function mikroOrm7Case({ postgres: isPostgres }: Server, clientUrl: string): Promise<LibraryCase> {
+  const options = { clientUrl, entities: [], discovery: { warnWhenNoEntities: false } };
+  const orm = await (isPostgres ? Mikro7OnPostgres.init(options) : Mikro7OnMysql.init(options));
+  afterAll(() => orm.close());
+  const em = orm.em as Mikro7OnMysql["em"];
+  return {
+    title: "MikroORM 7",
+    serializable: lowerCase,
+    locked: (locks, options, task) =>
+      lockedTransaction(locks, em, key, options, (fork) => task((sql) => fork.execute(sql))),
+    transaction: (scope) => em.fork().transactional(scope),
+    savepoint: (outer: typeof em, scope) => outer.transactional(scope),
+    run: (fork: typeof em, sql) => fork.execute(sql),
+  };
+}
+
+/** Returns the `db` service of an AdonisJS application. */
+export function lucid({ postgres: isPostgres, database }: Server): Lucid {
+  const main = { client: isPostgres ? "pg" : "mysql2", connection: database.url.replace(/^mariadb:/, "mysql:") };
+  const logger = { trace() {}, warn() {}, error() {} };
+  const emitter = { emit() {}, hasListeners: () => false };
+  return new Lucid({ connection: "main", connections: { main: main as never } }, logger as never, emitter as never);
+}
+
+function lucidCase(server: Server): LibraryCase {
+  const db = lucid(server);
+  afterAll(() => db.manager.closeAll());
+  return {
+    title: "Lucid",
+    serializable: lowerCase,
+    locked: (locks, options, task) =>
+      lockedTransaction(locks, db, key, options, (trx) => task((sql) => trx.rawQuery(sql))),
+    transaction: (scope) => db.transaction(scope),
+    savepoint: (outer: Lucid, scope) => outer.transaction(scope),
+    run: (trx: Lucid, sql) => trx.rawQuery(sql),
+  };
+}
+
+async function slonikCase(url: string): Promise<LibraryCase> {
+  const pool = await createSlonikPool(url);
+  afterAll(() => pool.end());
+  const run = (trx: CommonQueryMethods, sql: string) => trx.query({ ...slonikSql.unsafe`SELECT 1`, sql });
+  return {
+    title: "Slonik",
+    serializable: lowerCase,
+    locked: (locks, options, task) =>
+      lockedTransaction(locks, pool, key, options, (trx) => task((sql) => run(trx, sql))),
+    transaction: (scope) => pool.transaction(scope),
+    savepoint: (outer: CommonQueryMethods, scope) => outer.transaction(scope),
+    run,
   };
 }
 

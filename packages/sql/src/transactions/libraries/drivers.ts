@@ -1,11 +1,15 @@
-import type { Begin } from "./scoped-transaction.js";
+import { LockConfigError } from "@dlock/core";
+import { isNestingAllowed, nestingRemedy } from "../nesting.js";
+import { type Begin, hasMethods, type Library } from "./library.js";
+import { beginSavepoint } from "./savepoint.js";
+import { transactionMode } from "./transaction-mode.js";
 
 interface PooledConnection {
   query(sql: string): Promise<unknown>;
 }
 
 /** The members of a `pg` pool that dlock uses. */
-export interface PgTransactionPool {
+interface PgTransactionPool {
   connect(): Promise<
     PooledConnection & {
       on(event: "error", listener: () => void): unknown;
@@ -16,8 +20,30 @@ export interface PgTransactionPool {
 }
 
 /** The members of a `mysql2/promise` or `mariadb` pool that dlock uses. */
-export interface MysqlTransactionPool {
+interface MysqlTransactionPool {
   getConnection(): Promise<PooledConnection & { release(): unknown; destroy(): void }>;
+}
+
+/** The plain drivers: pg, mysql2 and mariadb. */
+export const drivers: Library = {
+  asDatabase(db, options) {
+    if ("totalCount" in db && hasMethods<PgTransactionPool>(db, "connect")) {
+      return { begin: beginOnPg(db, transactionMode(options)) };
+    }
+    // Exclude callback pools: in mysql2 they have `promise`, and in mariadb their `getConnection` takes a parameter.
+    if ("promise" in db) return undefined;
+    if (hasMethods<MysqlTransactionPool>(db, "getConnection", "query") && db.getConnection.length === 0) {
+      return { begin: beginOnMysql(db, transactionMode(options)) };
+    }
+    if (!isConnection(db)) return undefined;
+    if (isNestingAllowed()) return { begin: beginSavepoint(db, (sql) => db.query(sql)) };
+    const message = `lockedTransaction needs a pool, not a single connection, which may be inside an open transaction. ${nestingRemedy}`;
+    throw new LockConfigError("database", "a connection", "a pool", undefined, undefined, message);
+  },
+};
+
+function isConnection(value: object): value is PooledConnection {
+  return hasMethods(value, "query", "escapeIdentifier") || hasMethods(value, "query", "rollback");
 }
 
 /**
@@ -27,7 +53,7 @@ export interface MysqlTransactionPool {
 const ignoreError = (): void => {};
 
 /** Runs transactions on a `pg` pool. `mode` comes from `transactionMode`. */
-export function beginOnPg(pool: PgTransactionPool, mode: string): Begin<unknown> {
+function beginOnPg(pool: PgTransactionPool, mode: string): Begin {
   return async (scope) => {
     const client = await pool.connect();
     client.on("error", ignoreError);
@@ -39,7 +65,7 @@ export function beginOnPg(pool: PgTransactionPool, mode: string): Begin<unknown>
 }
 
 /** Runs transactions on a `mysql2/promise` or `mariadb` pool. `mode` comes from `transactionMode`. */
-export function beginOnMysql(pool: MysqlTransactionPool, mode: string): Begin<unknown> {
+function beginOnMysql(pool: MysqlTransactionPool, mode: string): Begin {
   const begin = mode === "" ? ["START TRANSACTION"] : [`SET TRANSACTION ${mode}`, "START TRANSACTION"];
   return async (scope) => {
     const connection = await pool.getConnection();

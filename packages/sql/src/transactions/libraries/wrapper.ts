@@ -1,10 +1,23 @@
 import { LockConfigError } from "@dlock/core";
-import type { Begin } from "./scoped-transaction.js";
+import { type Begin, hasMethods, type Library, type Scope } from "./library.js";
+import { nestedDatabase } from "./savepoint.js";
 
 /** An object with a method that runs `scope` in a transaction. */
 export interface TransactionWrapper {
-  transaction(scope: (trx: unknown) => Promise<void>, config?: object): Promise<void>;
+  transaction(scope: Scope, config?: object): Promise<void>;
+  /** Either of these two shows that the object is itself a transaction. */
+  readonly isTransaction?: unknown;
+  readonly rollback?: unknown;
 }
+
+/** The application's own code, or a library that dlock does not know. */
+export const wrapper: Library = {
+  asDatabase(db, options) {
+    if (!hasMethods<TransactionWrapper>(db, "transaction")) return undefined;
+    if (db.isTransaction || typeof db.rollback === "function") return nestedDatabase((scope) => db.transaction(scope));
+    return { mayNest: true, begin: beginByWrapper(db, options) };
+  },
+};
 
 /**
  * Matches the options that change what a transaction sees or may write. A wrapper may legitimately read others, such as
@@ -17,7 +30,7 @@ const modeOption = /isolation|read.?only|access.?mode|deferrable/i;
  * calls the scope, this rejects with `LockConfigError`. A proxy records the reads, because the parameter count is
  * unreliable: the method may have default values, or pass the options to a library that ignores them.
  */
-export function beginByWrapper(database: TransactionWrapper, options: object | undefined): Begin<unknown> {
+export function beginByWrapper(database: TransactionWrapper, options: object | undefined): Begin {
   if (options === undefined) return (scope) => database.transaction(scope, undefined);
   const givenNames = Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [name]));
   const readNames = new Set<string | symbol>();

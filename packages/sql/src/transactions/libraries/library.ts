@@ -1,0 +1,47 @@
+import type { UncertainTransaction } from "../../families/contract/transaction-family.js";
+import type { CommitProgress } from "./commit-hooks.js";
+
+/** The callback to which a library passes its transaction. */
+export type Scope = (trx: unknown) => Promise<void>;
+
+/** Begins a transaction, calls `scope`, and commits if it resolves. Most libraries have a function of this shape. */
+export type Begin = (scope: Scope) => Promise<void>;
+
+/**
+ * All that `lockedTransaction` knows about one library. Both methods return `undefined` for an object of another
+ * library. Most of the members that they read are undocumented, so tests check each one against the real library.
+ */
+export interface Library {
+  /** Recognizes the `database` argument. Throws `LockConfigError` for an open transaction or for invalid options. */
+  asDatabase(value: object, options: object | undefined, key: string): Database | undefined;
+  /** Recognizes the object that the task receives, whether the library or a wrapper around it passed that object. */
+  asTransaction?(value: object): Transaction | undefined;
+}
+
+/** Describes how to begin a transaction on the `database` argument of `lockedTransaction`. */
+export interface Database {
+  readonly begin: Begin;
+  /** True if `begin` might join an open transaction or create a savepoint without a sign, as a wrapper can. */
+  readonly mayNest?: boolean;
+}
+
+/** What dlock can learn from a library's transaction. A member is missing if the library has nothing of the kind. */
+export interface Transaction {
+  /** Runs dlock's own statements. */
+  readonly statements?: UncertainTransaction | undefined;
+  readonly isSavepoint?: boolean | undefined;
+  /** Returns true only if the transaction is definitely still open. */
+  readonly isOpen?: (() => boolean) | undefined;
+  /** Sends the writes that the library would otherwise send after the last check of the lock. */
+  flush?(): Promise<void>;
+  /** Replaces the general check before COMMIT. */
+  checkCommittable?(key: string): Promise<void>;
+  watchCommit?(): CommitProgress;
+  /** Rejects with the error of a COMMIT that failed although the transaction function resolved. */
+  confirmCommit?(): Promise<void>;
+}
+
+/** Returns true if the object has all of these methods, and takes that as proof of its type. */
+export function hasMethods<Shape extends object>(value: object, ...names: readonly string[]): value is Shape {
+  return names.every((name) => typeof Reflect.get(value, name) === "function");
+}

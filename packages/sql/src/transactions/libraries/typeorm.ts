@@ -1,0 +1,37 @@
+import { LockConfigError } from "@dlock/core";
+import { checkFields } from "@dlock/core/adapter";
+import { watchEvents } from "./commit-hooks.js";
+import { hasMethods, type Library, type Scope } from "./library.js";
+
+interface DataSource {
+  transaction(scope: Scope): Promise<void>;
+  transaction(isolationLevel: string, scope: Scope): Promise<void>;
+}
+
+interface QueryRunner {
+  readonly transactionDepth?: number;
+  readonly isTransactionActive?: boolean;
+  readonly broadcaster?: object;
+}
+
+export const typeorm: Library = {
+  asDatabase(source, options: { readonly isolationLevel?: unknown } = {}) {
+    if (!hasMethods<DataSource>(source, "transaction", "createQueryBuilder", "getRepository")) return undefined;
+    checkFields("transaction", options, ["isolationLevel"]);
+    const { isolationLevel } = options;
+    if (isolationLevel === undefined) return { begin: (scope) => source.transaction(scope) };
+    if (typeof isolationLevel !== "string") {
+      throw new LockConfigError("transaction.isolationLevel", isolationLevel, 'a string such as "SERIALIZABLE"');
+    }
+    return { begin: (scope) => source.transaction(isolationLevel.toUpperCase(), scope) };
+  },
+
+  asTransaction({ queryRunner }: { readonly queryRunner?: QueryRunner }) {
+    if (!queryRunner) return undefined;
+    return {
+      isSavepoint: (queryRunner.transactionDepth ?? 0) > 1,
+      isOpen: () => queryRunner.isTransactionActive === true,
+      watchCommit: () => watchEvents(queryRunner.broadcaster ?? {}, "broadcast"),
+    };
+  },
+};
