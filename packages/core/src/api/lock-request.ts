@@ -17,6 +17,7 @@ export interface LockRequest {
   readonly mode: LockMode;
   readonly limit: number;
   readonly reentrant: boolean;
+  readonly warnInTransaction: boolean;
   readonly autoRenew: boolean;
   readonly maxHold: number;
   readonly waitTimeout: number;
@@ -51,6 +52,7 @@ const tryOptionNames = [
   "owner",
   "alive",
   "handoff",
+  "warnInTransaction",
 ];
 /** The option names that a blocking call accepts. */
 export const acquireOptionNames: readonly string[] = [...tryOptionNames, "waitTimeout"];
@@ -93,6 +95,7 @@ export function checkLockRequest(
     mode: checkOneOf("mode", mode, ["exclusive", "shared"], key),
     limit,
     reentrant: checkOneOf("reentrant", options.reentrant ?? false, [true, false], key),
+    warnInTransaction: checkOneOf("warnInTransaction", options.warnInTransaction ?? true, [true, false], key),
     autoRenew: checkOneOf("autoRenew", autoRenew, [true, false], key),
     maxHold: checkDuration("maxHold", maxHold, 1, key),
     waitTimeout: isTryCall ? 0 : checkDuration("waitTimeout", waitTimeout, 0, key),

@@ -46,6 +46,11 @@ export interface TryOptions {
    * Default: false, so a nested call that would deadlock rejects with `LockReentryError`.
    */
   readonly reentrant?: boolean | undefined;
+  /**
+   * Set to false to turn off the warning `RELEASED_BEFORE_COMMIT`, for a lock that is released inside a
+   * `@Transactional()` method but protects nothing in that transaction. Default: true.
+   */
+  readonly warnInTransaction?: boolean | undefined;
   /** A label that identifies the holder in `inspect`, `list` and events. Default: `host:pid`. */
   readonly owner?: string | undefined;
   /**

@@ -17,6 +17,7 @@ const criticalCodes: ReadonlySet<string> = new Set([
   "OTHER_LIBRARY",
   "PREFIX_TWICE",
   "READ_ONLY",
+  "RELEASED_BEFORE_COMMIT",
   "ROUTE_SPELLING",
   "SELF_DEADLOCK",
   "SHORT_TTL",
@@ -35,8 +36,13 @@ const maxWarnings = 100;
  * reported, and only once for each code and key pattern.
  */
 export function warnProcess({ code, message, key = "", helpUrl: detail }: ProviderNotice): void {
-  const kind = `${code} ${key.replaceAll(/[\da-f-]*\d[\da-f-]*/gi, "*")}`;
+  const kind = `${code} ${withoutIds(key)}`;
   if (!criticalCodes.has(code) || emitted.has(kind) || emitted.size >= maxWarnings) return;
   emitted.add(kind);
   process.emitWarning(message, { type: "DlockWarning", code: `DLOCK_${code}`, detail });
+}
+
+/** Replaces the numbers and UUIDs in a key with `*`. */
+export function withoutIds(key: string): string {
+  return key.replaceAll(/[\da-f-]*\d[\da-f-]*/gi, "*");
 }

@@ -5,6 +5,7 @@ import { settledWithin } from "../time/delay.js";
 import { keepProcessAlive } from "../time/keep-process-alive.js";
 import type { Hold } from "./hold.js";
 import { discardTicket, sendTransfer } from "./ticket-transfer.js";
+import { warnIfInTransaction } from "./transaction-warning.js";
 
 /**
  * Implements `Lock.release` and, with `end`, `Lock.expireIn`. Only the last handle of a hold gives up the lock: it
@@ -17,6 +18,7 @@ export function releaseHandle(hold: Hold, end?: number): Promise<boolean> {
   if (!wasLastHandle) return Promise.resolve(true);
   const { keepUntil, handoff, context } = hold;
   if (keepUntil !== undefined && keepUntil > monotonicNow()) return expireAt(hold, keepUntil);
+  warnIfInTransaction(hold);
   const shouldHandOff = handoff?.canHandOff === true && context.successors.get(hold.key) !== undefined;
   return shouldHandOff ? handOff(hold, handoff).finally(context.releases.begin()) : release(hold);
 }

@@ -30,6 +30,7 @@ const optionFields = [
   "signal",
   "owner",
   "alive",
+  "warnInTransaction",
 ];
 /** Each permit is an entry in the backend and is renewed separately, so a semaphore is no way to count bytes. */
 const maxPermits = 1_000;
@@ -78,7 +79,8 @@ async function collectUnderGate(
   remainingMs: () => number,
 ): Promise<readonly Lock[]> {
   const { ttl, backendTimeout, owner, signal } = options;
-  const gate = await locks.acquire(key + gateTag, { ttl, backendTimeout, owner, signal, waitTimeout: remainingMs() });
+  const gateOptions = { ttl, backendTimeout, owner, signal, waitTimeout: remainingMs(), warnInTransaction: false };
+  const gate = await locks.acquire(key + gateTag, gateOptions);
   const collected: Lock[] = [];
   const failure = new AbortController();
   // Without the gate, a second caller may collect too, and both could wait forever with a part of their permits.

@@ -13,7 +13,10 @@ import { monotonicNow } from "../time/clock.js";
 import type { LockCoordinator } from "../waiting/lock-coordinator.js";
 
 /** The options of `resumeTicket`. They apply to the resumed lock, as they do in `tryAcquire`. */
-export type ResumeOptions = Pick<TryOptions, "ttl" | "autoRenew" | "maxHold" | "backendTimeout" | "owner">;
+export type ResumeOptions = Pick<
+  TryOptions,
+  "ttl" | "autoRenew" | "maxHold" | "backendTimeout" | "owner" | "warnInTransaction"
+>;
 
 /** The options of `createTicket` and `extendTicket`. */
 export interface TicketOptions {
@@ -21,7 +24,7 @@ export interface TicketOptions {
   readonly ttl: number;
 }
 
-const resumeFields = ["ttl", "autoRenew", "maxHold", "backendTimeout", "owner"];
+const resumeFields = ["ttl", "autoRenew", "maxHold", "backendTimeout", "owner", "warnInTransaction"];
 /** The id comes last and has a fixed length, so that a truncated ticket is malformed instead of naming another key. */
 const ticketPattern = /^dlock-ticket1\.([\w-]+)\.([\da-f]{32})$/;
 

@@ -1,0 +1,194 @@
+import asyncHooks, { type AsyncHook } from "node:async_hooks";
+import { acquirePermits } from "@dlock/core/recipes";
+import { Locks, WithLock } from "@dlock/nestjs";
+import { lockedTransaction, lockInTransaction, sqlProvider, typeormExecutor } from "@dlock/sql";
+import { type Database, isSelected, openPostgres } from "@dlock/testbed";
+import * as cls from "@nestjs-cls/transactional";
+import { TransactionalAdapterTypeOrm } from "@nestjs-cls/transactional-adapter-typeorm";
+import { type DynamicModule, Injectable } from "@nestjs/common";
+import { ClsModule } from "nestjs-cls";
+import { DataSource, EntityManager, Repository } from "typeorm";
+import * as typeorm from "typeorm-transactional";
+import { storage } from "typeorm-transactional/dist/storage/index.js";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { gate, start } from "./support.js";
+
+/** A library for declarative transactions, set up on one data source. */
+interface Declarative {
+  readonly imports: DynamicModule[];
+  readonly Transactional: MethodDecorator;
+  readonly InNewTransaction: MethodDecorator;
+  readonly manager: () => EntityManager;
+}
+
+function nestjsCls(source: DataSource, connectionName?: string): Declarative {
+  const providers = [{ provide: DataSource, useValue: source }];
+  const plugin = new cls.ClsPluginTransactional({
+    ...(connectionName && { connectionName }),
+    imports: [{ module: class SourceModule {}, providers, exports: [DataSource] }],
+    adapter: new TransactionalAdapterTypeOrm({ dataSourceToken: DataSource }),
+  });
+  const decorator = (propagation: cls.Propagation) =>
+    connectionName ? cls.Transactional(connectionName, propagation) : cls.Transactional(propagation);
+  return {
+    imports: [ClsModule.forRoot({ global: true, plugins: [plugin] })],
+    Transactional: decorator(cls.Propagation.Required),
+    InNewTransaction: decorator(cls.Propagation.RequiresNew),
+    manager: () => cls.TransactionHost.getInstance<TransactionalAdapterTypeOrm>(connectionName).tx,
+  };
+}
+
+function typeormTransactional(dataSource: DataSource, storageDriver: typeorm.StorageDriver, name: string): Declarative {
+  typeorm.initializeTransactionalContext({ storageDriver });
+  typeorm.addTransactionalDataSource({ dataSource, name });
+  onTestFinished(() => void typeorm.deleteDataSourceByName(name));
+  return {
+    imports: [],
+    Transactional: typeorm.Transactional({ connectionName: name }),
+    InNewTransaction: typeorm.Transactional({ connectionName: name, propagation: typeorm.Propagation.REQUIRES_NEW }),
+    manager: () => dataSource.manager,
+  };
+}
+
+const { ASYNC_LOCAL_STORAGE, CLS_HOOKED } = typeorm.StorageDriver;
+const setups: readonly [string, (source: DataSource) => Declarative][] = [
+  ["@nestjs-cls/transactional", (source) => nestjsCls(source)],
+  ["@nestjs-cls/transactional, on a named connection", (source) => nestjsCls(source, "bank")],
+  ["typeorm-transactional", (source) => typeormTransactional(source, CLS_HOOKED, "default")],
+  [
+    "typeorm-transactional, on AsyncLocalStorage and a named data source",
+    (source) => typeormTransactional(source, ASYNC_LOCAL_STORAGE, "bank"),
+  ],
+];
+
+describe.runIf(isSelected("postgres"))("@Transactional()", () => {
+  let database: Database;
+  beforeAll(async () => {
+    database = await openPostgres();
+    return () => database.stop();
+  });
+
+  // typeorm-transactional patches TypeORM and installs async hooks in the process, which later test files share.
+  const hooks: AsyncHook[] = [];
+  const patched = [Repository.prototype, EntityManager.prototype].map(
+    (prototype) => [prototype, Object.getOwnPropertyDescriptors(prototype)] as const,
+  );
+  const { createHook } = asyncHooks;
+  beforeAll(() => {
+    const spy = vi.spyOn(asyncHooks, "createHook").mockImplementation((callbacks) => {
+      const hook = createHook(callbacks);
+      hooks.push(hook);
+      return hook;
+    });
+    return () => {
+      spy.mockRestore();
+      for (const hook of hooks) hook.disable();
+      Reflect.deleteProperty(Repository.prototype, "manager");
+      for (const [prototype, members] of patched) Object.defineProperties(prototype, members);
+    };
+  });
+
+  describe.each(setups)("of %s", (_, setUp) => {
+    // typeorm-transactional would keep its first storage driver.
+    afterAll(() => void Reflect.deleteProperty(storage, "driver"));
+
+    async function open() {
+      await database.query("DROP TABLE IF EXISTS account");
+      await database.query("CREATE TABLE account AS SELECT 100 AS balance");
+      const source = await new DataSource({ type: "postgres", url: database.url }).initialize();
+      onTestFinished(() => source.destroy());
+      const { imports, Transactional, InNewTransaction, manager } = setUp(source);
+      const balance = async (from = manager()) =>
+        (await from.query<[{ balance: number }]>("SELECT balance FROM account"))[0].balance;
+      const withdraw = async (from = manager()) => {
+        await from.query("UPDATE account SET balance = $1", [(await balance(from)) - 10]);
+      };
+
+      @Injectable()
+      class Bank {
+        @Transactional
+        async transact(task: () => Promise<unknown>): Promise<void> {
+          await task();
+        }
+
+        @WithLock("account")
+        @Transactional
+        async withdraw(): Promise<void> {
+          await withdraw();
+        }
+
+        @WithLock("account", { warnInTransaction: false })
+        @InNewTransaction
+        async withdrawSeparately(): Promise<void> {
+          await withdraw();
+        }
+      }
+
+      const app = await start({ imports, providers: [Bank] });
+      const locks = app.get(Locks);
+      const warned: unknown[] = [];
+      locks.on("warning", ({ code, key }) => code === "RELEASED_BEFORE_COMMIT" && warned.push(key));
+      return { bank: app.get(Bank), locks, warned, source, manager, balance, withdraw };
+    }
+
+    const fiveTimes = (call: () => Promise<unknown>) => Promise.all(Array.from({ length: 5 }, call));
+
+    test("warns about every way to release a lock inside it, once for each key pattern", async () => {
+      const { bank, locks, warned, source } = await open();
+      await bank.transact(async () => {
+        await bank.withdraw();
+        for (const key of ["order:1", "order:2"]) await locks.withLock(key, () => {});
+        await (await locks.acquire("manual")).release();
+        await lockedTransaction(locks, source, "inner", () => {});
+        await (await acquirePermits(locks, "permits", { limit: 3, permits: 2 })).release();
+      });
+      expect(warned).toEqual(["account", "order:1", "manual", "inner", "permits"]);
+    });
+
+    test("does not warn if the lock outlasts the transaction", async () => {
+      const { bank, locks, warned } = await open();
+      await locks.withLock("outer", () => bank.transact(() => locks.withLock("outer", { reentrant: true }, () => {})));
+      const committed = gate();
+      let background: Promise<void> | undefined;
+      await bank.transact(() =>
+        bank.transact(async () => {
+          background = locks.withLock("background", () => committed.opened);
+        }),
+      );
+      committed.open();
+      await background;
+      expect(warned).toEqual([]);
+    });
+
+    test("loses no update with the lock outermost", { retry: 0 }, async () => {
+      const { bank, warned, balance } = await open();
+      await fiveTimes(() => bank.withdraw());
+      expect([await balance(), warned]).toEqual([50, []]);
+    });
+
+    test("loses no update with lockInTransaction on the current transaction", { retry: 0 }, async () => {
+      const { bank, manager, balance, withdraw } = await open();
+      const provider = sqlProvider({ url: database.url });
+      onTestFinished(() => provider.close());
+      await provider.createSchema();
+      await fiveTimes(() =>
+        bank.transact(async () => {
+          await lockInTransaction(typeormExecutor(manager(), "postgres"), "account", { locks: provider });
+          await withdraw();
+        }),
+      );
+      expect(await balance()).toBe(50);
+    });
+
+    test("loses no update with a new transaction under the lock", { retry: 0 }, async () => {
+      const { bank, locks, warned, source, balance, withdraw } = await open();
+      await fiveTimes(() =>
+        bank.transact(async () => {
+          await bank.withdrawSeparately();
+          await lockedTransaction(locks, source, "account", { warnInTransaction: false }, (own) => withdraw(own));
+        }),
+      );
+      expect([await balance(), warned]).toEqual([0, []]);
+    });
+  });
+});
