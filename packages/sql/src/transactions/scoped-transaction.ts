@@ -57,6 +57,8 @@ export async function workInScope<Result>(
   // exception is when a COMMIT was observed: then this is the next transaction on the same connection.
   if (commit?.state() !== "committed" && transaction?.isOpen?.()) checkNestingAllowed();
   if (outcome && "result" in outcome) return outcome.result;
+  // knex resolves if the task ends the transaction itself, and so hides the error that says so.
+  if (outcome?.error instanceof LockConfigError) throw outcome.error;
   const accepted = "a function that calls the scope and resolves only after the COMMIT";
   const message =
     "The transaction function resolved before the task had succeeded. It must await the scope, and resolve only after the COMMIT.";

@@ -198,11 +198,16 @@ describe.each(servers)("on $name", (server) => {
   describe.runIf(server.postgres)("a wrapper of an unknown library", () => {
     const library = server.cases.find(({ title }) => title === "pg")!;
 
-    test("is refused if it joins a transaction, even when the task outlasts the allowance for drift", async () => {
+    test.each([
+      { when: "the task outlasts the allowance for drift", taskMs: 20_000, replyMs: 0 },
+      { when: "replies are slow", taskMs: 0, replyMs: 200 },
+    ])("is refused if it joins a transaction, even when $when", async ({ taskMs, replyMs }) => {
       const locks = await memory();
       const inside = library.transaction((outer) => {
-        const joining = wrapper(async (scope) => await scope(outer));
-        return lockedTransaction(locks, joining, key, () => sleep(12_000));
+        const query = (sql: string) =>
+          library.run(outer as never, sql).then((reply) => sleep(replyMs).then(() => reply));
+        const joining = wrapper(async (scope) => await scope({ query }));
+        return lockedTransaction(locks, joining, key, () => sleep(taskMs));
       });
       await expect(inside).rejects.toMatchObject(nested);
     });

@@ -116,6 +116,12 @@ describe.each(all)("on $name", (application) => {
       await trx.rollback();
     });
     await expect(ending).rejects.toThrow(/The task committed or rolled back the transaction itself/);
+    const wrapped = {
+      transaction: <Result>(scope: (trx: Knex.Transaction) => Promise<Result>) => knex.transaction(scope),
+    };
+    await expect(lockedTransaction(locks, wrapped, "key", (trx) => trx.rollback())).rejects.toThrow(
+      "transaction itself",
+    );
     const trx = await knex.transaction();
     await expect(lockedTransaction(locks, trx, "key", () => {})).rejects.toThrow(LockConfigError);
     await trx.rollback();
