@@ -42,7 +42,7 @@ export const sections = {
   "@dlock/core/recipes": {
     "Scheduled jobs": "once OnceOptions runNow RunNowOptions checkOnceOptions",
     "Leader election": "leader LeaderOptions Election Term",
-    Tickets: "createTicket resumeTicket .*Ticket .*TicketOptions ResumeOptions RequestOptions",
+    Tickets: "createTicket resumeTicket .*Ticket .*TicketOptions ResumeOptions RequestOptions ReleaseOptions",
     "Locks under an id": "acquireById .*ById.*",
     "Semaphore permits": "acquirePermits PermitOptions",
     "Releasing on request": "wantedSignal WantedOptions",

@@ -23,5 +23,5 @@ export {
   inspectById,
   releaseById,
 } from "./recipes/tickets/by-id.js";
-export type { RequestOptions } from "./recipes/tickets/ticket-calls.js";
+export type { ReleaseOptions, RequestOptions } from "./recipes/tickets/ticket-calls.js";
 export { type WantedOptions, wantedSignal } from "./recipes/wanted.js";

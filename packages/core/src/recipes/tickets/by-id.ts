@@ -15,6 +15,8 @@ import {
   checkTtlOptions,
   extend,
   release,
+  releaseFields,
+  type ReleaseOptions,
   requestFields,
   type RequestOptions,
   sendHarmless,
@@ -116,8 +118,8 @@ export async function inspectById(
  * await releaseById(locks, "cart:42", "checkout-7");
  * ```
  */
-export async function releaseById(locks: Locks, key: string, id: string, options?: RequestOptions): Promise<boolean> {
-  return release(openId(locks, key, id, options, requestFields));
+export async function releaseById(locks: Locks, key: string, id: string, options?: ReleaseOptions): Promise<boolean> {
+  return release(openId(locks, key, id, options, releaseFields));
 }
 
 interface IdCall extends TicketCall {

@@ -14,7 +14,11 @@ import { Takeover, type TicketCall } from "./takeover.js";
 /** A call about a ticket or a lock under an id retries until `backendTimeout` has passed or `signal` aborts. */
 export type RequestOptions = Pick<TryOptions, "backendTimeout" | "signal">;
 
+/** The options of `releaseTicket` and `releaseById`. */
+export type ReleaseOptions = RequestOptions & Pick<TryOptions, "warnInTransaction">;
+
 export const requestFields: readonly string[] = ["backendTimeout", "signal"];
+export const releaseFields: readonly string[] = [...requestFields, "warnInTransaction"];
 
 export function checkScope(locks: Locks): Scope {
   const scope = ScopedLocks.scopeOf(locks);

@@ -15,13 +15,18 @@ import {
   extend,
   openClaim,
   release,
+  releaseFields,
+  type ReleaseOptions,
   requestFields,
   type RequestOptions,
 } from "./ticket-calls.js";
 import { formatTicket, parseTicket } from "./ticket-format.js";
 
 /** The options of `resumeTicket`. They apply to the resumed lock, as they do in `tryAcquire`. */
-export type ResumeOptions = Pick<TryOptions, "ttl" | "autoRenew" | "maxHold" | "backendTimeout" | "owner" | "signal">;
+export type ResumeOptions = Pick<
+  TryOptions,
+  "ttl" | "autoRenew" | "maxHold" | "backendTimeout" | "owner" | "signal" | "warnInTransaction"
+>;
 
 /** The options of `withTicket`. */
 export interface WithTicketOptions extends ResumeOptions {
@@ -38,7 +43,7 @@ export interface TicketOptions {
   readonly ttl: number;
 }
 
-const resumeFields = ["ttl", "autoRenew", "maxHold", "backendTimeout", "owner", "signal"];
+const resumeFields = ["ttl", "autoRenew", "maxHold", "backendTimeout", "owner", "signal", "warnInTransaction"];
 
 /**
  * Exchanges an exclusive lock for a ticket: a string with which any process on the same backend can resume the lock.
@@ -165,8 +170,8 @@ export async function extendTicket(
  * }
  * ```
  */
-export async function releaseTicket(locks: Locks, ticket: string, options: RequestOptions = {}): Promise<boolean> {
-  checkFields("options", options, requestFields);
+export async function releaseTicket(locks: Locks, ticket: string, options: ReleaseOptions = {}): Promise<boolean> {
+  checkFields("options", options, releaseFields);
   return release(openTicket(locks, ticket, options));
 }
 
