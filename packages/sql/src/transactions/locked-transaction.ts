@@ -4,8 +4,8 @@ import { checkCommittable } from "./commit-check.js";
 import type { Transaction as KnownTransaction } from "./libraries/library.js";
 import { recognizeDatabase } from "./libraries/recognize.js";
 import type { TransactionLibrary, TransactionOf } from "./libraries/transaction-of.js";
-import { isNestingAllowed } from "./nesting.js";
-import { checkTransactionEnded, workInScope } from "./scoped-transaction.js";
+import { isNestingAllowed, nestedTransactionError } from "./nesting.js";
+import { isStillOpen, workInScope } from "./scoped-transaction.js";
 import { TransactionAge } from "./transaction-age.js";
 
 /** The options of `lockedTransaction`: the usual acquire options, plus options for the transaction. */
@@ -101,8 +101,8 @@ export async function lockedTransaction<Result>(
   const { mayNest, begin } = recognizeDatabase(database, transaction ?? undefined, key);
   if (margin !== undefined && !(margin >= 0)) throw new LockConfigError("margin", margin, "milliseconds, 0 or more");
   const age = mayNest && !isNestingAllowed() ? new TransactionAge() : undefined;
-  let isEndReported = false;
-  const outcome = await locks.withLock(key, options, async (lock) => {
+  return locks.withLock(key, options, async (lock) => {
+    let isEndReported = false;
     const replyTimeout = new ReplyTimeout(lock);
     const lostError = (detail: string) => () => new LockLostError(key, `was lost ${detail}`);
     const work = async (trx: unknown, known: KnownTransaction, onTaskDone: () => void) => {
@@ -127,8 +127,14 @@ export async function lockedTransaction<Result>(
       return result;
     };
     await age?.beforeBegin();
-    return replyTimeout.race(workInScope(begin, work, key)).finally(() => replyTimeout.stop());
+    try {
+      const result = await replyTimeout.race(workInScope(begin, work, key));
+      if (!age?.hasSuspect || isEndReported) return result;
+      // After a timeout, `withLock` reports the lost lock together with the result.
+      if (await replyTimeout.race(isStillOpen(begin, age)).catch(() => false)) throw nestedTransactionError();
+      return result;
+    } finally {
+      replyTimeout.stop();
+    }
   });
-  if (age?.hasSuspect && !isEndReported) await checkTransactionEnded(begin, age);
-  return outcome;
 }

@@ -43,7 +43,7 @@ export async function workInScope<Result>(
         onTaskDone();
       }
     });
-    await transaction?.confirmCommit?.();
+    await transaction?.confirmCommit?.(key);
   } catch (error) {
     if (outcome === undefined) throw error;
     // Prefer the work's own error, because the library may have wrapped it.
@@ -67,10 +67,12 @@ export async function workInScope<Result>(
 
 /**
  * Decides whether a wrapper joined an open transaction when the clocks could not, as after a long task. It calls the
- * wrapper again, and rejects with `LockConfigError` if that leads into the same transaction. Asking the first
- * transaction would be unsafe, because its connection may belong to another caller by now.
+ * wrapper again, and resolves with true if that leads into the same transaction. Asking the first transaction would be
+ * unsafe, because its connection may belong to another caller by now.
+ *
+ * Call it under the lock. If the wrapper has a single connection, the rollback would otherwise hit the next holder.
  */
-export async function checkTransactionEnded(library: Begin, age: TransactionAge): Promise<void> {
+export async function isStillOpen(library: Begin, age: TransactionAge): Promise<boolean> {
   let isSame = false;
   try {
     await library(async (trx) => {
@@ -82,7 +84,7 @@ export async function checkTransactionEnded(library: Begin, age: TransactionAge)
   } catch {
     // The task's work is done, so a failure of this check must not look like a failure of that work.
   }
-  if (isSame) throw nestedTransactionError();
+  return isSame;
 }
 
 /**

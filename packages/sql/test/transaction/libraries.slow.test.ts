@@ -199,15 +199,21 @@ describe.each(servers)("on $name", (server) => {
     const library = server.cases.find(({ title }) => title === "pg")!;
 
     test.each([
-      { when: "the task outlasts the allowance for drift", taskMs: 20_000, replyMs: 0 },
+      { when: "the task outlasts the allowance for drift", taskMs: 3_600_000, replyMs: 0 },
       { when: "replies are slow", taskMs: 0, replyMs: 200 },
     ])("is refused if it joins a transaction, even when $when", async ({ taskMs, replyMs }) => {
       const locks = await memory();
+      // The task takes no real time. Instead, both clocks are read as if it had.
+      const uptime = process.uptime.bind(process);
+      const clock = vi.spyOn(process, "uptime");
+      onTestFinished(() => clock.mockRestore());
+      const task = () => void clock.mockImplementation(() => uptime() + taskMs / 1_000);
+      const afterTask = (sql: string) => sql.replace("clock_timestamp()", `$& + interval '${taskMs} ms'`);
       const inside = library.transaction((outer) => {
         const query = (sql: string) =>
-          library.run(outer as never, sql).then((reply) => sleep(replyMs).then(() => reply));
+          library.run(outer as never, afterTask(sql)).then((reply) => sleep(replyMs).then(() => reply));
         const joining = wrapper(async (scope) => await scope({ query }));
-        return lockedTransaction(locks, joining, key, () => sleep(taskMs));
+        return lockedTransaction(locks, joining, key, task);
       });
       await expect(inside).rejects.toMatchObject(nested);
     });
@@ -222,6 +228,27 @@ describe.each(servers)("on $name", (server) => {
       );
       expect(await lockedTransaction(await memory(), slow, key, () => "done")).toBe("done");
       expect(await balance()).toBe(90);
+    });
+
+    test("does not roll back the next holder's writes on a connection that the lock guards", async () => {
+      const [locks, { balance, withdraw }] = [await memory(), await account(server)];
+      const client = new pg.Client(server.database.url);
+      await client.connect();
+      onTestFinished(() => client.end());
+      const slow = wrapper(async (scope) => {
+        await client.query("BEGIN");
+        try {
+          const result = await scope({ query: (sql: string) => sleep(50).then(() => client.query(sql)) });
+          await client.query("COMMIT");
+          return result;
+        } catch (error) {
+          await client.query("ROLLBACK");
+          throw error;
+        }
+      });
+      const call = () => lockedTransaction(locks, slow, key, () => client.query(withdraw));
+      await Promise.all([call(), call()]);
+      expect(await balance()).toBe(80);
     });
 
     test("is told that dlock's own statement failed if its query method takes no SQL", async () => {

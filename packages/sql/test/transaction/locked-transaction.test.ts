@@ -108,6 +108,31 @@ describe.each(all)("on $name", (application) => {
     expect(attempts).toBe(3);
   });
 
+  test("through a wrapper, a task may end with knex's own commit, unless that rolls back", async () => {
+    const [locks, knex] = [await memory(), await application.knex()];
+    const { table, read } = await notes(knex);
+    const wrapped = {
+      transaction: <Result>(scope: (trx: Knex.Transaction) => Promise<Result>) => knex.transaction(scope),
+    };
+    const insert = (id: number) =>
+      lockedTransaction(locks, wrapped, "key", async (trx) => {
+        await trx(table)
+          .insert({ id })
+          .catch(() => {});
+        await trx.commit();
+        return "done";
+      });
+    expect(await insert(1)).toBe("done");
+    await lockedTransaction(locks, wrapped, "key", (trx) =>
+      trx(table)
+        .insert({ id: 2 })
+        .then(() => trx.commit())
+        .catch(() => trx.rollback()),
+    );
+    expect(await read()).toEqual([1, 2]);
+    if (application.name === "postgres") await expect(insert(1)).rejects.toThrow("a statement in it had failed");
+  });
+
   test("a task that ends the transaction, a transaction passed as the knex, and an invalid option are rejected", async () => {
     const [locks, knex] = [await memory(), await application.knex()];
     const { table } = await notes(knex);

@@ -11,7 +11,7 @@ import { hasMethods, type Library, type Scope, type Transaction } from "./librar
 
 interface KnexTransaction extends ApplicationTransaction {
   readonly client: KnexClient & { readonly dialect?: string };
-  commit(): Promise<unknown>;
+  commit(value?: unknown): Promise<unknown>;
   rollback(): Promise<unknown>;
 }
 
@@ -24,6 +24,9 @@ interface Knex {
 /** The transactions that dlock commits itself. PostgreSQL's reply to that COMMIT saves them a probe. */
 const ownTransactions = new WeakSet<object>();
 
+/** The transactions of wrappers, each with the reply to its COMMIT once that has been sent. */
+const commitReplies = new WeakMap<object, Promise<unknown> | undefined>();
+
 export const knex: Library = {
   asDatabase(db, options, key) {
     if (typeof db !== "function" || !hasMethods<Knex>(db, "transaction") || db.client === undefined) return undefined;
@@ -32,8 +35,25 @@ export const knex: Library = {
     return { begin: (scope) => runInTransaction(db, scope, options, key) };
   },
 
-  asTransaction: asKnexTransaction,
+  asTransaction(trx) {
+    const transaction = asKnexTransaction(trx);
+    if (transaction?.isSavepoint === false && !ownTransactions.has(trx)) recordCommit(trx as KnexTransaction);
+    return transaction;
+  },
 };
+
+/** Behind a wrapper, the task may commit. knex does not record whether a transaction ended that way or rolled back. */
+function recordCommit(trx: KnexTransaction): void {
+  if (commitReplies.has(trx)) return;
+  commitReplies.set(trx, undefined);
+  const send = trx.commit.bind(trx);
+  trx.commit = (value) => {
+    const isFirstEnd = !trx.isCompleted();
+    const reply = send(value);
+    if (isFirstEnd) commitReplies.set(trx, reply);
+    return reply;
+  };
+}
 
 /** Recognizes a knex transaction, also for the libraries that are built on knex. */
 export function asKnexTransaction(trx: object): Transaction | undefined {
@@ -43,8 +63,8 @@ export function asKnexTransaction(trx: object): Transaction | undefined {
     isOpen: () => !trx.isCompleted(),
     checkCommittable: (key) => checkCommittable(trx, key),
     // knex's `commit` resolves even if the COMMIT fails, so Lucid and wrappers that call it report a success.
-    async confirmCommit() {
-      if (trx.isCompleted()) await trx.executionPromise;
+    async confirmCommit(key) {
+      if (trx.isCompleted()) await confirm(trx, commitReplies.get(trx), key);
     },
   };
 }
@@ -65,10 +85,11 @@ async function runInTransaction(db: Knex, scope: Scope, config: object | undefin
     if (!trx.isCompleted()) await trx.rollback().catch(() => {});
     throw error;
   }
-  await commit(trx, key);
+  await confirm(trx, trx.commit(), key);
 }
 
 async function checkCommittable(trx: KnexTransaction, key: string): Promise<void> {
+  if (commitReplies.get(trx) !== undefined) return;
   if (trx.isCompleted()) {
     const accepted = "a task that leaves COMMIT and ROLLBACK to lockedTransaction";
     const message =
@@ -93,8 +114,8 @@ async function probe(trx: KnexTransaction): Promise<boolean> {
 }
 
 /** Resolves only when the server has confirmed the COMMIT. knex's own `commit` also resolves on a dead connection. */
-async function commit(trx: KnexTransaction, key: string): Promise<void> {
-  const [ended, outcome] = await Promise.allSettled([trx.commit(), trx.executionPromise]);
+async function confirm(trx: KnexTransaction, reply: Promise<unknown> | undefined, key: string): Promise<void> {
+  const [ended, outcome] = await Promise.allSettled([reply, trx.executionPromise]);
   if (outcome.status === "rejected") throw outcome.reason;
   // If a statement in the transaction failed, PostgreSQL replies to COMMIT with the tag ROLLBACK and no error.
   if (ended.status === "fulfilled" && tagOf(ended.value) === "ROLLBACK") throw rolledBackError(key);

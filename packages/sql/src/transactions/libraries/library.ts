@@ -38,7 +38,7 @@ export interface Transaction {
   checkCommittable?(key: string): Promise<void>;
   watchCommit?(): CommitProgress;
   /** Rejects with the error of a COMMIT that failed although the transaction function resolved. */
-  confirmCommit?(): Promise<void>;
+  confirmCommit?(key: string): Promise<void>;
 }
 
 /** Returns true if the object has all of these methods, and takes that as proof of its type. */
