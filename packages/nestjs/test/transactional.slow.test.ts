@@ -145,6 +145,14 @@ describe.runIf(isSelected("postgres"))("@Transactional()", () => {
       expect(warned).toEqual(["account", "order:1", "manual", "inner", "permits"]);
     });
 
+    test("stops warning after ten key patterns", async () => {
+      const { bank, locks, warned } = await open();
+      await bank.transact(async () => {
+        for (const name of "abcdefghijkl") await locks.withLock(`user:${name}`, () => {});
+      });
+      expect(warned).toHaveLength(10);
+    });
+
     test("does not warn if the lock outlasts the transaction", async () => {
       const { bank, locks, warned } = await open();
       await locks.withLock("outer", () => bank.transact(() => locks.withLock("outer", { reentrant: true }, () => {})));

@@ -3,8 +3,11 @@ import { withoutIds } from "../api/process-warning.js";
 import { type AmbientLibrary, findAmbientLibraries } from "./ambient-transactions.js";
 import type { Hold } from "./hold.js";
 
-/** Bounds the warnings of one `Locks`, because an application can have any number of key patterns. */
-const maxWarnings = 100;
+/**
+ * Bounds the warnings of one `Locks`. Keys that contain names have any number of patterns, and must not use up the
+ * process's limit for critical warnings of all kinds.
+ */
+const maxWarnings = 10;
 
 const watches = new WeakMap<Emitter, TransactionWatch>();
 
