@@ -12,7 +12,7 @@ import type { Guarantees } from "../contract/guarantees.js";
 import { matchesPattern } from "../contract/key-pattern.js";
 import type { LockStatus } from "../contract/lock-status.js";
 import { isMark } from "../contract/mark-key.js";
-import type { ProviderNotice } from "../contract/provider.js";
+import type { InspectOptions, ProviderNotice } from "../contract/provider.js";
 import { checkText, prefixedKey } from "../contract/text.js";
 import { asLockError, LockConfigError, LockLostError } from "../errors/errors.js";
 import type { LockHandle } from "../holds/lock-handle.js";
@@ -63,6 +63,11 @@ export class ScopedLocks implements Locks {
     if (!(#coordinator in locks) || !locks.#coordinator.emitter.hasListeners("tickEnded")) return;
     const call = { key: locks.#fullKey(key), owner: owner ?? locks.#defaults.owner };
     locks.#coordinator.emitter.emit("tickEnded", { ...call, ...details });
+  }
+
+  /** Like `locks.inspect`, but lets the backend skip the waiters, which can cost a request of their own. */
+  static inspectHolders(locks: Locks, key: string): Promise<LockStatus> {
+    return #coordinator in locks ? locks.#inspect(key, { holdersOnly: true }) : locks.inspect(key);
   }
 
   /** Returns the internals that recipes need, or `undefined` for any other implementation of `Locks`. */
@@ -141,7 +146,11 @@ export class ScopedLocks implements Locks {
     return new ScopedLocks(this.#coordinator, this.#defaults, prefixedKey(this.#prefix, prefix, "prefix"));
   }
 
-  async inspect(key: string): Promise<LockStatus> {
+  inspect(key: string): Promise<LockStatus> {
+    return this.#inspect(key);
+  }
+
+  async #inspect(key: string, options?: InspectOptions): Promise<LockStatus> {
     const { provider } = this.#coordinator;
     const fullKey = this.#fullKey(key);
     this.#coordinator.checkOpen(fullKey);
@@ -151,7 +160,7 @@ export class ScopedLocks implements Locks {
       throw new LockConfigError("inspect", key, "a backend that supports inspect", fullKey, undefined, message);
     }
     // Request stable tokens, because the caller may pass one of them to `forceRelease`.
-    const readStatus = async () => statusWithJson(await call(fullKey, { keepTokens: true }));
+    const readStatus = async () => statusWithJson(await call(fullKey, { ...options, keepTokens: true }));
     const status = await callBackend(readStatus, this.#defaults.backendTimeout, fullKey);
     if (status.holders.length > 0) return status;
     // This request only serves a warning, so its failure must not fail the call.

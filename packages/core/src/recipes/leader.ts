@@ -1,6 +1,7 @@
 import type { Lock } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import { awaitConfirmation } from "../claims/background-releases.js";
+import { ScopedLocks } from "../client/scoped-locks.js";
 import { checkDuration, checkFields, checkTtl } from "../contract/check.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { HolderStatus } from "../contract/lock-status.js";
@@ -82,7 +83,7 @@ export interface Election {
 export function leader(locks: Locks, name: string, options: LeaderOptions = {}): Election {
   checkKey(name, "name");
   const settings = checkLeader(options);
-  const current = async () => (await locks.inspect(name)).holders[0];
+  const current = async () => (await ScopedLocks.inspectHolders(locks, name)).holders[0];
   return {
     terms: ({ signal } = {}) => campaign(locks, name, settings, signal),
     current,

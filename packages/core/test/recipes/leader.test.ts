@@ -1,7 +1,7 @@
 import { createLocks, LockBackendError, LockClosedError, LockLostError } from "@dlock/core";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { leader, type Term } from "@dlock/core/recipes";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { faulty, never, sleep, until, useOwnTime } from "../support.js";
 import { fleet } from "./fleet.js";
 
@@ -9,6 +9,14 @@ useOwnTime();
 
 describe("leader", () => {
   const fast = { lease: 150, renewDeadline: 100, retry: 20 };
+
+  test("does not make the backend read the waiters to find the leader", async () => {
+    const provider = memoryProvider();
+    const inspect = vi.fn(provider.inspect);
+    await using locks = await createLocks({ ...provider, inspect });
+    await leader(locks, "boss").current();
+    expect(inspect.mock.calls).toEqual([["boss", { holdersOnly: true, keepTokens: true }]]);
+  });
 
   test("leads term by term, with growing tokens, and others see who", async () => {
     const [a, b, watcher] = await fleet(3);

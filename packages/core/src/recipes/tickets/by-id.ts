@@ -101,7 +101,7 @@ export async function inspectById(
   const call = openId(locks, key, id, options, requestFields);
   const { provider } = call.coordinator;
   // A transfer could tell too, but it lengthens the lease, so a caller that polls would keep the lock from expiring.
-  const status = await sendHarmless(call, async () => provider.inspect?.(call.request.key));
+  const status = await sendHarmless(call, async () => provider.inspect?.(call.request.key, { holdersOnly: true }));
   if (status === undefined) throw new LockConfigError("backend", key, "a backend that supports inspect", key);
   const holder = status.holders.find(({ owner }) => owner.startsWith(call.publicName));
   return holder && withJson(holder);
