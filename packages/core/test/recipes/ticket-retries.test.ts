@@ -150,6 +150,27 @@ describe.for<[string, Call]>([
     expect(await outcome).toMatchObject(expected);
     expect((await holders())[0]?.expiresIn).toBeCloseTo(40_000, -1);
   });
+
+  test.for(["slow", "down"] as const)("delays close only until the reply of a backend that is %s", async (fault) => {
+    const { backend, locks, ticket } = await setUp();
+    backend.always = ({ fromTicket }) => (fromTicket === undefined ? undefined : fault);
+    const outcome = Promise.allSettled([call(locks, ticket)]);
+    await sleep(100);
+    const closingAt = performance.now();
+    await locks.close();
+    expect(performance.now() - closingAt).toBeLessThan(1_000);
+    await outcome;
+  });
+});
+
+test("an aborted resumeTicket releases the lock that its request takes late", async () => {
+  const { backend, locks, ticket, holders } = await setUp();
+  backend.next = ["late"];
+  backend.goDown(2_000);
+  const signal = AbortSignal.timeout(100);
+  await expect(resumeTicket(locks, ticket, { signal })).rejects.toMatchObject({ name: "TimeoutError" });
+  await sleep(15_000);
+  expect(await holders()).toEqual([]);
 });
 
 test("extendTicket accepts a ttl above the default one", async () => {

@@ -78,7 +78,13 @@ export class Takeover {
     const onRetry = (error: unknown): void =>
       coordinator.emitter.emit("backendFailed", { ...callInfo(request), error });
     const options = { key: request.key, deadline, signal: this.#released.signal, onRetry };
-    const token = await withRetries(() => this.#send(deadline), options);
+    const token = await withRetries(() => this.#send(deadline), options).catch(async (error: unknown) => {
+      if (!this.#released.aborted) throw error;
+      await this.#lastRequest;
+      // Core takes an error for an unknown outcome, and `close` would then wait until the deadline.
+      if (this.#uncertainUntil === Number.NEGATIVE_INFINITY) return undefined;
+      throw error;
+    });
     if (token !== undefined || !isIdReused || this.#uncertainUntil <= monotonicNow()) return token;
     // A refused claim is never released, so the refusal counts only if no earlier request can still succeed.
     await this.settle();
