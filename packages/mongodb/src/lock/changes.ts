@@ -89,12 +89,24 @@ export function idByKey(holds: readonly { readonly key: string; readonly id: str
   return { $arrayElemAt: [{ $literal: holds.map(({ id }) => id) }, index] };
 }
 
-/** Moves a hold to another id with a larger token. If the target already holds the lock, only lengthens its lease. */
-export function transfer(sourceId: string, targetId: string, owner: string, ttlMs: number): Change {
+/**
+ * Moves a hold to another id with a larger token. If the target already holds the lock, only lengthens its lease.
+ *
+ * A slow write can reach the document after its deadline, when a ticket's id may hold the lock anew. It therefore
+ * skips a hold that began after its own `$$NOW`, unless that hold has `seenToken`.
+ */
+export function transfer(
+  sourceId: string,
+  targetId: string,
+  owner: string,
+  ttlMs: number,
+  seenToken: FencingToken = 0n,
+): Change {
+  const isEarlier = { $or: [{ $lte: ["$$this.since", "$$NOW"] }, { $eq: ["$$this.token", long(seenToken)] }] };
   const expiresAt = after(ttlMs);
   const lengthened = updateEntries(isRenewable(targetId), { expiresAt: { $max: ["$$this.expiresAt", expiresAt] } });
   const target = { id: text(targetId), owner: text(owner), token: nextToken, since: "$$NOW", expiresAt };
-  const moved = { token: nextToken, ...updateEntries(isRenewable(sourceId), target) };
+  const moved = { token: nextToken, ...updateEntries({ $and: [isRenewable(sourceId), isEarlier] }, target) };
   return { $cond: [hasRenewable(targetId), lengthened, moved] };
 }
 

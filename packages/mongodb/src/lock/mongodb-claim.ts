@@ -95,7 +95,12 @@ export class MongoDBClaim implements LeaseClaim {
     const targetId = toTicket === undefined ? id : `ticket/${toTicket}`;
     return this.#steps.tryAcquire(deadline, async () => {
       if (targetId === id) this.#attemptsToUndo += 1;
-      const state = await this.#store.update(key, transfer(sourceId, targetId, owner, ttl), { deadline });
+      const send = (seenToken?: FencingToken) =>
+        this.#store.update(key, transfer(sourceId, targetId, owner, ttl, seenToken), { deadline });
+      let state = await send();
+      // The write skips a hold that seems newer than itself, as any hold may after the server's clock was set back.
+      const skipped = sourceId === targetId ? undefined : holdOf(state, sourceId);
+      if (skipped !== undefined && !skipped.revoked) state = await send(tokenOf(skipped));
       const hold = holdOf(state, targetId);
       return hold?.revoked ? undefined : tokenOf(hold);
     });
