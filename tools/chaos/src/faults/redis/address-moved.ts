@@ -21,6 +21,8 @@ export function addressMoved(
   return {
     name: "address-moved",
     mayForgetHolds: true,
+    // Replication is asynchronous, so the promoted replica may lack the old primary's last tokens.
+    losesTokens: true,
     async inject() {
       const replacement = await startRedis(config);
       await follow(replacement, original);
