@@ -6,11 +6,16 @@ import { formatRatio } from "./report/format-figure.js";
 import { writePage } from "./report/page.js";
 import { printTable } from "./report/print-table.js";
 import { writeTable } from "./report/results.js";
-import { isSelected, readSettings } from "./run/settings.js";
+import { checkFilter, isSelected, readSettings } from "./run/settings.js";
 import { startServer } from "./servers/start-server.js";
 
 const { only, rounds, write } = readSettings(process.argv.slice(2));
 if (write && only.length > 0) throw new Error("--write replaces the whole table. Remove --only.");
+checkFilter(
+  "--only",
+  only,
+  growthCases.map(({ name }) => name),
+);
 const table = [["case", "cost", "smaller", "ms", "larger", "ms", "ratio"]];
 for (const growthCase of growthCases) {
   if (isSelected(growthCase.name, only)) table.push(await rowOf(growthCase));

@@ -1,5 +1,5 @@
-import { Rotation } from "./run/rotation.js";
-import { isSelected, readSettings, type Settings } from "./run/settings.js";
+import { Rotation, supports } from "./run/rotation.js";
+import { checkFilter, isSelected, readSettings, type Settings } from "./run/settings.js";
 import { readVersions } from "./run/versions.js";
 import { writePage } from "./report/page.js";
 import { printTable } from "./report/print-table.js";
@@ -10,15 +10,41 @@ import { startServer } from "./servers/start-server.js";
 import { comparisons } from "./subjects/all-comparisons.js";
 import type { Comparison } from "./subjects/comparison.js";
 import { workloads } from "./workloads/all-workloads.js";
+import type { Workload } from "./workloads/workload.js";
 
 const args = process.argv.slice(2);
 const settings = readSettings(args);
 const selected = settings.report ? [] : comparisons.filter(({ name }) => isSelected(name, settings.only));
+if (!settings.report) {
+  checkFilter(
+    "--only",
+    settings.only,
+    comparisons.map(({ name }) => name),
+  );
+  checkFilter(
+    "--workload",
+    settings.workload,
+    selected.flatMap((comparison) => comparison.workloads),
+  );
+  checkFilter("--subject", settings.subject, selected.flatMap(subjectNames));
+}
 for (const comparison of selected) await run(comparison, settings);
 if (settings.write || settings.report) writePage();
 
-async function run(comparison: Comparison, { workload: patterns, write }: Settings): Promise<void> {
-  const chosen = workloads.filter(({ name }) => comparison.workloads.includes(name) && isSelected(name, patterns));
+function chosenWorkloads(comparison: Comparison): Workload[] {
+  return workloads.filter(({ name }) => comparison.workloads.includes(name) && isSelected(name, settings.workload));
+}
+
+/** Returns the names of the subjects that can run a chosen workload, including the other builds of dlock. */
+function subjectNames(comparison: Comparison): string[] {
+  return comparison.subjects
+    .filter((subject) => chosenWorkloads(comparison).some((workload) => supports(subject, workload)))
+    .flatMap((subject) => [subject, ...(subject.kind === "dlock" ? settings.against : [])])
+    .map(({ name }) => name);
+}
+
+async function run(comparison: Comparison, { write }: Settings): Promise<void> {
+  const chosen = chosenWorkloads(comparison);
   if (chosen.length === 0) return;
   const server = await startServer(comparison.server);
   const rotation = new Rotation(comparison, server, settings);

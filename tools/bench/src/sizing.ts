@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { createLocks, type Lock, type Locks } from "@dlock/core";
 import { printTable } from "./report/print-table.js";
 import { writeTable } from "./report/results.js";
-import { isSelected, readSettings } from "./run/settings.js";
+import { checkFilter, isSelected, readSettings } from "./run/settings.js";
 import { childrenCpu } from "./servers/child-usage.js";
 import { type BenchServer, type ServerName, startServer } from "./servers/start-server.js";
 
@@ -23,6 +23,11 @@ const fleets: readonly (readonly [ServerName, readonly Fleet[]])[] = [
 ];
 
 const { only, write } = readSettings(process.argv.slice(2));
+checkFilter(
+  "--only",
+  only,
+  fleets.map(([name]) => name),
+);
 for (const [name, sizes] of fleets) {
   if (!isSelected(name, only)) continue;
   const table = [["processes", "held", "lost", "connections", "bytes", "% of a core", "µs of a lock"]];

@@ -112,7 +112,7 @@ export class Rotation {
   }
 }
 
-function supports(subject: Subject, { only, work }: Workload): boolean {
+export function supports(subject: Subject, { only, work }: Workload): boolean {
   const { kind, canWait = true, toleratesFaults = true } = subject;
   if (work.task === "load" && work.fault !== undefined && !toleratesFaults) return false;
   if ("start" in subject && work.task !== "load") return false;

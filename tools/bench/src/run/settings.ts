@@ -75,6 +75,14 @@ export function isSelected(name: string, patterns: readonly string[]): boolean {
   return patterns.length === 0 || patterns.some(matches);
 }
 
+/** Throws if a pattern matches none of the names, because a run that measured nothing would look like a success. */
+export function checkFilter(flag: string, patterns: readonly string[], names: readonly string[]): void {
+  const unmatched = patterns.find((pattern) => !names.some((name) => isSelected(name, [pattern])));
+  if (unmatched !== undefined) {
+    throw new Error(`${flag} ${unmatched} matches nothing. Choose from: ${[...new Set(names)].join(", ")}.`);
+  }
+}
+
 function otherBuild(folder: string): OtherBuild {
   return {
     name: `dlock at ${commitOf(folder)}`,
