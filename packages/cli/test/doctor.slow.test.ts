@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import {
   type Backend,
   freePort,
@@ -407,18 +406,4 @@ test.runIf(isSelected("zookeeper"))("dlock release removes a node without a sess
   const url = await withCopiedNode("mended");
   expect((await dlock(url, "release", "copied", "--any", "--yes")).status).toBe(0);
   expect((await dlock(url, "doctor")).stdout).not.toMatch(/^(?:warn|fail)/m);
-});
-
-test.runIf(isAll)("every code in docs/errors.md that a server setting can cause has a test case", () => {
-  const ofPrograms =
-    /^(?:LOCK_(?:TIMEOUT|LOST|REENTRY|CLOSED)|ROW_.*|SELF_DEADLOCK|SHORT_TTL|MANY_LOCKS|CONNECTIONS_TAKEN|ONCE_IN_PROCESS|JOB_BLOCKED|SUPERSEDED_LOCK)$/;
-  const ofOptions = /^(?:CONFIG_.*|OPTION_TWICE|FORMER_NAME|PREFIX_TWICE|ROUTE_SPELLING|STRAY_TEXT)$/;
-  const ofOtherProcesses = /^(?:DEAD_HOLDER|MIXED_NODE_NAMES|OTHER_LIBRARY|OTHER_LAYOUT|TABLE_LOCKED)$/;
-  const ofEvents = /^(?:NO_ANSWER|RECONNECTED|SESSION_LOST|DATABASE_REPLACED|NO_TTL_INDEX)$/;
-  const page = readFileSync(new URL("../../../docs/errors.md", import.meta.url), "utf8");
-  const codes = (page.match(/(?<=^### )\w+/gm) ?? []).filter(
-    (code) => ![ofPrograms, ofOptions, ofOtherProcesses, ofEvents].some((kind) => kind.test(code)),
-  );
-  const tried = Object.values(table).flatMap((rows) => rows.map(([code]) => code));
-  expect(new Set(tried)).toEqual(new Set(["", ...codes]));
 });

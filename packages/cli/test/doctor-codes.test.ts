@@ -1,0 +1,60 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+
+/** The codes that `dlock doctor` cannot find by examining a server, by their cause. */
+const notForDoctor = {
+  program: [
+    "CONNECTIONS_TAKEN",
+    "JOB_BLOCKED",
+    "LOCK_CLOSED",
+    "LOCK_LOST",
+    "LOCK_REENTRY",
+    "LOCK_TIMEOUT",
+    "MANY_LOCKS",
+    "ONCE_IN_PROCESS",
+    "ROW_CONFLICT",
+    "ROW_MISSING",
+    "SELF_DEADLOCK",
+    "SHORT_TTL",
+    "SUPERSEDED_LOCK",
+  ],
+  options: [
+    "CONFIG_BEYOND",
+    "CONFIG_REPEATED",
+    "CONFIG_FOUND",
+    "FORMER_NAME",
+    "OPTION_TWICE",
+    "PREFIX_TWICE",
+    "ROUTE_SPELLING",
+    "STRAY_TEXT",
+  ],
+  otherProcesses: ["DEAD_HOLDER", "MIXED_NODE_NAMES", "OTHER_LAYOUT", "OTHER_LIBRARY", "TABLE_LOCKED"],
+  events: ["DATABASE_REPLACED", "NO_ANSWER", "NO_TTL_INDEX", "RECONNECTED", "SESSION_LOST"],
+};
+
+function codesIn(path: string, pattern: RegExp): string[] {
+  return readFileSync(new URL(path, import.meta.url), "utf8").match(pattern) ?? [];
+}
+
+const documented = codesIn("../../../docs/errors.md", /(?<=^### )\w+/gm);
+// Each row starts with its code and a description. Importing the file would run its slow tests.
+const tested = codesIn("doctor.slow.test.ts", /(?<=\[\s*")[A-Z_]+(?=",\s*"[^"]+",\s*\/)/g);
+const known = [...tested, ...Object.values(notForDoctor).flat()];
+
+test("dlock doctor has a test for every code that a server setting can cause", () => {
+  const advice =
+    "If a server setting causes this code, report it in dlock doctor and add a row to doctor.slow.test.ts. " +
+    "Otherwise add it to notForDoctor in doctor-codes.test.ts";
+  expect(
+    documented.filter((code) => !known.includes(code)),
+    advice,
+  ).toEqual([]);
+});
+
+test("the tests of dlock doctor name only documented codes", () => {
+  const advice = "Add a section for this code to docs/errors.md, or remove it from the tests of dlock doctor";
+  expect(
+    known.filter((code) => !documented.includes(code)),
+    advice,
+  ).toEqual([]);
+});
