@@ -51,7 +51,8 @@ class Fleet {
     const build = builds[this.#started++ % builds.length];
     const instance = spawn(process.execPath, [build], { env: { ...process.env, DLOCK_URL: this.#url } });
     this.instances.add(instance);
-    instance.stderr.on("data", (text) => this.problems.push(`${build}: ${text}`));
+    // Node, the scheduler and dlock may all print warnings in a correct run. A crash shows in the exit status.
+    createInterface(instance.stderr).on("line", (line) => console.log(`${build} (stderr): ${line}`));
     return new Promise((ready, reject) => {
       instance.on("close", () => {
         if (this.instances.delete(instance)) this.problems.push(`${build} exited unexpectedly`);
