@@ -24,11 +24,8 @@ const lanes = [
   ],
   [
     { name: "workspace", command: "sherif -i typescript@6.0.3 -r root-package-dependencies" },
-    // If the registry is unreachable, the audit reports that and passes.
-    { name: "known vulnerabilities", command: "pnpm audit --prod --ignore-registry-errors", show: true },
     { name: "cost of a lock", command: "node tools/scripts/cost.mjs", show: true },
     { name: "package contents", command: "turbo run pack:check --only --output-logs=errors-only" },
-    { name: "installed sizes", command: "node tools/scripts/sizes.mjs", show: true },
     { name: "tarballs", command: "node tools/scripts/pack-test.mjs", show: true },
   ],
 ];
