@@ -11,6 +11,8 @@ import { describe, expect, onTestFinished, test } from "vitest";
 const workerTtl = 2_000;
 const ticketCount = 1_000;
 const keyCount = 10;
+/** The releases that have MongoDB, tickets and `acquirePermits`. */
+const recentReleases = releases.slice(releases.indexOf("0.4.0"));
 
 async function serverUrl(opening: Promise<{ url: string; stop: () => Promise<unknown> }>): Promise<string> {
   const server = await opening;
@@ -176,8 +178,7 @@ describe.for([
     },
   );
 
-  // Versions up to 0.3.0 have no MongoDB adapter.
-  test.runIf(isAvailable && name !== "MongoDB").for(releases)(
+  test.runIf(isAvailable).for(name === "MongoDB" ? recentReleases : releases)(
     "version %s sees a ticket as a held lock, and counts each permit",
     async (release, { skip }) => {
       const old = released(release) ?? skip();
@@ -196,6 +197,39 @@ describe.for([
       expect(await oldLocks.tryAcquire("gpu", { limit: 4 })).toBeDefined();
       await acquirePermits(locks, "gpu", { permits: 3, limit: 4 });
       expect(await oldLocks.tryAcquire("gpu", { limit: 4 })).toBeUndefined();
+    },
+  );
+
+  test.runIf(isAvailable).for(recentReleases)(
+    "version %s and this one resume each other's tickets once, and count each other's sets of permits",
+    { retry: 0 },
+    async (release, { skip }) => {
+      const load = released(release) ?? skip();
+      const url = await openUrl();
+      const old = {
+        ...(load("@dlock/core/recipes") as typeof import("@dlock/core/recipes")),
+        locks: await open(url, (load("@dlock/core") as typeof import("@dlock/core")).createLocks),
+      };
+      const current = { acquirePermits, createTicket, releaseTicket, resumeTicket, locks: await open(url) };
+      for (const [one, other] of [
+        [old, current],
+        [current, old],
+      ] as const) {
+        const ticket = await one.createTicket(await one.locks.acquire("order"), { ttl: 60_000 });
+        const resumed = await other.resumeTicket(other.locks, ticket);
+        expect(resumed).toBeDefined();
+        expect(await one.resumeTicket(one.locks, ticket)).toBeUndefined();
+        expect(await one.locks.tryAcquire("order")).toBeUndefined();
+        expect(await one.releaseTicket(one.locks, await other.createTicket(resumed!, { ttl: 60_000 }))).toBe(true);
+
+        const three = await one.acquirePermits(one.locks, "gpu", { permits: 3, limit: 5 });
+        const two = await other.acquirePermits(other.locks, "gpu", { permits: 2, limit: 5 });
+        for (const { locks } of [one, other]) expect(await locks.tryAcquire("gpu", { limit: 5 })).toBeUndefined();
+        const waiting = other.acquirePermits(other.locks, "gpu", { permits: 3, limit: 5 });
+        await three.release();
+        await (await waiting).release();
+        await two.release();
+      }
     },
   );
 });

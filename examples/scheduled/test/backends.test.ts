@@ -213,3 +213,24 @@ test.runIf(isSelected("redis")).for(["0.2.0", "0.3.0"])(
     expect(await current.runNow("old")).toMatch(/^LOCK_TIMEOUT: .* dlock 0.3.0 and earlier/);
   },
 );
+
+test.runIf(isSelected("redis"))(
+  "0.4.0 and this version skip and rerun each other's finished runs",
+  async ({ skip }) => {
+    const old = released("0.4.0") ?? skip();
+    const redis = await startRedis();
+    onTestFinished(() => redis.stop());
+    const current = new Instance(redis.url);
+    onTestFinished(() => current.kill());
+    const { createLocks } = old("@dlock/core") as typeof import("@dlock/core");
+    const { once, runNow } = old("@dlock/core/recipes") as typeof import("@dlock/core/recipes");
+    await using locks = await createLocks(redis.url);
+
+    expect(await current.once("new", { every: day })).toBe("ran");
+    expect(await once(locks, "new", { every: day }, () => "ran")).toBeUndefined();
+    expect(await runNow(locks, "new", () => "ran")).toBe("ran");
+    expect(await once(locks, "old", { every: day }, () => "ran")).toEqual({ result: "ran" });
+    expect(await current.once("old", { every: day })).toBe("skipped");
+    expect(await current.runNow("old")).toBe("ran");
+  },
+);

@@ -43,7 +43,7 @@ export { startMongoDBReplicaSet, type MongoDBReplicaSet } from "./servers/mongod
 export type { LinkGroup } from "./network/link-group.js";
 export { curator } from "./machine/curator.js";
 export { ensureInstalled, type InstallableSoftware } from "./machine/ensure-installed.js";
-export { released, releases, type Release } from "./machine/released.js";
+export { released, releaseFolder, releases, type Release } from "./machine/released.js";
 export { isOpenToAll } from "./machine/open-to-all.js";
 export { removeOnExit } from "./processes/watchdog.js";
 export { UncaughtErrors } from "./processes/uncaught-errors.js";

@@ -24,8 +24,7 @@ const fresh: Readonly<Record<string, () => Promise<string>>> = {
 /** The version that creates the tables. The first release understands only tables that it created itself. */
 const makers: readonly (readonly [Release, "old" | "new"])[] = [
   ...releases.map((release) => [release, "old"] as const),
-  ["0.2.0", "new"],
-  ["0.3.0", "new"],
+  ...releases.slice(1).map((release) => [release, "new"] as const),
 ];
 
 describe.each(Object.entries(fresh))("on %s", (name, newDatabase) => {

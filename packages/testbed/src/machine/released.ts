@@ -14,16 +14,22 @@ import { delimiter, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 
 /** The released versions, oldest first. */
-export const releases = ["0.1.0", "0.2.0", "0.3.0"] as const;
+export const releases = ["0.1.0", "0.2.0", "0.3.0", "0.4.0"] as const;
 export type Release = (typeof releases)[number];
 
 /** Must match the table in SUPPORT.md. */
-const commits: Readonly<Record<Release, string>> = { "0.1.0": "6afe1c5", "0.2.0": "8d56bfed", "0.3.0": "c93a9afb" };
+const commits: Readonly<Record<Release, string>> = {
+  "0.1.0": "6afe1c5",
+  "0.2.0": "8d56bfed",
+  "0.3.0": "c93a9afb",
+  "0.4.0": "877252c6",
+};
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
-const cache = join(root, "node_modules", ".cache", "dlock-released");
 /** The packages that a release may have, in build order. */
-const buildOrder = ["core", "conformance", "redis", "sql", "zookeeper", "mongodb"];
+const buildOrder = ["core", "conformance", "redis", "sql", "zookeeper", "mongodb", "nestjs"];
+/** The path names the packages, so that a build with fewer of them is not reused. */
+const cache = join(root, "node_modules", ".cache", "dlock-released", buildOrder.join("-"));
 
 /**
  * Returns a `require` that loads the packages of a release or of any commit. If the Git history lacks that commit, it
@@ -40,6 +46,12 @@ const buildOrder = ["core", "conformance", "redis", "sql", "zookeeper", "mongodb
  * the build.
  */
 export function released(release: string): NodeJS.Require | undefined {
+  const folder = releaseFolder(release);
+  return folder === undefined ? undefined : createRequire(join(folder, "package.json"));
+}
+
+/** Like `released`, but returns the folder that contains the built `packages`. */
+export function releaseFolder(release: string): string | undefined {
   const commit = commits[release as Release] ?? release;
   const folder = join(cache, commit);
   if (!existsSync(folder)) {
@@ -51,7 +63,7 @@ export function released(release: string): NodeJS.Require | undefined {
     }
     build(commit, folder);
   }
-  return createRequire(join(folder, "package.json"));
+  return folder;
 }
 
 function isInHistory(commit: string): boolean {
