@@ -1,32 +1,17 @@
-// Fails if a released API was removed or narrowed. Each line of `released.txt` has a name and the types or values that
-// it allows. For a release, `--write` adds the API of the built packages. A folder argument selects another working
-// copy.
+// Fails if a released API was removed or narrowed, or if today's types are not assignable to the latest release's. Each
+// line of `released.txt` has a name and the types or values that it allows. For a release, `--write` adds the API of the
+// built packages. A folder argument selects another working copy.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
+import { releaseFolder, releases } from "@dlock/testbed";
+import { findUnassignable } from "./assignability.mjs";
+import { compilerOptions, entryPoints, ts } from "./entry-points.mjs";
 import { root } from "./run.mjs";
 
-// The root's TypeScript version has no compiler API.
-const ts = createRequire(join(root, "docs", "package.json"))("typescript");
 const record = join(root, "tools/scripts/released.txt");
-const packages = ["core", "redis", "sql", "zookeeper", "mongodb", "nestjs", "conformance"];
 const ownFile = /\/packages\/\w+\/dist\//;
-
-/** Returns the declarations of the entry points below a folder, by the names that programs import. */
-function entryPoints(home) {
-  return packages.flatMap((name) => {
-    const folder = join(home, "packages", name);
-    // An earlier release has fewer packages.
-    if (home !== root && !existsSync(folder)) return [];
-    const { exports } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-    return Object.entries(exports)
-      .map(([path, entry]) => [join("@dlock", name, path), resolve(folder, entry.import ?? entry)])
-      .filter(([, file]) => file.endsWith(".js"))
-      .map(([path, file]) => [path, file.replace(/js$/, "d.ts")]);
-  });
-}
 
 /** Maps each public name to the types and values that it allows. */
 class Surface {
@@ -54,8 +39,7 @@ function defaultIn(comment) {
 function addTypes(surface, home) {
   const entryFiles = entryPoints(home);
   const files = entryFiles.map(([, file]) => file);
-  const module = ts.ModuleKind.NodeNext;
-  const program = ts.createProgram(files, { strict: true, exactOptionalPropertyTypes: true, module, types: [] });
+  const program = ts.createProgram(files, compilerOptions);
   const types = program.getTypeChecker();
   const original = (symbol) => (symbol.flags & ts.SymbolFlags.Alias ? types.getAliasedSymbol(symbol) : symbol);
   const isOwn = ({ declarations = [] }) => declarations.some((node) => ownFile.test(node.getSourceFile().fileName));
@@ -195,7 +179,8 @@ function addedRequirements(now, released) {
 
 const byText = (a, b) => (a < b ? -1 : 1);
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { write: { type: "boolean" } } });
-const [now, released] = [await surfaceOf(resolve(positionals[0] ?? root)), recorded()];
+const workingCopy = resolve(positionals[0] ?? root);
+const [now, released] = [await surfaceOf(workingCopy), recorded()];
 if (values.write) {
   for (const [name, texts] of now.lines) for (const text of ["", ...texts]) released.add(name, text);
   const lines = [...released.lines].map(([name, texts]) => [name, ...[...texts].toSorted(byText)].join(" | "));
@@ -208,6 +193,9 @@ if (values.write) {
     return missing.length === 0 ? [] : [`narrower: ${name}, without ${missing.join(" | ")}`];
   });
   problems.push(...addedRequirements(now, released));
+  // The latest release stands in for the earlier ones, whose known differences SUPPORT.md lists.
+  const latestRelease = releaseFolder(releases.at(-1));
+  if (latestRelease !== undefined) problems.push(...findUnassignable(workingCopy, latestRelease));
   for (const problem of problems) console.log(problem);
   // The minimum size prevents a truncated record from passing the check.
   if (released.lines.size < 1_000) console.log(`${record} has only ${released.lines.size} lines`);

@@ -1,0 +1,131 @@
+// Asks the compiler whether today's entry points can stand in for those of a release. Unlike the list in released.txt,
+// the compiler knows which way a value flows: an option may accept more than before, but a result may not get wider.
+import { join } from "node:path";
+import { compilerOptions, entryPoints, ts } from "./entry-points.mjs";
+
+const ownFile = /\/packages\/\w+\/(?:dist\/|package\.json$)/;
+
+/**
+ * Returns a message for each entry point and each overload that is not assignable to the released one.
+ *
+ * @param {string} home The folder with today's built `packages`.
+ * @param {string} releaseHome The folder with those of the release.
+ * @returns {string[]}
+ */
+export function findUnassignable(home, releaseHome) {
+  const todayFiles = new Map(entryPoints(home));
+  // The comparison with released.txt reports an entry point that is gone.
+  const entries = entryPoints(releaseHome)
+    .filter(([name]) => todayFiles.has(name))
+    .map(([name, released], index) => ({
+      name,
+      released,
+      today: todayFiles.get(name),
+      assertion: join(home, `assertion-${index}.mts`),
+    }));
+  const program = compile(entries, releaseHome);
+  const problems = entries.flatMap((entry) => [
+    ...program
+      .getSemanticDiagnostics(program.getSourceFile(entry.assertion))
+      .map(({ messageText }) => `incompatible: ${entry.name}: ${ts.flattenDiagnosticMessageText(messageText, "\n")}`),
+    ...findUnassignableOverloads(program, entry),
+  ]);
+  return problems.map((problem) => problem.replaceAll(releaseHome, "released").replaceAll(home, "today"));
+}
+
+/** Returns one program with both versions, and a file for each entry point that assigns today's to the released one. */
+function compile(entries, releaseHome) {
+  const moduleType = (file) => `typeof import(${JSON.stringify(file.replace(/d\.ts$/, "js"))})`;
+  const assertions = new Map(
+    entries.map(({ assertion, today, released }) => [
+      assertion,
+      `declare const today: ${moduleType(today)}; export const released: ${moduleType(released)} = today;`,
+    ]),
+  );
+  const releasedMembers = readClassMembers(releaseHome);
+  const host = ts.createCompilerHost(compilerOptions);
+  host.readFile = (file) => {
+    const text = assertions.get(file) ?? ts.sys.readFile(file);
+    if (!ownFile.test(file)) return text;
+    // The compiler would load only one of two packages with the same name and version.
+    if (file.endsWith("package.json")) return JSON.stringify({ ...JSON.parse(text), version: undefined });
+    return makeComparable(text, releasedMembers);
+  };
+  return ts.createProgram([...assertions.keys()], compilerOptions, host);
+}
+
+/** Returns the names of the members of each class, by the name of the class. */
+function readClassMembers(home) {
+  const members = new Map();
+  for (const file of ts.sys.readDirectory(join(home, "packages"), [".d.ts"], ["*/dist/cjs"], ["*/dist"])) {
+    for (const node of parseClasses(ts.sys.readFile(file))) {
+      const names = node.members.map((member) => member.name?.getText());
+      members.set(node.name.text, [...(members.get(node.name.text) ?? []), ...names]);
+    }
+  }
+  return members;
+}
+
+/**
+ * Removes the differences that exist only because two versions meet in one program. Private members, protected members
+ * and unique symbols never match their copies. A new member of a class would make the released class an invalid
+ * argument, although a real program passes today's class.
+ */
+function makeComparable(text, releasedMembers) {
+  const hidden = parseClasses(text).flatMap((node) =>
+    node.members.filter((member) => {
+      const flags = ts.getCombinedModifierFlags(member);
+      if (member.name === undefined || flags & ts.ModifierFlags.Abstract) return false;
+      const isNew = releasedMembers.get(node.name.text)?.includes(member.name.getText()) === false;
+      return isNew || ts.isPrivateIdentifier(member.name) || flags & ts.ModifierFlags.Private;
+    }),
+  );
+  return hidden
+    .reduceRight((rest, { pos, end }) => rest.slice(0, pos) + rest.slice(end), text)
+    .replaceAll(/^ +protected (?!constructor)/gm, "")
+    .replaceAll(/(\w+): unique symbol/g, '$1: "$1"');
+}
+
+function parseClasses(text) {
+  if (!text.includes("class ")) return [];
+  return ts.createSourceFile("file.d.ts", text, ts.ScriptTarget.Latest, true).statements.filter(ts.isClassDeclaration);
+}
+
+/**
+ * The compiler replaces type parameters with `any` when it compares overloaded functions, and would miss a `withLock`
+ * that returns `Result | undefined`. It is exact for single signatures, so this compares the overloads one by one.
+ */
+function findUnassignableOverloads(program, entry) {
+  const checker = program.getTypeChecker();
+  const [released, today] = [entry.released, entry.today].map((file) =>
+    signaturesOf(checker, program.getSourceFile(file)),
+  );
+  const asFunction = (signature) => checker.createAnonymousType(undefined, new Map(), [signature], [], []);
+  return [...released].flatMap(([name, signatures]) => {
+    const candidates = today.get(name) ?? [];
+    if (signatures.length < 2 && candidates.length < 2) return [];
+    return signatures
+      .filter((signature) => signature.typeParameters !== undefined)
+      .filter(
+        (signature) => !candidates.some((each) => checker.isTypeAssignableTo(asFunction(each), asFunction(signature))),
+      )
+      .map(
+        (signature) =>
+          `incompatible: ${entry.name}: no overload matches ${name}${checker.signatureToString(signature)}`,
+      );
+  });
+}
+
+/** Returns the call signatures of a module's functions, and of the methods of its types, by name. */
+function signaturesOf(checker, file) {
+  const signatures = new Map();
+  const add = (name, symbol) =>
+    signatures.set(name, checker.getTypeOfSymbol(symbol).getNonNullableType().getCallSignatures());
+  for (const symbol of checker.getExportsOfModule(checker.getSymbolAtLocation(file))) {
+    add(symbol.name, symbol);
+    for (const member of checker.getDeclaredTypeOfSymbol(symbol).getProperties()) {
+      add(`${symbol.name}.${member.name}`, member);
+    }
+  }
+  return signatures;
+}
