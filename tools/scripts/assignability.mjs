@@ -49,7 +49,7 @@ function compile(entries, releaseHome) {
     if (!ownFile.test(file)) return text;
     // The compiler would load only one of two packages with the same name and version.
     if (file.endsWith("package.json")) return JSON.stringify({ ...JSON.parse(text), version: undefined });
-    return makeComparable(text, releasedMembers);
+    return makeComparable(file.includes("/dist/contract/") ? makeMethodsStrict(text) : text, releasedMembers);
   };
   return ts.createProgram([...assertions.keys()], compilerOptions, host);
 }
@@ -84,6 +84,14 @@ function makeComparable(text, releasedMembers) {
     .reduceRight((rest, { pos, end }) => rest.slice(0, pos) + rest.slice(end), text)
     .replaceAll(/^ +protected (?!constructor)/gm, "")
     .replaceAll(/(\w+): unique symbol/g, '$1: "$1"');
+}
+
+/**
+ * The compiler lets the parameters of a method get wider. That suits the methods that users call, but breaks an adapter,
+ * which implements those of the contract. As properties, they are compared strictly.
+ */
+function makeMethodsStrict(text) {
+  return text.replaceAll(/^( +\w+\??)(\(.*\)): /gm, "$1: $2 => ");
 }
 
 function parseClasses(text) {

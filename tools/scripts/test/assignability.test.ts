@@ -42,6 +42,7 @@ describe.runIf(release)("the API check", () => {
       ["api/locks", "Promise<Result>;", "Promise<Result | undefined>;"],
       /Locks\.withLock/,
     ],
+    ["a wider request to adapters", ["contract/claim-request", "key: string", "$& | number"], /ClaimRequest/],
     ["an optional member of an event", ["api/events", "remaining: number", "remaining?: number"], /remaining/],
   ])("rejects %s", ([, edit, message]) => {
     expect(problemsAfter(edit)).toMatch(message);
