@@ -30,7 +30,12 @@ export function findUnassignable(home, releaseHome) {
       .map(({ messageText }) => `incompatible: ${entry.name}: ${ts.flattenDiagnosticMessageText(messageText, "\n")}`),
     ...findUnassignableOverloads(program, entry),
   ]);
-  return problems.map((problem) => problem.replaceAll(releaseHome, "released").replaceAll(home, "today"));
+  return problems.map((problem) =>
+    problem
+      .replaceAll(releaseHome, "released")
+      .replaceAll(home, "today")
+      .replaceAll(/, \{ with: .*?\} \}/g, ""),
+  );
 }
 
 /** Returns one program with both versions, and a file for each entry point that assigns today's to the released one. */
