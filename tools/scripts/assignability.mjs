@@ -29,6 +29,7 @@ export function findUnassignable(home, releaseHome) {
       .getSemanticDiagnostics(program.getSourceFile(entry.assertion))
       .map(({ messageText }) => `incompatible: ${entry.name}: ${ts.flattenDiagnosticMessageText(messageText, "\n")}`),
     ...findUnassignableOverloads(program, entry),
+    ...findNarrowerUnions(program, entry),
   ]);
   return problems.map((problem) =>
     problem
@@ -74,7 +75,8 @@ function readClassMembers(home) {
 /**
  * Removes the differences that exist only because two versions meet in one program. Private members, protected members
  * and unique symbols never match their copies. A new member of a class would make the released class an invalid
- * argument, although a real program passes today's class.
+ * argument, although a real program passes today's class. Conditional types match only if they are identical, so
+ * `TransactionOf` could not gain a library.
  */
 function makeComparable(text, releasedMembers) {
   const hidden = parseClasses(text).flatMap((node) =>
@@ -88,6 +90,7 @@ function makeComparable(text, releasedMembers) {
   return hidden
     .reduceRight((rest, { pos, end }) => rest.slice(0, pos) + rest.slice(end), text)
     .replaceAll(/^ +protected (?!constructor)/gm, "")
+    .replace("type TransactionOf<", "type TransactionOf<Library> = any; type Uncompared<")
     .replaceAll(/(\w+): unique symbol/g, '$1: "$1"');
 }
 
@@ -127,6 +130,19 @@ function findUnassignableOverloads(program, entry) {
           `incompatible: ${entry.name}: no overload matches ${name}${checker.signatureToString(signature)}`,
       );
   });
+}
+
+/** A union may gain an alternative, but has to accept each released one. */
+function findNarrowerUnions(program, entry) {
+  const checker = program.getTypeChecker();
+  const [released, today] = [entry.released, entry.today].map((file) => {
+    const symbols = checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file)));
+    return new Map(symbols.map((symbol) => [symbol.name, checker.getDeclaredTypeOfSymbol(symbol)]));
+  });
+  return [...released]
+    .filter(([name, type]) => type.isUnion() && type.aliasTypeArguments === undefined && today.has(name))
+    .filter(([name, type]) => !checker.isTypeAssignableTo(type, today.get(name)))
+    .map(([name]) => `incompatible: ${entry.name}: ${name} no longer accepts each released alternative`);
 }
 
 /** Returns the call signatures of a module's functions, and of the methods of its types, by name. */

@@ -18,6 +18,8 @@ class Surface {
   lines = new Map();
   /** The required members of interfaces and type aliases, each with the path of its type. */
   requiredMembers = new Map();
+  /** The paths of union types. Only the compiler can tell a new alternative from a new required member. */
+  unions = new Set();
 
   add(name, text = "") {
     if (!this.lines.has(name)) this.lines.set(name, new Set());
@@ -60,7 +62,11 @@ function addTypes(surface, home) {
   function describe(type, path, inside) {
     if (type.isUnionOrIntersection()) return type.types.forEach((each) => describe(each, path, inside));
     // The name of a type parameter does not affect compatibility.
-    if (type.isTypeParameter()) return surface.add(path, "any type");
+    if (type.isTypeParameter()) {
+      // A type that became generic still means the same without type arguments.
+      if (type.getDefault() !== undefined) describe(type.getDefault(), path, inside);
+      return surface.add(path, "any type");
+    }
     const { symbol } = type;
     if (!(type.flags & ts.TypeFlags.Object) || symbol === undefined) return surface.add(path, types.typeToString(type));
     if (!names.has(symbol) && isOwn(symbol) && !inside.includes(symbol)) {
@@ -107,6 +113,7 @@ function addTypes(surface, home) {
     const type = types.getDeclaredTypeOfSymbol(symbol);
     if (type.flags & ts.TypeFlags.Object) members(type, `type ${path}`, [symbol]);
     else describe(type, `type ${path}`, [symbol]);
+    if (type.isUnion() && type.aliasTypeArguments === undefined) surface.unions.add(`type ${path}`);
   }
 }
 
@@ -173,7 +180,7 @@ function addedRequirements(now, released) {
     for (const { index } of name.matchAll(/[.(<[]|$/g)) recordedPaths.add(name.slice(0, index));
   }
   return [...now.requiredMembers]
-    .filter(([member, type]) => recordedPaths.has(type) && !recordedPaths.has(member))
+    .filter(([member, type]) => recordedPaths.has(type) && !recordedPaths.has(member) && !now.unions.has(type))
     .map(([member]) => `new required member: ${member}; make it optional, or export a function instead`);
 }
 

@@ -42,6 +42,11 @@ describe.runIf(release)("the API check", () => {
       ["api/locks", "Promise<Result>;", "Promise<Result | undefined>;"],
       /Locks\.withLock/,
     ],
+    [
+      "a narrower alternative of a union",
+      ["contract/claim", "interface SessionClaim extends BaseClaim {", "$& id: string;"],
+      /Claim no longer accepts/,
+    ],
     ["a wider request to adapters", ["contract/claim-request", "key: string", "$& | number"], /ClaimRequest/],
     ["an optional member of an event", ["api/events", "remaining: number", "remaining?: number"], /remaining/],
   ])("rejects %s", ([, edit, message]) => {
