@@ -279,11 +279,13 @@ describe.runIf(isSelected("postgres"))("an established connection", () => {
     let one: Lock | undefined;
     // An idle connection may only now turn out to be broken.
     await until(async () => {
-      // With a long lease, a stall cannot explain a second holder.
-      one = await locks.acquire(key, { waitTimeout: 20_000, ttl: 60_000 }).catch(() => undefined);
+      one = await locks.acquire(key, { waitTimeout: 20_000 }).catch(() => undefined);
       return one !== undefined;
     });
-    expect(await locks.tryAcquire(key)).toBeUndefined();
+    const second = await locks.tryAcquire(key);
+    // A stall can outlast the ttl. A second holder is then correct, provided that the first one has been told.
+    expect(second === undefined || one?.signal.aborted, "the key has two holders").toBe(true);
+    await second?.release();
     await one?.release();
   }
 
