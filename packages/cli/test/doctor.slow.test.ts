@@ -413,7 +413,7 @@ test.runIf(isAll)("every code in docs/errors.md that a server setting can cause 
   const ofPrograms =
     /^(?:LOCK_(?:TIMEOUT|LOST|REENTRY|CLOSED)|ROW_.*|SELF_DEADLOCK|SHORT_TTL|MANY_LOCKS|CONNECTIONS_TAKEN|ONCE_IN_PROCESS|JOB_BLOCKED|SUPERSEDED_LOCK)$/;
   const ofOptions = /^(?:CONFIG_.*|OPTION_TWICE|FORMER_NAME|PREFIX_TWICE|ROUTE_SPELLING|STRAY_TEXT)$/;
-  const ofOtherProcesses = /^(?:DEAD_HOLDER|MIXED_NODE_NAMES|OTHER_LIBRARY|OTHER_LAYOUT|TABLE_LOCKED)$/;
+  const ofOtherProcesses = /^(?:DEAD_HOLDER|MIXED_NODE_NAMES|OTHER_LIBRARY|OTHER_LAYOUT|TABLE_LOCKED|TABLE_RESET)$/;
   const ofEvents = /^(?:NO_ANSWER|RECONNECTED|SESSION_LOST|DATABASE_REPLACED|NO_TTL_INDEX)$/;
   const page = readFileSync(new URL("../../../docs/errors.md", import.meta.url), "utf8");
   const codes = (page.match(/(?<=^### )\w+/gm) ?? []).filter(

@@ -24,6 +24,7 @@ const criticalCodes: ReadonlySet<string> = new Set([
   "TABLE_ELSEWHERE",
   "TABLE_LOCKED",
   "TABLE_OPEN",
+  "TABLE_RESET",
 ]);
 /** The warnings emitted so far, each as a code and a key pattern. `order:1` and `order:2` have the same pattern. */
 const emitted = new Set<string>();

@@ -183,3 +183,15 @@ test("an unrelated table with the same name is rejected and left alone", async (
     value: "dlock_leases",
   });
 });
+
+test.each(["DROP TABLE", "DELETE FROM"])("a holder warns after %s has removed its lease", async (command) => {
+  const filename = join(directory(), "locks.db");
+  const notices: ProviderNotice[] = [];
+  const provider = sqlProvider({ filename }, { emit: (notice) => notices.push(notice) });
+  onTestFinished(() => provider.close());
+  const holder = claim(provider, "key");
+  await ask(holder);
+  foreign(filename).exec(`${command} dlock_leases`);
+  await holder.release();
+  expect(notices).toMatchObject([{ code: "TABLE_RESET" }]);
+});

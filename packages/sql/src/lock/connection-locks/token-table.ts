@@ -33,7 +33,7 @@ export class TokenTable {
     this.#location = location;
     this.#database = new ServerDatabase(connector, location, connections);
     this.statements = this.family.leases(table);
-    this.leases = new LeaseTable(this.#database, this.statements, table);
+    this.leases = new LeaseTable(this.#database, this.statements, table, connector.emit);
     this.#extraTables = extraTables;
   }
 

@@ -78,7 +78,9 @@ export class HolderRows {
   /** Reads the state of several keys. The result is indexed by stored key. */
   async occupancies(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, Occupancy>> {
     const rows = await this.#readRows(keys, [noClaim], limits);
-    return new Map(rows.map((row) => [textOf(row["key"]), occupancyOf(row)]));
+    const occupancies = new Map(rows.map((row) => [textOf(row["key"]), occupancyOf(row)]));
+    this.#leases.table.checkPolledKeys(keys, occupancies);
+    return occupancies;
   }
 
   /**
@@ -148,9 +150,9 @@ export class HolderRows {
     await this.#query(this.#statements.addWaitingWriter, { ...this.#bindings(claim), ttl }, limits);
   }
 
-  /** Deletes the claims' rows without changing the lease. */
-  async leave(claims: readonly ClaimKey[], limits: CallLimits): Promise<void> {
-    await this.#query(this.#statements.leave, this.#bindingsOf(claims), limits);
+  /** Deletes the claims' rows without changing the lease. Resolves with the number of deleted rows. */
+  async leave(claims: readonly ClaimKey[], limits: CallLimits): Promise<number> {
+    return (await this.#query(this.#statements.leave, this.#bindingsOf(claims), limits)).affected;
   }
 
   /** Sets the lease to expire when the last member of its group expires. */

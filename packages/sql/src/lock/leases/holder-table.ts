@@ -135,8 +135,10 @@ export class HolderTable implements HoldTable {
 
   /** Removes claims for one key from their group. The lease then expires with the last remaining member. */
   async #releaseAll(claims: readonly ClaimKey[], limits: CallLimits): Promise<readonly void[]> {
-    await this.rows.leave([...claims, ...claims.map(({ key, id }) => ({ key, id: revokedId(id) }))], limits);
+    const revoked = claims.map(({ key, id }) => ({ key, id: revokedId(id) }));
+    const deletedCount = await this.rows.leave([...claims, ...revoked], limits);
     await this.rows.syncLeaseExpiry(claims[0]?.key ?? "", limits);
+    if (deletedCount < claims.length) await this.#leases.table.checkForReset();
     await this.#leases.recordRelease();
     this.#releaseCount += 1;
     if (this.#releaseCount % sweepEvery === 0) await this.rows.sweep(limits);

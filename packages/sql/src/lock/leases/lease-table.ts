@@ -1,5 +1,12 @@
 import { type FencingToken, type HolderStatus, type LockBackendError } from "@dlock/core";
-import { type ClaimRequest, delay, keepProcessAlive, monotonicNow, tokenTime } from "@dlock/core/adapter";
+import {
+  type ClaimRequest,
+  delay,
+  keepProcessAlive,
+  monotonicNow,
+  type ProviderContext,
+  tokenTime,
+} from "@dlock/core/adapter";
 import type { Bindings, CallLimits, Database } from "../../families/contract/database.js";
 import { type LeaseStatements, type Turn, turns } from "../../families/contract/statements/leases.js";
 import { corruptRow, remainingOf, parseToken } from "../../families/tables/corrupt-row.js";
@@ -39,9 +46,9 @@ export class LeaseTable implements HoldTable {
   #releaseCount = 0;
   #acquisitionsSinceSweep = 0;
 
-  constructor(database: Database, statements: LeaseStatements, name: string) {
+  constructor(database: Database, statements: LeaseStatements, name: string, emit: ProviderContext["emit"] = () => {}) {
     const { renew, renewAll, release: giveUp, releaseAll: giveUpAll } = statements;
-    this.table = new PreparedTable(database, statements, name);
+    this.table = new PreparedTable(database, statements, name, emit);
     this.#statements = statements;
     this.#acquisitions = new LeaseBatch(acquireOperation(this.table));
     this.#renewals = new LeaseBatch(updateOperation(this.table, renew, renewAll));
@@ -81,7 +88,10 @@ export class LeaseTable implements HoldTable {
     };
     const settled: Promise<unknown> = releasing.then(forget, forget);
     this.#releasing.set(key, settled);
-    if (!(await releasing)) await this.#updateOne(this.#statements.release, { ...lease, claim: revokedId(id) }, limits);
+    if (!(await releasing)) {
+      const wasRevoked = await this.#updateOne(this.#statements.release, { ...lease, claim: revokedId(id) }, limits);
+      if (!wasRevoked) await this.table.checkForReset();
+    }
     await this.recordRelease();
   }
 
@@ -117,7 +127,9 @@ export class LeaseTable implements HoldTable {
    */
   async remaining(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, number>> {
     const { rows } = await this.table.query(this.#statements.remaining, { keys }, limits);
-    return new Map(rows.map((row) => [textOf(row["key"]), remainingOf(row["remaining"])]));
+    const remaining = new Map(rows.map((row) => [textOf(row["key"]), remainingOf(row["remaining"])]));
+    this.table.checkPolledKeys(keys, remaining);
+    return remaining;
   }
 
   /** Resolves with the lease's exclusive holder, or with the name of the group that shares it. */

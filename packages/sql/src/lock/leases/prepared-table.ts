@@ -1,23 +1,34 @@
 import { LockConfigError } from "@dlock/core";
-import { monotonicNow, ServerClock } from "@dlock/core/adapter";
+import { monotonicNow, type ProviderContext, ServerClock } from "@dlock/core/adapter";
 import type { Bindings, CallLimits, Database, Reply, Row } from "../../families/contract/database.js";
 import type { LeaseStatements, RunStatement } from "../../families/contract/statements/leases.js";
 
 type CreatedTable = Pick<LeaseStatements, "exists" | "schema">;
 
+/** Many calls notice the same reset, and a test suite may drop the tables hundreds of times. */
+const resetWarningIntervalMs = 60_000;
+const resetCheckTimeoutMs = 1_000;
+
 /**
- * Makes sure that the lease table exists before a statement runs. It creates a missing table, and rejects a table that
- * is not dlock's.
+ * Makes sure that the lease table exists before a statement runs. It creates a missing table, warns if a table that it
+ * has used was dropped or emptied, and rejects a table that is not dlock's.
  */
 export class PreparedTable {
   readonly name: string;
   readonly statements: LeaseStatements;
   readonly clock: ServerClock = new ServerClock();
   readonly #database: Database;
+  readonly #emit: ProviderContext["emit"];
+  /** The `exists` queries that have found their table. */
+  readonly #foundTables = new Set<string>();
+  #hasSeenLayout = false;
+  #resetReportedAt = Number.NEGATIVE_INFINITY;
+  #resetCheck: Promise<void> | undefined;
   #isReady = false;
   #existsRow: Row | undefined;
 
-  constructor(database: Database, statements: LeaseStatements, name: string) {
+  constructor(database: Database, statements: LeaseStatements, name: string, emit: ProviderContext["emit"]) {
+    this.#emit = emit;
     this.#database = database;
     this.statements = statements;
     this.name = name;
@@ -31,10 +42,30 @@ export class PreparedTable {
   /** Creates the table if it is missing. Rejects with `LockConfigError` if this release does not support its layout. */
   async create(limits: CallLimits): Promise<void> {
     this.#existsRow = await this.#ensure(this.statements, limits);
-    if (await this.#hasLayout(limits)) return;
-    // The layout row is missing, so the table must have been emptied. Insert the row again.
-    await this.#queryUnprepared(this.statements.insertLayout, limits);
-    await this.#hasLayout(limits);
+    await this.#ensureLayout(limits);
+  }
+
+  /**
+   * Warns if the table was emptied. Only holders and waiters that miss their lease call this, so that a test suite can
+   * truncate the table between tests without extra statements or warnings. Never rejects.
+   */
+  checkForReset(): Promise<void> {
+    this.#resetCheck ??= this.#ensureLayout({ deadline: monotonicNow() + resetCheckTimeoutMs })
+      .catch(() => {})
+      .finally(() => {
+        this.#resetCheck = undefined;
+      });
+    return this.#resetCheck;
+  }
+
+  /** Starts `checkForReset` if a poll found no row for one of the keys that claims are waiting for. */
+  checkPolledKeys(keys: readonly string[], found: ReadonlyMap<string, unknown>): void {
+    if (!keys.every((key) => found.has(key))) void this.checkForReset();
+  }
+
+  /** Records that a warning has reported the loss of the table's rows, so that no second one follows. */
+  markResetReported(): void {
+    this.#resetReportedAt = monotonicNow();
   }
 
   /** Creates a related table if it is missing. Resolves with the row from its `exists` query. */
@@ -80,7 +111,10 @@ export class PreparedTable {
         if (!this.#database.isMissingTable(error)) throw this.translateError(error);
         // The SQLite file may have been deleted, or this may be a different server.
         this.#isReady = false;
-        await create?.();
+        // Without related tables, the lease table is the missing one. Warn now, because another process may create it
+        // again before this one looks for it.
+        if (create === undefined) this.#warnReset("dropped");
+        else await create();
       }
     }
   }
@@ -107,7 +141,7 @@ export class PreparedTable {
    * table exists.
    */
   async #ensure({ exists, schema }: CreatedTable, limits: CallLimits): Promise<Row | undefined> {
-    const [existsRow] = (await this.#database.query(exists, {}, limits)).rows;
+    const existsRow = await this.#find(exists, limits);
     if (existsRow !== undefined) return existsRow;
     if (this.#database.create) {
       await this.#database.create(schema, limits);
@@ -116,7 +150,32 @@ export class PreparedTable {
       await this.#database.query(schema.join(";\n"), {}, limits);
     }
     // Query again: a process running 0.1.0 may have created the table first, with a different column name.
-    return (await this.#database.query(exists, {}, limits)).rows[0];
+    return this.#find(exists, limits);
+  }
+
+  async #find(exists: string, limits: CallLimits): Promise<Row | undefined> {
+    // Read this before the query, because a concurrent call may create the table for the first time meanwhile.
+    const wasFound = this.#foundTables.has(exists);
+    const [row] = (await this.#database.query(exists, {}, limits)).rows;
+    if (row !== undefined) this.#foundTables.add(exists);
+    else if (wasFound) this.#warnReset("dropped");
+    return row;
+  }
+
+  /** Inserts the layout row if it is missing. dlock never deletes it, so it vanishes only if the table is emptied. */
+  async #ensureLayout(limits: CallLimits): Promise<void> {
+    const hadLayout = this.#hasSeenLayout;
+    if (await this.#hasLayout(limits)) return;
+    if (hadLayout) this.#warnReset("emptied");
+    await this.#queryUnprepared(this.statements.insertLayout, limits);
+    await this.#hasLayout(limits);
+  }
+
+  #warnReset(how: "dropped" | "emptied"): void {
+    if (monotonicNow() < this.#resetReportedAt + resetWarningIntervalMs) return;
+    this.markResetReported();
+    const message = `the table ${this.name}, or one that belongs to it, was ${how} while it was in use. Any lock that it stored is lost, and can have a second holder until the first one notices. Exclude dlock's tables from migration and cleanup tools, for example by moving them to a schema of their own`;
+    this.#emit({ code: "TABLE_RESET", message });
   }
 
   /**
@@ -126,6 +185,7 @@ export class PreparedTable {
     const sentAt = monotonicNow();
     const [row] = (await this.#queryUnprepared(this.statements.readLayout, limits)).rows;
     if (row === undefined) return false;
+    this.#hasSeenLayout = true;
     if (row["clock"] !== undefined) this.clock.learn(Number(row["clock"]), sentAt);
     const [storedLayout, { layout }] = [Number(row["layout"]), this.statements];
     if (storedLayout === layout) return true;

@@ -82,6 +82,7 @@ export class QueueRows {
       snapshot.longestWaitMs = Math.max(snapshot.longestWaitMs, Number(row["waited"]));
       snapshot.entries.set(textOf(row["claim"]), { ahead: Number(row["nth"]) - 1, ticket: textOf(row["ticket"]) });
     }
+    this.#table.checkPolledKeys(keys, snapshots);
     return snapshots;
   }
 

@@ -18,8 +18,11 @@ export function openFile(source: FileSource, options: SqlOptions): LeaseProvider
   const { table, emit } = resolveSqliteSettings(options);
   const holders = sqliteHolders(table);
   const statements = withHolders(sqliteLeases(table), holders);
-  const database = new SqliteDatabase(source, emit);
-  const leases = new LeaseTable(database, statements, table);
+  const database = new SqliteDatabase(source, (notice) => {
+    if (notice.code === "DATABASE_REPLACED") leases.table.markResetReported();
+    emit(notice);
+  });
+  const leases: LeaseTable = new LeaseTable(database, statements, table, emit);
   const provider = new LeaseProvider(leases, new HolderTable(leases, holders), settings);
   return Object.assign(provider, { diagnose: () => keepProcessAlive(diagnoseSqlite(database, table)) });
 }

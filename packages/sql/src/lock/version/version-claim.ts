@@ -97,7 +97,11 @@ export class VersionClaim implements LeaseClaim {
       );
       // If another renewal is in flight, it may still set a later expiry.
       if (renewed && this.#renewalsInFlight === 1) this.#latestExpiryAt = expiresAt;
-      if (!renewed) this.revoked ||= await this.#isRevoked();
+      if (!renewed) {
+        this.revoked ||= await this.#isRevoked();
+        // The holder must learn of its loss without waiting for this check.
+        if (!this.#steps.released.aborted) void this.#context.leases.table.checkForReset();
+      }
       return renewed;
     } finally {
       this.#renewalsInFlight -= 1;

@@ -25,6 +25,7 @@ export function openVersion({
   connections = defaultConnections,
   notify,
   queue,
+  emit,
 }: StrategyParts): LeaseProvider {
   const { family } = connector.source;
   const holderStatements = family.holders(table, { notify });
@@ -36,6 +37,7 @@ export function openVersion({
     new ServerDatabase(connector, location, connections, warmUpStatements),
     statements,
     table,
+    emit,
   );
   const holders = new HolderTable(leases, holderStatements);
   const queueRows = queue ? new QueueRows(leases.table, family.queue(table), holderStatements.sweep) : undefined;
