@@ -4,7 +4,7 @@ import type { BoundStatement, CallLimits } from "../families/contract/database.j
 import { ConnectionQueue, noConnectionError } from "./connection-queue.js";
 import type { Connector, OpenConnection } from "./connector.js";
 
-/** Opening a connection and warming it up may each take this long, even if the caller's deadline is earlier. */
+/** Opening, warming up and probing a connection may each take this long, even if the caller's deadline is earlier. */
 const openTimeoutMs = 5_000;
 /**
  * A connection that is lost after this long without a reply suggests that the idle ones are dead too. A shorter time
@@ -15,6 +15,10 @@ const suspectAfterMs = 2_500;
 const reserveAfterMs = 250;
 /** Idle connections are closed after this time, because servers have few and other processes may be waiting for one. */
 const idleTimeoutMs = 30_000;
+/** After this much idle time, a NAT or firewall may have silently dropped a connection, so it is probed before use. */
+const probeAfterIdleMs = 20_000;
+/** How long a call waits for that probe before it opens another connection. */
+const slowProbeMs = 500;
 
 /**
  * A pool of at most `size` connections, plus one that is reserved for renewals, because a late renewal loses a lock.
@@ -27,13 +31,16 @@ export class ConnectionPool {
   readonly #size: number;
   readonly #queue: ConnectionQueue;
   readonly #onWarmUpError: (error: unknown) => void;
-  /** A stack: the most recently used connection is last. */
-  #idle: { readonly opened: OpenConnection; readonly since: number }[] = [];
-  /** The connections in use. For a renewal, `timer` marks the connection as slow. */
+  /**
+   * A stack: the most recently used connection is last. `usedAt` is when its last use began, because a process that was
+   * frozen reads a reply long after it arrived.
+   */
+  #idle: { readonly opened: OpenConnection; readonly since: number; readonly usedAt: number }[] = [];
+  /** The connections in use. For a renewal or a probe, `timer` marks the connection as slow. */
   readonly #inUse = new Map<OpenConnection, { readonly since: number; readonly timer: DeadlineTimer | undefined }>();
   /**
-   * Connections whose renewal is overdue. They do not count towards `size`, or dead connections would starve other
-   * calls.
+   * Connections whose renewal or probe is overdue. They do not count towards `size`, or dead connections would starve
+   * other calls.
    */
   readonly #slow = new Set<OpenConnection>();
   readonly #warmUps = new WeakMap<OpenConnection, Promise<unknown>>();
@@ -58,6 +65,13 @@ export class ConnectionPool {
     const reserveFrom = urgent ? Math.min(slowAt, since + (failFast ? 0 : reserveAfterMs)) : Number.POSITIVE_INFINITY;
     for (let hasTriedToOpen = false; ;) {
       if (signal?.aborted) throw noConnectionError("the call was aborted");
+      if (this.#isLongIdle) {
+        const now = monotonicNow();
+        const probeSlowAt = now + Math.min(slowProbeMs, (deadline - now) / 2);
+        for (const { opened } of this.#idle.splice(0)) void this.#probe(opened, probeSlowAt);
+        if (!failFast) await this.#queue.wait({ urgent, deadline: probeSlowAt, signal, background: true });
+        continue;
+      }
       const idle = urgent || !this.#isOnlyReserveLeft ? this.#idle.pop() : undefined;
       if (idle !== undefined) return this.#checkOut(idle.opened, slowAt);
       const mayUseReserve = monotonicNow() >= reserveFrom;
@@ -102,11 +116,28 @@ export class ConnectionPool {
       void opened.connection.close();
     } else {
       this.#startWarmUp(opened);
-      this.#idle.push({ opened, since: now });
+      this.#idle.push({ opened, since: now, usedAt: since });
       if (this.#idle.length > 1) this.#closeExpiredIdle();
     }
     // Wake only a call that can use the connection. Any other call would lose its position in the queue.
     this.#queue.wakeNext({ onlyUrgent: this.#isOnlyReserveLeft });
+  }
+
+  /** Whether even the most recently used of the idle connections needs a probe. */
+  get #isLongIdle(): boolean {
+    const newest = this.#idle.at(-1);
+    return newest !== undefined && monotonicNow() - newest.usedAt > probeAfterIdleMs;
+  }
+
+  /**
+   * Takes an idle connection out of the pool until it replies. It stays open after `slowAt`, because the server may be
+   * merely slow, and may accept no replacement.
+   */
+  async #probe(opened: OpenConnection, slowAt: number): Promise<void> {
+    this.#checkOut(opened, slowAt);
+    // A connection that times out destroys itself, and `release` then discards it.
+    await opened.connection.queryRows("SELECT 1", monotonicNow() + openTimeoutMs).catch(() => {});
+    this.release(opened);
   }
 
   get #isOnlyReserveLeft(): boolean {
@@ -161,9 +192,11 @@ export class ConnectionPool {
 
   /** Adds the connection to the pool for the next caller, once it is open. */
   #addWhenOpen(opening: Promise<OpenConnection>): void {
+    const since = monotonicNow();
     const keep = async (opened: OpenConnection) => {
       // The connection cannot run another statement until its warm-up has finished.
       await this.#warmUps.get(opened);
+      this.#inUse.set(opened, { since, timer: undefined });
       this.release(opened);
     };
     opening.then(keep, () => {});

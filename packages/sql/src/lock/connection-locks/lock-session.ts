@@ -60,11 +60,15 @@ export class LockSession {
     return !this.#hasEnded && this.#opened === undefined && monotonicNow() - this.#createdAt < maxOpeningMs;
   }
 
-  /** Whether the session has ended, or has been idle for so long that the server may end it soon. */
+  /** Whether the session has ended, or has been idle for so long that the server may end it or a NAT drop it. */
   get isStale(): boolean {
-    return (
-      this.#hasEnded || (this.#opened !== undefined && this.certainUntil - monotonicNow() < this.idleTimeoutMs / 2)
-    );
+    if (this.#hasEnded) return true;
+    if (this.#opened === undefined) return false;
+    const now = monotonicNow();
+    // A timer closes such a session, but in a process that was frozen, the next call can run before that timer.
+    const isLongUnused =
+      this.isEmpty && !this.isDedicated && now - this.#opened.connection.lastConfirmedSendAt > maxUnusedMs;
+    return isLongUnused || this.certainUntil - now < this.idleTimeoutMs / 2;
   }
 
   /** Whether no lock is registered, neither a held lock nor one that is being acquired. */
