@@ -117,10 +117,15 @@ export class Connector {
     deadline: number,
     attempt: (failed: AbortSignal) => Promise<Result>,
   ): Promise<Result> {
-    const { label } = this.source;
+    const { label, hasOtherTransport } = this.source;
     const failed = new AbortController();
     const retryableNoEffect = { retryable: true, noEffect: true };
-    const timeoutError = () => new LockBackendError(`${label} did not answer in time`, retryableNoEffect);
+    const timeoutError = () => {
+      const message = `${label} did not answer in time`;
+      // The caller has usually timed out first, with an error that does not mention the transport.
+      if (hasOtherTransport && !this.#hasConnected) this.emit({ code: "NO_ANSWER", message });
+      return new LockBackendError(message, retryableNoEffect);
+    };
     this.#triedAt = monotonicNow();
     try {
       return await withDeadline(() => attempt(failed.signal), deadline, timeoutError, { background: true });

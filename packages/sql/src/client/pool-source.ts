@@ -4,6 +4,8 @@ import type { PgPoolParts } from "../families/postgres/driver/pg.js";
 import { families } from "./families.js";
 import { applicationSource, loadServerDriver, withRetryableFailure, type ServerSource } from "./server-source.js";
 
+const neonLabel = "its TCP connection (dlock does not use the WebSocket of Neon's pool, so allow TCP to the database)";
+
 /** The members of a `pg` pool that dlock uses. */
 export interface PgPool {
   /** The pool's settings, which dlock copies for connections of its own. */
@@ -51,6 +53,8 @@ function pgSource(pool: PgPoolParts): ServerSource {
   const size = typeof max === "number" ? max : 10;
   return {
     ...applicationSource(families.postgres, options),
+    // Neon accepts TCP too, but where only its WebSocket is reachable, errors must explain why just the locks fail.
+    ...("neonConfig" in Client.prototype ? { label: neonLabel, hasOtherTransport: true } : {}),
     pool: { id: pool, size, isFull: () => pool.waitingCount > 0 && pool.totalCount >= size },
     driver: { Client },
     // The pool makes the password non-enumerable, so the spread alone would drop it.

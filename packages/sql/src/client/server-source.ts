@@ -19,6 +19,8 @@ export interface ServerSource {
   readonly family: ServerFamily;
   /** Names the server in errors. It never contains a password. */
   readonly label: string;
+  /** Whether the application reaches the server in a way that dlock cannot use. `label` then explains that. */
+  readonly hasOtherTransport?: boolean | undefined;
   /** The user and server, if they never change. Connections with the same address share one reconnect backoff. */
   readonly address?: string | undefined;
   /** The driver's module. */
@@ -79,7 +81,7 @@ export function knexSource(knex: KnexLike): ServerSource {
   const settings = async () => {
     const resolved: unknown =
       typeof connection === "function"
-        ? await (withRetryableFailure(connection) as () => Promise<unknown>)()
+        ? await (withRetryableFailure(connection) as () => Promise<unknown>).call(client)
         : (client.connectionSettings ?? connection);
     if (typeof resolved === "string") return family.driver.settingsFromUrl(resolved);
     // knex makes the password non-enumerable. `expirationChecker` is a knex option that mysql2 would warn about.
@@ -109,9 +111,10 @@ export function applicationSource(family: ServerFamily, settings: object): Omit<
  */
 export function withRetryableFailure(value: unknown): unknown {
   if (typeof value !== "function") return value;
-  return async (...args: unknown[]) => {
+  // pg passes its client as `this`, from which the function may read the host and the user.
+  return async function (this: unknown, ...args: unknown[]) {
     try {
-      return (await value(...args)) as unknown;
+      return (await value.apply(this, args)) as unknown;
     } catch (cause) {
       throw new LockBackendError(`no credentials: ${String(cause)}`, { cause, retryable: true, noEffect: true });
     }

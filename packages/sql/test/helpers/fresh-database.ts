@@ -1,6 +1,5 @@
 import { createLocks, LockConfigError, type Locks } from "@dlock/core";
-import { type SqlOptions, sqlProvider, type SqlProvider } from "@dlock/sql";
-import type { Knex } from "knex";
+import { type SqlOptions, sqlProvider, type SqlProvider, type SqlSource } from "@dlock/sql";
 import { expect, onTestFinished } from "vitest";
 import { application, type Server } from "./server.js";
 
@@ -65,7 +64,7 @@ export async function newRole({ database }: Server): Promise<string> {
 }
 
 /** The result is cleaned up after the test. */
-export function opened(where: string | Knex, options: SqlOptions = {}): SqlProvider {
+export function opened(where: string | SqlSource, options: SqlOptions = {}): SqlProvider {
   const provider = sqlProvider(typeof where === "string" ? { url: where } : where, options);
   onTestFinished(() => provider.close());
   return provider;

@@ -55,6 +55,10 @@ export const mysqlSession: SessionStatements = {
       sql_mode: "'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION'",
       autocommit: locksRows ? 0 : 1,
       completion_type: 0,
+      // The three settings of the safe-updates mode would reject the sweep and cut results short.
+      sql_safe_updates: 0,
+      sql_select_limit: "18446744073709551615",
+      sql_big_selects: 1,
       time_zone: `'${utc}'`,
       innodb_lock_wait_timeout: toSeconds(lockTimeoutMs),
       lock_wait_timeout: toSeconds(lockTimeoutMs),
@@ -91,7 +95,7 @@ export const mysqlSession: SessionStatements = {
   // These match what `set` does on a direct connection. Proxies recognize both statements and track them per client.
   proxied: ["SET NAMES utf8mb4", "SET autocommit = 1"],
   countsSeconds: true,
-  standalone: inUtc,
+  standalone: withOwnSettings,
   minVersions: {
     mysql: { leases: { version: 80_001, name: "8.0" }, sessions: { version: 80_001, name: "MySQL 8.0.1" } },
     mariadb: { leases: { version: 100_600, name: "10.6" }, sessions: { version: 100_600, name: "MariaDB 10.6" } },
@@ -123,13 +127,14 @@ async function findInProcessList(lists: readonly string[], query: QuerySession):
   }
 }
 
-/** Rewrites a statement to run in UTC, for a pooled session in which another client may have set the time zone. */
-function inUtc(dialect: ServerDialect, statement: string): string {
-  const zone = `time_zone = '${utc}'`;
-  // On MariaDB, the statement may already begin with SET STATEMENT. In that case, the time zone joins its settings.
+/** Rewrites a statement to run in UTC and without safe updates, whatever the settings of a pooled session are. */
+function withOwnSettings(dialect: ServerDialect, statement: string): string {
+  const settings = [`time_zone = '${utc}'`, "sql_safe_updates = 0"];
+  // On MariaDB, the statement may already begin with SET STATEMENT. In that case, these join its settings.
   return statement.replace(/^(?:SET STATEMENT |(SELECT|INSERT|UPDATE|DELETE)\b)/, (start, verb?: string) => {
-    if (verb === undefined) return `${start}${zone}, `;
-    return dialect === "mariadb" ? `SET STATEMENT ${zone} FOR ${verb}` : `${verb} /*+ SET_VAR(${zone}) */`;
+    if (verb === undefined) return `${start}${settings.join(", ")}, `;
+    if (dialect === "mariadb") return `SET STATEMENT ${settings.join(", ")} FOR ${verb}`;
+    return `${verb} /*+ ${settings.map((setting) => `SET_VAR(${setting})`).join(" ")} */`;
   });
 }
 

@@ -2,6 +2,7 @@ import { strategyNames } from "../contract/database.js";
 import type { TransactionFamily } from "../contract/transaction-family.js";
 import { storedKey } from "../tables/stored-key.js";
 import { hasCode } from "../transport/error-code.js";
+import { flatRows } from "../transport/flat-rows.js";
 import { galeraSize, singlePrimary } from "./cluster.js";
 import { checkMysqlSchema, quoteWithBackticks } from "./names.js";
 import { isInTransaction } from "./transaction-check.js";
@@ -31,8 +32,8 @@ export const mysqlTransactions: TransactionFamily = {
   empty: "X''",
   quote: quoteWithBackticks,
   parseResponse(response) {
-    const [result] = response as readonly [readonly unknown[] | OkPacket];
-    if (!("affectedRows" in result)) return { rows: result, affected: result.length };
+    const [result, fields] = response as readonly [readonly unknown[] | OkPacket, unknown?];
+    if (!("affectedRows" in result)) return { rows: flatRows(result, fields), affected: result.length };
     const { affectedRows, info = "", serverStatus } = result;
     // Prefer the matched count, because some connections report only changed rows in `affectedRows`.
     const affected = Number(/^Rows matched: (\d+)/.exec(info)?.[1] ?? affectedRows);

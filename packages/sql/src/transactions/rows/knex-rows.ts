@@ -26,6 +26,7 @@ interface Query extends PromiseLike<unknown> {
   where(condition: unknown): Query;
   select(...columns: readonly unknown[]): Query;
   limit(count: number): Query;
+  options(driverOptions: object): Query;
   forUpdate(): Query;
   update(changes: object): Query;
 }
@@ -70,6 +71,8 @@ export class KnexRows implements RowStore {
     const query = this.#query(row)
       .select(...columns)
       .limit(2);
+    // The application may have configured mysql2 to return rows in another shape.
+    if (this.#server === families.mysql) query.options({ rowsAsArray: false, nestTables: false });
     return locked ? query.forUpdate() : query;
   }
 

@@ -9,6 +9,7 @@ import { PostgresReplyGuard } from "./reply-guard.js";
 import { openSocket, type PostgresAddress } from "./socket.js";
 import { StatementBatch, StatementNames } from "./statement-batch.js";
 import { PostgresStream } from "./stream.js";
+import { leaveTestTransaction } from "./test-transaction.js";
 
 interface ExtraSettings {
   /** A custom stream from the application's driver settings. */
@@ -92,6 +93,7 @@ export class PostgresDriverConnection implements DriverConnection {
   }
 
   async connect(): Promise<void> {
+    leaveTestTransaction(this.raw);
     await this.raw.connect();
     this.#stream.guard.checkBinding();
   }
@@ -111,6 +113,8 @@ export class PostgresDriverConnection implements DriverConnection {
   }
 
   async #query(statements: readonly BoundStatement[]): Promise<readonly Reply[]> {
+    // A test transaction may have started since this connection was opened.
+    leaveTestTransaction(this.raw);
     const [first] = statements;
     // Without values, use the simple query protocol, which can run several statements in one transaction.
     if (first?.values.length === 0 && statements.length === 1) return [await this.#runText(first.text)];

@@ -32,6 +32,21 @@ export interface PgClient {
   ): unknown;
 }
 
+/** Undocumented: the members with which a client implements `connect` and `query`. */
+export interface PgClientInternals {
+  readonly constructor: { readonly Query: new (...args: unknown[]) => PgQueuedQuery };
+  /** Older versions have only `queryQueue`, which newer ones deprecate. */
+  readonly _queryQueue?: PgQueuedQuery[];
+  readonly queryQueue: PgQueuedQuery[];
+  _connect(done: (error: unknown) => void): void;
+  _pulseQueryQueue(): void;
+}
+
+/** A query in a client's queue. */
+export interface PgQueuedQuery {
+  callback?: (error: unknown, result: unknown) => void;
+}
+
 export interface PgResult {
   readonly rows: readonly Row[];
   readonly rowCount: number | null;

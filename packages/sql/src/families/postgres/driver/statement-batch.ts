@@ -47,6 +47,13 @@ export class StatementNames {
 export class StatementBatch implements PgQuery {
   /** Called once, with either an error or the replies to all statements. */
   callback: PgQuery["callback"];
+  /** Instrumentation reads the SQL of every query object. Without it, OpenTelemetry never ends the query's span. */
+  readonly text: string;
+  /**
+   * To add a comment to a query that has no name, OpenTelemetry replaces it with a copy that lacks its methods. An empty
+   * name prevents that, and `pg` ignores it.
+   */
+  readonly name = "";
   readonly #statements: readonly BoundStatement[];
   readonly #names: StatementNames | undefined;
   /** The named statements that this batch prepares. */
@@ -61,6 +68,7 @@ export class StatementBatch implements PgQuery {
     callback: StatementBatch["callback"],
   ) {
     this.#statements = statements;
+    this.text = statements.map(({ text }) => text).join(";\n");
     this.#names = names;
     this.callback = callback;
   }
