@@ -124,6 +124,11 @@ export interface BackendOptions {
    */
   readonly keys?: "hashed" | "numeric" | undefined;
   /**
+   * With the strategy advisory, rejoin joins the server's queue again every 5 seconds, queue keeps its place, and poll
+   * lets the holder run CREATE INDEX CONCURRENTLY. Default: `"rejoin"`. For `postgres:` URLs.
+   */
+  readonly waiting?: "rejoin" | "queue" | "poll" | undefined;
+  /**
    * With the strategy version, a release wakes waiters through NOTIFY, so they poll only every 2 seconds as a
    * fallback. Default: `false`. For `postgres:` URLs.
    */

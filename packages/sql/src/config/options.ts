@@ -43,6 +43,20 @@ export interface SqlOptions {
    */
   readonly keys?: "hashed" | "numeric" | undefined;
   /**
+   * How a call waits for an advisory lock. `rejoin` waits in the server's queue, and joins it again at the end every
+   * five seconds. `queue` keeps its place. `poll` does not wait inside a statement, which would deadlock a holder that
+   * runs `CREATE INDEX CONCURRENTLY`. Requires PostgreSQL and the `advisory` strategy. Default: `rejoin`.
+   *
+   * @example
+   * ```ts
+   * import { sqlProvider } from "@dlock/sql";
+   *
+   * const url = "postgres://app@localhost/shop";
+   * const forMigrations = sqlProvider({ url }, { strategy: "advisory", keys: "numeric", waiting: "poll" });
+   * ```
+   */
+  readonly waiting?: "rejoin" | "queue" | "poll" | undefined;
+  /**
    * Wakes waiters with NOTIFY when a lock is released, so they poll only every 2 seconds as a fallback. Requires
    * PostgreSQL and the `version` strategy. Default: false.
    */
@@ -68,6 +82,7 @@ export interface Settings {
   readonly schema: string | undefined;
   readonly connections: number | undefined;
   readonly keys: NonNullable<SqlOptions["keys"]>;
+  readonly waiting: NonNullable<SqlOptions["waiting"]>;
   readonly notify: boolean;
   readonly queue: boolean;
   readonly emit: ProviderContext["emit"];
@@ -84,6 +99,7 @@ export const urlOptionNames: readonly string[] = [
   "notify",
   "queue",
   "keys",
+  "waiting",
 ];
 
 const emitProcessWarning: ProviderContext["emit"] = (notice) =>
@@ -112,16 +128,26 @@ export function resolveSettings(options: SqlOptions): Settings {
   }
   if (typeof emit !== "function") throw new LockConfigError("emit", emit, "a function");
   const keys = checkKeysOption(options.keys, strategy);
-  return { strategy, table: checkTable(table), schema, connections, keys, notify, queue, emit };
+  const waiting = checkAdvisoryOption("waiting", options.waiting, ["rejoin", "queue", "poll"], strategy) ?? "rejoin";
+  return { strategy, table: checkTable(table), schema, connections, keys, waiting, notify, queue, emit };
 }
 
 /** Validates the `keys` option and applies its default. */
 export function checkKeysOption(keys: SqlOptions["keys"], strategy: Strategy): Settings["keys"] {
-  if (keys === undefined) return "hashed";
-  checkOneOf("keys", keys, ["hashed", "numeric"]);
-  if (strategy === "advisory") return keys;
+  return checkAdvisoryOption("keys", keys, ["hashed", "numeric"], strategy) ?? "hashed";
+}
+
+function checkAdvisoryOption<Value extends string>(
+  field: string,
+  value: Value | undefined,
+  values: readonly Value[],
+  strategy: Strategy,
+): Value | undefined {
+  if (value === undefined) return undefined;
+  checkOneOf(field, value, values);
+  if (strategy === "advisory") return value;
   const accepted = `no value with strategy "${strategy}": the option needs PostgreSQL and strategy "advisory"`;
-  throw new LockConfigError("keys", keys, accepted);
+  throw new LockConfigError(field, value, accepted);
 }
 
 /** Validates the options for SQLite and applies defaults. Throws `LockConfigError` for options that need a server. */

@@ -139,6 +139,9 @@ export function openServer(source: ServerSource, options: SqlOptions): SqlProvid
   if (options.keys !== undefined && source.family.name !== "postgres") {
     throw new LockConfigError("keys", options.keys, "no value: only PostgreSQL identifies advisory locks by number");
   }
+  if (options.waiting !== undefined && source.family.name !== "postgres") {
+    throw new LockConfigError("waiting", options.waiting, "no value: the option needs PostgreSQL");
+  }
   const location = new TableLocation(source, settings);
   const connector = new Connector(source, settings.emit, settings.strategy);
   const parts = { ...settings, connector, location };

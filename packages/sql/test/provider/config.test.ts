@@ -40,9 +40,13 @@ test.each([
   [
     "postgres://db/app?strateg=advisory",
     "url",
-    "only strategy, table, schema, connections, notify, queue, keys, sslmode",
+    "only strategy, table, schema, connections, notify, queue, keys, waiting, sslmode",
   ],
-  ["mysql://db/app?dateStrings=true", "url", "only strategy, table, schema, connections, notify, queue, keys, ssl"],
+  [
+    "mysql://db/app?dateStrings=true",
+    "url",
+    "only strategy, table, schema, connections, notify, queue, keys, waiting, ssl",
+  ],
   ["mysql://db/app?sslmode=require&ssl-mode=REQUIRED", "ssl-mode", "one of the two"],
   ["mysql://db/app?sslmode=prefer", "ssl-mode", "REQUIRED"],
   ["mysql://db/app?ssl=require", "ssl", "{} verifies the server"],
@@ -201,7 +205,7 @@ test("sqlProvider rejects unknown arguments", () => {
   expect(refused({ url: "postgres://db/app?strategy=advisory" })).toThrow(/in the second argument: sqlProvider/);
   expect(refused({ url: "postgres://db/app", table: "t" })).toThrow(/only url/);
   expect(refused({ filename: "./locks.db" }, { ...options, ttl: 1 })).toThrow(
-    /only strategy, table, schema, connections, notify, queue, keys, emit/,
+    /only strategy, table, schema, connections, notify, queue, keys, waiting, emit/,
   );
   expect(() => schema("oracle" as never)).toThrow(LockConfigError);
   expect(() => schema("sqlite", "locks", "advisory")).toThrow(LockConfigError);

@@ -1,11 +1,13 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Signal } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
+import type { Settings } from "../../config/options.js";
 import { waitSliceMs } from "../../families/contract/session.js";
 import { noConnectionError } from "../../client/connection-queue.js";
 import { isConnectionLimit } from "../../client/server-failure.js";
 import type { LockPrimitive, AcquiredLock, LockTarget } from "./lock-primitive.js";
 import type { LockSession } from "./lock-session.js";
+import { waitInQueue } from "./queued-wait.js";
 import type { Revocations } from "./revocations.js";
 import type { SessionPool } from "./session-pool.js";
 import { defaultDeadline, type TokenTable } from "./token-table.js";
@@ -26,6 +28,7 @@ export interface ConnectionContext {
   readonly primitive: LockPrimitive;
   readonly tokens: TokenTable;
   readonly revocations: Revocations;
+  readonly waiting: Settings["waiting"];
 }
 
 /**
@@ -89,7 +92,7 @@ export class ClaimSessions {
 
   /**
    * Waits for the lock and resolves with the session that holds it. Resolves with `undefined` if there was no
-   * connection to wait on; `tryAcquire` may still find the lock free.
+   * connection to wait on, or if the claim had to end it; `tryAcquire` may still find the lock free.
    */
   async wait(signal: Signal): Promise<LockSession | undefined> {
     const { pool, primitive, tokens } = this.#context;
@@ -102,6 +105,7 @@ export class ClaimSessions {
       const session = await pool.wait(find, sliceDeadline, signal, yieldToWaiters);
       if (session === undefined) return undefined;
       if (await this.#waitOn(session, signal)) return session;
+      if (this.#abandoned.has(session)) return undefined;
     }
   }
 
@@ -166,13 +170,18 @@ export class ClaimSessions {
 
   /**
    * Waits for the lock on the session. Resolves with false if it yielded the session to a queued claim instead, because
-   * the current holder may need another connection to finish its work.
+   * the current holder may need another connection to finish its work. With `waiting: "queue"`, false means that the
+   * session was abandoned.
    */
   async #waitOn(session: LockSession, signal: Signal): Promise<boolean> {
-    const { pool, primitive, tokens } = this.#context;
+    const { pool, primitive, tokens, waiting } = this.#context;
     const mayYieldAt = monotonicNow() + waitSliceMs / 2;
     try {
       while (!(await this.#waitOnce(session, signal))) {
+        if (waiting === "queue") {
+          await this.abandon(session);
+          return false;
+        }
         if (monotonicNow() < mayYieldAt || !pool.hasWaiters) continue;
         this.returnSession(session);
         // Let the woken claim run first, or this claim would take the session straight back.
@@ -191,10 +200,17 @@ export class ClaimSessions {
   }
 
   async #waitOnce(session: LockSession, signal: Signal): Promise<boolean> {
-    this.#replyDueAt = monotonicNow() + waitSliceMs + serverTimeoutSlackMs;
-    const deadline = monotonicNow() + 2 * waitSliceMs;
+    const { pool, primitive, tokens, waiting } = this.#context;
+    const { target } = this;
+    const expectReply = () => {
+      this.#replyDueAt = monotonicNow() + waitSliceMs + serverTimeoutSlackMs;
+    };
+    expectReply();
     try {
-      return await this.#context.primitive.wait({ session, target: this.target, deadline, signal });
+      if (waiting === "queue") {
+        return await waitInQueue({ pool, tokens, session, target, onConfirmed: expectReply }, signal);
+      }
+      return await primitive.wait({ session, target, deadline: monotonicNow() + 2 * waitSliceMs, signal });
     } finally {
       this.#replyDueAt = Number.POSITIVE_INFINITY;
     }

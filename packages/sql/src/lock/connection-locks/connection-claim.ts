@@ -25,6 +25,8 @@ export class ConnectionClaim implements SessionClaim {
   readonly #sessions: ClaimSessions;
   /** Undefined if the server cannot downgrade atomically. */
   readonly downgrade: SessionClaim["downgrade"];
+  /** Undefined with `waiting: "poll"`, which makes core poll. */
+  readonly waitTurn: SessionClaim["waitTurn"];
   readonly #lost = new PlainSignal();
   readonly #steps = new ClaimSteps("the database");
   /** The session that holds the lock. */
@@ -43,6 +45,7 @@ export class ConnectionClaim implements SessionClaim {
     this.#context = context;
     const target = { id: primitive.idOf(key), key, claim: id, owner, mode };
     this.#sessions = new ClaimSessions(context, target, join, ttl, this.#steps.released);
+    if (context.waiting !== "poll") this.waitTurn = this.#waitTurn.bind(this);
     if (primitive.downgrade !== undefined) this.downgrade = () => this.#steps.run(() => this.#downgrade());
   }
 
@@ -66,7 +69,7 @@ export class ConnectionClaim implements SessionClaim {
     );
   }
 
-  async waitTurn(signal: Signal): Promise<void> {
+  async #waitTurn(signal: Signal): Promise<void> {
     const { released } = this.#steps;
     if (signal.aborted || released.aborted) return;
     await withAnySignal([signal, released], async (stopSignal) => {

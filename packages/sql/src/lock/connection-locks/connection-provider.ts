@@ -19,13 +19,12 @@ import { RowLock } from "./row-lock.js";
 import { SessionPool } from "./session-pool.js";
 import { bindingsOf, defaultDeadline, TokenTable } from "./token-table.js";
 
-const guarantees: Omit<Guarantees, "modes"> = {
+const guarantees: Omit<Guarantees, "modes" | "waiting"> = {
   exclusion: "server",
   failover: "may-forget",
   fencing: "unless-data-and-clock-lost",
   alive: "connection",
   order: "none",
-  waiting: "push",
 };
 /** The default limit on connections for held and awaited locks together. */
 const defaultConnections = 20;
@@ -59,17 +58,22 @@ export class ConnectionProvider implements SqlProvider {
   /** The ttl values that have been rounded up, so that each is reported only once. */
   readonly #roundedTtls = new Set<number>();
 
-  constructor({ connector, connections, emit, strategy }: StrategyParts, tokens: TokenTable, primitive: LockPrimitive) {
+  constructor(
+    { connector, connections, emit, strategy, waiting }: StrategyParts,
+    tokens: TokenTable,
+    primitive: LockPrimitive,
+  ) {
     const size = connections ?? defaultConnections;
     const capacity = primitive.sharesSessions ? undefined : { most: size };
     this.capacityFor = () => capacity;
     this.#connector = connector;
-    this.guarantees = { ...guarantees, modes: primitive.modes };
+    this.guarantees = { ...guarantees, waiting: waiting === "poll" ? "poll" : "push", modes: primitive.modes };
     this.#context = {
       pool: new SessionPool(connector, size, strategy),
       primitive,
       tokens,
       revocations: new Revocations(tokens),
+      waiting,
     };
     this.#emit = emit;
   }

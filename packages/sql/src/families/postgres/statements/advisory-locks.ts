@@ -68,6 +68,14 @@ ${issueToken(`${inSchema}"${table}"`, `SELECT key, claim, owner, ${tokenColumns}
 ) SELECT claim, taken, token FROM lock LEFT JOIN counted USING (claim)`,
 ];
 
+/** Lets the following statements of the same transaction wait for a lock indefinitely. */
+export const disableTimeouts =
+  "SELECT pg_catalog.set_config('lock_timeout', '0', true), pg_catalog.set_config('statement_timeout', '0', true)";
+
+/** Returns a row if the session `:backend` is waiting for an advisory lock. */
+export const isQueued =
+  "SELECT 1 FROM pg_catalog.pg_locks WHERE pid = CAST(:backend AS integer) AND locktype = 'advisory' AND NOT granted";
+
 const waitToShare = `CAST(${call("pg_advisory_lock_shared")} AS text) = ''`;
 
 /** Advisory locks on PostgreSQL. */
