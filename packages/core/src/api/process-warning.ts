@@ -25,6 +25,7 @@ const criticalCodes: ReadonlySet<string> = new Set([
   "TABLE_ELSEWHERE",
   "TABLE_LOCKED",
   "TABLE_OPEN",
+  "TABLE_RESET",
   "WAITERS_UNREADABLE",
 ]);
 /** The warnings emitted so far, each as a code and a key pattern. `order:1` and `order:2` have the same pattern. */

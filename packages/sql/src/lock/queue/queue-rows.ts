@@ -83,6 +83,7 @@ export class QueueRows {
       snapshot.longestWaitMs = Math.max(snapshot.longestWaitMs, Number(row["waited"]));
       snapshot.entries.set(textOf(row["claim"]), { ahead: Number(row["nth"]) - 1, ticket: textOf(row["ticket"]) });
     }
+    this.#table.checkPolledKeys(keys, snapshots);
     return snapshots;
   }
 
