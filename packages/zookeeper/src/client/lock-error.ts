@@ -27,7 +27,7 @@ export function toLockError(error: unknown, key?: string): LockError {
   }
   const forKey = key === undefined ? "" : ` for "${key}"`;
   const zooKeeperError = error instanceof ZooKeeperError ? error : undefined;
-  const remedy = zooKeeperError && remedies[zooKeeperError.reason];
+  const remedy = zooKeeperError && (zooKeeperError.remedy ?? remedies[zooKeeperError.reason]);
   const message = (isError(error) ? error.message : String(error)) + (remedy === undefined ? "" : `; ${remedy}`);
   return new LockBackendError(`zookeeper failed${forKey}: ${message}`, {
     key,

@@ -73,6 +73,39 @@ describe.runIf(isSelected("zookeeper"))("a server that requires SASL", async () 
     await expect(provider.forceRelease("key")).rejects.toThrow("NO_AUTH");
   });
 
+  const logIn = (auth: string) =>
+    openSession(zookeeper.port, { auth: [{ scheme: "digest", auth }], sasl: true, timeoutMs: 10_000 });
+
+  test("names the setting that accepts a lock node with Curator's default ACL", async () => {
+    const url = urlOf(zookeeper, "app:hunter2");
+    await using strict = await createLocks(`${url}?sasl=digest-md5`);
+    await strict.withLock("own", () => {});
+    const session = await logIn("app:hunter2");
+    await session.create(`${new URL(url).pathname}/shared`, new Uint8Array(), { kind: "persistent" });
+    await expect(strict.acquire("shared")).rejects.toThrow(/Curator.*acl=open/);
+    await using sharing = await createLocks(`${url}?sasl=digest-md5&acl=open`);
+    expect(await sharing.withLock("shared", () => "held")).toBe("held");
+  });
+
+  test.each([
+    ["", ""],
+    ["/teams", "/production"],
+  ])("tells a second team which nodes to create (%s/billing%s)", async (above, below) => {
+    const url = urlOf(zookeeper, "app:hunter2") + above;
+    const parent = new URL(url).pathname;
+    await win(open(`${url}/shop`, { sasl: "digest-md5" }).claim("key"));
+    const second = `${url.replace("app:hunter2", "other:secret")}/billing${below}?sasl=digest-md5`;
+    const { message } = await refusalOf(second);
+    expect(message).toContain(`create ${parent} "" sasl:<admin>:cdrwa,world:anyone:r`);
+    expect(message).toContain(`create ${parent}/billing "" sasl:<user>:cdrwa`);
+
+    const owner = await logIn("app:hunter2");
+    const acl = [{ perms: 31, scheme: "sasl", id: "other" }];
+    await owner.create(`${parent}/billing`, new Uint8Array(), { kind: "persistent", acl });
+    await using locks = await createLocks(second);
+    expect(await locks.withLock("key", () => "held")).toBe("held");
+  });
+
   test("a hold survives a reconnect, although the first passwords after it are wrong", async () => {
     const link = await zookeeper.link();
     const attempts = ["hunter2", "rotated too early", "rotated too early"];
@@ -108,8 +141,8 @@ describe.runIf(isSelected("zookeeper"))("a SASL login fails clearly", () => {
   test.each([
     ["without SASL", { config: {}, files: {} }, {}, /does not offer SASL/],
     ["that would let it in as anonymous", sasl, lenient, /refused the SASL user or password/],
-    ["with Kerberos", kerberos, {}, /probably expects Kerberos/],
-    ["that requires Kerberos", kerberos, required, /probably expects Kerberos/],
+    ["with Kerberos", kerberos, {}, /fips-mode=false.*expects Kerberos/],
+    ["that requires Kerberos", kerberos, required, /fips-mode=false.*expects Kerberos/],
   ])("on a server %s", async (_, setup, config, message) => {
     const zookeeper = await startZooKeeper({ ...setup.config, ...config }, setup);
     onTestFinished(() => zookeeper.stop());

@@ -8,10 +8,11 @@ type Send = (request: Buffer) => Promise<Buffer>;
 /** Logs in with SASL DIGEST-MD5 as `user:password`. Resolves with an error message, or with `undefined` on success. */
 export async function logInWithSasl({ auth }: Identity, send: Send): Promise<string | undefined> {
   const [user = "", ...password] = Buffer.from(auth).toString().split(":");
-  // ZooKeeper does not negotiate a mechanism. A Kerberos server rejects the empty token that starts DIGEST-MD5.
+  // ZooKeeper does not negotiate a mechanism. A Kerberos server rejects the empty token that starts DIGEST-MD5, and
+  // a server in FIPS mode sends the same reply.
   const challenge = await exchange(new Uint8Array(), send);
   if (challenge === undefined) {
-    return "the server does not accept SASL DIGEST-MD5, so it probably expects Kerberos (GSSAPI), which dlock does not support";
+    return "the server does not accept SASL DIGEST-MD5. Either it runs in FIPS mode, the default in ZooKeeper 3.10 (start it with -Dzookeeper.fips-mode=false), or it expects Kerberos (GSSAPI), which dlock does not support";
   }
   const response = respondTo(challenge, user, password.join(":"));
   if (response === undefined) {

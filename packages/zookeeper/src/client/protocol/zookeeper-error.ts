@@ -68,15 +68,18 @@ export class ZooKeeperError extends Error {
   readonly reason: Failure;
   /** True if the request certainly changed nothing, because it was never sent or the server rejected it. */
   readonly noEffect: boolean;
+  /** Replaces the general advice for `reason`. */
+  readonly remedy: string | undefined;
 
   constructor(
     reason: Failure,
     message: string,
-    options: { readonly noEffect?: boolean | undefined; readonly cause?: unknown } = {},
+    options: { readonly noEffect?: boolean | undefined; readonly cause?: unknown; readonly remedy?: string } = {},
   ) {
     super(`${reason}: ${message}`, options.cause === undefined ? undefined : { cause: options.cause });
     this.reason = reason;
     this.noEffect = options.noEffect ?? false;
+    this.remedy = options.remedy;
   }
 
   get retryable(): boolean {

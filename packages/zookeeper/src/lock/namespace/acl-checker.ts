@@ -75,7 +75,7 @@ export class AclChecker {
     this.#warn(ancestors.map((ancestor) => ancestor && this.#foreignPermissions(ancestor.acl)));
   }
 
-  /** Throws a `LockConfigError` if the ACL lets other users change the node. */
+  /** Throws a `LockConfigError` if the ACL lets other users change the node. `key` is set for a lock node. */
   check(path: string, acl: readonly Acl[], key?: string): void {
     const { others, isHidden } = this.#foreignPermissions(acl);
     // The server shows hashes to clients with the `admin` permission, which the creator always has. A hidden hash
@@ -84,7 +84,9 @@ export class AclChecker {
     const otherUsers = [...others, ...hidden];
     if (otherUsers.length === 0) return;
     const accepted = `"open", or a node ${path} that only its creator may change. The existing node grants permissions to ${otherUsers.join(" and ")}. Revoke them with setAcl ${path} auth::cdrwa, or delete the node so that dlock recreates it`;
-    throw new LockConfigError("acl", "creator", accepted, key);
+    const sharing =
+      ". If Curator or another library shares this lock, it keeps recreating the node with its own ACL, so set acl=open in every dlock process instead";
+    throw new LockConfigError("acl", "creator", key === undefined ? accepted : accepted + sharing, key);
   }
 
   #warn(ancestors: readonly (ForeignPermissions | undefined)[]): void {
@@ -95,7 +97,7 @@ export class AclChecker {
     );
     const unreadable = this.#ancestors.filter((_, index) => ancestors[index]?.isHidden !== false);
     if (open.length > 0) {
-      const message = `other users may change the parent nodes of the locks (${open.join("; ")}). They can delete nodes, or create lock nodes first, which dlock then refuses to use. Revoke their permissions with setAcl … auth::cdrwa`;
+      const message = `other users may change the parent nodes of the locks (${open.join("; ")}). They can delete nodes, or create lock nodes first, which dlock then refuses to use. Unless they are administrators, revoke their permissions with setAcl … auth::cdrwa`;
       this.#notice("ACL_OPEN", message);
     }
     if (unreadable.length > 0) {

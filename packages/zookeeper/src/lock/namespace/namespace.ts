@@ -1,7 +1,7 @@
 import type { Settings } from "../../config/options.js";
 import { type Acl, openAcl } from "../../client/protocol/acl.js";
 import type { NodeKind } from "../../client/protocol/operation.js";
-import { failedWith, ignoring } from "../../client/protocol/zookeeper-error.js";
+import { failedWith, ignoring, ZooKeeperError } from "../../client/protocol/zookeeper-error.js";
 import type { Session } from "../../client/session.js";
 import type { ContainerSweeper } from "./container-sweeper.js";
 import { keyOf, nodeName, offsetName } from "./node-name.js";
@@ -65,7 +65,7 @@ export class Namespace {
     const hadChroot = this.#hasChroot;
     const names = hadChroot ? [] : this.#chroot.split("/").slice(1);
     const parents = names.map((_, depth) => `/${names.slice(0, depth + 1).join("/")}`);
-    const created = parents.map((parent) => this.#create(session, parent, "persistent"));
+    const created = parents.map((parent) => this.#createAncestor(session, parent));
     const outcomes = await Promise.allSettled([...created, this.#create(session, path, this.#lockNodeKind)]);
     // An error for an ancestor does not matter if the ancestor exists, because the client may still have permission to
     // create nodes under it.
@@ -73,16 +73,37 @@ export class Namespace {
     this.#hasChroot = last?.status === "fulfilled";
     if (last?.status !== "rejected") return;
     if (hadChroot && failedWith(last.reason, "NO_NODE")) return;
-    // If the parent is missing, the root cause is the error of the first ancestor that could not be created.
-    const first = outcomes.find(({ status }) => status === "rejected") ?? last;
-    if (failedWith(last.reason, "NO_NODE") && first.status === "rejected") throw first.reason;
+    // If the parent is missing, the root cause is the error of the deepest ancestor whose own parent exists. Those
+    // above it exist, but may report `NO_AUTH` too, because the server checks permissions first.
+    const cause = outcomes.findLast(
+      (outcome) => outcome.status === "rejected" && !failedWith(outcome.reason, "NO_NODE"),
+    );
+    if (failedWith(last.reason, "NO_NODE") && cause?.status === "rejected") throw cause.reason;
     if (!failedWith(last.reason, "UNIMPLEMENTED")) throw last.reason;
     this.#lockNodeKind = "persistent";
     await this.#create(session, path, this.#lockNodeKind);
+  }
+
+  async #createAncestor(session: Session, path: string): Promise<void> {
+    try {
+      await this.#create(session, path, "persistent");
+    } catch (error) {
+      if (!failedWith(error, "NO_AUTH")) throw error;
+      throw new ZooKeeperError("NO_AUTH", `create ${path}`, { noEffect: true, remedy: closedParentRemedy(path) });
+    }
   }
 
   async #create(session: Session, path: string, kind: NodeKind): Promise<void> {
     const created = await session.create(path, noData, { kind, acl: this.acl }).catch(ignoring("NODE_EXISTS"));
     if (created !== undefined && kind === "container") this.#sweeper.add(path, created.czxid);
   }
+}
+
+/** The general advice, to grant `cdrw` on the parent, would let this user delete the nodes of other teams. */
+function closedParentRemedy(path: string): string {
+  const parent = path.slice(0, path.lastIndexOf("/"));
+  const createOwn = `create ${path} "" sasl:<user>:cdrwa (in zkCli; without SASL, use your digest or x509 identity)`;
+  if (parent === "") return `ask an administrator to create the node for this user: ${createOwn}`;
+  const createParent = `create ${parent} "" sasl:<admin>:cdrwa,world:anyone:r`;
+  return `this user may not create nodes in ${parent}, which another team may have created first. An administrator should create a shared parent (${createParent}; if it exists, its owner sets that ACL with setAcl), and then this user's node: ${createOwn}`;
 }
