@@ -7,7 +7,7 @@ import {
   type ServerClock,
   withDeadline,
 } from "@dlock/core/adapter";
-import type { ConnectionSource, DriverClient, ServerConnection } from "./driver/driver.js";
+import type { ConnectionSource, DriverClient, Redirect, ServerConnection } from "./driver/driver.js";
 import type { ServerName } from "./driver/server-name.js";
 import { errorCodeOf, isErrorReply, isUnknownScript } from "./errors/error-reply.js";
 import { connectTimeoutError, notConnectedError, toLockError } from "./errors/lock-error.js";
@@ -202,6 +202,11 @@ export class CommandConnections implements Connectable {
   /** Returns the connection to a primary, or `undefined` if the cluster has no such node. */
   primaryAt(server: ServerName): ServerConnection | undefined {
     return this.primaries().find(({ address }) => !this.isSharded || address === server);
+  }
+
+  /** See `DriverClient.followRedirect`. */
+  async followRedirect(error: unknown, from: ServerName): Promise<Redirect | undefined> {
+    return this.#client.followRedirect?.(error, from);
   }
 
   /** Reloads a cluster's slot map in the background. */

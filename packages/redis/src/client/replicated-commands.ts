@@ -1,6 +1,8 @@
 import { delay, monotonicNow } from "@dlock/core/adapter";
+import { maxRedirects, sendAsking } from "./driver/cluster-client.js";
+import type { Redirect } from "./driver/driver.js";
 import type { ServerName } from "./driver/server-name.js";
-import { errorCodeOf, isErrorReply, isTransient, isUnknownScript } from "./errors/error-reply.js";
+import { isErrorReply, isTransient, isUnknownScript } from "./errors/error-reply.js";
 import { notConnectedError } from "./errors/lock-error.js";
 import type { LockKeys } from "./keys/lock-keys.js";
 import type { Script, ScriptCall, ScriptSource } from "./driver/script.js";
@@ -28,6 +30,7 @@ export interface ReplicatedReply<Reply> {
 
 interface Request {
   readonly call: ScriptCall;
+  readonly redirect: Redirect | undefined;
   resolve(reply: ReplicatedReply<unknown>): void;
   reject(error: unknown): void;
 }
@@ -59,18 +62,32 @@ export class ReplicatedCommands {
   ): Promise<ReplicatedReply<Reply>> {
     await this.#connections.ready(deadline);
     await this.#waitForPrimary(keys.slot, deadline);
-    const server = this.#connections.serverOf(keys.slot);
-    const { reply, ...replication } = await new Promise<ReplicatedReply<unknown>>((resolve, reject) => {
-      const request = { call: script.call(keys, args), resolve, reject };
-      const pending = this.#pending.get(server);
-      if (pending === undefined) void this.#drain(server, [request]);
-      else pending.push(request);
-    });
-    return { reply: script.decode(reply, args), ...replication };
+    const call = script.call(keys, args);
+    let redirect: Redirect | undefined;
+    for (let redirects = 0; ; redirects++) {
+      const server = redirect?.node.address ?? this.#connections.serverOf(keys.slot);
+      try {
+        const { reply, ...replication } = await this.#enqueue(server, call, redirect);
+        return { reply: script.decode(reply, args), ...replication };
+      } catch (error) {
+        if (redirects === maxRedirects) throw error;
+        redirect = await this.#connections.followRedirect(error, server);
+        if (redirect === undefined) throw error;
+      }
+    }
   }
 
   close(): void {
     this.#connections.close();
+  }
+
+  #enqueue(server: ServerName, call: ScriptCall, redirect: Redirect | undefined): Promise<ReplicatedReply<unknown>> {
+    return new Promise((resolve, reject) => {
+      const request = { call, redirect, resolve, reject };
+      const pending = this.#pending.get(server);
+      if (pending === undefined) void this.#drain(server, [request]);
+      else pending.push(request);
+    });
   }
 
   /**
@@ -101,10 +118,13 @@ export class ReplicatedCommands {
     let count: unknown;
     try {
       this.#connections.checkUsable();
-      const primary = this.#connections.primaryAt(server);
+      // The slot map may not list the target of a redirect yet.
+      const redirected = batch.find(({ redirect }) => redirect?.node.connected);
+      const primary = redirected?.redirect?.node ?? this.#connections.primaryAt(server);
       if (primary === undefined) throw notConnectedError();
       const sent = new Set<ScriptSource>();
-      const replies = batch.map(({ call }) => {
+      const replies = batch.map(({ call, redirect }) => {
+        if (redirect?.isAsk) sendAsking(primary);
         const isFirst = !sent.has(call.script);
         sent.add(call.script);
         // The first call uploads the source, and the other calls are pipelined behind it.
@@ -126,9 +146,6 @@ export class ReplicatedCommands {
       if (result?.status === "fulfilled") request.resolve({ reply: result.value, acknowledged, waitError });
       else if (isUnknownScript(result?.reason)) uncached.push(request);
       else request.reject(this.#connections.translateError(result?.reason));
-    }
-    if (results.some((result) => result.status === "rejected" && errorCodeOf(result.reason) === "MOVED")) {
-      this.#connections.refresh();
     }
     // A resent script runs after this batch's WAIT, so it needs a WAIT of its own.
     if (uncached.length > 0) await this.#send(uncached, server, true);

@@ -1,14 +1,14 @@
 import type { Connection } from "./connection.js";
-import type { DriverClient, DriverObserver, ServerConnection } from "./driver.js";
+import type { DriverClient, DriverObserver, Redirect, ServerConnection } from "./driver.js";
 import { addressOf, type ServerName } from "./server-name.js";
 import { addressOfNode, isSlotList, slotOwnersOf, type SlotRange } from "./slot-list.js";
-import { isErrorReply } from "../errors/error-reply.js";
+import { errorCodeOf, isErrorReply } from "../errors/error-reply.js";
 import { notConnectedError } from "../errors/lock-error.js";
 import { hashSlotCount } from "../keys/hash-slot.js";
 import type { ScriptCall } from "./script.js";
 import { replyTimeoutMs } from "../sockets/reply-timer.js";
 
-const maxRedirects = 5;
+export const maxRedirects = 5;
 
 const noSlotsMessage =
   "the node is part of a cluster that has no slots yet. Create the cluster (redis-cli --cluster create), or connect to a node that has joined one";
@@ -97,25 +97,30 @@ export class ClusterClient implements DriverClient {
   }
 
   async run(call: ScriptCall, withSource: boolean): Promise<unknown> {
-    let server = this.serverOf(call.slot);
-    for (let [redirects, isAskRedirect] = [0, false]; ; redirects++) {
-      const known = this.#nodes.get(server);
-      const node = known?.connected ? known : await this.#connectTo(server);
+    const server = this.serverOf(call.slot);
+    const known = this.#nodes.get(server);
+    let node: ServerConnection = known?.connected ? known : await this.#connectTo(server);
+    for (let [redirects, isAsk] = [0, false]; ; redirects++) {
       try {
-        // ASKING lets a node serve a slot that it is importing, for the next command only. We can ignore its error,
-        // because that command then fails too.
-        if (isAskRedirect) node.send("ASKING").catch(() => {});
+        if (isAsk) sendAsking(node);
         return await node.run(call, withSource);
       } catch (error) {
-        const message = isErrorReply(error) ? error.message : "";
-        if (message.startsWith("CLUSTERDOWN")) this.refresh();
-        const [, kind, target] = /^(MOVED|ASK) \d+ (\S+)$/.exec(message) ?? [];
-        if (target === undefined || redirects === maxRedirects) throw error;
-        server = /^:\d+$/.test(target) ? `${node.address.replace(/:\d+$/, "")}${target}` : target;
-        isAskRedirect = kind === "ASK";
-        if (!isAskRedirect) this.refresh();
+        if (errorCodeOf(error) === "CLUSTERDOWN") this.refresh();
+        if (redirects === maxRedirects) throw error;
+        const redirect = await this.followRedirect(error, node.address);
+        if (redirect === undefined) throw error;
+        ({ node, isAsk } = redirect);
       }
     }
+  }
+
+  async followRedirect(error: unknown, from: ServerName): Promise<Redirect | undefined> {
+    const [, kind, target] = /^(MOVED|ASK) \d+ (\S+)$/.exec(isErrorReply(error) ? error.message : "") ?? [];
+    if (target === undefined) return undefined;
+    if (kind === "MOVED") this.refresh();
+    const server = /^:\d+$/.test(target) ? `${from.replace(/:\d+$/, "")}${target}` : target;
+    const known = this.#nodes.get(server);
+    return { node: known?.connected ? known : await this.#connectTo(server), isAsk: kind === "ASK" };
   }
 
   serverOf(slot: number): ServerName {
@@ -222,4 +227,12 @@ export class ClusterClient implements DriverClient {
     if (!node.connected) throw notConnectedError();
     return node;
   }
+}
+
+/**
+ * Lets a node serve a slot that it is importing, for the next command only. We can ignore an error, because that
+ * command then fails too.
+ */
+export function sendAsking(node: ServerConnection): void {
+  node.send("ASKING").catch(() => {});
 }

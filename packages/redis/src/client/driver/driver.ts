@@ -63,6 +63,18 @@ export interface DriverClient extends Pick<ServerConnection, "connect" | "run"> 
   primaries(): readonly ServerConnection[];
   /** Reloads a cluster's slot map in the background. */
   refresh(): void;
+  /**
+   * Only in a cluster. If `error`, the reply of `from`, is MOVED or ASK, connects to the node that it names. `run`
+   * does this by itself.
+   */
+  followRedirect?(error: unknown, from: ServerName): Promise<Redirect | undefined>;
+}
+
+/** The node to which a cluster has redirected a command. The command has not run. */
+export interface Redirect {
+  readonly node: ServerConnection;
+  /** True if the node is still importing the slot. */
+  readonly isAsk: boolean;
 }
 
 /** Receives the connection events of a deployment. Its methods must not throw. */
