@@ -53,7 +53,7 @@ const deployments: readonly [string, Backend, "lease" | "process" | "own connect
   ["MariaDB", "mariadb", "lease", () => linked(startMariadb())],
   ["MariaDB advisory", "mariadb", "process", () => linked(startMariadb(), "?strategy=advisory")],
   ["MariaDB for-update", "mariadb", "own connection", () => linked(startMariadb(), "?strategy=for-update")],
-  ["ZooKeeper", "zookeeper", "process", () => linked(startZooKeeper())],
+  ["ZooKeeper", "zookeeper", "process", () => linked(startZooKeeper(), "/jobs")],
 ];
 
 for (const [name, backend, keeps, start] of deployments) {

@@ -49,7 +49,8 @@ export interface ZooKeeperProvider extends LockProvider {
  * if the URL, the client or an option is invalid.
  *
  * If you pass a client from node-zookeeper-client, dlock only reads its servers, chroot, session timeout and
- * credentials. It never uses the client's session, and never connects or closes the client.
+ * credentials. It never uses the client's session, and never connects or closes the client. Set `chroot` to keep the
+ * locks apart from your own nodes: `zookeeperProvider(client, { chroot: "/locks" })`.
  *
  * @example
  * ```ts
@@ -66,7 +67,7 @@ export function zookeeperProvider(
 ): ZooKeeperProvider {
   if (isClient(where)) {
     const { address, sessionTimeout } = readClient(where);
-    return openProvider(address, options, sessionTimeout);
+    return openProvider(address, options, { sessionTimeout });
   }
   checkFields("where", where, ["url", "tls", ...passwordFields]);
   // `parseUrl` checks the types of the values.

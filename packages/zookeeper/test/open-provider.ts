@@ -8,7 +8,10 @@ import type { ZooKeeperClaim } from "../src/lock/zookeeper-claim.js";
 export function opener(onClose: (close: () => Promise<void>) => void) {
   return (url: string, options: ZooKeeperOptions = {}) => {
     const notices: ProviderNotice[] = [];
-    const emit = (notice: ProviderNotice) => void notices.push(notice);
+    const emit = (notice: ProviderNotice): void => {
+      // Most tests lock at the root of their own server. chroot.slow.test.ts covers the warning about that.
+      if (notice.code !== "NO_CHROOT") notices.push(notice);
+    };
     const provider = zookeeperProvider({ url }, { emit, sessionTimeout: 4_000, tickTime: 100, ...options });
     onClose(() => provider.close());
     const claim = (key: string, request?: Partial<ClaimRequest>) =>

@@ -14,6 +14,7 @@ const criticalCodes: ReadonlySet<string> = new Set([
   "MIXED_NODE_NAMES",
   "NO_ANSWER",
   "NO_CHANNEL",
+  "NO_CHROOT",
   "OTHER_LIBRARY",
   "PREFIX_TWICE",
   "READ_ONLY",

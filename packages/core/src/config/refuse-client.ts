@@ -9,7 +9,7 @@ const clients = [
   {
     members: ["addAuthInfo", "getSessionTimeout"],
     value: "a ZooKeeper client",
-    accepted: "zookeeperProvider(client) from @dlock/zookeeper",
+    accepted: 'zookeeperProvider(client, { chroot: "/locks" }) from @dlock/zookeeper',
   },
   {
     members: ["db", "startSession"],
@@ -32,6 +32,9 @@ export function refuseClient(where: unknown): void {
   if ((typeof where !== "object" && typeof where !== "function") || where === null) return;
   // This is an entry. A third-party adapter's options may have the same names as a client's members.
   if ("url" in where) return;
+  if ("addTelemetry" in where && "evalsha" in where) {
+    throw new LockConfigError("where", "a client of @upstash/redis", "the rediss:// URL of the Upstash database");
+  }
   const client = clients.find(({ members }) => members.every((member) => member in where));
   if (client === undefined) return;
   const message = `Expected a lock provider but got ${client.value}. Wrap it in ${client.accepted}.`;

@@ -1,10 +1,17 @@
 import { LockConfigError } from "@dlock/core";
-import { checkFields, checkOneOf, type ProviderContext } from "@dlock/core/adapter";
+import { checkFields, checkOneOf, helpUrl, type ProviderContext, warnProcess } from "@dlock/core/adapter";
 
 /**
- * The options of `zookeeperProvider`. In dlock's configuration, all except `emit` can also be set in the URL's query.
+ * The options of `zookeeperProvider`. In dlock's configuration, all except `chroot` and `emit` can also be set in the
+ * URL's query.
  */
 export interface ZooKeeperOptions {
+  /**
+   * A path that holds only locks, below the chroot of the client or the URL. With a client for `host/app`,
+   * `chroot: "/locks"` puts them under `/app/locks`, and `"/"` confirms that `/app` holds nothing else. Processes with
+   * different paths do not exclude each other. Default: the chroot of the client or the URL.
+   */
+  readonly chroot?: string | undefined;
   /**
    * How long, in milliseconds, the servers keep this process's session and locks without hearing from it. By default,
    * the servers clamp the value to between 2 and 20 ticks. Default: 30,000, or the session timeout of the client that
@@ -38,7 +45,10 @@ export interface ZooKeeperOptions {
    * supported. Default: no SASL; a password then uses ZooKeeper's `digest` scheme.
    */
   readonly sasl?: "digest-md5" | undefined;
-  /** Receives the provider's notices, such as `SESSION_LOST`. Must not throw. By default, notices are discarded. */
+  /**
+   * Receives the provider's notices, such as `SESSION_LOST`. Must not throw. By default, critical notices become
+   * process warnings.
+   */
   readonly emit?: ProviderContext["emit"] | undefined;
 }
 
@@ -72,7 +82,7 @@ export function checkOptions(
   { auth, tls }: Identity,
   defaultSessionTimeoutMs: number = 30_000,
 ): Settings {
-  checkFields("options", options, [...optionFields, "emit"]);
+  checkFields("options", options, [...optionFields, "chroot", "emit"]);
   const {
     sessionTimeout = defaultSessionTimeoutMs,
     tickTime,
@@ -80,7 +90,7 @@ export function checkOptions(
     curator = "mutex",
     sasl,
     acl = sasl === undefined ? "open" : "creator",
-    emit = () => {},
+    emit = (notice) => warnProcess({ ...notice, helpUrl: helpUrl(notice.code) }),
   } = options;
   checkDuration("sessionTimeout", sessionTimeout);
   if (tickTime !== undefined) checkDuration("tickTime", tickTime);

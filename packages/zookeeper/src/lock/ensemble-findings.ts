@@ -1,10 +1,15 @@
 import type { Finding, LockStatus } from "@dlock/core";
+import type { Chroot } from "../config/chroot.js";
 import type { EnsembleAddress } from "../config/url.js";
 import { requestStatus } from "../client/transport/server-probe.js";
 
-/** Reports each server's version and mode, and each lock that is held by a non-ephemeral node and so never expires. */
+/**
+ * Reports each server's version and mode, a missing chroot, and each lock that is held by a non-ephemeral node and so
+ * never expires.
+ */
 export async function diagnoseEnsemble(
   { servers, tls }: EnsembleAddress,
+  { warning }: Chroot,
   locks: AsyncIterable<LockStatus>,
 ): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
@@ -21,6 +26,7 @@ export async function diagnoseEnsemble(
         : { check: "version", level: "ok", message: `${name}: ZooKeeper ${version}, ${mode}` },
     );
   }
+  if (warning !== undefined) findings.push({ check: "configuration", level: "warn", message: warning });
   for await (const { key, holders } of locks) {
     if (!holders.some(({ expiresIn }) => expiresIn === Number.POSITIVE_INFINITY)) continue;
     const message = `"${key}" is held by a node without a session, so the lock never expires. Release it by force`;

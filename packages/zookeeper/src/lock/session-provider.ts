@@ -9,6 +9,7 @@ import {
   listLocks,
   monotonicNow,
 } from "@dlock/core/adapter";
+import { resolveChroot } from "../config/chroot.js";
 import { checkOptions, type ZooKeeperOptions } from "../config/options.js";
 import type { EnsembleAddress } from "../config/url.js";
 import { Deployment } from "./namespace/deployment.js";
@@ -22,14 +23,16 @@ import { ZooKeeperClaim } from "./zookeeper-claim.js";
 
 /**
  * Creates the provider for the locks under the address's chroot. Throws a `LockConfigError` if an option is invalid.
+ * `client` is set if the address was read from the application's client.
  */
 export function openProvider(
   address: EnsembleAddress,
   options: ZooKeeperOptions,
-  defaultSessionTimeoutMs?: number,
+  client?: { readonly sessionTimeout: number },
 ): SessionProvider {
-  const settings = checkOptions(options, address, defaultSessionTimeoutMs);
-  const deployment = new Deployment(address, settings, (session) => {
+  const settings = checkOptions(options, address, client?.sessionTimeout);
+  const chroot = resolveChroot(address.chroot, options.chroot, client !== undefined);
+  const deployment = new Deployment(address, chroot, settings, (session) => {
     void removeOrphanedNodes(session);
   });
   return new SessionProvider(address, deployment);
@@ -87,7 +90,7 @@ class SessionProvider implements LockProvider {
   }
 
   diagnose(): Promise<readonly Finding[]> {
-    return keepProcessAlive(diagnoseEnsemble(this.#address, this.list("*")));
+    return keepProcessAlive(diagnoseEnsemble(this.#address, this.#deployment.chroot, this.list("*")));
   }
 
   async connect(): Promise<void> {

@@ -107,6 +107,6 @@ test.each([
 test("a client in place of a provider is refused with the function to write", async () => {
   await expect(createLocks(driver.createClient("127.0.0.1") as never)).rejects.toMatchObject({
     code: "LOCK_CONFIG",
-    accepted: "zookeeperProvider(client) from @dlock/zookeeper",
+    accepted: 'zookeeperProvider(client, { chroot: "/locks" }) from @dlock/zookeeper',
   });
 });

@@ -1,3 +1,4 @@
+import type { Chroot } from "../../config/chroot.js";
 import type { Settings } from "../../config/options.js";
 import type { EnsembleAddress } from "../../config/url.js";
 import type { Session } from "../../client/session.js";
@@ -8,6 +9,7 @@ import { Namespace } from "./namespace.js";
 
 /** Everything that the claims of one provider share: the sessions, the namespace, the sweeper and the settings. */
 export class Deployment {
+  readonly chroot: Chroot;
   readonly namespace: Namespace;
   readonly sessions: SessionPool;
   readonly settings: Settings;
@@ -16,13 +18,15 @@ export class Deployment {
 
   /** `onReconnect` is passed to each `SharedSession`. */
   constructor(
-    { servers, chroot, auth, tls }: EnsembleAddress,
+    { servers, auth, tls }: EnsembleAddress,
+    chroot: Chroot,
     settings: Settings,
     onReconnect: (session: Session) => void,
   ) {
+    this.chroot = chroot;
     this.settings = settings;
     this.sweeper = new ContainerSweeper(() => this.sessions.live);
-    this.namespace = new Namespace(chroot, settings, this.sweeper, (code, message) => this.notice(code, message));
+    this.namespace = new Namespace(chroot.path, settings, this.sweeper, (code, message) => this.notice(code, message));
     const { sessionTimeout: timeoutMs, tickTime, sasl, emit } = settings;
     const options = { servers, auth, sasl, tls, timeoutMs, tickTime };
     this.sessions = new SessionPool(() => new SharedSession(options, emit, onReconnect));
