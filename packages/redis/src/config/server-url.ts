@@ -15,20 +15,21 @@ import {
   type ClientLibrary,
   createSource,
   type DeploymentAddress,
+  notInstalledError,
   type User,
 } from "../client/driver/client-library.js";
 import type { ConnectionSource } from "../client/driver/driver.js";
 import { driverNames, refuseClient } from "../client/driver/redis-client.js";
 import type { RedisServer } from "./redis-server.js";
 import { loadInstalledModule, isIncluded } from "../client/driver/driver-modules.js";
-import { ioredisLibrary } from "../client/ioredis/ioredis-library.js";
+import { ioredisLibrary, iovalkeyLibrary } from "../client/ioredis/ioredis-library.js";
 import { nodeRedisLibrary } from "../client/node-redis/node-redis-library.js";
 
-const libraries: readonly ClientLibrary[] = [ioredisLibrary, nodeRedisLibrary];
+const libraries: readonly ClientLibrary[] = [ioredisLibrary, nodeRedisLibrary, iovalkeyLibrary];
 
 /**
  * Returns the client library with this name. Without a name, it prefers a library that an entry point has imported,
- * then ioredis, then node-redis. Throws `LockConfigError` for an unknown name.
+ * then ioredis, then node-redis, then iovalkey. Throws `LockConfigError` for an unknown name, or if none is installed.
  */
 function libraryFor(name: unknown): ClientLibrary {
   const requestedName = name === undefined ? undefined : checkOneOf("driver", name, driverNames);
@@ -36,7 +37,8 @@ function libraryFor(name: unknown): ClientLibrary {
     libraries.find((library) => library.name === requestedName) ??
     libraries.find(({ packages }) => isIncluded(packages)) ??
     libraries.find(({ packages }) => loadInstalledModule(packages) !== undefined);
-  return found ?? ioredisLibrary;
+  if (found === undefined) throw notInstalledError("ioredis", "ioredis", "No Redis driver found");
+  return found;
 }
 
 const acceptedUrls =

@@ -13,6 +13,7 @@ const versions = {
   ioredis4: require.resolve("ioredis-4/package.json"),
   ioredis5: require.resolve("ioredis-5/package.json"),
   "ioredis5.4": require.resolve("ioredis-5.4/package.json"),
+  iovalkey: require.resolve("iovalkey/package.json"),
   redis3: require.resolve("redis-3/package.json"),
   client5: require.resolve("redis-client-5/package.json"),
   redis6: require.resolve("redis/package.json"),
@@ -34,7 +35,7 @@ dns.lookup = (host, options, done) => {
 };
 try {
   const provider = redisProvider({ url: process.argv[2] });
-  const isLoaded = Object.keys(createRequire(import.meta.url).cache).some((file) => /redis.client|ioredis/.test(file));
+  const isLoaded = Object.keys(createRequire(import.meta.url).cache).some((file) => /redis.client|ioredis|iovalkey/.test(file));
   await provider.connect();
   await provider.close();
   console.log(provider.driver, isLoaded ? "loaded at once" : "loaded by the first call");
@@ -89,11 +90,22 @@ test("a host that has only an IPv6 address is found, also by the oldest version"
   expect(await outputWith({ ioredis: "ioredis5.4" }, url)).toBe("ioredis loaded at once");
 });
 
-test.each([{ ioredis: "ioredis4" }, { redis: "redis3" }] as const)(
-  "an old version alone gives one error with the install command: %o",
+test("a URL uses iovalkey only if no other driver is installed", async () => {
+  expect(await outputWith({ iovalkey: "iovalkey" })).toBe("ioredis loaded at once");
+  expect(await outputWith({ iovalkey: "iovalkey", "@redis/client": "client5" })).toBe("node-redis loaded at once");
+});
+
+test("a missing driver that the URL asks for is named", async () => {
+  expect(await outputWith({ ioredis: "ioredis5" }, `${redis.url}?driver=node-redis`)).toContain(
+    "The driver node-redis was not found. Run: npm install redis@latest",
+  );
+});
+
+test.each([{}, { ioredis: "ioredis4" }, { redis: "redis3" }] as const)(
+  "no driver, or only an old one, gives one error with the install command: %o",
   async (old) => {
     expect(await outputWith(old)).toMatch(
-      /^LOCK_CONFIG driver: "ioredis" is not accepted; expected version 5 or later to be installed: npm install ioredis@latest;/,
+      /^LOCK_CONFIG No Redis driver found\. Run: npm install ioredis@latest .*version 5 or later/,
     );
   },
 );

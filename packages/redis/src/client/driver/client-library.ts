@@ -63,11 +63,14 @@ export function createSource(
 }
 
 /** Returns the error for a missing client library. `install` is the npm package that provides it. */
-export function notInstalledError(name: DriverName, install: string): LockConfigError {
-  const inBundle = `a bundle needs import { redisProvider } from "@dlock/redis/${name}"`;
-  return new LockConfigError(
-    "driver",
-    name,
-    `version 5 or later to be installed: npm install ${install}@latest; ${inBundle}`,
-  );
+export function notInstalledError(
+  name: DriverName,
+  install: string,
+  problem: string = `The driver ${name} was not found`,
+): LockConfigError {
+  const command = `npm install ${install}@latest`;
+  const inBundle = `bundle needs import { redisProvider } from "@dlock/redis/${name}"`;
+  const accepted = `version 5 or later to be installed: ${command}; a ${inBundle}`;
+  const message = `${problem}. Run: ${command} (dlock needs version 5 or later). A ${inBundle}`;
+  return new LockConfigError("driver", name, accepted, undefined, undefined, message);
 }

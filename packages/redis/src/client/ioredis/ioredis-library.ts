@@ -23,3 +23,9 @@ export const ioredisLibrary: ClientLibrary = {
       };
   },
 };
+
+/** iovalkey is a fork of ioredis with the same API. */
+export const iovalkeyLibrary: ClientLibrary = {
+  ...ioredisLibrary,
+  packages: { names: ["iovalkey"], requiredExport: "Redis" },
+};
