@@ -1,6 +1,13 @@
 import { LockConfigError, type LockProvider, type LockStatus } from "@dlock/core";
 import { checkFields, type ClaimRequest, type LeaseClaim } from "@dlock/core/adapter";
-import { type DriverName, isIoredis, isNodeRedis, type RedisClient } from "../client/driver/redis-client.js";
+import {
+  type DriverName,
+  identifyUnsupported,
+  isIoredis,
+  isNodeRedis,
+  type RedisClient,
+  unwrapClient,
+} from "../client/driver/redis-client.js";
 import { ioredisSource } from "../client/ioredis/ioredis-source.js";
 import { nodeRedisSource } from "../client/node-redis/node-redis-source.js";
 import { type RedisServer, serverFields } from "../config/redis-server.js";
@@ -43,7 +50,10 @@ const acceptedTargets = '{ url: "redis://…" }, or a client of ioredis or node-
  */
 export function redisProvider(where: RedisClient | RedisServer, options: RedisOptions = {}): RedisProvider {
   const resolvedOptions = renameDeprecated(options, options?.emit);
-  if (isNodeRedis(where)) return openProvider(nodeRedisSource(where), resolvedOptions);
+  const client = unwrapClient(where);
+  if (isNodeRedis(client)) return openProvider(nodeRedisSource(client), resolvedOptions);
+  const unsupported = identifyUnsupported(where);
+  if (unsupported) throw new LockConfigError("where", unsupported.name, `{ url } with ${unsupported.url}`);
   if (isIoredis(where)) return openProvider(ioredisSource(where), resolvedOptions);
   if (typeof where !== "object" || where === null || !("url" in where)) {
     // Do not show a string, which may be a URL with a password.

@@ -1,3 +1,4 @@
+import { isCrossSlot } from "./cross-slot.js";
 import { ResourceLockedError } from "./errors.js";
 import type { Client, ClientExecutionResult, ExecutionStats } from "./stats.js";
 
@@ -40,20 +41,33 @@ export class Ballot {
 
   /** True if so many servers report that the lock is not ours that a majority is impossible. */
   get isLocked(): boolean {
-    const { membershipSize, quorumSize, votesAgainst } = this.#stats;
-    const locked = [...votesAgainst.values()].filter((error) => error instanceof ResourceLockedError);
-    return locked.length > membershipSize - quorumSize;
+    return this.#isBlockedBy((error) => error instanceof ResourceLockedError);
+  }
+
+  /** True if so many clusters report CROSSSLOT that a majority is impossible. */
+  get isCrossSlot(): boolean {
+    return this.#isBlockedBy(isCrossSlot);
+  }
+
+  hasVotedAgainst(client: Client): boolean {
+    return this.#stats.votesAgainst.has(client);
   }
 
   /**
    * Calls `undo` for each server that ran the script or may have run it. A connection error does not prove that it did
-   * not.
+   * not. Resolves when all servers are done.
    */
-  rollBack(undo: (client: Client) => unknown): void {
-    for (const pending of this.#votes) {
-      void pending.then((result) => {
-        if (result.vote === "for" || !(result.error instanceof ResourceLockedError)) undo(result.client);
-      });
-    }
+  rollBack(undo: (client: Client) => Promise<unknown>): Promise<unknown> {
+    return Promise.all(
+      this.#votes.map(async (pending) => {
+        const result = await pending;
+        if (result.vote === "for" || !(result.error instanceof ResourceLockedError)) await undo(result.client);
+      }),
+    );
+  }
+
+  #isBlockedBy(matches: (error: Error) => boolean): boolean {
+    const { membershipSize, quorumSize, votesAgainst } = this.#stats;
+    return [...votesAgainst.values()].filter(matches).length > membershipSize - quorumSize;
   }
 }

@@ -1,12 +1,13 @@
 import { randomBytes } from "node:crypto";
-import { monotonicNow } from "@dlock/core/adapter";
+import { monotonicNow, withDeadline } from "@dlock/core/adapter";
 import { Ballot } from "./ballot.js";
+import { crossSlotMessage } from "./cross-slot.js";
 import type { Emitting } from "./emitter.js";
 import { ExecutionError, ResourceLockedError } from "./errors.js";
 import type { Script, Scripts } from "./scripts.js";
 import { nextRetryDelayMs, type Settings, validityMsOf } from "./settings.js";
 import type { Client, ExecutionStats } from "./stats.js";
-import { voteOf } from "./vote.js";
+import { runFromSource, voteOf } from "./vote.js";
 
 /** The result of a successful majority vote. */
 interface Agreement {
@@ -19,6 +20,8 @@ interface Agreement {
 }
 
 const noMajority = "The operation was unable to achieve a quorum during its retry window.";
+/** Keeps a server that is down from delaying `quit` for as long as its client retries. */
+const maxDrainMs = 2_000;
 
 /**
  * Runs the voting and retry loops of a `Redlock`. Its methods reject with `ExecutionError` when the retries are
@@ -30,6 +33,8 @@ export class Ballots {
   readonly #events: Pick<Emitting, "emit">;
   /** Keyed by the lock's value. */
   readonly #lossListeners = new Map<string, (error: ExecutionError) => void>();
+  /** Rollbacks and releases that some server has not answered yet. */
+  readonly #cleanups = new Set<Promise<unknown>>();
 
   /** Each negative vote is emitted on `events` as an error. */
   constructor(clients: ReadonlySet<Client>, scripts: Scripts, events: Pick<Emitting, "emit">) {
@@ -47,7 +52,9 @@ export class Ballots {
       const ballot = this.#vote(this.#scripts.acquireScript, resources, [value, duration]);
       attempts.push(ballot.stats);
       if ((await ballot.passed) && monotonicNow() < validUntil) return { value, attempts, validUntil };
-      ballot.rollBack((client) => voteOf(client, this.#scripts.releaseScript, resources, [value]));
+      this.#track(ballot.rollBack((client) => voteOf(client, this.#scripts.releaseScript, resources, [value])));
+      if (ballot.isCrossSlot) throw new ExecutionError(crossSlotMessage(resources), attempts);
+      if (isExhausted(attempts, settings)) this.#releaseNow(ballot, resources, value);
       await delayOrFail(attempts, settings);
     }
   }
@@ -74,7 +81,36 @@ export class Ballots {
   }
 
   release(resources: readonly string[], value: string, settings: Settings): Promise<Agreement["attempts"]> {
-    return this.#voteWithRetries(settings, () => this.#vote(this.#scripts.releaseScript, resources, [value]));
+    return this.#voteWithRetries(settings, () => {
+      const ballot = this.#vote(this.#scripts.releaseScript, resources, [value]);
+      this.#track(ballot.stats);
+      return ballot;
+    });
+  }
+
+  /** Waits briefly for the servers that are still removing keys. Never rejects. */
+  async drain(): Promise<void> {
+    if (this.#cleanups.size === 0) return;
+    const timeoutError = () => new Error("a server did not reply");
+    await withDeadline(() => Promise.all(this.#cleanups), monotonicNow() + maxDrainMs, timeoutError, {
+      background: false,
+    }).catch(() => {});
+  }
+
+  #track(cleanup: Promise<unknown>): void {
+    this.#cleanups.add(cleanup);
+    void cleanup.finally(() => this.#cleanups.delete(cleanup));
+  }
+
+  /**
+   * Pipelines a release behind a failed attempt, because the application may close its clients as soon as `acquire`
+   * rejects. The rollback is still needed: an attempt that is sent again after NOSCRIPT runs after this release.
+   */
+  #releaseNow(ballot: Ballot, resources: readonly string[], value: string): void {
+    for (const client of this.#clients) {
+      if (ballot.hasVotedAgainst(client)) continue;
+      runFromSource(client, this.#scripts.releaseScript, resources, [value]).catch(() => {});
+    }
   }
 
   /** Retries until a majority agrees, but stops early once a majority reports that the lock is no longer ours. */
@@ -110,9 +146,12 @@ function validUntilOf(duration: number, settings: Settings): number {
   return monotonicNow() + validityMsOf(duration, settings);
 }
 
+function isExhausted(attempts: readonly Promise<ExecutionStats>[], { retryCount }: Settings): boolean {
+  return retryCount !== -1 && attempts.length > retryCount;
+}
+
 /** Waits before the next attempt, or throws `ExecutionError` if the retries are exhausted. */
 async function delayOrFail(attempts: readonly Promise<ExecutionStats>[], settings: Settings): Promise<void> {
-  const { retryCount } = settings;
-  if (retryCount !== -1 && attempts.length > retryCount) throw new ExecutionError(noMajority, attempts);
+  if (isExhausted(attempts, settings)) throw new ExecutionError(noMajority, attempts);
   await new Promise((resolve) => setTimeout(resolve, nextRetryDelayMs(settings)));
 }

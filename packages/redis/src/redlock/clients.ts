@@ -1,4 +1,4 @@
-import { isNodeRedis } from "../client/driver/redis-client.js";
+import { identifyUnsupported, isNodeRedis } from "../client/driver/redis-client.js";
 import type { Script } from "./scripts.js";
 
 interface ScriptOptions {
@@ -23,6 +23,14 @@ export function isCallbackNodeRedis(client: unknown): boolean {
   if (candidate?.command_queue !== undefined) return true;
   // Later versions keep a leftover `legacyMode` in their options, but ignore it. They have no `v4`.
   return candidate?.options?.legacyMode === true && "v4" in candidate;
+}
+
+/** Throws for a client on which every script would fail, so that a free lock would seem to be taken. */
+export function refuseUnsupported(client: unknown): void {
+  const unsupported = identifyUnsupported(client);
+  if (unsupported === undefined) return;
+  const { name, url } = unsupported;
+  throw new TypeError(`Redlock cannot use ${name}. Pass a client of ioredis or node-redis for ${url}.`);
 }
 
 /** Resolves with the reply of the script. */

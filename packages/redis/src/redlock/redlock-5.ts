@@ -152,6 +152,7 @@ export abstract class Redlock5 extends Emitter {
   async quit(): Promise<void> {
     await (await this.#locks)?.close();
     await Promise.all(this.#providers.map((provider) => provider.close()));
+    await this.#ballots.drain();
     await Promise.all([...this.clients].map((client) => (client as { quit?(): unknown }).quit?.()));
   }
 

@@ -1,4 +1,5 @@
 import { loadInstalledModule } from "../client/driver/driver-modules.js";
+import { isCrossSlot } from "./cross-slot.js";
 import { ExecutionError, LockError } from "./errors.js";
 import { type Callback, Lock } from "./lock.js";
 import { Redlock5 } from "./redlock-5.js";
@@ -146,6 +147,7 @@ export class Redlock extends Redlock5 {
     const retryCount = options?.retryCount ?? this.settings.retryCount;
     return (error) => {
       if (!(error instanceof ExecutionError)) throw error;
+      if (isCrossSlot(error)) throw new LockError(error.message, error.attempts.length);
       const message = `Exceeded ${retryCount} attempts to lock the resource "${resources.join()}".`;
       throw new LockError(message, error.attempts.length);
     };

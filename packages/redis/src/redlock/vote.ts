@@ -1,4 +1,4 @@
-import { isCallbackNodeRedis, isPromiseNodeRedis, runOnNodeRedis, withScript } from "./clients.js";
+import { isCallbackNodeRedis, isPromiseNodeRedis, refuseUnsupported, runOnNodeRedis, withScript } from "./clients.js";
 import { ResourceLockedError } from "./errors.js";
 import type { Script } from "./scripts.js";
 import type { Client, ClientExecutionResult } from "./stats.js";
@@ -11,6 +11,7 @@ interface PromiseClient {
 
 /** Throws unless we can run scripts on this client. */
 export function checkClient(client: unknown): Client {
+  refuseUnsupported(client);
   if (isCallbackNodeRedis(client)) {
     throw new Error('This client of node-redis takes callbacks. Import Redlock from "@dlock/redis/redlock4".');
   }
@@ -34,6 +35,17 @@ export async function voteOf(
   } catch (error) {
     return { client, vote: "against", error: error instanceof Error ? error : new Error(String(error)) };
   }
+}
+
+/** Runs the script in a single command, even if the server has not cached it. */
+export async function runFromSource(
+  client: unknown,
+  script: Script,
+  keys: readonly string[],
+  args: readonly string[],
+): Promise<unknown> {
+  if (isPromiseNodeRedis(client)) return client.eval(script.value, { keys: keys.map(String), arguments: args });
+  return (client as PromiseClient).eval(script.value, keys.length, [...keys, ...args]);
 }
 
 /** ioredis with `stringNumbers` returns numbers as strings. */

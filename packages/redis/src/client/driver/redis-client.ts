@@ -36,6 +36,34 @@ export function isNodeRedis(client: unknown): client is NodeRedisClient {
   return isObject(client) && "isOpen" in client && "sendCommand" in client;
 }
 
+/** Returns the node-redis client inside BullMQ's adapter. Any other value is returned unchanged. */
+export function unwrapClient(client: unknown): unknown {
+  return isBullMqAdapter(client) && isNodeRedis(client["raw"]) ? client["raw"] : client;
+}
+
+/** A client that resembles ioredis, but whose methods take other arguments. */
+interface UnsupportedClient {
+  readonly name: string;
+  /** Describes the URL with which a supported client reaches the same server. */
+  readonly url: string;
+}
+
+/** Recognises such clients by members that neither ioredis nor a stub of it has. */
+export function identifyUnsupported(client: unknown): UnsupportedClient | undefined {
+  if (!isObject(client)) return undefined;
+  if ("addTelemetry" in client && "evalsha" in client) {
+    return { name: "a client of @upstash/redis", url: "the rediss:// URL of the Upstash database" };
+  }
+  const url = "the URL of the same server";
+  if ("bufferedAmount" in client && "onconnect" in client) return { name: "Bun's Redis client", url };
+  return isBullMqAdapter(client) ? { name: "BullMQ's adapter for a client other than ioredis", url } : undefined;
+}
+
+/** True for BullMQ's adapters of node-redis, Bun and Valkey GLIDE. Its wrapper of ioredis has all ioredis commands. */
+function isBullMqAdapter(client: unknown): client is Readonly<Record<string, unknown>> {
+  return isObject(client) && "runCommand" in client && "defineCommand" in client && !("evalsha" in client);
+}
+
 /** Throws `LockConfigError` if the user passed a client where a URL is expected. `instead` is the call to suggest. */
 export function refuseClient(field: string, value: unknown, instead: string): void {
   if (isIoredis(value) || isNodeRedis(value)) throw new LockConfigError(field, "a Redis client", instead);

@@ -30,8 +30,10 @@ const inspectOnlyOptions = {
  * ioredis 5.4.1 to 6.2.0 and iovalkey 0.4.0.
  */
 export function resolveSeedNodes(cluster: Cluster): Promise<readonly Redis[]> {
+  // BullMQ's wrapper replaces `duplicate` with a function that ignores our options, so prefer the method of the class.
+  const prototype = Object.getPrototypeOf(cluster) as Partial<Cluster> | null;
   // ioredis creates the clients during `connect` and emits "+node" for each.
-  const copy = cluster.duplicate([], inspectOnlyOptions);
+  const copy = prototype?.duplicate?.call(cluster, [], inspectOnlyOptions) ?? cluster.duplicate([], inspectOnlyOptions);
   const nodes: Redis[] = [];
   return new Promise((resolve, reject) => {
     copy.on("error", () => {});

@@ -1,4 +1,4 @@
-import { isPromiseNodeRedis, runOnNodeRedis, withScript } from "../clients.js";
+import { isPromiseNodeRedis, refuseUnsupported, runOnNodeRedis, withScript } from "../clients.js";
 import type { Script } from "../scripts.js";
 
 /** One argument of `EVAL`: the script, the number of keys, a key or a value. */
@@ -23,6 +23,7 @@ interface CallbackClient {
 
 /** Throws unless scripts can be run on all of these clients. */
 export function checkClients(clients: readonly unknown[]): void {
+  if (Array.isArray(clients)) clients.forEach(refuseUnsupported);
   if (Array.isArray(clients) && clients.every((client) => hasCallbacks(client) || isPromiseNodeRedis(client))) return;
   throw new TypeError("Redlock needs an array of clients of ioredis or node-redis, or of stubs with evalsha and eval.");
 }

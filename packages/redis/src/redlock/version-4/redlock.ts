@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { monotonicNow } from "@dlock/core/adapter";
 import Bluebird from "bluebird";
 import type { RedisClient } from "../../client/driver/redis-client.js";
+import { crossSlotMessage, isCrossSlot } from "../cross-slot.js";
 import { Emitter } from "../emitter.js";
 import { type Script, version4ScriptsOf } from "../scripts.js";
 import { nextRetryDelayMs, settingsFrom, validityMsOf } from "../settings.js";
@@ -262,7 +263,7 @@ async function lockOrExtend(
     // A ttl from an environment variable is a string.
     const validityMs = validityMsOf(Number(ttl), redlock);
     const [expiration, deadline] = [Date.now() + validityMs, monotonicNow() + validityMs];
-    const { passed, refused } = await vote(redlock, script, keys, [value, ttl]);
+    const { passed, refused, crossSlot } = await vote(redlock, script, keys, [value, ttl]);
     const lock = new Lock(redlock, keys, value, expiration, attempts, retryCount - attempts);
     if (passed && monotonicNow() < deadline && Date.now() < expiration) return lock;
 
@@ -272,6 +273,7 @@ async function lockOrExtend(
     // Do not release after an extension that failed only with errors, because the holder relies on its lock until
     // `expiration`.
     if (isNew || (isLost && isLast)) await release(redlock, keys, value).catch(() => {});
+    if (crossSlot) throw new LockError(crossSlotMessage(keys), attempts);
     if (isLast) throw new LockError(`Exceeded ${retryCount} attempts to lock the resource "${keys.join()}".`, attempts);
     await new Promise((resolve) =>
       setTimeout(resolve, nextRetryDelayMs({ retryDelay, retryJitter: redlock.retryJitter })),
@@ -287,14 +289,14 @@ async function release(redlock: Redlock, resource: Resource, value: string | nul
 
 /**
  * Runs the script on all servers and waits for every reply. `refused` means that so many servers declined that a
- * majority is impossible.
+ * majority is impossible, and `crossSlot` that as many reported CROSSSLOT.
  */
 async function vote(
   redlock: Redlock,
   script: Script,
   keys: readonly string[],
   args: readonly unknown[],
-): Promise<{ readonly passed: boolean; readonly refused: boolean }> {
+): Promise<{ readonly passed: boolean; readonly refused: boolean; readonly crossSlot: boolean }> {
   checkClients(redlock.servers);
   const votes = await Promise.all(
     redlock.servers.map(async (server) => {
@@ -303,13 +305,14 @@ async function vote(
         return String(await runScript(server, script, keys, args)) === String(keys.length) ? "for" : "against";
       } catch (error) {
         redlock.emit("clientError", error);
-        return "unknown";
+        return isCrossSlot(error) ? "crossSlot" : "unknown";
       }
     }),
   );
   const count = (kind: string): number => votes.filter((ballot) => ballot === kind).length;
   const quorum = Math.floor(votes.length / 2) + 1;
-  return { passed: count("for") >= quorum, refused: count("against") > votes.length - quorum };
+  const isBlockedBy = (kind: string): boolean => count(kind) > votes.length - quorum;
+  return { passed: count("for") >= quorum, refused: isBlockedBy("against"), crossSlot: isBlockedBy("crossSlot") };
 }
 
 function keysOf(resource: Resource): string[] {
