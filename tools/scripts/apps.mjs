@@ -51,6 +51,19 @@ const apps = {
     says: "1 passed",
   },
   bun: { with: { ioredis: "6", bun: "1" }, steps: ["node_modules/.bin/bun sell.mjs"] },
+  "bun-client": {
+    with: { bun: "1", bluebird: "3" },
+    files: ["tools/scripts/apps/bun-client"],
+    steps: ["node_modules/.bin/bun refuse.mjs"],
+    says: "refused",
+  },
+  "redlock4-shim": shimApp(4, { "@hocuspocus/extension-redis": "2.15.2", bluebird: "3" }),
+  "redlock5-shim": shimApp(5, {
+    "@anchan828/nest-redlock": "0.4.26",
+    "@nestjs/common": "11",
+    "@nestjs/core": "11",
+    ioredis: "5",
+  }),
   deno: { with: { ioredis: "6", deno: "2" }, steps: ["node_modules/.bin/deno run --allow-all sell.mjs"] },
   node20: node("20"),
   node22: node("22"),
@@ -61,6 +74,23 @@ const apps = {
   "node-cron": jobApp({ "node-cron": "4" }, [`${asEsm} node-cron.ts`, "node fleet.mjs esm/node-cron.js"]),
   croner: jobApp({ croner: "latest" }, [`${asEsm} croner.ts`, "node fleet.mjs esm/croner.js"]),
 };
+
+/** An application with a dependency that uses redlock. It is installed first, and then gets the manual's shim. */
+function shimApp(version, dependent) {
+  return {
+    with: { ...dependent, jest: "29", typescript: "5.9", "@types/node": "20" },
+    files: ["tools/scripts/apps/redlock-shim"],
+    env: { REDLOCK: String(version), PAGE: join(root, "docs/migrating-to-dlock.md") },
+    steps: [
+      "node add-shim.mjs",
+      npm,
+      `${tsc} --module commonjs --esModuleInterop --types node sell-${version}.ts`,
+      "node import.mjs",
+      "node node_modules/jest/bin/jest.js --ci --testTimeout=120000",
+    ],
+    says: "1 passed",
+  };
+}
 
 /** A service from examples/scheduled, whose instances are killed and redeployed for fifty ticks. */
 function jobApp(scheduler, steps) {
