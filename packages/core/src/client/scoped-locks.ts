@@ -46,29 +46,52 @@ export class ScopedLocks implements Locks {
     setInspectOutput(this.prototype, () => "Locks {}");
   }
 
-  /**
-   * Emits a warning on `locks`. Does nothing if `locks` is a test double or comes from another copy of this package.
-   */
+  /** While `#unwrap` runs, this collects the instances whose `on` is called. */
+  static #reached: Set<ScopedLocks> | undefined;
+
+  /** Emits a warning on `locks`. Does nothing if `locks` has no scope. */
   static warn(locks: Locks, notice: ProviderNotice): void {
-    if (#coordinator in locks) locks.#coordinator.emitter.warn(notice);
+    ScopedLocks.scopeOf(locks)?.coordinator.emitter.warn(notice);
   }
 
-  /** Emits `tickEnded` on `locks`, with the same exceptions as `warn`. */
+  /** Emits `tickEnded` on `locks`. Does nothing if `locks` has no scope. */
   static endTick(
     locks: Locks,
     key: string,
     owner: string | undefined,
     details: Omit<LockEvents["tickEnded"], "key" | "owner">,
   ): void {
-    if (!(#coordinator in locks) || !locks.#coordinator.emitter.hasListeners("tickEnded")) return;
-    const call = { key: locks.#fullKey(key), owner: owner ?? locks.#defaults.owner };
-    locks.#coordinator.emitter.emit("tickEnded", { ...call, ...details });
+    const scope = ScopedLocks.scopeOf(locks);
+    if (scope === undefined) return;
+    const call = { key: scope.prefix + key, owner: owner ?? scope.defaults.owner };
+    scope.coordinator.emitter.emit("tickEnded", { ...call, ...details });
   }
 
-  /** Returns the internals that recipes need, or `undefined` for any other implementation of `Locks`. */
+  /**
+   * Returns the internals that recipes need, also from behind a wrapper. Returns `undefined` if `locks` is a test double
+   * or comes from another copy of this package.
+   */
   static scopeOf(locks: unknown): Scope | undefined {
-    if (typeof locks !== "object" || locks === null || !(#coordinator in locks)) return undefined;
-    return { coordinator: locks.#coordinator, defaults: locks.#defaults, prefix: locks.#prefix };
+    if (typeof locks !== "object" || locks === null) return undefined;
+    const own = #coordinator in locks ? locks : ScopedLocks.#unwrap(locks as Locks);
+    return own && { coordinator: own.#coordinator, defaults: own.#defaults, prefix: own.#prefix };
+  }
+
+  /**
+   * Finds the one instance to which a wrapper forwards. A wrapper copies no hidden member, so this calls `on`, which is
+   * synchronous and sends nothing, and watches where the call arrives. The result is not cached, because a wrapper may
+   * change its target.
+   */
+  static #unwrap(wrapper: Locks): ScopedLocks | undefined {
+    const reached = new Set<ScopedLocks>();
+    ScopedLocks.#reached = reached;
+    // A test double may lack `on`, and a generic wrapper may have made it async.
+    const probe = async () => wrapper.on("tickEnded", () => {});
+    probe()
+      .then((unsubscribe) => unsubscribe())
+      .catch(() => {});
+    ScopedLocks.#reached = undefined;
+    return reached.size === 1 ? [...reached][0] : undefined;
   }
 
   readonly #coordinator: LockCoordinator;
@@ -198,6 +221,7 @@ export class ScopedLocks implements Locks {
   }
 
   on<Name extends LockEventName>(name: Name, listener: LockListener<Name>): () => void {
+    ScopedLocks.#reached?.add(this);
     return this.#coordinator.emitter.on(name, listener);
   }
 
