@@ -5,6 +5,7 @@ import { checkText } from "../contract/text.js";
 import { LockConfigError } from "../errors/errors.js";
 import { defaultBackendTimeout } from "../time/with-deadline.js";
 import type { AcquireOptions, LocksOptions } from "./options.js";
+import { partOfSet, type SetProgress } from "./part-of-set.js";
 import { type TryPlan, tryPlan } from "./try-plan.js";
 import { hostname } from "node:os";
 import { isMainThread, threadId } from "node:worker_threads";
@@ -30,6 +31,8 @@ export interface LockRequest {
   readonly alive: "lease" | undefined;
   /** The `handoff.local` option, or 0 if it is not set. */
   readonly localHandoffs: number;
+  /** Set when the lock is one of several that a call collects. */
+  readonly set?: SetProgress | undefined;
   /** Set when a scheduled job makes the call. */
   readonly plan?: TryPlan | undefined;
   /** If set, the call takes the lock over from this ticket, and never takes a free lock. */
@@ -101,6 +104,7 @@ export function checkLockRequest(
     signal: checkSignal(signal, key),
     alive: options.alive === undefined ? undefined : checkOneOf("alive", options.alive, ["lease"], key),
     localHandoffs,
+    set: (options as { readonly [partOfSet]?: SetProgress })[partOfSet],
     plan: isTryCall ? (options as { readonly [tryPlan]?: TryPlan })[tryPlan] : undefined,
   };
 }

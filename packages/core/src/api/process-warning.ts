@@ -17,6 +17,7 @@ const criticalCodes: ReadonlySet<string> = new Set([
   "OTHER_LIBRARY",
   "PREFIX_TWICE",
   "READ_ONLY",
+  "RESERVED_KEY",
   "ROUTE_SPELLING",
   "SELF_DEADLOCK",
   "SHORT_TTL",

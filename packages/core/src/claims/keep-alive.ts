@@ -108,6 +108,8 @@ export class KeepAlive extends HoldValidity {
   #renewInBackground(): void {
     if (this.loss() !== undefined) return;
     this.#watchExpiry();
+    // The lock of a set may have scheduled this renewal before its `maxHold` began.
+    if (monotonicNow() >= this.requested.renewUntil) return;
     void this.#enqueue(async (deadline) => {
       if (this.ended) return;
       const renewal = this.#beginRenewal(this.requested.ttl);

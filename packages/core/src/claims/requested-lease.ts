@@ -1,3 +1,5 @@
+import type { SetProgress } from "../api/part-of-set.js";
+import { monotonicNow } from "../time/clock.js";
 import { leaseEnd } from "./lease-validity.js";
 
 /** The options that determine how long a hold may last. */
@@ -18,21 +20,44 @@ export interface LeaseOptions {
  */
 export class RequestedLease {
   readonly autoRenew: boolean;
-  /** Automatic renewal stops at this time. */
-  readonly renewUntil: number;
   /** The most recently requested ttl, in milliseconds. The backend may apply a different one. */
   ttl: number;
   /** When `ttl` was requested. */
   ttlSince: number;
-  /** When core ends the hold. */
-  end: number;
+  readonly #maxHoldMs: number;
+  readonly #acquiredAt: number;
+  readonly #set: SetProgress | undefined;
+  #renewedAt: number;
+  #renewedTtlMs: number;
 
-  constructor({ ttl, autoRenew = true, maxHold = Number.POSITIVE_INFINITY }: LeaseOptions, sentAt: number) {
+  constructor(options: LeaseOptions & { readonly set?: SetProgress | undefined }, sentAt: number) {
+    const { ttl, autoRenew = true, maxHold = Number.POSITIVE_INFINITY, set } = options;
     this.autoRenew = autoRenew;
-    this.renewUntil = sentAt + maxHold;
     this.ttl = ttl;
     this.ttlSince = sentAt;
-    this.end = this.#endFrom(sentAt);
+    this.#maxHoldMs = maxHold;
+    this.#acquiredAt = sentAt;
+    this.#set = set;
+    this.#renewedAt = sentAt;
+    this.#renewedTtlMs = ttl;
+  }
+
+  /** Automatic renewal stops at this time. For a lock of a set, `maxHold` counts from when the set is complete. */
+  get renewUntil(): number {
+    if (this.#set === undefined) return this.#acquiredAt + this.#maxHoldMs;
+    return (this.#set.completedAt ?? Number.POSITIVE_INFINITY) + this.#maxHoldMs;
+  }
+
+  /** When core ends the hold. */
+  get end(): number {
+    if (!this.autoRenew) return leaseEnd(this.#renewedAt, this.#renewedTtlMs);
+    if (this.#set === undefined || this.#set.completedAt !== undefined) {
+      return Math.max(this.renewUntil, this.#renewedAt) + this.#renewedTtlMs;
+    }
+    // In `acquireAll`, `maxHold` also limits how long one key stays blocked by the wait for another. A permit has no
+    // such limit, but needs a finite end so that its expiry timer checks again.
+    const since = this.#set.kind === "keys" ? this.#acquiredAt : monotonicNow();
+    return since + this.#maxHoldMs + this.#renewedTtlMs;
   }
 
   /** Records the ttl of an `extend` request that was sent at `sentAt`. */
@@ -43,11 +68,7 @@ export class RequestedLease {
 
   /** Moves `end` after the renewal that was sent at `sentAt` has succeeded. */
   restart(sentAt: number): void {
-    this.end = this.#endFrom(sentAt);
-  }
-
-  #endFrom(sentAt: number): number {
-    const latestEnd = Math.max(this.renewUntil, sentAt) + this.ttl;
-    return this.autoRenew ? latestEnd : Math.min(latestEnd, leaseEnd(sentAt, this.ttl));
+    this.#renewedAt = sentAt;
+    this.#renewedTtlMs = this.ttl;
   }
 }

@@ -1,5 +1,6 @@
 import type { LockSet } from "../api/lock.js";
 import type { AcquireOptions } from "../api/options.js";
+import { partOfSet, type SetProgress } from "../api/part-of-set.js";
 import { awaitConfirmation } from "../claims/background-releases.js";
 import { checkCount, checkDuration } from "../contract/check.js";
 import { LockConfigError, LockTimeoutError } from "../errors/errors.js";
@@ -33,12 +34,14 @@ export async function acquireAll(
   const held: LockHandle[] = [];
   const sorted = sortedUniqueKeys(keys);
   checkKeys(sorted);
+  const progress: SetProgress = { kind: "keys" };
+  const setOptions = { ...options, [partOfSet]: progress };
   let nextCheckAt = 0;
   try {
     while (held.length < sorted.length) {
       const key = sorted[held.length] as string; // The loop condition guarantees that it exists.
       const remainingMs = waitTimeout === 0 ? 0 : Math.max(deadline - monotonicNow(), 1);
-      const newest = await acquireOne(key, { ...options, waitTimeout: remainingMs });
+      const newest = await acquireOne(key, { ...setOptions, waitTimeout: remainingMs });
       held.push(newest);
       if (held.length < sorted.length && monotonicNow() < nextCheckAt) continue;
       nextCheckAt = monotonicNow() + Math.min(held.length * checkIntervalPerLockMs, newest.ttl / 10);
@@ -49,6 +52,7 @@ export async function acquireAll(
       if (lost && lost.hold.heldFor >= maxHold) lost.throwIfLost();
       if (lost) await releaseAll(held.splice(0));
     }
+    progress.completedAt = monotonicNow();
     return new LockSetHandle(held);
   } catch (error) {
     await awaitConfirmation(releaseAll(held));

@@ -70,6 +70,13 @@ export class Hold implements KeepAliveListener {
     return monotonicNow() - this.#since;
   }
 
+  /** The milliseconds since the caller received the lock. This is 0 while its call waits for the rest of a set. */
+  get usedFor(): number {
+    const { set } = this.request;
+    if (set === undefined) return this.heldFor;
+    return set.completedAt === undefined ? 0 : monotonicNow() - set.completedAt;
+  }
+
   /** The latest monotonic time until which a handle's `expireIn` wants to keep others out, if any. */
   get keepUntil(): number | undefined {
     return this.#keepUntil;

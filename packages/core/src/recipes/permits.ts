@@ -1,17 +1,22 @@
+import { checkLockRequest } from "../api/lock-request.js";
 import type { Lock, LockSet } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import type { AcquireOptions } from "../api/options.js";
+import { partOfSet, type SetProgress } from "../api/part-of-set.js";
 import { awaitConfirmation } from "../claims/background-releases.js";
 import { ScopedLocks } from "../client/scoped-locks.js";
 import { checkDuration, checkFields, checkSignal } from "../contract/check.js";
-import { gateTag } from "../contract/mark-key.js";
+import { gateTag, withoutGateTag } from "../contract/mark-key.js";
 import { checkKey, checkTextBefore } from "../contract/text.js";
 import { LockConfigError, LockLostError, LockTimeoutError } from "../errors/errors.js";
 import { LockSetHandle, releaseAll } from "../holds/lock-set-handle.js";
 import { monotonicNow } from "../time/clock.js";
 import { onAbort } from "../time/on-abort.js";
 
-/** The options of `acquirePermits`. `waitTimeout` limits the whole call; the others apply to each permit. */
+/**
+ * The options of `acquirePermits` and `withPermits`. `waitTimeout` limits the whole wait, and `maxHold` counts from its
+ * end. The others apply to each permit.
+ */
 export interface PermitOptions extends Omit<AcquireOptions, "mode" | "limit" | "reentrant" | "handoff"> {
   /** The number of permits to take, from 1 to `limit`. */
   readonly permits: number;
@@ -38,7 +43,8 @@ const maxPermits = 1_000;
  * Waits for several permits of one semaphore, and takes all of them or none. Rejects as `locks.acquire` does.
  *
  * Callers collect their permits one caller at a time, under a gate lock, so two of them never deadlock with a part
- * each. The permits count together with those of `locks.acquire(key, { limit })`.
+ * each. The permits count together with those of `locks.acquire(key, { limit })`. With a `waitTimeout` of 0, the call
+ * tries each permit once without the gate, so two rivals for the last permits may both be refused.
  *
  * @example
  * ```ts
@@ -49,36 +55,71 @@ const maxPermits = 1_000;
  * ```
  */
 export async function acquirePermits(locks: Locks, key: string, options: PermitOptions): Promise<LockSet> {
-  checkOptions(key, options);
-  const defaultTimeoutMs = ScopedLocks.scopeOf(locks)?.defaults.waitTimeout ?? Number.POSITIVE_INFINITY;
-  const { waitTimeout = defaultTimeoutMs, autoRenew = true, maxHold = Number.POSITIVE_INFINITY } = options;
-  const deadline = monotonicNow() + checkDuration("waitTimeout", waitTimeout, 0, key);
-  const remainingMs = (): number => (waitTimeout === 0 ? 0 : Math.max(deadline - monotonicNow(), 1));
-  // A permit that expires by design would expire again on every further attempt.
-  const retriesAfterLoss = autoRenew && maxHold === Number.POSITIVE_INFINITY;
+  const scope = ScopedLocks.scopeOf(locks);
+  checkOptions(scope?.prefix ?? "", key, options);
+  const { permits, ...lockOptions } = options;
+  // Check before the gate, whose holder may be waiting for a permit of the enclosing section.
+  scope?.coordinator.checkReentry(checkLockRequest(scope.prefix + key, lockOptions, scope.defaults, false));
+  const { waitTimeout = scope?.defaults.waitTimeout, autoRenew = true } = options;
+  const deadline = monotonicNow() + checkDuration("waitTimeout", waitTimeout ?? Number.POSITIVE_INFINITY, 0, key);
+  const progress: SetProgress = { kind: "permits" };
+  const call: PermitCall = {
+    locks,
+    key,
+    permits,
+    options: { ...lockOptions, [partOfSet]: progress },
+    remainingMs: () => (waitTimeout === undefined ? undefined : Math.max(deadline - monotonicNow(), 1)),
+  };
   for (;;) {
     try {
-      return new LockSetHandle(await collectUnderGate(locks, key, options, remainingMs));
+      const collected = await (waitTimeout === 0 ? tryEachOnce(call) : collectUnderGate(call));
+      progress.completedAt = monotonicNow();
+      return new LockSetHandle(collected);
     } catch (error) {
       if (error instanceof LockTimeoutError) {
         // Report the semaphore and the timeout of the whole call, not the gate and the time that was left for it.
-        throw new LockTimeoutError(error.key?.replace(gateTag, "") ?? key, waitTimeout, error.cause, error.holder);
+        const timeoutMs = waitTimeout ?? error.waitTimeout;
+        throw new LockTimeoutError(withoutGateTag(error.key ?? key), timeoutMs, error.cause, error.holder);
       }
       const isOwnLoss = error instanceof LockLostError && !options.signal?.aborted;
-      if (!isOwnLoss || !retriesAfterLoss || waitTimeout === 0 || monotonicNow() >= deadline) throw error;
+      // A permit that is not renewed would expire again on every further attempt.
+      if (!isOwnLoss || !autoRenew || monotonicNow() >= deadline) throw error;
     }
   }
 }
 
+interface PermitCall {
+  readonly locks: Locks;
+  readonly key: string;
+  readonly permits: number;
+  readonly options: AcquireOptions & { readonly [partOfSet]: SetProgress };
+  /** Returns `undefined` if only `locks` knows the timeout, which then applies its default to each step. */
+  readonly remainingMs: () => number | undefined;
+}
+
+/** A caller that does not wait cannot deadlock, so it needs no gate. */
+async function tryEachOnce({ locks, key, permits, options }: PermitCall): Promise<readonly Lock[]> {
+  const tryOne = async (): Promise<Lock> => locks.acquire(key, { ...options, waitTimeout: 0 });
+  // Wait for every reply, so that a refused call has returned its permits by the time it rejects.
+  const outcomes = await Promise.allSettled(Array.from({ length: permits }, tryOne));
+  const collected = outcomes.flatMap((outcome) => (outcome.status === "fulfilled" ? [outcome.value] : []));
+  try {
+    for (const outcome of outcomes) {
+      if (outcome.status === "rejected") throw outcome.reason;
+      outcome.value.throwIfLost();
+    }
+    return collected;
+  } catch (error) {
+    await awaitConfirmation(releaseAll(collected));
+    throw error;
+  }
+}
+
 /** Makes one attempt. Rejects with `LockLostError` if the gate or a permit is lost before all permits are there. */
-async function collectUnderGate(
-  locks: Locks,
-  key: string,
-  { permits, ...options }: PermitOptions,
-  remainingMs: () => number,
-): Promise<readonly Lock[]> {
+async function collectUnderGate({ locks, key, permits, options, remainingMs }: PermitCall): Promise<readonly Lock[]> {
   const { ttl, backendTimeout, owner, signal } = options;
-  const gate = await locks.acquire(key + gateTag, { ttl, backendTimeout, owner, signal, waitTimeout: remainingMs() });
+  const gateOptions = { ttl, backendTimeout, owner, signal, [partOfSet]: { kind: "gate" } satisfies SetProgress };
+  const gate = await locks.acquire(key + gateTag, { ...gateOptions, waitTimeout: remainingMs() });
   const collected: Lock[] = [];
   const failure = new AbortController();
   // Without the gate, a second caller may collect too, and both could wait forever with a part of their permits.
@@ -110,8 +151,8 @@ async function collectUnderGate(
   }
 }
 
-function checkOptions(key: string, options: PermitOptions): void {
-  checkTextBefore(gateTag, "key", checkKey(key));
+function checkOptions(prefix: string, key: string, options: PermitOptions): void {
+  checkTextBefore(prefix + gateTag, "key", checkKey(key));
   if (options === undefined) throw new LockConfigError("options", options, "{ permits, limit }", key);
   checkFields("options", options, optionFields);
   checkSignal(options.signal, key);

@@ -1,4 +1,5 @@
 import { matchesPattern } from "../contract/key-pattern.js";
+import { withoutGateTag, withoutMarkTag } from "../contract/mark-key.js";
 
 /**
  * Limits the cardinality of patterns derived from keys, because a key may start with a customer's name, for example.
@@ -18,7 +19,9 @@ export class KeyPatterns {
    * Returns the first configured pattern that matches. Otherwise derives one, such as `stock:*` for `stock:42`, and
    * falls back to `*`.
    */
-  of(key: string): string {
+  of(lockKey: string): string {
+    // The tag of a helper lock contains a colon, which would make the whole key a pattern.
+    const key = withoutMarkTag(withoutGateTag(lockKey));
     const configured = this.configured.find((pattern) => matchesPattern(pattern, key));
     if (configured !== undefined) return configured;
     const derived = `${key.slice(0, key.indexOf(":") + 1)}*`;

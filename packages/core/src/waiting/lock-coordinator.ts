@@ -13,6 +13,7 @@ import { beginCall, endCall } from "../time/keep-process-alive.js";
 import { onAbort } from "../time/on-abort.js";
 import { watchCapacity } from "./capacity.js";
 import { enclosingHolds, enclosingSection, type Section } from "./section.js";
+import { hasReservedKey, reservedKeyWarning } from "../warnings/reserved-key.js";
 import { minSafeTtlMs, shortTtlWarning } from "../warnings/short-ttl.js";
 import { StatusLookup } from "../warnings/status-lookup.js";
 import { PlannedTry } from "./planned-try.js";
@@ -72,6 +73,7 @@ export class LockCoordinator {
       this.#hasWarnedOfShortTtl = true;
       this.emitter.warn(shortTtlWarning(request.key, request.ttl));
     }
+    if (hasReservedKey(request)) this.emitter.warn(reservedKeyWarning(request.key));
     try {
       try {
         if (waiter.isWaiting) this.#start(waiter, section, held);

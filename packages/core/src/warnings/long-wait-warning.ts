@@ -49,8 +49,13 @@ export class LongWaitWarning {
 
   /** Checks the holds of this `Locks` instance. That is exact, and needs no request to the backend. */
   #checkOwnHolds(): void {
+    const ownHolds = this.#holds.of(this.#request.key);
+    if (ownHolds.length > 0 && !this.#fillsLimit(ownHolds)) {
+      this.#ownHoldsTimer.set(monotonicNow() + longWaitMs);
+      return;
+    }
     let wait = Number.POSITIVE_INFINITY;
-    for (const hold of this.#holds.of(this.#request.key)) {
+    for (const hold of ownHolds) {
       if (this.#reportedHolds.has(hold)) continue;
       const remainingMs = this.#timeUntilSuspect(hold);
       if (remainingMs > 0) {
@@ -63,13 +68,19 @@ export class LongWaitWarning {
     this.#ownHoldsTimer.set(monotonicNow() + wait);
   }
 
+  /** A wait for a semaphore is no deadlock while another process has a permit that it can return. */
+  #fillsLimit(holds: readonly Hold[]): boolean {
+    return holds.length >= this.#request.limit;
+  }
+
   get #waitedMs(): number {
     return monotonicNow() - this.#waitingSince;
   }
 
   /** Returns the time left until waiting for this process's own hold counts as a likely deadlock. */
   #timeUntilSuspect(hold: Hold): number {
-    return suspicionThresholdMs(hold, this.#request.ttl) - Math.min(this.#waitedMs, hold.heldFor);
+    // A hold from an earlier release of this package has no `usedFor`.
+    return suspicionThresholdMs(hold, this.#request.ttl) - Math.min(this.#waitedMs, hold.usedFor ?? hold.heldFor);
   }
 
   /**
@@ -79,8 +90,9 @@ export class LongWaitWarning {
     this.#lookupTimer.set(monotonicNow() + this.#waitedMs);
     const status = await this.#lookup.inspect(this.#request.key);
     if (status === undefined) return;
-    const elsewhere = holdsOfProcess(status).find(
-      (hold) => hold.context !== this.#holds && this.#timeUntilSuspect(hold) <= 0,
+    const processHolds = holdsOfProcess(status);
+    const elsewhere = processHolds.find(
+      (hold) => this.#fillsLimit(processHolds) && hold.context !== this.#holds && this.#timeUntilSuspect(hold) <= 0,
     );
     const notice =
       (await deadHolderWarning(status, this.#lookup)) ?? (elsewhere && selfDeadlockWarning(elsewhere, this.#waitedMs));
