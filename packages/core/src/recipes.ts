@@ -3,6 +3,7 @@ export { once } from "./recipes/jobs/once.js";
 export { checkOnceOptions, type OnceOptions } from "./recipes/jobs/once-options.js";
 export { runNow, type RunNowOptions } from "./recipes/jobs/run-now.js";
 export { nextStripe, striped, type Striped, type StripeTask } from "./recipes/striped.js";
+export { type SetTask, withLocks, withPermits } from "./recipes/with-set.js";
 export { acquirePermits, type PermitOptions } from "./recipes/permits.js";
 export {
   createTicket,

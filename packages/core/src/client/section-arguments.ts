@@ -3,8 +3,17 @@ import { LockConfigError } from "../errors/errors.js";
 /** The arguments after the key: either `(task)` or `(options, task)`. */
 export type SectionArguments<Options, Task> = readonly [Task] | readonly [Options | undefined, Task];
 
-/** The name of the calling method, for error messages. */
-export type SectionMethod = "withLock" | "tryWithLock" | "withAnyStripe";
+/** The arguments that each method takes before its options, for error messages. */
+const leadingArguments = {
+  withLock: "key, ",
+  tryWithLock: "key, ",
+  withAnyStripe: "",
+  withLocks: "locks, keys, ",
+  withPermits: "locks, key, ",
+} as const;
+
+/** The name of the calling method. */
+export type SectionMethod = keyof typeof leadingArguments;
 
 const accepted = "a function, after the key and the options";
 
@@ -21,7 +30,7 @@ export function parseSectionArguments<Options, Task>(
 }
 
 function explainMistake(method: SectionMethod, args: readonly unknown[]): string | undefined {
-  const start = method === "withAnyStripe" ? `${method}(` : `${method}(key, `;
+  const start = `${method}(${leadingArguments[method]}`;
   if (args.some(isPromise)) {
     return `${method} needs a function but got a promise, so the work has already started without the lock. Write ${start}() => work()).`;
   }

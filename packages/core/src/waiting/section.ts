@@ -158,6 +158,13 @@ export function runInSection<Result>(lock: LockHandle, task: () => Result): Resu
   return sections.run(new Section(lock, outer?.lock.ended ? outer.outer : outer), task);
 }
 
+/** Like `runInSection` for several locks. It does not recurse, because a set can be larger than the call stack. */
+export function runInSections<Result>(locks: readonly LockHandle[], task: () => Result): Result {
+  let section = sections.getStore();
+  for (const lock of locks) section = new Section(lock, section?.lock.ended ? section.outer : section);
+  return sections.run(section, task);
+}
+
 /**
  * Runs the task outside of all sections. Before Node 24, a promise keeps the section in which it was created in memory.
  */
