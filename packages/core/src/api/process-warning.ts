@@ -12,6 +12,7 @@ const criticalCodes: ReadonlySet<string> = new Set([
   "JOB_BLOCKED",
   "MANY_LOCKS",
   "MIXED_NODE_NAMES",
+  "NEXT_IN_PAST",
   "NO_ANSWER",
   "NO_CHANNEL",
   "OTHER_LIBRARY",

@@ -51,6 +51,21 @@ export function registerDelegates(provider: LockProvider, members: readonly Lock
   return provider;
 }
 
+/** Maps a wrapper whose guarantees depend on the key to the function that looks them up. */
+const keyGuarantees = new WeakMap<LockProvider, (key: string) => Guarantees>();
+
+export function registerKeyGuarantees(provider: LockProvider, lookUp: (key: string) => Guarantees): void {
+  keyGuarantees.set(provider, lookUp);
+}
+
+/** Returns the guarantees of the backend that stores the key. A router's own are the weakest of all its routes. */
+export function guaranteesOfKey(provider: LockProvider, key: string): Guarantees {
+  const lookUp = keyGuarantees.get(provider);
+  if (lookUp !== undefined) return lookUp(key);
+  const [delegate, ...others] = delegatesOf(provider);
+  return delegate !== undefined && others.length === 0 ? guaranteesOfKey(delegate, key) : provider.guarantees;
+}
+
 /** Returns the providers recorded by `registerDelegates`. */
 export function delegatesOf(provider: LockProvider): readonly LockProvider[] {
   return delegates.get(provider) ?? [];

@@ -2,7 +2,7 @@ import { matchesPattern } from "../contract/key-pattern.js";
 import type { LockStatus } from "../contract/lock-status.js";
 import type { LockProvider } from "../contract/provider.js";
 import { checkKey, prefixedKey } from "../contract/text.js";
-import { checkProvider, registerDelegates } from "./combined-guarantees.js";
+import { checkProvider, guaranteesOfKey, registerDelegates, registerKeyGuarantees } from "./combined-guarantees.js";
 
 /**
  * Wraps a provider and prepends `start` to every key, so that applications can share a backend without sharing locks.
@@ -44,5 +44,6 @@ export function prefix(provider: LockProvider, start: string): LockProvider {
     }),
     ...(connect && { connect: () => connect.call(provider) }),
   };
+  registerKeyGuarantees(prefixed, (key) => guaranteesOfKey(provider, start + key));
   return registerDelegates(prefixed, [provider]);
 }

@@ -4,7 +4,13 @@ import type { LockProvider } from "../contract/provider.js";
 import { checkCount } from "../contract/check.js";
 import { checkText } from "../contract/text.js";
 import { LockConfigError } from "../errors/errors.js";
-import { checkProvider, registerDelegates, combinedGuarantees } from "./combined-guarantees.js";
+import {
+  checkProvider,
+  registerDelegates,
+  combinedGuarantees,
+  guaranteesOfKey,
+  registerKeyGuarantees,
+} from "./combined-guarantees.js";
 import { PatternIndex } from "./pattern-index.js";
 import { RouteSpelling } from "./route-spelling.js";
 
@@ -82,6 +88,10 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
     },
   };
   spelling.attachTo(provider);
+  registerKeyGuarantees(provider, (key) => {
+    const target = table.get(index.mostSpecific(key) ?? "") ?? fallback;
+    return target === undefined ? provider.guarantees : guaranteesOfKey(target, key);
+  });
   return registerDelegates(provider, all);
 }
 

@@ -9,7 +9,7 @@ export const markTag = "#dlock:finished";
 const maxJobKeyBytes = 1_024 - markTag.length;
 const truncatedBytes = 900;
 
-/** Ends the key of the gate lock under which `acquirePermits` collects the permits of a semaphore. */
+/** Ends the key of the gate lock under which `acquirePermits` collects permits, and `runNow` replaces a run. */
 export const gateTag = "#dlock:gate";
 
 /** Returns the key of the semaphore for the key of a gate, and any other key unchanged. Both take the same route. */
@@ -24,6 +24,11 @@ export function markKeyOf(key: string): string {
   if (Buffer.byteLength(key) <= maxJobKeyBytes) return key + markTag;
   const hash = process.getBuiltinModule("node:crypto").createHash("sha256").update(key).digest("hex");
   return `${Buffer.from(key).toString("utf8", 0, truncatedBytes)}~${hash}${markTag}`;
+}
+
+/** Returns the key of a job's gate. A long key is truncated as for its mark. */
+export function jobGateKeyOf(key: string): string {
+  return withoutMarkTag(markKeyOf(key)) + gateTag;
 }
 
 /**

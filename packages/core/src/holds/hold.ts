@@ -39,6 +39,8 @@ export class Hold implements KeepAliveListener {
   handleCount = 0;
   /** The number of handles requested in exclusive mode, plus the exclusive calls that are waiting to re-enter. */
   writerCount = 0;
+  /** For the lock of a job, the monotonic time until which it must keep other instances from running the job. */
+  tickUntil: number | undefined;
   /** Set if the lock may be handed off between waiters in this process. */
   readonly handoff: LocalHandoff | undefined;
   readonly #since: number;

@@ -5,6 +5,7 @@ import type { HoldRegistry } from "../holds/hold-registry.js";
 import { backoff, delay } from "../time/delay.js";
 import { monotonicNow } from "../time/clock.js";
 import { noReplyError, withDeadline } from "../time/with-deadline.js";
+import { JobGate } from "./job-gate.js";
 import type { Waiter } from "./waiter.js";
 
 /** A connection that has been idle since the last tick may be dead, and must not use up the whole retry window. */
@@ -25,6 +26,7 @@ export class PlannedTry {
   readonly #holds: HoldRegistry;
   readonly #waiter: Waiter;
   readonly #plan: TryPlan;
+  readonly #gate: JobGate;
   #claim: TrackedClaim;
   /** The error of the first request whose outcome is unknown. */
   #uncertainError: unknown;
@@ -33,6 +35,7 @@ export class PlannedTry {
     this.#holds = holds;
     this.#waiter = waiter;
     this.#plan = plan;
+    this.#gate = new JobGate(holds, waiter.request);
     this.#claim = holds.claims.open(waiter.request, { join: false });
   }
 
@@ -47,11 +50,13 @@ export class PlannedTry {
     waiter.setCallbacks(
       () => holds.timeoutError(request, this.#claim.claim.holder),
       (didAcquire) => {
+        this.#gate.leave();
         if (!didAcquire) this.#abandon();
       },
     );
     try {
       const grant = await this.#acquire();
+      this.#gate.leave();
       if (grant !== undefined) {
         waiter.take(() => holds.grant(request, this.#claim, grant));
         return;
@@ -66,6 +71,11 @@ export class PlannedTry {
   }
 
   async #acquire(): Promise<Grant | undefined> {
+    const { gateUntil } = this.#plan;
+    if (gateUntil !== undefined) {
+      const hasEntered = await this.#enterGate(gateUntil);
+      if (!hasEntered) return undefined;
+    }
     const { provider, emitter } = this.#holds;
     const refusal: Refusal = {
       provider,
@@ -78,6 +88,14 @@ export class PlannedTry {
       if (grant !== undefined) return grant;
       const shouldRetry = await this.#plan.onRefusal(refusal);
       if (!shouldRetry) return undefined;
+    }
+  }
+
+  async #enterGate(until: number): Promise<boolean> {
+    for (let polls = 0; ; polls++) {
+      const hasEntered = await this.#send(() => this.#gate.tryEnter(monotonicNow() + firstAttemptMs));
+      if (hasEntered || monotonicNow() >= until) return hasEntered;
+      await delay(backoff(polls, 250), { background: true });
     }
   }
 

@@ -12,6 +12,7 @@ import { backoff, delay } from "../../time/delay.js";
 import { monotonicNow } from "../../time/clock.js";
 import { onAbort } from "../../time/on-abort.js";
 import { noReplyError, withDeadline } from "../../time/with-deadline.js";
+import { occupyConnection } from "./occupied-connections.js";
 import { markLabel, readMark, type RunSpan } from "./finished-mark.js";
 
 /** Bounds the retries for writing a mark. Giving up is harmless, except that the run cannot be replaced early. */
@@ -47,12 +48,33 @@ export function keepFinished(lock: Lock, span: RunSpan): { marked: Promise<void>
   const stopListening = onAbort(lock.signal, () => ended.abort());
   const over = delay(span.until - monotonicNow(), { background: false, signal: ended.signal }).then(stopListening);
   const hold = markableHold(lock, span);
-  const provider = hold?.context.provider;
+  if (hold === undefined) return { marked: Promise.resolve(), over };
+  const { provider, emitter } = hold.context;
+  const capacity = provider.capacityFor?.(lock.key);
   // If each lock takes a connection from a limited pool, marks would starve the application's own locks.
-  const canMark = provider?.revoke !== undefined && provider.capacityFor?.(lock.key) === undefined;
-  if (hold === undefined || !canMark) return { marked: Promise.resolve(), over };
+  if (capacity !== undefined) {
+    hold.onEnd(occupyConnection(capacity, lock.key, emitter));
+    void watchForRevocation(hold);
+    return { marked: Promise.resolve(), over };
+  }
+  if (provider.revoke === undefined) return { marked: Promise.resolve(), over };
   const marked = retry((deadline) => holdMark(hold, span, deadline, () => ended.abort()));
   return { marked, over };
+}
+
+/**
+ * Sends heartbeats as often as a mark would, until the hold ends. The hold's own ttl is most of the period, so it would
+ * take hours to notice a forced release.
+ */
+async function watchForRevocation(hold: Hold): Promise<void> {
+  const ended = new AbortController();
+  hold.onEnd(() => ended.abort());
+  for (;;) {
+    await delay(connectionMarkTtlMs / 3, { background: true, signal: ended.signal });
+    if (ended.signal.aborted) return;
+    // The lock's own signal reports a loss.
+    await hold.keepAlive.extend().catch(() => {});
+  }
 }
 
 /**

@@ -13,7 +13,7 @@ export interface OnceOptions {
   /**
    * The time of the next tick, as reported by your scheduler. Use it instead of `every` for irregular schedules: the
    * period is then the time until that tick, up to 24 days. Pass `null` if there is no next tick; the period is then
-   * 30,000.
+   * 30,000. A time that has passed causes the warning `NEXT_IN_PAST`.
    */
   readonly next?:
     | {
@@ -88,8 +88,11 @@ export function checkOnceOptions(options: OnceOptions, key?: string): void {
   if ((owner ?? undefined) !== undefined) checkText("owner", owner, key);
 }
 
-/** Validates the options and applies their defaults. Throws `LockConfigError`. */
-export function checkOnce(options: OnceOptions, key: string | undefined): OnceSettings {
+/**
+ * Validates the options and applies their defaults. `failoverWaitMs` may lengthen the retry window. Throws
+ * `LockConfigError`.
+ */
+export function checkOnce(options: OnceOptions, key: string | undefined, failoverWaitMs = 0): OnceSettings {
   checkFields("options", options, ["next", "every", "ttl", "atLeast", "maxHold", "retryFailed", "owner"]);
   const { next, maxHold = Number.POSITIVE_INFINITY, retryFailed = false, owner } = options;
   if (next !== undefined && options.every !== undefined) {
@@ -115,10 +118,13 @@ export function checkOnce(options: OnceOptions, key: string | undefined): OnceSe
   // With half of the period as its ttl, a process that crashes early in the task does not block the next tick.
   const maxDefaultTtl = next === undefined ? (every ?? 0) : Math.max(500, (every ?? 0) / 2);
   const { ttl = Math.min(30_000, Math.ceil(maxDefaultTtl)) } = options;
+  // With `next`, cap `atLeast` instead of rejecting it: the caller cannot know how late in its tick the call is made.
+  const keptMs = next === undefined ? atLeast : Math.min(atLeast, tick);
+  // A longer wait must end well before the lock of another instance's run does, or the job would run again.
+  const maxRetryMs = Math.max(defaultBackendTimeout, Math.min(failoverWaitMs, 0.75 * keptMs));
   return {
     ttl: checkTtl(ttl, key),
-    // With `next`, cap `atLeast` instead of rejecting it: the caller cannot know how late in its tick the call is made.
-    atLeast: next === undefined ? atLeast : Math.min(atLeast, tick),
+    atLeast: keptMs,
     isStrict: (options.atLeast ?? undefined) !== undefined,
     periodMs: knowsPeriod ? every : undefined,
     hasNext: next !== undefined,
@@ -126,9 +132,9 @@ export function checkOnce(options: OnceOptions, key: string | undefined): OnceSe
     retryFailed: checkOneOf("retryFailed", retryFailed, [true, false], key),
     owner,
     minTickGapMs: tick,
-    // Retry as long as a waiter would by default, but for at most half of the period. A process that gets the lock late
-    // still has to keep it for a while, because other processes may be about to retry.
-    retryWindowMs: Math.min(defaultBackendTimeout, (every ?? Number.POSITIVE_INFINITY) / 2),
+    // Retry for at most half of the period. A process that gets the lock late still has to keep it for a while, because
+    // other processes may be about to retry.
+    retryWindowMs: Math.min(maxRetryMs, (every ?? Number.POSITIVE_INFINITY) / 2),
   };
 }
 

@@ -1,11 +1,12 @@
 import type { Locks, Task } from "../../api/locks.js";
+import { ScopedLocks } from "../../client/scoped-locks.js";
 import { maxTimerMs } from "../../contract/check.js";
 import { checkKey } from "../../contract/text.js";
 import { LockConfigError } from "../../errors/errors.js";
 import { monotonicNow } from "../../time/clock.js";
 import type { RunSpan } from "./finished-mark.js";
 import { checkOnce, type OnceOptions, type OnceSettings } from "./once-options.js";
-import { runJob } from "./run-job.js";
+import { failoverWaitMs, runJob } from "./run-job.js";
 import { TickPlan } from "./tick-plan.js";
 
 /** A healthy backend grants the lock within this time. A later grant suggests an outage. */
@@ -24,7 +25,10 @@ const stragglersMs = 2_500;
  * schedule was shortened, a later tick replaces that run or emits the warning `JOB_BLOCKED`.
  *
  * If the backend fails or does not respond, `once` retries for 10 seconds, or for half of the period if that is
- * shorter, and then rejects like `tryWithLock`. The `tickEnded` event reports the outcome of each call.
+ * shorter, and then rejects like `tryWithLock`. On leases that survive a failover, as in a MongoDB replica set, a longer
+ * `backendTimeout` of `createLocks` replaces the 10 seconds, up to three quarters of `atLeast`.
+ *
+ * The `tickEnded` event reports the outcome of each call.
  *
  * @example
  * ```ts
@@ -48,14 +52,23 @@ export async function once<Result>(
     }
   | undefined
 > {
-  const settings = checkOnce(options, checkKey(key));
+  const settings = checkOnce(options, checkKey(key), failoverWaitMs(locks, key));
   if (typeof task !== "function") throw new LockConfigError("task", task, "a function", key);
+  if (options.next && settings.periodMs === undefined) warnOfPastNext(locks, key);
   const { ttl, atLeast, maxHold, retryFailed, owner } = settings;
   const calledAt = monotonicNow();
   const plan = new TickPlan(settings, calledAt);
   const firstTtl = Math.max(ttl, Math.ceil(atLeast));
   const span = (): RunSpan => spanOf(settings, calledAt);
   return runJob(locks, key, { plan, ttl, firstTtl, maxHold, retryFailed, owner, span }, task);
+}
+
+function warnOfPastNext(locks: Locks, relativeKey: string): void {
+  const scope = ScopedLocks.scopeOf(locks);
+  if (scope === undefined) return;
+  const key = scope.prefix + relativeKey;
+  const message = `The "next" of "${key}" is now or in the past, so its lock is not kept and every instance may run the job. Pass the time of the next tick, not of the current one.`;
+  scope.coordinator.emitter.warn({ code: "NEXT_IN_PAST", message, key });
 }
 
 /** Computes how long the run keeps its lock. Called when the lock has just been acquired. */

@@ -3,8 +3,10 @@ import type { Locks, Task } from "../../api/locks.js";
 import { type TryPlan, tryPlan } from "../../api/try-plan.js";
 import { awaitConfirmation } from "../../claims/background-releases.js";
 import { ScopedLocks } from "../../client/scoped-locks.js";
+import { guaranteesOfKey } from "../../combinators/combined-guarantees.js";
 import type { Signal } from "../../contract/signal.js";
 import { hadNoEffect, isRetryable } from "../../errors/errors.js";
+import { LockHandle } from "../../holds/lock-handle.js";
 import { endsWithProcess, tryInProcess } from "../../released/once-in-process.js";
 import { backoff, delay } from "../../time/delay.js";
 import { monotonicNow } from "../../time/clock.js";
@@ -22,6 +24,17 @@ export interface Job {
   readonly owner: string | undefined;
   /** Returns how long the run keeps its lock. Called when the task starts. */
   span(): RunSpan;
+}
+
+/**
+ * Returns how long a job may wait for a failover: `backendTimeout` if its lock is a lease that survives one, and
+ * otherwise 0. On other backends, a late retry could find the lock of another instance gone, and run the job again.
+ */
+export function failoverWaitMs(locks: Locks, key: string): number {
+  const scope = ScopedLocks.scopeOf(locks);
+  if (scope === undefined) return 0;
+  const { alive, failover } = guaranteesOfKey(scope.coordinator.provider, scope.prefix + key);
+  return alive === "lease" && failover === "keeps" ? scope.defaults.backendTimeout : 0;
 }
 
 /**
@@ -105,6 +118,7 @@ async function runTask<Result>(
   finish: (span: RunSpan) => void,
 ): Promise<Result> {
   const span = job.span();
+  if (lock instanceof LockHandle) lock.hold.tickUntil = span.until;
   const taskEnded = new AbortController();
   const lastRenewalAt = Math.min(span.until - job.ttl, monotonicNow() + job.maxHold);
   void renewUntil(lastRenewalAt, span.until, job.ttl, lock, taskEnded.signal);

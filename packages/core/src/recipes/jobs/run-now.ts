@@ -1,6 +1,6 @@
 import type { Locks, Task } from "../../api/locks.js";
 import type { Refusal, TryPlan } from "../../api/try-plan.js";
-import { checkDuration, checkFields, checkTtl } from "../../contract/check.js";
+import { checkDuration, checkFields, checkTtl, maxTimerMs } from "../../contract/check.js";
 import type { HolderStatus } from "../../contract/lock-status.js";
 import { checkKey } from "../../contract/text.js";
 import { LockConfigError, LockTimeoutError } from "../../errors/errors.js";
@@ -9,11 +9,14 @@ import { monotonicNow } from "../../time/clock.js";
 import { defaultBackendTimeout } from "../../time/with-deadline.js";
 import { endFinishedRun, maxReleaseWaitMs, readMark, type RunSpan, soleHolder } from "./finished-mark.js";
 import { readableDuration } from "./tick-plan.js";
-import { runJob } from "./run-job.js";
+import { failoverWaitMs, runJob } from "./run-job.js";
 
 /** The options of `runNow`. Durations are in milliseconds. */
 export interface RunNowOptions {
-  /** How long a process that crashes during the task keeps the lock. Default: 30,000. */
+  /**
+   * The least time for which each renewal keeps the lock. If the process crashes during the task, a lock that was free
+   * expires after this time, but one that replaced a finished run lasts until that run's tick ends. Default: 30,000.
+   */
   readonly ttl?: number | undefined;
   /** How long to keep renewing the lock, so that a task that hangs cannot keep it forever. Default: no limit. */
   readonly maxHold?: number | undefined;
@@ -54,24 +57,35 @@ export async function runNow<Result>(
   checkFields("options", options, ["ttl", "maxHold", "owner"]);
   const ttl = checkTtl(options.ttl ?? 30_000, key);
   const maxHold = checkDuration("maxHold", options.maxHold ?? Number.POSITIVE_INFINITY, 1, key);
-  const plan = new RunNowPlan(key);
+  const plan = new RunNowPlan(key, Math.max(defaultBackendTimeout, failoverWaitMs(locks, key)));
   const span = (): RunSpan => plan.span;
   const job = { plan, ttl, firstTtl: ttl, maxHold, retryFailed: false, owner: options.owner, span };
-  const ran = await runJob(locks, key, job, task);
+  const ran = await runJob(locks, key, job, async (lock) => {
+    const restOfTickMs = Math.min(Math.ceil(plan.span.until - monotonicNow()), maxTimerMs);
+    // Without this, a crash before the first renewal would free the tick. That renewal also makes up for a failure.
+    if (restOfTickMs > ttl) {
+      await lock.extend(restOfTickMs).catch(() => lock.throwIfLost());
+    }
+    return task(lock);
+  });
   if (ran === undefined) throw notFinishedError(plan.key, plan.holder);
   return ran.result;
 }
 
 /** Handles contention for `runNow`: replaces a finished run once, and otherwise records the holder for the error. */
 class RunNowPlan implements TryPlan {
-  readonly retryUntil = monotonicNow() + defaultBackendTimeout;
-  readonly recheckUntil = this.retryUntil;
+  readonly retryUntil: number;
+  readonly recheckUntil: number;
+  /** Without the gate, a second call could find the lock free, know nothing of the tick, and release it afterwards. */
+  readonly gateUntil = monotonicNow() + maxReleaseWaitMs;
   #span: RunSpan = { since: 0, until: 0, isStrict: false };
   #key: string;
   #holder: HolderStatus | undefined;
   #hasEndedRun = false;
 
-  constructor(key: string) {
+  constructor(key: string, retryWindowMs: number) {
+    this.retryUntil = monotonicNow() + retryWindowMs;
+    this.recheckUntil = this.retryUntil;
     this.#key = key;
   }
 
@@ -110,11 +124,13 @@ function notFinishedError(key: string, holder: HolderStatus | undefined): LockTi
   const who = owner === undefined ? "another caller" : JSON.stringify(owner);
   const lasts = Number.isFinite(expiresIn) ? ` for ${readableDuration(expiresIn)} more` : "";
   const token = fencingToken === undefined ? "" : ` (token ${fencingToken})`;
+  // A lock without an expiry belongs to a connection or a session, whose process needs time to release it.
+  const grace = holder?.expiresIn === undefined ? "the default grace" : "a grace of 0";
   const error = new LockTimeoutError(key, 0, undefined, owner);
   error.message = printable(
     `Cannot run "${key}" now: ${who} holds its lock${lasts}, and has not marked it as finished. ` +
-      "The job is still running, its process died in it, or that run could not leave a mark, as on a quorum or with dlock 0.3.0 and earlier. " +
-      `If you are sure that it is over, release the lock by force${token} with a grace of 0, and try again.`,
+      "The job is still running, its process died in it, or that run could not leave a mark, as on a quorum, with for-update, or with dlock 0.3.0 and earlier. " +
+      `If you are sure that it is over, release the lock by force${token} with ${grace}, and try again.`,
   );
   // Recapture the stack, because it starts with the message that was just replaced.
   Error.captureStackTrace(error, notFinishedError);
