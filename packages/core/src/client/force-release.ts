@@ -68,7 +68,13 @@ export async function forceRelease(
     }
 
     const [survivor] = remaining;
-    if (survivor === undefined) return { ended, certain: await allHoldersAware(holds) };
+    if (survivor === undefined) {
+      const areAware = await allHoldersAware(holds);
+      if (!areAware || !any || holds.length === 0) return { ended, certain: areAware };
+      // A quorum shows two holds of one owner as one if they are on different majorities. The older appears only now.
+      const later = await readHolders().catch(() => undefined);
+      return { ended, certain: later !== undefined && !later.some((holder) => wasHiddenBy(targets, holder)) };
+    }
     if (provider.evict) {
       await send(() => Promise.all(remaining.map(async (hold) => provider.evict?.(key, hold.fencingToken))));
     } else if (any && provider.forceRelease) {
@@ -80,6 +86,10 @@ export async function forceRelease(
   } finally {
     await Promise.all(holds.map(({ receipt }) => receipt.close()));
   }
+}
+
+function wasHiddenBy(targets: readonly HolderStatus[], { owner, fencingToken }: HolderStatus): boolean {
+  return targets.some((target) => target.owner === owner && target.fencingToken >= fencingToken);
 }
 
 /**

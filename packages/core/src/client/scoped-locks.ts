@@ -26,7 +26,7 @@ import { isReceipt } from "../holds/receipt.js";
 import { callBackend } from "./call-backend.js";
 import { forceRelease } from "./force-release.js";
 import { parseSectionArguments, type SectionArguments } from "./section-arguments.js";
-import { holdersOfFullKey, doublePrefixNotice } from "./full-key.js";
+import { holdersOfFullKey, doublePrefixNotice, fullKeyNotice } from "./full-key.js";
 
 /** `close` waits at most this long for pending releases, even if `backendTimeout` is longer. */
 const maxCloseWaitMs = 10_000;
@@ -210,9 +210,10 @@ export class ScopedLocks implements Locks {
     if (result.ended.length > 0) return result;
     const holders = await this.#holdersOfFullKey(key);
     if (holders.length === 0) return result;
-    // The key may come from `list` and already include the prefix. A token identifies its hold, so it is safe to retry
-    // with the key as given. With `any` that would be a guess, because the caller may really mean the doubled prefix.
+    // The key may come from `list` and already include the prefix. Released programs rely on a retry with the key as
+    // given, but it is deprecated, because a token is unique only within one key.
     if (options.any === undefined) {
+      this.#coordinator.emitter.warn(fullKeyNotice(this.#prefix, key));
       const listed = await forceRelease(this.#coordinator, key, options, backendTimeout);
       return { ended: listed.ended, certain: listed.certain && result.certain };
     }

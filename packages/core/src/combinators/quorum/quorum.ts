@@ -105,8 +105,12 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
     if (yes < needed) throw noMajorityError(members, needed, failed, key);
     return replies;
   };
-  const inspect: LockProvider["inspect"] = async (key, options) =>
-    mergeStatuses(key, needed, await sendToAll(checkKey(key), async (provider) => provider.inspect?.(key, options)));
+  const inspect: LockProvider["inspect"] = async (key, options) => {
+    const statuses = await sendToAll(checkKey(key), async (provider) => provider.inspect?.(key, options));
+    // A forced release passes both options. It must not overlook a hold whose majority includes a silent member.
+    const silentCount = options?.holdersOnly && options.keepTokens ? members.length - statuses.length : 0;
+    return mergeStatuses(key, needed - silentCount, statuses);
+  };
   const supports = (method: "inspect" | "list" | "forceRelease"): boolean =>
     providers.every((provider) => provider[method] !== undefined);
   return {
@@ -205,11 +209,20 @@ function guaranteesOf(providers: readonly LockProvider[]): Guarantees {
  * released.
  */
 function mergeStatuses(key: string, needed: number, statuses: readonly (LockStatus | undefined)[]): LockStatus {
-  const byOwner = new Map<string, HolderStatus[]>();
-  for (const holder of statuses.flatMap((status) => status?.holders ?? [])) {
-    byOwner.set(holder.owner, [...(byOwner.get(holder.owner) ?? []), holder]);
+  // Members do not report claim ids, so the holds of one owner are matched by the order of their tokens.
+  const byOwnerAndRank = new Map<string, HolderStatus[]>();
+  for (const status of statuses) {
+    const counts = new Map<string, number>();
+    const newestFirst = status?.holders.toSorted((a, b) => Number(b.fencingToken - a.fencingToken)) ?? [];
+    for (const holder of newestFirst) {
+      const rank = counts.get(holder.owner) ?? 0;
+      counts.set(holder.owner, rank + 1);
+      const id = `${rank} ${holder.owner}`;
+      byOwnerAndRank.set(id, [...(byOwnerAndRank.get(id) ?? []), holder]);
+    }
   }
-  const holders = [...byOwner.values()]
+  const holders = [...byOwnerAndRank.values()]
+    .toReversed()
     .filter((reports) => reports.length >= needed)
     .map((reports) => mergeHolder(reports, needed));
   return { key, holders, waiters: [] };
