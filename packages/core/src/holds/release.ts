@@ -4,6 +4,7 @@ import { driftMargin, monotonicNow } from "../time/clock.js";
 import { settledWithin } from "../time/delay.js";
 import { keepProcessAlive } from "../time/keep-process-alive.js";
 import type { Hold } from "./hold.js";
+import { addLeftLease } from "./left-leases.js";
 import { discardTicket, sendTransfer } from "./ticket-transfer.js";
 
 /**
@@ -81,6 +82,7 @@ function release(hold: Hold): Promise<boolean> {
 
 /** Leaves the lease on the backend until the monotonic time `end`. */
 async function expireAt(hold: Hold, end: number): Promise<boolean> {
+  addLeftLease(hold.key, end);
   const until = hold.stopRenewing();
   const onDone = hold.context.releases.begin();
   // Wait for renewals in flight, because one that took effect later would lengthen the lease again.

@@ -1,7 +1,9 @@
 import { hostname } from "node:os";
 import { processLabel } from "../api/lock-request.js";
 import type { HolderStatus, LockStatus } from "../contract/lock-status.js";
+import { markKeyOf, markTag } from "../contract/mark-key.js";
 import type { ProviderNotice } from "../contract/provider.js";
+import { hasLeftLease } from "../holds/left-leases.js";
 import { holdsOfProcess, isOfProcess } from "../holds/process-holds.js";
 import { delay } from "../time/delay.js";
 import type { StatusLookup } from "./status-lookup.js";
@@ -16,7 +18,8 @@ const responseTimeoutMs = 250;
  */
 export async function deadHolderWarning(status: LockStatus, lookup: StatusLookup): Promise<ProviderNotice | undefined> {
   const { key, holders } = status;
-  const warning = (holder: HolderStatus, who: string): ProviderNotice => {
+  const warning = async (holder: HolderStatus, who: string): Promise<ProviderNotice | undefined> => {
+    if (await isFinishedJob(key, holder, lookup)) return undefined;
     const message = `A call is waiting for "${key}", which is held by ${who}. The lock will be free ${whenFree(holder)}`;
     return { code: "DEAD_HOLDER", message, key };
   };
@@ -43,12 +46,19 @@ export async function deadHolderWarning(status: LockStatus, lookup: StatusLookup
   return undefined;
 }
 
+/** The lock of a finished job is meant to outlive its process. */
+async function isFinishedJob(key: string, { fencingToken }: HolderStatus, lookup: StatusLookup): Promise<boolean> {
+  const mark = await lookup.inspect(markKeyOf(key));
+  return mark?.holders.some(({ owner }) => owner.startsWith(`${markTag} token=${fencingToken} `)) === true;
+}
+
 /**
  * Returns a holder that has this process's label but is not one of its holds. That happens when a process restarts in a
  * container and gets its predecessor's host name and PID. It also happens briefly while a grant for this process is in
  * flight.
  */
 function predecessorOf({ key, holders }: LockStatus): HolderStatus | undefined {
+  if (hasLeftLease(key)) return undefined;
   return holders.find((holder) => holder.owner === processLabel() && !isOfProcess(key, holder));
 }
 
