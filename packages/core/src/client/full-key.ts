@@ -1,6 +1,6 @@
 import type { LockStatus } from "../contract/lock-status.js";
 import type { LockProvider, ProviderNotice } from "../contract/provider.js";
-import { hasCode } from "../errors/errors.js";
+import { isLockError } from "../errors/errors.js";
 import { callBackend } from "./call-backend.js";
 
 /**
@@ -20,7 +20,7 @@ export async function holdersOfFullKey(
     return (await callBackend(inspect, backendTimeout, key))?.holders ?? [];
   } catch (error) {
     // The key may not match any route.
-    if (hasCode(error, "LOCK_CONFIG")) return [];
+    if (isLockError(error, "LOCK_CONFIG")) return [];
     throw error;
   }
 }

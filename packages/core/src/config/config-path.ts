@@ -1,4 +1,4 @@
-import { hasCode } from "../errors/errors.js";
+import { isLockError } from "../errors/errors.js";
 
 /** Appends a field name or an array index to a path, as in `backends.fast.url`, `routes["stock:*"]` or `quorum[2]`. */
 export function childPath(path: string, name: string | number): string {
@@ -13,6 +13,6 @@ export async function withPath<Result>(path: string, work: () => Result | Promis
   try {
     return await work();
   } catch (error) {
-    throw hasCode(error, "LOCK_CONFIG") ? error.within(path) : error;
+    throw isLockError(error, "LOCK_CONFIG") ? error.within(path) : error;
   }
 }

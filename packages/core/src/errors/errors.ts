@@ -236,6 +236,28 @@ function prototypeNames(object: object): readonly unknown[] {
 }
 
 /**
+ * Returns true for a dlock error with this code, and narrows its type to the class of that code.
+ *
+ * @example
+ * ```ts
+ * import { isLockError } from "@dlock/core";
+ *
+ * try {
+ *   await locks.withLock("report", { waitTimeout: 5_000 }, () => console.log("acquired"));
+ * } catch (error) {
+ *   if (!isLockError(error, "LOCK_TIMEOUT")) throw error;
+ *   console.log(`${error.holder} is writing the report.`);
+ * }
+ * ```
+ */
+export function isLockError<Code extends LockErrorCode>(
+  error: unknown,
+  code: Code,
+): error is Extract<
+  LockTimeoutError | LockLostError | LockReentryError | LockBackendError | LockClosedError | LockConfigError,
+  Record<"code", Code>
+>;
+/**
  * Returns true for any dlock error, including one from another instance of this package.
  *
  * @example
@@ -245,27 +267,20 @@ function prototypeNames(object: object): readonly unknown[] {
  * try {
  *   await locks.withLock("report", { waitTimeout: 5_000 }, () => console.log("acquired"));
  * } catch (error) {
- *   if (!isLockError(error) || error.code !== "LOCK_TIMEOUT") throw error;
+ *   if (!isLockError(error)) throw error;
+ *   console.log(error.code);
  * }
  * ```
  */
-export function isLockError(error: unknown): error is LockError {
+export function isLockError(error: unknown): error is LockError;
+export function isLockError(error: unknown, code?: unknown): boolean {
   try {
-    return isError(error) && isLockErrorCode(fieldOf(error, "code"));
+    const actual = isError(error) ? fieldOf(error, "code") : undefined;
+    // In `errors.filter(isLockError)`, the second argument is an index.
+    return isLockErrorCode(actual) && (typeof code !== "string" || code === actual);
   } catch {
     return false;
   }
-}
-
-interface ErrorsByCode {
-  readonly LOCK_CONFIG: LockConfigError;
-  readonly LOCK_TIMEOUT: LockTimeoutError;
-  readonly LOCK_REENTRY: LockReentryError;
-}
-
-/** Narrows an error by its code. This works across instances of the package, each of which has its own classes. */
-export function hasCode<Code extends keyof ErrorsByCode>(error: unknown, code: Code): error is ErrorsByCode[Code] {
-  return isLockError(error) && error.code === code;
 }
 
 /** True if the same call may succeed later. */
@@ -275,7 +290,7 @@ export function isRetryable(error: unknown): boolean {
 
 /** True if the call that rejected with this error certainly had no effect. That includes every configuration error. */
 export function hadNoEffect(error: unknown): boolean {
-  return fieldOf(error, "noEffect") === true || hasCode(error, "LOCK_CONFIG");
+  return fieldOf(error, "noEffect") === true || isLockError(error, "LOCK_CONFIG");
 }
 
 /** Returns a dlock error unchanged, and wraps any other error in a `LockBackendError`. */

@@ -1,7 +1,7 @@
 import type { Lock } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import type { AcquireOptions } from "../api/options.js";
-import { hasCode } from "../errors/errors.js";
+import { isLockError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { delay } from "../time/delay.js";
 import { onAbort } from "../time/on-abort.js";
@@ -43,7 +43,7 @@ export async function withFirstOf<Result>(
       });
     } catch (error) {
       // All waits share one deadline, so one failure ends them all. Only a reentry error is specific to its key.
-      if (!hasCode(error, "LOCK_REENTRY")) cancel.abort(error);
+      if (!isLockError(error, "LOCK_REENTRY")) cancel.abort(error);
       throw error;
     }
   };
@@ -65,5 +65,5 @@ export async function withFirstOf<Result>(
   if (waits.length === 0) throw cancel.signal.reason;
   if (winner !== undefined) return { index: winner, result: (await waits[winner]) as Result };
   const reasons = outcomes.map((outcome) => (outcome as PromiseRejectedResult).reason as unknown);
-  throw reasons.find((reason) => !hasCode(reason, "LOCK_REENTRY")) ?? reasons[0];
+  throw reasons.find((reason) => !isLockError(reason, "LOCK_REENTRY")) ?? reasons[0];
 }

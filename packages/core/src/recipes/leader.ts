@@ -11,12 +11,19 @@ import { monotonicNow } from "../time/clock.js";
 import { delay } from "../time/delay.js";
 import { onAbort } from "../time/on-abort.js";
 
+const defaultLeaseMs = 15_000;
+
 /**
  * The options of `leader`. Durations are in milliseconds. As in Kubernetes, `lease` > `renewDeadline` > 1.2 × `retry`.
  */
 export interface LeaderOptions {
   /** How long a crashed leader blocks the election of a new one. Default: 15,000. */
   readonly lease?: number | undefined;
+  /**
+   * Sets `lease` under the name that locks use. Below 15,000, it also shortens the defaults of `renewDeadline` and
+   * `retry` in proportion, so that it works on its own.
+   */
+  readonly ttl?: number | undefined;
   /**
    * How long a leader keeps leading without a successful renewal. Default: 10,000. A quorum or migration that includes
    * ZooKeeper renews its own locks, so there the leader continues for as long as the lock is certain.
@@ -45,14 +52,20 @@ export interface Term {
   resign(): Promise<void>;
 }
 
+/** The term that `leader` yields. Code that checks a `Lock` for its loss can check it in the same way. */
+export interface LockTerm extends Term {
+  /** The same as `throwIfOver`. */
+  throwIfLost(marginMs?: number): void;
+}
+
 /** One process's handle on a leader election. */
-export interface Election {
+export interface Election<Yielded extends Term = Term> {
   /**
    * Campaigns for leadership, and yields a term each time this process wins. The term is resigned at the end of the
    * loop body, and the iteration ends when `signal` aborts. Transient backend failures are retried. Rejects with
    * `LockClosedError` or any other non-retryable error.
    */
-  terms(options?: { readonly signal?: Signal | undefined }): AsyncIterableIterator<Term>;
+  terms(options?: { readonly signal?: Signal | undefined }): AsyncIterableIterator<Yielded>;
   /** Resolves with the current leader, or with `undefined` if there is none. */
   current(): Promise<HolderStatus | undefined>;
   /**
@@ -79,7 +92,7 @@ export interface Election {
  * }
  * ```
  */
-export function leader(locks: Locks, name: string, options: LeaderOptions = {}): Election {
+export function leader(locks: Locks, name: string, options: LeaderOptions = {}): Election<LockTerm> {
   checkKey(name, "name");
   const settings = checkLeader(options);
   const current = async () => (await locks.inspect(name)).holders[0];
@@ -98,8 +111,12 @@ interface Settings {
 }
 
 function checkLeader(options: LeaderOptions): Settings {
-  checkFields("options", options, ["lease", "renewDeadline", "retry", "owner"]);
-  const { lease = 15_000, renewDeadline = 10_000, retry = 2_000, owner } = options;
+  checkFields("options", options, ["lease", "ttl", "renewDeadline", "retry", "owner"]);
+  const { ttl = defaultLeaseMs, lease = ttl, owner } = options;
+  const scale = Math.min(1, checkTtl(ttl) / defaultLeaseMs);
+  if (options.ttl !== undefined && lease !== ttl)
+    throw new LockConfigError("ttl", ttl, "either ttl or lease, not both");
+  const { renewDeadline = Math.round(10_000 * scale), retry = Math.round(2_000 * scale) } = options;
   if (owner !== undefined) checkText("owner", owner);
   checkTtl(lease);
   checkDuration("renewDeadline", renewDeadline, 1);
@@ -118,7 +135,7 @@ async function* campaign(
   name: string,
   settings: Settings,
   signal: Signal | undefined,
-): AsyncGenerator<Term, void, void> {
+): AsyncGenerator<LockTerm, void, void> {
   const { lease, retry, owner } = settings;
   while (!signal?.aborted) {
     let lock: Lock;
@@ -140,7 +157,7 @@ async function* campaign(
   }
 }
 
-class LeaderTerm implements Term {
+class LeaderTerm implements LockTerm {
   readonly #lock: Lock;
   readonly #settings: Settings;
   /** Aborts only if the term ends involuntarily. This is the public `signal`. */
@@ -180,6 +197,10 @@ class LeaderTerm implements Term {
       this.#lock.key,
       `was renewed ${sinceRenewalMs} ms ago, and the renew deadline is ${renewDeadline} ms`,
     );
+  }
+
+  throwIfLost(marginMs?: number): void {
+    this.throwIfOver(marginMs);
   }
 
   async resign(): Promise<void> {

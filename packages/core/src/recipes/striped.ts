@@ -6,7 +6,7 @@ import { parseSectionArguments, type SectionArguments } from "../client/section-
 import { checkDuration, checkFields, checkSignal } from "../contract/check.js";
 import { checkKey, checkTextBefore } from "../contract/text.js";
 import {
-  hasCode,
+  isLockError,
   isRetryable,
   LockBackendError,
   LockConfigError,
@@ -112,7 +112,7 @@ function checkPrefixedLength(locks: Locks, longestKey: string): void {
   try {
     locks.prefixed(longestKey);
   } catch (error) {
-    if (!hasCode(error, "LOCK_CONFIG")) throw error;
+    if (!isLockError(error, "LOCK_CONFIG")) throw error;
     throw new LockConfigError("name", longestKey, error.accepted, error.key);
   }
 }
@@ -201,7 +201,7 @@ async function anyStripe(
       busy = [...busy.slice(winner + 1), ...busy.slice(0, winner)];
     } catch (error) {
       // Errors thrown by the task are passed on unchanged.
-      if (hasResponse || !hasCode(error, "LOCK_TIMEOUT")) throw error;
+      if (hasResponse || !isLockError(error, "LOCK_TIMEOUT")) throw error;
       throw timeoutError(name, waitTimeout ?? error.waitTimeout, true, error.holder);
     }
   }

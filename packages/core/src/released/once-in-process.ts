@@ -2,14 +2,14 @@ import type { Lock } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import type { TryOptions } from "../api/options.js";
 import { ScopedLocks } from "../client/scoped-locks.js";
-import { hasCode } from "../errors/errors.js";
+import { isLockError } from "../errors/errors.js";
 
 /** The `Locks` that have already emitted the `ONCE_IN_PROCESS` warning. */
 const warned = new WeakSet<Locks>();
 
 /** True if the error means that the backend cannot keep a lock after its process exits. */
 export function endsWithProcess(error: unknown): boolean {
-  return hasCode(error, "LOCK_CONFIG") && error.field === "alive";
+  return isLockError(error, "LOCK_CONFIG") && error.field === "alive";
 }
 
 /**
