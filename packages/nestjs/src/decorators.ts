@@ -1,8 +1,10 @@
 import { type AcquireOptions, LockConfigError } from "@dlock/core";
 import { checkKey } from "@dlock/core/adapter";
 import type { OnceOptions } from "@dlock/core/recipes";
-import { Inject } from "@nestjs/common";
+import { Inject, Optional } from "@nestjs/common";
+import { ModulesContainer } from "@nestjs/core";
 import { addJob } from "./jobs.js";
+import { Locks } from "./locks.js";
 import { MethodRunner } from "./method-runner.js";
 import { consumeRunNow } from "./run-now.js";
 
@@ -16,10 +18,11 @@ type Decorator<Args extends unknown[], Result> = <Method extends (...args: [...A
 ) => void;
 
 /**
- * The property into which Nest injects the runner. It is named after the module, because Nest's error shows this name
+ * The property into which Nest injects the locks. It is named after the module, because Nest's error shows this name
  * if the module was not imported.
  */
-const property = "DlockModule";
+const locksProperty = "DlockModule";
+const runnerProperty = "DlockMethodRunner";
 
 /**
  * Runs an async method of a provider or controller under a lock. Like `locks.withLock`, it waits for the lock, and
@@ -96,9 +99,11 @@ function decorator<Args extends unknown[]>(
       const message = `${label} cannot decorate ${String(name)}. Use it on ${accepted}.`;
       throw new LockConfigError(label, String(name), accepted, undefined, undefined, message);
     }
-    Inject(MethodRunner)(target, property);
+    Inject(Locks)(target, locksProperty);
+    Inject(MethodRunner)(target, runnerProperty);
+    Optional()(target, runnerProperty);
     async function guarded(this: Record<string | symbol, unknown> | undefined, ...args: Args): Promise<unknown> {
-      const runner = this?.[property] as MethodRunner | undefined;
+      const runner = this && runnerOf(this);
       if (runner === undefined) {
         const method = `${target.constructor.name}.${String(name)}`;
         const accepted = "an instance that Nest created, after its constructor has returned";
@@ -118,4 +123,12 @@ function decorator<Args extends unknown[]>(
     }
     descriptor.value = Object.defineProperty(guarded, "name", { value: original.name });
   };
+}
+
+/** A unit test provides `Locks` without the module. The runner is then missing, or is a mock from `useMocker`. */
+function runnerOf(instance: Record<string, unknown>): MethodRunner | undefined {
+  const runner = instance[runnerProperty];
+  if (runner instanceof MethodRunner) return runner;
+  const locks = instance[locksProperty] as Locks | undefined;
+  return locks && new MethodRunner(locks, new ModulesContainer(), 0);
 }

@@ -1,10 +1,11 @@
 import { type BackendSource, createLocks, LockConfigError, type LocksOptions } from "@dlock/core";
 import { checkDuration } from "@dlock/core/adapter";
-import type { DynamicModule, FactoryProvider } from "@nestjs/common";
+import type { DynamicModule, FactoryProvider, OnModuleInit } from "@nestjs/common";
 import { ModulesContainer } from "@nestjs/core";
 import { DlockHealthIndicator } from "./health-indicator.js";
 import { Locks } from "./locks.js";
 import { MethodRunner } from "./method-runner.js";
+import { closeBeforeClients } from "./shutdown-order.js";
 
 /** The options of `DlockModule`: those of `createLocks`, plus `backend` and `grace`. */
 export interface DlockOptions extends LocksOptions {
@@ -28,6 +29,7 @@ export interface DlockAsyncOptions {
 }
 
 const optionsToken = Symbol("DlockOptions");
+const shutdownOrderToken = Symbol("DlockShutdownOrder");
 
 /**
  * A global module that provides one `Locks` instance to the whole application, and closes it on shutdown. Import it
@@ -72,6 +74,17 @@ export class DlockModule {
         inject: [Locks, ModulesContainer, optionsToken],
         useFactory: (locks: Locks, modules: ModulesContainer, { grace = 20_000 }: DlockOptions) =>
           new MethodRunner(locks, modules, grace),
+      },
+      {
+        provide: shutdownOrderToken,
+        inject: [MethodRunner, ModulesContainer, optionsToken],
+        useFactory: (runner: MethodRunner, modules: ModulesContainer, { backend }: DlockOptions): OnModuleInit => ({
+          onModuleInit() {
+            // With a URL or a configuration, dlock has connections of its own.
+            const isProvider = typeof backend === "object" && backend !== null && "claim" in backend;
+            if (isProvider) closeBeforeClients(modules, inject, () => runner.onApplicationShutdown());
+          },
+        }),
       },
       {
         provide: DlockHealthIndicator,

@@ -69,7 +69,8 @@ export class MethodRunner implements OnModuleInit, OnModuleDestroy, OnApplicatio
 
   /** Nest's last shutdown hook. The locks stay open until now, because in-flight HTTP requests may need them. */
   async onApplicationShutdown(): Promise<void> {
-    await this.#locks.close({ grace: this.#remainingGraceMs() });
+    // A test's mock may have no `close`.
+    await this.#locks.close?.({ grace: this.#remainingGraceMs() });
   }
 
   #remainingGraceMs(): number {
