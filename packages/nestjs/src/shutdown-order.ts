@@ -1,5 +1,5 @@
 import type { FactoryProvider, InjectionToken } from "@nestjs/common";
-import type { ModulesContainer } from "@nestjs/core";
+import { ModuleRef, type ModulesContainer } from "@nestjs/core";
 import { Locks } from "./locks.js";
 
 type Module = NonNullable<ReturnType<ModulesContainer["get"]>>;
@@ -19,19 +19,17 @@ export function closeBeforeClients(
 ): void {
   const tokens = inject.map((entry): InjectionToken => (typeof entry === "object" ? entry.token : entry));
   const all = [...modules.values()];
-  const hosts = all.filter(({ providers }) => tokens.some((token) => providers.has(token)));
-  // An injected model or service may have its client from a further module. If nothing is injected, any module may own it.
+  // Every module provides `ModuleRef`, so that token says nothing about the client.
+  const hosts = all.filter(({ providers }) => tokens.some((token) => token !== ModuleRef && providers.has(token)));
+  // An injected model or service may have its client from a further module. Without `inject`, any module may own it.
   const candidates = new Set(hosts.length > 0 ? hosts : all);
   for (const module of candidates) {
     for (const imported of module.imports) candidates.add(imported);
     if (module.providers.has(Locks)) continue;
+    // In-flight requests still need locks during the earlier hooks, so only a likely owner may close them that soon.
+    const hooks = hosts.includes(module) ? allHooks : [lastHook];
     for (const instance of instancesOf(module)) {
-      // In-flight requests still need locks during the earlier hooks, so only a likely owner may close them that soon.
-      if (hosts.includes(module)) {
-        for (const hook of allHooks) runBefore(instance, hook, closeLocks);
-      } else if (lastHook in instance && !injectsLocks(instance)) {
-        runBefore(instance, lastHook, closeLocks);
-      }
+      for (const hook of hooks) runBefore(instance, hook, closeLocks);
     }
   }
 }
@@ -54,7 +52,7 @@ function injectsLocks({ constructor }: object): boolean {
 
 function runBefore(instance: object, hook: string, first: () => Promise<void>): void {
   const original: unknown = Reflect.get(instance, hook);
-  if (typeof original !== "function") return;
+  if (typeof original !== "function" || injectsLocks(instance)) return;
   // A proxy keeps the properties of the original, such as those of a spy.
   const ordered = new Proxy(original, {
     apply: (target, self, args): Promise<unknown> => first().then(() => Reflect.apply(target, self, args) as unknown),

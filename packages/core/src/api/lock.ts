@@ -4,7 +4,7 @@ import type { FencingToken } from "../contract/fencing-token.js";
 import type { Signal } from "../contract/signal.js";
 /// <reference lib="esnext.disposable" preserve="true" />
 
-/** The result of `Locks.acquireAll`: several locks that are held and released together. */
+/** The result of `Locks.acquireAll` and `acquirePermits`: several locks that are held and released together. */
 export interface LockSet {
   /** The individual locks, sorted by key. */
   readonly locks: readonly Lock[];

@@ -222,8 +222,9 @@ export class ScopedLocks implements Locks {
   }
 
   on<Name extends LockEventName>(name: Name, listener: LockListener<Name>): () => void {
+    const unsubscribe = this.#coordinator.emitter.on(name, listener);
     ScopedLocks.#reached?.add(this);
-    return this.#coordinator.emitter.on(name, listener);
+    return unsubscribe;
   }
 
   async close(options: CloseOptions = {}): Promise<void> {

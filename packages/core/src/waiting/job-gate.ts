@@ -2,7 +2,7 @@ import type { LockRequest } from "../api/lock-request.js";
 import { KeepAlive } from "../claims/keep-alive.js";
 import type { TrackedClaim } from "../claims/tracked-claim.js";
 import { jobGateKeyOf } from "../contract/mark-key.js";
-import { isRetryable } from "../errors/errors.js";
+import { asLockError, isRetryable, LockBackendError } from "../errors/errors.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 
 /** The helper lock behind `TryPlan.gateUntil`. It is not a hold of the application, so it emits no lock events. */
@@ -32,9 +32,12 @@ export class JobGate {
       this.#keepAlive = new KeepAlive(claim.claim, grant, request);
       return true;
     } catch (error) {
-      if (isRetryable(error)) throw error;
       // Permissions may cover only the job's own key. Any other permanent failure recurs in the attempt for that key.
-      return true;
+      if (!isRetryable(error)) return true;
+      // The caller knows only the job's key, for which nothing has been sent yet.
+      const { key } = this.#request;
+      const { message, cause } = asLockError(error, key);
+      throw new LockBackendError(message, { key, cause, retryable: true, noEffect: true });
     }
   }
 
