@@ -1,8 +1,9 @@
 import { setImmediate as turn } from "node:timers/promises";
-import { currentLock, Locks, WithLock } from "@dlock/nestjs";
+import type { Lock, Task } from "@dlock/core";
+import { currentLock, DlockModule, Locks, WithLock } from "@dlock/nestjs";
 import { Controller, Injectable, Post, Scope } from "@nestjs/common";
 import { Test } from "@nestjs/testing";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { start } from "./support.js";
 
 @Injectable()
@@ -83,4 +84,19 @@ test("an invalid key or a static method is rejected when the class is defined", 
     }
     return Static;
   }).toThrow("an instance method");
+});
+
+test.for(["a provider", "useMocker", "overrideProvider"] as const)("a test can mock Locks with %s", async (way) => {
+  const locks = { withLock: vi.fn((key: string, _: unknown, task: Task<unknown>) => task({ key } as Lock)) };
+  const builders = {
+    "a provider": Test.createTestingModule({ providers: [Shop, { provide: Locks, useValue: locks }] }),
+    useMocker: Test.createTestingModule({ providers: [Shop] }).useMocker((token) => (token === Locks ? locks : {})),
+    overrideProvider: Test.createTestingModule({ imports: [DlockModule.forRoot()], providers: [Shop] })
+      .overrideProvider(Locks)
+      .useValue(locks),
+  };
+  const app = await builders[way].compile();
+  expect(await app.get(Shop).sell("tea", 1)).toBe("stock:tea");
+  expect(locks.withLock).toHaveBeenCalledWith("stock:tea", { waitTimeout: 60_000 }, expect.any(Function));
+  await app.close();
 });

@@ -1,7 +1,8 @@
 import { createLocks, type LockProvider } from "@dlock/core";
+import { quorum } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test, vi } from "vitest";
-import { sleep, useOwnTime } from "../support.js";
+import { faulty, sleep, useOwnTime } from "../support.js";
 
 useOwnTime();
 
@@ -142,4 +143,42 @@ test("certainFor counts down from the ttl less the drift, starts again with a re
   expect(lock.certainFor()).toBeCloseTo(30_000 - 302);
   await lock.release();
   expect(lock.certainFor()).toBe(0);
+});
+
+/** A quorum of three. `reach` and `read` take the index of a member that the client cannot reach. */
+function threeMembers() {
+  const members = [memoryProvider(), memoryProvider(), memoryProvider()];
+  const fail = () => Promise.reject(new Error("unreachable"));
+  const down = { ...memoryProvider(), ...faulty({ tryAcquire: fail }), inspect: fail };
+  const reach = (without?: number) =>
+    createLocks(quorum(without === undefined ? members : members.with(without, down)));
+  async function read(ttl: number, without?: number) {
+    const lock = await (await reach(without)).acquire("k", { mode: "shared", ttl });
+    lock.signal.addEventListener("abort", () => void lock.release());
+    await sleep(10);
+    return lock;
+  }
+  return { reach, read };
+}
+
+test("on a quorum, any ends every reader of one process", async () => {
+  const { reach, read } = threeMembers();
+  const readers = [await read(30_000), await read(3_000)];
+  const { ended, certain } = await (await reach()).forceRelease("k", { any: true });
+  expect([ended.length, certain, ...readers.map(({ signal }) => signal.aborted)]).toEqual([2, true, true, true]);
+});
+
+test("on a quorum, the result is not certain while a reader on another majority goes on", async () => {
+  const { reach, read } = threeMembers();
+  const older = await read(300_000, 2);
+  await read(3_000, 0);
+  const { certain } = await (await reach()).forceRelease("k", { any: true });
+  expect([older.signal.aborted, certain]).toEqual([false, false]);
+});
+
+test("on a quorum, any finds a hold whose majority includes a member that the operator cannot reach", async () => {
+  const { reach, read } = threeMembers();
+  const reader = await read(3_000, 2);
+  expect((await (await reach(0)).forceRelease("k", { any: true })).ended).toHaveLength(1);
+  expect(reader.signal.aborted).toBe(true);
 });

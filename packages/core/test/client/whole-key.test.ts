@@ -24,13 +24,14 @@ test("list yields the whole key, and with a prefix also the key that inspect and
   expect([seen, lock.signal.aborted, warnings]).toEqual([["eu:shop:cart:7", "cart:7"], true, []]);
 });
 
-test("forceRelease ends the hold of a whole key that its token names, and no other", async () => {
-  const { locks, lock } = await shop();
+test("forceRelease ends the hold of a whole key that its token names, and warns of the deprecation", async () => {
+  const { locks, lock, warnings } = await shop();
   const { key, fencingToken } = lock;
   const twice = await locks.acquire(key);
   expect((await locks.forceRelease(key, { fencingToken: fencingToken - 1n })).ended).toEqual([]);
   expect((await locks.forceRelease(key, { fencingToken, grace: 0 })).ended).toMatchObject([{ fencingToken }]);
   expect([lock.signal.aborted, twice.signal.aborted]).toEqual([true, false]);
+  expect(warnings).toEqual(["PREFIX_TWICE", "PREFIX_TWICE"]);
 });
 
 test("without a token a whole key is ambiguous: the calls warn, end nothing and claim no certainty", async () => {

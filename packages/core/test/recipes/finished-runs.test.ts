@@ -1,7 +1,7 @@
 import { createLocks, type LockProvider, type Locks, LockTimeoutError } from "@dlock/core";
 import { migrate, observe, prefix, quorum } from "@dlock/core/combinators";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
-import { once, type OnceOptions, runNow } from "@dlock/core/recipes";
+import { createTicket, once, type OnceOptions, runNow } from "@dlock/core/recipes";
 import { describe, expect, test, vi } from "vitest";
 import { deferred, runProgram, sleep, useOwnTime } from "../support.js";
 
@@ -206,6 +206,23 @@ describe("runNow", () => {
     expect(calls.map(({ status }) => status).toSorted()).toEqual(["fulfilled", "rejected"]);
   });
 
+  test("keeps the tick's lock if a second call arrives just after the first has ended the finished run", async () => {
+    const backend = memoryProvider();
+    const evict: LockProvider["evict"] = (key, token) => backend.evict!(key, token).then(() => sleep(100));
+    const { locks, other, tick } = await service({ ...backend, evict });
+    await tick({ every: day });
+    const rerun = (each: Locks) => runNow(each, "job", () => sleep(1_000));
+    await Promise.allSettled([rerun(locks), sleep(150).then(() => rerun(other))]);
+    expect(await tick({ every: day })).toBe(0);
+  });
+
+  test("holds the rest of the tick from the start of its task, in case it crashes", async () => {
+    const { locks, tick } = await service();
+    await tick({ every: day });
+    const { holders } = await runNow(locks, "job", () => locks.inspect("job"));
+    expect(holders[0]?.expiresIn).toBeGreaterThan(21 * hour);
+  });
+
   test("refuses on a quorum, where a later tick only warns, because no run leaves a mark", async () => {
     const members = [memoryProvider(), memoryProvider(), memoryProvider()];
     const { other, tick, warnings } = await service(prefix(quorum(members), "shop:"));
@@ -318,4 +335,22 @@ test("without a listener, a blocked job is a warning of the process", async () =
     await once(locks, "job", { every: 60_000 }, () => {});
   `;
   expect(await runProgram(program)).toBe("DLOCK_JOB_BLOCKED\n");
+});
+
+test("a job's lock can become a ticket only if it does not have to outlast the task", async () => {
+  const { locks, tick } = await service();
+  const handOver = (key: string, options: OnceOptions) =>
+    once(locks, key, options, (lock) => createTicket(lock, { ttl: 1_000 }));
+  await expect(handOver("job", { every: day })).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "lock" });
+  await sleep(minute);
+  expect(await tick({ every: day })).toBe(0);
+  expect(await handOver("other", { every: day, atLeast: 0 })).toEqual({ result: expect.any(String) });
+});
+
+test("only a next that has passed causes a warning", async () => {
+  const { locks, warnings } = await service();
+  for (const [key, next] of Object.entries({ past: inMs(-hour), now: inMs(0), soon: inMs(500), none: null })) {
+    await once(locks, key, { next }, () => {});
+  }
+  expect(warnings).toEqual(["past", "now"].map((key) => expect.stringMatching(`^NEXT_IN_PAST: .*"${key}"`)));
 });

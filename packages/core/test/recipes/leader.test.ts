@@ -153,3 +153,16 @@ describe("leader", () => {
     );
   });
 });
+
+test("leader accepts ttl and throwIfLost, as a lock does", async () => {
+  await using locks = await createLocks("memory:");
+  const election = leader(locks, "boss", { ttl: 3_000 });
+  for await (const term of election.terms()) {
+    expect((await election.current())?.expiresIn).toBeCloseTo(3_000, -2);
+    await sleep(10_000);
+    term.throwIfLost(1_000);
+    expect(() => term.throwIfLost(2_100)).toThrow(LockLostError);
+    break;
+  }
+  expect(() => leader(locks, "boss", { ttl: 20_000, lease: 30_000 })).toThrow("either ttl or lease");
+});

@@ -1,6 +1,7 @@
-import { createLocks, LockBackendError } from "@dlock/core";
+import { createLocks, type Guarantees, LockBackendError } from "@dlock/core";
+import { prefix, route } from "@dlock/core/combinators";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
-import { once } from "@dlock/core/recipes";
+import { once, type OnceOptions } from "@dlock/core/recipes";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type Faults, faulty, never, sleep, useOwnTime } from "../support.js";
 
@@ -108,4 +109,24 @@ test("close ends the retries", async () => {
   expect(await tick).toMatchObject({ code: "LOCK_CLOSED" });
   await sleep(10_000);
   expect(tryAcquire).not.toHaveBeenCalled();
+});
+
+test.for<[number, Partial<Guarantees>, number, OnceOptions]>([
+  [30_000, { failover: "keeps" }, 30_000, daily],
+  [20_000, { failover: "keeps" }, 30_000, { every: 40_000 }],
+  [15_000, { failover: "keeps" }, 30_000, { ...daily, atLeast: 20_000 }],
+  [10_000, { failover: "keeps" }, 30_000, { ...daily, atLeast: 1_000 }],
+  [10_000, { failover: "keeps" }, 2_000, daily],
+  [10_000, { failover: "may-forget" }, 30_000, daily],
+  [10_000, { failover: "keeps", alive: "session" }, 30_000, daily],
+])("retries for %i ms on %j with a backendTimeout of %i and %j", async ([windowMs, own, backendTimeout, options]) => {
+  const down = faulty(outage(losesRequests, 600_000));
+  const backend = { ...down, guarantees: { ...down.guarantees, ...own } };
+  const routed = prefix(route({ routes: { "eu:job": backend }, default: memoryProvider() }), "eu:");
+  for (const provider of [backend, routed]) {
+    const locks = await createLocks(provider, { backendTimeout, on: { warning() {} } });
+    const since = performance.now();
+    await expect(once(locks, "job", options, () => {})).rejects.toBe(broken);
+    expect(performance.now() - since).toBeCloseTo(windowMs, -2);
+  }
 });

@@ -1,7 +1,7 @@
 import { createLocks, type Locks } from "@dlock/core";
 import { route } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
-import { acquirePermits } from "@dlock/core/recipes";
+import { acquirePermits, withPermits } from "@dlock/core/recipes";
 import { expect, test } from "vitest";
 import { useOwnTime } from "../support.js";
 
@@ -108,4 +108,46 @@ test.for([
   await locks.acquire("gpu", { limit: 4 });
   await expect(acquirePermits(locks, "gpu", options as never)).rejects.toMatchObject({ code: "LOCK_CONFIG", field });
   expect(await holdersByKey(locks)).toEqual({ gpu: 1 });
+});
+
+test("calls that do not wait all succeed while enough permits are free", async () => {
+  await using locks = await createLocks("memory:");
+  await Promise.all([1, 2, 3, 4].map(() => acquirePermits(locks, "gpu", { permits: 2, limit: 8, waitTimeout: 0 })));
+  expect(await holdersByKey(locks)).toEqual({ gpu: 8 });
+});
+
+test.for([100, 6_000])("a maxHold of %i ms counts from when the caller has all permits", async (maxHold) => {
+  await using locks = await createLocks("memory:", { on: { warning() {} } });
+  void locks.withLock("gpu", { limit: 2 }, () => sleep(20_200));
+  const gpus = await acquirePermits(locks, "gpu", { permits: 2, limit: 2, ttl: 3_000, maxHold });
+  await sleep(maxHold + 1_000);
+  gpus.throwIfLost();
+  await sleep(2_000);
+  expect(gpus.locks.map(({ signal }) => signal.aborted)).toEqual([true, true]);
+});
+
+test("a wait for permits warns of a deadlock only if this process has forgotten some", async () => {
+  const warnings: string[] = [];
+  await using locks = await createLocks("memory:", { on: { warning: ({ code }) => warnings.push(code) } });
+  const all = { permits: 2, limit: 2, waitTimeout: 20_000 };
+  void locks.withLock("tpu", { limit: 2 }, () => sleep(5_000));
+  await Promise.all([1, 2].map(() => withPermits(locks, "tpu", all, () => sleep(5_000))));
+  expect(warnings).toEqual([]);
+  await acquirePermits(locks, "tpu", { ...all, permits: 1 });
+  await expect(acquirePermits(locks, "tpu", { ...all, ttl: 3_000 })).rejects.toThrow("was not free");
+  expect(warnings).toEqual(["SELF_DEADLOCK"]);
+});
+
+test.for(["a#dlock:gate", "a#dlock:finished"])("the key %s causes a warning", async (key) => {
+  const warnings: object[] = [];
+  await using locks = await createLocks("memory:", { on: { warning: (notice) => warnings.push(notice) } });
+  await locks.withLock(key, () => {});
+  expect(warnings).toMatchObject([{ code: "RESERVED_KEY", key }]);
+});
+
+test("the key and its prefix may have 1,013 bytes", async () => {
+  await using locks = await createLocks("memory:", { prefix: "eu:" });
+  const take = (bytes: number) => acquirePermits(locks, "k".repeat(bytes), { permits: 2, limit: 2 });
+  await take(1_010);
+  await expect(take(1_011)).rejects.toThrow("at most 1010 bytes");
 });

@@ -1,5 +1,5 @@
 import { createLocks } from "@dlock/core";
-import { once } from "@dlock/core/recipes";
+import { acquirePermits, once } from "@dlock/core/recipes";
 import { telemetry, type TelemetryOptions } from "@dlock/core/telemetry";
 import { MeterProvider, MetricReader } from "@opentelemetry/sdk-metrics";
 import { expect, onTestFinished, test } from "vitest";
@@ -71,4 +71,10 @@ test.each([
   ["options", { meter, keys: true }],
 ])("a wrong %s is refused", (field, options) => {
   expect(() => telemetry(options as never)).toThrow(expect.objectContaining({ code: "LOCK_CONFIG", field }));
+});
+
+test("the gate of a semaphore is reported under the pattern of that semaphore", async () => {
+  const { locks, read } = await measured({ patterns: ["gpu"] });
+  for (const key of ["ada@example.com", "gpu"]) await acquirePermits(locks, key, { permits: 2, limit: 2 });
+  expect(Object.keys(await read("dlock.wait.duration"))).toEqual(["*", "gpu"]);
 });

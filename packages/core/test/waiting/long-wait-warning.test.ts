@@ -4,6 +4,7 @@ import { isMainThread, threadId } from "node:worker_threads";
 import { createLocks, LockTimeoutError } from "@dlock/core";
 import { prefix } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
+import { once } from "@dlock/core/recipes";
 import { expect, test, vi } from "vitest";
 import { request, runProgram, sleep, until, useOwnTime } from "../support.js";
 
@@ -102,5 +103,24 @@ test("a wait for a lock that goes from holder to holder causes no warning", asyn
   const locks = await createLocks("memory:", { on: { warning: (notice) => warnings.push(notice) } });
   const section = () => locks.withLock("k", { ttl: 200 }, () => sleep(20));
   await Promise.all(Array.from({ length: 30 }, section));
+  expect(warnings).toEqual([]);
+});
+
+test("neither a cooldown of this process nor the finished job of an exited one is a dead holder", async () => {
+  const warnings: unknown[] = [];
+  await using locks = await createLocks("memory:", { on: { warning: (notice) => warnings.push(notice) } });
+  await (await locks.acquire("cooldown")).expireIn(5_000);
+  await once(locks, "finished", { every: 20_000, owner: `${hostname()}:99999999` }, () => {});
+  for (const key of ["cooldown", "finished"]) await locks.withLock(key, () => {});
+  expect(warnings).toEqual([]);
+});
+
+test("a wait for a second permit is no deadlock while another process has one", async () => {
+  const warnings: unknown[] = [];
+  const provider = memoryProvider();
+  await using locks = await createLocks(provider, { on: { warning: (notice) => warnings.push(notice) } });
+  await provider.claim({ ...request, key: "seats", limit: 2, ttl: 5_000 }).tryAcquire(Number.POSITIVE_INFINITY);
+  await locks.acquire("seats", { limit: 2 });
+  await locks.acquire("seats", { limit: 2 });
   expect(warnings).toEqual([]);
 });

@@ -1,0 +1,47 @@
+import { memoryProvider } from "@dlock/core/memory";
+import { DlockModule, Locks } from "@dlock/nestjs";
+import { Injectable } from "@nestjs/common";
+import { Test } from "@nestjs/testing";
+import { expect, test } from "vitest";
+import { start } from "./support.js";
+
+const cases = ["onModuleDestroy", "beforeApplicationShutdown", "onApplicationShutdown"].flatMap((hook) =>
+  [true, false].flatMap((global) => [true, false].map((isFirst) => ({ hook, global, isFirst }))),
+);
+
+test.for(cases)("locks are released before an injected client closes: %j", async ({ hook, global, isFirst }) => {
+  const steps: string[] = [];
+  const providers = [{ provide: "client", useValue: { [hook]: () => steps.push("disconnected") } }];
+  const database = { module: class Database {}, global, providers, exports: ["client"] };
+  const dlock = DlockModule.forRootAsync({
+    imports: global ? [] : [database],
+    inject: ["client"],
+    useFactory: () => ({ backend: memoryProvider(), on: { released: () => steps.push("released") } }),
+  });
+  const app = await Test.createTestingModule({ imports: isFirst ? [dlock, database] : [database, dlock] }).compile();
+  await app.init();
+  const lock = await app.get(Locks).acquire("sync");
+  setTimeout(() => void lock.release(), 10);
+  await app.close();
+  expect(steps).toEqual(["released", "disconnected"]);
+});
+
+test("a service can use locks in its last hook, before a client that was not injected closes", async () => {
+  const steps: unknown[] = [];
+  const backend = memoryProvider();
+  @Injectable()
+  class Cache {
+    constructor(readonly locks: Locks) {}
+    async onApplicationShutdown(): Promise<void> {
+      steps.push((await this.locks.acquire("flush")).key);
+    }
+  }
+  class Database {
+    async onApplicationShutdown(): Promise<void> {
+      steps.push((await backend.inspect!("flush")).holders.length);
+    }
+  }
+  const app = await start({ imports: [{ module: Database }], providers: [Cache] }, { backend, grace: 0 });
+  await app.close();
+  expect(steps).toEqual(["flush", 0]);
+});
