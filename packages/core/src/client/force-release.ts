@@ -42,6 +42,8 @@ export async function forceRelease(
   };
   const readHolders = (): Promise<readonly HolderStatus[]> =>
     send(async () => (await provider.inspect?.(key, { holdersOnly: true, keepTokens: true }))?.holders ?? []);
+  const evict = (holders: readonly HolderStatus[]): Promise<unknown> =>
+    send(() => Promise.all(holders.map(async (holder) => provider.evict?.(key, holder.fencingToken))));
 
   const currentHolders = await readHolders();
   const targets = currentHolders.filter((holder) => any ?? holder.fencingToken === fencingToken);
@@ -76,7 +78,13 @@ export async function forceRelease(
       return { ended, certain: later !== undefined && !later.some((holder) => wasHiddenBy(targets, holder)) };
     }
     if (provider.evict) {
-      await send(() => Promise.all(remaining.map(async (hold) => provider.evict?.(key, hold.fencingToken))));
+      await evict(remaining);
+      // On a member of a quorum, the tokens of several holds of one owner can all select the newest of them.
+      for (let rounds = 1; any && rounds < holds.length; rounds++) {
+        const missed = (await readHolders()).filter((holder) => wasHiddenBy(targets, holder));
+        if (missed.length === 0) break;
+        await evict(missed);
+      }
     } else if (any && provider.forceRelease) {
       await send(async () => provider.forceRelease?.(key));
     } else {

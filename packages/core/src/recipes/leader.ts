@@ -114,8 +114,9 @@ function checkLeader(options: LeaderOptions): Settings {
   checkFields("options", options, ["lease", "ttl", "renewDeadline", "retry", "owner"]);
   const { ttl = defaultLeaseMs, lease = ttl, owner } = options;
   const scale = Math.min(1, checkTtl(ttl) / defaultLeaseMs);
-  if (options.ttl !== undefined && lease !== ttl)
+  if (options.ttl !== undefined && lease !== ttl) {
     throw new LockConfigError("ttl", ttl, "either ttl or lease, not both");
+  }
   const { renewDeadline = Math.round(10_000 * scale), retry = Math.round(2_000 * scale) } = options;
   if (owner !== undefined) checkText("owner", owner);
   checkTtl(lease);

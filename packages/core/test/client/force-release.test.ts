@@ -182,3 +182,15 @@ test("on a quorum, any finds a hold whose majority includes a member that the op
   expect((await (await reach(0)).forceRelease("k", { any: true })).ended).toHaveLength(1);
   expect(reader.signal.aborted).toBe(true);
 });
+
+test("on a quorum whose members issue different tokens, any evicts every reader of one process", async () => {
+  const members = [memoryProvider(), memoryProvider(), memoryProvider()];
+  for (const member of members) {
+    const reader = await createLocks(member);
+    await Promise.all([1, 2, 3].map(() => reader.acquire("k", { mode: "shared" })));
+    await sleep(10);
+  }
+  const operator = await createLocks(quorum(members));
+  expect((await operator.forceRelease("k", { any: true, grace: 0 })).ended).toHaveLength(3);
+  expect(await operator.tryAcquire("k")).toBeDefined();
+});
