@@ -65,7 +65,7 @@ export interface Election<Yielded extends Term = Term> {
    * loop body, and the iteration ends when `signal` aborts. Transient backend failures are retried. Rejects with
    * `LockClosedError` or any other non-retryable error.
    */
-  terms(options?: { readonly signal?: Signal | undefined }): AsyncIterableIterator<Yielded>;
+  terms(options?: { readonly signal?: Signal | undefined }): AsyncIterableIterator<Term & Yielded>;
   /** Resolves with the current leader, or with `undefined` if there is none. */
   current(): Promise<HolderStatus | undefined>;
   /**
