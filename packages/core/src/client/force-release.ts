@@ -42,6 +42,8 @@ export async function forceRelease(
   };
   const readHolders = (): Promise<readonly HolderStatus[]> =>
     send(async () => (await provider.inspect?.(key, { holdersOnly: true, keepTokens: true }))?.holders ?? []);
+  const evict = (holders: readonly HolderStatus[]): Promise<unknown> =>
+    send(() => Promise.all(holders.map(async (holder) => provider.evict?.(key, holder.fencingToken))));
 
   const currentHolders = await readHolders();
   const targets = currentHolders.filter((holder) => any ?? holder.fencingToken === fencingToken);
@@ -68,9 +70,21 @@ export async function forceRelease(
     }
 
     const [survivor] = remaining;
-    if (survivor === undefined) return { ended, certain: await allHoldersAware(holds) };
+    if (survivor === undefined) {
+      const areAware = await allHoldersAware(holds);
+      if (!areAware || !any || holds.length === 0) return { ended, certain: areAware };
+      // A quorum shows two holds of one owner as one if they are on different majorities. The older appears only now.
+      const later = await readHolders().catch(() => undefined);
+      return { ended, certain: later !== undefined && !later.some((holder) => wasHiddenBy(targets, holder)) };
+    }
     if (provider.evict) {
-      await send(() => Promise.all(remaining.map(async (hold) => provider.evict?.(key, hold.fencingToken))));
+      await evict(remaining);
+      // On a member of a quorum, the tokens of several holds of one owner can all select the newest of them.
+      for (let rounds = 1; any && rounds < holds.length; rounds++) {
+        const missed = (await readHolders()).filter((holder) => wasHiddenBy(targets, holder));
+        if (missed.length === 0) break;
+        await evict(missed);
+      }
     } else if (any && provider.forceRelease) {
       await send(async () => provider.forceRelease?.(key));
     } else {
@@ -80,6 +94,10 @@ export async function forceRelease(
   } finally {
     await Promise.all(holds.map(({ receipt }) => receipt.close()));
   }
+}
+
+function wasHiddenBy(targets: readonly HolderStatus[], { owner, fencingToken }: HolderStatus): boolean {
+  return targets.some((target) => target.owner === owner && target.fencingToken >= fencingToken);
 }
 
 /**

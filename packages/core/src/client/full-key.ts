@@ -1,6 +1,6 @@
 import type { LockStatus } from "../contract/lock-status.js";
 import type { LockProvider, ProviderNotice } from "../contract/provider.js";
-import { hasCode } from "../errors/errors.js";
+import { isLockError } from "../errors/errors.js";
 import { callBackend } from "./call-backend.js";
 
 /**
@@ -20,12 +20,17 @@ export async function holdersOfFullKey(
     return (await callBackend(inspect, backendTimeout, key))?.holders ?? [];
   } catch (error) {
     // The key may not match any route.
-    if (hasCode(error, "LOCK_CONFIG")) return [];
+    if (isLockError(error, "LOCK_CONFIG")) return [];
     throw error;
   }
 }
 
 export function doublePrefixNotice(method: string, prefix: string, key: string): ProviderNotice {
   const problem = `${method} added the prefix "${prefix}" to "${key}". "${prefix}${key}" is free, but "${key}" is held.`;
+  return { code: "PREFIX_TWICE", key, message: `${problem} For a lock from list(), pass its relativeKey.` };
+}
+
+export function fullKeyNotice(prefix: string, key: string): ProviderNotice {
+  const problem = `forceRelease found no such hold of "${prefix}${key}", and falls back to "${key}". This is deprecated, because it can end another lock with an equal token.`;
   return { code: "PREFIX_TWICE", key, message: `${problem} For a lock from list(), pass its relativeKey.` };
 }

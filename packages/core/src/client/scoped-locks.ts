@@ -26,7 +26,7 @@ import { isReceipt } from "../holds/receipt.js";
 import { callBackend } from "./call-backend.js";
 import { forceRelease } from "./force-release.js";
 import { parseSectionArguments, type SectionArguments } from "./section-arguments.js";
-import { holdersOfFullKey, doublePrefixNotice } from "./full-key.js";
+import { holdersOfFullKey, doublePrefixNotice, fullKeyNotice } from "./full-key.js";
 
 /** `close` waits at most this long for pending releases, even if `backendTimeout` is longer. */
 const maxCloseWaitMs = 10_000;
@@ -46,23 +46,25 @@ export class ScopedLocks implements Locks {
     setInspectOutput(this.prototype, () => "Locks {}");
   }
 
-  /**
-   * Emits a warning on `locks`. Does nothing if `locks` is a test double or comes from another copy of this package.
-   */
+  /** While `#unwrap` runs, this collects the instances whose `on` is called. */
+  static #reached: Set<ScopedLocks> | undefined;
+
+  /** Emits a warning on `locks`. Does nothing if `locks` has no scope. */
   static warn(locks: Locks, notice: ProviderNotice): void {
-    if (#coordinator in locks) locks.#coordinator.emitter.warn(notice);
+    ScopedLocks.scopeOf(locks)?.coordinator.emitter.warn(notice);
   }
 
-  /** Emits `tickEnded` on `locks`, with the same exceptions as `warn`. */
+  /** Emits `tickEnded` on `locks`. Does nothing if `locks` has no scope. */
   static endTick(
     locks: Locks,
     key: string,
     owner: string | undefined,
     details: Omit<LockEvents["tickEnded"], "key" | "owner">,
   ): void {
-    if (!(#coordinator in locks) || !locks.#coordinator.emitter.hasListeners("tickEnded")) return;
-    const call = { key: locks.#fullKey(key), owner: owner ?? locks.#defaults.owner };
-    locks.#coordinator.emitter.emit("tickEnded", { ...call, ...details });
+    const scope = ScopedLocks.scopeOf(locks);
+    if (scope === undefined) return;
+    const call = { key: scope.prefix + key, owner: owner ?? scope.defaults.owner };
+    scope.coordinator.emitter.emit("tickEnded", { ...call, ...details });
   }
 
   /** Like `locks.inspect`, but lets the backend skip the waiters, which can cost a request of their own. */
@@ -70,10 +72,31 @@ export class ScopedLocks implements Locks {
     return #coordinator in locks ? locks.#inspect(key, { holdersOnly: true }) : locks.inspect(key);
   }
 
-  /** Returns the internals that recipes need, or `undefined` for any other implementation of `Locks`. */
+  /**
+   * Returns the internals that recipes need, also from behind a wrapper. Returns `undefined` if `locks` is a test double
+   * or comes from another copy of this package.
+   */
   static scopeOf(locks: unknown): Scope | undefined {
-    if (typeof locks !== "object" || locks === null || !(#coordinator in locks)) return undefined;
-    return { coordinator: locks.#coordinator, defaults: locks.#defaults, prefix: locks.#prefix };
+    if (typeof locks !== "object" || locks === null) return undefined;
+    const own = #coordinator in locks ? locks : ScopedLocks.#unwrap(locks as Locks);
+    return own && { coordinator: own.#coordinator, defaults: own.#defaults, prefix: own.#prefix };
+  }
+
+  /**
+   * Finds the one instance to which a wrapper forwards. A wrapper copies no hidden member, so this calls `on`, which is
+   * synchronous and sends nothing, and watches where the call arrives. The result is not cached, because a wrapper may
+   * change its target.
+   */
+  static #unwrap(wrapper: Locks): ScopedLocks | undefined {
+    const reached = new Set<ScopedLocks>();
+    ScopedLocks.#reached = reached;
+    // A test double may lack `on`, and a generic wrapper may have made it async.
+    const probe = async () => wrapper.on("tickEnded", () => {});
+    probe()
+      .then((unsubscribe) => unsubscribe())
+      .catch(() => {});
+    ScopedLocks.#reached = undefined;
+    return reached.size === 1 ? [...reached][0] : undefined;
   }
 
   readonly #coordinator: LockCoordinator;
@@ -196,9 +219,10 @@ export class ScopedLocks implements Locks {
     if (result.ended.length > 0) return result;
     const holders = await this.#holdersOfFullKey(key);
     if (holders.length === 0) return result;
-    // The key may come from `list` and already include the prefix. A token identifies its hold, so it is safe to retry
-    // with the key as given. With `any` that would be a guess, because the caller may really mean the doubled prefix.
+    // The key may come from `list` and already include the prefix. Released programs rely on a retry with the key as
+    // given, but it is deprecated, because a token is unique only within one key.
     if (options.any === undefined) {
+      this.#coordinator.emitter.warn(fullKeyNotice(this.#prefix, key));
       const listed = await forceRelease(this.#coordinator, key, options, backendTimeout);
       return { ended: listed.ended, certain: listed.certain && result.certain };
     }
@@ -207,7 +231,9 @@ export class ScopedLocks implements Locks {
   }
 
   on<Name extends LockEventName>(name: Name, listener: LockListener<Name>): () => void {
-    return this.#coordinator.emitter.on(name, listener);
+    const unsubscribe = this.#coordinator.emitter.on(name, listener);
+    ScopedLocks.#reached?.add(this);
+    return unsubscribe;
   }
 
   async close(options: CloseOptions = {}): Promise<void> {

@@ -39,6 +39,8 @@ export class Hold implements KeepAliveListener {
   handleCount = 0;
   /** The number of handles requested in exclusive mode, plus the exclusive calls that are waiting to re-enter. */
   writerCount = 0;
+  /** For the lock of a job, the monotonic time until which it must keep other instances from running the job. */
+  tickUntil: number | undefined;
   /** Set if the lock may be handed off between waiters in this process. */
   readonly handoff: LocalHandoff | undefined;
   readonly #since: number;
@@ -68,6 +70,13 @@ export class Hold implements KeepAliveListener {
   /** The milliseconds since the hold began. */
   get heldFor(): number {
     return monotonicNow() - this.#since;
+  }
+
+  /** The milliseconds since the caller received the lock. This is 0 while its call waits for the rest of a set. */
+  get usedFor(): number {
+    const { set } = this.request;
+    if (set === undefined) return this.heldFor;
+    return set.completedAt === undefined ? 0 : monotonicNow() - set.completedAt;
   }
 
   /** The latest monotonic time until which a handle's `expireIn` wants to keep others out, if any. */

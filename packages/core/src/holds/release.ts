@@ -7,6 +7,7 @@ import { keepProcessAlive } from "../time/keep-process-alive.js";
 import type { Hold } from "./hold.js";
 import { sendTransfer, ticketCleanup, type TicketTarget } from "./ticket-transfer.js";
 import { warnIfInTransaction } from "./transaction-warning.js";
+import { addLeftLease } from "./left-leases.js";
 
 /**
  * Implements `Lock.release` and, with `end`, `Lock.expireIn`. Only the last handle of a hold gives up the lock: it
@@ -86,6 +87,7 @@ function release(hold: Hold): Promise<boolean> {
 
 /** Leaves the lease on the backend until the monotonic time `end`. */
 async function expireAt(hold: Hold, end: number): Promise<boolean> {
+  addLeftLease(hold.key, end);
   const until = hold.stopRenewing();
   const onDone = hold.context.releases.begin();
   // Wait for renewals in flight, because one that took effect later would lengthen the lease again.
