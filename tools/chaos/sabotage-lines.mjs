@@ -6,7 +6,7 @@ export const lines = [
   {
     name: "owner check in release",
     file: "packages/redis/src/lock/scripts/release.ts",
-    edits: [["local held = fenceOf(value, claim)", "local held = value"]],
+    edits: [["local isHolder = exclusiveToken(value, claim) ~= nil", "local isHolder = value"]],
     backend: "redis",
     nemesis: "holder-paused",
   },
@@ -45,7 +45,7 @@ export const lines = [
   {
     name: "deadline inside of the script",
     file: "packages/redis/src/lock/scripts/try.ts",
-    edits: [["if now > tonumber(ARGV[3]) then return {now} end", ""]],
+    edits: [["if now > deadline then return {now} end", ""]],
     backend: "redis",
     nemesis: "killed-unheard",
   },
@@ -148,7 +148,7 @@ export const lines = [
   {
     name: "owner check in the renewal of a lock of Redisson",
     file: "packages/redis/src/lock/redisson/redisson-scripts.ts",
-    edits: [["if not fence then return 0 elseif revoked", "if revoked"]],
+    edits: [["if not token then return 0 end", ""]],
     test: "packages/redis/test/redisson/layout.test.ts",
     title: "a release and a shorter lease publish 0",
   },
@@ -162,7 +162,7 @@ export const lines = [
   {
     name: "forced release of what was seen, in Redis",
     file: "packages/redis/src/lock/scripts/force-release.ts",
-    edits: [["if fenceOf(value, claim) == fence then", "if value then"]],
+    edits: [["if exclusiveToken(value, claim) == token then", "if value then"]],
     test: "packages/redis/test/connection/resend.test.ts",
     title: "a repeat of a forced release ends nothing but the holds it names",
   },
@@ -200,21 +200,21 @@ export const lines = [
   {
     name: "withdrawal of the hold it names",
     file: "packages/redis/src/lock/scripts/undo.ts",
-    edits: [["elseif fenceOf(value, claim) ~= fence then", "elseif not fenceOf(value, claim) then"]],
+    edits: [["if exclusiveToken(value, claim) ~= token then", "if not exclusiveToken(value, claim) then"]],
     test: "packages/redis/test/connection/resend.test.ts",
     title: "a repeat of a withdrawal",
   },
   {
     name: "a late renewal shortens nothing",
     file: "packages/redis/src/lock/scripts/renew.ts",
-    edits: [["if shortens or left < ttl or left > ${maxLeaseMs} then", "if true then"]],
+    edits: [["then return -remainingMs end", "then redis.call('PEXPIRE', lockKey, ttl) return -remainingMs end"]],
     test: "packages/redis/test/connection/resend.test.ts",
     title: "a repeat of a try or a renewal that comes late",
   },
   {
     name: "a late request to shorten does nothing",
     file: "packages/redis/src/lock/scripts/renew.ts",
-    edits: [["if shortens and now > tonumber(ARGV[3]) then return now end", ""]],
+    edits: [["if mayShorten and now > shortenUntil then return now end", ""]],
     test: "packages/redis/test/connection/resend.test.ts",
     title: "a repeat of a try or a renewal that comes late",
   },
@@ -302,7 +302,7 @@ export const lines = [
   {
     name: "no proposed token without a counter",
     file: "packages/redis/src/lock/scripts/try.ts",
-    edits: [["freshFence(proposed, found == 0, true)", "freshFence(proposed, found == 0)"]],
+    edits: [["proposedTime, 'client'", "proposedTime, 'server'"]],
     test: "packages/redis/test/quorum/proposed-tokens.test.ts",
     title: "gives its own time if it has no counter",
   },
@@ -433,7 +433,7 @@ export const lines = [
   {
     name: "tickets: only an unused ticket is resumed, in Redis",
     file: "packages/redis/src/lock/scripts/transfer.ts",
-    edits: [["if not isHeldBy(ARGV[3]) then", "if not holder then"]],
+    edits: [["if not startsWith(holder, sourcePrefix) then return 0 end", ""]],
     test: "packages/redis/test/conformance/standalone.test.ts",
     title: "of several processes that resume one ticket",
   },

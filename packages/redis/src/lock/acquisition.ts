@@ -51,9 +51,9 @@ export class Acquisition {
   readonly #name: string;
   #queueEntry: QueueEntry | undefined;
   /** The token of a hold that we rolled back. It must not count as a grant, even if the rollback never arrived. */
-  #rolledBackFence: string | undefined;
+  #rolledBackToken: string | undefined;
   /** The token that we last returned to the caller. */
-  #grantedFence: string | undefined;
+  #grantedToken: string | undefined;
   /** The connection error of the previous attempt. */
   #lastConnectError: string | undefined;
 
@@ -98,8 +98,8 @@ export class Acquisition {
   }
 
   /** Parses the token in a reply. Throws if it is not a valid fencing token. */
-  parseToken(fence: string): FencingToken {
-    if (validToken.test(fence)) return BigInt(fence);
+  parseToken(text: string): FencingToken {
+    if (validToken.test(text)) return BigInt(text);
     throw claimError(this.#request.key, "returned an invalid fencing token", { retryable: false });
   }
 
@@ -135,20 +135,20 @@ export class Acquisition {
     queueEntry?.beforeRequest(identity, mode);
     this.requestCount += 1;
     const request = { mode, deadline, resends, wasUnnotified, sentAt: monotonicNow() };
-    const [ticket, polls] = [queueEntry?.ticket, queueEntry?.polls ?? mode === "barge"];
+    const [arrival, polls] = [queueEntry?.arrival, queueEntry?.polls ?? mode === "barge"];
     const serverDeadline = deployment.connections.serverTime(keys.slot, deadline);
-    const args = { claimName, ttl: this.#request.ttl, deadline: serverDeadline, mode, ticket, polls, proposed };
+    const args = { claimName, ttl: this.#request.ttl, deadline: serverDeadline, mode, arrival, polls, proposed };
     return deployment.tryAcquire(keys, args, deadline).then(
       (reply) => {
-        if (reply.outcome !== "held" || reply.fence === this.#rolledBackFence) {
+        if (reply.outcome !== "held" || reply.token === this.#rolledBackToken) {
           return this.#handleNotHeld(reply, request);
         }
         if (this.requestCount === 1) queueEntry?.discard(identity);
         if (reply.serverMicros !== undefined) {
           deployment.connections.clockOf(keys.slot).learn(reply.serverMicros, request.sentAt);
         }
-        this.#grantedFence = reply.fence;
-        return this.parseToken(reply.fence);
+        this.#grantedToken = reply.token;
+        return this.parseToken(reply.token);
       },
       async (error: unknown) => {
         // The request was never sent, for example because its cluster node is down, so there is nothing to release.
@@ -165,12 +165,12 @@ export class Acquisition {
     { mode, deadline, resends, wasUnnotified, sentAt }: Request,
   ): Promise<FencingToken | undefined> {
     const { keys, layout } = this.identity;
-    if ("fence" in reply) {
-      const token = this.parseToken(reply.fence);
+    if ("token" in reply) {
+      const token = this.parseToken(reply.token);
       // Enough replicas acknowledged this hold after an earlier request. They may only lack its new expiry, as after
       // any renewal.
-      if (reply.fence === this.#grantedFence) return token;
-      return this.#rollBack(reply.fence, "waitError" in reply ? reply.waitError : undefined);
+      if (reply.token === this.#grantedToken) return token;
+      return this.#rollBack(reply.token, "waitError" in reply ? reply.waitError : undefined);
     }
     this.#deployment.connections.clockOf(keys.slot).learn(reply.serverMicros, sentAt);
     if (this.#released.aborted) return undefined;
@@ -223,11 +223,11 @@ export class Acquisition {
   /**
    * Rolls back a hold that too few replicas acknowledged, and rejects. `waitError` is set if the server refuses WAIT.
    */
-  async #rollBack(fence: string, waitError: unknown): Promise<never> {
+  async #rollBack(token: string, waitError: unknown): Promise<never> {
     const { connections, scripts, settings } = this.#deployment;
     const { keys, claimName } = this.identity;
-    this.#rolledBackFence = fence;
-    const args = { claimName, ticket: this.#queueEntry?.ticket, polls: this.#queueEntry?.polls === true, fence };
+    this.#rolledBackToken = token;
+    const args = { claimName, arrival: this.#queueEntry?.arrival, polls: this.#queueEntry?.polls === true, token };
     await connections.run(scripts.undo, keys, args, monotonicNow() + rollbackTimeoutMs);
     const tooFew = `got timely acknowledgements from fewer than ${settings.replicas} replicas`;
     throw waitError === undefined ? claimError(this.#request.key, tooFew) : toLockError(waitError, this.#request.key);

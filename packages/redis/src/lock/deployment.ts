@@ -33,7 +33,7 @@ const legacyPermissionsMessage =
 /** The primary granted the lock, but too few replicas acknowledged the write. */
 export interface Unacknowledged {
   readonly outcome: "unacknowledged";
-  readonly fence: string;
+  readonly token: string;
   /** The server's error if it refuses WAIT permanently, for example because of an ACL. */
   readonly waitError: unknown;
 }

@@ -124,7 +124,7 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
     const { layout, inspection } = await this.#inspect(key);
     const holds = holdNamesOf(layout, inspection);
     if (holds === "foreign") throw this.#foreignError(key);
-    return { layout, holds: holds.filter(({ fence }) => token === undefined || BigInt(fence) === token) };
+    return { layout, holds: holds.filter((hold) => token === undefined || BigInt(hold.token) === token) };
   }
 
   /** Reads the lock and its queue in the layout in which the lock is held. */

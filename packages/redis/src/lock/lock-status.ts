@@ -9,26 +9,26 @@ import type { Inspection } from "./scripts/inspect.js";
 export function lockStatusOf(
   key: string,
   { mark }: Layout,
-  { value, pttl, queue, fences, ends }: Inspection,
+  { value, pttl, queue, tokens, leases }: Inspection,
 ): LockStatus {
   const waiters = queue.map((claim) => ({ owner: labelOf(claim), mode: modeOf(claim) }));
   const group = isGroupHold(value, mark) ? /^\|([sp])/.exec(value.slice(mark.length)) : null;
   if (group === null) return { key, holders: value === "" ? [] : [holderOf(value, pttl)], waiters };
   const mode = group[1] === "s" ? "shared" : "exclusive";
-  return { key, holders: holdersOf(mode, fences, ends), waiters };
+  return { key, holders: holdersOf(mode, tokens, leases), waiters };
 }
 
 /** Returns the holds that can be force-released, or `"foreign"` if another layout or library holds the lock. */
-export function holdNamesOf({ mark }: Layout, { value, fences, ends }: Inspection): readonly HoldName[] | "foreign" {
+export function holdNamesOf({ mark }: Layout, { value, tokens, leases }: Inspection): readonly HoldName[] | "foreign" {
   if (value === "") return [];
   if (!value.startsWith(mark)) return "foreign";
   // A damaged token becomes `""`, which the script also matches, so such a hold can still be released.
-  const fenceIn = (text = "") => /^\d*/.exec(text)?.[0] ?? "";
+  const leadingDigits = (text = "") => /^\d*/.exec(text)?.[0] ?? "";
   if (isGroupHold(value, mark)) {
-    return [...ends.keys()].map((claimName) => ({ claimName, fence: fenceIn(fences.get(claimName)) }));
+    return [...leases.keys()].map((claimName) => ({ claimName, token: leadingDigits(tokens.get(claimName)) }));
   }
-  const [claimName = "", fence = ""] = value.split("|");
-  return [{ claimName, fence: fenceIn(fence) }];
+  const [claimName = "", token = ""] = value.split("|");
+  return [{ claimName, token: leadingDigits(token) }];
 }
 
 /** True if the lock is held as a shared lock or a semaphore. */
@@ -38,34 +38,34 @@ function isGroupHold(value: string, mark: string): boolean {
 
 function holdersOf(
   mode: LockMode,
-  fences: ReadonlyMap<string, string>,
-  ends: ReadonlyMap<string, string>,
+  tokens: ReadonlyMap<string, string>,
+  leases: ReadonlyMap<string, string>,
 ): HolderStatus[] {
-  return [...ends]
+  return [...leases]
     .map(([claimName, remainingMicros]) => ({
       owner: labelOf(claimName),
       mode,
-      fencingToken: tokenIn(fences.get(claimName)),
-      since: tokenTime(tokenIn(fences.get(claimName))),
+      fencingToken: tokenIn(tokens.get(claimName)),
+      since: tokenTime(tokenIn(tokens.get(claimName))),
       expiresIn: Number(remainingMicros) / 1_000,
     }))
     .filter(({ expiresIn }) => expiresIn > 0);
 }
 
 /** Returns 0 if the string is not a valid token. */
-function tokenIn(fence = ""): bigint {
-  return BigInt(/^\d+(?=\||$)/.exec(fence)?.[0] ?? 0);
+function tokenIn(text = ""): bigint {
+  return BigInt(/^\d+(?=\||$)/.exec(text)?.[0] ?? 0);
 }
 
 function holderOf(value: string, pttl: number): HolderStatus {
-  const [claimName = "", fence = ""] = value.split("|");
-  const isOurs = claimName.startsWith("dlock") && /^\d+$/.test(fence);
+  const [claimName = "", token = ""] = value.split("|");
+  const isOurs = claimName.startsWith("dlock") && /^\d+$/.test(token);
   return {
     // Do not expose another library's value, which is its secret proof of ownership.
     owner: isOurs ? labelOf(claimName) : "(another library)",
     mode: "exclusive",
-    fencingToken: isOurs ? BigInt(fence) : 0n,
-    since: isOurs ? tokenTime(BigInt(fence)) : undefined,
+    fencingToken: isOurs ? BigInt(token) : 0n,
+    since: isOurs ? tokenTime(BigInt(token)) : undefined,
     expiresIn: pttl >= 0 ? pttl : undefined,
   };
 }

@@ -15,7 +15,7 @@ export class QueueEntry {
    * The server time in µs at which the claim first joined the queue, or `undefined` if it has not. Sending it with each
    * request restores the claim's position, even if the queue was lost.
    */
-  ticket: string | undefined;
+  arrival: string | undefined;
   /** True if this process cannot receive notifications. */
   polls = false;
   readonly #deployment: Deployment;
@@ -28,7 +28,7 @@ export class QueueEntry {
 
   /** True if the claim is queued and has not been notified since its last request. */
   get isUnnotified(): boolean {
-    return this.ticket !== undefined && !this.wakeUp.called;
+    return this.arrival !== undefined && !this.wakeUp.called;
   }
 
   /** Call this before each request. */
@@ -54,7 +54,7 @@ export class QueueEntry {
     if (refusal.polling && !this.polls) {
       deployment.channelIn(layout).handleNotCounted(deployment.connections.serverOf(keys.slot), sentAt);
     }
-    if (refusal.rank >= 0) this.ticket = refusal.ticket;
+    if (refusal.rank >= 0) this.arrival = refusal.arrival;
     if (refusal.otherLayout) {
       const message =
         "a dlock version with another storage layout holds this lock. Mutual exclusion still holds, but the two versions use separate queues";

@@ -153,8 +153,8 @@ export class RedisClaim implements LeaseClaim {
     await connections.ready(deadline);
     next.acquisition.requestCount += 1;
     const successor = { claimName, ttl: next.#request.ttl, deadline: connections.serverTime(keys.slot, deadline) };
-    const fence = await this.#run(scripts.release, { successor });
-    return typeof fence === "string" ? next.acquisition.parseToken(fence) : undefined;
+    const token = await this.#run(scripts.release, { successor });
+    return typeof token === "string" ? next.acquisition.parseToken(token) : undefined;
   }
 
   /**

@@ -1,5 +1,5 @@
 import { pollDelay } from "@dlock/core/adapter";
-import { maxRetryDelayMs } from "./scripts/lib/hand-over.js";
+import { maxRetryDelayMs } from "./scripts/lib/waiters.js";
 import type { TryRefusal } from "./scripts/try-reply.js";
 
 /** When a lease expires, each waiter gives every waiter ahead of it this long to take the lock first. */

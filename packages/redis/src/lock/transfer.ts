@@ -47,7 +47,7 @@ export async function transferHold(
         connections.clockOf(keys.slot).learn(reply.serverMicros, sentAt);
         continue;
       }
-      if (acknowledged) return acquisition.parseToken(reply.fence);
+      if (acknowledged) return acquisition.parseToken(reply.token);
       if (waitError !== undefined) throw toLockError(waitError, key);
       throw claimError(key, `did not get ${settings.replicas} replicas to acknowledge a transfer in time`);
     }

@@ -32,30 +32,34 @@ export interface Scripts {
   readonly releaseScript: Script;
 }
 
+// The arguments are named here rather than in Lua, because an application's override may search the text of a script.
+const lockValue = "ARGV[1]";
+const durationMs = "ARGV[2]";
+
 const acquireUnless = (isTaken: string): string => `
 for _, key in ipairs(KEYS) do
   if ${isTaken} then return 0 end
 end
-for _, key in ipairs(KEYS) do redis.call("set", key, ARGV[1], "PX", ARGV[2]) end
+for _, key in ipairs(KEYS) do redis.call("set", key, ${lockValue}, "PX", ${durationMs}) end
 return #KEYS`;
 
 // ioredis sends a command again if its reply was lost, so the key may already have the value of this attempt.
-const acquire = acquireUnless(`redis.call("exists", key) == 1 and redis.pcall("get", key) ~= ARGV[1]`);
+const acquire = acquireUnless(`redis.call("exists", key) == 1 and redis.pcall("get", key) ~= ${lockValue}`);
 
 // A program for redlock 4 may override `_random`, so an equal value does not prove that the lock is the caller's.
 const lock = acquireUnless(`redis.call("exists", key) == 1`);
 
 const extend = `
 for _, key in ipairs(KEYS) do
-  if redis.call("get", key) ~= ARGV[1] then return 0 end
+  if redis.call("get", key) ~= ${lockValue} then return 0 end
 end
-for _, key in ipairs(KEYS) do redis.call("set", key, ARGV[1], "PX", ARGV[2]) end
+for _, key in ipairs(KEYS) do redis.call("set", key, ${lockValue}, "PX", ${durationMs}) end
 return #KEYS`;
 
 const release = `
 local count = 0
 for _, key in ipairs(KEYS) do
-  if redis.call("get", key) == ARGV[1] then count = count + redis.call("del", key) end
+  if redis.call("get", key) == ${lockValue} then count = count + redis.call("del", key) end
 end
 return count`;
 

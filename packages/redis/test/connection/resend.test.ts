@@ -215,12 +215,12 @@ describe("a repeat", () => {
     const { claim, provider } = open(redis.url);
     const key = name();
     await win(claim(key));
-    const [owner = "", fence = ""] = (await held(key)).split("|");
+    const [owner = "", seenToken = ""] = (await held(key)).split("|");
     const next = claim(key);
     expect(await next.tryAcquire(soon())).toBeUndefined();
-    expect(await run(forceReleaseScript, key, owner, fence)).toBe(1);
+    expect(await run(forceReleaseScript, key, owner, seenToken)).toBe(1);
     const token = await win(next);
-    expect(await run(forceReleaseScript, key, owner, fence)).toBe(0);
+    expect(await run(forceReleaseScript, key, owner, seenToken)).toBe(0);
     expect(await held(key)).toContain(`|${token}`);
     await next.release();
 
@@ -243,12 +243,12 @@ describe("a repeat", () => {
     const key = name();
     const writer = claim(key) as LeaseClaim;
     await win(writer);
-    const [owner = "", fence = ""] = (await held(key)).split("|");
+    const [owner = "", seenToken = ""] = (await held(key)).split("|");
     expect(await writer.downgrade?.()).toBe(true);
     const next = claim(key);
     expect(await next.tryAcquire(soon())).toBeUndefined();
     const served = win(next);
-    expect(await run(forceReleaseScript, key, owner, fence)).toBe(1);
+    expect(await run(forceReleaseScript, key, owner, seenToken)).toBe(1);
     await served;
   });
 

@@ -74,7 +74,7 @@ describe("keys", () => {
 describe("values", () => {
   const request = { owner: "the label" };
 
-  test("of a hold: owner|fence, and the same fence in the counter", async () => {
+  test("of a hold: owner|token, and the same token in the counter", async () => {
     const { claim } = open(redis.url);
     const token = await win(claim("stock:42", request));
     expect((await redis.client.keys("*")).toSorted()).toEqual([lock, fence].toSorted());
@@ -110,7 +110,7 @@ describe("values", () => {
     expect(members[1]).toMatch(/^dlock2\.[0-9a-f]{32}:[0-9a-z]{13}:the%20label~$/);
   });
 
-  test("of a grant: owner|fence|g for a claim window, announced on the channel of its process", async () => {
+  test("of a grant: owner|token|g for a claim window, announced on the channel of its process", async () => {
     const { claim } = open(redis.url);
     const holder = claim("stock:42");
     await win(holder);
@@ -134,7 +134,7 @@ describe("values", () => {
 describe("values of shared locks and semaphores", () => {
   const one = /^dlock2\.[0-9a-f]{32}:s\.[0-9a-z]{13}:reader$/;
 
-  test("are a mark, each hold's expiry in µs and each hold's token, all expiring with the last hold", async () => {
+  test("are a lock string, each hold's expiry in µs and each hold's token, all expiring with the last hold", async () => {
     const { claim } = open(redis.url);
     const reader = { owner: "reader", mode: "shared", ttl: 5_000 } as const;
     const token = await win(claim("stock:42", { ...reader, ttl: 20_000 }));
@@ -151,7 +151,7 @@ describe("values of shared locks and semaphores", () => {
     }
   });
 
-  test("of granted readers last for one claim window and are marked until confirmed, and a release leaves nothing behind", async () => {
+  test("of granted readers last for one claim window and have the suffix |g until confirmed, and a release leaves nothing behind", async () => {
     const { claim } = open(redis.url);
     const writer = claim("stock:42");
     await win(writer);
@@ -162,8 +162,8 @@ describe("values of shared locks and semaphores", () => {
     expect(await redis.client.pttl(lock)).toBeLessThanOrEqual(1_500);
     for (const [confirmed, reader] of readers.entries()) {
       await reader.tryAcquire(soon());
-      const marked = (await redis.client.hvals(fences)).filter((value) => value.endsWith("|g"));
-      expect(marked).toHaveLength(1 - confirmed);
+      const unconfirmed = (await redis.client.hvals(fences)).filter((value) => value.endsWith("|g"));
+      expect(unconfirmed).toHaveLength(1 - confirmed);
       expect(await redis.client.zcount(holders, (Date.now() + 10_000) * 1_000, "+inf")).toBe(confirmed + 1);
     }
     expect(await redis.client.pttl(lock)).toBeGreaterThan(19_000);
@@ -172,7 +172,7 @@ describe("values of shared locks and semaphores", () => {
     expect(await redis.client.zcard(holders)).toBe(1);
   });
 
-  test("name the limit of a semaphore, in the mark and in owners; a grant is marked until it is confirmed", async () => {
+  test("name the limit of a semaphore, in the lock string and in owners; a grant has the suffix |g until it is confirmed", async () => {
     const { claim } = open(redis.url);
     const permits = [1, 2].map(() => claim("stock:42", { limit: 2 }));
     for (const permit of permits) await win(permit);

@@ -99,7 +99,7 @@ test("an expired group hold is not shown, and a hold with a damaged token has th
 });
 
 test("a lease in its last millisecond has an expiry, and a reader that has just expired is not shown", () => {
-  const seen = { pttl: 0, queue: [], fences: new Map(), ends: new Map([["dlock2.a", "0"]]) };
+  const seen = { pttl: 0, queue: [], tokens: new Map(), leases: new Map([["dlock2.a", "0"]]) };
   expect(lockStatusOf("key", currentLayout, { ...seen, value: "dlock2.a|1" }).holders).toMatchObject([
     { expiresIn: 0 },
   ]);

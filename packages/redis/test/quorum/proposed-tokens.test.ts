@@ -82,7 +82,7 @@ describe("a server", () => {
 
 test("a number counts as a grant only if it is a time near the proposed token", () => {
   const proposed = 1_800_000_000_000_000n;
-  const held = { outcome: "held", fence: String(proposed), serverMicros: Number(proposed) + 40 };
+  const held = { outcome: "held", token: String(proposed), serverMicros: Number(proposed) + 40 };
   expect(decodeTry(held.serverMicros, { proposed })).toEqual(held);
   expect(() => decodeTry(1, { proposed })).toThrow();
   expect(() => decodeTry(held.serverMicros, {})).toThrow();

@@ -95,8 +95,8 @@ export class RedissonProvider extends LeaseProvider<RedissonScripts> {
   protected override async holdsOf(key: string, token?: FencingToken): Promise<Holds> {
     const { layout } = this.deployment;
     const holder = await this.#holderOf(key);
-    if (holder === undefined || (token !== undefined && holder.fence !== String(token))) return { layout, holds: [] };
-    if (isOurs(holder)) return { layout, holds: [{ claimName: holder.field, fence: holder.fence }] };
+    if (holder === undefined || (token !== undefined && holder.token !== String(token))) return { layout, holds: [] };
+    if (isOurs(holder)) return { layout, holds: [{ claimName: holder.field, token: holder.token }] };
     const message = `"${key}" is held by Redisson (${holder.field}), which would not notice a forced release. Stop that process, or call Redisson's forceUnlock().`;
     throw new LockBackendError(message, { key, noEffect: true });
   }
@@ -117,8 +117,8 @@ function isOurs({ field }: Holder): boolean {
 /** `waiters` is always empty, because Redisson has no queue. */
 function statusOf(key: string, holder: Holder | undefined): LockStatus {
   if (holder === undefined) return { key, holders: [], waiters: [] };
-  const { field, fence, pttl } = holder;
+  const { field, token, pttl } = holder;
   const owner = isOurs(holder) ? labelOf(field) : `Redisson ${field}`;
-  const fencingToken = /^\d+$/.test(fence) ? BigInt(fence) : 0n;
+  const fencingToken = /^\d+$/.test(token) ? BigInt(token) : 0n;
   return { key, holders: [{ owner, mode: "exclusive", fencingToken, expiresIn: pttl }], waiters: [] };
 }

@@ -2,10 +2,10 @@ import { Script } from "../../client/driver/script.js";
 import { KeyList } from "../../client/keys/key-list.js";
 import type { LockKeys } from "../../client/keys/lock-keys.js";
 import type { ClaimScripts } from "../scripts/claim-scripts.js";
-import { fencingTokenLua, freshFenceLua } from "../scripts/lib/fencing-token.js";
+import { clockTokenLua, fencingTokenLua } from "../scripts/lib/fencing-token.js";
 import { maxLeaseMs } from "../scripts/lib/group-holds.js";
-import { otherTypeError, revokedMark } from "../scripts/lib/lock-string.js";
-import { nowLua } from "../scripts/lib/server-time.js";
+import { otherTypeError, revokedSuffix } from "../scripts/lib/lock-string.js";
+import { serverTimeLua } from "../scripts/lib/server-time.js";
 import { decodeRenew } from "../scripts/renew.js";
 import { decodeTry } from "../scripts/try-reply.js";
 import { channelOf } from "./redisson-names.js";
@@ -14,7 +14,7 @@ export interface Holder {
   /** Our claim name, or Redisson's `client:thread`. */
   readonly field: string;
   /** `"0"` if Redisson's `RLock` holds the lock. */
-  readonly fence: string;
+  readonly token: string;
   /** The remaining lease in milliseconds. */
   readonly pttl: number;
 }
@@ -36,64 +36,74 @@ interface RedissonOptions {
  */
 export const headStartMs = 10;
 
-/**
- * The shared Lua functions for tokens expect the counter in KEYS[3] and KEYS[7]. The lock's key pads the unused
- * positions.
- */
-const allKeys = ({ lock, fence }: LockKeys) => new KeyList([lock, channelOf(lock), fence, lock, lock, lock, fence]);
+const allKeys = (keys: LockKeys) => new KeyList([keys.lock, channelOf(keys.lock), keys.fence]);
 const lockAndChannel = ({ lock }: LockKeys) => new KeyList([lock, channelOf(lock)]);
 const isOne = (raw: unknown) => raw === 1;
 
 /**
  * A Redisson lock is a hash with one field and a TTL. Redisson reads only its own fields, whose values are reentrancy
- * counts. The value of our field is the fencing token, followed by a mark if the hold is revoked.
+ * counts. The value of our field is the fencing token, followed by a suffix if the hold is revoked.
  */
-const hashLua = ({ fenced, sharded }: RedissonOptions) => `
--- If the claim holds the lock, returns its token and whether the hold is revoked.
-local function fenceOf(lock, claim)
-  local value = redis.call('TYPE', lock).ok == 'hash' and redis.call('HGET', lock, claim)
-  if value then return string.match(value, '^%d*'), string.sub(value, -2) == '${revokedMark}' end
+const hashLua = `
+-- If the claim holds the lock, returns its token and whether the hold is revoked. Each script checks this before it
+-- changes a hold, so a late request cannot affect the next holder.
+local function tokenOf(lockKey, claim)
+  if redis.call('TYPE', lockKey).ok ~= 'hash' then return nil end
+  local value = redis.call('HGET', lockKey, claim)
+  if not value then return nil end
+  return string.match(value, '^%d*'), string.sub(value, -2) == '${revokedSuffix}'
 end
+`;
 
--- Returns {field, token, pttl}, or nothing if the lock is free. If the key holds other data, returns nil and an error.
-local function holder()
-  local kind = redis.call('TYPE', KEYS[1]).ok
-  if kind == 'none' then return end
-  local field, value = unpack(kind == 'hash' and redis.call('HLEN', KEYS[1]) == 1 and redis.call('HGETALL', KEYS[1]) or {'', ''})
-  local pttl = redis.call('PTTL', KEYS[1])
-  local isOurs = string.find(field, '^dlock%d+%.')
-  value = string.match(value, isOurs and '^%d+' or '^%d+$')
-  if pttl < 0 or not value or not string.find(field, ':') then
-    return nil, redis.error_reply('${otherTypeError} ' .. kind)
+const holderLua = ({ fenced }: RedissonOptions) => `
+-- Returns the holder, or nil if the lock is free. If the key holds other data, returns nil and an error.
+local function readHolder(lockKey, counterKey)
+  local keyType = redis.call('TYPE', lockKey).ok
+  if keyType == 'none' then return nil end
+  local otherData = '${otherTypeError} ' .. keyType
+  if keyType ~= 'hash' or redis.call('HLEN', lockKey) ~= 1 then return nil, redis.error_reply(otherData) end
+  local field, value = unpack(redis.call('HGETALL', lockKey))
+  local pttl = redis.call('PTTL', lockKey)
+  if pttl < 0 or not string.find(field, ':') then return nil, redis.error_reply(otherData) end
+
+  local token
+  if string.find(field, '^dlock%d+%.') then
+    token = string.match(value, '^%d+')
+    if not token then return nil, redis.error_reply(otherData) end
+  else
+    if not string.find(value, '^%d+$') then return nil, redis.error_reply(otherData) end
+    -- A JVM stores no token with its hold. For a fenced lock, it has the counter's last one.
+    local isFenced = ${fenced}
+    if isFenced then token = redis.pcall('GET', counterKey) end
+    if type(token) ~= 'string' then token = '0' end
   end
-  if not isOurs then value = ${fenced ? "redis.pcall('GET', KEYS[3])" : "nil"} end
-  return {field, type(value) == 'string' and value or '0', pttl}
+  return {field = field, token = token, pttl = pttl}
 end
+`;
 
+const notifyLua = ({ sharded }: RedissonOptions) => `
 -- Redisson only understands numbers, and 0 means that the lock may be free. Errors are ignored, so that a user who may
 -- not publish can still release.
-local function notify()
-  ${sharded ? "if type(redis.pcall('SPUBLISH', KEYS[2], '0')) == 'number' then return end" : ""}
-  redis.pcall('PUBLISH', KEYS[2], '0')
-end
-
-local function free(field)
-  redis.call('HDEL', KEYS[1], field)
-  notify()
-  return 1
+local function notify(channel)
+  local isSharded = ${sharded}
+  if isSharded then
+    local receivers = redis.pcall('SPUBLISH', channel, '0')
+    if type(receivers) == 'number' then return end
+  end
+  redis.pcall('PUBLISH', channel, '0')
 end
 `;
 
 /**
- * Replaces `nextFence` with a plain counter. Redisson increments by one, and its resources may store tokens in small
- * integers, so this counter must not follow the clock.
+ * Redisson increments the counter of a fenced lock by one, and its resources may store tokens in small integers, so
+ * this counter must not follow the clock. The function calls `fencingTokenLua`.
  */
-const countLua = `
-local function nextFence()
-  local _, problem = lastFence()
-  if problem then return nil, problem end
-  redis.call('INCR', KEYS[3])
-  return redis.call('GET', KEYS[3])
+const countedTokenLua = `
+local function issueCountedToken(lock)
+  local _, counterError = lastToken(lock)
+  if counterError then return nil, counterError end
+  redis.call('INCR', lock.counterKey)
+  return redis.call('GET', lock.counterKey)
 end
 `;
 
@@ -102,56 +112,77 @@ end
  * `../scripts`.
  */
 export function redissonScripts(options: RedissonOptions): RedissonScripts {
-  const hash = hashLua(options);
-  const tokens = `${hash}${freshFenceLua}${fencingTokenLua}${options.fenced ? countLua : ""}`;
-  const endHold = `${hash}
-return fenceOf(KEYS[1], ARGV[1]) == ARGV[2] and free(ARGV[1]) or 0`;
+  const endHold = `${hashLua}${notifyLua(options)}
+local lockKey, channel = KEYS[1], KEYS[2]
+local claim, token = ARGV[1], ARGV[2]
+
+if tokenOf(lockKey, claim) ~= token then return 0 end
+redis.call('HDEL', lockKey, claim)
+notify(channel)
+return 1`;
   return {
     try: new Script({
-      lua: `${tokens}
-local function isWaitedFor()
-  return (redis.pcall('PUBSUB', '${options.sharded ? "SHARDNUMSUB" : "NUMSUB"}', KEYS[2])[2] or 0) > 0
+      lua: `${serverTimeLua}${hashLua}${holderLua(options)}
+local lockKey, channel, counterKey = KEYS[1], KEYS[2], KEYS[3]
+local claim, ttl, deadline, isNewWaiter = ARGV[1], ARGV[2], tonumber(ARGV[3]), ARGV[4] == 'new'
+
+-- A late request changes nothing. Its sender has stopped waiting, and might never release what it acquired.
+local now, timeError = serverTime()
+if timeError then return timeError end
+if now > deadline then return {now} end
+
+-- A request that is repeated after a lost reply finds its hold, and gets the same token.
+local heldToken = tokenOf(lockKey, claim)
+if heldToken then
+  -- A delayed request must not shorten a lease that has been extended since.
+  if redis.call('PTTL', lockKey) < tonumber(ttl) then redis.call('PEXPIRE', lockKey, ttl) end
+  return heldToken
 end
 
-local claim, ttl = ARGV[1], tonumber(ARGV[2])
-${nowLua}
-if now > tonumber(ARGV[3]) then return {now} end
-local fence = fenceOf(KEYS[1], claim)
-if fence then
-  -- A delayed request must not shorten a lease that has been extended since.
-  if redis.call('PTTL', KEYS[1]) < ttl then redis.call('PEXPIRE', KEYS[1], ttl) end
-  return fence
+-- There is no queue, so every refused claim is first, and a crashed waiter leaves nothing behind.
+local rank, arrival, flags = 0, 0, 0
+local holder, readError = readHolder(lockKey, counterKey)
+if readError then return readError end
+if holder then return {now, holder.pttl, rank, arrival, flags} end
+if isNewWaiter then
+  local subscribers = redis.pcall('PUBSUB', '${options.sharded ? "SHARDNUMSUB" : "NUMSUB"}', channel)[2] or 0
+  if subscribers > 0 then return {now, ${headStartMs}, rank, arrival, flags} end
 end
-local other, problem = holder()
--- There is no queue, so every claim has rank 0.
-if other then return {now, other[3], 0, 0, 0} end
-if not problem and ARGV[4] == 'new' and isWaitedFor() then return {now, ${headStartMs}, 0, 0, 0} end
-if not problem then fence, problem = nextFence(now) end
-if problem then return problem end
-redis.call('HSET', KEYS[1], claim, fence)
-redis.call('PEXPIRE', KEYS[1], ARGV[2])
-return fence`,
+
+${clockTokenLua}${fencingTokenLua}${options.fenced ? countedTokenLua : ""}
+local lock = {counterKey = counterKey, neighbourCounterKey = counterKey}
+local token, tokenError = ${options.fenced ? "issueCountedToken(lock)" : "issueToken(lock, now)"}
+if tokenError then return tokenError end
+redis.call('HSET', lockKey, claim, token)
+redis.call('PEXPIRE', lockKey, ttl)
+return token`,
       keys: allKeys,
-      argv: ({ claimName, ttl, deadline, mode, ticket }) => [
+      argv: ({ claimName, ttl, deadline, mode, arrival }) => [
         claimName,
         ttl,
         deadline,
-        mode !== "once" && ticket === undefined ? "new" : "",
+        mode !== "once" && arrival === undefined ? "new" : "",
       ],
       reply: decodeTry,
     }),
     renew: new Script({
-      lua: `${tokens}
-local ttl, shortens = tonumber(ARGV[2]), ARGV[3] ~= ''
-${nowLua}
-if shortens and now > tonumber(ARGV[3]) then return now end
-local fence, revoked = fenceOf(KEYS[1], ARGV[1])
-if not fence then return 0 elseif revoked then return 'revoked' end
-local left = redis.call('PTTL', KEYS[1])
-if not shortens and left > ttl and left <= ${maxLeaseMs} then return -left end
-redis.call('PEXPIRE', KEYS[1], ARGV[2])
+      lua: `${serverTimeLua}${hashLua}${notifyLua(options)}
+local lockKey, channel = KEYS[1], KEYS[2]
+local claim, ttl, shortenUntil = ARGV[1], ARGV[2], tonumber(ARGV[3])
+local mayShorten = shortenUntil ~= nil
+
+local now, timeError = serverTime()
+if timeError then return timeError end
+if mayShorten and now > shortenUntil then return now end
+local token, isRevoked = tokenOf(lockKey, claim)
+if not token then return 0 end
+if isRevoked then return 'revoked' end
+local remainingMs = redis.call('PTTL', lockKey)
+local isPlausible = remainingMs <= ${maxLeaseMs}
+if remainingMs > tonumber(ttl) and isPlausible and not mayShorten then return -remainingMs end
+redis.call('PEXPIRE', lockKey, ttl)
 -- Waiters have set their timers to the old expiry.
-if shortens then notify() end
+if mayShorten then notify(channel) end
 return 1`,
       // Pass only the keys that we need. During slot migration, a cluster rejects a script if some of its keys do not
       // exist.
@@ -160,30 +191,46 @@ return 1`,
       reply: decodeRenew,
     }),
     renewAll: new Script({
-      lua: `${hash}
-local held = {}
-for index, lock in ipairs(KEYS) do
-  local claim, ttl = ARGV[2 * index - 1], ARGV[2 * index]
-  local fence, revoked = fenceOf(lock, claim)
-  local isDue = fence and not revoked and redis.call('PTTL', lock) <= tonumber(ttl)
-  held[index] = isDue and redis.call('PEXPIRE', lock, ttl) or 0
+      lua: `${hashLua}
+local function renew(lockKey, claim, ttl)
+  local token, isRevoked = tokenOf(lockKey, claim)
+  if not token or isRevoked then return 0 end
+  if redis.call('PTTL', lockKey) > tonumber(ttl) then return 0 end
+  return redis.call('PEXPIRE', lockKey, ttl)
 end
-return held`,
+
+local renewed = {}
+for index, lockKey in ipairs(KEYS) do
+  local claim, ttl = ARGV[2 * index - 1], ARGV[2 * index]
+  renewed[index] = renew(lockKey, claim, ttl)
+end
+return renewed`,
       keys: (_, renewals) => new KeyList(renewals.map(({ lock }) => lock)),
       argv: (renewals) => renewals.flatMap(({ claimName, ttl }) => [claimName, ttl]),
       reply: (raw) => (raw as readonly unknown[]).map(isOne),
     }),
     raise: new Script({
-      lua: `${tokens}
-if not fenceOf(KEYS[1], ARGV[1]) then return 0 end
-return raiseFence(ARGV[2]) or 1`,
+      lua: `${hashLua}${clockTokenLua}${fencingTokenLua}
+local lockKey, counterKey = KEYS[1], KEYS[3]
+local claim, floor = ARGV[1], ARGV[2]
+
+if not tokenOf(lockKey, claim) then return 0 end
+local counterError = raiseCounter({counterKey = counterKey, neighbourCounterKey = counterKey}, floor)
+if counterError then return counterError end
+return 1`,
       keys: allKeys,
       argv: ({ claimName, floor }) => [claimName, String(floor)],
       reply: isOne,
     }),
     release: new Script({
-      lua: `${hash}
-return fenceOf(KEYS[1], ARGV[1]) and free(ARGV[1]) or 0`,
+      lua: `${hashLua}${notifyLua(options)}
+local lockKey, channel = KEYS[1], KEYS[2]
+local claim = ARGV[1]
+
+if not tokenOf(lockKey, claim) then return 0 end
+redis.call('HDEL', lockKey, claim)
+notify(channel)
+return 1`,
       keys: lockAndChannel,
       argv: ({ claimName }) => [claimName],
       reply: () => false,
@@ -191,32 +238,39 @@ return fenceOf(KEYS[1], ARGV[1]) and free(ARGV[1]) or 0`,
     undo: new Script({
       lua: endHold,
       keys: lockAndChannel,
-      argv: ({ claimName, fence }) => [claimName, fence],
+      argv: ({ claimName, token }) => [claimName, token],
       reply: isOne,
     }),
     forceRelease: new Script({
       lua: endHold,
       keys: lockAndChannel,
-      argv: ({ holds }) => holds.flatMap(({ claimName, fence }) => [claimName, fence]),
+      argv: ({ holds }) => holds.flatMap(({ claimName, token }) => [claimName, token]),
       reply: Number,
     }),
     inspect: new Script({
-      lua: `${hash}
-local found, problem = holder()
-return problem or found or {}`,
+      lua: `${holderLua(options)}
+local lockKey, counterKey = KEYS[1], KEYS[3]
+
+local holder, readError = readHolder(lockKey, counterKey)
+if readError then return readError end
+if not holder then return {} end
+return {holder.field, holder.token, holder.pttl}`,
       keys: allKeys,
       argv: () => [],
       reply(raw) {
-        const [field, fence, pttl] = raw as readonly [string?, string?, number?];
-        return field === undefined ? undefined : { field, fence: String(fence), pttl: Number(pttl) };
+        const [field, token, pttl] = raw as readonly [string?, string?, number?];
+        return field === undefined ? undefined : { field, token: String(token), pttl: Number(pttl) };
       },
     }),
     revoke: new Script({
-      lua: `${hash}
-if fenceOf(KEYS[1], ARGV[1]) == ARGV[2] then redis.call('HSET', KEYS[1], ARGV[1], ARGV[2] .. '${revokedMark}') end
+      lua: `${hashLua}
+local lockKey = KEYS[1]
+local claim, token = ARGV[1], ARGV[2]
+
+if tokenOf(lockKey, claim) == token then redis.call('HSET', lockKey, claim, token .. '${revokedSuffix}') end
 return 0`,
       keys: ({ lock }) => new KeyList([lock]),
-      argv: ({ claimName, fence }) => [claimName, fence],
+      argv: ({ claimName, token }) => [claimName, token],
       reply: () => {},
     }),
   };

@@ -1,7 +1,6 @@
-import { queueLua } from "./lib/hand-over.js";
-import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
-import { nowLua } from "./lib/server-time.js";
+import { confirmWithinMs } from "./lib/grants.js";
+import { handOverLua } from "./lib/hand-over.js";
 
 export interface DowngradeArgs {
   readonly claimName: string;
@@ -11,27 +10,31 @@ export interface DowngradeArgs {
  * Turns an exclusive hold into a shared one with the same expiry, and grants the lock to the readers at the head of the
  * queue.
  *
- * KEYS  see `allKeys`
- * ARGV  1 claim name
  * Reply 1 (decoded as true) if the hold is now shared, or 0 if it is gone
  */
 export const downgradeScript: Script<DowngradeArgs, boolean> = new Script({
-  lua: `${lockStringLua}${queueLua}
+  lua: `${handOverLua}
 local claim = ARGV[1]
-${nowLua}
-local value, other = lockString()
-if other then return other end
-value = removeExpiredHolds(value, now)
-local fence = fenceOf(value, claim)
-if not fence then return groupOf(value) == 's' and redis.call('HEXISTS', fences, claim) or 0 end
-local left = redis.call('PTTL', KEYS[1])
+local lock = lockOf(KEYS, claim)
+
+local now, timeError = serverTime()
+if timeError then return timeError end
+local value, readError = readLock(lock.key)
+if readError then return readError end
+value = removeExpiredHolds(lock, value, now)
+-- A repeated request finds the claim among the readers.
+if groupOf(lock, value) == 's' then return redis.call('HEXISTS', lock.tokensKey, claim) end
+local token = exclusiveToken(value, claim)
+if not token then return 0 end
+
+local remainingMs = redis.call('PTTL', lock.key)
 -- Delete first. Once a script has deleted something, Redis lets it write even when memory is full.
-redis.call('DEL', holders, fences)
-redis.call('SET', KEYS[1], layoutMark .. '|s', 'PX', left)
-redis.call('HSET', fences, claim, fence)
-setHoldEnd(claim, now + left * 1000, now)
-grantFollowing(now)
-notifyWatcher(claimWindow)
+redis.call('DEL', lock.holdersKey, lock.tokensKey)
+redis.call('SET', lock.key, lock.layoutMark .. '|s', 'PX', remainingMs)
+redis.call('HSET', lock.tokensKey, claim, token)
+setHoldExpiry(lock, claim, now + remainingMs * 1000, now)
+fillGroup(lock, now)
+notifyFirstWaiter(lock, ${confirmWithinMs.notified})
 return 1
 `,
   argv: ({ claimName }) => [claimName],

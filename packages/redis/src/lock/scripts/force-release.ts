@@ -1,7 +1,5 @@
-import { queueLua } from "./lib/hand-over.js";
-import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
-import { nowLua } from "./lib/server-time.js";
+import { handOverLua } from "./lib/hand-over.js";
 
 export interface ForceReleaseArgs {
   /** The holds to release, as `inspect` reported them. */
@@ -11,37 +9,45 @@ export interface ForceReleaseArgs {
 /** Identifies one hold. A later hold of the same claim has a different token. */
 export interface HoldName {
   readonly claimName: string;
-  readonly fence: string;
+  readonly token: string;
 }
 
 /**
  * Releases exactly the given holds, and grants the lock to the next waiter that can be notified. A duplicate or delayed
  * request is harmless, because it cannot match a newer hold.
  *
- * KEYS  see `allKeys`
- * ARGV  the claim name and token of each hold
  * Reply the number of holds released
  */
 export const forceReleaseScript: Script<ForceReleaseArgs, number> = new Script({
-  lua: `${lockStringLua}${queueLua}
-local value, other = lockString()
-if other then return other end
-${nowLua}
-value = removeExpiredHolds(value, now)
-local ended, after, leave = 0
+  lua: `${handOverLua}
+local firstClaim = ARGV[1] or ''
+local lock = lockOf(KEYS, firstClaim)
+
+local value, readError = readLock(lock.key)
+if readError then return readError end
+local now, timeError = serverTime()
+if timeError then return timeError end
+value = removeExpiredHolds(lock, value, now)
+
+local released, keysToDelete = 0, {}
 for index = 1, #ARGV, 2 do
-  local claim, fence = ARGV[index], ARGV[index + 1]
-  if fenceOf(value, claim) == fence then
-    ended, after, leave = ended + 1, false, function() redis.call('DEL', KEYS[1]) end
-  elseif groupOf(value) and redis.call('ZSCORE', holders, claim)
-    and string.match(redis.call('HGET', fences, claim) or '', '^%d*') == fence then
-    after, leave = removeHold(claim, value, now)
-    ended, value = ended + 1, after
+  local claim, token = ARGV[index], ARGV[index + 1]
+  if exclusiveToken(value, claim) == token then
+    handOver(lock, false, {lock.key}, now)
+    return 1
+  end
+  if groupOf(lock, value) and redis.call('ZSCORE', lock.holdersKey, claim) then
+    -- A missing or damaged token matches '', so that such a hold can be released too.
+    local storedToken = redis.call('HGET', lock.tokensKey, claim) or ''
+    if string.match(storedToken, '^%d*') == token then
+      value, keysToDelete = leaveGroup(lock, value, claim, now)
+      released = released + 1
+    end
   end
 end
-if ended > 0 then handOver(after, leave, now) end
-return ended
+if released > 0 then handOver(lock, value, keysToDelete, now) end
+return released
 `,
-  argv: ({ holds }) => holds.flatMap(({ claimName, fence }) => [claimName, fence]),
+  argv: ({ holds }) => holds.flatMap(({ claimName, token }) => [claimName, token]),
   reply: Number,
 });

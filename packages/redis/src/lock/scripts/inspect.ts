@@ -1,6 +1,6 @@
-import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
-import { nowLua } from "./lib/server-time.js";
+import { lockStringLua } from "./lib/lock-string.js";
+import { serverTimeLua } from "./lib/server-time.js";
 
 /** A snapshot of a lock and its queue. */
 export interface Inspection {
@@ -11,45 +11,52 @@ export interface Inspection {
   /** The queue in order, followed by the queue of the neighbouring layout. */
   readonly queue: readonly string[];
   /** For shared locks and semaphores: each claim's token, with its `|g` or `|r` suffix if it has one. */
-  readonly fences: ReadonlyMap<string, string>;
+  readonly tokens: ReadonlyMap<string, string>;
   /** For shared locks and semaphores: each claim's remaining lease in µs. */
-  readonly ends: ReadonlyMap<string, string>;
+  readonly leases: ReadonlyMap<string, string>;
 }
 
 /** RESP2 returns a map as an array of alternating keys and values. */
-type RawInspection = [value: string, pttl: number, queue: string[], fences: readonly string[], ends: readonly string[]];
+type RawInspection = [
+  value: string,
+  pttl: number,
+  queue: string[],
+  tokens: readonly string[],
+  leases: readonly string[],
+];
 
 /**
  * Reads a lock and its queue without changing anything.
  *
- * KEYS  see `allKeys`
  * Reply see `RawInspection` and `Inspection`
  */
 export const inspectScript: Script<void, Inspection> = new Script({
-  lua: `${lockStringLua}
-local value, other = lockString()
-if other then return other end
-${nowLua}
-local ends = {}
-for _, item in ipairs(redis.call('ZRANGE', KEYS[4], 0, -1)) do
-  ends[#ends + 1] = item
+  lua: `${serverTimeLua}${lockStringLua}
+local lockKey, queueKey, holdersKey, tokensKey, neighbourQueueKey = KEYS[1], KEYS[2], KEYS[4], KEYS[5], KEYS[6]
+
+local value, readError = readLock(lockKey)
+if readError then return readError end
+local now, timeError = serverTime()
+if timeError then return timeError end
+
+local leases = {}
+for _, claim in ipairs(redis.call('ZRANGE', holdersKey, 0, -1)) do
   -- Cap the value, because Lua would format a larger one as something that the client cannot parse as an integer.
-  ends[#ends + 1] = string.format('%.0f', math.min(redis.call('ZSCORE', KEYS[4], item) - now, 2 ^ 53))
+  local remainingMicros = math.min(redis.call('ZSCORE', holdersKey, claim) - now, 2 ^ 53)
+  table.insert(leases, claim)
+  table.insert(leases, string.format('%.0f', remainingMicros))
 end
-local queue = redis.call('ZRANGE', KEYS[2], 0, -1)
-if KEYS[6] ~= KEYS[2] then
+local queue = redis.call('ZRANGE', queueKey, 0, -1)
+if neighbourQueueKey ~= queueKey then
   -- Use pcall, because a legacy queue's key can collide with the name of a lock.
-  for _, claim in ipairs(redis.pcall('ZRANGE', KEYS[6], 0, -1)) do queue[#queue + 1] = claim end
+  for _, waiter in ipairs(redis.pcall('ZRANGE', neighbourQueueKey, 0, -1)) do table.insert(queue, waiter) end
 end
-return {
-  value or '', redis.call('PTTL', KEYS[1]), queue,
-  redis.call('HGETALL', KEYS[5]), ends
-}
+return {value or '', redis.call('PTTL', lockKey), queue, redis.call('HGETALL', tokensKey), leases}
 `,
   argv: () => [],
   reply: (raw) => {
-    const [value, pttl, queue, fences, ends] = raw as RawInspection;
-    return { value, pttl: Number(pttl), queue, fences: mapOf(fences), ends: mapOf(ends) };
+    const [value, pttl, queue, tokens, leases] = raw as RawInspection;
+    return { value, pttl: Number(pttl), queue, tokens: mapOf(tokens), leases: mapOf(leases) };
   },
 });
 

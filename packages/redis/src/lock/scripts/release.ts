@@ -1,7 +1,6 @@
-import { maxRetryDelayMs, queueLua } from "./lib/hand-over.js";
-import { lockStringLua } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
-import { nowLua } from "./lib/server-time.js";
+import { handOverLua } from "./lib/hand-over.js";
+import { maxRetryDelayMs, pollingSuffix } from "./lib/waiters.js";
 
 export interface ReleaseArgs {
   readonly claimName: string;
@@ -22,63 +21,78 @@ interface Successor {
  * Releases a hold or removes a queue entry. Then grants the lock to the successor if it is next in line, or else to the
  * next waiter that can be notified.
  *
- * KEYS  see `allKeys`
- * ARGV  1 claim name
- *       2 the successor's claim name (2 to 4 are optional)
- *       3 the successor's ttl in ms
- *       4 the successor's deadline, as server time in µs
+ * A late or repeated release cannot end another claim's hold, because each case first looks for this claim's name. A
+ * claim makes no attempt after its release, so it has no newer hold either.
+ *
  * Reply the successor's token, as a string, if it now holds the lock
  *       otherwise 1 (decoded as true) if the claim held the lock, or 0 if it did not
  */
 export const releaseScript: Script<ReleaseArgs, string | boolean> = new Script({
   lua: `
-local claim, successor = ARGV[1], ARGV[2]
--- Fast path: the claim holds the lock exclusively and both queues are empty.
-if not successor and redis.call('EXISTS', KEYS[2], KEYS[6]) == 0 then
-  local value = redis.pcall('GET', KEYS[1])
-  if type(value) == 'string' and string.sub(value, 1, #claim + 1) == claim .. '|' then
-    return redis.call('DEL', KEYS[1])
+local lockKey, queueKey, neighbourQueueKey = KEYS[1], KEYS[2], KEYS[6]
+local claim = ARGV[1]
+local successor, successorTtl, successorDeadline = ARGV[2], ARGV[3], ARGV[4] -- optional
+
+-- 1. Fast path: the claim holds the lock exclusively and there is no waiter.
+if not successor and redis.call('EXISTS', queueKey, neighbourQueueKey) == 0 then
+  local value = redis.pcall('GET', lockKey)
+  local isHolder = type(value) == 'string' and string.sub(value, 1, #claim + 1) == claim .. '|'
+  if isHolder then return redis.call('DEL', lockKey) end
+end
+
+${handOverLua}
+local lock = lockOf(KEYS, claim)
+local value, readError = readLock(lockKey)
+if readError then
+  redis.call('ZREM', queueKey, claim, claim .. '${pollingSuffix}')
+  return readError
+end
+local now, timeError = serverTime()
+if timeError then return timeError end
+local isHolder = exclusiveToken(value, claim) ~= nil
+
+-- 2. A successor that is next in line replaces the holder. This is its attempt, so it has a deadline as in "try". If
+-- the reply is lost, the successor's own "try" or "release" finds the hold under its name.
+if isHolder and successor and now <= tonumber(successorDeadline) then
+  local head = waiterAt(lock, 0)
+  local isNext = not head or claimOf(head) == successor
+  if isNext and not earlierNeighbour(lock, now) then
+    local token = writeHold(lock, successor, successorTtl, now)
+    if token then
+      if head then redis.call('ZREM', queueKey, head) end
+      -- Only a short lease needs a notification. The next waiter retries anyway before a longer one can expire.
+      if tonumber(successorTtl) < ${maxRetryDelayMs} then notifyFirstWaiter(lock, successorTtl) end
+      return token
+    end
   end
 end
-${lockStringLua}
-local value, other = lockString()
-if other then
-  redis.call('ZREM', KEYS[2], claim, claim .. '~')
-  return other
-end
-local held = fenceOf(value, claim)
-${queueLua}
-${nowLua}
-if held and successor and now <= tonumber(ARGV[4]) then
-  local head = waiterAt(0)
-  local fence = (not head or claimOf(head) == successor) and not neighbourWithTurn(now) and enter(successor, now, ARGV[3], '')
-  if fence then
-    if head then redis.call('ZREM', KEYS[2], head) end
-    -- Only a short lease needs a notification. The next waiter retries anyway before a longer one can expire.
-    if tonumber(ARGV[3]) < ${maxRetryDelayMs} then notifyWatcher(ARGV[3]) end
-    return fence
-  end
-end
-if held then
-  handOver(false, function() redis.call('DEL', KEYS[1]) end, now)
+
+-- 3. Otherwise a hold, or a grant that the claim no longer wants, goes to the next waiter.
+if isHolder then
+  handOver(lock, false, {lockKey}, now)
   return 1
 end
-value = removeExpiredHolds(value, now)
-if groupOf(value) and redis.call('HEXISTS', fences, claim) == 1 then
-  local after, leave = removeHold(claim, value, now)
-  handOver(after, leave, now)
+value = removeExpiredHolds(lock, value, now)
+if groupOf(lock, value) and redis.call('HEXISTS', lock.tokensKey, claim) == 1 then
+  local valueAfter, keysToDelete = leaveGroup(lock, value, claim, now)
+  handOver(lock, valueAfter, keysToDelete, now)
   return 1
 end
-local head = waiterAt(0)
-local left = redis.call('ZREM', KEYS[2], claim, claim .. '~')
-if left > 0 and claimOf(head) == claim then
-  -- The head of the queue has left. The new head must watch the lock, and may be compatible with the current holders.
-  local successor = waiterAt(0)
-  if successor and (not value or groupOf(value)) then handOver(value, function() end, now) end
-  if successor and waiterAt(0) == successor and notify(successor, 0) == 0 then
-    -- The new head is dead, so the waiter behind it must retry when the lease expires, in case the holder is dead too.
-    notifyWatcher(math.max(redis.call('PTTL', KEYS[1]), 0))
-  end
+
+-- 4. The claim holds nothing, so it only leaves the queue.
+local head = waiterAt(lock, 0)
+local removed = redis.call('ZREM', queueKey, claim, claim .. '${pollingSuffix}')
+if removed == 0 or claimOf(head) ~= claim then return 0 end
+
+-- 5. The claim was the head of the queue. There may be room for the new head, which otherwise must watch the lease.
+local newHead = waiterAt(lock, 0)
+if not newHead then return 0 end
+if not value or groupOf(lock, value) then handOver(lock, value, {}, now) end
+if waiterAt(lock, 0) ~= newHead then return 0 end
+local outcome = notify(lock, newHead, 0)
+if outcome == 'dead' then
+  -- The waiter behind it must retry when the lease expires, in case the holder is dead too.
+  notifyFirstWaiter(lock, math.max(redis.call('PTTL', lockKey), 0))
 end
 return 0
 `,

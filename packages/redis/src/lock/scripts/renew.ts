@@ -1,9 +1,10 @@
 import { KeyList } from "../../client/keys/key-list.js";
-import { maxLeaseMs } from "./lib/group-holds.js";
-import { maxRetryDelayMs, queueLua } from "./lib/hand-over.js";
-import { lockStringLua, revokedMark } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
-import { nowLua } from "./lib/server-time.js";
+import { groupHoldsLua, maxLeaseMs } from "./lib/group-holds.js";
+import { lockLayoutLua } from "./lib/lock-layout.js";
+import { lockStringLua, revokedSuffix } from "./lib/lock-string.js";
+import { serverTimeLua } from "./lib/server-time.js";
+import { maxRetryDelayMs, waitersLua } from "./lib/waiters.js";
 
 export interface RenewArgs {
   readonly claimName: string;
@@ -30,10 +31,7 @@ export interface RenewReply {
  *
  * KEYS  to shorten a lease: see `allKeys`
  *       otherwise, for an exclusive hold: the lock only
- *       otherwise, for a group hold: the lock three times (as padding), holders, fences
- * ARGV  1 claim name
- *       2 ttl in ms
- *       3 the server time in µs until which the lease may be shortened, or ""
+ *       otherwise, for a group hold: the lock three times (as padding), holders, tokens
  * Reply 1                  renewed
  *       0                  the hold is gone
  *       "revoked"          still held, but revoked and therefore not renewed
@@ -41,31 +39,49 @@ export interface RenewReply {
  *       the time in µs     too late to shorten the lease, so nothing was changed
  */
 export const renewScript: Script<RenewArgs, RenewReply> = new Script({
-  lua: `${lockStringLua}
-local claim, ttl, shortens = ARGV[1], tonumber(ARGV[2]), ARGV[3] ~= ''
-local value, other = lockString()
-if other then return other end
-${nowLua}
-if shortens and now > tonumber(ARGV[3]) then return now end
-local alone = fenceOf(value, claim)
-if alone then
-  if string.sub(value, -2) == '${revokedMark}' then return 'revoked' end
-  local left = redis.call('PTTL', KEYS[1])
-  if shortens or left < ttl or left > ${maxLeaseMs} then redis.call('PEXPIRE', KEYS[1], ttl) end
-  if not shortens then return left > ttl and left <= ${maxLeaseMs} and -left or 1 end
+  lua: `${serverTimeLua}${lockStringLua}
+local lockKey = KEYS[1]
+local claim, ttl, shortenUntil = ARGV[1], tonumber(ARGV[2]), tonumber(ARGV[3])
+local mayShorten = shortenUntil ~= nil
+
+local value, readError = readLock(lockKey)
+if readError then return readError end
+local now, timeError = serverTime()
+if timeError then return timeError end
+if mayShorten and now > shortenUntil then return now end
+
+-- 1. The usual case: an exclusive hold is extended.
+local isSoleHolder = exclusiveToken(value, claim) ~= nil
+if isSoleHolder then
+  if hasSuffix(value, '${revokedSuffix}') then return 'revoked' end
+  if not mayShorten then
+    local remainingMs = redis.call('PTTL', lockKey)
+    local isPlausible = remainingMs <= ${maxLeaseMs}
+    if remainingMs > ttl and isPlausible then return -remainingMs end
+    if remainingMs ~= ttl then redis.call('PEXPIRE', lockKey, ttl) end
+    return 1
+  end
 end
-if #KEYS == 1 then return 0 end
-${queueLua}
-if not alone then
-  local ends, valid = 0, false
-  if groupOf(value) then ends, valid = holdEndOf(claim, now) end
-  if ends <= now then return 0 end
-  if string.sub(redis.call('HGET', fences, claim) or '', -2) == '${revokedMark}' then return 'revoked' end
-  local requestedEnd = now + ttl * 1000
-  if shortens or requestedEnd > ends or not valid then setHoldEnd(claim, requestedEnd, now) else return math.min(-1, math.floor((now - ends) / 1000)) end
+local hasGroupKeys = #KEYS > 1
+if not hasGroupKeys then return 0 end
+
+-- 2. An exclusive hold is shortened, or a hold in a group gets a new expiry.
+${lockLayoutLua}${groupHoldsLua}${waitersLua}
+local lock = lockOf(KEYS, claim)
+if isSoleHolder then
+  redis.call('PEXPIRE', lockKey, ttl)
+else
+  if not groupOf(lock, value) then return 0 end
+  local expiry, isPlausible = holdExpiry(lock, claim, now)
+  if expiry <= now then return 0 end
+  local storedToken = redis.call('HGET', lock.tokensKey, claim) or ''
+  if hasSuffix(storedToken, '${revokedSuffix}') then return 'revoked' end
+  local requestedExpiry = now + ttl * 1000
+  if expiry >= requestedExpiry and isPlausible and not mayShorten then return -math.ceil((expiry - now) / 1000) end
+  setHoldExpiry(lock, claim, requestedExpiry, now)
 end
 -- The head of the queue has set its timer to the old expiry.
-if shortens and ttl < ${maxRetryDelayMs} then notifyWatcher(ttl) end
+if mayShorten and ttl < ${maxRetryDelayMs} then notifyFirstWaiter(lock, ttl) end
 return 1
 `,
   // Where possible, pass only keys that exist. During slot migration, a cluster rejects a script if some of its keys

@@ -1,26 +1,25 @@
 import type { HoldName } from "./force-release.js";
-import { lockStringLua, revokedMark } from "./lib/lock-string.js";
 import { Script } from "../../client/driver/script.js";
+import { lockLayoutLua } from "./lib/lock-layout.js";
+import { lockStringLua, revokedSuffix } from "./lib/lock-string.js";
 
 /**
- * Marks a hold as revoked, so that it can no longer be renewed. It does not affect an unconfirmed grant.
- *
- * KEYS  see `allKeys`
- * ARGV  1 claim name
- *       2 the hold's token
+ * Revokes a hold, so that it can no longer be renewed. It does not affect an unconfirmed grant.
  */
 export const revokeScript: Script<HoldName, void> = new Script({
-  lua: `${lockStringLua}
-local claim, fence = ARGV[1], ARGV[2]
-local value, other = lockString()
-if other then return other end
-if value == claim .. '|' .. fence then
-  redis.call('SET', KEYS[1], value .. '${revokedMark}', 'KEEPTTL')
-elseif groupOf(value) and redis.call('HGET', KEYS[5], claim) == fence then
-  redis.call('HSET', KEYS[5], claim, fence .. '${revokedMark}')
+  lua: `${lockStringLua}${lockLayoutLua}
+local claim, token = ARGV[1], ARGV[2]
+local lock = lockOf(KEYS, claim)
+
+local value, readError = readLock(lock.key)
+if readError then return readError end
+if value == claim .. '|' .. token then
+  redis.call('SET', lock.key, value .. '${revokedSuffix}', 'KEEPTTL')
+elseif groupOf(lock, value) and redis.call('HGET', lock.tokensKey, claim) == token then
+  redis.call('HSET', lock.tokensKey, claim, token .. '${revokedSuffix}')
 end
 return 0
 `,
-  argv: ({ claimName, fence }) => [claimName, fence],
+  argv: ({ claimName, token }) => [claimName, token],
   reply: () => {},
 });

@@ -1,7 +1,9 @@
 import { Script } from "../../client/driver/script.js";
-import { maxRetryDelayMs, queueLua } from "./lib/hand-over.js";
+import { clockTokenLua, fencingTokenLua } from "./lib/fencing-token.js";
+import { lockLayoutLua } from "./lib/lock-layout.js";
 import { lockStringLua } from "./lib/lock-string.js";
-import { nowLua } from "./lib/server-time.js";
+import { serverTimeLua } from "./lib/server-time.js";
+import { maxRetryDelayMs, waitersLua } from "./lib/waiters.js";
 
 /** The arguments of the script `transfer`. A prefix is how a lock string continues after its layout mark. */
 export interface TransferArgs {
@@ -16,7 +18,7 @@ export interface TransferArgs {
 
 /** The reply of the script `transfer`. */
 export type TransferReply =
-  | { readonly outcome: "held"; readonly fence: string }
+  | { readonly outcome: "held"; readonly token: string }
   | { readonly outcome: "late"; readonly serverMicros: number }
   | { readonly outcome: "refused" };
 
@@ -24,36 +26,47 @@ export type TransferReply =
  * Moves an exclusive hold between a claim and a ticket, as `Claim.transfer` describes. It ignores the layout mark of
  * the source, because the process that created a ticket may use the other layout.
  *
- * KEYS  those of `allKeys`
- * ARGV  the members of `TransferArgs`, in their order
- * Reply the fence, as a string: the target holds the lock · 0: neither holds it · the time in µs: the request was late
+ * Reply token (a string)  the target holds the lock
+ *       0                 neither the source nor the target holds it
+ *       the time in µs    the deadline had passed, so nothing was changed
  */
 export const transferScript: Script<TransferArgs, TransferReply> = new Script({
-  lua: `${lockStringLua}${queueLua}
-local ttl = tonumber(ARGV[4])
-${nowLua}
-if now > tonumber(ARGV[5]) then return now end
-local value, other = lockString()
-if other then return other end
--- The pattern excludes revoked holds and unconfirmed grants, which have a suffix after the fence.
-local holder, fence = string.match(value or '', '^dlock[12]%.([^|]+|)(%d+)$')
-local function isHeldBy(prefix) return holder and string.sub(holder, 1, #prefix) == prefix end
-local left = redis.call('PTTL', KEYS[1])
-if isHeldBy(ARGV[2]) then
-  -- Write even if nothing changes: WAIT only covers the writes of its own connection.
-  redis.call('SET', KEYS[1], value, 'PX', math.max(left, ttl))
-  return fence
+  lua: `${serverTimeLua}${lockStringLua}${lockLayoutLua}${clockTokenLua}${fencingTokenLua}${waitersLua}
+local targetName, targetPrefix, sourcePrefix = ARGV[1], ARGV[2], ARGV[3]
+local ttl, deadline = tonumber(ARGV[4]), tonumber(ARGV[5])
+local lock = lockOf(KEYS, targetName)
+
+local function startsWith(text, prefix)
+  return string.sub(text, 1, #prefix) == prefix
 end
-if not isHeldBy(ARGV[3]) then return 0 end
--- The source may have drawn its token from the counter of the other layout.
-local problem = raiseFence(fence)
-if problem then return problem end
-fence, problem = nextFence(now)
-if problem then return problem end
-redis.call('SET', KEYS[1], ARGV[1] .. '|' .. fence, 'PX', ttl)
+
+local now, timeError = serverTime()
+if timeError then return timeError end
+if now > deadline then return now end
+local value, readError = readLock(lock.key)
+if readError then return readError end
+local remainingMs = redis.call('PTTL', lock.key)
+-- The pattern excludes revoked holds and unconfirmed grants, which have a suffix after the token.
+local holder, heldToken = string.match(value or '', '^dlock[12]%.([^|]+|)(%d+)$')
+if not holder then return 0 end
+
+-- A request that is repeated after a lost reply finds the hold at its target, and gets the same token.
+if startsWith(holder, targetPrefix) then
+  -- Write even if nothing changes: WAIT only covers the writes of its own connection.
+  redis.call('SET', lock.key, value, 'PX', math.max(remainingMs, ttl))
+  return heldToken
+end
+if not startsWith(holder, sourcePrefix) then return 0 end
+
+-- The source may have drawn its token from the counter of the neighbouring layout.
+local counterError = raiseCounter(lock, heldToken)
+if counterError then return counterError end
+local token, tokenError = issueToken(lock, now)
+if tokenError then return tokenError end
+redis.call('SET', lock.key, targetName .. '|' .. token, 'PX', ttl)
 -- The first waiter has set its timer to the old expiry.
-if ttl < left and ttl < ${maxRetryDelayMs} then notifyWatcher(ttl) end
-return fence
+if ttl < remainingMs and ttl < ${maxRetryDelayMs} then notifyFirstWaiter(lock, ttl) end
+return token
 `,
   argv: ({ targetName, targetPrefix, sourcePrefix, ttlMs, deadline }) => [
     targetName,
@@ -63,7 +76,7 @@ return fence
     deadline,
   ],
   reply(raw) {
-    if (typeof raw === "string") return { outcome: "held", fence: raw };
+    if (typeof raw === "string") return { outcome: "held", token: raw };
     return raw === 0 ? { outcome: "refused" } : { outcome: "late", serverMicros: Number(raw) };
   },
 });

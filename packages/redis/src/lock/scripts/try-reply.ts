@@ -1,7 +1,7 @@
 /** The decoded reply of the `try` script. */
 export type TryReply =
-  /** The claim holds the lock. `fence` is the fencing token as the server sent it, not yet validated. */
-  | { readonly outcome: "held"; readonly fence: string; readonly serverMicros?: number }
+  /** The claim holds the lock. `token` is the fencing token as the server sent it, not yet validated. */
+  | { readonly outcome: "held"; readonly token: string; readonly serverMicros?: number }
   /** The request arrived after its deadline and had no effect. */
   | { readonly outcome: "late"; readonly serverMicros: number }
   | TryRefusal;
@@ -15,7 +15,7 @@ export interface TryRefusal {
   /** The zero-based position in the queue, or -1 if the claim is not queued. */
   readonly rank: number;
   /** The server time in µs at which the claim first joined the queue. */
-  readonly ticket: string;
+  readonly arrival: string;
   /** The lock is held by another library, or by another layout of dlock. */
   readonly foreign: boolean;
   /** The lock is held by another layout of dlock. */
@@ -39,17 +39,17 @@ export const flagBits = { foreign: 1, unconfirmed: 2, polling: 4, otherLayout: 8
 export const maxProposalSkewMicros = 1_000_000;
 
 export function decodeTry(raw: unknown, { proposed }: { readonly proposed?: bigint | undefined }): TryReply {
-  if (typeof raw === "string") return { outcome: "held", fence: raw };
+  if (typeof raw === "string") return { outcome: "held", token: raw };
   // The script only returns a bare number (its time) if it accepted the proposal. Any other number must not count as a
   // grant.
   if (typeof raw === "number" && Math.abs(raw - Number(proposed)) < maxProposalSkewMicros) {
-    return { outcome: "held", fence: String(proposed), serverMicros: raw };
+    return { outcome: "held", token: String(proposed), serverMicros: raw };
   }
   const items = raw as readonly (number | string)[];
   if (items.length === 2 && typeof items[1] === "string") {
-    return { outcome: "held", fence: items[1], serverMicros: Number(items[0]) };
+    return { outcome: "held", token: items[1], serverMicros: Number(items[0]) };
   }
-  const [serverMicros = 0, pttl, rank, ticket, flags] = items.slice(0, 5).map(Number);
+  const [serverMicros = 0, pttl, rank, arrival, flags] = items.slice(0, 5).map(Number);
   if (pttl === undefined || rank === undefined || flags === undefined) return { outcome: "late", serverMicros };
   const has = (bit: number) => (flags & bit) !== 0;
   return {
@@ -57,7 +57,7 @@ export function decodeTry(raw: unknown, { proposed }: { readonly proposed?: bigi
     serverMicros,
     pttl,
     rank,
-    ticket: String(ticket),
+    arrival: String(arrival),
     foreign: has(flagBits.foreign),
     otherLayout: has(flagBits.otherLayout),
     unconfirmed: has(flagBits.unconfirmed),

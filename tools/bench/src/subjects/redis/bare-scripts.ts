@@ -18,7 +18,7 @@ export const open: OpenLocker = async (url) => {
   const run = ({ script, keys, argv }: ScriptCall) =>
     redis.evalsha(script.sha, keys.names.length, ...keys.names, ...argv);
   // The scripts refuse requests that arrive after their deadline, so use one in the far future.
-  const request = { ttl: 30_000, deadline: "9000000000000000", mode: "join", ticket: "", polls: false } as const;
+  const request = { ttl: 30_000, deadline: "9000000000000000", mode: "join", arrival: "", polls: false } as const;
   const [process, owned] = [
     currentLayout.mark + newProcessName(),
     { owner: "bench", mode: "exclusive", limit: 1 } as const,

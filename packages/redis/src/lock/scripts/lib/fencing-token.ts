@@ -1,91 +1,103 @@
+import { neighbourCounterLua } from "./neighbour-layout.js";
+
 /**
  * The error code for a damaged token counter. It is followed by the key's Redis type, where `string` means that the
  * value is not a number that we can increment.
  */
 export const brokenCounterError = "DLOCK_COUNTER";
 
-/**
- * Lua functions for the fast path of token generation, which applies while the server's clock is ahead of the last
- * token. Each layout has its own counter. We read and update both, so that tokens also increase in a mixed fleet.
- */
-export const freshFenceLua: string = `
-local greatestFence = '9223372036854775807'
+/** The largest integer that Redis can store. A counter with this value cannot be incremented. */
+const maxInteger = "9223372036854775807";
 
+/** Lua functions that issue a token in the usual case, in which the server's clock is ahead of the last token. */
+export const clockTokenLua: string = `
 -- Compares two integers given as strings, because Lua's numbers cannot hold all tokens exactly.
 local function isLess(a, b)
-  return #a < #b or #a == #b and a < b
+  if #a ~= #b then return #a < #b end
+  return a < b
 end
 
--- Returns the neighbouring layout's last token, if any. Its key may be missing, or may collide with the name of a lock.
-local function neighbourFence()
-  local last = redis.pcall('GET', KEYS[7])
-  if type(last) == 'string' and string.find(last, '^[1-9]%d*$') and isLess(last, greatestFence) then return last end
+local function isToken(value)
+  return type(value) == 'string' and string.find(value, '^[1-9]%d*$') and isLess(value, '${maxInteger}')
 end
+${neighbourCounterLua}
+-- Issues the time "micros" as the next token. Returns nil, with the counter as it was, unless the time exceeds the last
+-- token. "source" says whose clock it is: 'server' or 'client'. "neighbourCounterKey" is optional.
+local function issueClockToken(counterKey, micros, source, neighbourCounterKey)
+  local token = string.format('%.0f', micros)
+  local neighbourToken = lastNeighbourToken(neighbourCounterKey)
+  if neighbourToken and not isLess(neighbourToken, token) then return nil end
 
--- Uses the time as the next token. If the time does not exceed the last token, restores the counter and returns
--- nothing.
--- "alone" means that the neighbouring layout is known to have no counter.
--- "proposed" means that the time came from a client, so only an existing counter can prove that it is large enough.
-local function freshFence(now, alone, proposed)
-  local fence = string.format('%.0f', now)
-  local neighbour = not alone and neighbourFence()
-  if neighbour and not isLess(neighbour, fence) then return end
+  -- Writing first and checking afterwards saves a command.
   local last
-  if proposed then last = redis.pcall('SET', KEYS[3], fence, 'XX', 'GET') else last = redis.pcall('SET', KEYS[3], fence, 'GET') end
-  if proposed and not last then return end
-  if not last or type(last) == 'string' and #last == #fence and last < fence and string.find(last, '^[1-9]%d*$') then
-    if neighbour then redis.call('SET', KEYS[7], fence) end
-    return fence
+  if source == 'server' then
+    last = redis.pcall('SET', counterKey, token, 'GET')
+  else
+    -- Only an existing counter can prove that a client's time is large enough.
+    last = redis.pcall('SET', counterKey, token, 'XX', 'GET')
+    if not last then return nil end
   end
-  if type(last) == 'string' then redis.call('SET', KEYS[3], last) end
+  if last then
+    if type(last) ~= 'string' then return nil end -- The SET failed.
+    local isEarlierTime = #last == #token and last < token and string.find(last, '^[1-9]%d*$')
+    if not isEarlierTime then
+      redis.call('SET', counterKey, last)
+      return nil
+    end
+  end
+
+  if neighbourToken then redis.call('SET', neighbourCounterKey, token) end
+  return token
 end
 `;
 
-/** Lua functions for token generation in all other cases. They require `freshFenceLua`. */
+/** Lua functions that issue a token in any case. They call `clockTokenLua`, and use only the counter keys of `lock`. */
 export const fencingTokenLua: string = `
 local function isError(reply)
   return type(reply) == 'table' and reply.err ~= nil
 end
 
--- Returns the last token, or false if there is none yet. For a damaged counter, returns nil and an error and changes
--- nothing.
-local function lastFence()
-  local last = redis.pcall('GET', KEYS[3])
-  if isError(last) then
-    if string.sub(last.err, 1, 9) ~= 'WRONGTYPE' then return nil, last end
-    local kind = redis.pcall('TYPE', KEYS[3])
-    return nil, redis.error_reply('${brokenCounterError} ' .. (kind.ok or 'value'))
-  end
-  if last and last ~= '0' and not (string.find(last, '^[1-9]%d*$') and isLess(last, greatestFence)) then
-    return nil, redis.error_reply('${brokenCounterError} string')
-  end
-  return last
+-- Returns the last token, or false if there is none yet. For a damaged counter, returns nil and an error.
+local function lastToken(lock)
+  local last = redis.pcall('GET', lock.counterKey)
+  if not last or last == '0' or isToken(last) then return last end
+  if not isError(last) then return nil, redis.error_reply('${brokenCounterError} string') end
+  if string.sub(last.err, 1, 9) ~= 'WRONGTYPE' then return nil, last end
+  local keyType = redis.pcall('TYPE', lock.counterKey).ok or 'value'
+  return nil, redis.error_reply('${brokenCounterError} ' .. keyType)
 end
 
 -- Makes every later token larger than "floor". Returns an error on failure.
-local function raiseFence(floor)
-  local last, problem = lastFence()
-  if problem then return problem end
+local function raiseCounter(lock, floor)
+  local last, counterError = lastToken(lock)
+  if counterError then return counterError end
   if not last or isLess(last, floor) then
-    local reply = redis.pcall('SET', KEYS[3], floor)
+    local reply = redis.pcall('SET', lock.counterKey, floor)
     if isError(reply) then return reply end
   end
-  local neighbour = neighbourFence()
-  if neighbour and isLess(neighbour, floor) then redis.call('SET', KEYS[7], floor) end
+  local neighbourToken = lastNeighbourToken(lock.neighbourCounterKey)
+  if neighbourToken and isLess(neighbourToken, floor) then redis.call('SET', lock.neighbourCounterKey, floor) end
 end
 
 -- Returns the next token, or nil and an error. Tokens follow the clock, so they keep increasing even if the counter is
--- lost. If the counter is ahead of the clock, INCR advances it, because Lua's numbers may be inexact there.
-local function nextFence(now)
-  local fresh = freshFence(now)
-  if fresh then return fresh end
-  local problem = raiseFence(neighbourFence() or '0')
-  if problem then return nil, problem end
-  local last = lastFence()
-  local reply = tonumber(last) < now and redis.pcall('SET', KEYS[3], string.format('%.0f', now)) or redis.pcall('INCR', KEYS[3])
+-- lost.
+local function issueToken(lock, now)
+  local token = issueClockToken(lock.counterKey, now, 'server', lock.neighbourCounterKey)
+  if token then return token end
+
+  local counterError = raiseCounter(lock, lastNeighbourToken(lock.neighbourCounterKey) or '0')
+  if counterError then return nil, counterError end
+  local last = lastToken(lock)
+  local reply
+  if tonumber(last) < now then
+    reply = redis.pcall('SET', lock.counterKey, string.format('%.0f', now))
+  else
+    reply = redis.pcall('INCR', lock.counterKey)
+  end
   if isError(reply) then return nil, reply end
-  last = redis.call('GET', KEYS[3])
-  raiseFence(last)
-  return last
+  -- The reply of INCR becomes a Lua number, which may be inexact.
+  token = redis.call('GET', lock.counterKey)
+  raiseCounter(lock, token) -- The neighbour's counter must follow.
+  return token
 end
 `;

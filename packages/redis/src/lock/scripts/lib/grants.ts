@@ -1,0 +1,110 @@
+import { unconfirmedSuffix } from "./lock-string.js";
+import { neighbourQueueLua } from "./neighbour-layout.js";
+import { maxRetryDelayMs, waitersLua } from "./waiters.js";
+
+/** How long a waiter has to confirm a grant, depending on how the grant was made. */
+export const confirmWithinMs: Readonly<Record<"notified" | "passedOn" | "unreached" | "unnotified", number>> = {
+  /** By a release that notified the waiter. */
+  notified: 1_500,
+  /** By another claim's attempt, which found the lock free and this waiter ahead of it. */
+  passedOn: 250,
+  /** By a release whose notifications reached no waiter. */
+  unreached: 500,
+  /** By the attempt of a user who may not publish, so the waiter only finds the grant when it retries. */
+  unnotified: maxRetryDelayMs + 100,
+};
+
+/**
+ * Lua functions that choose the next holder and write its hold. They include `waitersLua`, and call `lockLayoutLua`,
+ * `fencingTokenLua` and `groupHoldsLua`.
+ *
+ * A waiter may have crashed without the server noticing, so it first gets a grant: a hold with a short lease, which its
+ * next `try` confirms and extends. The waiter does not use the lock before that reply, so an unconfirmed grant can
+ * safely expire. By then the waiter has left the queue, and the one behind it takes the lock.
+ */
+export const grantsLua: string = `${waitersLua}${neighbourQueueLua}
+-- True if a claim of this kind can hold the lock now: it is free, a reader joins readers, or a permit is available.
+local function hasRoomFor(lock, value, kind)
+  if not value then return true end
+  if kind == 'exclusive' or groupOf(lock, value) ~= kind then return false end
+  if kind == 's' then return true end
+  local limit = tonumber(string.sub(kind, 2))
+  return redis.call('ZCARD', lock.holdersKey) < limit
+end
+
+-- Writes a new hold and returns its token. Returns nil and an error if memory is full or the counter is damaged.
+local function writeHold(lock, claim, ttl, now, suffix)
+  local token, tokenError = issueToken(lock, now)
+  if not token then return nil, tokenError end
+  local storedToken = token .. (suffix or '')
+  local kind = kindOf(claim)
+  if kind == 'exclusive' then
+    local reply = redis.pcall('SET', lock.key, claim .. '|' .. storedToken, 'PX', ttl)
+    if isError(reply) then return nil, reply end
+    return token
+  end
+  if redis.call('EXISTS', lock.key) == 0 then
+    redis.call('DEL', lock.holdersKey, lock.tokensKey)
+    local reply = redis.pcall('SET', lock.key, lock.layoutMark .. '|' .. kind, 'PX', ttl)
+    if isError(reply) then return nil, reply end
+  end
+  redis.call('HSET', lock.tokensKey, claim, storedToken)
+  setHoldExpiry(lock, claim, now + ttl * 1000, now)
+  return token
+end
+
+-- Grants the lock to the waiter at "rank", and removes it and the dead waiters ahead of it from the queue. Returns an
+-- error on failure.
+local function grant(lock, waiter, rank, confirmWithinMs, now)
+  local _, writeError = writeHold(lock, claimOf(waiter), confirmWithinMs, now, '${unconfirmedSuffix}')
+  if writeError then return writeError end
+  redis.call('ZREMRANGEBYRANK', lock.queueKey, 0, rank)
+end
+
+-- Skips dead waiters and notifies the next one that can hold the lock. Callers write the grant afterwards, because
+-- notifying can fail. "caller" is optional. Returns an outcome, and the rank at which the search stopped:
+--   'reached'    this waiter, which is the third result, was notified
+--   'caller'     this waiter is the claim "caller"
+--   'forbidden'  this waiter, which is the third result, is next, but this user may not publish
+--   'blocked'    the next waiter cannot join the current holders
+--   'empty'      there is no live waiter
+local function notifyNextHolder(lock, value, caller)
+  -- A waiter of the neighbouring layout cannot join our holders, so it blocks all who arrived after it.
+  local neighbour, neighbourArrival
+  if value then neighbour, neighbourArrival = firstNeighbour(lock) end
+
+  local rank = 0
+  while true do
+    local waiter = waiterAt(lock, rank)
+    if neighbour then
+      local isNeighbourNext = not waiter or neighbourArrival < tonumber(redis.call('ZSCORE', lock.queueKey, waiter))
+      if isNeighbourNext then return 'blocked', rank end
+    end
+    if not waiter then return 'empty', rank end
+
+    local claim = claimOf(waiter)
+    if hasRoomFor(lock, value, kindOf(claim)) then
+      if claim == caller then return 'caller', rank end
+      local outcome = notify(lock, waiter, 0)
+      if outcome ~= 'dead' then return outcome, rank, waiter end
+    else
+      -- A dead writer must not block the queue, because readers may keep the lock for a long time.
+      local isDeadWriter = claim ~= caller and groupOf(lock, value) == 's' and isDead(waiter)
+      if not isDeadWriter then return 'blocked', rank end
+    end
+    rank = rank + 1
+  end
+end
+
+-- If a group holds the lock, grants it to the waiters at the head of the queue that can join the group.
+local function fillGroup(lock, now)
+  while true do
+    local value = redis.call('GET', lock.key)
+    if not groupOf(lock, value) then return end
+    local outcome, rank, waiter = notifyNextHolder(lock, value)
+    if outcome ~= 'reached' then return end
+    local grantError = grant(lock, waiter, rank, ${confirmWithinMs.notified}, now)
+    if grantError then return end
+  end
+end
+`;
