@@ -68,7 +68,7 @@ export class ConnectionPool {
       if (this.#isLongIdle) {
         const now = monotonicNow();
         const probeSlowAt = now + Math.min(slowProbeMs, (deadline - now) / 2);
-        for (const { opened } of this.#idle.splice(0)) void this.#probe(opened, probeSlowAt);
+        for (const idle of this.#idle.splice(0).toReversed()) void this.#probe(idle.opened, idle.since, probeSlowAt);
         if (!failFast) await this.#queue.wait({ urgent, deadline: probeSlowAt, signal, background: true });
         continue;
       }
@@ -99,7 +99,7 @@ export class ConnectionPool {
   }
 
   /** Returns a connection to the pool. It must have no open transaction, lock or changed setting. */
-  release(opened: OpenConnection): void {
+  release(opened: OpenConnection, idleSince?: number): void {
     const now = monotonicNow();
     const { since = now, timer } = this.#inUse.get(opened) ?? {};
     timer?.clear();
@@ -116,7 +116,8 @@ export class ConnectionPool {
       void opened.connection.close();
     } else {
       this.#startWarmUp(opened);
-      this.#idle.push({ opened, since: now, usedAt: since });
+      this.#idle.push({ opened, since: idleSince ?? now, usedAt: since });
+      if (idleSince !== undefined) this.#idle.sort((a, b) => a.since - b.since);
       if (this.#idle.length > 1) this.#closeExpiredIdle();
     }
     // Wake only a call that can use the connection. Any other call would lose its position in the queue.
@@ -133,11 +134,12 @@ export class ConnectionPool {
    * Takes an idle connection out of the pool until it replies. It stays open after `slowAt`, because the server may be
    * merely slow, and may accept no replacement.
    */
-  async #probe(opened: OpenConnection, slowAt: number): Promise<void> {
+  async #probe(opened: OpenConnection, idleSince: number, slowAt: number): Promise<void> {
     this.#checkOut(opened, slowAt);
     // A connection that times out destroys itself, and `release` then discards it.
     await opened.connection.queryRows("SELECT 1", monotonicNow() + openTimeoutMs).catch(() => {});
-    this.release(opened);
+    // The probe does not count as a use, or one call every 25 seconds would keep all connections open.
+    this.release(opened, idleSince);
   }
 
   get #isOnlyReserveLeft(): boolean {

@@ -7,6 +7,7 @@ export interface Nat {
   readonly url: string;
   /** Discards the traffic of the open connections, or of those that sent `request`, without telling the client. */
   readonly forget: (request?: RegExp) => void;
+  readonly countOpen: () => number;
 }
 
 /** Starts a proxy that can forget connections while new ones keep working. It is closed after the test. */
@@ -32,5 +33,5 @@ export async function startNat(database: Database): Promise<Nat> {
       client.unpipe().resume();
     }
   };
-  return { url: url.href, forget };
+  return { url: url.href, forget, countOpen: () => routes.filter(({ client }) => !client.destroyed).length };
 }

@@ -1,5 +1,6 @@
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { SqlOptions } from "@dlock/sql";
+import { until } from "@dlock/testbed/kit";
 import { opened } from "../helpers/fresh-database.js";
 import { startNat } from "../helpers/nat.js";
 import { newKey, openServers } from "../helpers/server.js";
@@ -52,6 +53,16 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("idle connectio
       expect((await provider.inspect("key")).holders).toEqual([]);
     },
   );
+
+  test("are closed although they answer their probes", async () => {
+    const { nat, provider, skipTime } = await start({ connections: 6 });
+    await Promise.all(Array.from({ length: 6 }, () => provider.inspect("key")));
+    await until(() => nat.countOpen() >= 6);
+    skipTime(31_000);
+    await provider.inspect("key");
+    // One connection always stays, and a slow probe or opening can leave a few more.
+    await expect.poll(nat.countOpen, { timeout: 10_000 }).toBeLessThan(6);
+  });
 
   test("are kept if they hold a lock", async () => {
     const { acquire, useSeveral, skipTime } = await start({ strategy: "advisory", connections: 1 });
