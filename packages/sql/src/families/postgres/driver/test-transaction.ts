@@ -8,7 +8,9 @@ import type { PgClient, PgClientInternals, PgQueuedQuery } from "./pg.js";
  * The package keeps the original methods to itself, so the client gets equivalent ones.
  */
 export function leaveTestTransaction(client: PgClient): void {
-  if (client.query.name !== "patchedQuery" || client.connect.name !== "patchedConnect") return;
+  // The package's function is anonymous in version 1.0, so only its source identifies it.
+  const isPatched = client.query.name !== "query" && client.query.toString().includes("prependStartTransaction");
+  if (!isPatched) return;
   // The cast is safe, because every supported version of pg has these members.
   const internals = client as unknown as PgClientInternals;
   const connect = () =>
