@@ -5,6 +5,7 @@ const criticalCodes: ReadonlySet<string> = new Set([
   "CONFIG_BEYOND",
   "CONFIG_REPEATED",
   "CONNECTIONS_TAKEN",
+  "DATABASE_REPLACED",
   "DEAD_HOLDER",
   "EVICTION",
   "GALERA",

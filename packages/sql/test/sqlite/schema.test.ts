@@ -1,5 +1,7 @@
+import { execFile } from "node:child_process";
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { LockConfigError, type ProviderNotice } from "@dlock/core";
 import { schema, sqlProvider } from "@dlock/sql";
 import { expect, onTestFinished, test } from "vitest";
@@ -135,6 +137,20 @@ test("a file that was replaced while it was in use is noticed: its holds are los
   const both = await Promise.all([ask(claim(provider, "key")), holder.renew(1_000), ask(claim(provider, "key"))]);
   expect(both).toEqual([undefined, false, undefined]);
   expect(notices).toMatchObject([{ code: "DATABASE_REPLACED" }]);
+});
+
+test("a removed file causes a process warning if there is no listener", async () => {
+  // A process warns only once, so this needs a new one.
+  const program = `import { rmSync } from "node:fs";
+    import { sqlProvider } from ${JSON.stringify(import.meta.resolve("@dlock/sql"))};
+    const provider = sqlProvider({ filename: "locks.db" });
+    await provider.createSchema();
+    for (const part of ["", "-wal", "-shm"]) rmSync("locks.db" + part, { force: true });
+    await provider.inspect("key");
+    await provider.close();`;
+  const args = ["--input-type=module", "--eval", program];
+  const { stderr } = await promisify(execFile)(process.execPath, args, { cwd: directory() });
+  expect(stderr).toContain("DLOCK_DATABASE_REPLACED");
 });
 
 test("a link in the path that leads to another folder, as after a deploy, is a file that was replaced", async () => {
