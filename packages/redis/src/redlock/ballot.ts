@@ -45,8 +45,8 @@ export class Ballot {
   }
 
   /** True if so many clusters report CROSSSLOT that a majority is impossible. */
-  get isCrossSlot(): boolean {
-    return this.#isBlockedBy(isCrossSlot);
+  isCrossSlot(resources: readonly string[]): boolean {
+    return this.#isBlockedBy((error) => isCrossSlot(error, resources));
   }
 
   hasVotedAgainst(client: Client): boolean {

@@ -53,7 +53,7 @@ export class Ballots {
       attempts.push(ballot.stats);
       if ((await ballot.passed) && monotonicNow() < validUntil) return { value, attempts, validUntil };
       this.#track(ballot.rollBack((client) => voteOf(client, this.#scripts.releaseScript, resources, [value])));
-      if (ballot.isCrossSlot) throw new ExecutionError(crossSlotMessage(resources), attempts);
+      if (ballot.isCrossSlot(resources)) throw new ExecutionError(crossSlotMessage(resources), attempts);
       if (isExhausted(attempts, settings)) this.#releaseNow(ballot, resources, value);
       await delayOrFail(attempts, settings);
     }

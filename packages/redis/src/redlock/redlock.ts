@@ -147,7 +147,7 @@ export class Redlock extends Redlock5 {
     const retryCount = options?.retryCount ?? this.settings.retryCount;
     return (error) => {
       if (!(error instanceof ExecutionError)) throw error;
-      if (isCrossSlot(error)) throw new LockError(error.message, error.attempts.length);
+      if (isCrossSlot(error, resources)) throw new LockError(error.message, error.attempts.length);
       const message = `Exceeded ${retryCount} attempts to lock the resource "${resources.join()}".`;
       throw new LockError(message, error.attempts.length);
     };

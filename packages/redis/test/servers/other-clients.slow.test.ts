@@ -75,3 +75,21 @@ test.each([false, true])(
     await expect(new Redlock4([client]).lock(["a", "b"], 5_000)).rejects.toMatchObject(failure);
   },
 );
+
+test.each([[["{b}1"]], [["{b}2", "{b}3"]]])(
+  "the drop-ins retry %j if another command in the pipeline spans hash slots",
+  async (resources) => {
+    const client = new Cluster(seeds, { enableAutoPipelining: true });
+    onTestFinished(() => client.disconnect());
+    await client.ping();
+    for (const redlock of [new Redlock5([client]), new Redlock4([client])]) {
+      // ioredis chooses the pipeline by the first argument, and fails all of its commands together.
+      const others = ["a", "b"].map((key) => client.mget(key, "c").catch(() => {}));
+      const errors: unknown[] = [];
+      redlock.on("clientError", (error: unknown) => errors.push(error));
+      await (await redlock.lock(resources, 60_000)).unlock();
+      await Promise.all(others);
+      expect(String(errors[0])).toContain("same slot");
+    }
+  },
+);

@@ -305,7 +305,7 @@ async function vote(
         return String(await runScript(server, script, keys, args)) === String(keys.length) ? "for" : "against";
       } catch (error) {
         redlock.emit("clientError", error);
-        return isCrossSlot(error) ? "crossSlot" : "unknown";
+        return isCrossSlot(error, keys) ? "crossSlot" : "unknown";
       }
     }),
   );
