@@ -61,3 +61,14 @@ export class Clock {
     renameSync(tempFile, this.#file);
   }
 }
+
+/**
+ * Returns the environment in which a program's wall clock is ahead by a fixed time, or an empty one if datefudge cannot
+ * be installed. MongoDB needs this instead of `Clock`, because its built-in allocator deadlocks with libfaketime.
+ */
+export async function skewedClockEnv(aheadSeconds: number): Promise<Readonly<Record<string, string>>> {
+  const datefudge = `/usr/lib/${multiarch[process.arch]}-linux-gnu/datefudge/datefudge.so`;
+  if (!existsSync(datefudge) && (!hasApt() || process.getuid?.() !== 0)) return {};
+  await ensureInstalled({ name: "datefudge", files: [datefudge], apt: ["datefudge"] });
+  return { LD_PRELOAD: datefudge, DATEFUDGE: String(-aheadSeconds) };
+}

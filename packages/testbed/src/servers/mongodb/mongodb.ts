@@ -86,7 +86,7 @@ export async function adminClient(url: string, serverSelectionTimeoutMS = 30_000
   return new MongoClient(url, { serverSelectionTimeoutMS, minHeartbeatFrequencyMS: 50, appName: "dlock-testbed" });
 }
 
-async function answers(url: string): Promise<boolean> {
+export async function answers(url: string): Promise<boolean> {
   const client = await adminClient(`${url}?directConnection=true`, 500);
   try {
     await client.connect();
