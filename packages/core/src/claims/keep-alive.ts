@@ -5,7 +5,7 @@ import { DeadlineTimer } from "../time/deadline-timer.js";
 import { defaultBackendTimeout, withDeadline } from "../time/with-deadline.js";
 import { onAbort } from "../time/on-abort.js";
 import { type HoldStart, HoldValidity } from "./hold-validity.js";
-import { Renewal, renewalTime } from "./renewal.js";
+import { Renewal, renewalTime, resendDelay } from "./renewal.js";
 import type { LeaseOptions } from "./requested-lease.js";
 
 /** The lock options that `KeepAlive` needs. */
@@ -39,6 +39,12 @@ export class KeepAlive extends HoldValidity {
   /** Created at the first renewal, or up front if no renewal is scheduled. Most holds end before they need it. */
   #expiryTimer: DeadlineTimer | undefined;
   readonly #renewalTimer = new DeadlineTimer(() => this.#renewInBackground(), { background: true });
+  /** When the last scheduled renewal is or was due. */
+  #renewAt: number | undefined;
+  /** Sends the latest renewal again while it has no reply. */
+  #resendTimer: DeadlineTimer | undefined;
+  /** The round-trip time of the newest confirmed renewal. */
+  #roundTripMs = 0;
   /** The tail of the request queue. It resolves when the next request may be sent. */
   #queueTail = emptyQueue;
   readonly #unsubscribe: (() => void) | undefined;
@@ -72,10 +78,23 @@ export class KeepAlive extends HoldValidity {
     );
   }
 
+  /**
+   * Moves the first renewal forward to the next one of another lease on the same key. From then on both are due
+   * together, so a backend that stores a key's holders in one record can renew them all with one write.
+   */
+  renewWith(other: KeepAlive): void {
+    if (this.#renewAt === undefined || other.#renewAt === undefined || !this.leased || other.ttl !== this.ttl) return;
+    const now = monotonicNow();
+    const renewAt = other.#renewAt > now ? other.#renewAt : renewalTime(other.#renewAt, this.ttl);
+    if (this.ended || renewAt <= now || renewAt >= this.#renewAt) return;
+    this.#scheduleRenewal(renewAt);
+  }
+
   /** Cancels the renewal and expiry timers, and stops listening to the claim's `lost` signal. */
   protected override stopTimers(): void {
     this.#expiryTimer?.clear();
     this.#renewalTimer.clear();
+    this.#resendTimer?.clear();
     this.#unsubscribe?.();
   }
 
@@ -89,10 +108,15 @@ export class KeepAlive extends HoldValidity {
     // A session needs heartbeats even with `autoRenew: false`.
     const shouldRenew = this.requested.autoRenew || !this.leased;
     const willRenew = this.claim.renew !== undefined && shouldRenew && renewAt < this.requested.renewUntil;
-    if (willRenew) this.#renewalTimer.set(renewAt);
+    if (willRenew) this.#scheduleRenewal(renewAt);
     // If a renewal comes first, it starts the expiry timer itself. Most holds end before that, which saves a timer.
     if (willRenew && renewAt < this.deadline) this.#expiryTimer?.clear();
     else this.#watchExpiry();
+  }
+
+  #scheduleRenewal(renewAt: number): void {
+    this.#renewAt = renewAt;
+    this.#renewalTimer.set(renewAt);
   }
 
   #watchExpiry(): void {
@@ -161,8 +185,43 @@ export class KeepAlive extends HoldValidity {
     return renewal;
   }
 
-  /** Sends a renewal and waits for the reply until `deadline`. A reply that arrives later still extends the lease. */
-  #renew(renewal: Renewal, deadline: number, background: boolean): Promise<void> {
+  /**
+   * Sends a renewal, and sends copies while there is no reply, because the request may have gone to a dead connection
+   * or a silent primary. Resolves with the first reply to any of them, and rejects if the original fails before that.
+   * Each copy is a `Renewal`, so the lease allows for one that stalls and takes effect after a later `extend`.
+   */
+  #renew(original: Renewal, deadline: number, background: boolean): Promise<void> {
+    // A session has only one connection, so a copy could not overtake its heartbeat.
+    if (!this.leased) return this.#send(original, deadline, background);
+    // A copy of an earlier renewal would bring back that renewal's ttl.
+    this.#resendTimer?.clear();
+    const delayMs = resendDelay(this.ttl, this.#roundTripMs);
+    // A copy just before the deadline would only duplicate the retry that follows it.
+    const resendUntil = Math.min(deadline - delayMs / 4, background ? this.requested.renewUntil : deadline);
+    const renewals = [original];
+    return new Promise((resolve, reject) => {
+      const finish = (settle: () => void): void => {
+        timer.clear();
+        for (const renewal of renewals) renewal.isSuperseded = true;
+        settle();
+      };
+      const onReply = (): void => finish(resolve);
+      const resend = (): void => {
+        if (this.ended || monotonicNow() >= resendUntil) return;
+        const copy = new Renewal(this.lease, original.ttl, this.claim.ttl);
+        renewals.push(copy);
+        timer.set(copy.sentAt + delayMs);
+        this.#send(copy, deadline, background).then(onReply, () => {});
+      };
+      const timer = new DeadlineTimer(resend, { background: true });
+      this.#resendTimer = timer;
+      timer.set(original.sentAt + delayMs);
+      this.#send(original, deadline, background).then(onReply, (error: unknown) => finish(() => reject(error)));
+    });
+  }
+
+  /** Sends one request and waits for the reply until `deadline`. A reply that arrives later still extends the lease. */
+  #send(renewal: Renewal, deadline: number, background: boolean): Promise<void> {
     const send = async (): Promise<void> => {
       const isHeld = await this.#track(renewal.send(this.claim));
       if (!isHeld) {
@@ -184,6 +243,7 @@ export class KeepAlive extends HoldValidity {
     const sentAt = renewal.sentAt;
     this.failure = undefined;
     const isNewest = renewal.confirm();
+    if (isNewest) this.#roundTripMs = monotonicNow() - sentAt;
     if (background) {
       // With `autoRenew: false` this was a session heartbeat, which must not lengthen the hold.
       if (isNewest && this.requested.autoRenew) this.requested.restart(sentAt);
@@ -192,8 +252,8 @@ export class KeepAlive extends HoldValidity {
       this.requested.setTtl(ttl, sentAt);
       this.requested.restart(sentAt);
     }
-    // If this renewal timed out, the next one is already scheduled.
-    if (renewal.isOverdue) this.#watchExpiry();
+    // If this renewal timed out or was superseded, the next one is already scheduled.
+    if (renewal.isOverdue || renewal.isSuperseded) this.#watchExpiry();
     else this.#setTimers(sentAt, renewal.provenTtl);
     this.#listener.renewed?.(monotonicNow() - sentAt);
   }

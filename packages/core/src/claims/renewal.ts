@@ -4,6 +4,8 @@ import type { LeaseRestart, LeaseValidity } from "./lease-validity.js";
 
 /** A renewal may be moved earlier by this fraction of the lease, so that backends can batch it with others. */
 const batchFraction = 1 / 300;
+/** A reply can take this long without a fault, for example if a connection has to be opened first. */
+const minResendDelayMs = 2_000;
 
 /**
  * Returns when to renew a lease that lasts `durationMs` starting at `from`: after a third of it has elapsed. The time
@@ -12,6 +14,14 @@ const batchFraction = 1 / 300;
 export function renewalTime(from: number, durationMs: number): number {
   const gridMs = durationMs * batchFraction;
   return Math.max(from, Math.floor((from + durationMs / 3) / gridMs) * gridMs);
+}
+
+/**
+ * Returns how long a renewal waits for its reply before it is sent again. After a slow round trip it waits longer,
+ * because copies would only add to the backend's load.
+ */
+export function resendDelay(ttlMs: number, lastRoundTripMs: number): number {
+  return Math.max(ttlMs / 10, minResendDelayMs, 2 * lastRoundTripMs);
 }
 
 /**
@@ -29,6 +39,8 @@ export class Renewal {
   /** True if this renewal makes the lease expire earlier than it would have. */
   readonly shortensLease: boolean;
   isOverdue = false;
+  /** True once the caller has an outcome, which may come from another copy of this request. */
+  isSuperseded = false;
   readonly #lease: LeaseValidity;
   readonly #restart: LeaseRestart;
 

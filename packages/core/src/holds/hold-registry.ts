@@ -39,7 +39,11 @@ export class HoldRegistry implements HoldContext {
       grant = { ...grant, handoff: new LocalHandoff(claim.claim, request, grant.token, localHandoffs) };
     }
     const hold = new Hold(this, request, claim, grant);
-    const keyHolds = this.#holds.get(key) ?? new Set();
+    const keyHolds = this.#holds.get(key) ?? new Set<Hold>();
+    if (keyHolds.size > 0) {
+      const [oldest = hold] = keyHolds;
+      hold.keepAlive.renewWith(oldest.keepAlive);
+    }
     keyHolds.add(hold);
     this.#holds.set(key, keyHolds);
     hold.onEnd(() => {

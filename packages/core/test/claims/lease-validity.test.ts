@@ -210,7 +210,7 @@ describe("a reply to a renewal", () => {
       await reach(2 * ttl);
       expect(lock.signal.aborted).toBe(true);
       expect(sent.length).toBeGreaterThanOrEqual(2);
-      expect(sent.length).toBeLessThanOrEqual(5);
+      expect(sent.length).toBeLessThanOrEqual(8);
     }
   });
 
@@ -233,10 +233,11 @@ describe("the next renewal", () => {
   });
 
   test.each([
-    ["at once after one that was waited for a third of the ttl", 10_000, 20_000],
-    ["a second after one that was waited for less than that", 500, 11_500],
-  ])("comes %s", async (_, backendTimeout, at) => {
-    const { reach, sent } = await held({ ttl: 30_000, backendTimeout });
+    ["a tenth of the ttl after one without a reply", 30_000, 10_000, 13_000],
+    ["at once after one that was waited for a third of the ttl", 6_000, 2_000, 4_000],
+    ["a second after one that was waited for less than that", 30_000, 500, 11_500],
+  ])("comes %s", async (_, ttl, backendTimeout, at) => {
+    const { reach, sent } = await held({ ttl, backendTimeout });
     await reach(at + 100);
     expect(sent[1]?.at).toBeCloseTo(at, -1);
   });
