@@ -411,7 +411,7 @@ test.runIf(isSelected("zookeeper"))("dlock release removes a node without a sess
 
 test.runIf(isAll)("every code in docs/errors.md that a server setting can cause has a test case", () => {
   const ofPrograms =
-    /^(?:LOCK_(?:TIMEOUT|LOST|REENTRY|CLOSED)|ROW_.*|SELF_DEADLOCK|SHORT_TTL|MANY_LOCKS|CONNECTIONS_TAKEN|ONCE_IN_PROCESS|JOB_BLOCKED|SUPERSEDED_LOCK)$/;
+    /^(?:LOCK_(?:TIMEOUT|LOST|REENTRY|CLOSED)|ROW_.*|SELF_DEADLOCK|SHORT_TTL|MANY_LOCKS|NOT_RELEASED|CONNECTIONS_TAKEN|ONCE_IN_PROCESS|JOB_BLOCKED|SUPERSEDED_LOCK)$/;
   const ofOptions = /^(?:CONFIG_.*|OPTION_TWICE|FORMER_NAME|PREFIX_TWICE|ROUTE_SPELLING|STRAY_TEXT)$/;
   const ofOtherProcesses = /^(?:DEAD_HOLDER|MIXED_NODE_NAMES|OTHER_LIBRARY|OTHER_LAYOUT|TABLE_LOCKED)$/;
   const ofEvents = /^(?:NO_ANSWER|RECONNECTED|SESSION_LOST|DATABASE_REPLACED|NO_TTL_INDEX)$/;

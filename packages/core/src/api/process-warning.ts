@@ -1,6 +1,9 @@
 import type { ProviderNotice } from "../contract/provider.js";
 
-/** Notices with these codes mean that mutual exclusion may be violated, a wait may never end, or a job does not run. */
+/**
+ * Notices with these codes mean that mutual exclusion may be violated, a wait may never end, a job does not run, or
+ * locks were left behind.
+ */
 const criticalCodes: ReadonlySet<string> = new Set([
   "CONFIG_BEYOND",
   "CONFIG_REPEATED",
@@ -12,6 +15,7 @@ const criticalCodes: ReadonlySet<string> = new Set([
   "JOB_BLOCKED",
   "MANY_LOCKS",
   "MIXED_NODE_NAMES",
+  "NOT_RELEASED",
   "NO_ANSWER",
   "NO_CHANNEL",
   "OTHER_LIBRARY",

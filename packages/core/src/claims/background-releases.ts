@@ -19,6 +19,8 @@ export function awaitConfirmation(release: Promise<unknown>): Promise<void> {
 /** Releases claims in the background, and counts the pending releases so that `close` can wait for them. */
 export class BackgroundReleases {
   readonly #closed = new PlainSignal();
+  /** The holds that have ended here but may still exist on the backend, oldest first. */
+  readonly #unreleased = new Set<{ readonly key: string; readonly expiresAt: number }>();
   #pendingCount = 0;
   /** Called when the last pending release finishes. */
   #onDrained: () => void = () => {};
@@ -60,6 +62,24 @@ export class BackgroundReleases {
   begin(): () => void {
     this.#pendingCount += 1;
     return this.#finishRelease;
+  }
+
+  /** Lists the key of an ended hold in `unreleasedKeys` until its release is confirmed or `ttlMs` has passed. */
+  trackUnreleased(key: string, claim: TrackedClaim, ttlMs: number): void {
+    const now = monotonicNow();
+    for (const oldest of this.#unreleased) {
+      if (oldest.expiresAt > now) break;
+      this.#unreleased.delete(oldest);
+    }
+    const hold = { key, expiresAt: now + ttlMs };
+    this.#unreleased.add(hold);
+    claim.onReleased(() => this.#unreleased.delete(hold));
+  }
+
+  /** Returns the key of each ended hold that may still block other processes. */
+  unreleasedKeys(): readonly string[] {
+    const now = monotonicNow();
+    return [...this.#unreleased].filter(({ expiresAt }) => expiresAt > now).map(({ key }) => key);
   }
 
   /** Cancels all current and future timers of `abandonAt` and `retryUntil`. */

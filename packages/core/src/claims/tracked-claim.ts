@@ -73,6 +73,8 @@ export class TrackedClaim {
   #releaseFailure: unknown;
   #wasGranted = false;
   #isGivenUp = false;
+  #isReleased = false;
+  #onReleased: (() => void) | undefined;
 
   /** The round-trip time of each reply is recorded in `latency`. */
   constructor(claim: Claim, claimOptions: ClaimOptions, latency: LatencyEstimate = new LatencyEstimate()) {
@@ -92,6 +94,12 @@ export class TrackedClaim {
    */
   get needsLateRelease(): boolean {
     return this.#claimOptions.waitTimeout !== 0 || this.#releaseFailure !== undefined;
+  }
+
+  /** Calls the listener when the backend has confirmed a release, or immediately if it already has. */
+  onReleased(listener: () => void): void {
+    if (this.#isReleased) listener();
+    else this.#onReleased = listener;
   }
 
   /**
@@ -235,6 +243,8 @@ export class TrackedClaim {
     return withDeadline(step, this.#replyDeadline(sentAt, until), createTimeoutError, options).then(
       () => {
         this.#releaseFailure = undefined;
+        this.#isReleased = true;
+        this.#onReleased?.();
         // A claim that never held the lock may release without a request, which would distort the latency estimate.
         if (this.#wasGranted) this.#latency.recordReply(monotonicNow() - sentAt);
       },

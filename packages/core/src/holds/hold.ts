@@ -158,6 +158,7 @@ export class Hold implements KeepAliveListener {
   finishRelease(error: unknown, end?: number): boolean {
     this.#end();
     const isConfirmed = error === undefined;
+    if (!isConfirmed && end === undefined) this.#trackUnreleased();
     if (!this.context.emitter.hasListeners(isConfirmed ? "released" : "releaseFailed")) return isConfirmed;
     const now = monotonicNow();
     const times = { heldFor: now - this.#since, took: now - (this.#releaseStartedAt ?? now) };
@@ -174,10 +175,15 @@ export class Hold implements KeepAliveListener {
     this.#revocationTimer?.clear();
     this.#revocationTimer = undefined;
     this.#end();
+    this.#trackUnreleased();
     const abandon = (): void => this.context.releases.abandon(this.tracked, this.request.backendTimeout);
     // Sign the receipt before releasing, because the operator stops waiting for it soon after the hold disappears.
     if (this.#receiptSigned === undefined) abandon();
     else void this.#receiptSigned.then(abandon).finally(this.context.releases.begin());
+  }
+
+  #trackUnreleased(): void {
+    this.context.releases.trackUnreleased(this.key, this.tracked, this.keepAlive.ttl);
   }
 
   #emit<Name extends "renewed" | "renewFailed" | "lost" | "released" | "releaseFailed">(

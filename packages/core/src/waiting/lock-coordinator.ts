@@ -14,6 +14,7 @@ import { onAbort } from "../time/on-abort.js";
 import { watchCapacity } from "./capacity.js";
 import { enclosingHolds, enclosingSection, type Section } from "./section.js";
 import { minSafeTtlMs, shortTtlWarning } from "../warnings/short-ttl.js";
+import { warnIfNotReleased } from "../warnings/not-released.js";
 import { StatusLookup } from "../warnings/status-lookup.js";
 import { PlannedTry } from "./planned-try.js";
 import type { FastPathAttempt } from "./queued-claim.js";
@@ -113,7 +114,7 @@ export class LockCoordinator {
 
   /**
    * Rejects all waiters and ends the holds as `endHolds` does. Then waits up to `timeoutMs` for pending releases. If
-   * the backend does not confirm a release, that lock expires after its ttl.
+   * the backend does not confirm a release, it warns, and that lock expires after its ttl.
    */
   async close(graceMs: number, timeoutMs: number): Promise<void> {
     this.#isClosed = true;
@@ -124,6 +125,7 @@ export class LockCoordinator {
     this.#rejectWaiters((waiter) => graceMs === 0 || waiter.request.waitTimeout > 0);
     await this.endHolds(graceMs);
     await this.#holds.releases.drain(timeoutMs);
+    await warnIfNotReleased(this.#holds);
   }
 
   /** Notifies a holder in this process of a revocation, so that it does not have to wait for its next renewal. */
