@@ -31,8 +31,8 @@ const adapters = {
     except: ["conformance/model", "conformance/quorum"],
   },
   mongodb: {
-    drivers: { mongodb: "6.13.0" },
-    tests: ["conformance", "clients", "layout", "options", "permissions"],
+    drivers: { mongodb: "4.17.0" },
+    tests: ["conformance", "clients", "fencing-recipe", "hot-keys", "layout", "options", "permissions"],
     except: [],
   },
   sql: {

@@ -111,7 +111,7 @@ const tradeOffs = [
     backend: "[MongoDB](docs/mongodb.md) `mongodb://`",
     useCase: "You already run MongoDB.",
     strengths: "In a replica set, a majority confirms every lock. Waiters queue in FIFO order.",
-    weaknesses: "Waiters poll. Every write waits for the journal. No sharded clusters.",
+    weaknesses: "Waiters poll. Every write waits for the journal.",
     failover: "A replica set keeps locks.",
     latency: latencyOf("mongodb"),
   },

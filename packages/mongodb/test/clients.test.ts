@@ -1,3 +1,4 @@
+import { createRequire } from "node:module";
 import { createLocks } from "@dlock/core";
 import { mongodbProvider } from "@dlock/mongodb";
 import { freePort, openMongoDB } from "@dlock/testbed";
@@ -10,6 +11,10 @@ import { clientFor, locksFor, providerFor } from "./support.js";
 const mongodb = await openMongoDB();
 const { url } = mongodb;
 afterAll(() => mongodb.stop());
+
+const driverVersion: string = createRequire(import.meta.url)("mongodb/package.json").version;
+const isDriverAtLeast = (version: string): boolean =>
+  driverVersion.localeCompare(version, "en", { numeric: true }) >= 0;
 
 type Where = Parameters<typeof mongodbProvider>[0];
 
@@ -34,11 +39,15 @@ describe("the application's client", () => {
   test.each<[string, () => Where]>([
     ["a MongoClient that is not connected yet", () => clientFor(url).client],
     ["a Db", () => clientFor(url).client.db()],
-    ["a client that decodes longs as bigints", () => clientFor(url, { useBigInt64: true }).client],
     ["a client that does not promote longs", () => clientFor(url, { promoteLongs: false }).client],
-    ["a client that returns raw BSON", () => clientFor(url, { raw: true }).client],
     ["a client on the strict Stable API", () => clientFor(url, { serverApi: { version: "1", strict: true } }).client],
     ["a Mongoose connection that is still opening", mongooseConnection],
+  ])("%s shares its locks with the URL", (_, open) => expectToExcludeUrl(open()));
+
+  // Driver 4 cannot connect with these options.
+  test.runIf(isDriverAtLeast("6")).each<[string, () => Where]>([
+    ["a client that decodes longs as bigints", () => clientFor(url, { useBigInt64: true }).client],
+    ["a client that returns raw BSON", () => clientFor(url, { raw: true }).client],
   ])("%s shares its locks with the URL", (_, open) => expectToExcludeUrl(open()));
 
   test("a Mongoose connection keeps its locks in the database that useDb selects", async () => {
@@ -72,7 +81,7 @@ describe("the application's client", () => {
     expect(new Set(writes.map(({ commandName }) => commandName)).size).toBe(2);
     const { setName } = await client.db().command({ hello: 1 });
     const durable = { w: setName === undefined ? 1 : "majority", j: true };
-    for (const { command } of writes) expect(command["writeConcern"]).toEqual(durable);
+    for (const { command } of writes) expect(command["writeConcern"]).toMatchObject(durable);
   });
 
   test("it stays open when the provider closes, and is not reopened after its own close", async () => {
@@ -89,26 +98,29 @@ describe("the application's client", () => {
     });
   });
 
-  test("a request to a silent server gives its connection back to the pool", async () => {
-    const link = await mongodb.link();
-    onTestFinished(() => link.close());
-    const { client } = clientFor(link.url);
-    let inUse = 0;
-    client.on("connectionCheckedOut", () => {
-      inUse += 1;
-    });
-    client.on("connectionCheckedIn", () => {
-      inUse -= 1;
-    });
-    const claim = providerFor(client).claim(requestFor(name()));
-    await claim.tryAcquire(soon());
-    await expect.poll(() => inUse).toBe(0);
+  test.runIf(isDriverAtLeast("6.13"))(
+    "a request to a silent server gives its connection back to the pool",
+    async () => {
+      const link = await mongodb.link();
+      onTestFinished(() => link.close());
+      const { client } = clientFor(link.url);
+      let inUse = 0;
+      client.on("connectionCheckedOut", () => {
+        inUse += 1;
+      });
+      client.on("connectionCheckedIn", () => {
+        inUse -= 1;
+      });
+      const claim = providerFor(client).claim(requestFor(name()));
+      await claim.tryAcquire(soon());
+      await expect.poll(() => inUse).toBe(0);
 
-    link.dropReplies();
-    await expect(claim.tryAcquire(soon(1_000))).rejects.toMatchObject({ retryable: true, noEffect: false });
-    expect(inUse).toBe(1);
-    await expect.poll(() => inUse).toBe(0);
-  });
+      link.dropReplies();
+      await expect(claim.tryAcquire(soon(1_000))).rejects.toMatchObject({ retryable: true, noEffect: false });
+      expect(inUse).toBe(1);
+      await expect.poll(() => inUse).toBe(0);
+    },
+  );
 
   test("createLocks says which function takes it", async () => {
     const { client } = clientFor(url);

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { startMongoDBReplicaSet } from "@dlock/testbed";
 import { name, requestFor, soon } from "@dlock/testbed/kit";
 import { afterAll, afterEach, expect, onTestFinished, test } from "vitest";
@@ -25,6 +26,25 @@ test("the database local is refused, because its writes are not replicated", asy
     message: expect.stringMatching(/"local" is not replicated/),
     retryable: false,
   });
+});
+
+test("locks with the default ttl survive a silent primary, although its requests fill dlock's part of the pool", async () => {
+  const old = await set.primary();
+  const locks = await locksFor(providerFor(clientFor(set.url, { maxPoolSize: 4 }).client));
+  await locks.withLock(name(), () => {});
+  const lock = await locks.acquire(name());
+  // The worst moment is just before the first renewal, when only 20 seconds of the lease are left.
+  await sleep(9_500);
+  await old.server.pause();
+  try {
+    await new Promise((resolve) => {
+      locks.on("renewed", resolve);
+      locks.on("lost", resolve);
+    });
+    expect(await lock.release()).toBe(true);
+  } finally {
+    await old.server.resume();
+  }
 });
 
 test("a single try that is in flight when the primary steps down succeeds on the next one", async () => {

@@ -3,7 +3,7 @@ import { name, requestFor, soon } from "@dlock/testbed/kit";
 import { Binary } from "mongodb";
 import { afterAll, expect, test } from "vitest";
 import { fastTtlMonitor } from "./harness.js";
-import { clientFor, locksFor, providerFor } from "./support.js";
+import { clientFor, lockCommands, locksFor, providerFor } from "./support.js";
 
 const mongodb = await openMongoDB(fastTtlMonitor);
 const { url } = mongodb;
@@ -77,6 +77,15 @@ test.runIf(mongodb.server)("the TTL index removes only idle documents, and token
   expect(notices).toEqual([]);
 });
 
+test("the TTL index returns after the collection is dropped", async () => {
+  const documents = database.collection(name());
+  const locks = await locksFor({ url, collection: documents.collectionName });
+  const hasIndex = (): Promise<boolean> => locks.withLock("k", () => documents.indexExists("idleAt_1"));
+  await expect.poll(hasIndex).toBe(true);
+  await documents.drop();
+  await expect.poll(hasIndex).toBe(true);
+});
+
 test("the collection may be named in the URL, and each collection has its own locks", async () => {
   const [collection, key] = [name(), name()];
   const inUrl = await locksFor(`${url}${url.includes("?") ? "&" : "?"}collection=${collection}&appName=shop`);
@@ -96,7 +105,7 @@ test("an uncontended acquire, its release and a refused try take one request eac
   commands.length = 0;
   await (await locks.acquire(free)).release();
   await locks.tryAcquire(taken);
-  expect(commands.map(({ commandName }) => commandName)).toEqual(["findAndModify", "findAndModify", "findAndModify"]);
+  expect(lockCommands(commands)).toEqual(["findAndModify", "update", "findAndModify"]);
 });
 
 test("renewals that are due together share requests, and listing pages through all keys", async () => {
@@ -111,7 +120,7 @@ test("renewals that are due together share requests, and listing pages through a
 
   commands.length = 0;
   expect(await Promise.all(claims.map((claim) => claim.renew(600_000)))).not.toContain(false);
-  expect(commands.map(({ commandName }) => commandName)).toEqual(["update", "update"]);
+  expect(lockCommands(commands)).toEqual(["update", "update"]);
 
   const renewed = new Set<string>();
   for await (const { key, holders } of provider.list("*")) {

@@ -41,6 +41,11 @@ test("a wrong password, a missing login and a missing action each give one clear
   await expect(providerFor({ url: mongodb.url }).connect()).rejects.toThrow(/denied access/);
 });
 
+test("a user who is denied the driver's default database is told to name one", async () => {
+  const url = urlAs(await createUser(["find", "insert", "update"])).replace(/locks$/, "?authSource=locks");
+  await expectRefusal(url, /denied access to test\.dlock.*Name your database in the URL/);
+});
+
 test("a wrong password is not reported as a missing TTL index, and leaves nothing to undo", async () => {
   const notices: ProviderNotice[] = [];
   const url = urlAs(await createUser(["find"]), "hunter3");

@@ -3,7 +3,7 @@ import { startMongoDB } from "@dlock/testbed";
 import { name, requestFor, soon } from "@dlock/testbed/kit";
 import type { Document } from "mongodb";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { locksFor, providerFor } from "./support.js";
+import { clientFor, lockCommands, locksFor, providerFor } from "./support.js";
 
 const mongodb = await startMongoDB();
 const { url } = mongodb;
@@ -79,4 +79,39 @@ test("a server that lacks a feature gives one clear error", async () => {
     message: expect.stringMatching(/^This server is not supported/),
     retryable: false,
   });
+});
+
+test("a refusal with Atlas's error code says to name a database if the URL has none", async () => {
+  await failWrites({ errorCode: 8000 });
+  const [unnamed, named] = [await locksFor(url.replace(/locks$/, "")), await locksFor(url)];
+  await expect(unnamed.acquire(name())).rejects.toThrow(/Atlas refused.*Name your database in the URL/);
+  await expect(named.acquire(name())).rejects.toThrow(/Check the user and its roles.$/);
+});
+
+test("a release whose statement fails is not confirmed", async () => {
+  const collection = name();
+  await mongodb.client.db().createCollection(collection, { validator: { queue: { $size: 1 } } });
+  const lock = await (await locksFor({ url, collection }, { on: { warning() {} } })).acquire("k");
+  expect(await lock.release()).toBe(false);
+});
+
+test("stalled attempts leave half of the pool to the application, and a connection to renewals", async () => {
+  const { client, commands } = clientFor(url, { maxPoolSize: 8 });
+  const providers = [providerFor(client), providerFor(client)] as const;
+  const holders = [name(), name()].map((key) => providers[0].claim(requestFor(key)));
+  await Promise.all([providers[1].connect(), ...holders.map((holder) => holder.tryAcquire(soon(10_000)))]);
+  await failWrites({ failCommands: ["findAndModify"], blockConnection: true, blockTimeMS: 10_000 });
+
+  commands.length = 0;
+  for (const provider of providers) {
+    for (let count = 0; count < 10; count++)
+      provider
+        .claim(requestFor(name()))
+        .tryAcquire(soon(10_000))
+        .catch(() => {});
+  }
+  await expect.poll(() => lockCommands(commands).length).toBeGreaterThanOrEqual(3);
+  expect(await Promise.all(holders.map((holder) => holder.renew(60_000)))).toEqual([true, true]);
+  await client.db().collection("products").findOne();
+  expect(lockCommands(commands)).toEqual(["findAndModify", "findAndModify", "findAndModify", "update", "find"]);
 });

@@ -26,3 +26,9 @@ export async function locksFor(where: Parameters<typeof createLocks>[0], options
   onTestFinished(() => locks.close());
   return locks;
 }
+
+/** Returns the names of the commands, without those that look after the TTL index in the background. */
+export function lockCommands(commands: readonly CommandStartedEvent[]): readonly string[] {
+  const isForIndex = ({ command }: CommandStartedEvent): boolean => "hint" in command || "createIndexes" in command;
+  return commands.filter((event) => !isForIndex(event)).map(({ commandName }) => commandName);
+}

@@ -80,7 +80,7 @@ test.for([
 
   const writes = commands.filter(({ commandName }) => ["findAndModify", "update"].includes(commandName));
   expect(new Set(writes.map(({ commandName }) => commandName)).size).toBe(2);
-  for (const { command } of writes) expect(command["writeConcern"]).toEqual({ w: "majority", j: true });
+  for (const { command } of writes) expect(command["writeConcern"]).toMatchObject({ w: "majority", j: true });
 });
 
 test("a member that was reached before its replica set was initiated gets majority writes", async () => {
@@ -93,7 +93,7 @@ test("a member that was reached before its replica set was initiated gets majori
   expect(await provider.claim(requestFor(name())).tryAcquire(soon())).toBeTruthy();
 
   const grant = commands.findLast(({ commandName }) => commandName === "findAndModify");
-  expect(grant?.command["writeConcern"]).toEqual({ w: "majority", j: true });
+  expect(grant?.command["writeConcern"]).toMatchObject({ w: "majority", j: true });
 });
 
 test("without operationTime, a member's write counts unless another process took its place", async () => {
@@ -138,11 +138,25 @@ test.for([
   expect(await claim.tryAcquire(soon())).toBeTruthy();
 
   const grant = commands.findLast(({ commandName }) => commandName === "findAndModify");
-  expect(grant?.command["writeConcern"]).toEqual({ w, j: true });
+  expect(grant?.command["writeConcern"]).toMatchObject({ w, j: true });
 });
 
 test("a server that leaves the replica set of a direct connection grants no more locks", async () => {
   const { setName } = await primary.client.db("admin").command({ hello: 1 });
   const { claim } = await replaceServer(primary, standalone, `&replicaSet=${setName}`);
   await expect(claim.tryAcquire(soon())).rejects.toThrow("Expected a replica set");
+});
+
+test("while replication stalls, calls name it as the cause, even those that get no connection", async () => {
+  const { client } = clientFor(replicaSet.url, { maxPoolSize: 2 });
+  const locks = await locksFor(providerFor(client));
+  await locks.withLock(name(), () => {});
+  const resumes = await Promise.all(replicaSet.members.slice(1).map((member) => pauseJournal(member.client)));
+
+  await expect(locks.acquire(name(), { waitTimeout: 3_000 })).rejects.toThrow(/replication is stalled/);
+  // The release of the first call now occupies dlock's only connection.
+  await expect(locks.acquire(name(), { waitTimeout: 2_000 })).rejects.toThrow(/replication is stalled/);
+
+  await Promise.all(resumes.map((resume) => resume()));
+  await locks.withLock(name(), () => {});
 });

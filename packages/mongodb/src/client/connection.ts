@@ -1,27 +1,36 @@
 import { LockBackendError } from "@dlock/core";
 import { defaultBackendTimeout, delay, monotonicNow, ServerClock, withDeadline } from "@dlock/core/adapter";
-import type { Db, Document, FindOptions, ObjectId } from "mongodb";
-import type { DatabaseSource } from "./database-source.js";
-import { lockError } from "./lock-error.js";
+import type { Db, Document, FindOptions } from "mongodb";
+import { clientOf, type DatabaseSource } from "./database-source.js";
+import {
+  type Hello,
+  isReplicated,
+  isRouter,
+  isSameMember,
+  type Now,
+  nowOf,
+  shardNow,
+  unsupported,
+  unsupportedCluster,
+} from "./deployment.js";
+import { isReplicationTimeout, lockError, replicationError } from "./lock-error.js";
+import { RequestLimiter, type Slot } from "./request-limiter.js";
 
-/** The fields of the reply to `hello` that dlock reads. */
-export interface Hello {
-  readonly localTime: Date;
-  readonly maxWireVersion: number;
-  readonly setName?: string;
-  /** True, instead of `setName`, on a member whose replica set has not been initiated yet. */
-  readonly isreplicaset?: boolean;
-  readonly topologyVersion?: { readonly processId: ObjectId };
-  readonly arbiters?: readonly string[];
-  /** `"isdbgrid"` on the router of a sharded cluster. */
-  readonly msg?: string;
+export interface RequestOptions {
+  /** Default: `defaultBackendTimeout` from now, which is also the maximum. */
+  readonly deadline?: number | undefined;
+  readonly isRenewal?: boolean;
 }
 
 /** One call of the driver. `maxTimeMS` stops it at the server, and `signal` in the driver. */
 type Request<Reply> = (database: Db, limits: { maxTimeMS: number; signal: AbortSignal }) => Promise<Reply>;
 
-/** MongoDB 5.0, the oldest version that is tested. */
-const minWireVersion = 13;
+/** A healthy replica set can take this long, so a shorter wait would blame replication for a caller's tight deadline. */
+const minReplicationWaitMs = 250;
+/** A router hides the failover of its shard, so only this limit frees the slots of writes to a silent primary. */
+const maxRouterWriteMs = 5_000;
+/** How often a sharded cluster is checked again, because its collection can be sharded at any time. */
+const clusterCheckIntervalMs = 60_000;
 /** Aborting a request closes its connection, so a reply that is only a little late gets this long to arrive. */
 const abortDelayMs = 2_000;
 const closeTimeoutMs = 1_000;
@@ -41,6 +50,10 @@ export class Connection {
   readonly clock: ServerClock = new ServerClock();
   readonly #source: DatabaseSource;
   #handshake: Promise<Hello> | undefined;
+  #shardClockRead: Promise<void> | undefined;
+  #checkClusterAt = Infinity;
+  /** Replication counts as stalled until this time, or until a write succeeds. */
+  #stalledUntil = -Infinity;
   #isClosed = false;
 
   constructor(source: DatabaseSource, collection: string) {
@@ -61,70 +74,98 @@ export class Connection {
   /**
    * Runs a command that writes, and resolves once the write would survive a crash or a failover. `build` is called
    * right before the command is sent, when `clock` is known.
-   *
-   * A standalone server needs `w: 1`. With `w: "majority"`, MongoDB 8.3 leaves the wait for the journal to
-   * replication, so a standalone server acknowledges a write that a crash can still lose.
    */
-  write<Reply>(build: () => Document, deadline?: number): Promise<Reply> {
-    const handshake = this.#ready();
-    const request: Request<Reply> = async (database, { maxTimeMS, signal }) => {
-      const hello = await handshake;
-      const isReplicated = isReplicaSet(hello);
-      const writeConcern = { w: isReplicated ? "majority" : 1, j: true };
-      const reply = await database.command({ ...build(), writeConcern, maxTimeMS }, { signal });
-      // A single host may have been restarted in the other role since the handshake, which the driver does not report.
-      // Only the members of a replica set send `operationTime`.
-      const hasOperationTime = "operationTime" in reply;
-      if (hasOperationTime === isReplicated) return reply as Reply;
-      // A member also omits the field, for example until it has the keys to sign it.
-      const isStillMember = isReplicated && (await this.#isSameMember(hello));
-      if (isStillMember) return reply as Reply;
-      this.#handshake = undefined;
-      const message = "The MongoDB server may have joined or left a replica set, so the write has to be repeated.";
-      throw new LockBackendError(message, { retryable: true });
-    };
-    return this.#send(request, handshake, deadline);
+  write<Reply>(build: (now: Now) => Document, options?: RequestOptions): Promise<Reply> {
+    const ready = this.#ready().then(async (hello) => {
+      if (!this.clock.known) await this.#readShardClock();
+      return hello;
+    });
+    return this.#write(build, ready, options);
   }
 
   /** Reads matching documents from the primary. */
-  find<Result extends Document>(filter: Document, options: FindOptions): Promise<Result[]> {
-    return this.#send((database, limits) => {
-      const cursor = database
-        .collection(this.collection)
-        .find<Result>(filter, { ...findDefaults, ...options, ...limits });
-      return cursor.toArray();
-    }, this.#ready());
+  find<Result extends Document>(filter: Document, options: (now: Now) => FindOptions): Promise<Result[]> {
+    const ready = this.#ready();
+    return this.#send(async (database, limits) => {
+      const allOptions = { ...findDefaults, ...options(nowOf(await ready)), ...limits };
+      return database.collection(this.collection).find<Result>(filter, allOptions).toArray();
+    }, ready);
   }
 
-  /** Asks the primary to describe itself. Rejects if locks cannot work there as declared. */
+  /** Asks the primary or the router to describe itself. Rejects if locks cannot work there as declared. */
   hello(): Promise<Hello> {
     return this.#send(async (database, { signal }) => {
       const sentAt = monotonicNow();
       const hello = (await database.command({ hello: 1 }, { signal })) as Hello;
-      const problem = unsupported(hello, database.databaseName, this.#source.isReplicated);
+      let problem = unsupported(hello, database.databaseName, this.#source.isReplicated);
+      if (isRouter(hello)) problem ??= await unsupportedCluster(database, this.collection, signal);
       if (problem !== undefined) throw new LockBackendError(problem, { noEffect: true });
-      this.clock.learn(hello.localTime.getTime() * 1_000, sentAt);
+      if (isRouter(hello)) this.#checkClusterAt = sentAt + clusterCheckIntervalMs;
+      else this.clock.learn(hello.localTime.getTime() * 1_000, sentAt);
       return hello;
     });
+  }
+
+  /**
+   * Returns the deadline for an attempt. While replication stalls, the attempt ends a little before its caller gives
+   * up, so that the caller learns the cause even if the request is still waiting to be sent.
+   */
+  attemptDeadline(callerDeadline: number): number {
+    const now = monotonicNow();
+    return now < this.#stalledUntil ? Math.min(callerDeadline, now + (callerDeadline - now) * 0.9) : callerDeadline;
+  }
+
+  /** Creates the error for a request that has reached its deadline. */
+  timeoutError(noEffect = false): LockBackendError {
+    if (monotonicNow() < this.#stalledUntil) return replicationError(noEffect);
+    return new LockBackendError("MongoDB did not answer in time.", { retryable: true, noEffect });
   }
 
   /** Never rejects. The driver ends its sessions at the server first, which must not delay a shutdown for long. */
   async close(): Promise<void> {
     this.#isClosed = true;
     const deadline = monotonicNow() + closeTimeoutMs;
-    await withDeadline(() => this.#source.close(), deadline, timeoutError, { background: true }).catch(() => {});
+    const createTimeoutError = (): Error => this.timeoutError();
+    await withDeadline(() => this.#source.close(), deadline, createTimeoutError, { background: true }).catch(() => {});
   }
 
-  /**
-   * Resolves with true if the server is still the process that sent `previous`. Never rejects, because the errors of
-   * `hello` have `noEffect`, which would be wrong for the caller's write.
-   */
-  async #isSameMember(previous: Hello): Promise<boolean> {
-    const current = await this.hello().catch(() => undefined);
-    return current !== undefined && isReplicaSet(current) && processIdOf(current) === processIdOf(previous);
+  #write<Reply>(build: (now: Now) => Document, ready: Promise<Hello>, options?: RequestOptions): Promise<Reply> {
+    const request: Request<Reply> = async (database, { maxTimeMS, signal }) => {
+      const hello = await ready;
+      const reply = await database.command({ ...build(nowOf(hello)), ...writeLimits(hello, maxTimeMS) }, { signal });
+      // The driver does not throw for a failed statement of `update`.
+      const [failure] = reply["writeErrors"] ?? [];
+      if (failure !== undefined) throw Object.assign(new Error(failure.errmsg), { code: failure.code });
+      this.#stalledUntil = -Infinity;
+      // A single host may have been restarted in the other role since the handshake, which the driver does not report.
+      // A standalone server sends no `operationTime`.
+      const hasOperationTime = "operationTime" in reply;
+      if (hasOperationTime === isReplicated(hello)) return reply as Reply;
+      // A member also omits the field, for example until it has the keys to sign it.
+      const isStillMember = isReplicated(hello) && (await isSameMember(database, hello, signal));
+      if (isStillMember) return reply as Reply;
+      this.#handshake = undefined;
+      const message = "The MongoDB server may have joined or left a replica set, so the write has to be repeated.";
+      throw new LockBackendError(message, { retryable: true });
+    };
+    return this.#send(request, ready, options);
+  }
+
+  /** This takes a write, because a router answers a read by itself as long as the database does not exist. */
+  #readShardClock(): Promise<void> {
+    const sentAt = monotonicNow();
+    const update = [{ $set: { idleAt: shardNow } }];
+    const command = { findAndModify: this.collection, query: { _id: "clock" }, update, upsert: true, new: true };
+    this.#shardClockRead ??= this.#write<{ value: { idleAt: Date } }>(() => command, this.#ready())
+      .then(({ value }) => this.clock.learn(value.idleAt.getTime() * 1_000, sentAt))
+      .finally(() => {
+        this.#shardClockRead = undefined;
+      });
+    return this.#shardClockRead;
   }
 
   #ready(): Promise<Hello> {
+    if (monotonicNow() >= this.#checkClusterAt) this.#checkClusterAgain();
     this.#handshake ??= this.hello().catch((error: unknown) => {
       this.#handshake = undefined;
       throw error;
@@ -132,58 +173,70 @@ export class Connection {
     return this.#handshake;
   }
 
-  async #send<Reply>(request: Request<Reply>, ready?: Promise<Hello>, callerDeadline = Infinity): Promise<Reply> {
+  /** No request waits for this check, because it may hang on a silent router. */
+  #checkClusterAgain(): void {
+    this.#checkClusterAt = monotonicNow() + clusterCheckIntervalMs;
+    this.hello().catch((error: LockBackendError) => {
+      if (!error.retryable) this.#handshake = undefined;
+    });
+  }
+
+  async #send<Reply>(request: Request<Reply>, ready?: Promise<Hello>, options: RequestOptions = {}): Promise<Reply> {
     // A request to a silent primary has to end even if its caller would wait longer, so that a retry finds the new one.
-    const deadline = Math.min(callerDeadline, monotonicNow() + defaultBackendTimeout);
+    const deadline = Math.min(options.deadline ?? Infinity, monotonicNow() + defaultBackendTimeout);
     const aborter = new AbortController();
     let namespace = this.collection;
+    let slot: Slot | undefined;
     let wasSent = false;
-    const createTimeoutError = (): LockBackendError => timeoutError(!wasSent);
-    const call = async (): Promise<Reply> => {
-      await ready;
-      // Without this check, the request would open a new client.
-      if (this.#isClosed) throw new LockBackendError("The MongoDB provider is closed.", { noEffect: true });
-      return this.#source.use((database) => {
-        namespace = `${database.databaseName}.${this.collection}`;
+    const createTimeoutError = (): LockBackendError => this.timeoutError(!wasSent);
+    const sendInSlot = async (database: Db): Promise<Reply> => {
+      namespace = `${database.databaseName}.${this.collection}`;
+      slot = RequestLimiter.of(clientOf(database), this.#source.poolShare).request(options.isRenewal ?? false);
+      try {
+        await slot.granted;
+        this.#checkOpen();
         const maxTimeMS = Math.ceil(deadline - monotonicNow());
         if (maxTimeMS <= 0) throw createTimeoutError();
         wasSent = true;
-        return request(database, { maxTimeMS, signal: aborter.signal });
-      });
+        return await request(database, { maxTimeMS, signal: aborter.signal });
+      } finally {
+        slot.free();
+      }
+    };
+    const call = async (): Promise<Reply> => {
+      await ready;
+      this.#checkOpen();
+      return this.#source.use(sendInSlot);
     };
     try {
       return await withDeadline(call, deadline, createTimeoutError, { background: true });
     } catch (error) {
-      void delay(abortDelayMs, { background: true }).then(() => aborter.abort());
+      if (isReplicationTimeout(error)) this.#stalledUntil = monotonicNow() + 2 * defaultBackendTimeout;
+      void delay(abortDelayMs, { background: true }).then(() => {
+        aborter.abort();
+        // Drivers before 6.13 ignore the signal, and their dead connections would use up the slots.
+        slot?.free();
+      });
       throw lockError(error, namespace, wasSent);
     }
   }
-}
 
-function isReplicaSet({ setName, isreplicaset }: Hello): boolean {
-  return setName !== undefined || isreplicaset === true;
-}
-
-function processIdOf({ topologyVersion }: Hello): string | undefined {
-  return topologyVersion?.processId.toHexString();
-}
-
-/** Explains why locks would not be safe on this server. Returns `undefined` if they are. */
-function unsupported(hello: Hello, databaseName: string, expectsReplicaSet: boolean): string | undefined {
-  const { maxWireVersion, msg } = hello;
-  if (maxWireVersion < minWireVersion) return "This server is not supported. Use MongoDB 5.0 or later.";
-  if (msg === "isdbgrid") {
-    return "Sharded clusters are not supported, because each mongos would expire locks by its own clock. Use a replica set.";
+  /** Without this check, a request would open the client again. */
+  #checkOpen(): void {
+    if (this.#isClosed) throw new LockBackendError("The MongoDB provider is closed.", { noEffect: true });
   }
-  if (expectsReplicaSet && !isReplicaSet(hello)) {
-    return "Expected a replica set but reached a standalone server. Connect to it with mongodb://host:port.";
-  }
-  if (isReplicaSet(hello) && databaseName === "local") {
-    return 'The database "local" is not replicated, so a failover would lose its locks. Choose another database.';
-  }
-  return undefined;
 }
 
-function timeoutError(noEffect = false): LockBackendError {
-  return new LockBackendError("MongoDB did not answer in time.", { retryable: true, noEffect });
+/**
+ * Returns the write concern and the time limit of a write. The wait for replication ends before the request does, so
+ * that the server can name the cause.
+ *
+ * A standalone server needs `w: 1`. With `w: "majority"`, MongoDB 8.3 leaves the wait for the journal to
+ * replication, so a standalone server acknowledges a write that a crash can still lose.
+ */
+function writeLimits(hello: Hello, remainingMs: number): Document {
+  if (!isReplicated(hello)) return { writeConcern: { w: 1, j: true }, maxTimeMS: remainingMs };
+  const maxTimeMS = isRouter(hello) ? Math.min(remainingMs, maxRouterWriteMs) : remainingMs;
+  const wtimeout = Math.max(Math.floor(maxTimeMS * 0.8), minReplicationWaitMs);
+  return { writeConcern: { w: "majority", j: true, wtimeout }, maxTimeMS };
 }

@@ -4,6 +4,8 @@ import type { Db, MongoClient } from "mongodb";
 export interface DatabaseSource {
   /** True if the connection settings rule out a standalone server. */
   readonly isReplicated: boolean;
+  /** The fraction of the client's pool that dlock may occupy. */
+  readonly poolShare: number;
   /** Runs a request on the current client. After a failure, repairs a client that would otherwise keep failing. */
   use<Reply>(request: (database: Db) => Promise<Reply>): Promise<Reply>;
   /** Closes the client if dlock opened it. */
@@ -13,4 +15,10 @@ export interface DatabaseSource {
 /** Returns true if the client was configured for a replica set. */
 export function expectsReplication({ options }: MongoClient): boolean {
   return Boolean(options.replicaSet) || Boolean(options.srvHost) || options.hosts.length > 1;
+}
+
+/** Returns the client of a database. */
+export function clientOf(database: Db): MongoClient {
+  // Older drivers have it only in their internal state, which their types omit.
+  return database.client ?? (database as unknown as { s: { client: MongoClient } }).s.client;
 }

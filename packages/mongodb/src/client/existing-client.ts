@@ -1,6 +1,6 @@
 import { LockBackendError } from "@dlock/core";
 import type { Db, MongoClient } from "mongodb";
-import { type DatabaseSource, expectsReplication } from "./database-source.js";
+import { clientOf, type DatabaseSource, expectsReplication } from "./database-source.js";
 import { errorName } from "./lock-error.js";
 
 /** The members of a Mongoose connection that dlock uses. Both results are undefined before it is opened. */
@@ -26,7 +26,7 @@ export function existingClient(value: unknown): DatabaseSource | undefined {
     return sourceOf(value, async () => database);
   }
   if (hasMethods<Db>(value, "collection", "command", "listCollections")) {
-    return sourceOf(value.client, async () => value);
+    return sourceOf(clientOf(value), async () => value);
   }
   return undefined;
 }
@@ -34,6 +34,7 @@ export function existingClient(value: unknown): DatabaseSource | undefined {
 function sourceOf(client: MongoClient | undefined, database: () => Promise<Db>): DatabaseSource {
   return {
     isReplicated: client ? expectsReplication(client) : false,
+    poolShare: 0.5,
     async use(request) {
       try {
         return await request(await database());

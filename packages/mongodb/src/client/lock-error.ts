@@ -20,6 +20,7 @@ const atlasError = 8000;
 const unsupported = new Set([59, 115, 168, 303, 40_324]);
 /** `InvalidNamespace`, `DocumentValidationFailure`, `CommandNotSupportedOnView` and `OptionNotSupportedOnView`. */
 const unusableCollection = new Set([73, 121, 166, 167]);
+const writeConcernTimeout = 64;
 const noServerSelected = new Set<unknown>([
   "MongoServerSelectionError",
   "MongoTopologyClosedError",
@@ -33,9 +34,22 @@ const noServerSelected = new Set<unknown>([
 export function lockError(error: unknown, namespace: string, wasSent: boolean): LockError {
   if (isLockError(error)) return error;
   const noEffect = !wasSent || wasNotExecuted(error);
+  if (isReplicationTimeout(error)) return replicationError(noEffect, error);
   const problem = permanentProblem(error, namespace);
   if (problem === undefined) return transientError(error, noEffect);
   return new LockBackendError(problem, { cause: error, noEffect });
+}
+
+/** True if the primary has applied a write, but stopped waiting for a majority to confirm it. */
+export function isReplicationTimeout(error: unknown): boolean {
+  return serverCode(error) === writeConcernTimeout;
+}
+
+/** Creates the error for a request that timed out because majority writes stall. */
+export function replicationError(noEffect: boolean, cause?: unknown): LockBackendError {
+  const message =
+    "MongoDB's replication is stalled: a majority of the members does not confirm writes in time. Look for a secondary that is down or lags in rs.status().";
+  return new LockBackendError(message, { cause, retryable: true, noEffect });
 }
 
 /** Wraps a driver error after which a retry may succeed. */
@@ -63,9 +77,10 @@ function permanentProblem(error: unknown, namespace: string): string | undefined
   }
   if (code === unauthorized) {
     // Omit the server's message, because it quotes the whole command.
-    return `MongoDB denied access to ${namespace}. Log in as a user with the actions find, insert and update on it.`;
+    return `MongoDB denied access to ${namespace}. Log in as a user with the actions find, insert and update on it.${databaseHint(namespace)}`;
   }
-  if (code === atlasError) return `MongoDB Atlas refused the request (${reason}). Check the user and its roles.`;
+  if (code === atlasError)
+    return `MongoDB Atlas refused the request (${reason}). Check the user and its roles.${databaseHint(namespace)}`;
   // The driver reports a server that is too old or too new for it as an ordinary failure to select one.
   if (unsupported.has(code) || /reports (?:maximum|minimum) wire version/.test(reason)) {
     return `This server is not supported (${reason}). Use MongoDB 5.0 or later, in a version that your driver supports.`;
@@ -77,4 +92,10 @@ function permanentProblem(error: unknown, namespace: string): string | undefined
   if (name === "MongoNotConnectedError") return "The MongoDB client is closed. Close the locks before their client.";
   if (name === "MongoMissingDependencyError") return `The MongoDB driver needs another package: ${reason}`;
   return undefined;
+}
+
+/** The URLs that Atlas hands out name no database, and most users have no access to the driver's default. */
+function databaseHint(namespace: string): string {
+  if (!namespace.startsWith("test.")) return "";
+  return ' The driver uses the database "test" if the URL has none. Name your database in the URL, as in mongodb+srv://host/shop.';
 }

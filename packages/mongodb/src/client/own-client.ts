@@ -10,6 +10,7 @@ export const driverModules: DriverModules = new DriverModules();
 /** The client that dlock opens for a URL. It connects on the first request. */
 export class OwnClient implements DatabaseSource {
   readonly isReplicated: boolean;
+  readonly poolShare: number = 1;
   readonly #url: string;
   readonly #readPassword: ReadSecret | undefined;
   readonly #options: MongoClientOptions;

@@ -2,37 +2,53 @@
 import type { FencingToken } from "@dlock/core";
 import type { ClaimRequest } from "@dlock/core/adapter";
 import type { Document } from "mongodb";
+import type { Now } from "../client/deployment.js";
 
-/** An expression that evaluates to the fields that change. It sees a `$queue` without expired entries. */
+/** An expression that evaluates to the fields that change. It sees `$now`, and a `$queue` without expired entries. */
 export type Change = Document;
 
-/** The id of a claim, or an expression that evaluates to it. */
-type ClaimId = string | Document;
+/** The ids of claims, or an expression that evaluates to them. */
+type ClaimIds = readonly string[] | Document;
 
-/** The entries whose lease has not expired. */
-export const liveQueue: Document = {
-  $filter: { input: { $ifNull: ["$queue", []] }, cond: { $gt: ["$$this.expiresAt", "$$NOW"] } },
-};
+/** Every write processes the whole queue of its key, so a longer one would make renewals too slow. */
+export const maxQueueLength = 5_000;
 
 /** Follows the clock in microseconds, so that tokens still grow after the TTL index has removed the document. */
-const nextToken = { $toLong: { $max: [{ $add: ["$token", 1] }, { $multiply: [{ $toLong: "$$NOW" }, 1_000] }] } };
+const nextToken = { $toLong: { $max: [{ $add: ["$token", 1] }, { $multiply: [{ $toLong: "$now" }, 1_000] }] } };
 
-/** Returns the update pipeline that applies a change, unless the server's clock has reached `notAfter`. */
-export function pipeline(change: Change, notAfter?: Date): Document[] {
-  const fields = notAfter === undefined ? change : { $cond: [{ $lt: ["$$NOW", notAfter] }, change, {}] };
-  // A raised token may be ahead of the clock. The document has to stay until the clock has caught up.
-  const tokenTime = { $toDate: { $toLong: { $divide: ["$token", 1_000] } } };
-  return [
-    { $set: { queue: liveQueue } },
-    { $replaceWith: { $mergeObjects: ["$$ROOT", fields] } },
-    {
-      $set: {
-        // An update that changes nothing is not replicated, so even a deposed primary could acknowledge it.
-        version: { $add: [{ $ifNull: ["$version", 0] }, 1] },
-        idleAt: { $max: ["$$NOW", { $max: "$queue.expiresAt" }, tokenTime] },
-      },
-    },
-  ];
+/** The last stage of every update. */
+const finish = {
+  $set: {
+    // An update that changes nothing is not replicated, so even a deposed primary could acknowledge it.
+    version: { $add: [{ $ifNull: ["$version", 0] }, 1] },
+    // A raised token may be ahead of the clock. The document has to stay until the clock has caught up.
+    idleAt: { $max: ["$now", { $max: "$queue.expiresAt" }, { $toDate: { $toLong: { $divide: ["$token", 1_000] } } }] },
+    now: "$$REMOVE",
+  },
+};
+
+/** The entries whose lease has not expired. */
+export function liveQueue(now: Now): Document {
+  return { $filter: { input: { $ifNull: ["$queue", []] }, cond: { $gt: ["$$this.expiresAt", now] } } };
+}
+
+/** Returns the update pipeline that applies the changes in order. */
+export function pipeline(changes: readonly Change[], now: Now): Document[] {
+  const stages = changes.map((change) => ({ $replaceWith: { $mergeObjects: ["$$ROOT", change] } }));
+  return [{ $set: { queue: liveQueue(now), now } }, ...stages, finish];
+}
+
+/**
+ * Returns the pipeline for documents that a filter with `areRenewable` has selected. It renews before it removes expired
+ * entries, because a shard's clock moves on after the filter, and a lease that ended in between would count as renewed.
+ */
+export function renewalPipeline(ids: ClaimIds, ttlMs: number, now: Now): Document[] {
+  return [{ $set: { now } }, { $set: renew(ids, ttlMs) }, { $set: { queue: liveQueue("$now") } }, finish];
+}
+
+/** Applies a change only if the server's clock has not reached `notAfter`. */
+export function before(notAfter: Date, change: Change): Change {
+  return { $cond: [{ $lt: ["$now", notAfter] }, change, {}] };
 }
 
 /**
@@ -58,54 +74,63 @@ export function acquire({ key, id, owner, mode, limit, ttl, join }: ClaimRequest
   const hold = {
     $let: {
       vars: { this: { $arrayElemAt: ["$queue", "$$position"] } },
-      in: { $mergeObjects: [{ ...entry, token: "$$token", since: "$$NOW" }, "$$this", restartedLease(ttl)] },
+      in: { $mergeObjects: [{ ...entry, token: "$$token", since: "$now" }, "$$this", restartedLease(ttl)] },
     },
   };
   const grant = { key: text(key), limit, token: "$$token", queue: withEntry(hold) };
   const wait = join ? { queue: withEntry({ ...entry, expiresAt: after(waiterTtlMs) }) } : {};
   const isLimitCompatible = { $or: [{ $eq: ["$queue", []] }, { $eq: ["$limit", limit] }] };
-  const decision = { $let: { vars: { position, token: nextToken }, in: { $cond: [isAdmitted, grant, wait] } } };
-  return { $cond: [isLimitCompatible, decision, {}] };
+  const mayEnter = { $and: [isLimitCompatible, { $lt: ["$$position", maxQueueLength] }] };
+  const decision = { $cond: [mayEnter, { $cond: [isAdmitted, grant, wait] }, {}] };
+  return { $let: { vars: { position, token: nextToken }, in: decision } };
 }
 
-/** Removes the claim's hold or its position in the queue. */
-export function release(id: string): Change {
-  return removeEntries({ $eq: ["$$this.id", text(id)] });
+/** Removes the claims' holds or their positions in the queue. */
+export function release(ids: ClaimIds): Change {
+  return removeEntries(isEntryOf(ids));
 }
 
-/** Restarts the claim's lease, unless its hold has ended or was revoked. */
-export function renew(id: ClaimId, ttlMs: number): Change {
-  return updateEntries(isRenewable(id), restartedLease(ttlMs));
+/** Restarts the lease of each claim, unless its hold has ended or was revoked. */
+export function renew(ids: ClaimIds, ttlMs: number): Change {
+  return updateEntries(isRenewable(ids), restartedLease(ttlMs));
 }
 
-/** True for a document in which `renew` restarts a lease. */
-export function hasRenewable(id: ClaimId): Document {
-  return { $in: [true, { $map: { input: liveQueue, in: isRenewable(id) } }] };
+/** True if `renew` would restart the leases of all these claims in `queue`. */
+export function areRenewable(ids: ClaimIds, queue: Document | string): Document {
+  const renewable = { $filter: { input: queue, cond: isRenewable(ids) } };
+  return { $setIsSubset: [idList(ids), { $map: { input: renewable, in: "$$this.id" } }] };
 }
 
-/** For a write to several documents: selects the id that belongs to each document's key. */
-export function idByKey(holds: readonly { readonly key: string; readonly id: string }[]): ClaimId {
-  const index = { $indexOfArray: [{ $literal: holds.map(({ key }) => key) }, "$key"] };
-  return { $arrayElemAt: [{ $literal: holds.map(({ id }) => id) }, index] };
+/** For a write to several documents: selects the ids that belong to each document's key. */
+export function selectIds(idsByKey: ReadonlyMap<string, readonly string[]>): ClaimIds {
+  if (idsByKey.size === 1) return [...idsByKey.values()].flat();
+  // A document without `key` selects the last list, but has no entries.
+  const index = { $indexOfArray: [{ $literal: [...idsByKey.keys()] }, "$key"] };
+  return { $arrayElemAt: [{ $literal: [...idsByKey.values()] }, index] };
+}
+
+/** True if the entry `$$this` belongs to one of the claims. Unlike `$in`, this searches a constant list by hash. */
+export function isEntryOf(ids: ClaimIds): Document {
+  return { $gte: [{ $indexOfArray: [idList(ids), "$$this.id"] }, 0] };
 }
 
 /** Moves a hold to another id with a larger token. If the target already holds the lock, only lengthens its lease. */
 export function transfer(sourceId: string, targetId: string, owner: string, ttlMs: number): Change {
   const expiresAt = after(ttlMs);
-  const lengthened = updateEntries(isRenewable(targetId), { expiresAt: { $max: ["$$this.expiresAt", expiresAt] } });
-  const target = { id: text(targetId), owner: text(owner), token: nextToken, since: "$$NOW", expiresAt };
-  const moved = { token: nextToken, ...updateEntries(isRenewable(sourceId), target) };
-  return { $cond: [hasRenewable(targetId), lengthened, moved] };
+  const lengthened = updateEntries(isRenewable([targetId]), { expiresAt: { $max: ["$$this.expiresAt", expiresAt] } });
+  const target = { id: text(targetId), owner: text(owner), token: nextToken, since: "$now", expiresAt };
+  const moved = { token: nextToken, ...updateEntries(isRenewable([sourceId]), target) };
+  return { $cond: [areRenewable([targetId], "$queue"), lengthened, moved] };
 }
 
 /** Turns the claim's hold into a shared one. */
 export function downgrade(id: string): Change {
-  return updateEntries(isHoldOf(id), { mode: "shared" });
+  return updateEntries(isHoldOf([id]), { mode: "shared" });
 }
 
 /** Makes all later tokens larger than `floor`, if the claim holds the lock. */
 export function raise(id: string, floor: FencingToken): Change {
-  const holds = { $in: [true, { $map: { input: "$queue", in: isHoldOf(id) } }] };
+  const holds = { $in: [true, { $map: { input: "$queue", in: isHoldOf([id]) } }] };
   return { $cond: [holds, { token: { $max: ["$token", long(floor)] } }, {}] };
 }
 
@@ -128,25 +153,29 @@ function removeEntries(condition: Document): Change {
   return { queue: { $filter: { input: "$queue", cond: { $not: condition } } } };
 }
 
-function isHoldOf(id: ClaimId): Document {
-  return { $and: ["$$this.token", { $eq: ["$$this.id", typeof id === "string" ? text(id) : id] }] };
+function isHoldOf(ids: ClaimIds): Document {
+  return { $and: ["$$this.token", isEntryOf(ids)] };
 }
 
-function isRenewable(id: ClaimId): Document {
-  return { $and: [isHoldOf(id), { $not: "$$this.revoked" }] };
+function isRenewable(ids: ClaimIds): Document {
+  return { $and: [isHoldOf(ids), { $not: "$$this.revoked" }] };
+}
+
+function idList(ids: ClaimIds): Document {
+  return Array.isArray(ids) ? { $literal: [...new Set(ids)] } : ids;
 }
 
 /**
- * `$$NOW` is the time at which the operation began. A slow write can reach the document after a later renewal, and
- * counting from its own `$$NOW` would then shorten a lease that the holder already relies on.
+ * `$now` can be the time at which the operation began. A slow write can reach the document after a later renewal, and
+ * counting from its own `$now` would then shorten a lease that the holder already relies on.
  */
 function restartedLease(ttlMs: number): Document {
-  const renewedAt = { $max: ["$$NOW", "$$this.renewedAt"] };
+  const renewedAt = { $max: ["$now", "$$this.renewedAt"] };
   return { renewedAt, expiresAt: { $add: [renewedAt, ttlMs] } };
 }
 
 function after(ms: number): Document {
-  return { $add: ["$$NOW", ms] };
+  return { $add: ["$now", ms] };
 }
 
 /** Without `$literal`, the server would read a string that starts with "$" as a field path. */

@@ -1,8 +1,9 @@
 import type { Finding } from "@dlock/core";
 import type { IndexDescriptionInfo } from "mongodb";
-import type { Connection, Hello } from "../client/connection.js";
+import type { Connection } from "../client/connection.js";
+import { type Hello, isRouter } from "../client/deployment.js";
 import { serverCode, unauthorized } from "../client/lock-error.js";
-import { retentionSeconds } from "./lock-store.js";
+import { retentionSeconds } from "./ttl-index.js";
 
 interface IndexList {
   readonly cursor: { readonly firstBatch: readonly IndexDescriptionInfo[] };
@@ -15,8 +16,12 @@ export async function diagnose(connection: Connection): Promise<readonly Finding
   return [replicationFinding(await connection.hello()), await indexFinding(connection)];
 }
 
-function replicationFinding({ setName, arbiters = [] }: Hello): Finding {
+function replicationFinding(hello: Hello): Finding {
+  const { setName, arbiters = [] } = hello;
   const check = "replication";
+  if (isRouter(hello)) {
+    return { check, level: "ok", message: "Sharded cluster: locks are on one shard, and survive its failover." };
+  }
   if (arbiters.length > 0) {
     const message = `Replica set ${setName} has an arbiter, so losing a member with data can stop all majority writes, and with them all locks. Replace the arbiter with a member that has data.`;
     return { check, level: "warn", message };

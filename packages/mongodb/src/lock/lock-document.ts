@@ -1,6 +1,5 @@
 import type { FencingToken, LockMode, LockStatus } from "@dlock/core";
-import type { ClaimRequest } from "@dlock/core/adapter";
-import type { Long } from "mongodb";
+import type { CollationOptions, Document, Long } from "mongodb";
 
 /** One claim in the queue of a key. It holds the lock if it has a token, and waits otherwise. */
 export interface QueueEntry {
@@ -17,33 +16,28 @@ export interface QueueEntry {
 /** The document of a key at one moment of the server's clock. LAYOUT.md describes the stored fields. */
 export interface LockState {
   readonly key: string;
-  readonly limit: number;
   /** The unexpired entries, in order of arrival. */
   readonly queue: readonly QueueEntry[];
   readonly now: Date;
 }
+
+/** Overrides the collection's default, under which different claim ids could compare as equal. */
+export const collation: CollationOptions = { locale: "simple" };
 
 /** Binary data is exempt from collation. String ids would merge "a" and "A" in a case-insensitive collection. */
 export function documentId(key: string): Uint8Array {
   return Buffer.from(key);
 }
 
+/** Returns the filter for the documents of these keys. The server finds a single id without planning a query. */
+export function filterByKeys(keys: readonly string[]): Document {
+  const ids = [...new Set(keys)].map(documentId);
+  return { _id: ids.length === 1 ? ids[0] : { $in: ids } };
+}
+
 /** Returns the fencing token of a holder, or `undefined` for a waiter. */
-export function tokenOf(entry: QueueEntry | undefined): FencingToken | undefined {
+export function tokenOf(entry: Pick<QueueEntry, "token"> | undefined): FencingToken | undefined {
   return entry?.token === undefined ? undefined : BigInt(entry.token.toString());
-}
-
-/** Returns the entry of a claim if that claim holds the lock. */
-export function holdOf(state: LockState | undefined, id: string): QueueEntry | undefined {
-  return state?.queue.find((entry) => entry.id === id && entry.token !== undefined);
-}
-
-/** Returns how many entries have to leave before a claim is admitted, by the same rule as `acquire`. */
-export function countBlockers(queue: readonly QueueEntry[], { id, mode, limit }: ClaimRequest): number {
-  const position = queue.findIndex((entry) => entry.id === id);
-  const ahead = position === -1 ? queue : queue.slice(0, position);
-  if (mode === "shared") return ahead.filter((entry) => entry.mode === "exclusive").length;
-  return Math.max(0, ahead.length - limit + 1);
 }
 
 /** Converts a document to the result of `inspect`. */

@@ -1,4 +1,4 @@
-import type { FencingToken, Signal } from "@dlock/core";
+import { type FencingToken, LockBackendError, type Signal } from "@dlock/core";
 import {
   checkFloor,
   type ClaimRequest,
@@ -12,11 +12,24 @@ import {
   type Transfer,
   WakeUp,
 } from "@dlock/core/adapter";
-import { acquire, type Change, downgrade, raise, release, transfer } from "./changes.js";
-import { countBlockers, holdOf, tokenOf } from "./lock-document.js";
+import type { Connection } from "../client/connection.js";
+import { acquire, type Change, downgrade, maxQueueLength, raise, transfer } from "./changes.js";
+import { tokenOf } from "./lock-document.js";
+import type { LockReader } from "./lock-reader.js";
 import type { LockStore } from "./lock-store.js";
 import { PollSchedule } from "./poll-schedule.js";
+import { countBlockers } from "./queue-view.js";
 import type { Renewals } from "./renewals.js";
+import type { WriteQueue } from "./write-queue.js";
+
+/** What the claims of one provider share. */
+interface ClaimContext {
+  readonly connection: Connection;
+  readonly store: LockStore;
+  readonly reader: LockReader;
+  readonly writes: WriteQueue;
+  readonly renewals: Renewals;
+}
 
 // A waiter's entry is a lease too. The upper bound limits how long crashed waiters, however many, block the queue.
 const minWaiterTtlMs = 1_000;
@@ -24,12 +37,11 @@ const maxWaiterTtlMs = 5_000;
 
 /** One contender for one key, from its first attempt to its release. */
 export class MongoDBClaim implements LeaseClaim {
-  readonly #store: LockStore;
-  readonly #renewals: Renewals;
+  readonly #context: ClaimContext;
   readonly #request: ClaimRequest;
   readonly #waiterTtlMs: number;
   /** Requests may overlap, because the server ignores an attempt that arrives after its deadline. */
-  readonly #steps = new ClaimSteps("MongoDB", { pipelined: true });
+  readonly #steps = new ClaimSteps(() => this.#context.connection.timeoutError(), { pipelined: true });
   readonly #wakeUp = new WakeUp();
   /** The number of attempts that left an entry in the queue, or may have. */
   #attemptsToUndo = 0;
@@ -39,9 +51,8 @@ export class MongoDBClaim implements LeaseClaim {
   #holder: string | undefined;
   #revoked = false;
 
-  constructor(store: LockStore, renewals: Renewals, request: ClaimRequest) {
-    this.#store = store;
-    this.#renewals = renewals;
+  constructor(context: ClaimContext, request: ClaimRequest) {
+    this.#context = context;
     this.#request = request;
     this.#waiterTtlMs = Math.min(Math.max(request.ttl, minWaiterTtlMs), maxWaiterTtlMs);
   }
@@ -58,7 +69,8 @@ export class MongoDBClaim implements LeaseClaim {
     return this.#pollSentAt;
   }
 
-  tryAcquire(deadline: number): Promise<FencingToken | undefined> {
+  tryAcquire(callerDeadline: number): Promise<FencingToken | undefined> {
+    const deadline = this.#context.connection.attemptDeadline(callerDeadline);
     return this.#steps.tryAcquire(deadline, () => this.#attempt(deadline));
   }
 
@@ -75,7 +87,7 @@ export class MongoDBClaim implements LeaseClaim {
   }
 
   async renew(ttl: number): Promise<boolean> {
-    const outcome = await this.#renewals.renew(this.#request.key, this.#request.id, ttl);
+    const outcome = await this.#context.renewals.renew(this.#request.key, this.#request.id, ttl);
     if (outcome === "revoked") this.#revoked = true;
     return outcome === "renewed";
   }
@@ -95,15 +107,15 @@ export class MongoDBClaim implements LeaseClaim {
     const targetId = toTicket === undefined ? id : `ticket/${toTicket}`;
     return this.#steps.tryAcquire(deadline, async () => {
       if (targetId === id) this.#attemptsToUndo += 1;
-      const state = await this.#store.update(key, transfer(sourceId, targetId, owner, ttl), { deadline });
-      const hold = holdOf(state, targetId);
+      const change = transfer(sourceId, targetId, owner, ttl);
+      const [hold] = await this.#context.store.update(key, change, [targetId], { deadline });
       return hold?.revoked ? undefined : tokenOf(hold);
     });
   }
 
   release(): Promise<void> {
     return this.#steps.release(async () => {
-      if (this.#attemptsToUndo > 0) await this.#store.update(this.#request.key, release(this.#request.id));
+      if (this.#attemptsToUndo > 0) await this.#context.writes.release(this.#request.key, this.#request.id);
     });
   }
 
@@ -115,20 +127,24 @@ export class MongoDBClaim implements LeaseClaim {
     this.#wakeUp.in(this.#waiterTtlMs / 3);
 
     this.#attemptsToUndo += 1;
-    const state = await this.#store
-      .update(request.key, acquire(request, this.#waiterTtlMs), { deadline, upsert: true })
+    const change = acquire(request, this.#waiterTtlMs);
+    const view = await this.#context.writes
+      .attempt(request.key, { id: request.id, change, deadline, released: this.#steps.released })
       .catch((error: unknown) => {
         if (hadNoEffect(error)) this.#attemptsToUndo -= 1;
         throw error;
       });
-    const { queue = [], limit = request.limit } = state ?? {};
-    if (!queue.some(({ id }) => id === request.id)) this.#attemptsToUndo -= 1;
+    const { entries, limit = request.limit } = view;
+    const entry = entries.find(({ id }) => id === request.id);
+    if (entry === undefined) this.#attemptsToUndo -= 1;
     if (limit !== request.limit) throw limitConflict(request, limit);
 
-    const token = tokenOf(holdOf(state, request.id));
+    const isPastLimit = (entry?.position ?? view.length) >= maxQueueLength;
+    this.#blockers = countBlockers(view, request);
+    if (isPastLimit && (request.join || this.#blockers === 0)) throw queueFullError(request.key);
+    const token = tokenOf(entry);
     if (token !== undefined) return token;
-    this.#holder = queue.find((entry) => entry.token !== undefined)?.owner;
-    this.#blockers = countBlockers(queue, request);
+    this.#holder = view.holder;
     this.#schedule ??= new PollSchedule(sentAt, this.#blockers);
     return undefined;
   }
@@ -139,16 +155,21 @@ export class MongoDBClaim implements LeaseClaim {
       await delay(this.#schedule.delayMs(this.#blockers), { signal, background: false });
       if (signal.aborted) return;
       this.#pollSentAt = monotonicNow();
-      const state = await this.#store.read(this.#request.key);
+      const view = await this.#context.reader.poll(this.#request.key, this.#request.id);
       if (signal.aborted) return;
       this.#pollSentAt = undefined;
-      this.#blockers = countBlockers(state?.queue ?? [], this.#request);
+      this.#blockers = countBlockers(view, this.#request);
     }
   }
 
   /** Resolves with true if the claim holds the lock. */
   async #changeHold(change: Change): Promise<boolean> {
-    const state = await this.#store.update(this.#request.key, change);
-    return holdOf(state, this.#request.id) !== undefined;
+    const holds = await this.#context.store.update(this.#request.key, change, [this.#request.id]);
+    return holds.length > 0;
   }
+}
+
+function queueFullError(key: string): LockBackendError {
+  const message = `Cannot acquire "${key}": it already has ${maxQueueLength} holders and waiters, which is the limit on MongoDB. Share one lock between the tasks of a process, or spread them over several keys.`;
+  return new LockBackendError(message, { key, noEffect: true });
 }

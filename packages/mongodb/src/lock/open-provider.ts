@@ -6,16 +6,20 @@ import type { Settings } from "../config/options.js";
 import { evict, revoke } from "./changes.js";
 import { diagnose } from "./diagnose.js";
 import { statusOf } from "./lock-document.js";
+import { LockReader } from "./lock-reader.js";
 import { LockStore } from "./lock-store.js";
 import { MongoDBClaim } from "./mongodb-claim.js";
 import type { MongoDBProvider } from "./provider.js";
 import { Renewals } from "./renewals.js";
+import { TtlIndex } from "./ttl-index.js";
+import { WriteQueue } from "./write-queue.js";
 
 /** Assembles the provider. It sends no request yet. */
 export function openProvider(source: DatabaseSource, { collection, emit }: Settings): MongoDBProvider {
   const connection = new Connection(source, collection);
-  const store = new LockStore(connection, emit);
-  const renewals = new Renewals(store);
+  const store = new LockStore(connection, new TtlIndex(connection, emit));
+  const reader = new LockReader(connection);
+  const context = { connection, store, reader, writes: new WriteQueue(store), renewals: new Renewals(store) };
   // Guarantees are read before any connection exists, so they assume a standalone server unless that is ruled out.
   const guarantees: Guarantees = {
     exclusion: source.isReplicated ? "consensus" : "server",
@@ -26,16 +30,16 @@ export function openProvider(source: DatabaseSource, { collection, emit }: Setti
     waiting: "poll",
     modes: ["exclusive", "shared", "semaphore"],
   };
-  const inspect = async (key: string): Promise<LockStatus> => statusOf(key, await store.read(checkKey(key)));
+  const inspect = async (key: string): Promise<LockStatus> => statusOf(key, await reader.read(checkKey(key)));
 
   return {
     guarantees,
     claim(request) {
       checkRequest(guarantees, request);
-      return new MongoDBClaim(store, renewals, request);
+      return new MongoDBClaim(context, request);
     },
     inspect,
-    list: (pattern) => listLocks(store.keys(), pattern, inspect),
+    list: (pattern) => listLocks(reader.keys(), pattern, inspect),
     async forceRelease(key) {
       // Naming the holds by token keeps a delayed request from ending a later hold.
       const tokens = (await inspect(key)).holders.map(({ fencingToken }) => fencingToken);
@@ -51,7 +55,7 @@ export function openProvider(source: DatabaseSource, { collection, emit }: Setti
     diagnose: () => diagnose(connection),
     async connect() {
       // `hello` needs no login, but a read does.
-      await store.read("dlock");
+      await reader.read("dlock");
     },
     close: () => connection.close(),
   };

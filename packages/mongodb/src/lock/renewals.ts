@@ -1,6 +1,6 @@
 import { Batch, defaultBackendTimeout, monotonicNow } from "@dlock/core/adapter";
 import { renew } from "./changes.js";
-import { holdOf } from "./lock-document.js";
+import { groupForWrites, idsOf } from "./key-groups.js";
 import type { LockStore } from "./lock-store.js";
 
 type RenewalOutcome = "renewed" | "revoked" | "gone";
@@ -9,15 +9,14 @@ interface Renewal {
   readonly key: string;
   readonly id: string;
   readonly ttlMs: number;
+  readonly deadline: number;
   readonly resolve: (outcome: Promise<RenewalOutcome>) => void;
 }
-
-const maxBatchSize = 250;
 
 /** Sends the renewals that are due together as one write. Batches overlap: none waits for the reply to another. */
 export class Renewals {
   readonly #store: LockStore;
-  readonly #batch = new Batch<Renewal>((renewals) => this.#send(renewals), maxBatchSize);
+  readonly #batch = new Batch<Renewal>((renewals) => this.#send(renewals), Infinity);
 
   constructor(store: LockStore) {
     this.#store = store;
@@ -25,36 +24,47 @@ export class Renewals {
 
   /** Restarts a lease. Rejects if the outcome is unknown. */
   renew(key: string, id: string, ttlMs: number): Promise<RenewalOutcome> {
-    return new Promise((resolve) => this.#batch.add({ key, id, ttlMs, resolve }));
+    const deadline = monotonicNow() + defaultBackendTimeout;
+    return new Promise((resolve) => this.#batch.add({ key, id, ttlMs, deadline, resolve }));
   }
 
   #send(renewals: readonly Renewal[]): void {
-    const deadline = monotonicNow() + defaultBackendTimeout;
-    for (const group of groupForWrites(renewals)) {
-      const { ttlMs } = group[0];
-      const areRenewed = group.length === 1 ? Promise.resolve(false) : this.#store.renewAll(group, ttlMs, deadline);
-      // The reply to a batch is only a count. If that falls short, separate renewals find out which hold has ended.
-      for (const renewal of group) {
-        renewal.resolve(areRenewed.then((renewed) => (renewed ? "renewed" : this.#renewOne(renewal, deadline))));
+    for (const [ttlMs, sameTtl] of groupBy(renewals, (renewal) => renewal.ttlMs)) {
+      const [{ deadline }] = sameTtl;
+      for (const write of groupForWrites(groupBy(sameTtl, ({ key }) => key))) this.#renewKeys(write, ttlMs, deadline);
+    }
+  }
+
+  #renewKeys(write: ReadonlyMap<string, readonly Renewal[]>, ttlMs: number, deadline: number): void {
+    const areRenewed = write.size === 1 ? Promise.resolve(false) : this.#store.renewAll(idsOf(write), ttlMs, deadline);
+    for (const [key, renewals] of write) {
+      const ids = renewals.map(({ id }) => id);
+      // The reply for several keys is only a count. If that falls short, a write per key finds out which hold has ended.
+      const outcomes = areRenewed.then((renewed) => (renewed ? undefined : this.#renewKey(key, ids, ttlMs, deadline)));
+      for (const { id, resolve } of renewals) {
+        resolve(outcomes.then((byId) => (byId === undefined ? "renewed" : (byId.get(id) ?? "gone"))));
       }
     }
   }
 
-  async #renewOne({ key, id, ttlMs }: Renewal, deadline: number): Promise<RenewalOutcome> {
-    const hold = holdOf(await this.#store.update(key, renew(id, ttlMs), { deadline }), id);
-    if (hold === undefined) return "gone";
-    return hold.revoked ? "revoked" : "renewed";
+  async #renewKey(
+    key: string,
+    ids: readonly string[],
+    ttlMs: number,
+    deadline: number,
+  ): Promise<Map<string, RenewalOutcome>> {
+    const holds = await this.#store.update(key, renew(ids, ttlMs), ids, { deadline, isRenewal: true });
+    return new Map(holds.map(({ id, revoked }) => [id, revoked ? "revoked" : "renewed"]));
   }
 }
 
-/** A write has one ttl, and each key once at most, because the server counts documents and not holds. */
-function groupForWrites(renewals: readonly Renewal[]): readonly (readonly [Renewal, ...Renewal[]])[] {
-  const groups: [Renewal, ...Renewal[]][] = [];
-  for (const renewal of renewals) {
-    const fits = ({ key, ttlMs }: Renewal): boolean => ttlMs === renewal.ttlMs && key !== renewal.key;
-    const group = groups.find((members) => members.every(fits));
-    if (group === undefined) groups.push([renewal]);
-    else group.push(renewal);
+/** Node 20 has no `Map.groupBy`. */
+function groupBy<Key, Item>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, [Item, ...Item[]]> {
+  const groups = new Map<Key, [Item, ...Item[]]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group === undefined) groups.set(keyOf(item), [item]);
+    else group.push(item);
   }
   return groups;
 }

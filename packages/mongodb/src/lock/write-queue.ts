@@ -1,0 +1,123 @@
+import type { Signal } from "@dlock/core";
+import { Batch, DeadlineTimer, monotonicNow } from "@dlock/core/adapter";
+import { release } from "./changes.js";
+import { groupForWrites, idsOf } from "./key-groups.js";
+import type { LockStore, Step } from "./lock-store.js";
+import { emptyQueue, type QueueView } from "./queue-view.js";
+
+interface Attempt extends Step {
+  readonly id: string;
+  /** Aborts when the claim is released. The attempt is then dropped unless it has been sent. */
+  readonly released: Signal;
+}
+
+interface Release {
+  readonly id: string;
+  readonly resolve: (done: Promise<unknown>) => void;
+}
+
+/** The writes of one key that have not been sent yet. */
+interface Line {
+  readonly key: string;
+  attempts: (Attempt & { readonly resolve: (view: QueueView | Promise<QueueView>) => void })[];
+  readonly releases: Release[];
+  /** The number of writes without a reply. */
+  inFlight: number;
+}
+
+/** Each attempt is a stage of the pipeline, and a long write is likely to lose a conflict with another process. */
+const maxAttemptsPerWrite = 50;
+/** A write that takes longer may be on a dead connection, so the next one stops waiting for it. */
+const maxWaitMs = 500;
+
+/**
+ * Sends one write at a time for the attempts and releases of each key, because the server aborts and repeats concurrent
+ * writes to a document. Those that have arrived in the meantime share the next write, as do releases of different keys.
+ */
+export class WriteQueue {
+  readonly #store: LockStore;
+  /** A key is listed while it has a write that is due or awaited. */
+  readonly #lines = new Map<string, Line>();
+  readonly #due = new Batch<Line>((lines) => this.#send(lines), Infinity);
+
+  constructor(store: LockStore) {
+    this.#store = store;
+  }
+
+  /** Resolves with the claim's view of the queue after its attempt. */
+  attempt(key: string, attempt: Attempt): Promise<QueueView> {
+    return new Promise((resolve) => {
+      this.#lineOf(key).attempts.push({ ...attempt, resolve });
+    });
+  }
+
+  /** Removes the claim's hold or its position in the queue. */
+  release(key: string, id: string): Promise<unknown> {
+    return new Promise((resolve) => {
+      this.#lineOf(key).releases.push({ id, resolve });
+    });
+  }
+
+  #lineOf(key: string): Line {
+    const existing = this.#lines.get(key);
+    if (existing !== undefined) return existing;
+    const line: Line = { key, attempts: [], releases: [], inFlight: 0 };
+    this.#lines.set(key, line);
+    this.#due.add(line);
+    return line;
+  }
+
+  #send(lines: readonly Line[]): void {
+    const releasesByKey = new Map<string, readonly Release[]>();
+    for (const line of lines) {
+      dropReleasedAttempts(line);
+      if (line.attempts.length > 0) this.#sendAttempts(line);
+      else if (line.releases.length > 0) releasesByKey.set(line.key, line.releases.splice(0));
+      else this.#lines.delete(line.key);
+    }
+    for (const write of groupForWrites(releasesByKey)) {
+      const done = this.#store.releaseAll(idsOf(write));
+      for (const { resolve } of [...write.values()].flat()) resolve(done);
+      const waiting = [...write.keys()].map((key) => this.#lineOf(key));
+      this.#continueAfter(done, waiting);
+    }
+  }
+
+  /** The releases go first, so that the same write can pass the lock on. */
+  #sendAttempts(line: Line): void {
+    const releases = line.releases.splice(0);
+    const attempts = line.attempts.splice(0, maxAttemptsPerWrite);
+    const releaseSteps = releases.length === 0 ? [] : [{ change: release(releases.map(({ id }) => id)) }];
+    const ids = attempts.map(({ id }) => id);
+    const done = this.#store.upsert(line.key, [...releaseSteps, ...attempts], ids);
+    for (const { resolve } of releases) resolve(done);
+    for (const attempt of attempts) attempt.resolve(done.then((outcome) => outcome(attempt)));
+    this.#continueAfter(done, [line]);
+  }
+
+  #continueAfter(write: Promise<unknown>, lines: readonly Line[]): void {
+    let hasContinued = false;
+    const proceed = (): void => {
+      if (hasContinued) return;
+      hasContinued = true;
+      for (const line of lines) this.#due.add(line);
+    };
+    const timer = new DeadlineTimer(proceed, { background: true });
+    // The wait doubles with each overdue write, because more of them would only slow an overloaded server down.
+    timer.set(monotonicNow() + maxWaitMs * 2 ** Math.min(...lines.map(({ inFlight }) => inFlight)));
+    for (const line of lines) line.inFlight += 1;
+    const onSettled = (): void => {
+      timer.clear();
+      for (const line of lines) line.inFlight -= 1;
+      proceed();
+    };
+    write.then(onSettled, onSettled);
+  }
+}
+
+function dropReleasedAttempts(line: Line): void {
+  for (const { released, resolve } of line.attempts) {
+    if (released.aborted) resolve(emptyQueue);
+  }
+  line.attempts = line.attempts.filter(({ released }) => !released.aborted);
+}
