@@ -38,6 +38,31 @@ test("a lock is stored as LAYOUT.md describes it", async () => {
     .toContainEqual(expect.objectContaining({ key: { idleAt: 1 }, expireAfterSeconds: 600 }));
 });
 
+test("the update for a free lock stores the same document, and is not tried again after contention", async () => {
+  const { client, commands } = clientFor(url);
+  const collection = name();
+  const provider = providerFor(client, { collection });
+  await provider.connect();
+  const join = (id: string) =>
+    provider.claim(requestFor("k", { id, owner: id, ttl: 60_000, join: true })).tryAcquire(soon(10_000));
+  const token = Number(await join("$a"));
+  const since = new Date(token / 1_000);
+  const expiresAt = new Date(since.getTime() + 60_000);
+  expect(await database.collection(collection).findOne()).toEqual({
+    _id: new Binary(Buffer.from("k")),
+    key: "k",
+    limit: 1,
+    token,
+    queue: [{ id: "$a", owner: "$a", mode: "exclusive", token, since, renewedAt: since, expiresAt }],
+    version: 1,
+    idleAt: expiresAt,
+  });
+
+  expect([await join("b"), await join("c")]).toEqual([undefined, undefined]);
+  const stageCounts = commands.flatMap(({ command }) => command["update"]?.length ?? []);
+  expect(stageCounts).toEqual([1, 1, 3, 3]);
+});
+
 test("keys that the collection's collation treats as equal are different locks", async () => {
   const collection = name();
   await database.createCollection(collection, { collation: { locale: "en", strength: 1, numericOrdering: true } });

@@ -54,11 +54,17 @@ export class Connection {
   #checkClusterAt = Infinity;
   /** Replication counts as stalled until this time, or until a write succeeds. */
   #stalledUntil = -Infinity;
+  #isDirect = false;
   #isClosed = false;
 
   constructor(source: DatabaseSource, collection: string) {
     this.#source = source;
     this.collection = collection;
+  }
+
+  /** True if the current handshake has shown that the server is not a router, so that `$$NOW` is the right clock. */
+  get isDirect(): boolean {
+    return this.#isDirect;
   }
 
   /**
@@ -100,6 +106,7 @@ export class Connection {
       let problem = unsupported(hello, database.databaseName, this.#source.isReplicated);
       if (isRouter(hello)) problem ??= await unsupportedCluster(database, this.collection, signal);
       if (problem !== undefined) throw new LockBackendError(problem, { noEffect: true });
+      this.#isDirect = !isRouter(hello);
       if (isRouter(hello)) this.#checkClusterAt = sentAt + clusterCheckIntervalMs;
       else this.clock.learn(hello.localTime.getTime() * 1_000, sentAt);
       return hello;
@@ -145,6 +152,7 @@ export class Connection {
       const isStillMember = isReplicated(hello) && (await isSameMember(database, hello, signal));
       if (isStillMember) return reply as Reply;
       this.#handshake = undefined;
+      this.#isDirect = false;
       const message = "The MongoDB server may have joined or left a replica set, so the write has to be repeated.";
       throw new LockBackendError(message, { retryable: true });
     };

@@ -13,18 +13,14 @@ type ClaimIds = readonly string[] | Document;
 /** Every write processes the whole queue of its key, so a longer one would make renewals too slow. */
 export const maxQueueLength = 5_000;
 
-/** Follows the clock in microseconds, so that tokens still grow after the TTL index has removed the document. */
-const nextToken = { $toLong: { $max: [{ $add: ["$token", 1] }, { $multiply: [{ $toLong: "$now" }, 1_000] }] } };
-
-/** The last stage of every update. */
+const nextToken = tokenAt("$now");
+/** An update that changes nothing is not replicated, so even a deposed primary could acknowledge it. */
+const nextVersion = { $add: [{ $ifNull: ["$version", 0] }, 1] };
+/** A raised token may be ahead of the clock. The document has to stay until the clock has caught up. */
+const tokenTime = { $toDate: { $toLong: { $divide: ["$token", 1_000] } } };
+/** The last stage of an update. */
 const finish = {
-  $set: {
-    // An update that changes nothing is not replicated, so even a deposed primary could acknowledge it.
-    version: { $add: [{ $ifNull: ["$version", 0] }, 1] },
-    // A raised token may be ahead of the clock. The document has to stay until the clock has caught up.
-    idleAt: { $max: ["$now", { $max: "$queue.expiresAt" }, { $toDate: { $toLong: { $divide: ["$token", 1_000] } } }] },
-    now: "$$REMOVE",
-  },
+  $set: { version: nextVersion, idleAt: { $max: ["$now", { $max: "$queue.expiresAt" }, tokenTime] }, now: "$$REMOVE" },
 };
 
 /** The entries whose lease has not expired. */
@@ -44,6 +40,28 @@ export function pipeline(changes: readonly Change[], now: Now): Document[] {
  */
 export function renewalPipeline(ids: ClaimIds, ttlMs: number, now: Now): Document[] {
   return [{ $set: { now } }, { $set: renew(ids, ttlMs) }, { $set: { queue: liveQueue("$now") } }, finish];
+}
+
+/** A cheaper form of `pipeline` with `acquire`, which grants the lock only if the queue is empty. Not for routers. */
+export function freeLockPipeline({ key, id, owner, mode, limit, ttl }: ClaimRequest, notAfter: Date): Document[] {
+  const token = tokenAt("$$NOW");
+  const expiresAt = { $add: ["$$NOW", ttl] };
+  const hold = { id: text(id), owner: text(owner), mode, token, since: "$$NOW", renewedAt: "$$NOW", expiresAt };
+  const idleAt = { $max: [expiresAt, "$idleAt"] };
+  const grant = { key: text(key), limit, token, queue: [hold], version: nextVersion, idleAt };
+  const isRefused = { $or: [{ $first: "$queue" }, { $gte: ["$$NOW", notAfter] }] };
+  // Even a document that a late attempt creates needs `idleAt`, or the TTL index would never remove it.
+  const unchanged = { idleAt: { $ifNull: ["$idleAt", "$$NOW"] } };
+  return [{ $replaceWith: { $mergeObjects: ["$$ROOT", { $cond: [isRefused, unchanged, grant] }] } }];
+}
+
+/** A cheaper form of `pipeline` with `release`. */
+export function releasePipeline(ids: ClaimIds, now: Now): Document[] {
+  const stays = { $and: [{ $gt: ["$$this.expiresAt", now] }, { $not: isEntryOf(ids) }] };
+  const queue = { $filter: { input: { $ifNull: ["$queue", []] }, cond: stays } };
+  const idleAt = { $max: [now, { $max: "$$queue.expiresAt" }, tokenTime] };
+  const fields = { $let: { vars: { queue }, in: { queue: "$$queue", version: nextVersion, idleAt } } };
+  return [{ $replaceWith: { $mergeObjects: ["$$ROOT", fields] } }];
 }
 
 /** Applies a change only if the server's clock has not reached `notAfter`. */
@@ -99,6 +117,12 @@ export function renew(ids: ClaimIds, ttlMs: number): Change {
 export function areRenewable(ids: ClaimIds, queue: Document | string): Document {
   const renewable = { $filter: { input: queue, cond: isRenewable(ids) } };
   return { $setIsSubset: [idList(ids), { $map: { input: renewable, in: "$$this.id" } }] };
+}
+
+/** True if fewer than `limit` unexpired entries are ahead of the claim's own. */
+export function isAtFront({ id, limit }: ClaimRequest, now: Now): Document {
+  const front = { $slice: [liveQueue(now), Math.min(limit, maxQueueLength)] };
+  return { $in: [text(id), { $map: { input: front, in: "$$this.id" } }] };
 }
 
 /** For a write to several documents: selects the ids that belong to each document's key. */
@@ -172,6 +196,11 @@ function idList(ids: ClaimIds): Document {
 function restartedLease(ttlMs: number): Document {
   const renewedAt = { $max: ["$now", "$$this.renewedAt"] };
   return { renewedAt, expiresAt: { $add: [renewedAt, ttlMs] } };
+}
+
+/** Follows the clock in microseconds, so that tokens still grow after the TTL index has removed the document. */
+function tokenAt(now: string): Document {
+  return { $toLong: { $max: [{ $add: ["$token", 1] }, { $multiply: [{ $toLong: now }, 1_000] }] } };
 }
 
 function after(ms: number): Document {

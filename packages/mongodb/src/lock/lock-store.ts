@@ -1,5 +1,5 @@
 import { LockBackendError } from "@dlock/core";
-import { monotonicNow } from "@dlock/core/adapter";
+import { type ClaimRequest, monotonicNow } from "@dlock/core/adapter";
 import type { Document } from "mongodb";
 import type { Connection, RequestOptions } from "../client/connection.js";
 import type { Now } from "../client/deployment.js";
@@ -7,13 +7,14 @@ import {
   areRenewable,
   before,
   type Change,
+  freeLockPipeline,
   liveQueue,
   pipeline,
-  release,
+  releasePipeline,
   renewalPipeline,
   selectIds,
 } from "./changes.js";
-import { collation, documentId, filterByKeys } from "./lock-document.js";
+import { collation, documentId, filterByKeys, type QueueEntry } from "./lock-document.js";
 import { emptyQueue, type EntryView, entryView, type QueueView, queueView } from "./queue-view.js";
 import type { TtlIndex } from "./ttl-index.js";
 
@@ -25,10 +26,15 @@ export interface Step {
 }
 
 /** Returns the view after the write. Throws if the step may have been skipped because of its deadline. */
-type Outcome<View> = (step: Step) => View;
+export type Outcome<View> = (step: Step) => View;
 
-interface ModifyReply<View> {
-  readonly value: { readonly view: View; readonly now: Date } | null;
+interface UpdateOptions extends RequestOptions {
+  /** Nothing is written, and no hold reported, unless this is true. The server refuses it in an upsert. */
+  readonly onlyIf?: (now: Now) => Document;
+}
+
+interface ModifyReply<Fields> {
+  readonly value: (Fields & { readonly now: Date }) | null;
   readonly lastErrorObject?: { readonly upserted?: unknown };
 }
 
@@ -47,7 +53,7 @@ export class LockStore {
     key: string,
     change: Change,
     ids: readonly string[] = [],
-    options: RequestOptions = {},
+    options: UpdateOptions = {},
   ): Promise<EntryView["entries"]> {
     const step = { change, deadline: options.deadline };
     const outcome = await this.#modify<EntryView>(key, [step], (now) => entryView(ids, now), options);
@@ -62,12 +68,28 @@ export class LockStore {
     return (step) => outcome(step) ?? emptyQueue;
   }
 
+  /** Grants a lock whose queue is empty. Resolves with `undefined` if the attempt has to be made with `upsert`. */
+  async acquireFree(request: ClaimRequest, deadline: number): Promise<QueueView | undefined> {
+    if (!this.#connection.isDirect) return undefined;
+    this.#index.ensure();
+    const build = (): Document => ({
+      query: { _id: documentId(request.key) },
+      update: freeLockPipeline(request, this.#serverTime(deadline)),
+      upsert: true,
+      fields: { _id: 0, first: { $first: "$queue" }, now: "$$NOW" },
+    });
+    const { first, now } = (await this.#findAndModify<{ first?: QueueEntry }>(build, { deadline })) ?? {};
+    // An older entry with this id would not have had its lease restarted.
+    const isGranted = first?.id === request.id && first.since?.getTime() === now?.getTime();
+    return isGranted ? { ...emptyQueue, length: 1, entries: [{ ...first, position: 0 }] } : undefined;
+  }
+
   /** Renews holds of several keys. Resolves with true if all of them were renewed. */
   async renewAll(idsByKey: ReadonlyMap<string, readonly string[]>, ttlMs: number, deadline: number): Promise<boolean> {
     const ids = selectIds(idsByKey);
     const build = (now: Now): Document => {
       const $expr = { $and: [{ $lt: [now, this.#serverTime(deadline)] }, areRenewable(ids, liveQueue(now))] };
-      return this.#updateMany({ ...filterByKeys([...idsByKey.keys()]), $expr }, renewalPipeline(ids, ttlMs, now));
+      return this.#updateKeys([...idsByKey.keys()], renewalPipeline(ids, ttlMs, now), { $expr });
     };
     const { nModified } = await this.#connection.write<{ nModified: number }>(build, { deadline, isRenewal: true });
     return nModified === idsByKey.size;
@@ -75,17 +97,15 @@ export class LockStore {
 
   /** Removes the entries of claims on several keys. */
   async releaseAll(idsByKey: ReadonlyMap<string, readonly string[]>): Promise<void> {
-    const change = release(selectIds(idsByKey));
-    await this.#connection.write((now) =>
-      this.#updateMany(filterByKeys([...idsByKey.keys()]), pipeline([change], now)),
-    );
+    const keys = [...idsByKey.keys()];
+    await this.#connection.write((now) => this.#updateKeys(keys, releasePipeline(selectIds(idsByKey), now)));
   }
 
   async #modify<View>(
     key: string,
     steps: readonly Step[],
     view: (now: Now) => Document,
-    options: RequestOptions & { readonly upsert?: boolean },
+    options: UpdateOptions & { readonly upsert?: boolean },
   ): Promise<Outcome<View | undefined>> {
     const serverDeadlines = new Map<Step, Date>();
     const withinDeadline = (step: Step): Change => {
@@ -95,20 +115,13 @@ export class LockStore {
       return before(notAfter, step.change);
     };
     const build = (now: Now): Document => ({
-      findAndModify: this.#connection.collection,
-      // The server refuses `$expr` in the filter of an upsert, so all conditions are in the pipeline.
-      query: { _id: documentId(key) },
+      query: { _id: documentId(key), ...(options.onlyIf && { $expr: options.onlyIf(now) }) },
       update: pipeline(steps.map(withinDeadline), now),
       upsert: options.upsert ?? false,
-      new: true,
       fields: { _id: 0, view: view(now), now },
-      collation,
     });
-    const sentAt = monotonicNow();
-    const { value, lastErrorObject } = await this.#connection.write<ModifyReply<View>>(build, options);
-    if (value === null) return () => undefined;
-    if (lastErrorObject?.upserted !== undefined) this.#index.recordInsert();
-    this.#connection.clock.learn(value.now.getTime() * 1_000, sentAt);
+    const value = await this.#findAndModify<{ view: View }>(build, options);
+    if (value === undefined) return () => undefined;
     return (step) => {
       const notAfter = serverDeadlines.get(step);
       if (notAfter === undefined || value.now < notAfter) return value.view;
@@ -117,8 +130,27 @@ export class LockStore {
     };
   }
 
-  #updateMany(filter: Document, stages: readonly Document[]): Document {
-    return { update: this.#connection.collection, updates: [{ q: filter, u: stages, multi: true, collation }] };
+  async #findAndModify<Fields>(
+    build: (now: Now) => Document,
+    options: RequestOptions,
+  ): Promise<(Fields & { readonly now: Date }) | undefined> {
+    const command = (now: Now): Document => ({
+      findAndModify: this.#connection.collection,
+      ...build(now),
+      new: true,
+      collation,
+    });
+    const sentAt = monotonicNow();
+    const { value, lastErrorObject } = await this.#connection.write<ModifyReply<Fields>>(command, options);
+    if (value === null) return undefined;
+    if (lastErrorObject?.upserted !== undefined) this.#index.recordInsert();
+    this.#connection.clock.learn(value.now.getTime() * 1_000, sentAt);
+    return value;
+  }
+
+  #updateKeys(keys: readonly string[], stages: readonly Document[], filter: Document = {}): Document {
+    const update = { q: { ...filterByKeys(keys), ...filter }, u: stages, multi: keys.length > 1, collation };
+    return { update: this.#connection.collection, updates: [update] };
   }
 
   /** Converts monotonic ms to the server's clock. The estimate is never late. */

@@ -13,7 +13,7 @@ import {
   WakeUp,
 } from "@dlock/core/adapter";
 import type { Connection } from "../client/connection.js";
-import { acquire, type Change, downgrade, maxQueueLength, raise, transfer } from "./changes.js";
+import { acquire, type Change, downgrade, isAtFront, maxQueueLength, raise, transfer } from "./changes.js";
 import { tokenOf } from "./lock-document.js";
 import type { LockReader } from "./lock-reader.js";
 import type { LockStore } from "./lock-store.js";
@@ -34,6 +34,8 @@ interface ClaimContext {
 // A waiter's entry is a lease too. The upper bound limits how long crashed waiters, however many, block the queue.
 const minWaiterTtlMs = 1_000;
 const maxWaiterTtlMs = 5_000;
+/** Attempts of different keys cannot share a request as reads do, so only a waiter in a fast queue polls with them. */
+const maxAttemptPollDelayMs = 25;
 
 /** One contender for one key, from its first attempt to its release. */
 export class MongoDBClaim implements LeaseClaim {
@@ -46,6 +48,10 @@ export class MongoDBClaim implements LeaseClaim {
   /** The number of attempts that left an entry in the queue, or may have. */
   #attemptsToUndo = 0;
   #blockers = 0;
+  /** When the waiter's entry has to be renewed by a full attempt. */
+  #renewEntryAt = 0;
+  /** True if `waitTurn` has ended so that the next attempt serves as a poll. */
+  #isPollDue = false;
   #schedule: PollSchedule | undefined;
   #pollSentAt: number | undefined;
   #holder: string | undefined;
@@ -71,7 +77,11 @@ export class MongoDBClaim implements LeaseClaim {
 
   tryAcquire(callerDeadline: number): Promise<FencingToken | undefined> {
     const deadline = this.#context.connection.attemptDeadline(callerDeadline);
-    return this.#steps.tryAcquire(deadline, () => this.#attempt(deadline));
+    const isPoll = this.#isPollDue && monotonicNow() < this.#renewEntryAt;
+    this.#isPollDue = false;
+    return this.#steps.tryAcquire(deadline, () =>
+      isPoll ? this.#attemptIfAtFront(deadline) : this.#attempt(deadline),
+    );
   }
 
   async waitTurn(signal: Signal): Promise<void> {
@@ -123,13 +133,14 @@ export class MongoDBClaim implements LeaseClaim {
     const request = this.#request;
     const sentAt = monotonicNow();
     this.#wakeUp.asking();
-    // The next attempt renews the waiter's entry.
+    this.#renewEntryAt = sentAt + this.#waiterTtlMs / 3;
     this.#wakeUp.in(this.#waiterTtlMs / 3);
 
+    const mayAssumeFree = request.join && this.#attemptsToUndo === 0;
     this.#attemptsToUndo += 1;
     const change = acquire(request, this.#waiterTtlMs);
     const view = await this.#context.writes
-      .attempt(request.key, { id: request.id, change, deadline, released: this.#steps.released })
+      .attempt({ request, change, deadline, mayAssumeFree, released: this.#steps.released })
       .catch((error: unknown) => {
         if (hadNoEffect(error)) this.#attemptsToUndo -= 1;
         throw error;
@@ -149,11 +160,26 @@ export class MongoDBClaim implements LeaseClaim {
     return undefined;
   }
 
+  /** Polls and acquires in one request, which writes nothing until the claim is admitted. */
+  async #attemptIfAtFront(deadline: number): Promise<FencingToken | undefined> {
+    const request = this.#request;
+    this.#wakeUp.asking();
+    this.#wakeUp.in(this.#renewEntryAt - monotonicNow());
+    const [hold] = await this.#context.store.update(request.key, acquire(request, this.#waiterTtlMs), [request.id], {
+      deadline,
+      onlyIf: (now) => isAtFront(request, now),
+    });
+    return tokenOf(hold);
+  }
+
   /** Polls with reads, which do not conflict with the writes of the holder. */
   async #pollUntilAdmitted(signal: Signal): Promise<void> {
     while (this.#schedule !== undefined && this.#blockers > 0) {
-      await delay(this.#schedule.delayMs(this.#blockers), { signal, background: false });
+      const delayMs = this.#schedule.delayMs(this.#blockers);
+      await delay(delayMs, { signal, background: false });
       if (signal.aborted) return;
+      this.#isPollDue = this.#blockers === 1 && this.#request.mode === "exclusive" && delayMs < maxAttemptPollDelayMs;
+      if (this.#isPollDue) return;
       this.#pollSentAt = monotonicNow();
       const view = await this.#context.reader.poll(this.#request.key, this.#request.id);
       if (signal.aborted) return;

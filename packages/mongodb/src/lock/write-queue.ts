@@ -1,12 +1,15 @@
 import type { Signal } from "@dlock/core";
-import { Batch, DeadlineTimer, monotonicNow } from "@dlock/core/adapter";
+import { Batch, type ClaimRequest, DeadlineTimer, monotonicNow } from "@dlock/core/adapter";
 import { release } from "./changes.js";
 import { groupForWrites, idsOf } from "./key-groups.js";
-import type { LockStore, Step } from "./lock-store.js";
+import type { LockStore, Outcome, Step } from "./lock-store.js";
 import { emptyQueue, type QueueView } from "./queue-view.js";
 
 interface Attempt extends Step {
-  readonly id: string;
+  readonly request: ClaimRequest;
+  readonly deadline: number;
+  /** True if the claim has no entry yet, and can afford a second request if the lock turns out to be taken. */
+  readonly mayAssumeFree: boolean;
   /** Aborts when the claim is released. The attempt is then dropped unless it has been sent. */
   readonly released: Signal;
 }
@@ -29,6 +32,8 @@ interface Line {
 const maxAttemptsPerWrite = 50;
 /** A write that takes longer may be on a dead connection, so the next one stops waiting for it. */
 const maxWaitMs = 500;
+/** A wrong guess that a lock is free costs a round trip, so after contention this many attempts do not guess. */
+const cautiousAttempts = 20;
 
 /**
  * Sends one write at a time for the attempts and releases of each key, because the server aborts and repeats concurrent
@@ -39,15 +44,16 @@ export class WriteQueue {
   /** A key is listed while it has a write that is due or awaited. */
   readonly #lines = new Map<string, Line>();
   readonly #due = new Batch<Line>((lines) => this.#send(lines), Infinity);
+  #cautiousAttemptsLeft = 0;
 
   constructor(store: LockStore) {
     this.#store = store;
   }
 
   /** Resolves with the claim's view of the queue after its attempt. */
-  attempt(key: string, attempt: Attempt): Promise<QueueView> {
+  attempt(attempt: Attempt): Promise<QueueView> {
     return new Promise((resolve) => {
-      this.#lineOf(key).attempts.push({ ...attempt, resolve });
+      this.#lineOf(attempt.request.key).attempts.push({ ...attempt, resolve });
     });
   }
 
@@ -83,16 +89,31 @@ export class WriteQueue {
     }
   }
 
-  /** The releases go first, so that the same write can pass the lock on. */
   #sendAttempts(line: Line): void {
     const releases = line.releases.splice(0);
     const attempts = line.attempts.splice(0, maxAttemptsPerWrite);
-    const releaseSteps = releases.length === 0 ? [] : [{ change: release(releases.map(({ id }) => id)) }];
-    const ids = attempts.map(({ id }) => id);
-    const done = this.#store.upsert(line.key, [...releaseSteps, ...attempts], ids);
+    const done = this.#write(line.key, releases, attempts);
     for (const { resolve } of releases) resolve(done);
     for (const attempt of attempts) attempt.resolve(done.then((outcome) => outcome(attempt)));
     this.#continueAfter(done, [line]);
+  }
+
+  async #write(key: string, releases: readonly Release[], attempts: readonly Attempt[]): Promise<Outcome<QueueView>> {
+    const [first] = attempts;
+    const isAlone = attempts.length === 1 && releases.length === 0;
+    if (isAlone && first?.mayAssumeFree && this.#cautiousAttemptsLeft === 0) {
+      const view = await this.#store.acquireFree(first.request, first.deadline);
+      if (view !== undefined) return () => view;
+    }
+    // The releases go first, so that the same write can pass the lock on.
+    const releaseSteps = releases.length === 0 ? [] : [{ change: release(releases.map(({ id }) => id)) }];
+    const ids = attempts.map(({ request }) => request.id);
+    const outcome = await this.#store.upsert(key, [...releaseSteps, ...attempts], ids);
+    return (step) => {
+      const view = outcome(step);
+      this.#cautiousAttemptsLeft = view.length > 1 ? cautiousAttempts : Math.max(0, this.#cautiousAttemptsLeft - 1);
+      return view;
+    };
   }
 
   #continueAfter(write: Promise<unknown>, lines: readonly Line[]): void {
