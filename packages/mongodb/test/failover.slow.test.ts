@@ -4,7 +4,8 @@ import { name, requestFor, soon } from "@dlock/testbed/kit";
 import { afterAll, afterEach, expect, onTestFinished, test } from "vitest";
 import { clientFor, locksFor, providerFor } from "./support.js";
 
-const set = await startMongoDBReplicaSet();
+// These are MongoDB's default election settings.
+const set = await startMongoDBReplicaSet({ heartbeatIntervalMs: 2_000 });
 afterAll(() => set.stop());
 afterEach(() => set.settle());
 
@@ -28,7 +29,9 @@ test("the database local is refused, because its writes are not replicated", asy
   });
 });
 
-test("locks with the default ttl survive a silent primary, although its requests fill dlock's part of the pool", async () => {
+test("locks with the default ttl survive a silent primary, although its requests fill dlock's part of the pool", async ({
+  skip,
+}) => {
   const old = await set.primary();
   const locks = await locksFor(providerFor(clientFor(set.url, { maxPoolSize: 4 }).client));
   await locks.withLock(name(), () => {});
@@ -37,10 +40,14 @@ test("locks with the default ttl survive a silent primary, although its requests
   await sleep(9_500);
   await old.server.pause();
   try {
-    await new Promise((resolve) => {
+    const outcome = new Promise((resolve) => {
       locks.on("renewed", resolve);
       locks.on("lost", resolve);
     });
+    const pausedAt = performance.now();
+    await set.primary(set.members.filter((member) => member !== old));
+    skip(performance.now() - pausedAt > 18_000, "the election outlasted the lease");
+    await outcome;
     expect(await lock.release()).toBe(true);
   } finally {
     await old.server.resume();

@@ -196,8 +196,7 @@ export class KeepAlive extends HoldValidity {
     // A copy of an earlier renewal would bring back that renewal's ttl.
     this.#resendTimer?.clear();
     const delayMs = resendDelay(this.ttl, this.#roundTripMs);
-    // A copy just before the deadline would only duplicate the retry that follows it.
-    const resendUntil = Math.min(deadline - delayMs / 4, background ? this.requested.renewUntil : deadline);
+    const resendUntil = background ? Math.min(deadline, this.requested.renewUntil) : deadline;
     const renewals = [original];
     return new Promise((resolve, reject) => {
       const finish = (settle: () => void): void => {

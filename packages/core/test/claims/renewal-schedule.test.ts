@@ -4,8 +4,8 @@ import { deferred, faulty, never, sleep, useOwnTime } from "../support.js";
 
 useOwnTime();
 
-test("a lock survives when all renewals vanish for 15 of its last 20 seconds", async () => {
-  const silentUntil = performance.now() + 25_000;
+test("a lock survives when all renewals vanish for 18 of its last 20 seconds", async () => {
+  const silentUntil = performance.now() + 28_000;
   await using locks = await createLocks(
     faulty({ renew: (inner) => (performance.now() < silentUntil ? never() : inner()) }),
   );

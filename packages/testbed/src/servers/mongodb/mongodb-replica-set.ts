@@ -13,6 +13,8 @@ const settleTimeoutMs = 90_000;
 interface ReplicaSetOptions {
   /** The ms after which the members replace a silent primary; default 10,000, as in MongoDB. */
   readonly electionTimeoutMs?: number;
+  /** Default 250, which starts a set sooner than MongoDB's 2,000, but can delay the successor of a silent primary. */
+  readonly heartbeatIntervalMs?: number;
   /** Further arguments of each `mongod`. */
   readonly args?: readonly string[];
 }
@@ -24,7 +26,7 @@ interface PeerLink {
 
 /** Starts a replica set of three members, and resolves when it has a primary and two secondaries. */
 export async function startMongoDBReplicaSet(options: ReplicaSetOptions = {}): Promise<MongoDBReplicaSet> {
-  const { electionTimeoutMs = 10_000, args = [] } = options;
+  const { electionTimeoutMs = 10_000, heartbeatIntervalMs = 250, args = [] } = options;
   const start = (): Promise<StartedMongoDB> => startMongoDB([`--replSet=${setName}`, "--oplogSize=100", ...args]);
   const members = await Promise.all([start(), start(), start()]);
   const addresses: MemberAddress[] = [];
@@ -40,7 +42,7 @@ export async function startMongoDBReplicaSet(options: ReplicaSetOptions = {}): P
   const url = `mongodb://${hosts.join(",")}/locks?replicaSet=${setName}`;
   const set = new MongoDBReplicaSet(url, await adminClient(url), members, addresses, peerLinks);
   try {
-    const settings = { electionTimeoutMillis: electionTimeoutMs, heartbeatIntervalMillis: 250 };
+    const settings = { electionTimeoutMillis: electionTimeoutMs, heartbeatIntervalMillis: heartbeatIntervalMs };
     const config = { _id: setName, members: hosts.map((host, _id) => ({ _id, host })), settings };
     const admin = members[0].client.db("admin");
     await admin.command({ replSetInitiate: config });
