@@ -28,7 +28,7 @@ test("the readers of a key share their writes, and get increasing tokens", async
   commands.length = 0;
   const tokens = await Promise.all(claims.map((claim) => claim.tryAcquire(soon(30_000))));
   expect(tokens.every((token = 0n, index) => token > (tokens[index - 1] ?? 0n))).toBe(true);
-  expect(lockCommands(commands.splice(0))).toHaveLength(6);
+  expect(lockCommands(commands.splice(0))).toHaveLength(3);
   expect(await Promise.all(claims.map((claim) => claim.renew(60_000)))).not.toContain(false);
   await Promise.all(claims.map((claim) => claim.release()));
   expect(lockCommands(commands)).toEqual(["findAndModify", "update"]);

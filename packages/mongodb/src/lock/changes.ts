@@ -3,15 +3,16 @@ import type { FencingToken } from "@dlock/core";
 import type { ClaimRequest } from "@dlock/core/adapter";
 import type { Document } from "mongodb";
 import type { Now } from "../client/deployment.js";
+import { type ClaimIds, idList, isEntryOf } from "./claim-ids.js";
 
 /** An expression that evaluates to the fields that change. It sees `$now`, and a `$queue` without expired entries. */
 export type Change = Document;
 
-/** The ids of claims, or an expression that evaluates to them. */
-type ClaimIds = readonly string[] | Document;
-
 /** Every write processes the whole queue of its key, so a longer one would make renewals too slow. */
 export const maxQueueLength = 5_000;
+// A waiter's entry is a lease too. The upper bound limits how long crashed waiters, however many, block the queue.
+const minWaiterTtlMs = 1_000;
+const maxWaiterTtlMs = 5_000;
 
 const nextToken = tokenAt("$now");
 /** An update that changes nothing is not replicated, so even a deposed primary could acknowledge it. */
@@ -60,7 +61,7 @@ export function releasePipeline(ids: ClaimIds, now: Now): Document[] {
   const stays = { $and: [{ $gt: ["$$this.expiresAt", now] }, { $not: isEntryOf(ids) }] };
   const queue = { $filter: { input: { $ifNull: ["$queue", []] }, cond: stays } };
   const idleAt = { $max: [now, { $max: "$$queue.expiresAt" }, tokenTime] };
-  const fields = { $let: { vars: { queue }, in: { queue: "$$queue", version: nextVersion, idleAt } } };
+  const fields = bind({ queue }, { queue: "$$queue", version: nextVersion, idleAt });
   return [{ $replaceWith: { $mergeObjects: ["$$ROOT", fields] } }];
 }
 
@@ -69,38 +70,47 @@ export function before(notAfter: Date, change: Change): Change {
   return { $cond: [{ $lt: ["$now", notAfter] }, change, {}] };
 }
 
+/** Returns how long a waiter keeps its position without another attempt. */
+export function waiterTtl({ ttl }: ClaimRequest): number {
+  return Math.min(Math.max(ttl, minWaiterTtlMs), maxWaiterTtlMs);
+}
+
 /**
- * Grants the lock if no entry ahead of the claim conflicts with it, and restarts the lease of a claim that already
- * holds it. Otherwise a claim that joins keeps its position for `waiterTtlMs`. Entries are appended and never
- * reordered, so an admitted claim stays admitted.
+ * Appends the claims that are not in the queue yet, and grants the lock to each that has no conflicting entry ahead of
+ * it. A claim that already holds the lock restarts its lease. The others keep their positions if they join. Entries are
+ * never reordered, so an admitted claim stays admitted. The requests may differ only in `id` and `owner`.
  */
-export function acquire({ key, id, owner, mode, limit, ttl, join }: ClaimRequest, waiterTtlMs: number): Change {
-  const entry = { id: text(id), owner: text(owner), mode };
-  const position = { $indexOfArray: [{ $concatArrays: ["$queue.id", [text(id)]] }, text(id)] };
-  const isAdmitted =
+export function acquire(requests: readonly [ClaimRequest, ...ClaimRequest[]]): Change {
+  const [{ key, mode, limit, ttl, join }] = requests;
+  const entries = new Map(requests.map(({ id, owner }) => [id, { id, owner, mode }]));
+  const ids = [...entries.keys()];
+
+  const known = { $filter: { input: "$queue", cond: isEntryOf(ids) } };
+  const isNew = { $not: { $in: ["$$this.id", "$$known.id"] } };
+  const newcomers = bind({ known }, { $filter: { input: { $literal: [...entries.values()] }, cond: isNew } });
+  const room = { $max: [0, { $subtract: [maxQueueLength, { $size: "$queue" }] }] };
+  const all = { $concatArrays: ["$queue", { $slice: [newcomers, room] }] };
+
+  const admittedCount =
     mode === "shared"
-      ? { $not: { $in: ["exclusive", { $slice: ["$queue.mode", "$$position"] }] } }
-      : { $lt: ["$$position", limit] };
-  const withEntry = (own: Document): Document => ({
-    $concatArrays: [
-      { $slice: ["$queue", "$$position"] },
-      [own],
-      { $slice: ["$queue", { $add: ["$$position", 1] }, { $add: [{ $size: "$queue" }, 1] }] },
-    ],
+      ? { $indexOfArray: [{ $concatArrays: ["$$all.mode", ["exclusive"]] }, "exclusive"] }
+      : { $min: [limit, { $size: "$$all" }] };
+  const admitted = { $slice: ["$$all", "$$admittedCount"] };
+  const blocked = { $slice: ["$$all", "$$admittedCount", { $add: [{ $size: "$$all" }, 1] }] };
+
+  const token = { $toLong: { $add: [nextToken, { $indexOfArray: [idList(ids), "$$this.id"] }] } };
+  // The stored entry overrides the new fields, so a hold keeps its token and its start.
+  const hold = { $mergeObjects: [{ token, since: "$now" }, "$$this", restartedLease(ttl)] };
+  const waiter = { id: "$$this.id", owner: "$$this.owner", mode, expiresAt: after(waiterTtl(requests[0])) };
+  const replaceOwn = (input: Document, entry: Document): Document => ({
+    $map: { input, in: { $cond: [isEntryOf(ids), entry, "$$this"] } },
   });
-  // The stored entry overrides the new one, so a hold keeps its token, its start and the mode of a downgrade.
-  const hold = {
-    $let: {
-      vars: { this: { $arrayElemAt: ["$queue", "$$position"] } },
-      in: { $mergeObjects: [{ ...entry, token: "$$token", since: "$now" }, "$$this", restartedLease(ttl)] },
-    },
-  };
-  const grant = { key: text(key), limit, token: "$$token", queue: withEntry(hold) };
-  const wait = join ? { queue: withEntry({ ...entry, expiresAt: after(waiterTtlMs) }) } : {};
+  const waiting = join ? replaceOwn(blocked, waiter) : { $filter: { input: blocked, cond: { $not: isEntryOf(ids) } } };
+  const queue = bind({ all }, bind({ admittedCount }, { $concatArrays: [replaceOwn(admitted, hold), waiting] }));
+
+  const fields = { key: text(key), limit, token: { $max: ["$token", { $max: "$$queue.token" }] }, queue: "$$queue" };
   const isLimitCompatible = { $or: [{ $eq: ["$queue", []] }, { $eq: ["$limit", limit] }] };
-  const mayEnter = { $and: [isLimitCompatible, { $lt: ["$$position", maxQueueLength] }] };
-  const decision = { $cond: [mayEnter, { $cond: [isAdmitted, grant, wait] }, {}] };
-  return { $let: { vars: { position, token: nextToken }, in: decision } };
+  return { $cond: [isLimitCompatible, bind({ queue }, fields), {}] };
 }
 
 /** Removes the claims' holds or their positions in the queue. */
@@ -123,19 +133,6 @@ export function areRenewable(ids: ClaimIds, queue: Document | string): Document 
 export function isAtFront({ id, limit }: ClaimRequest, now: Now): Document {
   const front = { $slice: [liveQueue(now), Math.min(limit, maxQueueLength)] };
   return { $in: [text(id), { $map: { input: front, in: "$$this.id" } }] };
-}
-
-/** For a write to several documents: selects the ids that belong to each document's key. */
-export function selectIds(idsByKey: ReadonlyMap<string, readonly string[]>): ClaimIds {
-  if (idsByKey.size === 1) return [...idsByKey.values()].flat();
-  // A document without `key` selects the last list, but has no entries.
-  const index = { $indexOfArray: [{ $literal: [...idsByKey.keys()] }, "$key"] };
-  return { $arrayElemAt: [{ $literal: [...idsByKey.values()] }, index] };
-}
-
-/** True if the entry `$$this` belongs to one of the claims. Unlike `$in`, this searches a constant list by hash. */
-export function isEntryOf(ids: ClaimIds): Document {
-  return { $gte: [{ $indexOfArray: [idList(ids), "$$this.id"] }, 0] };
 }
 
 /** Moves a hold to another id with a larger token. If the target already holds the lock, only lengthens its lease. */
@@ -185,8 +182,9 @@ function isRenewable(ids: ClaimIds): Document {
   return { $and: [isHoldOf(ids), { $not: "$$this.revoked" }] };
 }
 
-function idList(ids: ClaimIds): Document {
-  return Array.isArray(ids) ? { $literal: [...new Set(ids)] } : ids;
+/** Evaluates each variable once, and makes it available to the expression as `$$name`. */
+function bind(vars: Document, expression: Document): Document {
+  return { $let: { vars, in: expression } };
 }
 
 /**

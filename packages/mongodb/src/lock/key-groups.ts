@@ -1,13 +1,14 @@
+import { maxLinearIds } from "./claim-ids.js";
+
 const maxKeysPerWrite = 250;
-/** A write to several keys searches each key's ids one by one, so a key with more of them gets a write of its own. */
-const maxIdsPerSharedWrite = 20;
 
 /** Divides the renewals or releases of several keys into writes. Those of one key always stay together. */
 export function groupForWrites<Item>(itemsByKey: ReadonlyMap<string, readonly Item[]>): Map<string, readonly Item[]>[] {
   const writes: Map<string, readonly Item[]>[] = [];
   let shared: Map<string, readonly Item[]> | undefined;
   for (const [key, items] of itemsByKey) {
-    if (items.length > maxIdsPerSharedWrite) {
+    // Only a write to a single key can search many ids quickly.
+    if (items.length > maxLinearIds) {
       writes.push(new Map([[key, items]]));
       continue;
     }

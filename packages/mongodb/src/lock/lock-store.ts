@@ -12,8 +12,8 @@ import {
   pipeline,
   releasePipeline,
   renewalPipeline,
-  selectIds,
 } from "./changes.js";
+import { selectIds } from "./claim-ids.js";
 import { collation, documentId, filterByKeys, type QueueEntry } from "./lock-document.js";
 import { emptyQueue, type EntryView, entryView, type QueueView, queueView } from "./queue-view.js";
 import type { TtlIndex } from "./ttl-index.js";

@@ -13,7 +13,7 @@ import {
   WakeUp,
 } from "@dlock/core/adapter";
 import type { Connection } from "../client/connection.js";
-import { acquire, type Change, downgrade, isAtFront, maxQueueLength, raise, transfer } from "./changes.js";
+import { acquire, type Change, downgrade, isAtFront, maxQueueLength, raise, transfer, waiterTtl } from "./changes.js";
 import { tokenOf } from "./lock-document.js";
 import type { LockReader } from "./lock-reader.js";
 import type { LockStore } from "./lock-store.js";
@@ -31,9 +31,6 @@ interface ClaimContext {
   readonly renewals: Renewals;
 }
 
-// A waiter's entry is a lease too. The upper bound limits how long crashed waiters, however many, block the queue.
-const minWaiterTtlMs = 1_000;
-const maxWaiterTtlMs = 5_000;
 /** Attempts of different keys cannot share a request as reads do, so only a waiter in a fast queue polls with them. */
 const maxAttemptPollDelayMs = 25;
 
@@ -60,7 +57,7 @@ export class MongoDBClaim implements LeaseClaim {
   constructor(context: ClaimContext, request: ClaimRequest) {
     this.#context = context;
     this.#request = request;
-    this.#waiterTtlMs = Math.min(Math.max(request.ttl, minWaiterTtlMs), maxWaiterTtlMs);
+    this.#waiterTtlMs = waiterTtl(request);
   }
 
   get holder(): string | undefined {
@@ -138,9 +135,8 @@ export class MongoDBClaim implements LeaseClaim {
 
     const mayAssumeFree = request.join && this.#attemptsToUndo === 0;
     this.#attemptsToUndo += 1;
-    const change = acquire(request, this.#waiterTtlMs);
     const view = await this.#context.writes
-      .attempt({ request, change, deadline, mayAssumeFree, released: this.#steps.released })
+      .attempt({ request, deadline, mayAssumeFree, released: this.#steps.released })
       .catch((error: unknown) => {
         if (hadNoEffect(error)) this.#attemptsToUndo -= 1;
         throw error;
@@ -165,7 +161,7 @@ export class MongoDBClaim implements LeaseClaim {
     const request = this.#request;
     this.#wakeUp.asking();
     this.#wakeUp.in(this.#renewEntryAt - monotonicNow());
-    const [hold] = await this.#context.store.update(request.key, acquire(request, this.#waiterTtlMs), [request.id], {
+    const [hold] = await this.#context.store.update(request.key, acquire([request]), [request.id], {
       deadline,
       onlyIf: (now) => isAtFront(request, now),
     });

@@ -2,7 +2,8 @@
 import type { ClaimRequest } from "@dlock/core/adapter";
 import type { Document } from "mongodb";
 import type { Now } from "../client/deployment.js";
-import { isEntryOf, liveQueue } from "./changes.js";
+import { liveQueue } from "./changes.js";
+import { isEntryOf } from "./claim-ids.js";
 import type { QueueEntry } from "./lock-document.js";
 
 /** The unexpired entries of some claims. */

@@ -1,17 +1,26 @@
 import type { Signal } from "@dlock/core";
 import { Batch, type ClaimRequest, DeadlineTimer, monotonicNow } from "@dlock/core/adapter";
-import { release } from "./changes.js";
+import { acquire, release } from "./changes.js";
 import { groupForWrites, idsOf } from "./key-groups.js";
 import type { LockStore, Outcome, Step } from "./lock-store.js";
 import { emptyQueue, type QueueView } from "./queue-view.js";
 
-interface Attempt extends Step {
+interface Attempt {
   readonly request: ClaimRequest;
   readonly deadline: number;
   /** True if the claim has no entry yet, and can afford a second request if the lock turns out to be taken. */
   readonly mayAssumeFree: boolean;
   /** Aborts when the claim is released. The attempt is then dropped unless it has been sent. */
   readonly released: Signal;
+}
+
+interface QueuedAttempt extends Attempt {
+  readonly resolve: (view: QueueView | Promise<QueueView>) => void;
+}
+
+/** Consecutive attempts with the same options, which the server decides in one pass over the queue. */
+interface AttemptGroup extends Step {
+  readonly attempts: readonly QueuedAttempt[];
 }
 
 interface Release {
@@ -22,14 +31,14 @@ interface Release {
 /** The writes of one key that have not been sent yet. */
 interface Line {
   readonly key: string;
-  attempts: (Attempt & { readonly resolve: (view: QueueView | Promise<QueueView>) => void })[];
+  attempts: QueuedAttempt[];
   readonly releases: Release[];
   /** The number of writes without a reply. */
   inFlight: number;
 }
 
-/** Each attempt is a stage of the pipeline, and a long write is likely to lose a conflict with another process. */
-const maxAttemptsPerWrite = 50;
+/** A longer write is likely to lose a conflict with another process. */
+const maxAttemptsPerWrite = 100;
 /** A write that takes longer may be on a dead connection, so the next one stops waiting for it. */
 const maxWaitMs = 500;
 /** A wrong guess that a lock is free costs a round trip, so after contention this many attempts do not guess. */
@@ -91,14 +100,22 @@ export class WriteQueue {
 
   #sendAttempts(line: Line): void {
     const releases = line.releases.splice(0);
-    const attempts = line.attempts.splice(0, maxAttemptsPerWrite);
-    const done = this.#write(line.key, releases, attempts);
+    const groups = groupAttempts(line.attempts.splice(0, maxAttemptsPerWrite));
+    const done = this.#write(line.key, releases, groups);
     for (const { resolve } of releases) resolve(done);
-    for (const attempt of attempts) attempt.resolve(done.then((outcome) => outcome(attempt)));
+    for (const group of groups) {
+      const view = done.then((outcome) => outcome(group));
+      for (const { resolve } of group.attempts) resolve(view);
+    }
     this.#continueAfter(done, [line]);
   }
 
-  async #write(key: string, releases: readonly Release[], attempts: readonly Attempt[]): Promise<Outcome<QueueView>> {
+  async #write(
+    key: string,
+    releases: readonly Release[],
+    groups: readonly AttemptGroup[],
+  ): Promise<Outcome<QueueView>> {
+    const attempts = groups.flatMap((group) => group.attempts);
     const [first] = attempts;
     const isAlone = attempts.length === 1 && releases.length === 0;
     if (isAlone && first?.mayAssumeFree && this.#cautiousAttemptsLeft === 0) {
@@ -108,7 +125,7 @@ export class WriteQueue {
     // The releases go first, so that the same write can pass the lock on.
     const releaseSteps = releases.length === 0 ? [] : [{ change: release(releases.map(({ id }) => id)) }];
     const ids = attempts.map(({ request }) => request.id);
-    const outcome = await this.#store.upsert(key, [...releaseSteps, ...attempts], ids);
+    const outcome = await this.#store.upsert(key, [...releaseSteps, ...groups], ids);
     return (step) => {
       const view = outcome(step);
       this.#cautiousAttemptsLeft = view.length > 1 ? cautiousAttempts : Math.max(0, this.#cautiousAttemptsLeft - 1);
@@ -134,6 +151,28 @@ export class WriteQueue {
     };
     write.then(onSettled, onSettled);
   }
+}
+
+function groupAttempts(attempts: readonly QueuedAttempt[]): readonly AttemptGroup[] {
+  const runs: [QueuedAttempt, ...QueuedAttempt[]][] = [];
+  for (const attempt of attempts) {
+    const run = runs.at(-1);
+    if (run !== undefined && canFollow(run[0], attempt)) run.push(attempt);
+    else runs.push([attempt]);
+  }
+  return runs.map(([first, ...others]) => ({
+    attempts: [first, ...others],
+    change: acquire([first.request, ...others.map(({ request }) => request)]),
+    deadline: first.deadline,
+  }));
+}
+
+/** A group has the deadline of its first attempt, which may cost the others a tenth of their time at most. */
+function canFollow(first: Attempt, next: Attempt): boolean {
+  const lostMs = next.deadline - first.deadline;
+  const hasSimilarDeadline = lostMs >= 0 && lostMs <= (next.deadline - monotonicNow()) / 10;
+  const options = ["mode", "limit", "ttl", "join"] as const;
+  return hasSimilarDeadline && options.every((option) => first.request[option] === next.request[option]);
 }
 
 function dropReleasedAttempts(line: Line): void {
