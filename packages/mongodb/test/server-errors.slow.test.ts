@@ -104,11 +104,8 @@ test("stalled attempts leave half of the pool to the application, and a connecti
 
   commands.length = 0;
   for (const provider of providers) {
-    for (let count = 0; count < 10; count++)
-      provider
-        .claim(requestFor(name()))
-        .tryAcquire(soon(10_000))
-        .catch(() => {});
+    const claims = Array.from({ length: 10 }, () => provider.claim(requestFor(name())));
+    void Promise.allSettled(claims.map((claim) => claim.tryAcquire(soon(10_000))));
   }
   await expect.poll(() => lockCommands(commands).length).toBeGreaterThanOrEqual(3);
   expect(await Promise.all(holders.map((holder) => holder.renew(60_000)))).toEqual([true, true]);

@@ -25,7 +25,7 @@ export interface RequestOptions {
 /** One call of the driver. `maxTimeMS` stops it at the server, and `signal` in the driver. */
 type Request<Reply> = (database: Db, limits: { maxTimeMS: number; signal: AbortSignal }) => Promise<Reply>;
 
-/** A healthy replica set can take this long, so a shorter wait would blame replication for a caller's tight deadline. */
+/** A healthy replica set can take this long, so a shorter wait would blame replication for a tight deadline. */
 const minReplicationWaitMs = 250;
 /** A router hides the failover of its shard, so only this limit frees the slots of writes to a silent primary. */
 const maxRouterWriteMs = 5_000;

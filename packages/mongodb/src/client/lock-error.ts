@@ -79,8 +79,9 @@ function permanentProblem(error: unknown, namespace: string): string | undefined
     // Omit the server's message, because it quotes the whole command.
     return `MongoDB denied access to ${namespace}. Log in as a user with the actions find, insert and update on it.${databaseHint(namespace)}`;
   }
-  if (code === atlasError)
+  if (code === atlasError) {
     return `MongoDB Atlas refused the request (${reason}). Check the user and its roles.${databaseHint(namespace)}`;
+  }
   // The driver reports a server that is too old or too new for it as an ordinary failure to select one.
   if (unsupported.has(code) || /reports (?:maximum|minimum) wire version/.test(reason)) {
     return `This server is not supported (${reason}). Use MongoDB 5.0 or later, in a version that your driver supports.`;

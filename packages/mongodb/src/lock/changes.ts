@@ -36,7 +36,7 @@ export function pipeline(changes: readonly Change[], now: Now): Document[] {
 }
 
 /**
- * Returns the pipeline for documents that a filter with `areRenewable` has selected. It renews before it removes expired
+ * Returns the pipeline for documents that `areRenewable` has selected. It renews before it removes expired
  * entries, because a shard's clock moves on after the filter, and a lease that ended in between would count as renewed.
  */
 export function renewalPipeline(ids: ClaimIds, ttlMs: number, now: Now): Document[] {

@@ -23,7 +23,7 @@ export function idList(ids: ClaimIds): Document {
 export function isEntryOf(ids: ClaimIds): Document {
   if (!Array.isArray(ids) || ids.length <= maxLinearIds) return { $in: ["$$this.id", idList(ids)] };
   // The server orders strings by their bytes in UTF-8.
-  const sorted = ids.map((id: string) => Buffer.from(id)).toSorted(Buffer.compare);
+  const sorted = ids.map((id: string) => Buffer.from(id)).toSorted((a, b) => a.compare(b));
   return binarySearch(sorted.map(String));
 }
 

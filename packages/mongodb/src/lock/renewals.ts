@@ -39,7 +39,7 @@ export class Renewals {
     const areRenewed = write.size === 1 ? Promise.resolve(false) : this.#store.renewAll(idsOf(write), ttlMs, deadline);
     for (const [key, renewals] of write) {
       const ids = renewals.map(({ id }) => id);
-      // The reply for several keys is only a count. If that falls short, a write per key finds out which hold has ended.
+      // The reply for several keys is only a count. If that falls short, a write per key finds the ended holds.
       const outcomes = areRenewed.then((renewed) => (renewed ? undefined : this.#renewKey(key, ids, ttlMs, deadline)));
       for (const { id, resolve } of renewals) {
         resolve(outcomes.then((byId) => (byId === undefined ? "renewed" : (byId.get(id) ?? "gone"))));
