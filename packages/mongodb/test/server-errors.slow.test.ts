@@ -83,9 +83,9 @@ test("a server that lacks a feature gives one clear error", async () => {
 
 test("a refusal with Atlas's error code says to name a database if the URL has none", async () => {
   await failWrites({ errorCode: 8000 });
-  const [unnamed, named] = [await locksFor(url.replace(/locks$/, "")), await locksFor(url)];
-  await expect(unnamed.acquire(name())).rejects.toThrow(/Atlas refused.*Name your database in the URL/);
-  await expect(named.acquire(name())).rejects.toThrow(/Check the user and its roles.$/);
+  const attempt = (where: string) => providerFor({ url: where }).claim(requestFor(name())).tryAcquire(soon(10_000));
+  await expect(attempt(url.replace(/locks$/, ""))).rejects.toThrow(/Atlas refused.*Name your database in the URL/);
+  await expect(attempt(url)).rejects.toThrow(/Check the user and its roles.$/);
 });
 
 test("a release whose statement fails is not confirmed", async () => {
