@@ -90,8 +90,9 @@ async function expireAt(hold: Hold, end: number): Promise<boolean> {
   addLeftLease(hold.key, end);
   const until = hold.stopRenewing();
   const onDone = hold.context.releases.begin();
-  // Wait for renewals in flight, because one that took effect later would lengthen the lease again.
-  await settledWithin(until - monotonicNow(), hold.keepAlive.unanswered);
+  // Wait for renewals in flight, because one that took effect later would lengthen the lease again. One on a dead
+  // connection may hang until the lease is over, so leave time for the request itself.
+  await settledWithin((until - monotonicNow()) * 0.75, hold.keepAlive.unanswered);
   const error = await hold.tracked.expire(end, until, hold.keepAlive.unanswered, onDone);
   const isConfirmed = hold.finishRelease(error, end);
   // A final release frees the claim's local state, and ends the lease in case something lengthened it after all.

@@ -65,3 +65,19 @@ test("the holds of one key are renewed together, whenever they began", async () 
   expect(times).toHaveLength(15);
   expect(new Set(times).size).toBe(3);
 });
+
+test("expireIn takes effect although the copies of a renewal hang until the lease has run out", async () => {
+  let isSilent = true;
+  const renew = async (inner: () => Promise<boolean>): Promise<boolean> => {
+    if (!isSilent) return sleep(400).then(() => inner());
+    await sleep(10_000);
+    throw new Error("The request timed out.");
+  };
+  await using locks = await createLocks(faulty({ renew }));
+  const lock = await locks.acquire("k", { ttl: 24_000 });
+  await sleep(15_500);
+  isSilent = false;
+  expect(await lock.expireIn(600_000)).toBe(true);
+  await sleep(500_000);
+  expect(await locks.tryAcquire("k")).toBeUndefined();
+});
