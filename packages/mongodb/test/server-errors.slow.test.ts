@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { acquireById, extendById, releaseById } from "@dlock/core/recipes";
+import { acquireById, releaseById } from "@dlock/core/recipes";
 import { startMongoDB } from "@dlock/testbed";
 import { name, requestFor, soon } from "@dlock/testbed/kit";
-import { Db, type Document } from "mongodb";
-import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import type { Document } from "mongodb";
+import { afterAll, expect, onTestFinished, test } from "vitest";
+import { survivesStalledRelease } from "./stalled-release.js";
 import { clientFor, lockCommands, locksFor, providerFor } from "./support.js";
 
 const mongodb = await startMongoDB();
@@ -62,32 +63,7 @@ test("a batch of renewals that a later renewal overtakes does not shorten the le
 });
 
 test("a release that stalls in the server does not end the id's next lock", async () => {
-  const locks = await locksFor(url);
-  const admin = mongodb.client.db("admin");
-  const [key, lease] = [name(), { ttl: 60_000 }];
-  await acquireById(locks, key, "id", lease);
-
-  const failPoint = "hangWithLockDuringBatchUpdate";
-  const { count } = await admin.command({ configureFailPoint: failPoint, mode: "alwaysOn" });
-  const resume = async (): Promise<void> => {
-    await admin.command({ configureFailPoint: failPoint, mode: "off" });
-  };
-  onTestFinished(resume);
-  // Sent as a batch, only this write stops at the fail point. Without `maxTimeMS`, it outlives its deadline as it
-  // would after a delay in the network.
-  let stalled: Promise<Document> | undefined;
-  const command = vi.spyOn(Db.prototype, "command").mockImplementationOnce(({ query, update }) => {
-    command.mockRestore();
-    stalled = mongodb.client.db().command({ update: "dlock", updates: [{ q: query, u: update }] });
-    return stalled.then(() => Promise.reject(new Error("The connection was reset.")));
-  });
-  expect(await releaseById(locks, key, "id")).toBe(true);
-  await admin.command({ waitForFailPoint: failPoint, timesEntered: count + 1, maxTimeMS: 10_000 });
-  await acquireById(locks, key, "id", lease);
-
-  await resume();
-  expect(await stalled).toMatchObject({ n: 1 });
-  expect(await extendById(locks, key, "id", lease)).toBe(true);
+  expect(await survivesStalledRelease(url, mongodb)).toBe(true);
 });
 
 test("an id can release a lock that it acquired before the server's clock was set back", async () => {

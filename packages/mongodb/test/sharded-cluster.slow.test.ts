@@ -3,6 +3,7 @@ import { startMongoDBShardedCluster } from "@dlock/testbed";
 import { name, requestFor, soon } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { harnessOf, standaloneGuarantees } from "./harness.js";
+import { survivesStalledRelease } from "./stalled-release.js";
 import { clientFor, locksFor, providerFor } from "./support.js";
 
 const cluster = await startMongoDBShardedCluster();
@@ -44,6 +45,32 @@ describe.runIf(hasShardClock)("through two routers", () => {
     expect(await inTime).toBeDefined();
     const grant = commands.findLast(({ commandName }) => commandName === "findAndModify");
     expect(grant?.command["writeConcern"]).toMatchObject({ w: "majority", j: true });
+  });
+
+  test("a write whose write concern fails on the shard is neither a grant nor a renewal", async () => {
+    const provider = providerFor({ url: ahead.url });
+    const holders = [name(), name()].map((key) => provider.claim(requestFor(key)));
+    await Promise.all(holders.map((holder) => holder.tryAcquire(soon(10_000))));
+    const admin = cluster.shard.client.db("admin");
+    const data = {
+      failCommands: ["findAndModify", "update"],
+      failInternalCommands: true,
+      namespace: "locks.dlock",
+      writeConcernError: { code: 64, errmsg: "waiting for replication timed out" },
+    };
+    await admin.command({ configureFailPoint: "failCommand", mode: "alwaysOn", data });
+    onTestFinished(async () => {
+      await admin.command({ configureFailPoint: "failCommand", mode: "off" });
+    });
+
+    const unknown = { reason: { message: expect.stringContaining("replication is stalled"), noEffect: false } };
+    const grant = provider.claim(requestFor(name())).tryAcquire(soon(10_000));
+    const renewals = holders.map((holder) => holder.renew(20_000));
+    expect(await Promise.allSettled([grant, ...renewals])).toMatchObject([unknown, unknown, unknown]);
+  });
+
+  test("a release that stalls in the shard does not end the id's next lock", async () => {
+    expect(await survivesStalledRelease(ahead.url, cluster.shard)).toBe(true);
   });
 
   test("a sharded collection is refused, also by a process that already uses it", async () => {
