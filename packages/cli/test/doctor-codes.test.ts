@@ -12,6 +12,7 @@ const notForDoctor = {
     "LOCK_TIMEOUT",
     "MANY_LOCKS",
     "NEXT_IN_PAST",
+    "NOT_RELEASED",
     "ONCE_IN_PROCESS",
     "RELEASED_BEFORE_COMMIT",
     "RESERVED_KEY",

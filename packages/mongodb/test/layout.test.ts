@@ -3,7 +3,7 @@ import { name, requestFor, soon } from "@dlock/testbed/kit";
 import { Binary } from "mongodb";
 import { afterAll, expect, test } from "vitest";
 import { fastTtlMonitor } from "./harness.js";
-import { clientFor, locksFor, providerFor } from "./support.js";
+import { clientFor, lockCommands, locksFor, providerFor } from "./support.js";
 
 const mongodb = await openMongoDB(fastTtlMonitor);
 const { url } = mongodb;
@@ -36,6 +36,31 @@ test("a lock is stored as LAYOUT.md describes it", async () => {
   await expect
     .poll(() => database.collection(collection).indexes())
     .toContainEqual(expect.objectContaining({ key: { idleAt: 1 }, expireAfterSeconds: 600 }));
+});
+
+test("the update for a free lock stores the same document, and is not tried again after contention", async () => {
+  const { client, commands } = clientFor(url);
+  const collection = name();
+  const provider = providerFor(client, { collection });
+  await provider.connect();
+  const join = (id: string) =>
+    provider.claim(requestFor("k", { id, owner: id, ttl: 60_000, join: true })).tryAcquire(soon(10_000));
+  const token = Number(await join("$a"));
+  const since = new Date(token / 1_000);
+  const expiresAt = new Date(since.getTime() + 60_000);
+  expect(await database.collection(collection).findOne()).toEqual({
+    _id: new Binary(Buffer.from("k")),
+    key: "k",
+    limit: 1,
+    token,
+    queue: [{ id: "$a", owner: "$a", mode: "exclusive", token, since, renewedAt: since, expiresAt }],
+    version: 1,
+    idleAt: expiresAt,
+  });
+
+  expect([await join("b"), await join("c")]).toEqual([undefined, undefined]);
+  const stageCounts = commands.flatMap(({ command }) => command["update"]?.length ?? []);
+  expect(stageCounts).toEqual([1, 1, 3, 3]);
 });
 
 test("keys that the collection's collation treats as equal are different locks", async () => {
@@ -77,6 +102,15 @@ test.runIf(mongodb.server)("the TTL index removes only idle documents, and token
   expect(notices).toEqual([]);
 });
 
+test("the TTL index returns after the collection is dropped", async () => {
+  const documents = database.collection(name());
+  const locks = await locksFor({ url, collection: documents.collectionName });
+  const hasIndex = (): Promise<boolean> => locks.withLock("k", () => documents.indexExists("idleAt_1"));
+  await expect.poll(hasIndex).toBe(true);
+  await documents.drop();
+  await expect.poll(hasIndex).toBe(true);
+});
+
 test("the collection may be named in the URL, and each collection has its own locks", async () => {
   const [collection, key] = [name(), name()];
   const inUrl = await locksFor(`${url}${url.includes("?") ? "&" : "?"}collection=${collection}&appName=shop`);
@@ -96,7 +130,7 @@ test("an uncontended acquire, its release and a refused try take one request eac
   commands.length = 0;
   await (await locks.acquire(free)).release();
   await locks.tryAcquire(taken);
-  expect(commands.map(({ commandName }) => commandName)).toEqual(["findAndModify", "findAndModify", "findAndModify"]);
+  expect(lockCommands(commands)).toEqual(["findAndModify", "update", "findAndModify"]);
 });
 
 test("renewals that are due together share requests, and listing pages through all keys", async () => {
@@ -111,7 +145,7 @@ test("renewals that are due together share requests, and listing pages through a
 
   commands.length = 0;
   expect(await Promise.all(claims.map((claim) => claim.renew(600_000)))).not.toContain(false);
-  expect(commands.map(({ commandName }) => commandName)).toEqual(["update", "update"]);
+  expect(lockCommands(commands)).toEqual(["update", "update"]);
 
   const renewed = new Set<string>();
   for await (const { key, holders } of provider.list("*")) {

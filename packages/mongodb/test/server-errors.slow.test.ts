@@ -1,10 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { acquireById, extendById, releaseById } from "@dlock/core/recipes";
+import { acquireById, releaseById } from "@dlock/core/recipes";
 import { startMongoDB } from "@dlock/testbed";
 import { name, requestFor, soon } from "@dlock/testbed/kit";
-import { Db, type Document } from "mongodb";
-import { afterAll, expect, onTestFinished, test, vi } from "vitest";
-import { locksFor, providerFor } from "./support.js";
+import type { Document } from "mongodb";
+import { afterAll, expect, onTestFinished, test } from "vitest";
+import { survivesStalledRelease } from "./stalled-release.js";
+import { clientFor, lockCommands, locksFor, providerFor } from "./support.js";
 
 const mongodb = await startMongoDB();
 const { url } = mongodb;
@@ -62,32 +63,7 @@ test("a batch of renewals that a later renewal overtakes does not shorten the le
 });
 
 test("a release that stalls in the server does not end the id's next lock", async () => {
-  const locks = await locksFor(url);
-  const admin = mongodb.client.db("admin");
-  const [key, lease] = [name(), { ttl: 60_000 }];
-  await acquireById(locks, key, "id", lease);
-
-  const failPoint = "hangWithLockDuringBatchUpdate";
-  const { count } = await admin.command({ configureFailPoint: failPoint, mode: "alwaysOn" });
-  const resume = async (): Promise<void> => {
-    await admin.command({ configureFailPoint: failPoint, mode: "off" });
-  };
-  onTestFinished(resume);
-  // Sent as a batch, only this write stops at the fail point. Without `maxTimeMS`, it outlives its deadline as it
-  // would after a delay in the network.
-  let stalled: Promise<Document> | undefined;
-  const command = vi.spyOn(Db.prototype, "command").mockImplementationOnce(({ query, update }) => {
-    command.mockRestore();
-    stalled = mongodb.client.db().command({ update: "dlock", updates: [{ q: query, u: update }] });
-    return stalled.then(() => Promise.reject(new Error("The connection was reset.")));
-  });
-  expect(await releaseById(locks, key, "id")).toBe(true);
-  await admin.command({ waitForFailPoint: failPoint, timesEntered: count + 1, maxTimeMS: 10_000 });
-  await acquireById(locks, key, "id", lease);
-
-  await resume();
-  expect(await stalled).toMatchObject({ n: 1 });
-  expect(await extendById(locks, key, "id", lease)).toBe(true);
+  expect(await survivesStalledRelease(url, mongodb)).toBe(true);
 });
 
 test("an id can release a lock that it acquired before the server's clock was set back", async () => {
@@ -118,4 +94,36 @@ test("a server that lacks a feature gives one clear error", async () => {
     message: expect.stringMatching(/^This server is not supported/),
     retryable: false,
   });
+});
+
+test("a refusal with Atlas's error code says to name a database if the URL has none", async () => {
+  await failWrites({ errorCode: 8000 });
+  const attempt = (where: string) => providerFor({ url: where }).claim(requestFor(name())).tryAcquire(soon(10_000));
+  await expect(attempt(url.replace(/locks$/, ""))).rejects.toThrow(/Atlas refused.*Name your database in the URL/);
+  await expect(attempt(url)).rejects.toThrow(/Check the user and its roles.$/);
+});
+
+test("a release whose statement fails is not confirmed", async () => {
+  const collection = name();
+  await mongodb.client.db().createCollection(collection, { validator: { queue: { $size: 1 } } });
+  const lock = await (await locksFor({ url, collection }, { on: { warning() {} } })).acquire("k");
+  expect(await lock.release()).toBe(false);
+});
+
+test("stalled attempts leave half of the pool to the application, and a connection to renewals", async () => {
+  const { client, commands } = clientFor(url, { maxPoolSize: 8 });
+  const providers = [providerFor(client), providerFor(client)] as const;
+  const holders = [name(), name()].map((key) => providers[0].claim(requestFor(key)));
+  await Promise.all([providers[1].connect(), ...holders.map((holder) => holder.tryAcquire(soon(10_000)))]);
+  await failWrites({ failCommands: ["findAndModify"], blockConnection: true, blockTimeMS: 10_000 });
+
+  commands.length = 0;
+  for (const provider of providers) {
+    const claims = Array.from({ length: 10 }, () => provider.claim(requestFor(name())));
+    void Promise.allSettled(claims.map((claim) => claim.tryAcquire(soon(10_000))));
+  }
+  await expect.poll(() => lockCommands(commands).length).toBeGreaterThanOrEqual(3);
+  expect(await Promise.all(holders.map((holder) => holder.renew(60_000)))).toEqual([true, true]);
+  await client.db().collection("products").findOne();
+  expect(lockCommands(commands)).toEqual(["findAndModify", "findAndModify", "findAndModify", "update", "find"]);
 });

@@ -2,98 +2,144 @@
 import type { FencingToken } from "@dlock/core";
 import type { ClaimRequest } from "@dlock/core/adapter";
 import type { Document } from "mongodb";
+import type { Now } from "../client/deployment.js";
+import { type ClaimIds, idList, isEntryOf } from "./claim-ids.js";
 
-/** An expression that evaluates to the fields that change. It sees a `$queue` without expired entries. */
+/** An expression that evaluates to the fields that change. It sees `$now`, and a `$queue` without expired entries. */
 export type Change = Document;
 
-/** The id of a claim, or an expression that evaluates to it. */
-type ClaimId = string | Document;
+/** Every write processes the whole queue of its key, so a longer one would make renewals too slow. */
+export const maxQueueLength = 5_000;
+// A waiter's entry is a lease too. The upper bound limits how long crashed waiters, however many, block the queue.
+const minWaiterTtlMs = 1_000;
+const maxWaiterTtlMs = 5_000;
 
-/** The entries whose lease has not expired. */
-export const liveQueue: Document = {
-  $filter: { input: { $ifNull: ["$queue", []] }, cond: { $gt: ["$$this.expiresAt", "$$NOW"] } },
+const nextToken = tokenAt("$now");
+/** An update that changes nothing is not replicated, so even a deposed primary could acknowledge it. */
+const nextVersion = { $add: [{ $ifNull: ["$version", 0] }, 1] };
+/** A raised token may be ahead of the clock. The document has to stay until the clock has caught up. */
+const tokenTime = { $toDate: { $toLong: { $divide: ["$token", 1_000] } } };
+/** The last stage of an update. */
+const finish = {
+  $set: { version: nextVersion, idleAt: { $max: ["$now", { $max: "$queue.expiresAt" }, tokenTime] }, now: "$$REMOVE" },
 };
 
-/** Follows the clock in microseconds, so that tokens still grow after the TTL index has removed the document. */
-const nextToken = { $toLong: { $max: [{ $add: ["$token", 1] }, { $multiply: [{ $toLong: "$$NOW" }, 1_000] }] } };
+/** The entries whose lease has not expired. */
+export function liveQueue(now: Now): Document {
+  return { $filter: { input: { $ifNull: ["$queue", []] }, cond: { $gt: ["$$this.expiresAt", now] } } };
+}
 
-/** Returns the update pipeline that applies a change, unless the server's clock has reached `notAfter`. */
-export function pipeline(change: Change, notAfter?: Date): Document[] {
-  const fields = notAfter === undefined ? change : { $cond: [{ $lt: ["$$NOW", notAfter] }, change, {}] };
-  // A raised token may be ahead of the clock. The document has to stay until the clock has caught up.
-  const tokenTime = { $toDate: { $toLong: { $divide: ["$token", 1_000] } } };
-  return [
-    { $set: { queue: liveQueue } },
-    { $replaceWith: { $mergeObjects: ["$$ROOT", fields] } },
-    {
-      $set: {
-        // An update that changes nothing is not replicated, so even a deposed primary could acknowledge it.
-        version: { $add: [{ $ifNull: ["$version", 0] }, 1] },
-        idleAt: { $max: ["$$NOW", { $max: "$queue.expiresAt" }, tokenTime] },
-      },
-    },
-  ];
+/** Returns the update pipeline that applies the changes in order. */
+export function pipeline(changes: readonly Change[], now: Now): Document[] {
+  const stages = changes.map((change) => ({ $replaceWith: { $mergeObjects: ["$$ROOT", change] } }));
+  return [{ $set: { queue: liveQueue(now), now } }, ...stages, finish];
 }
 
 /**
- * Grants the lock if no entry ahead of the claim conflicts with it, and restarts the lease of a claim that already
- * holds it. Otherwise a claim that joins keeps its position for `waiterTtlMs`. Entries are appended and never
- * reordered, so an admitted claim stays admitted.
+ * Returns the pipeline for documents that `areRenewable` has selected. It renews before it removes expired
+ * entries, because a shard's clock moves on after the filter, and a lease that ended in between would count as renewed.
  */
-export function acquire({ key, id, owner, mode, limit, ttl, join }: ClaimRequest, waiterTtlMs: number): Change {
-  const entry = { id: text(id), owner: text(owner), mode };
-  const position = { $indexOfArray: [{ $concatArrays: ["$queue.id", [text(id)]] }, text(id)] };
-  const isAdmitted =
+export function renewalPipeline(ids: ClaimIds, ttlMs: number, now: Now): Document[] {
+  return [{ $set: { now } }, { $set: renew(ids, ttlMs) }, { $set: { queue: liveQueue("$now") } }, finish];
+}
+
+/** A cheaper form of `pipeline` with `acquire`, which grants the lock only if the queue is empty. Not for routers. */
+export function freeLockPipeline({ key, id, owner, mode, limit, ttl }: ClaimRequest, notAfter: Date): Document[] {
+  const token = tokenAt("$$NOW");
+  const expiresAt = { $add: ["$$NOW", ttl] };
+  const hold = { id: text(id), owner: text(owner), mode, token, since: "$$NOW", renewedAt: "$$NOW", expiresAt };
+  const idleAt = { $max: [expiresAt, "$idleAt"] };
+  const grant = { key: text(key), limit, token, queue: [hold], version: nextVersion, idleAt };
+  const isRefused = { $or: [{ $first: "$queue" }, { $gte: ["$$NOW", notAfter] }] };
+  // Even a document that a late attempt creates needs `idleAt`, or the TTL index would never remove it.
+  const unchanged = { idleAt: { $ifNull: ["$idleAt", "$$NOW"] } };
+  return [{ $replaceWith: { $mergeObjects: ["$$ROOT", { $cond: [isRefused, unchanged, grant] }] } }];
+}
+
+/** A cheaper form of `pipeline` with `release`. */
+export function releasePipeline(ids: ClaimIds, now: Now): Document[] {
+  const stays = { $and: [{ $gt: ["$$this.expiresAt", now] }, { $not: isEntryOf(ids) }] };
+  const queue = { $filter: { input: { $ifNull: ["$queue", []] }, cond: stays } };
+  const idleAt = { $max: [now, { $max: "$$queue.expiresAt" }, tokenTime] };
+  const fields = bind({ queue }, { queue: "$$queue", version: nextVersion, idleAt });
+  return [{ $replaceWith: { $mergeObjects: ["$$ROOT", fields] } }];
+}
+
+/** Applies a change only if the server's clock has not reached `notAfter`. */
+export function before(notAfter: Date, change: Change): Change {
+  return { $cond: [{ $lt: ["$now", notAfter] }, change, {}] };
+}
+
+/** Returns how long a waiter keeps its position without another attempt. */
+export function waiterTtl({ ttl }: ClaimRequest): number {
+  return Math.min(Math.max(ttl, minWaiterTtlMs), maxWaiterTtlMs);
+}
+
+/**
+ * Appends the claims that are not in the queue yet, and grants the lock to each that has no conflicting entry ahead of
+ * it. A claim that already holds the lock restarts its lease. The others keep their positions if they join. Entries are
+ * never reordered, so an admitted claim stays admitted. The requests may differ only in `id` and `owner`.
+ */
+export function acquire(requests: readonly [ClaimRequest, ...ClaimRequest[]]): Change {
+  const [{ key, mode, limit, ttl, join }] = requests;
+  const entries = new Map(requests.map(({ id, owner }) => [id, { id, owner, mode }]));
+  const ids = [...entries.keys()];
+
+  const known = { $filter: { input: "$queue", cond: isEntryOf(ids) } };
+  const isNew = { $not: { $in: ["$$this.id", "$$known.id"] } };
+  const newcomers = bind({ known }, { $filter: { input: { $literal: [...entries.values()] }, cond: isNew } });
+  const room = { $max: [0, { $subtract: [maxQueueLength, { $size: "$queue" }] }] };
+  const all = { $concatArrays: ["$queue", { $slice: [newcomers, room] }] };
+
+  const admittedCount =
     mode === "shared"
-      ? { $not: { $in: ["exclusive", { $slice: ["$queue.mode", "$$position"] }] } }
-      : { $lt: ["$$position", limit] };
-  const withEntry = (own: Document): Document => ({
-    $concatArrays: [
-      { $slice: ["$queue", "$$position"] },
-      [own],
-      { $slice: ["$queue", { $add: ["$$position", 1] }, { $add: [{ $size: "$queue" }, 1] }] },
-    ],
+      ? { $indexOfArray: [{ $concatArrays: ["$$all.mode", ["exclusive"]] }, "exclusive"] }
+      : { $min: [limit, { $size: "$$all" }] };
+  const admitted = { $slice: ["$$all", "$$admittedCount"] };
+  const blocked = { $slice: ["$$all", "$$admittedCount", { $add: [{ $size: "$$all" }, 1] }] };
+
+  const token = { $toLong: { $add: [nextToken, { $indexOfArray: [idList(ids), "$$this.id"] }] } };
+  // The stored entry overrides the new fields, so a hold keeps its token and its start.
+  const hold = { $mergeObjects: [{ token, since: "$now" }, "$$this", restartedLease(ttl)] };
+  const waiter = { id: "$$this.id", owner: "$$this.owner", mode, expiresAt: after(waiterTtl(requests[0])) };
+  const replaceOwn = (input: Document, entry: Document): Document => ({
+    $map: { input, in: { $cond: [isEntryOf(ids), entry, "$$this"] } },
   });
-  // The stored entry overrides the new one, so a hold keeps its token, its start and the mode of a downgrade.
-  const hold = {
-    $let: {
-      vars: { this: { $arrayElemAt: ["$queue", "$$position"] } },
-      in: { $mergeObjects: [{ ...entry, token: "$$token", since: "$$NOW" }, "$$this", restartedLease(ttl)] },
-    },
-  };
-  const grant = { key: text(key), limit, token: "$$token", queue: withEntry(hold) };
-  const wait = join ? { queue: withEntry({ ...entry, expiresAt: after(waiterTtlMs) }) } : {};
+  const waiting = join ? replaceOwn(blocked, waiter) : { $filter: { input: blocked, cond: { $not: isEntryOf(ids) } } };
+  const queue = bind({ all }, bind({ admittedCount }, { $concatArrays: [replaceOwn(admitted, hold), waiting] }));
+
+  const fields = { key: text(key), limit, token: { $max: ["$token", { $max: "$$queue.token" }] }, queue: "$$queue" };
   const isLimitCompatible = { $or: [{ $eq: ["$queue", []] }, { $eq: ["$limit", limit] }] };
-  const decision = { $let: { vars: { position, token: nextToken }, in: { $cond: [isAdmitted, grant, wait] } } };
-  return { $cond: [isLimitCompatible, decision, {}] };
+  return { $cond: [isLimitCompatible, bind({ queue }, fields), {}] };
 }
 
-/** Removes the claim's hold or its position in the queue. */
-export function release(id: string): Change {
-  return removeEntries({ $eq: ["$$this.id", text(id)] });
+/** Removes the claims' holds or their positions in the queue. */
+export function release(ids: ClaimIds): Change {
+  return removeEntries(isEntryOf(ids));
 }
 
-/** Restarts the claim's lease, unless its hold has ended or was revoked. */
-export function renew(id: ClaimId, ttlMs: number): Change {
-  return updateEntries(isRenewable(id), restartedLease(ttlMs));
+/** Restarts the lease of each claim, unless its hold has ended or was revoked. */
+export function renew(ids: ClaimIds, ttlMs: number): Change {
+  return updateEntries(isRenewable(ids), restartedLease(ttlMs));
 }
 
-/** True for a document in which `renew` restarts a lease. */
-export function hasRenewable(id: ClaimId): Document {
-  return { $in: [true, { $map: { input: liveQueue, in: isRenewable(id) } }] };
+/** True if `renew` would restart the leases of all these claims in `queue`. */
+export function areRenewable(ids: ClaimIds, queue: Document | string): Document {
+  const renewable = { $filter: { input: queue, cond: isRenewable(ids) } };
+  return { $setIsSubset: [idList(ids), { $map: { input: renewable, in: "$$this.id" } }] };
 }
 
-/** For a write to several documents: selects the id that belongs to each document's key. */
-export function idByKey(holds: readonly { readonly key: string; readonly id: string }[]): ClaimId {
-  const index = { $indexOfArray: [{ $literal: holds.map(({ key }) => key) }, "$key"] };
-  return { $arrayElemAt: [{ $literal: holds.map(({ id }) => id) }, index] };
+/** True if fewer than `limit` unexpired entries are ahead of the claim's own. */
+export function isAtFront({ id, limit }: ClaimRequest, now: Now): Document {
+  const front = { $slice: [liveQueue(now), Math.min(limit, maxQueueLength)] };
+  return { $in: [text(id), { $map: { input: front, in: "$$this.id" } }] };
 }
 
 /**
  * Moves a hold to another id with a larger token. If the target already holds the lock, only lengthens its lease.
  *
  * A slow write can reach the document after its deadline, when a ticket's id may hold the lock anew. It therefore
- * skips a hold that began after its own `$$NOW`, unless that hold has `seenToken`.
+ * skips a hold that began after its own `$now`, unless that hold has `seenToken`.
  */
 export function transfer(
   sourceId: string,
@@ -102,22 +148,22 @@ export function transfer(
   ttlMs: number,
   seenToken: FencingToken = 0n,
 ): Change {
-  const isEarlier = { $or: [{ $lte: ["$$this.since", "$$NOW"] }, { $eq: ["$$this.token", long(seenToken)] }] };
+  const isEarlier = { $or: [{ $lte: ["$$this.since", "$now"] }, { $eq: ["$$this.token", long(seenToken)] }] };
   const expiresAt = after(ttlMs);
-  const lengthened = updateEntries(isRenewable(targetId), { expiresAt: { $max: ["$$this.expiresAt", expiresAt] } });
-  const target = { id: text(targetId), owner: text(owner), token: nextToken, since: "$$NOW", expiresAt };
-  const moved = { token: nextToken, ...updateEntries({ $and: [isRenewable(sourceId), isEarlier] }, target) };
-  return { $cond: [hasRenewable(targetId), lengthened, moved] };
+  const lengthened = updateEntries(isRenewable([targetId]), { expiresAt: { $max: ["$$this.expiresAt", expiresAt] } });
+  const target = { id: text(targetId), owner: text(owner), token: nextToken, since: "$now", expiresAt };
+  const moved = { token: nextToken, ...updateEntries({ $and: [isRenewable([sourceId]), isEarlier] }, target) };
+  return { $cond: [areRenewable([targetId], "$queue"), lengthened, moved] };
 }
 
 /** Turns the claim's hold into a shared one. */
 export function downgrade(id: string): Change {
-  return updateEntries(isHoldOf(id), { mode: "shared" });
+  return updateEntries(isHoldOf([id]), { mode: "shared" });
 }
 
 /** Makes all later tokens larger than `floor`, if the claim holds the lock. */
 export function raise(id: string, floor: FencingToken): Change {
-  const holds = { $in: [true, { $map: { input: "$queue", in: isHoldOf(id) } }] };
+  const holds = { $in: [true, { $map: { input: "$queue", in: isHoldOf([id]) } }] };
   return { $cond: [holds, { token: { $max: ["$token", long(floor)] } }, {}] };
 }
 
@@ -140,25 +186,35 @@ function removeEntries(condition: Document): Change {
   return { queue: { $filter: { input: "$queue", cond: { $not: condition } } } };
 }
 
-function isHoldOf(id: ClaimId): Document {
-  return { $and: ["$$this.token", { $eq: ["$$this.id", typeof id === "string" ? text(id) : id] }] };
+function isHoldOf(ids: ClaimIds): Document {
+  return { $and: ["$$this.token", isEntryOf(ids)] };
 }
 
-function isRenewable(id: ClaimId): Document {
-  return { $and: [isHoldOf(id), { $not: "$$this.revoked" }] };
+function isRenewable(ids: ClaimIds): Document {
+  return { $and: [isHoldOf(ids), { $not: "$$this.revoked" }] };
+}
+
+/** Evaluates each variable once, and makes it available to the expression as `$$name`. */
+function bind(vars: Document, expression: Document): Document {
+  return { $let: { vars, in: expression } };
 }
 
 /**
- * `$$NOW` is the time at which the operation began. A slow write can reach the document after a later renewal, and
- * counting from its own `$$NOW` would then shorten a lease that the holder already relies on.
+ * `$now` can be the time at which the operation began. A slow write can reach the document after a later renewal, and
+ * counting from its own `$now` would then shorten a lease that the holder already relies on.
  */
 function restartedLease(ttlMs: number): Document {
-  const renewedAt = { $max: ["$$NOW", "$$this.renewedAt"] };
+  const renewedAt = { $max: ["$now", "$$this.renewedAt"] };
   return { renewedAt, expiresAt: { $add: [renewedAt, ttlMs] } };
 }
 
+/** Follows the clock in microseconds, so that tokens still grow after the TTL index has removed the document. */
+function tokenAt(now: string): Document {
+  return { $toLong: { $max: [{ $add: ["$token", 1] }, { $multiply: [{ $toLong: now }, 1_000] }] } };
+}
+
 function after(ms: number): Document {
-  return { $add: ["$$NOW", ms] };
+  return { $add: ["$now", ms] };
 }
 
 /** Without `$literal`, the server would read a string that starts with "$" as a field path. */

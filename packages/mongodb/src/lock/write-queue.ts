@@ -1,0 +1,183 @@
+import type { Signal } from "@dlock/core";
+import { Batch, type ClaimRequest, DeadlineTimer, monotonicNow } from "@dlock/core/adapter";
+import { acquire, release } from "./changes.js";
+import { groupForWrites, idsOf } from "./key-groups.js";
+import type { LockStore, Outcome, Step } from "./lock-store.js";
+import { emptyQueue, type QueueView } from "./queue-view.js";
+
+interface Attempt {
+  readonly request: ClaimRequest;
+  readonly deadline: number;
+  /** True if the claim has no entry yet, and can afford a second request if the lock turns out to be taken. */
+  readonly mayAssumeFree: boolean;
+  /** Aborts when the claim is released. The attempt is then dropped unless it has been sent. */
+  readonly released: Signal;
+}
+
+interface QueuedAttempt extends Attempt {
+  readonly resolve: (view: QueueView | Promise<QueueView>) => void;
+}
+
+/** Consecutive attempts with the same options, which the server decides in one pass over the queue. */
+interface AttemptGroup extends Step {
+  readonly attempts: readonly QueuedAttempt[];
+}
+
+interface Release {
+  readonly id: string;
+  readonly resolve: (done: Promise<unknown>) => void;
+}
+
+/** The writes of one key that have not been sent yet. */
+interface Line {
+  readonly key: string;
+  attempts: QueuedAttempt[];
+  readonly releases: Release[];
+  /** The number of writes without a reply. */
+  inFlight: number;
+}
+
+/** A longer write is likely to lose a conflict with another process. */
+const maxAttemptsPerWrite = 100;
+/** A write that takes longer may be on a dead connection, so the next one stops waiting for it. */
+const maxWaitMs = 500;
+/** A wrong guess that a lock is free costs a round trip, so after contention this many attempts do not guess. */
+const cautiousAttempts = 20;
+
+/**
+ * Sends one write at a time for the attempts and releases of each key, because the server aborts and repeats concurrent
+ * writes to a document. Those that have arrived in the meantime share the next write, as do releases of different keys.
+ */
+export class WriteQueue {
+  readonly #store: LockStore;
+  /** A key is listed while it has a write that is due or awaited. */
+  readonly #lines = new Map<string, Line>();
+  readonly #due = new Batch<Line>((lines) => this.#send(lines), Infinity);
+  #cautiousAttemptsLeft = 0;
+
+  constructor(store: LockStore) {
+    this.#store = store;
+  }
+
+  /** Resolves with the claim's view of the queue after its attempt. */
+  attempt(attempt: Attempt): Promise<QueueView> {
+    return new Promise((resolve) => {
+      this.#lineOf(attempt.request.key).attempts.push({ ...attempt, resolve });
+    });
+  }
+
+  /** Removes the claim's hold or its position in the queue. */
+  release(key: string, id: string): Promise<unknown> {
+    return new Promise((resolve) => {
+      this.#lineOf(key).releases.push({ id, resolve });
+    });
+  }
+
+  #lineOf(key: string): Line {
+    const existing = this.#lines.get(key);
+    if (existing !== undefined) return existing;
+    const line: Line = { key, attempts: [], releases: [], inFlight: 0 };
+    this.#lines.set(key, line);
+    this.#due.add(line);
+    return line;
+  }
+
+  #send(lines: readonly Line[]): void {
+    const releasesByKey = new Map<string, readonly Release[]>();
+    for (const line of lines) {
+      dropReleasedAttempts(line);
+      if (line.attempts.length > 0) this.#sendAttempts(line);
+      else if (line.releases.length > 0) releasesByKey.set(line.key, line.releases.splice(0));
+      else this.#lines.delete(line.key);
+    }
+    for (const write of groupForWrites(releasesByKey)) {
+      const done = this.#store.releaseAll(idsOf(write));
+      for (const { resolve } of [...write.values()].flat()) resolve(done);
+      const waiting = [...write.keys()].map((key) => this.#lineOf(key));
+      this.#continueAfter(done, waiting);
+    }
+  }
+
+  #sendAttempts(line: Line): void {
+    const releases = line.releases.splice(0);
+    const groups = groupAttempts(line.attempts.splice(0, maxAttemptsPerWrite));
+    const done = this.#write(line.key, releases, groups);
+    for (const { resolve } of releases) resolve(done);
+    for (const group of groups) {
+      const view = done.then((outcome) => outcome(group));
+      for (const { resolve } of group.attempts) resolve(view);
+    }
+    this.#continueAfter(done, [line]);
+  }
+
+  async #write(
+    key: string,
+    releases: readonly Release[],
+    groups: readonly AttemptGroup[],
+  ): Promise<Outcome<QueueView>> {
+    const attempts = groups.flatMap((group) => group.attempts);
+    const [first] = attempts;
+    const isAlone = attempts.length === 1 && releases.length === 0;
+    if (isAlone && first?.mayAssumeFree && this.#cautiousAttemptsLeft === 0) {
+      const view = await this.#store.acquireFree(first.request, first.deadline);
+      if (view !== undefined) return () => view;
+    }
+    // The releases go first, so that the same write can pass the lock on.
+    const releaseSteps = releases.length === 0 ? [] : [{ change: release(releases.map(({ id }) => id)) }];
+    const ids = attempts.map(({ request }) => request.id);
+    const outcome = await this.#store.upsert(key, [...releaseSteps, ...groups], ids);
+    return (step) => {
+      const view = outcome(step);
+      this.#cautiousAttemptsLeft = view.length > 1 ? cautiousAttempts : Math.max(0, this.#cautiousAttemptsLeft - 1);
+      return view;
+    };
+  }
+
+  #continueAfter(write: Promise<unknown>, lines: readonly Line[]): void {
+    let hasContinued = false;
+    const proceed = (): void => {
+      if (hasContinued) return;
+      hasContinued = true;
+      for (const line of lines) this.#due.add(line);
+    };
+    const timer = new DeadlineTimer(proceed, { background: true });
+    // The wait doubles with each overdue write, because more of them would only slow an overloaded server down.
+    timer.set(monotonicNow() + maxWaitMs * 2 ** Math.min(...lines.map(({ inFlight }) => inFlight)));
+    for (const line of lines) line.inFlight += 1;
+    const onSettled = (): void => {
+      timer.clear();
+      for (const line of lines) line.inFlight -= 1;
+      proceed();
+    };
+    write.then(onSettled, onSettled);
+  }
+}
+
+function groupAttempts(attempts: readonly QueuedAttempt[]): readonly AttemptGroup[] {
+  const runs: [QueuedAttempt, ...QueuedAttempt[]][] = [];
+  for (const attempt of attempts) {
+    const run = runs.at(-1);
+    if (run !== undefined && canFollow(run[0], attempt)) run.push(attempt);
+    else runs.push([attempt]);
+  }
+  return runs.map(([first, ...others]) => ({
+    attempts: [first, ...others],
+    change: acquire([first.request, ...others.map(({ request }) => request)]),
+    deadline: first.deadline,
+  }));
+}
+
+/** A group has the deadline of its first attempt, which may cost the others a tenth of their time at most. */
+function canFollow(first: Attempt, next: Attempt): boolean {
+  const lostMs = next.deadline - first.deadline;
+  const hasSimilarDeadline = lostMs >= 0 && lostMs <= (next.deadline - monotonicNow()) / 10;
+  const options = ["mode", "limit", "ttl", "join"] as const;
+  return hasSimilarDeadline && options.every((option) => first.request[option] === next.request[option]);
+}
+
+function dropReleasedAttempts(line: Line): void {
+  for (const { released, resolve } of line.attempts) {
+    if (released.aborted) resolve(emptyQueue);
+  }
+  line.attempts = line.attempts.filter(({ released }) => !released.aborted);
+}
