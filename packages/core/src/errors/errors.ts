@@ -111,11 +111,15 @@ export class LockReentryError extends LockError {
   }
   declare readonly code: "LOCK_REENTRY";
 
-  constructor(key: string, { upgrade = false }: { readonly upgrade?: boolean } = {}) {
+  /** `message` replaces the generic message, for calls that cannot follow its advice. */
+  constructor(
+    key: string,
+    { upgrade = false, message }: { readonly upgrade?: boolean; readonly message?: string } = {},
+  ) {
     const held = upgrade
       ? `"${key}" is held shared by the enclosing withLock, so acquiring it exclusively would deadlock. Acquire it as exclusive first and downgrade() it later.`
       : `"${key}" is already held by the enclosing withLock, so waiting for it would deadlock. Pass reentrant: true to share that hold.`;
-    super("LOCK_REENTRY", held, key);
+    super("LOCK_REENTRY", message ?? held, key);
   }
 }
 

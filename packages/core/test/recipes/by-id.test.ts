@@ -73,10 +73,11 @@ test("a wait ends at waitTimeout or with its signal, and sends nothing afterward
   expect(backend.next).toEqual(["down"]);
 });
 
-test("a call that may wait finds its own lock after an outage that outlasts backendTimeout", async () => {
+test("a call gives up at backendTimeout as acquire does, and its retry finds the lock after the outage", async () => {
   const { backend, locks } = await setUp();
   const first = await acquireById(locks, "k", "id", minute);
-  backend.goDown(20_000);
+  backend.goDown(15_000);
+  await expect(acquireById(locks, "k", "id", minute)).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
   expect(await acquireById(locks, "k", "id", minute)).toEqual({ ...first, isNew: false });
 });
 
@@ -129,6 +130,17 @@ test("bad arguments and a backend without tickets are refused before anything is
   for (const result of results) expect(result).toMatchObject({ reason: { code: "LOCK_CONFIG" } });
   for (const each of [locks, onQuorum]) expect((await each.inspect("k")).holders).toEqual([]);
 });
+
+test.for(["exclusive", "shared"] as const)(
+  "a call inside the key's own %s section is refused with advice that applies to it",
+  async (mode) => {
+    const { locks } = await setUp();
+    await expect(locks.withLock("k", { mode }, () => acquireById(locks, "k", "id", minute))).rejects.toMatchObject({
+      code: "LOCK_REENTRY",
+      message: expect.stringContaining("Call acquireById outside"),
+    });
+  },
+);
 
 test("a migration can release a lock under an id, but not acquire one", async () => {
   const { backend, locks } = await setUp();

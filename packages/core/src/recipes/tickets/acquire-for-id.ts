@@ -1,6 +1,6 @@
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { Signal } from "../../contract/signal.js";
-import { isRetryable, LockLostError, LockTimeoutError } from "../../errors/errors.js";
+import { LockLostError, LockReentryError, LockTimeoutError } from "../../errors/errors.js";
 import type { LockHandle } from "../../holds/lock-handle.js";
 import { monotonicNow } from "../../time/clock.js";
 import { backoff, delay } from "../../time/delay.js";
@@ -40,13 +40,7 @@ async function findHoldOrWait(call: TicketCall, claimTtlMs: number): Promise<Fen
   const { key, waitTimeout, backendTimeout } = request;
   const deadline = monotonicNow() + waitTimeout;
   const firstTimeoutMs = waitTimeout === 0 ? backendTimeout : Math.min(backendTimeout, waitTimeout);
-  let token = await extend({ ...call, request: { ...request, backendTimeout: firstTimeoutMs } }).catch(
-    (error: unknown) => {
-      // Like any other waiter, this one waits out an outage.
-      if (isRetryable(error) && waitTimeout > backendTimeout) return undefined;
-      throw error;
-    },
-  );
+  let token = await extend({ ...call, request: { ...request, backendTimeout: firstTimeoutMs } });
   if (token !== undefined) return token;
 
   const done = new AbortController();
@@ -61,6 +55,10 @@ async function findHoldOrWait(call: TicketCall, claimTtlMs: number): Promise<Fen
     return (await withAnySignal(signals, (signal) => coordinator.acquire({ ...claimRequest, signal }))) as LockHandle;
   } catch (error) {
     if (token !== undefined) return token;
+    if (error instanceof LockReentryError) {
+      const message = `"${key}" is already held by the enclosing withLock, so waiting for it would deadlock. Call acquireById outside that withLock.`;
+      throw new LockReentryError(key, { message });
+    }
     if (!(error instanceof LockTimeoutError)) throw error;
     // The original error names only the part of the timeout that was left for the wait.
     throw new LockTimeoutError(key, waitTimeout, error.cause, error.holder);
