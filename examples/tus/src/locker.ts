@@ -1,4 +1,4 @@
-import { type Lock, type Locks, LockTimeoutError } from "@dlock/core";
+import { type Lock, LockBackendError, type Locks, LockTimeoutError } from "@dlock/core";
 import { wantedSignal } from "@dlock/core/recipes";
 import { ERRORS, type Locker } from "@tus/server";
 
@@ -19,6 +19,10 @@ export function tusLocker(locks: Locks, waitTimeout = 30_000): Locker {
           } catch (error) {
             // tus does not call `unlock` after `lock` has failed.
             await held?.release();
+            if (error instanceof LockBackendError) {
+              // Without a `body`, tus sends the client the error's message, which contains the backend's address.
+              throw Object.assign(error, { status_code: 503, body: "Cannot lock the upload. Try again later.\n" });
+            }
             throw error instanceof LockTimeoutError ? ERRORS.ERR_LOCK_TIMEOUT : error;
           }
         },

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { createLocks } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
-import { isSelected, openMongoDB, openPostgres, openRedis } from "@dlock/testbed";
+import { isSelected, openMongoDB, openPostgres, openRedis, startRedis } from "@dlock/testbed";
 import { FileStore } from "@tus/file-store";
 import { ERRORS, Server } from "@tus/server";
 import { Upload } from "tus-js-client";
@@ -22,8 +22,8 @@ const backends = [
 ] as const;
 
 /** Starts a tus server with its own connections to the backend, and resolves with its port. */
-async function startInstance(url: string, directory: string): Promise<number> {
-  const locks = await createLocks(url);
+async function startInstance(url: string, directory: string, backendTimeout?: number): Promise<number> {
+  const locks = await createLocks(url, { backendTimeout });
   const datastore = new FileStore({ directory });
   const tus = new Server({ path: "/files", datastore, locker: tusLocker(locks), lockDrainTimeout: 100 });
   const http = tus.listen({ host, port: 0 });
@@ -87,6 +87,17 @@ test.for(backends.filter(([name]) => isSelected(name)))(
     expect(readFileSync(join(directory, id)).equals(content)).toBe(true);
   },
 );
+
+test.runIf(isSelected("redis"))("an outage does not reveal the backend's address to the client", async () => {
+  const redis = await startRedis();
+  onTestFinished(() => redis.stop());
+  const port = await startInstance(redis.url, tmpdir(), 500);
+  await redis.server.kill();
+  const headers = { "Tus-Resumable": "1.0.0", "Upload-Length": "1" };
+  const response = await fetch(`http://${host}:${port}/files`, { method: "POST", headers });
+  expect(await response.text()).not.toContain(String(redis.port));
+  expect(response.status).toBe(503);
+});
 
 test("a request that loses its lock is asked to stop", async () => {
   const locks = await createLocks(memoryProvider());
