@@ -32,9 +32,9 @@ async function setUp() {
     onTestFinished(() => opened.close());
     return opened;
   }
-  async function startWorker(work: Work, options = "") {
+  async function startWorker(work: Work, options = "", workerLocks?: Locks) {
     const code = workerCode.replace("{ connection }", `{ connection, ${options} }`);
-    const scope = { locks: await openLocks(), work };
+    const scope = { locks: workerLocks ?? (await openLocks()), work };
     const { worker } = await importBlock<{ worker: Worker }>(code, redis.url, scope);
     onTestFinished(() => worker.close(true));
     await worker.waitUntilReady();
@@ -46,7 +46,7 @@ async function setUp() {
   onTestFinished(() => queue.close());
   const holders = async () => (await locks.inspect("order:A")).holders;
   const completed = (count: number) => expect.poll(() => queue.getCompletedCount()).toBe(count);
-  return { locks, queue, placeOrder, startWorker, holders, completed };
+  return { redis, locks, queue, placeOrder, startWorker, holders, completed };
 }
 
 describe.runIf(isSelected("redis"))("the queue recipe of the manual", () => {
@@ -71,6 +71,22 @@ describe.runIf(isSelected("redis"))("the queue recipe of the manual", () => {
     await startWorker(work);
     await placeOrder("A");
     await locks.withLock("order:A", { waitTimeout: 30_000 }, () => expect(work).toHaveBeenCalledTimes(attempts));
+  });
+
+  test("does not use up a job's attempts while the lock backend is down", async () => {
+    const { redis, queue, placeOrder, startWorker, completed } = await setUp();
+    const link = await redis.link();
+    const locks = await createLocks(link.url, { backendTimeout: 500, on: { warning() {} } });
+    onTestFinished(() => locks.close());
+    const work = vi.fn<Work>();
+    await startWorker(work, "", locks);
+    link.cut();
+    await placeOrder("A");
+    await expect.poll(() => queue.getDelayedCount()).toBe(1);
+    expect((await queue.getJob("1"))?.attemptsMade).toBe(0);
+    link.heal();
+    await completed(1);
+    expect(work).toHaveBeenCalledOnce();
   });
 
   test("keeps the order of a delayed job locked for the delay", async () => {
