@@ -45,3 +45,48 @@ test("a service can use locks in its last hook, before a client that was not inj
   await app.close();
   expect(steps).toEqual(["flush", 0]);
 });
+
+test("a provider that reaches the locks through another one can use them in its last hook", async () => {
+  const keys: string[] = [];
+  const providers = [
+    { provide: "store", inject: [Locks], useFactory: (locks: Locks) => ({ locks }) },
+    {
+      provide: "cache",
+      inject: ["store"],
+      useFactory: ({ locks }: { locks: Locks }) => ({
+        onApplicationShutdown: () => locks.withLock("flush", ({ key }) => keys.push(key)),
+      }),
+    },
+  ];
+  const imports = [DlockModule.forRoot({ backend: memoryProvider() })];
+  const app = await (await Test.createTestingModule({ imports, providers }).compile()).init();
+  await app.close();
+  expect(keys).toEqual(["flush"]);
+});
+
+test.for([
+  { inject: [], isOpen: true },
+  { inject: ["client"], isOpen: false },
+])("an early hook beside the client closes the locks only if it has the client: %j", async ({ inject, isOpen }) => {
+  const seen: boolean[] = [];
+  const onModuleDestroy = async (): Promise<void> => {
+    seen.push(
+      await app
+        .get(Locks)
+        .withLock("request", () => true)
+        .catch(() => false),
+    );
+  };
+  const providers = [
+    { provide: "client", useValue: {} },
+    { provide: "neighbour", inject, useFactory: () => ({ onModuleDestroy }) },
+  ];
+  const dlock = DlockModule.forRootAsync({
+    imports: [{ module: class Shared {}, providers, exports: ["client"] }],
+    inject: ["client"],
+    useFactory: () => ({ backend: memoryProvider() }),
+  });
+  const app = await (await Test.createTestingModule({ imports: [dlock] }).compile()).init();
+  await app.close();
+  expect(seen).toEqual([isOpen]);
+});
