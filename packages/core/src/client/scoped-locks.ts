@@ -49,6 +49,9 @@ export class ScopedLocks implements Locks {
   /** While `#unwrap` runs, this collects the instances whose `on` is called. */
   static #reached: Set<ScopedLocks> | undefined;
 
+  /** While `locate` runs, this collects the calls of `tryAcquire`, which then sends nothing. */
+  static #tried: { readonly locks: ScopedLocks; readonly key: string }[] | undefined;
+
   /** Emits a warning on `locks`. Does nothing if `locks` has no scope. */
   static warn(locks: Locks, notice: ProviderNotice): void {
     ScopedLocks.scopeOf(locks)?.coordinator.emitter.warn(notice);
@@ -80,6 +83,22 @@ export class ScopedLocks implements Locks {
     if (typeof locks !== "object" || locks === null) return undefined;
     const own = #coordinator in locks ? locks : ScopedLocks.#unwrap(locks as Locks);
     return own && { coordinator: own.#coordinator, defaults: own.#defaults, prefix: own.#prefix };
+  }
+
+  /**
+   * Returns the instance and the key that `locks.tryAcquire(key)` reaches, or `undefined` unless it immediately reaches
+   * exactly one. A wrapper may rewrite keys, and a recipe that bypassed it would then take a different lock.
+   */
+  static locate(locks: Locks, key: string): { readonly locks: Locks; readonly key: string } | undefined {
+    if (Object(locks) === locks && #coordinator in locks) return { locks, key };
+    ScopedLocks.#tried = [];
+    // If the wrapper forwards later, the signal stops that call. If it also drops the signal, the lock is released.
+    invoke(() => locks.tryAcquire(key, { signal: AbortSignal.abort() }))
+      .then((lock) => lock?.release())
+      .catch(() => {});
+    const tried = ScopedLocks.#tried;
+    ScopedLocks.#tried = undefined;
+    return tried?.length === 1 ? tried[0] : undefined;
   }
 
   /**
@@ -137,6 +156,10 @@ export class ScopedLocks implements Locks {
   }
 
   tryAcquire(key: string, options?: TryOptions): Promise<Lock | undefined> {
+    if (ScopedLocks.#tried !== undefined) {
+      ScopedLocks.#tried.push({ locks: this, key });
+      return Promise.resolve(undefined);
+    }
     return invoke(() => this.#coordinator.acquire(this.#request(key, options, true)));
   }
 

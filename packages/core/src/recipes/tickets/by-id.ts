@@ -2,6 +2,7 @@ import { checkLockRequest } from "../../api/lock-request.js";
 import type { Locks } from "../../api/locks.js";
 import type { AcquireOptions } from "../../api/options.js";
 import { withJson } from "../../api/with-json.js";
+import { ScopedLocks } from "../../client/scoped-locks.js";
 import { checkFields } from "../../contract/check.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { HolderStatus } from "../../contract/lock-status.js";
@@ -62,7 +63,7 @@ export async function acquireById(
 ): Promise<AcquiredById> {
   const call = openId(locks, key, id, options, [...requestFields, "ttl", "waitTimeout", "owner"]);
   const label = ticketLabel(call.request.owner, call.publicName);
-  return withJson(await acquireForId(call, label, checkScope(locks).defaults.ttl));
+  return withJson(await acquireForId(call, label, call.defaultTtlMs));
 }
 
 /**
@@ -125,6 +126,7 @@ export async function releaseById(locks: Locks, key: string, id: string, options
 interface IdCall extends TicketCall {
   /** The start of the holder's label. Unlike the id and `ticketId`, it gives no access to the lock. */
   readonly publicName: string;
+  readonly defaultTtlMs: number;
 }
 
 /** Both names are part of the stored format, because all versions in a fleet must derive the same ones. */
@@ -135,13 +137,21 @@ function openId(
   options: AcquireOptions | undefined,
   fields: readonly string[],
 ): IdCall {
-  const { coordinator, defaults, prefix } = checkScope(locks);
-  const fullKey = prefixedKey(prefix, key);
+  const target = ScopedLocks.locate(locks, key);
+  if (target === undefined) {
+    throw new LockConfigError(
+      "locks",
+      locks,
+      "the result of createLocks, or a wrapper that forwards tryAcquire immediately",
+    );
+  }
+  const { coordinator, defaults, prefix } = checkScope(target.locks);
+  const fullKey = prefixedKey(prefix, target.key);
   checkText("id", id, fullKey, Number.POSITIVE_INFINITY);
   if (fields.includes("ttl")) checkTtlOptions(options, fields, fullKey);
   else if (options !== undefined) checkFields("options", options, fields);
   const request = checkLockRequest(fullKey, options ?? {}, defaults, !fields.includes("waitTimeout"));
   const digest = process.getBuiltinModule("node:crypto").createHash("sha256").update(`dlock-id1.${id}`).digest("hex");
   const [ticketId, publicName] = [digest.slice(0, 32), `id ${digest.slice(32)}`];
-  return { coordinator, request, ticketId, isIdReused: true, publicName };
+  return { coordinator, request, ticketId, isIdReused: true, publicName, defaultTtlMs: defaults.ttl };
 }

@@ -22,7 +22,9 @@ export const releaseFields: readonly string[] = [...requestFields, "warnInTransa
 
 export function checkScope(locks: Locks): Scope {
   const scope = ScopedLocks.scopeOf(locks);
-  if (scope === undefined) throw new LockConfigError("locks", locks, "the result of createLocks or of its prefixed()");
+  if (scope === undefined) {
+    throw new LockConfigError("locks", locks, "the result of createLocks, or a wrapper that forwards on() immediately");
+  }
   return scope;
 }
 
