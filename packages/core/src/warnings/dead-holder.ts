@@ -20,7 +20,11 @@ export async function deadHolderWarning(status: LockStatus, lookup: StatusLookup
   const { key, holders } = status;
   const warning = async (holder: HolderStatus, who: string): Promise<ProviderNotice | undefined> => {
     if (await isFinishedJob(key, holder, lookup)) return undefined;
-    const message = `A call is waiting for "${key}", which is held by ${who}. The lock will be free ${whenFree(holder)}`;
+    // A lease that was left to expire is stored like any other.
+    const cooldown = Number.isFinite(holder.expiresIn)
+      ? " That is harmless if it left the lock on purpose, as a cooldown with expireIn() or after a job."
+      : "";
+    const message = `A call is waiting for "${key}", which is held by ${who}.${cooldown} The lock will be free ${whenFree(holder)}`;
     return { code: "DEAD_HOLDER", message, key };
   };
   const dead = holders.find(({ owner }) => hasExited(owner));

@@ -37,7 +37,7 @@ test("a call that waits for the lease of a dead process causes a warning", async
   const waits = ["alive", "elsewhere", "port", "dead"].map((key) => locks.acquire(key, { waitTimeout: 10_000 }));
   await Promise.allSettled(waits);
   expect(warnings).toMatchObject([{ code: "DEAD_HOLDER", key: "dead", message: expect.stringContaining(dead) }]);
-  expect(warnings).toMatchObject([{ message: expect.stringMatching(/ in \d+ s$/) }]);
+  expect(warnings).toMatchObject([{ message: expect.stringMatching(/cooldown.* in \d+ s$/) }]);
   await alive.release();
 });
 
