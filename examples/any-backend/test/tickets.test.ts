@@ -10,6 +10,7 @@ import {
   acquirePermits,
   createTicket,
   extendById,
+  once as oncePerTick,
   releaseById,
   releaseTicket,
   resumeTicket,
@@ -238,6 +239,23 @@ describe.for([
       expect(await oldLocks.tryAcquire("gpu", { limit: 4 })).toBeUndefined();
     },
   );
+
+  test.runIf(isAvailable)("a job's ticket keeps its tick locked, and 0.4.0 can use it", async ({ skip }) => {
+    const url = await openUrl();
+    const locks = await open(url);
+    const tick = (key: string) =>
+      oncePerTick(locks, key, { every: 3_600_000 }, (lock) => createTicket(lock, { ttl: 1_000 }));
+    expect(await releaseTicket(locks, (await tick("report"))!.result)).toBe(true);
+    await expect
+      .poll(async () => (await locks.inspect("report")).holders[0]?.expiresIn, { timeout: 30_000 })
+      .toBeGreaterThan(3_000_000);
+    expect(await tick("report")).toBeUndefined();
+
+    const load = released("0.4.0") ?? skip();
+    const old = await open(url, (load("@dlock/core") as typeof import("@dlock/core")).createLocks);
+    const recipes = load("@dlock/core/recipes") as typeof import("@dlock/core/recipes");
+    expect(await recipes.releaseTicket(old, (await tick("export"))!.result)).toBe(true);
+  });
 
   test.runIf(isAvailable).for(recentReleases)(
     "version %s and this one resume each other's tickets once, and count each other's sets of permits",

@@ -99,10 +99,6 @@ export class LockHandle implements Lock {
     const { hold, key } = this;
     checkTicketSupport(hold.tracked.claim, key);
     this.throwIfLost();
-    if (hold.tickUntil !== undefined && hold.tickUntil > monotonicNow()) {
-      const message = `Cannot create a ticket for "${key}", because this lock keeps other instances from running the job again. Acquire another key inside the job, and create the ticket for that.`;
-      throw new LockConfigError("lock", key, "a lock that does not guard a job's tick", key, undefined, message);
-    }
     // A ticket could end before the time that a nested call passed to `expireIn`.
     const isKept = hold.keepUntil !== undefined && hold.keepUntil > monotonicNow();
     const isReentered = hold.handleCount > 1 || this.#onRelease !== undefined || isKept;

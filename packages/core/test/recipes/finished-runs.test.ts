@@ -1,7 +1,15 @@
 import { createLocks, type LockProvider, type Locks, LockTimeoutError } from "@dlock/core";
 import { migrate, observe, prefix, quorum } from "@dlock/core/combinators";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
-import { createTicket, once, type OnceOptions, runNow } from "@dlock/core/recipes";
+import {
+  createTicket,
+  once,
+  type OnceOptions,
+  releaseTicket,
+  resumeTicket,
+  runNow,
+  withTicket,
+} from "@dlock/core/recipes";
 import { describe, expect, test, vi } from "vitest";
 import { deferred, runProgram, sleep, useOwnTime } from "../support.js";
 
@@ -337,14 +345,33 @@ test("without a listener, a blocked job is a warning of the process", async () =
   expect(await runProgram(program)).toBe("DLOCK_JOB_BLOCKED\n");
 });
 
-test("a job's lock can become a ticket only if it does not have to outlast the task", async () => {
-  const { locks, tick } = await service();
-  const handOver = (key: string, options: OnceOptions) =>
-    once(locks, key, options, (lock) => createTicket(lock, { ttl: 1_000 }));
-  await expect(handOver("job", { every: day })).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "lock" });
-  await sleep(minute);
-  expect(await tick({ every: day })).toBe(0);
-  expect(await handOver("other", { every: day, atLeast: 0 })).toEqual({ result: expect.any(String) });
+test.for<[string, (locks: Locks, ticket: string) => Promise<unknown>]>([
+  ["is never used", async () => true],
+  [
+    "is released",
+    async (locks, ticket) => (await releaseTicket(locks, ticket)) && !(await resumeTicket(locks, ticket)),
+  ],
+  ["is resumed", async (locks, ticket) => (await resumeTicket(locks, ticket))?.release()],
+  [
+    "is passed on",
+    async (locks, ticket) => {
+      const next = await withTicket(locks, ticket, { retryTtl: 0 }, (lock) => createTicket(lock, { ttl: 1_000 }));
+      return releaseTicket(locks, next!.result);
+    },
+  ],
+  [
+    "is returned by a failed task",
+    (locks, ticket) =>
+      withTicket(locks, ticket, { retryTtl: 1_000 }, () => Promise.reject(new Error("failed"))).catch(() => true),
+  ],
+])("a job's tick stays locked, and the next one runs, if its ticket %s", async ([, use]) => {
+  const { locks, other, tick } = await service();
+  const ran = await once(locks, "job", { every: hour }, (lock) => createTicket(lock, { ttl: 1_000 }));
+  expect(await use(other, ran!.result)).toBe(true);
+  await sleep(50 * minute);
+  expect(await tick({ every: hour })).toBe(0);
+  await sleep(10 * minute);
+  expect(await tick({ every: hour })).toBe(1);
 });
 
 test("only a next that has passed causes a warning", async () => {

@@ -2,6 +2,7 @@ import { callInfo, type LockRequest } from "../../api/lock-request.js";
 import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import { hadNoEffect, isRetryable, LockClosedError } from "../../errors/errors.js";
+import type { Hold } from "../../holds/hold.js";
 import type { LockHandle } from "../../holds/lock-handle.js";
 import { checkTicketSupport, ticketLabel } from "../../holds/ticket-transfer.js";
 import { monotonicNow } from "../../time/clock.js";
@@ -10,6 +11,7 @@ import { PlainSignal } from "../../time/plain-signal.js";
 import { noReplyError, withDeadline } from "../../time/with-deadline.js";
 import { withRetries } from "../../time/with-retries.js";
 import type { LockCoordinator } from "../../waiting/lock-coordinator.js";
+import { newTicketId, restOfTickMs } from "./job-ticket.js";
 
 /** One call about a ticket. */
 export interface TicketCall {
@@ -18,6 +20,8 @@ export interface TicketCall {
   readonly ticketId: string;
   /** True if the id may hold the lock again after this call has taken the lock from it. */
   readonly isIdReused: boolean;
+  /** For the ticket of a job, the monotonic time before which a release must not free the lock. */
+  readonly tickUntil?: number | undefined;
 }
 
 /** A request without a reply has to be waited out, so it gets a short timeout, which doubles if the backend is slow. */
@@ -40,6 +44,7 @@ export class Takeover {
   #lastRequest: Promise<unknown> | undefined;
   #uncertainUntil = Number.NEGATIVE_INFINITY;
   #mayHold = false;
+  #hold: Hold | undefined;
 
   /** `returnTtl` is read on release. Unless it is 0, the lock then goes back to the ticket for that many ms. */
   constructor(call: TicketCall, claim: Claim, returnTtl: () => number = () => 0) {
@@ -51,9 +56,12 @@ export class Takeover {
   }
 
   /** Resolves with `undefined` if the ticket does not hold the lock. */
-  acquire(): Promise<LockHandle | undefined> {
+  async acquire(): Promise<LockHandle | undefined> {
     const claim = new Proxy(this.#claim, { get: (_, name) => this.#member(name) });
-    return this.#call.coordinator.acquire({ ...this.#call.request, claim });
+    const lock = await this.#call.coordinator.acquire({ ...this.#call.request, claim });
+    this.#hold = lock?.hold;
+    if (lock !== undefined) lock.hold.tickUntil = this.#call.tickUntil;
+    return lock;
   }
 
   /** Resolves when no request can take a reused id's lock any more, which is immediately if all got a reply. */
@@ -68,7 +76,7 @@ export class Takeover {
     if (name === "tryAcquire") return (deadline: number) => this.#tryAcquire(deadline);
     if (name === "release") return () => this.#release();
     // A hand-over would give the lock to a waiter in this process instead of the ticket.
-    if (name === "handOver" && this.#returnTtl() > 0) return undefined;
+    if (name === "handOver" && this.#keptMs() > 0) return undefined;
     const member: unknown = Reflect.get(this.#claim, name);
     return typeof member === "function" ? member.bind(this.#claim) : member;
   }
@@ -112,16 +120,24 @@ export class Takeover {
     return reply;
   }
 
+  /** Returns how long the lock has to outlast the claim's release. */
+  #keptMs(): number {
+    // A downgraded lock cannot move to a ticket.
+    if (this.#hold?.mode === "shared") return 0;
+    return Math.max(this.#returnTtl(), restOfTickMs(this.#call.tickUntil));
+  }
+
   async #release(): Promise<void> {
     this.#released.abort(new LockClosedError(this.#call.request.key));
-    const ttl = this.#returnTtl();
-    if (ttl > 0) await this.#returnToTicket(ttl);
+    const ttl = this.#keptMs();
+    // A used ticket must not become valid again, so the rest of a tick goes to a ticket that no caller has.
+    if (ttl > 0) await this.#moveToTicket(this.#returnTtl() > 0 ? this.#call.ticketId : newTicketId(), ttl);
     await this.#claim.release();
   }
 
   /** Core repeats this like any release, also in the background. That is safe, because it never frees a lock. */
-  async #returnToTicket(ttl: number): Promise<void> {
-    const { request, ticketId } = this.#call;
+  async #moveToTicket(ticketId: string, ttl: number): Promise<void> {
+    const { request } = this.#call;
     await this.settle(true);
     if (!this.#mayHold) return;
     const transfer = { toTicket: ticketId, owner: ticketLabel(request.owner), ttl };

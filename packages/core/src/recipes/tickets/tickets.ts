@@ -3,10 +3,10 @@ import type { Lock } from "../../api/lock.js";
 import type { Locks, Task } from "../../api/locks.js";
 import type { TryOptions } from "../../api/options.js";
 import { checkFields, maxTimerMs, minTtlMs } from "../../contract/check.js";
-import { newClaimId } from "../../contract/claim-request.js";
 import { LockConfigError } from "../../errors/errors.js";
 import { LockHandle } from "../../holds/lock-handle.js";
 import { ticketLabel } from "../../holds/ticket-transfer.js";
+import { newTicketId, restOfTickMs, tickUntilOf } from "./job-ticket.js";
 import { runWithTicket } from "./run-with-ticket.js";
 import { Takeover, type TicketCall } from "./takeover.js";
 import {
@@ -48,7 +48,7 @@ const resumeFields = ["ttl", "autoRenew", "maxHold", "backendTimeout", "owner", 
 /**
  * Exchanges an exclusive lock for a ticket: a string with which any process on the same backend can resume the lock.
  * The lock stays held for `ttl` milliseconds, even if this process exits. The `Lock` object is no longer usable, and
- * releasing it does nothing.
+ * releasing it does nothing. The lock of a job stays held at least until its tick ends.
  *
  * Rejects with `LockConfigError`, and keeps the lock, if the backend has no tickets or the lock is shared, a permit
  * or re-entered. Rejects with `LockLostError` if the lock was lost, and with `LockBackendError` if the backend fails;
@@ -66,8 +66,9 @@ const resumeFields = ["ttl", "autoRenew", "maxHold", "backendTimeout", "owner", 
 export async function createTicket(lock: Lock, options: TicketOptions): Promise<string> {
   if (!(lock instanceof LockHandle)) throw new LockConfigError("lock", lock, "a lock that dlock returned");
   checkTtlOptions(options, ["ttl"], lock.key);
-  const ticketId = newClaimId().replaceAll("-", "");
-  await lock.transferToTicket({ ticketId, owner: ticketLabel(lock.hold.owner), ttlMs: options.ttl, isSecret: true });
+  const ticketId = newTicketId(lock.hold.tickUntil);
+  const ttlMs = Math.max(options.ttl, restOfTickMs(lock.hold.tickUntil));
+  await lock.transferToTicket({ ticketId, owner: ticketLabel(lock.hold.owner), ttlMs, isSecret: true });
   return formatTicket(lock.key, ticketId);
 }
 
@@ -193,5 +194,6 @@ function openTicket(locks: Locks, ticket: string, options: ResumeOptions): Ticke
     const message = `The ticket is for "${key}", which is outside the prefix "${prefix}" of these locks. Resume it with the prefix that created it.`;
     throw new LockConfigError("ticket", key, `a key that starts with "${prefix}"`, key, undefined, message);
   }
-  return { coordinator, request: checkLockRequest(key, options, defaults, true), ticketId, isIdReused: false };
+  const request = checkLockRequest(key, options, defaults, true);
+  return { coordinator, request, ticketId, isIdReused: false, tickUntil: tickUntilOf(ticketId) };
 }
