@@ -38,7 +38,10 @@ export type MongoDBClient =
 export function mongodbProvider(where: MongoDBServer | MongoDBClient, options: MongoDBOptions = {}): MongoDBProvider {
   const settings = readOptions(options);
   const source = existingClient(where);
-  if (source !== undefined) return openProvider(source, settings);
+  if (source !== undefined) {
+    // This tells @dlock/nestjs that the locks stop working when the application closes its client.
+    return Object.defineProperty(openProvider(source, settings), Symbol.for("dlock.sharesClient"), { value: true });
+  }
   if (!isServer(where)) {
     const awaitHint = "then" in Object(where) ? " (await the promise first)" : "";
     throw new LockConfigError("where", where, `{ url }, a MongoClient, a Db or a Mongoose connection${awaitHint}`);

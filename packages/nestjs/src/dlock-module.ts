@@ -82,7 +82,7 @@ export class DlockModule {
           onModuleInit() {
             // With a URL or a configuration, dlock has connections of its own.
             const isProvider = typeof backend === "object" && backend !== null && "claim" in backend;
-            if (isProvider) closeBeforeClients(modules, inject, () => runner.onApplicationShutdown());
+            if (isProvider) closeBeforeClients(backend, modules, inject, () => runner.onApplicationShutdown());
           },
         }),
       },

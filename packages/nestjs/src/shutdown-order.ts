@@ -14,10 +14,13 @@ const allHooks = ["onModuleDestroy", "beforeApplicationShutdown", lastHook];
  * disconnect, so no hook of `DlockModule` itself could run at the right time.
  */
 export function closeBeforeClients(
+  backend: object,
   modules: ModulesContainer,
   inject: NonNullable<FactoryProvider["inject"]>,
   closeLocks: () => Promise<void>,
 ): void {
+  // The Redis and SQL providers copy a client's settings, and outlive it on connections of their own.
+  const sharesClient = Symbol.for("dlock.sharesClient") in backend;
   // Every module provides `ModuleRef`, so that token says nothing about the client.
   const tokens = inject
     .map((entry): InjectionToken => (typeof entry === "object" ? entry.token : entry))
@@ -40,7 +43,7 @@ export function closeBeforeClients(
       const reachesClient =
         provider.token === module.metatype || used.some((each) => each.token === ModuleRef || clients.includes(each));
       // In-flight requests still need locks during the earlier hooks, so only a likely owner may close them that soon.
-      const hooks = hosts.includes(module) && reachesClient ? allHooks : [lastHook];
+      const hooks = sharesClient && hosts.includes(module) && reachesClient ? allHooks : [lastHook];
       for (const hook of hooks) runBefore(provider.instance as object, hook, closeLocks);
     }
   }

@@ -9,7 +9,7 @@ import { getConnectionToken, MongooseModule } from "@nestjs/mongoose";
 import { Test } from "@nestjs/testing";
 import { TypeOrmModule } from "@nestjs/typeorm";
 import { Redis } from "ioredis-5";
-import type { Connection } from "mongoose";
+import { type Connection, createConnection } from "mongoose";
 import { DataSource } from "typeorm";
 import type { PostgresDriver } from "typeorm/driver/postgres/PostgresDriver.js";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -28,6 +28,22 @@ const clients: readonly Client[] = [
     open: openMongoDB,
     module: (url) => MongooseModule.forRoot(url),
     inject: [getConnectionToken()],
+    useFactory: (connection: Connection) => ({ backend: mongodbProvider(connection), grace: 0 }),
+  },
+  {
+    name: "Mongoose, closed in the first hook",
+    backend: "mongodb",
+    open: openMongoDB,
+    module: (url) => ({
+      module: class DatabaseModule {},
+      global: true,
+      providers: [
+        { provide: "db", useFactory: () => createConnection(url).asPromise() },
+        { provide: "close", inject: ["db"], useFactory: (db: Connection) => ({ onModuleDestroy: () => db.close() }) },
+      ],
+      exports: ["db"],
+    }),
+    inject: ["db"],
     useFactory: (connection: Connection) => ({ backend: mongodbProvider(connection), grace: 0 }),
   },
   {

@@ -5,6 +5,8 @@ import { Test } from "@nestjs/testing";
 import { expect, test } from "vitest";
 import { start } from "./support.js";
 
+const onSharedClient = () => ({ ...memoryProvider(), [Symbol.for("dlock.sharesClient")]: true });
+
 const cases = ["onModuleDestroy", "beforeApplicationShutdown", "onApplicationShutdown"].flatMap((hook) =>
   [true, false].flatMap((global) => [true, false].map((isFirst) => ({ hook, global, isFirst }))),
 );
@@ -16,7 +18,7 @@ test.for(cases)("locks are released before an injected client closes: %j", async
   const dlock = DlockModule.forRootAsync({
     imports: global ? [] : [database],
     inject: ["client"],
-    useFactory: () => ({ backend: memoryProvider(), on: { released: () => steps.push("released") } }),
+    useFactory: () => ({ backend: onSharedClient(), on: { released: () => steps.push("released") } }),
   });
   const app = await Test.createTestingModule({ imports: isFirst ? [dlock, database] : [database, dlock] }).compile();
   await app.init();
@@ -65,9 +67,10 @@ test("a provider that reaches the locks through another one can use them in its 
 });
 
 test.for([
-  { inject: [], isOpen: true },
-  { inject: ["client"], isOpen: false },
-])("an early hook beside the client closes the locks only if it has the client: %j", async ({ inject, isOpen }) => {
+  { inject: [], backend: onSharedClient, isOpen: true },
+  { inject: ["client"], backend: memoryProvider, isOpen: true },
+  { inject: ["client"], backend: onSharedClient, isOpen: false },
+])("an early hook closes the locks only if it has a client that they need: %j", async ({ inject, backend, isOpen }) => {
   const seen: boolean[] = [];
   const onModuleDestroy = async (): Promise<void> => {
     seen.push(
@@ -84,7 +87,7 @@ test.for([
   const dlock = DlockModule.forRootAsync({
     imports: [{ module: class Shared {}, providers, exports: ["client"] }],
     inject: ["client"],
-    useFactory: () => ({ backend: memoryProvider() }),
+    useFactory: () => ({ backend: backend() }),
   });
   const app = await (await Test.createTestingModule({ imports: [dlock] }).compile()).init();
   await app.close();
