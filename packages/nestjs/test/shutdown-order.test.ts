@@ -5,6 +5,8 @@ import { Test } from "@nestjs/testing";
 import { expect, test } from "vitest";
 import { start } from "./support.js";
 
+const onSharedClient = () => ({ ...memoryProvider(), [Symbol.for("dlock.sharesClient")]: true });
+
 const cases = ["onModuleDestroy", "beforeApplicationShutdown", "onApplicationShutdown"].flatMap((hook) =>
   [true, false].flatMap((global) => [true, false].map((isFirst) => ({ hook, global, isFirst }))),
 );
@@ -16,7 +18,7 @@ test.for(cases)("locks are released before an injected client closes: %j", async
   const dlock = DlockModule.forRootAsync({
     imports: global ? [] : [database],
     inject: ["client"],
-    useFactory: () => ({ backend: memoryProvider(), on: { released: () => steps.push("released") } }),
+    useFactory: () => ({ backend: onSharedClient(), on: { released: () => steps.push("released") } }),
   });
   const app = await Test.createTestingModule({ imports: isFirst ? [dlock, database] : [database, dlock] }).compile();
   await app.init();
@@ -44,4 +46,50 @@ test("a service can use locks in its last hook, before a client that was not inj
   const app = await start({ imports: [{ module: Database }], providers: [Cache] }, { backend, grace: 0 });
   await app.close();
   expect(steps).toEqual(["flush", 0]);
+});
+
+test("a provider that reaches the locks through another one can use them in its last hook", async () => {
+  const keys: string[] = [];
+  const providers = [
+    { provide: "store", inject: [Locks], useFactory: (locks: Locks) => ({ locks }) },
+    {
+      provide: "cache",
+      inject: ["store"],
+      useFactory: ({ locks }: { locks: Locks }) => ({
+        onApplicationShutdown: () => locks.withLock("flush", ({ key }) => keys.push(key)),
+      }),
+    },
+  ];
+  const imports = [DlockModule.forRoot({ backend: memoryProvider() })];
+  const app = await (await Test.createTestingModule({ imports, providers }).compile()).init();
+  await app.close();
+  expect(keys).toEqual(["flush"]);
+});
+
+test.for([
+  { inject: [], backend: onSharedClient, isOpen: true },
+  { inject: ["client"], backend: memoryProvider, isOpen: true },
+  { inject: ["client"], backend: onSharedClient, isOpen: false },
+])("an early hook closes the locks only if it has a client that they need: %j", async ({ inject, backend, isOpen }) => {
+  const seen: boolean[] = [];
+  const onModuleDestroy = async (): Promise<void> => {
+    seen.push(
+      await app
+        .get(Locks)
+        .withLock("request", () => true)
+        .catch(() => false),
+    );
+  };
+  const providers = [
+    { provide: "client", useValue: {} },
+    { provide: "neighbour", inject, useFactory: () => ({ onModuleDestroy }) },
+  ];
+  const dlock = DlockModule.forRootAsync({
+    imports: [{ module: class Shared {}, providers, exports: ["client"] }],
+    inject: ["client"],
+    useFactory: () => ({ backend: backend() }),
+  });
+  const app = await (await Test.createTestingModule({ imports: [dlock] }).compile()).init();
+  await app.close();
+  expect(seen).toEqual([isOpen]);
 });
