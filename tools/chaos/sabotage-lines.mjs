@@ -358,7 +358,7 @@ export const lines = [
   {
     name: "forceRelease: certain only with proof",
     file: "packages/core/src/client/force-release.ts",
-    edits: [["certain: await allHoldersAware(holds)", "certain: true"]],
+    edits: [["areAware = await allHoldersAware(holds)", "areAware = true"]],
     test: "packages/core/test/client/force-release.test.ts",
     title: "a hold that something else ends during the wait",
   },

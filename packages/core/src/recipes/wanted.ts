@@ -8,6 +8,7 @@ import { LockHandle } from "../holds/lock-handle.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { noReplyError, withDeadline } from "../time/with-deadline.js";
+import { withPollLimit } from "./poll-limit.js";
 
 /** The options of `wantedSignal`. */
 export interface WantedOptions {
@@ -93,10 +94,13 @@ async function blocksWaiter(hold: Hold): Promise<boolean> {
   const isSoleHolder = hold.mode === "exclusive" && request.limit === 1;
   // The backend may not know of a local waiter: on SQL, readers do not join the queue.
   if (isSoleHolder && context.hasWaiters(key)) return true;
-  const sentAt = monotonicNow();
-  const inspect = async () => context.provider.inspect?.(key, { requireWaiters: true });
-  const deadline = sentAt + request.backendTimeout;
-  const status = await withDeadline(inspect, deadline, () => noReplyError(key, sentAt), { background: true });
+  const status = await withPollLimit(context.provider, async () => {
+    if (hold.keepAlive.ended) return undefined;
+    const sentAt = monotonicNow();
+    const inspect = async () => context.provider.inspect?.(key, { requireWaiters: true });
+    const deadline = sentAt + request.backendTimeout;
+    return withDeadline(inspect, deadline, () => noReplyError(key, sentAt), { background: true });
+  });
   const { holders = [], waiters = [] } = status ?? {};
   // A waiter that can share the lock with this hold is about to be admitted, or is blocked by someone else.
   if (hold.mode === "shared") return waiters.some(({ mode }) => mode === "exclusive");

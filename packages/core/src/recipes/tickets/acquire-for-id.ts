@@ -5,6 +5,7 @@ import type { LockHandle } from "../../holds/lock-handle.js";
 import { monotonicNow } from "../../time/clock.js";
 import { backoff, delay } from "../../time/delay.js";
 import { withAnySignal } from "../../time/on-abort.js";
+import { withPollLimit } from "../poll-limit.js";
 import type { TicketCall } from "./takeover.js";
 import { extend } from "./ticket-calls.js";
 
@@ -72,11 +73,12 @@ async function findHoldOrWait(call: TicketCall, claimTtlMs: number): Promise<Fen
  * id's token in that case, and with `undefined` when the signal aborts.
  */
 async function pollForId(call: TicketCall, signal: Signal): Promise<FencingToken | undefined> {
+  const poll = (): Promise<FencingToken | undefined> => extend({ ...call, request: { ...call.request, signal } });
   for (let step = firstPollStep; !signal.aborted; step++) {
     await delay(backoff(step, maxPollDelayMs), { background: true, signal });
     if (signal.aborted) break;
     // The wait for the lock reports a backend that fails.
-    const token = await extend({ ...call, request: { ...call.request, signal } }).catch(() => undefined);
+    const token = await withPollLimit(call.coordinator.provider, poll).catch(() => undefined);
     if (token !== undefined) return token;
   }
   return undefined;
