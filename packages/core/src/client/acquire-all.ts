@@ -80,7 +80,7 @@ function sortedUniqueKeys(keys: unknown): readonly string[] {
   if (Array.isArray(keys) && keys.every((key) => typeof key === "string")) {
     return [...new Set(keys as string[])].toSorted((a, b) => (a < b ? -1 : 1));
   }
-  throw new LockConfigError("keys", keys, "an array of keys");
+  throw new LockConfigError("keys", keys, "an array of keys, each of them a string");
 }
 
 /** Returns true unless the lock is known to be held for another `marginMs`. */

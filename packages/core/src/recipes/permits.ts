@@ -8,7 +8,7 @@ import { ScopedLocks } from "../client/scoped-locks.js";
 import { checkDuration, checkFields, checkSignal } from "../contract/check.js";
 import { gateTag, withoutGateTag } from "../contract/mark-key.js";
 import { checkKey, checkTextBefore } from "../contract/text.js";
-import { LockConfigError, LockLostError, LockTimeoutError } from "../errors/errors.js";
+import { LockConfigError, LockLostError, LockReentryError, LockTimeoutError } from "../errors/errors.js";
 import { LockSetHandle, releaseAll } from "../holds/lock-set-handle.js";
 import { monotonicNow } from "../time/clock.js";
 import { onAbort } from "../time/on-abort.js";
@@ -59,8 +59,12 @@ export async function acquirePermits(locks: Locks, key: string, options: PermitO
   const scope = ScopedLocks.scopeOf(locks);
   checkOptions(scope?.prefix ?? "", key, options);
   const { permits, ...lockOptions } = options;
+  const request = scope && checkLockRequest(scope.prefix + key, lockOptions, scope.defaults, false);
   // Check before the gate, whose holder may be waiting for a permit of the enclosing section.
-  scope?.coordinator.checkReentry(checkLockRequest(scope.prefix + key, lockOptions, scope.defaults, false));
+  if (request && scope.coordinator.isInsideSection(request.key)) {
+    const message = `"${request.key}" is already held by the enclosing task, so waiting for more permits could deadlock. Take all permits in the outer call.`;
+    throw new LockReentryError(request.key, { message });
+  }
   const { waitTimeout = scope?.defaults.waitTimeout, autoRenew = true } = options;
   const deadline = monotonicNow() + checkDuration("waitTimeout", waitTimeout ?? Number.POSITIVE_INFINITY, 0, key);
   const progress: SetProgress = { kind: "permits" };

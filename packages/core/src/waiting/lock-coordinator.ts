@@ -109,6 +109,11 @@ export class LockCoordinator {
     enclosingSection(this.#holds, request.key)?.admits(request);
   }
 
+  /** True if the caller runs inside a section that holds the key. */
+  isInsideSection(key: string): boolean {
+    return enclosingSection(this.#holds, key) !== undefined;
+  }
+
   /** Throws `LockClosedError` after `close`. */
   checkOpen(key?: string): void {
     if (this.#isClosed) throw new LockClosedError(key);

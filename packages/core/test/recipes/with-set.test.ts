@@ -44,3 +44,15 @@ test("the wait for a later key neither shortens the task's maxHold nor looks lik
   await Promise.all([both, locks.withLock("set:a", () => {})]);
   expect(warnings).toEqual([]);
 });
+
+test("a nested withPermits does not recommend reentrant, which it rejects", async () => {
+  await using locks = await createLocks("memory:");
+  const options = { permits: 2, limit: 3 };
+  const nested = withPermits(locks, "a", options, () => withPermits(locks, "a", options, () => {}));
+  await expect(nested).rejects.toThrow("Take all permits in the outer call");
+});
+
+test("withLocks says that numeric ids must be strings", async () => {
+  await using locks = await createLocks("memory:");
+  await expect(withLocks(locks, [7, 9] as never, () => {})).rejects.toThrow("each of them a string");
+});
