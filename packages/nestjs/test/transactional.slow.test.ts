@@ -188,6 +188,24 @@ describe.runIf(isSelected("postgres"))("@Transactional()", () => {
       expect(await balance()).toBe(50);
     });
 
+    test("joins a lockedTransaction only if that begins through the library", async () => {
+      const { bank, locks, warned, source, manager, balance, withdraw } = await open();
+      const wrapper = {
+        async transaction<Result>(scope: (own: EntityManager) => Promise<Result>): Promise<Result> {
+          let result: Result | undefined;
+          await bank.transact(async () => (result = await scope(manager())));
+          return result as Result;
+        },
+      };
+      const failing = () => bank.transact(() => withdraw()).then(() => Promise.reject(new Error("boom")));
+      await expect(lockedTransaction(locks, wrapper, "account", failing)).rejects.toThrow("boom");
+      expect(await balance()).toBe(100);
+      await expect(lockedTransaction(locks, source, "account", failing)).rejects.toThrow("boom");
+      expect(await balance()).toBe(90);
+      await lockedTransaction(locks, wrapper, "account", () => bank.transact(() => withdraw()));
+      expect([await balance(), warned]).toEqual([80, []]);
+    });
+
     test("loses no update with a new transaction under the lock", { retry: 0 }, async () => {
       const { bank, locks, warned, source, balance, withdraw } = await open();
       await fiveTimes(() =>
