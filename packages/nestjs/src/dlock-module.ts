@@ -5,7 +5,7 @@ import { ModulesContainer } from "@nestjs/core";
 import { DlockHealthIndicator } from "./health-indicator.js";
 import { Locks } from "./locks.js";
 import { MethodRunner } from "./method-runner.js";
-import { closeBeforeClients } from "./shutdown-order.js";
+import { closeBeforeClients, runBeforeLastHooks } from "./shutdown-order.js";
 
 /** The options of `DlockModule`: those of `createLocks`, plus `backend` and `grace`. */
 export interface DlockOptions extends LocksOptions {
@@ -80,9 +80,10 @@ export class DlockModule {
         inject: [MethodRunner, ModulesContainer, optionsToken],
         useFactory: (runner: MethodRunner, modules: ModulesContainer, { backend }: DlockOptions): OnModuleInit => ({
           onModuleInit() {
-            // With a URL or a configuration, dlock has connections of its own.
+            // With a URL or a configuration, dlock has connections of its own, but the methods use the application's.
             const isProvider = typeof backend === "object" && backend !== null && "claim" in backend;
             if (isProvider) closeBeforeClients(backend, modules, inject, () => runner.onApplicationShutdown());
+            else runBeforeLastHooks(modules, () => runner.drainLockedCalls());
           },
         }),
       },

@@ -14,6 +14,8 @@ export class MethodRunner implements OnModuleInit, OnModuleDestroy, OnApplicatio
   readonly #modules: ModulesContainer;
   readonly #graceMs: number;
   readonly #jobs = new Set<Promise<unknown>>();
+  readonly #lockedCalls = new Set<Promise<unknown>>();
+  #lockedCallsDrained: Promise<void> | undefined;
   /** The monotonic time at which the grace period ends. `undefined` until shutdown begins. */
   #deadline: number | undefined;
 
@@ -23,8 +25,14 @@ export class MethodRunner implements OnModuleInit, OnModuleDestroy, OnApplicatio
     this.#graceMs = grace;
   }
 
-  withLock(key: string, options: AcquireOptions, body: () => unknown): Promise<unknown> {
-    return this.#locks.withLock(key, options, (lock) => runWithLock(lock, body));
+  async withLock(key: string, options: AcquireOptions, body: () => unknown): Promise<unknown> {
+    const call = this.#locks.withLock(key, options, (lock) => runWithLock(lock, body));
+    this.#lockedCalls.add(call);
+    try {
+      return await call;
+    } finally {
+      this.#lockedCalls.delete(call);
+    }
   }
 
   /** `method` is the function that the scheduler calls, which carries the schedule's metadata. */
@@ -62,8 +70,18 @@ export class MethodRunner implements OnModuleInit, OnModuleDestroy, OnApplicatio
 
   /** Nest's first shutdown hook. Stops starting jobs, and waits for the running jobs until the grace period ends. */
   async onModuleDestroy(): Promise<void> {
+    await this.#drain(this.#jobs);
+  }
+
+  /** Waits for the `@WithLock` calls that are in progress until the grace period ends. The locks stay open. */
+  drainLockedCalls(): Promise<void> {
+    this.#lockedCallsDrained ??= this.#drain(this.#lockedCalls);
+    return this.#lockedCallsDrained;
+  }
+
+  async #drain(calls: Iterable<Promise<unknown>>): Promise<void> {
     const drained = new AbortController();
-    void Promise.allSettled(this.#jobs).then(() => drained.abort());
+    void Promise.allSettled(calls).then(() => drained.abort());
     await delay(this.#remainingGraceMs(), { background: false, signal: drained.signal });
   }
 

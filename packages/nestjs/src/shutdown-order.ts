@@ -49,6 +49,11 @@ export function closeBeforeClients(
   }
 }
 
+/** Makes the `onApplicationShutdown` hook of each provider that does not use the locks wait for `first`. */
+export function runBeforeLastHooks(modules: ModulesContainer, first: () => Promise<void>): void {
+  closeBeforeClients({}, modules, [], first);
+}
+
 /** Returns the providers and all that they inject, directly or not. */
 function withDependencies(providers: readonly (Provider | undefined)[]): readonly Provider[] {
   const found = new Set(providers);

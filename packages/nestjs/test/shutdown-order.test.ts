@@ -1,5 +1,5 @@
 import { memoryProvider } from "@dlock/core/memory";
-import { DlockModule, Locks } from "@dlock/nestjs";
+import { DlockModule, Locks, WithLock } from "@dlock/nestjs";
 import { Injectable } from "@nestjs/common";
 import { Test } from "@nestjs/testing";
 import { expect, test } from "vitest";
@@ -92,4 +92,32 @@ test.for([
   const app = await (await Test.createTestingModule({ imports: [dlock] }).compile()).init();
   await app.close();
   expect(seen).toEqual([isOpen]);
+});
+
+test.for([
+  { grace: 20_000, work: () => new Promise((resolve) => setTimeout(resolve, 50)), before: ["committed"] },
+  { grace: 20, work: () => new Promise(() => {}), before: [] },
+])("with a URL, a database stays open for a @WithLock method for up to $grace ms", async ({ grace, work, before }) => {
+  const steps: string[] = [];
+  class Consumer {
+    @WithLock("order")
+    async handle(): Promise<void> {
+      await work();
+      steps.push("committed");
+    }
+  }
+  class Database {
+    async onApplicationShutdown(): Promise<void> {
+      // The locks are still open, for a hook that reaches them without injection.
+      await app.get(Locks).withLock("flush", () => steps.push("disconnected"));
+    }
+  }
+  const app = await Test.createTestingModule({
+    imports: [DlockModule.forRoot({ backend: "memory:", grace }), { module: Database, global: true }],
+    providers: [Consumer],
+  }).compile();
+  await app.init();
+  void app.get(Consumer).handle();
+  await app.close();
+  expect(steps).toEqual([...before, "disconnected"]);
 });
