@@ -156,6 +156,7 @@ describe.each(await openServers("postgres"))("numeric keys on $name", ({ databas
   test("list shows a lock that only plain SQL has ever taken, and no hashed lock", async () => {
     const [locks, plain] = [await open(), await plainSession()];
     await (await locksOf(opened(database.url, { strategy: "advisory", table }))).acquire("text");
+    await locks.withLock("dlock:health", () => {});
     await locks.acquire(`dlock-doctor:${randomUUID()}`);
     for (const key of ["5,1", "51"]) await plain.call("pg_advisory_lock", key);
     expect(await listed(locks)).toEqual(["5,1", "51"]);

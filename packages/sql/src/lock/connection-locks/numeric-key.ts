@@ -3,9 +3,10 @@ import { advisoryLockId } from "../../families/postgres/statements/advisory-lock
 
 /**
  * Matches the keys that dlock makes up itself: a receipt of `forceRelease`, the mark of `once` or the gate of
- * `acquirePermits`, each of which follows a numeric key, and the test lock of `dlock doctor`.
+ * `acquirePermits`, each of which follows a numeric key, and the test locks of `dlock doctor` and of the NestJS health
+ * check.
  */
-const internalKey = /^(?:[-\d,]+#(?:forced:\d+|dlock:finished|dlock:gate)|dlock-doctor:[\da-f-]{36})$/;
+const internalKey = /^(?:[-\d,]+#(?:forced:\d+|dlock:finished|dlock:gate)|dlock-doctor:[\da-f-]{36}|dlock:health)$/;
 
 /**
  * Whether the key is a bigint or a pair of integers, spelled as PostgreSQL prints them. With a second spelling, one
