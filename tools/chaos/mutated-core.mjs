@@ -12,19 +12,19 @@ const filesIn = (folder, ending) =>
 const slow = [
   "a process that",
   "a holder that dies",
-  "1 000 local waiters",
+  "1,000 local waiters",
   "1,000 tickets",
   "a hold does its later work",
   ".*starts its successor",
   ".*keeps none of those",
   "whose adapter is missing",
-  "without a ttl it is half",
+  "the default ttl is 30 seconds",
   "has one holder at a time",
   "the tenth createLocks",
-  "acquireAll looks ten times",
+  "the number of lock checks in acquireAll",
 ];
 /** Titles of tests in real time, which a busy machine can fail: that would count as a kill. */
-const timed = ["callers whose answer came while", "a caller whose time was over"];
+const timed = ["callers whose reply arrived while", "a caller that timed out before"];
 
 /** `tests`: folders and files. */
 const part = (folder, tests) => ({

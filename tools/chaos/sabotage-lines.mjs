@@ -28,7 +28,7 @@ export const lines = [
     ],
     // The short cell `late-then-frozen` reaches it only in some runs.
     test: "packages/core/test/claims/lease-validity.test.ts",
-    title: "proves the hold from the time at which that one was sent",
+    title: "extends the hold from the time the renewal was sent",
   },
   {
     name: "re-check after a wake-up",
@@ -77,7 +77,7 @@ export const lines = [
     ],
     // The short cell `follower-cut-off` reaches it only in some runs.
     test: "packages/zookeeper/test/provider/ensemble.slow.test.ts",
-    title: "a holder whose follower is cut off from the leader is told before",
+    title: "a holder whose follower is cut off from the leader is notified before",
   },
   {
     name: "a quorum behind the server that greets",
@@ -85,14 +85,14 @@ export const lines = [
     edits: [['await this.#calls.send(check(["/"]));', ""]],
     // The short cell `two-leaders` reaches it only in some runs.
     test: "packages/zookeeper/test/session/session-ensemble.slow.test.ts",
-    title: "the greeting of a leader without a quorum proves nothing",
+    title: "a connect response from a leader without a quorum proves nothing",
   },
   {
     name: "tokens after a restore from a backup",
     file: "packages/zookeeper/src/lock/namespace/token-offset.ts",
     edits: [[" && this.#caughtUp.has(incarnation)", " || true"]],
     test: "packages/zookeeper/test/provider/restored.slow.test.ts",
-    title: "after a restore tokens go on growing",
+    title: "after a restore tokens keep increasing",
   },
   {
     name: "refusal to select a database",
@@ -143,7 +143,7 @@ export const lines = [
     file: "packages/redis/src/client/command-connections.ts",
     edits: [[" && this.#connecting === undefined", ""]],
     test: "packages/redis/test/servers/database.slow.test.ts",
-    title: "nothing is sent between a connection that is made and the database that is selected",
+    title: "nothing is sent between connecting and selecting the database",
   },
   {
     name: "owner check in the renewal of a lock of Redisson",
@@ -195,7 +195,7 @@ export const lines = [
       ],
     ],
     test: "packages/zookeeper/test/claim/faults.slow.test.ts",
-    title: "who releases by force what another has ended meanwhile",
+    title: "a forced release of a hold that has already ended",
   },
   {
     name: "withdrawal of the hold it names",
@@ -209,21 +209,21 @@ export const lines = [
     file: "packages/redis/src/lock/scripts/renew.ts",
     edits: [["then return -remainingMs end", "then redis.call('PEXPIRE', lockKey, ttl) return -remainingMs end"]],
     test: "packages/redis/test/connection/resend.test.ts",
-    title: "a repeat of a try or a renewal that comes late",
+    title: "a repeat of a try or a renewal that arrives late",
   },
   {
     name: "a late request to shorten does nothing",
     file: "packages/redis/src/lock/scripts/renew.ts",
     edits: [["if mayShorten and now > shortenUntil then return now end", ""]],
     test: "packages/redis/test/connection/resend.test.ts",
-    title: "a repeat of a try or a renewal that comes late",
+    title: "a repeat of a try or a renewal that arrives late",
   },
   {
     name: "names that no user can have",
     file: "packages/redis/src/client/keys/layout.ts",
     edits: [['layout(2, "\\0",', 'layout(2, "",']],
     test: "packages/redis/test/keys/namespace.test.ts",
-    title: "every name is a lock of its own",
+    title: "every name is a separate lock",
   },
   {
     name: "no lock where a value of another type lies",
@@ -232,7 +232,7 @@ export const lines = [
       ["if type(value) ~= 'table' then return value end", "if true then return type(value) ~= 'table' and value end"],
     ],
     test: "packages/redis/test/keys/namespace.test.ts",
-    title: "every call says so by one error",
+    title: "every call rejects with the same error",
   },
   {
     name: "no prefix in an entry",
@@ -255,42 +255,42 @@ export const lines = [
     file: "packages/core/src/recipes/jobs/run-job.ts",
     edits: [["finish(span);", ";"]],
     test: "packages/core/test/recipes/once.test.ts",
-    title: "of all who come in one tick, one runs",
+    title: "runs the job once when several instances call in the same tick",
   },
   {
     name: "no renewal of what was given up",
     file: "packages/core/src/holds/hold.ts",
     edits: [["this.keepAlive.giveUp();", ""]],
     test: "packages/core/test/recipes/once.test.ts",
-    title: "when the task is over nothing is renewed",
+    title: "nothing is renewed after the task",
   },
   {
     name: "no once where a hold ends with its process",
     file: "packages/core/src/holds/claim-factory.ts",
     edits: [["if (alive !== undefined && !isLease(claim))", "if (false)"]],
     test: "packages/core/test/released/once-in-process.test.ts",
-    title: "where a hold ends with its process",
+    title: "if holds end with their process",
   },
   {
     name: "a shorter request bounds what answers prove",
     file: "packages/core/src/claims/lease-validity.ts",
     edits: [["this.#inFlight.set(request, Math.min(end, maxEnd));", ";"]],
     test: "packages/core/test/claims/lease-validity.test.ts",
-    title: "when a shorter ttl was asked for",
+    title: "when a shorter ttl was requested",
   },
   {
     name: "a shorter request bounds what was proven",
     file: "packages/core/src/claims/lease-validity.ts",
     edits: [["this.#end = Math.min(this.#end, maxEnd);", ""]],
     test: "packages/core/test/claims/lease-validity.test.ts",
-    title: "when a shorter ttl was asked for",
+    title: "when a shorter ttl was requested",
   },
   {
     name: "a grant that is half over is asked for anew",
     file: "packages/core/src/claims/tracked-claim.ts",
     edits: [["isFresh(this.claim, first.asked, ttl)", "true"]],
     test: "packages/core/test/claims/late-grant.test.ts",
-    title: "is asked for once more, which starts the lease anew",
+    title: "is requested again, which restarts the lease",
   },
   {
     name: "a majority has given the proposed token",
@@ -304,14 +304,14 @@ export const lines = [
     file: "packages/redis/src/lock/scripts/try.ts",
     edits: [["proposedTime, 'client'", "proposedTime, 'server'"]],
     test: "packages/redis/test/quorum/proposed-tokens.test.ts",
-    title: "gives its own time if it has no counter",
+    title: "issues its own time if no counter",
   },
   {
     name: "one at a time creates tables",
     file: "packages/sql/src/families/postgres/table-creation.ts",
     edits: [['SELECT pg_catalog.pg_advisory_xact_lock(${advisoryLockId("create", table)})', "SELECT 1"]],
     test: "packages/sql/test/postgres/schema-resolution.slow.test.ts",
-    title: "many who come first",
+    title: "concurrent first calls with two search paths",
   },
   {
     name: "the clock of each statement behind a pooler",
@@ -346,7 +346,7 @@ export const lines = [
     file: "packages/core/src/combinators/quorum/proposal.ts",
     edits: [["freed === this.#needed", "freed === 1"]],
     test: "packages/core/test/combinators/proposal.test.ts",
-    title: "does not say that a lock is released which a majority still has",
+    title: "does not confirm a release while a majority still holds the lock",
   },
   {
     name: "quorum: no proposed hold that is nearly over",
@@ -367,7 +367,7 @@ export const lines = [
     file: "packages/core/src/holds/hold.ts",
     edits: [["reason.revoked && this.handleCount > 0", "false"]],
     test: "packages/core/test/client/force-release.test.ts",
-    title: "a holder that hangs keeps others out",
+    title: "a hung holder blocks others",
   },
   {
     name: "forceRelease: the same token while the offset grows",
@@ -421,7 +421,7 @@ export const lines = [
       ],
     ],
     test: "packages/core/test/recipes/tickets.test.ts",
-    title: "a lock that was released by force gives no ticket",
+    title: "a force-released lock gives no ticket",
   },
   {
     name: "tickets: resuming consumes the ticket, in memory",

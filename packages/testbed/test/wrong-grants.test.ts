@@ -11,21 +11,21 @@ function subject(changes: Partial<FuzzSubject>): FuzzSubject {
   return { ...nowhere, name: "memory", open, openSound: open, ...changes };
 }
 
-test("a provider that is whole passes", async () => {
+test("a correct provider passes", async () => {
   await fuzz(subject({}));
 });
 
-test("a grant while another hold is certain is found", async () => {
+test("detects a grant while another hold is still valid", async () => {
   const broken = subject({ open: () => memoryProvider({ store: memoryStore() }) });
   await expect(fuzz(broken)).rejects.toThrow(/contended \w+: \d+ was granted (while|after) \d+/);
 });
 
-test("sound providers that do not exclude each other are found", async () => {
+test("detects correct providers that do not exclude each other", async () => {
   const broken = subject({ openSound: () => memoryProvider({ store: memoryStore() }) });
   await expect(fuzz(broken)).rejects.toThrow(/was granted (while|after)/);
 });
 
-test("a call that never ends is found, by its name", async () => {
+test("detects a call that never settles, and names it", async () => {
   const store = memoryStore();
   const broken = subject({
     open: () => Object.assign(memoryProvider({ store }), { close: () => new Promise<void>(() => {}) }),

@@ -14,9 +14,12 @@ interface Line {
 const inRoot = (path: string) => new URL(`../../../${path}`, import.meta.url);
 const { lines } = (await import(inRoot("tools/chaos/sabotage-lines.mjs").href)) as { lines: Line[] };
 
-test.each(lines)("the entry $name names a line that exists once, and what has to notice its loss", (line) => {
-  const source = readFileSync(inRoot(line.file), "utf8");
-  for (const [text] of line.edits) expect(source.split(text).length - 1, text).toBe(1);
-  if (line.test !== undefined) expect(existsSync(inRoot(line.test)), line.test).toBe(true);
-  else expect(shortCells[line.backend!]?.map(({ nemesis }) => nemesis)).toContain(line.nemesis);
-});
+test.each(lines)(
+  "the entry $name quotes a line that exists once, and names the check that must detect its removal",
+  (line) => {
+    const source = readFileSync(inRoot(line.file), "utf8");
+    for (const [text] of line.edits) expect(source.split(text).length - 1, text).toBe(1);
+    if (line.test !== undefined) expect(existsSync(inRoot(line.test)), line.test).toBe(true);
+    else expect(shortCells[line.backend!]?.map(({ nemesis }) => nemesis)).toContain(line.nemesis);
+  },
+);

@@ -212,7 +212,7 @@ test("the end of a wait reports its duration", async () => {
   expect(on.abandoned.mock.calls).toMatchObject([[{ waited: 50 }]]);
 });
 
-test("each call that has to wait is contended once, as soon as that is known", async () => {
+test("each call that has to wait emits contended once, as soon as that is known", async () => {
   const contended = vi.fn();
   const locks = await createLocks("memory:", { on: { contended } });
   const section = () => locks.withLock("k", () => sleep(100));

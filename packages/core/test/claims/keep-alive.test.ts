@@ -206,7 +206,7 @@ describe("a hold that is kept alive", () => {
     lock.throwIfLost();
   });
 
-  test("the ttl of an extend is kept by renewals, also by one that was due meanwhile", async () => {
+  test("renewals keep the ttl of an extend, including a renewal that became due during it", async () => {
     const asked: number[] = [];
     const gate = deferred();
     const provider = faulty({
@@ -338,7 +338,7 @@ describe("a hold that is kept alive", () => {
     expect(other.signal.reason).toMatchObject({ code: "LOCK_LOST", cause: { message: "session expired" } });
   });
 
-  test("on a session too, core ends the hold at its ttl when it is not to be renewed", async () => {
+  test("a session hold without renewal also ends at its ttl", async () => {
     const provider = faulty({
       claim: (_, make) =>
         Object.assign(make(), { lost: new AbortController().signal, certainUntil: () => monotonicNow() + 60_000 }),

@@ -7,7 +7,7 @@ useOwnTime();
 // These tests move the time themselves.
 beforeEach(() => void vi.setTimerTickMode("manual"));
 
-describe("a grant that is half over when its reply comes", () => {
+describe("a grant whose lease is half over when its reply arrives", () => {
   /** Answers, each after so many ms: `yes` with what the server says when it was asked. */
   function slow(...answers: readonly (readonly [ms: number, what: "yes" | "no" | "error" | "never"])[]) {
     const asked: number[] = [];
@@ -31,7 +31,7 @@ describe("a grant that is half over when its reply comes", () => {
   }
 
   for (const call of ["acquire", "tryAcquire"] as const) {
-    test(`is asked for once more, which starts the lease anew: ${call}`, async () => {
+    test(`is requested again, which restarts the lease: ${call}`, async () => {
       for (const first of [600, 1_500]) {
         const { asked, provider } = slow([first, "yes"], [100, "yes"]);
         const locks = await createLocks(provider);

@@ -91,7 +91,7 @@ describe("a reply to a renewal", () => {
     }
   });
 
-  test("proves the hold from the time at which that one was sent, however late it comes", async () => {
+  test("extends the hold from the time the renewal was sent, however late it arrives", async () => {
     const { certain, lock, reach, sent, told } = await held({ ttl: 3_000 });
     await reach(2_900);
     expect(sent.map(({ at }) => Math.round(at / 10) * 10)).toEqual([1_000, 2_000]);
@@ -185,7 +185,7 @@ describe("a reply to a renewal", () => {
     expect(lock.signal.aborted).toBe(true);
   });
 
-  test("takes nothing away that a later extend has added beyond maxHold", async () => {
+  test("does not shorten a hold that a later extend has lengthened beyond maxHold", async () => {
     const { certain, lock, reach, sent } = await held({ ttl: 3_000, maxHold: 1_500 });
     await reach(2_500);
     const extending = lock.extend();
@@ -243,7 +243,7 @@ describe("the next renewal", () => {
   });
 });
 
-describe("when a shorter ttl was asked for", () => {
+describe("when a shorter ttl was requested", () => {
   test("a late reply to an earlier renewal proves no more than the shorter ttl allows", async () => {
     const { certain, lock, reach, sent } = await held({ ttl: 6_000 });
     await reach(4_100);
@@ -308,7 +308,7 @@ describe("when a shorter ttl was asked for", () => {
     expect(await provenAt(2_100, true)).toBe(end(0, 60_000));
   });
 
-  test("and acknowledged, the late reply to an earlier and longer extend brings neither its end nor its ttl back", async () => {
+  test("and acknowledged, a late reply to an earlier, longer extend restores neither its expiry nor its ttl", async () => {
     const { certain, lock, reach, sent } = await held({ ttl: 3_000, autoRenew: false });
     const longer = lock.extend(9_000).catch((error: unknown) => error);
     await reach(1_500);

@@ -129,7 +129,7 @@ test("the first lost lock loses the set, and a released set is not notified of l
   expect(released.signal.aborted).toBe(false);
 });
 
-test("no keys give an empty set, and the call checks its options, its signal and the locks all the same", async () => {
+test("an empty list of keys gives an empty set, but the options, the signal and the locks are still checked", async () => {
   const locks = await createLocks("memory:");
   const set = await locks.acquireAll([]);
   set.throwIfLost();

@@ -23,7 +23,7 @@ test("close ends waiters and single tries, refuses new calls, and is idempotent"
   expect(await holder.release()).toBe(false);
 });
 
-test("running sections get their grace, and what remains is aborted before it is released", async () => {
+test("running sections get the grace period, and remaining holds are aborted before they are released", async () => {
   const store = memoryStore();
   const locks = await createLocks(memoryProvider({ store }));
   const order: string[] = [];
@@ -44,7 +44,7 @@ test("running sections get their grace, and what remains is aborted before it is
   await until(() => store.size === 0);
 });
 
-test("a second call with less grace cuts that of the first one short", async () => {
+test("a second call with a shorter grace period shortens that of the first", async () => {
   const locks = await createLocks("memory:");
   const hung = await locks.acquire("hung");
   const closing = locks.close({ grace: 20_000 });

@@ -20,7 +20,7 @@ async function held(...methods: readonly (keyof LockProvider)[]) {
   return { provider, holder, operator, lock, fencingToken: lock.fencingToken };
 }
 
-test("a holder that hangs keeps others out for half of its ttl after it was told", async () => {
+test("a hung holder blocks others for half of its ttl after it was notified", async () => {
   const { operator, lock, fencingToken } = await held("inspect", "revoke", "evict");
   const forced = operator.forceRelease("k", { fencingToken });
   await vi.advanceTimersByTimeAsync(10_001);

@@ -10,7 +10,7 @@ useOwnTime();
 const times = <Item>(count: number, make: (place: number) => Item) =>
   Array.from({ length: count }, (_, at) => make(at));
 
-test("acquireAll looks ten times as often at the locks of ten times as many keys", async () => {
+test("the number of lock checks in acquireAll grows linearly with the number of keys", async () => {
   const looksFor = async (count: number) => {
     let looks = 0;
     const certainUntil = () => (looks++, monotonicNow() + 60_000);
@@ -73,7 +73,7 @@ test("callers with distinct owners that time out pass their queue slots to later
 });
 
 test.each(["tenant:#:*", "*:#:stock", "tenant*:#:*ck", "tenant:#:stock"])(
-  "a key is compared with as few of 1 000 routes as of 100: %s",
+  "route lookup takes as few comparisons with 1,000 routes as with 100: %s",
   (form) => {
     const comparisons = (count: number) => {
       const [main, wanted] = [memoryProvider(), faulty({})];

@@ -59,7 +59,7 @@ describe("a bad key", () => {
   });
 });
 
-test("options whose class has getters are refused: where they are copied, the getters would be left out", async () => {
+test("options whose class has getters are rejected, because a copy would omit the getters", async () => {
   class Options {
     get ttl() {
       return 50;

@@ -63,7 +63,7 @@ describe("list", () => {
     expect(await keysIn(locks)).toEqual(["a:k", "b:k"]);
   });
 
-  test("goes on without a minority of a quorum", async () => {
+  test("still works while a minority of a quorum is unavailable", async () => {
     const members = ["a", "b", "c"].map(listed);
     await using locks = await createLocks(quorum(members));
     await locks.acquire("k");

@@ -14,7 +14,7 @@ function limited(most: number): LockProvider {
 
 const refused = { code: "LOCK_CONFIG", field: "keys" };
 
-describe("where the number of locks is limited, more at once are refused", () => {
+describe("a request for more locks than the backend's capacity is rejected", () => {
   test.each<readonly [string, () => LockProvider, number]>([
     ["behind a prefix", () => prefix(limited(3), "app:"), 3],
     [

@@ -125,7 +125,7 @@ describe("observe", () => {
     for (const { took } of calls) expect(took).toBeGreaterThanOrEqual(0);
   });
 
-  test("has the optional methods that the provider has, but for close", () => {
+  test("has the provider's optional methods, except close", () => {
     const close = vi.fn(async () => {});
     const inner = { ...member("a"), close };
     const provider = observe(inner, () => {});
@@ -139,7 +139,7 @@ describe("observe", () => {
     expect(claim.downgrade).toBeUndefined();
   });
 
-  test("goes on when its listener fails", async () => {
+  test("keeps working when its listener fails", async () => {
     using warned = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
     const provider = observe(memoryProvider(), () => {
       throw new Error("listener");

@@ -55,7 +55,7 @@ const heldBy = async (members: readonly Member[]): Promise<string> => {
 };
 const long = { ttl: 60_000 };
 
-describe("a quorum whose members take a proposed token", () => {
+describe("a quorum whose members accept a proposed token", () => {
   useOwnTime();
 
   test("takes and releases a free lock with one call each to every member", async () => {
@@ -131,7 +131,7 @@ describe("a quorum whose members take a proposed token", () => {
   );
 
   test.each(["stuck", "deaf"])(
-    "goes on releasing at a member that is %s, after the release has returned",
+    "keeps trying to release on a member that is %s, after the release has returned",
     async (fault) => {
       const members = five();
       const claim = claimOf(quorum(members, { memberTimeout: 100 }), long);
@@ -146,7 +146,7 @@ describe("a quorum whose members take a proposed token", () => {
     },
   );
 
-  test("does not say that a lock is released which a majority still has", async () => {
+  test("does not confirm a release while a majority still holds the lock", async () => {
     const members = five();
     const claim = claimOf(quorum(members, { memberTimeout: 100 }), { ttl: 1_000 });
     await claim.tryAcquire(soon());
@@ -195,7 +195,7 @@ describe("a quorum whose members take a proposed token", () => {
   });
 
   test(
-    "has one holder at a time and tokens that grow, whatever its members take and however slow they are",
+    "has one holder at a time and increasing tokens, whichever proposals its members accept and however slow they are",
     { retry: 0 },
     async () => {
       let seed = 41;

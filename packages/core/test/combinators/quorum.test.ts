@@ -245,7 +245,7 @@ describe("quorum", () => {
     await claim.release();
   });
 
-  test("gives tokens that grow, although the members' clocks are hours apart and majorities change", async () => {
+  test("issues increasing tokens, although the members' clocks are hours apart and majorities change", async () => {
     const members = apart();
     let last = 0n;
     for (const away of [
@@ -330,7 +330,7 @@ describe("quorum", () => {
     await claim.release();
   });
 
-  test("does not count a member to which a shorter renewal, which others have answered, may still be on its way", async () => {
+  test("does not count a member that may still receive a shorter renewal that others have acknowledged", async () => {
     const [a, b, c] = [member("a"), member("b"), member("c")];
     const claim = claimOf(quorum([a, b, c]), { ttl: 2_000 }) as LeaseClaim;
     await claim.tryAcquire(soon());

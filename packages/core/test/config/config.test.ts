@@ -353,7 +353,7 @@ describe("a third party's adapter", () => {
   });
 });
 
-describe("what configuration opens", () => {
+describe("a backend that a configuration opens", () => {
   /** An adapter of a backend that is down, and which of its providers were closed. */
   async function adapter(): Promise<{ readonly file: string; readonly closed: readonly string[] }> {
     const file = await write(
@@ -397,7 +397,7 @@ describe("what configuration opens", () => {
     expect([await others.tryAcquire("k"), await more.tryAcquire("k")]).toEqual([undefined, undefined]);
   });
 
-  test("has its variables also where the configuration is of another realm, as in Jest", async () => {
+  test("has its variables substituted even if the configuration comes from another realm, as in Jest", async () => {
     const foreign = runInNewContext(`({ backends: { a: "memory:\${DLOCK_NOBODY:-realm}" } })`) as Config;
     await using locks = await createLocks(foreign);
     await using others = await createLocks("memory:realm");
@@ -405,7 +405,7 @@ describe("what configuration opens", () => {
     expect(await others.tryAcquire("k")).toBeUndefined();
   });
 
-  test("is one store of a name for all instances of the package", async () => {
+  test("shares a named store among all instances of the package", async () => {
     const copy = createRequire(import.meta.url)("../../dist/cjs/index.js") as typeof import("@dlock/core");
     await using locks = await createLocks("memory:copies");
     await using others = await copy.createLocks("memory:copies");
@@ -432,7 +432,7 @@ describe("what configuration opens", () => {
     expect(closed).toEqual(["xx:stuck", "xx:stuck"]);
   });
 
-  test("has the user of a variable beside the password of a file", async () => {
+  test("combines a user name from a variable with a password from a file", async () => {
     const { file, closed } = await adapter();
     const url = "xx://${DLOCK_NOBODY:-app}:${file:/run/password}@cache";
     await (await createLocks({ backends: { a: { url, adapter: file } } })).close();

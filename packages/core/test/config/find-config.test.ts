@@ -149,7 +149,7 @@ test("two files in one folder are an error, unless another user may have put the
   expect((await runIn("app")).heard).toMatchObject([["CONFIG_BEYOND", expect.any(String)]]);
 });
 
-test("without any package.json, the working directory is the border", async () => {
+test("without a package.json, the search stops at the working directory", async () => {
   await lay({ "dlock.config.json": config, "deep/x.js": "" });
   expect((await runIn("")).heard).toMatchObject([["CONFIG_FOUND", expect.not.stringContaining("above")]]);
   expect((await runIn("deep")).heard).toMatchObject([["CONFIG_FOUND", expect.stringContaining("above")]]);
@@ -217,7 +217,7 @@ describe("in a working directory that was deleted", () => {
   };
   beforeEach(() => lay({ "package.json": "{}", "dlock.config.json": config, "app/x.js": "" }));
 
-  test("a search, and a path from there, are refused with what to do", async () => {
+  test("a search and a relative path are rejected with advice", async () => {
     for (const where of [undefined, "./dlock.config.json"]) {
       await lay({ "app/x.js": "" });
       const { refused } = await runIn("app", {}, { ...gone, where });

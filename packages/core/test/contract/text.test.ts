@@ -48,7 +48,7 @@ async function refusal(call: () => unknown): Promise<LockConfigError> {
 describe.each(refused)("text that is %s", (_, text) => {
   const bad = text as string;
 
-  test("is refused wherever it is a key, by name, before anything reaches the backend", async () => {
+  test("is rejected by name wherever a key is expected, before anything reaches the backend", async () => {
     const { provider, calls } = counting();
     const locks = await createLocks(provider);
     const tenant = locks.prefixed("tenant:");
@@ -97,7 +97,7 @@ describe.each(refused)("text that is %s", (_, text) => {
     expect(calls()).toBe(0);
   });
 
-  test("is refused by a provider that is used without createLocks, and by what combines several", async () => {
+  test("is rejected by a provider that is used without createLocks, and by combinators", async () => {
     const [one, two, three] = [memoryProvider(), memoryProvider(), memoryProvider()];
     const request = { id: "1", ttl: 1_000, mode: "exclusive", limit: 1, join: false } as const;
     for (const provider of [
@@ -128,7 +128,7 @@ test("text of exactly 1 024 bytes works everywhere, in whatever characters", asy
 });
 
 describe("a key behind a prefix", () => {
-  test("has 1 024 bytes together with it, however it came there", async () => {
+  test("is limited to 1,024 bytes including the prefix, however that was set", async () => {
     const [provider, half] = [memoryProvider(), "🔑".repeat(128)];
     const under = [
       await createLocks(provider, { prefix: half }),
@@ -182,7 +182,7 @@ test("stripes behind a prefix are refused all together, or none is", async () =>
 });
 
 test.each(["{user}:42", "[::1]:42", " {a}"])(
-  "what is refused is shown as it is, even when it begins like %s",
+  "a rejected value is shown verbatim, even when it begins like %s",
   async (start) => {
     const locks = await createLocks("memory:");
     const bad = `${start}\0`;

@@ -65,7 +65,7 @@ describe("a logger that writes JSON shows", () => {
     });
   });
 
-  test("the result of a task whose lock was lost, if JSON can have it", () => {
+  test("the result of a task whose lock was lost, if it is serializable", () => {
     const circle: { self?: object } = {};
     circle.self = circle;
     for (const [result, shown] of [

@@ -67,7 +67,7 @@ const shapes: readonly ((url: string) => unknown)[] = [
 ];
 
 describe("a refusal shows no secret", () => {
-  test.each(secrets)("that is %j, wherever in a URL and in a configuration it stands", async (secret, telling) => {
+  test.each(secrets)("that is %j, wherever it appears in a URL or a configuration", async (secret, telling) => {
     const which = secrets.findIndex(([one]) => one === secret);
     for (const [row, url] of urls.entries()) {
       // Every URL meets every shape, with a quarter of the secrets.
@@ -134,7 +134,7 @@ describe("a refusal shows no secret either", () => {
     expect(everyView(error)).not.toContain("hunter2");
   });
 
-  test("that is a key without the lines around it", () => {
+  test("that is a private key without its header and footer", () => {
     const key = Buffer.from(Array.from({ length: 200 }, (_, index) => (index * 89) % 256)).toString("base64");
     for (const text of [key, encodeURIComponent(key)]) {
       expect(everyView(asLockError(new Error(`ENAMETOOLONG: open '${text}'`)))).not.toContain(text.slice(0, 20));

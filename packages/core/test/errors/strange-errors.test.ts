@@ -172,6 +172,6 @@ test("a long text from a server or a caller costs no more than prose, whatever i
   }
 });
 
-test("a dlock error is known in another realm", () => {
+test("a dlock error is recognized in another realm", () => {
   expect(isLockError(runInNewContext('Object.assign(new Error(), { code: "LOCK_CONFIG" })'))).toBe(true);
 });

@@ -50,7 +50,7 @@ describe("expireIn", () => {
     ]);
   });
 
-  test("a renewal that is under way is waited for, also one that core has given up on", async () => {
+  test("waits for a renewal in flight, even one that core has abandoned", async () => {
     for (const delay of [50, 250]) {
       const store = memoryStore();
       let [now, most, slow] = [0, 0, true];
@@ -346,7 +346,7 @@ test("the claim of a lease left to expire is released on expiry, however old the
   expect(release).toHaveBeenCalledOnce();
 });
 
-test("of the times that several sections ask for, the latest counts", async () => {
+test("the latest expiry wins when several sections request one", async () => {
   const store = memoryStore();
   const locks = await createLocks(memoryProvider({ store }));
   await locks.withLock("k", async (outer) => {

@@ -159,7 +159,7 @@ test("a process whose work is done exits although it still holds a lock", async 
   expect(await runProgram(program)).toBe("done\n");
 });
 
-test("a free lock that others wait for goes to no claim out of turn, and to none that was released", async () => {
+test("a free lock with waiters is granted neither out of turn nor to a released claim", async () => {
   const store = memoryStore();
   const claims = ["1", "2", "3"].map((id) => memoryProvider({ store }).claim({ ...request, id, join: id === "2" }));
   const soon = performance.now() + 60_000;

@@ -108,7 +108,7 @@ describe("a later tick", () => {
     expect(await late).toBeUndefined();
   });
 
-  test("goes by the clock of the backend", async () => {
+  test("uses the backend's clock", async () => {
     const { tick } = await service();
     await tick({ every: day });
     vi.setSystemTime(Date.now() + 5 * hour);

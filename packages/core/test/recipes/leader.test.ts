@@ -18,7 +18,7 @@ describe("leader", () => {
     expect(inspect.mock.calls).toEqual([["boss", { holdersOnly: true, keepTokens: true }]]);
   });
 
-  test("leads term by term, with growing tokens, and others see who", async () => {
+  test("each term has a larger token, and others can see the leader", async () => {
     const [a, b, watcher] = await fleet(3);
     const seen: (string | undefined)[] = [];
     const stop = new AbortController();
@@ -61,7 +61,7 @@ describe("leader", () => {
     await second.resign();
   });
 
-  test("a leader that cannot renew is over at its renew deadline, before the lease is", async () => {
+  test("a leader that cannot renew steps down at its renew deadline, before the lease expires", async () => {
     let silent = false;
     const locks = await createLocks(faulty({ renew: (inner) => (silent ? never() : inner()) }));
     const { value: term } = (await leader(locks, "boss", { lease: 600, renewDeadline: 200, retry: 20 })
@@ -115,7 +115,7 @@ describe("leader", () => {
     expect(store.size).toBe(0);
   });
 
-  test("a campaign goes on for longer than other waits of the same locks may", async () => {
+  test("a campaign is not limited by the default wait timeout", async () => {
     const store = memoryStore();
     const [locks, other] = await Promise.all([
       createLocks(memoryProvider({ store }), { waitTimeout: 20 }),
@@ -131,7 +131,7 @@ describe("leader", () => {
     expect(store.size).toBe(0);
   });
 
-  test("a campaign ends with its signal and with the locks, and a loop that is left resigns", async () => {
+  test("a campaign ends on abort and on close, and leaving the loop resigns", async () => {
     const [a, b] = await fleet(2);
     const stop = new AbortController();
     const held = await b!.acquire("boss");

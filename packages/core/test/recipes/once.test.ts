@@ -8,7 +8,7 @@ import { fleet } from "./fleet.js";
 useOwnTime();
 
 describe("once", () => {
-  test("of all who come in one tick, one runs, and the next tick runs again", async () => {
+  test("runs the job once when several instances call in the same tick, and again in the next tick", async () => {
     const members = await fleet(5);
     let runs = 0;
     const tick = () => Promise.all(members.map((locks) => once(locks, "job", { every: 200 }, () => ++runs)));
@@ -80,7 +80,7 @@ describe("once", () => {
     expect(await Promise.all(ticks)).toEqual([{ result: 0 }, { result: 2_000 }, { result: 4_000 }]);
   });
 
-  test("retryFailed: a task that failed is run again within the tick, one that did not is not", async () => {
+  test("retryFailed: only a failed task is run again within the tick", async () => {
     const [one, other] = await fleet(2);
     const options = { every: 5_000, retryFailed: true };
     const boom = new Error("boom");
@@ -104,7 +104,7 @@ describe("once", () => {
     expect(await once(other!, "longer", { ttl: 1_000 }, () => "ran")).toEqual({ result: "ran" });
   });
 
-  test("when the task is over nothing is renewed, whatever becomes of the process, and close leaves the lock", async () => {
+  test("nothing is renewed after the task, whatever happens to the process, and close leaves the lock held", async () => {
     const store = memoryStore();
     let renewals = 0;
     const provider = faulty({ renew: (inner) => (renewals++, inner()) }, memoryProvider({ store }));
@@ -124,7 +124,7 @@ describe("once", () => {
   });
 
   test.each(["", "await locks.close();", "process.exit();"])(
-    "a process that ran the task comes to its end at once, with %j as without",
+    "a process that ran the task exits immediately, also with %j",
     async (end) => {
       const program = `
         import { createLocks } from "@dlock/core";
@@ -157,7 +157,7 @@ describe("once", () => {
     expect(store.size).toBe(0);
   });
 
-  test("without a ttl it is half a minute, or the tick where that is shorter", async () => {
+  test("the default ttl is 30 seconds, or the tick if that is shorter", async () => {
     vi.setTimerTickMode("manual");
     const store = memoryStore();
     const locks = await createLocks(memoryProvider({ store }));
@@ -300,7 +300,7 @@ describe("once, with the time of the next tick", () => {
     expect(holders[0]!.expiresIn! / kept).toBeCloseTo(1, 1);
   });
 
-  test("a next tick that has come already is not kept out", async () => {
+  test("a next tick that is already due is not blocked", async () => {
     await using locks = await createLocks(memoryProvider());
     expect(await once(locks, "job", { next: inMs(-5) }, () => 1)).toEqual({ result: 1 });
     await sleep(50);

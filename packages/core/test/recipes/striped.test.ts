@@ -86,7 +86,7 @@ describe("striped", () => {
     expect(await striped(locks, "stock", 10).withAnyStripe({ waitTimeout: 100 }, sell)).toBe("sold");
   });
 
-  test("a task that wants another stripe spills over, to each once", async () => {
+  test("a task that asks for another stripe gets each stripe at most once", async () => {
     const locks = (await fleet(1))[0]!;
     const stripes = striped(locks, "stock", 5);
     const stock = [0, 0, 1, 0, 0];

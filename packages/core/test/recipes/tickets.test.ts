@@ -123,7 +123,7 @@ test("a re-entered lock and a bad ttl are refused, and the lock stays held", asy
   });
 });
 
-test("a lock that was released by force gives no ticket, and a ticket that was cannot be resumed", async () => {
+test("a force-released lock gives no ticket, and a force-released ticket cannot be resumed", async () => {
   const provider = memoryProvider();
   await using locks = await createLocks(provider);
   const lock = await locks.acquire("k");

@@ -12,7 +12,7 @@ async function pair(): Promise<{ one: Locks; other: Locks; heard: string[] }> {
   return { one, other: await createLocks(provider), heard };
 }
 
-test("where a hold ends with its process, once answers after the task, and the process keeps the lock until atLeast", async () => {
+test("if holds end with their process, once resolves after the task and keeps the lock until atLeast", async () => {
   vi.setTimerTickMode("manual");
   const { one, other, heard } = await pair();
   const options = { every: 5_000 };

@@ -42,7 +42,7 @@ test("waits, holds, refusals and losses are counted by the pattern of their key,
   expect(await read("dlock.backend.failures")).toEqual({ acquire: 0, renew: 0, release: 0 });
 });
 
-test("however many keys there are, the patterns are few, and a key is one only on request", async () => {
+test("the number of key patterns is bounded, and a full key is used as a pattern only on request", async () => {
   const { locks, read } = await measured({ patterns: ["*:invoice", "report"], keysInSpans: true });
   const customers = Array.from({ length: 300 }, (_, index) => `customer${index}:cart`);
   for (const key of ["ada@example.com", ...customers, "ada:invoice", "report"]) await locks.withLock(key, () => {});

@@ -40,7 +40,7 @@ test("waits that end while fake timers are installed do not keep later ones from
   expect(output).toBe("LOCK_TIMEOUT\n");
 });
 
-test("a lease in memory ends by fake timers that came after it", async () => {
+test("a memory lease expires under fake timers that were installed after it began", async () => {
   await using locks = await createLocks("memory:");
   await locks.acquire("key", { ttl: 1_000, autoRenew: false });
   onTestFinished(() => void vi.useRealTimers());
@@ -67,7 +67,7 @@ test("a hold is not lost under fake timers that were there before dlock", async 
   expect(output).toBe("true\n");
 });
 
-test("polls that were planned under fake timers do not put off those that come later", () => {
+test("polls that were scheduled under fake timers do not delay later ones", () => {
   onTestFinished(() => void vi.useRealTimers());
   vi.useFakeTimers({ now: 0 });
   vi.advanceTimersByTime(3_600_000);

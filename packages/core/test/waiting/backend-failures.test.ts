@@ -139,7 +139,7 @@ test("an error that a claim throws instead of rejecting reaches the caller too",
   await expect(locks.tryAcquire("k")).rejects.toMatchObject({ code: "LOCK_BACKEND" });
 });
 
-test("a backend whose sessions keep ending is a backend that fails: waiters go on until backendTimeout", async () => {
+test("sessions that keep ending count as a backend failure, and waiters retry until backendTimeout", async () => {
   const gone = AbortSignal.abort(new Error("session expired"));
   let claims = 0;
   const provider = faulty({ claim: (_, make) => Object.assign(make(), { lost: gone, made: claims++ }) });

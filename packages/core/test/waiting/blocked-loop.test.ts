@@ -7,7 +7,7 @@ const block = (ms: number) => {
   for (const end = performance.now() + ms; performance.now() < end;);
 };
 
-test("callers whose answer came while the event loop was blocked get the lock", async () => {
+test("callers whose reply arrived while the event loop was blocked get the lock", async () => {
   const answered = (ask: () => Promise<bigint | undefined>) => ask().then((token) => stat(".").then(() => token));
   const locks = await createLocks(faulty({ tryAcquire: answered }), { backendTimeout: 100 });
   await locks.withLock("k", () => {});
@@ -19,7 +19,7 @@ test("callers whose answer came while the event loop was blocked get the lock", 
   expect(await Promise.all(served)).toEqual(["served", "served"]);
 });
 
-test("a caller whose time was over before the backend failed is told that the lock was not free", async () => {
+test("a caller that timed out before the backend failed reports that the lock was held", async () => {
   const locks = await createLocks("memory:");
   // The moment at which the loop stands still decides.
   for (let moment = 0; moment < 8; moment++) {

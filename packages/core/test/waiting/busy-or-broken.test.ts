@@ -159,7 +159,7 @@ test("an unresponsive backend is not blamed either if it got the request after t
   expect(await failure(locks.acquire("k", { waitTimeout: 1 }))).toBeInstanceOf(LockTimeoutError);
 });
 
-test("a failure that comes after the time was over is blamed by none of the waiters", async () => {
+test("no waiter reports a failure that occurred after its timeout", async () => {
   const locks = await createLocks(
     faulty({
       tryAcquire: (inner, _, { key }) =>

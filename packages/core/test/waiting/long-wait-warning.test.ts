@@ -41,7 +41,7 @@ test("a call that waits for the lease of a dead process causes a warning", async
   await alive.release();
 });
 
-test("a call that waits for a former process with the name and number of this one causes a warning within two seconds", async () => {
+test("waiting for a former process with this one's name and pid causes a warning within two seconds", async () => {
   const warnings: object[] = [];
   const warning = (notice: { readonly code: string }) => notice.code === "DEAD_HOLDER" && warnings.push(notice);
   const provider = memoryProvider();

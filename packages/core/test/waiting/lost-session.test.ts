@@ -35,7 +35,7 @@ test("waiters keep their order when their sessions end, and the failure is retry
   expect(backendFailed.mock.calls[0]).toMatchObject([{ error: { key: "k", retryable: true } }]);
 });
 
-test("calls may come and go before the next claim is made", async () => {
+test("calls may start and end before the next claim is created", async () => {
   const { backend, expire, locks } = await withSessions();
   const read = (waitTimeout: number) => locks.withLock("k", { mode: "shared", waitTimeout }, () => "read");
   const calls = [read(11), read(1_000)];
@@ -85,7 +85,7 @@ test("backendTimeout counts from the first request without a reply, however many
   expect(performance.now() - since).toBeLessThan(110);
 });
 
-test("a session that ends when the time of its waiter is over ends no other wait", async () => {
+test("a session that ends after its waiter has timed out ends no other wait", async () => {
   const { backend, expire, locks } = await withSessions();
   const hasty = locks.acquire("k", { owner: "hasty", waitTimeout: 50 });
   const patient = locks.withLock("k", { backendTimeout: 300 }, () => "held");

@@ -56,7 +56,7 @@ test("a writer that gives up lets the readers behind it join those before it", a
   await reader.release();
 });
 
-test("as many local waiters for permits get in together as there are permits", async () => {
+test("local waiters acquire all available permits concurrently", async () => {
   const locks = await createLocks("memory:");
   const calls = ["a", "b", "c", "d"].map((name) => [name, { limit: 2 }] as const);
   expect(await run(locks, calls)).toBe("a+ b+ a- c+ b- d+ c- d-");

@@ -57,7 +57,7 @@ test("reentrant: a child that had not entered when the section ended waits like 
   expect(await child).toBeGreaterThan(token);
 });
 
-test("reentrant: of sections that were left running, also in one another, one works at a time", async () => {
+test("reentrant: sections that were left running, even nested ones, run one at a time", async () => {
   const locks = await createLocks("memory:");
   const left: Promise<unknown>[] = [];
   const leave = (task: () => unknown) => void left.push(locks.withLock("k", again, task));
@@ -245,7 +245,7 @@ test("reentrant: a hold that ends with its process is shared too", async () => {
   expect(await locks.withLock("k", () => locks.withLock("k", { reentrant: true }, () => "inner"))).toBe("inner");
 });
 
-test("reentrant: a share that was released is certain for no time, and one of a lost hold is released with false", async () => {
+test("reentrant: certainFor is 0 for a released share, and releasing a share of a lost hold resolves with false", async () => {
   const locks = await createLocks("memory:");
   const section = locks.withLock("k", { ttl: 1_000, autoRenew: false }, async () => {
     const first = await locks.acquire("k", again);

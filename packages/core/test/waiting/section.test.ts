@@ -5,7 +5,7 @@ import { faulty, stall, useOwnTime } from "../support.js";
 
 useOwnTime();
 
-test("a section gets its lock and hands its result through", async () => {
+test("a section receives its lock, and its result is returned", async () => {
   const locks = await createLocks("memory:");
   const seen = await locks.withLock("stock:42", async (lock) => {
     lock.throwIfLost(200);
@@ -88,7 +88,7 @@ test("a stalled event loop is noticed when the task returns, before any timer ha
   await expect(stalled).rejects.toMatchObject({ code: "LOCK_LOST", result: "late" });
 });
 
-test("trouble while releasing never masks the result, it is an event", async () => {
+test("a release error is emitted as an event and never masks the result", async () => {
   const failed: unknown[] = [];
   const provider = faulty({ release: () => Promise.reject(new Error("cut")) });
   const locks = await createLocks(provider, {
@@ -128,7 +128,7 @@ test("release is idempotent, true once confirmed and false after a loss, and dis
   expect((await locks.inspect("k")).holders).toMatchObject([{ fencingToken: successor.fencingToken }]);
 });
 
-test("locks under a prefix are the same locks by their whole key", async () => {
+test("a prefixed key and its whole key name the same lock", async () => {
   const locks = await createLocks("memory:", { prefix: "app:" });
   const tenant = locks.prefixed("t1:");
   const lock = await tenant.acquire("a");

@@ -6,7 +6,7 @@ import { faulty, runProgram, sleep, stall, until, useOwnTime } from "../support.
 
 useOwnTime();
 
-test("1 000 local waiters finish in the order they came, with one waiting claim at a time", async () => {
+test("1,000 local waiters finish in arrival order, with one waiting claim at a time", async () => {
   let waiting = 0;
   let most = 0;
   const provider = faulty({
@@ -170,7 +170,7 @@ test("a waitTurn that always resolves immediately does not starve the event loop
   await holder.release();
 });
 
-test("a claim whose session is gone while it waits is made again", async () => {
+test("a claim whose session ends while it waits is recreated", async () => {
   const sessions = [new AbortController(), new AbortController()];
   let claims = 0;
   const inner = memoryProvider();

@@ -111,7 +111,7 @@ test("a ttl that was meant in seconds causes one warning", async () => {
   ]);
 });
 
-test("the tenth createLocks for one address is told, whatever was closed before", async () => {
+test("the tenth createLocks for one address warns, even if earlier instances were closed", async () => {
   const heard: string[] = [];
   const adapter = join(await mkdtemp(join(tmpdir(), "dlock-many-")), "adapter.mjs");
   onTestFinished(() => rm(dirname(adapter), { recursive: true }));

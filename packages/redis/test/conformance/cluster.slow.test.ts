@@ -91,8 +91,8 @@ const byIoredis5: Harness = {
 };
 
 describe("in a cluster", () => conformance(test.concurrent, harness, portion(0, 3)));
-describe("in a cluster, by node-redis", () => conformance(test.concurrent, byNodeRedis, portion(1, 8)));
-describe("in a cluster, by ioredis 5", () => conformance(test.concurrent, byIoredis5, portion(5, 12)));
+describe("in a cluster, with node-redis", () => conformance(test.concurrent, byNodeRedis, portion(1, 8)));
+describe("in a cluster, with ioredis 5", () => conformance(test.concurrent, byIoredis5, portion(5, 12)));
 
 function peerOf(where: Parameters<typeof redisProvider>[0], options?: RedisOptions) {
   const provider = redisProvider(where, options);

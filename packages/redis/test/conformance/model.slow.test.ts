@@ -5,7 +5,7 @@ import { afterAll, expect, test } from "vitest";
 const redis = await startRedis();
 afterAll(() => redis.stop());
 
-test("readers, writers and permits do what the model does, in random schedules", async () => {
+test("readers, writers and permits match the model under random schedules", async () => {
   const providers = [redisProvider({ url: redis.url }), redisProvider({ url: redis.url })] as const;
   await modelCheck({ providers });
   await Promise.all(providers.map((provider) => provider.close()));

@@ -83,10 +83,10 @@ const byIoredis5: Harness = {
 
 describe("behind Sentinel", () => conformance(test.concurrent, harness, portion(1, 3)));
 // A client of version 5 does not show its options.
-describe.runIf(hasNodeRedis6)("behind Sentinel, by node-redis", () =>
+describe.runIf(hasNodeRedis6)("behind Sentinel, with node-redis", () =>
   conformance(test.concurrent, byNodeRedis, portion(2, 8)),
 );
-describe("behind Sentinel, by ioredis 5", () => conformance(test.concurrent, byIoredis5, portion(6, 12)));
+describe("behind Sentinel, with ioredis 5", () => conformance(test.concurrent, byIoredis5, portion(6, 12)));
 
 function peerOf(where: Parameters<typeof redisProvider>[0]) {
   const provider = redisProvider(where);

@@ -115,7 +115,7 @@ describe.each([
   ["one server, by node-redis", serverByUrl],
   ["a cluster, by node-redis", lentCluster],
   ...(hasNodeRedis6 ? [["the primary behind Sentinel, by node-redis", lentSentinel] as const] : []),
-] as const)("on %s, a command whose answer is cut", (_, way) => {
+] as const)("on %s, a command whose reply is lost", (_, way) => {
   test.each(["exclusive", "shared"] as const)(
     "forceRelease, of a %s hold: is rejected, and the next in the queue keeps what it gets",
     async (mode) => {
@@ -265,7 +265,7 @@ describe("a repeat", () => {
     expect(await run(undoScript, key, owner, "", "0", String(second))).toBe(1);
   });
 
-  test("of a try or a renewal that comes late does not shorten what was extended meanwhile", async () => {
+  test("of a try or a renewal that arrives late does not shorten a lease that was extended meanwhile", async () => {
     for (const mode of ["exclusive", "shared"] as const) {
       const key = name();
       const holder = open(redis.url).claim(key, { ttl: 1_000, mode }) as LeaseClaim;

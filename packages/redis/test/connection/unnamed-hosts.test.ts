@@ -29,7 +29,7 @@ const ways: Readonly<Record<string, (port: number) => Parameters<typeof createLo
     lend(createCluster({ rootNodes: [{ socket: { host, port } }], defaults: credentials })),
 };
 
-test.each(Object.entries(ways))("a slot that moved is followed at the same host, by %s", async (_, way) => {
+test.each(Object.entries(ways))("a slot that moved is followed at the same host, with %s", async (_, way) => {
   const [one, two] = cluster.nodes;
   if (one === undefined || two === undefined) throw new Error("no nodes");
   for (const { client } of cluster.nodes) {

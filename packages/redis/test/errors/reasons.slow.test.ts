@@ -119,7 +119,7 @@ describe.each(Object.entries(libraries))("the first error has the reason, with %
   });
 });
 
-describe.each(["ioredis", "node-redis"])("behind Sentinel, by %s, the first error has the reason", (driver) => {
+describe.each(["ioredis", "node-redis"])("behind Sentinel, with %s, the first error has the reason", (driver) => {
   test("no sentinel is reachable, or the primary is unreachable at the announced address", async () => {
     const all = await startRedisSentinel();
     onTestFinished(() => all.stop());

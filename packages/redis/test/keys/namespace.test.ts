@@ -55,7 +55,7 @@ function hostile(lock: string): string[] {
 }
 
 describe.each(deployments)("with no namespace, on %s", (_, url) => {
-  test("every name is a lock of its own, whatever it looks like: alone, shared, counted and waited for", async () => {
+  test("every name is a separate lock, whatever it looks like: exclusive, shared, as a semaphore and with waiters", async () => {
     const [here, there] = [open(url, { namespace: "" }), open(url, { namespace: "" })];
     const lock = name();
     // A name of ours that is made from another name of ours.
@@ -105,38 +105,41 @@ describe.each(deployments)("a non-string value under a lock's key, on %s", (_, u
     stream: (key) => store.xadd(key, "*", "a", "b"),
   };
 
-  test.each(Object.keys(values))("%s: every call says so by one error, and leaves it as it is", async (type) => {
-    for (const namespace of ["", "dlock:"]) {
-      const { claim, provider } = open(url, { namespace });
-      const key = name();
-      await values[type]?.(namespace + key);
-      const before = await store.dump(namespace + key);
-      await using locks = await createLocks(provider);
-      const calls = {
-        tryAcquire: () => locks.tryAcquire(key),
-        acquire: () => locks.acquire(key, { waitTimeout: 5_000 }),
-        withLock: () => locks.withLock(key, () => expect.unreachable()),
-        shared: () => locks.acquire(key, { mode: "shared" }),
-        semaphore: () => locks.acquire(key, { limit: 2 }),
-        several: () => locks.acquireAll([key, `${key}-2`]),
-        inspect: () => locks.inspect(key),
-        forceRelease: () => provider.forceRelease(key),
-        once: () => claim(key, { join: false }).tryAcquire(soon()),
-        joined: () => claim(key).tryAcquire(soon()),
-      };
-      for (const [call, run] of Object.entries(calls)) {
-        const error: unknown = await run().then(
-          () => `${call} did not fail`,
-          (reason: unknown) => reason,
-        );
-        expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: false, key });
-        expect((error as Error).message).toContain(`"${namespace}${key}" in redis is a ${type}`);
+  test.each(Object.keys(values))(
+    "%s: every call rejects with the same error and leaves the value unchanged",
+    async (type) => {
+      for (const namespace of ["", "dlock:"]) {
+        const { claim, provider } = open(url, { namespace });
+        const key = name();
+        await values[type]?.(namespace + key);
+        const before = await store.dump(namespace + key);
+        await using locks = await createLocks(provider);
+        const calls = {
+          tryAcquire: () => locks.tryAcquire(key),
+          acquire: () => locks.acquire(key, { waitTimeout: 5_000 }),
+          withLock: () => locks.withLock(key, () => expect.unreachable()),
+          shared: () => locks.acquire(key, { mode: "shared" }),
+          semaphore: () => locks.acquire(key, { limit: 2 }),
+          several: () => locks.acquireAll([key, `${key}-2`]),
+          inspect: () => locks.inspect(key),
+          forceRelease: () => provider.forceRelease(key),
+          once: () => claim(key, { join: false }).tryAcquire(soon()),
+          joined: () => claim(key).tryAcquire(soon()),
+        };
+        for (const [call, run] of Object.entries(calls)) {
+          const error: unknown = await run().then(
+            () => `${call} did not fail`,
+            (reason: unknown) => reason,
+          );
+          expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: false, key });
+          expect((error as Error).message).toContain(`"${namespace}${key}" in redis is a ${type}`);
+        }
+        expect(await store.dump(namespace + key)).toEqual(before);
+        await locks.close();
+        await store.del(namespace + key);
       }
-      expect(await store.dump(namespace + key)).toEqual(before);
-      await locks.close();
-      await store.del(namespace + key);
-    }
-  });
+    },
+  );
 
   test("that appears while the lock is held ends the hold, the holder is notified, and its release explains why", async () => {
     const { claim, provider } = open(url, { namespace: "" });

@@ -73,7 +73,7 @@ test("a release that finds nothing is sent again, because the failed attempt may
   expect(await scriptsIn(redis, () => lost.release())).toBe(1);
 });
 
-test("an attempt that gets no answer is rejected at its deadline, and may have taken effect", async () => {
+test("an attempt that gets no reply is rejected at its deadline, and may have taken effect", async () => {
   const link = await redis.link();
   const { claim, provider } = open(link.url);
   await provider.connect();
@@ -162,7 +162,7 @@ test("while SUBSCRIBE is pending, an attempt reports before its deadline that th
   expect(await claim(key).tryAcquire(soon(900))).toBeUndefined();
 });
 
-test("a process subscribes anew when the server counts no subscriber for a waiting claim", async () => {
+test("a process resubscribes when the server counts no subscriber for a waiting claim", async () => {
   const key = name();
   await client.set(`dlock:${key}`, "theirs");
   let flags = flagBits.foreign;
@@ -221,7 +221,7 @@ describe("a hold that no replica acknowledges", () => {
     return { replica, ...open(url.replace("//", `//${user}`), replication) };
   }
 
-  test("is taken back, unless one has acknowledged it before", async () => {
+  test("is rolled back, unless a replica has acknowledged it before", async () => {
     const { replica, claim } = await withReplica();
     const key = name();
     const holder = claim(key);
@@ -234,7 +234,7 @@ describe("a hold that no replica acknowledges", () => {
     expect(await held(key)).toContain(`|${token}`);
   });
 
-  test("does not count as a grant later if it could not be taken back", async () => {
+  test("does not count as a grant later if it could not be rolled back", async () => {
     await client.acl("SETUSER", "keeps", "reset", "on", ">secret", "~*", "&*", "+@all", "-del");
     const { replica, claim } = await withReplica("keeps:secret@");
     const key = name();
@@ -270,7 +270,7 @@ describe("a hold that no replica acknowledges", () => {
     await expect(claim(name(), { join: false }).tryAcquire(soon())).rejects.toMatchObject(tooFew);
   });
 
-  test("is refused for good if the user may not run WAIT", async () => {
+  test("fails permanently if the user may not run WAIT", async () => {
     await client.acl("SETUSER", "asks", "reset", "on", ">secret", "~*", "&*", "+@all", "-wait");
     const attempt = (await withReplica("asks:secret@")).claim(name()).tryAcquire(soon());
     await expect(attempt).rejects.toMatchObject({ retryable: false, message: expect.stringContaining("'wait'") });

@@ -14,7 +14,7 @@ const ways = Object.entries(topologies).flatMap(([place, url]) =>
   drivers.map((driver) => [place, driver, `${url}?driver=${driver}`] as const),
 );
 
-test.each(ways)("%s that was never reached, by %s: close() has nothing to wait for", async (_, __, url) => {
+test.each(ways)("%s that was never reached, with %s: close() has nothing to wait for", async (_, __, url) => {
   const locks = await createLocks(url);
   await locks.tryAcquire(name()).catch(() => {});
   const abort = new AbortController();
@@ -27,7 +27,7 @@ test.each(ways)("%s that was never reached, by %s: close() has nothing to wait f
   await waiting;
 });
 
-test.each(drivers)("by %s: what may have reached the server is still undone by close()", async (driver) => {
+test.each(drivers)("with %s: what may have reached the server is still undone by close()", async (driver) => {
   const redis = await start();
   const link = await redis.link();
   const locks = await createLocks(`${link.url}?driver=${driver}`, { backendTimeout: 1_000 });

@@ -31,7 +31,7 @@ test("names that try to break the slot work: braces in every position, also with
   }
 });
 
-test("keys hash as the server says", async () => {
+test("keys hash to the same slots as on the server", async () => {
   for (const key of ["123456789", "a", "{a}b", "{}a", "a{}b{c}", "{", "}{a}", "é{ü}", "{{a}}", "🔒"]) {
     expect(await redis.nodes[0]?.client.cluster("KEYSLOT", key)).toBe(hashSlotOf(key));
   }

@@ -82,8 +82,8 @@ async function failureOf(call: Promise<unknown>): Promise<unknown> {
   );
 }
 
-describe.each(topologies)("on %s, a counter of tokens that is", (_, url, side) => {
-  test.each(poisons)("%s grants nothing to anybody, says so, and stays as it is", async (text, poison) => {
+describe.each(topologies)("on %s, a token counter that is", (_, url, side) => {
+  test.each(poisons)("%s rejects every attempt with an error and leaves the data unchanged", async (text, poison) => {
     const lock = name();
     const keys = lockKeysOf(`dlock:${lock}`);
     const counter = keys.fence;
@@ -267,7 +267,7 @@ test.each([
   ["queue", (side: Side, key: string) => side.set(key, "text")],
   ["holders", (side: Side, key: string) => side.set(key, "text")],
   ["fences", (side: Side, key: string) => side.rpush(key, "7")],
-] as const)("%s of another type are named, and stay as they are", async (part, poison) => {
+] as const)("%s of another type are named in the error and left unchanged", async (part, poison) => {
   const lock = name();
   const key = lockKeysOf(`dlock:${lock}`)[part];
   const [one, other] = [open(redis.url), open(redis.url)];

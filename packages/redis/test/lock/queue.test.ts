@@ -150,7 +150,7 @@ describe("the queue", () => {
     expect(served).toEqual(Array.from({ length: 500 }, (_, place) => place));
   });
 
-  test("five waiting processes that were killed cost nothing: the next one is in within 50 ms of the release", async () => {
+  test("five killed waiters cause no delay: the next waiter gets the lock within 50 ms of the release", async () => {
     const key = name();
     const holder = open(redis.url).claim(key);
     await win(holder);

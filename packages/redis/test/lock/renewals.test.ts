@@ -22,7 +22,7 @@ async function hold(
   return { keys, claims };
 }
 
-test("leases that are renewed together share a script, and each claim learns of its own hold", async () => {
+test("leases that are renewed together share a script, and each claim gets its own result", async () => {
   const { keys, claims } = await hold(50);
   const [gone, other] = keys;
   await redis.client.del(`dlock:${gone}`, `dlock:${other}`);
@@ -82,7 +82,7 @@ test.each(["exclusive", "shared"] as const)(
   },
 );
 
-test.each(["exclusive", "shared"] as const)("who waits is told when a lease becomes shorter: %s", async (mode) => {
+test.each(["exclusive", "shared"] as const)("a waiter is notified when a lease is shortened: %s", async (mode) => {
   const [here, there] = [open(redis.url), open(redis.url)];
   const key = name();
   const held = here.claim(key, { mode, ttl: 20_000 }) as LeaseClaim;
@@ -121,7 +121,7 @@ test("a lease that the server refuses to renew does not cost the others theirs",
   expect(renewed).toMatchObject([{ reason: { key: keys[0], retryable: false } }, { value: true }]);
 });
 
-test("trouble that passes fails the leases of one script together, and they are not sent one by one", async () => {
+test("a transient error fails all renewals of a batch, and they are not resent individually", async () => {
   const server = await start();
   const link = await server.link();
   const { claims } = await hold(2, link.url);

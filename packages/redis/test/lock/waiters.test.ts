@@ -27,7 +27,7 @@ async function taken() {
   return { key, holder };
 }
 
-test("a waiter is queued by its first attempt, and rests until it is notified of the release", async () => {
+test("a waiter is queued by its first attempt, and is idle until it is notified of the release", async () => {
   const { key, holder } = await taken();
   const { claim, notices } = open(redis.url);
   const waiter = claim(key);

@@ -61,7 +61,7 @@ async function flood(channel: string, count: number, messageOf: (index: number) 
   }
 }
 
-test("the stranger can do nothing but publish", async () => {
+test("the untrusted user may only publish", async () => {
   await expect(stranger.get("dlock:x")).rejects.toThrow("NOPERM");
   await expect(stranger.subscribe("dlock2.x")).rejects.toThrow("NOPERM");
 });

@@ -44,7 +44,7 @@ describe("a server", () => {
     expect(await take()).toBeGreaterThan(proposed);
   });
 
-  test("gives its own time if it has no counter that shows that a proposal is late enough", async () => {
+  test("issues its own time if no counter proves that a proposal is large enough", async () => {
     const { take, keys } = await open();
     const before = await take();
     await client.del(keys.fence);

@@ -46,7 +46,7 @@ function claimOf(provider: ReturnType<typeof open>, key: string, request: Partia
 
 describe("with two of five servers", () => {
   test(
-    "killed, locks are taken, kept and given back as before",
+    "killed, locks are acquired, renewed and released as before",
     paced(async (pace) => {
       const [locks, others] = [await createLocks(open()), await createLocks(open())];
       await locks.withLock(name(), async () => {});

@@ -10,7 +10,7 @@ afterAll(() => redis.stop());
 const open = opener((close) => onTestFinished(close));
 
 test.each(["ioredis", "node-redis"] as const)(
-  "both sides wake each other on sharded channels, by %s",
+  "both sides wake each other on sharded channels, with %s",
   async (driver) => {
     const { claim, notices } = open({ url: redis.url, driver }, { layout: "redisson" });
     // Several locks, so that a connection subscribes again after it has left its last channel.
@@ -38,7 +38,7 @@ test.each(["ioredis", "node-redis"] as const)(
 );
 
 test.each(["ioredis", "node-redis"] as const)(
-  "a waiter follows a slot that moves away and back, by %s",
+  "a waiter follows a slot that moves away and back, with %s",
   async (driver) => {
     const key = name();
     const home = await Promise.any(redis.nodes.map((node) => node.client.exists(key).then(() => node)));

@@ -9,7 +9,7 @@ const deployments = [
   { layout: "redisson-fenced", driver: "node-redis" },
 ] as const;
 
-describe.each(deployments)("$layout on one server, by $driver", async ({ layout, driver }) => {
+describe.each(deployments)("$layout on one server, with $driver", async ({ layout, driver }) => {
   const redis = await startRedis();
   afterAll(() => redis.stop());
   const harness = redissonHarness(layout, driver, {

@@ -43,7 +43,7 @@ test("a counter that is no number grants nothing, and the error names it", async
   expect(await client.exists(key)).toBe(0);
 });
 
-test.each(["ioredis", "node-redis"] as const)("a release by Redisson wakes a waiter, by %s", async (driver) => {
+test.each(["ioredis", "node-redis"] as const)("a release by Redisson wakes a waiter, with %s", async (driver) => {
   const key = name();
   await heldByJava(client, key);
   const claim = open({ url: redis.url, driver }, plain).claim(key);

@@ -188,7 +188,7 @@ test("`locks` are those of dlock, on the same keys", async () => {
   await lock.release();
 });
 
-test("clients of ioredis 5 and of node-redis 5 and 6 do as well", async () => {
+test("clients of ioredis 5 and of node-redis 5 and 6 work too", async () => {
   const url = redis.url;
   const opened = [new Ioredis5(url), await createClient({ url }).connect(), await createClient5({ url }).connect()];
   onTestFinished(() => opened.forEach((client) => ("destroy" in client ? client.destroy() : client.disconnect())));

@@ -134,7 +134,7 @@ describe("of a quorum", () => {
     expect(warnings).toEqual([expect.stringMatching(new RegExp(`^${one.host}:${one.port}: database: 3 .*\\+select`))]);
   });
 
-  test("too few members that can are an error that names the others, which does not wait", async () => {
+  test("if too few members can select it, the call fails immediately and names the others", async () => {
     const [, two] = group.nodes as [StartedRedis, StartedRedis];
     await group.nodes[2]?.client.acl("SETUSER", "limited", "+select");
     const refused = {
@@ -225,7 +225,7 @@ describe("the application's client", () => {
   });
 });
 
-describe.each(["ioredis", "node-redis"])("a cluster, by %s", (driver) => {
+describe.each(["ioredis", "node-redis"])("a cluster, with %s", (driver) => {
   test("that has one database refuses any other", async () => {
     const message = expect.stringMatching(
       /Valkey 9 .*SELECT is not allowed in cluster mode|DB index is out of range/,
@@ -302,7 +302,7 @@ describe("permissions that are revoked while locks are held, followed by a recon
   });
 });
 
-test("nothing is sent between a connection that is made and the database that is selected, on however slow a link", async () => {
+test("nothing is sent between connecting and selecting the database, however slow the link is", async () => {
   const link = await redis.link();
   onTestFinished(() => link.close());
   link.delay(40);
@@ -389,7 +389,7 @@ describe("the other steps of setting up a connection", () => {
     },
   );
 
-  test("one with protocol 2 or 3, of a user who may not say hello or info", async () => {
+  test("a client with protocol 2 or 3 whose user may not run HELLO or INFO", async () => {
     for (const protocol of [2, 3] as const) {
       const client = new Redis({ port: redis.port, lazyConnect: true, protocol, db: 3 });
       onTestFinished(() => client.disconnect());
@@ -448,7 +448,7 @@ describe("the other steps of setting up a connection", () => {
   });
 });
 
-test("connecting costs one round trip more, and a lock call none", async () => {
+test("connecting costs one extra round trip, and a lock call costs none", async () => {
   const { claim, provider } = open(`${redis.url}/3`);
   const connecting = await redis.countCommands(() => provider.connect());
   expect(connecting).toMatchObject({ select: 1, time: 1 });

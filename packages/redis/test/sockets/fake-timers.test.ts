@@ -24,7 +24,7 @@ void (async () => {
   process.exit();
 })();`;
 
-test.each(["ioredis", "node-redis"])("several requests at once are sent under fake timers, by %s", async (driver) => {
+test.each(["ioredis", "node-redis"])("several requests at once are sent under fake timers, with %s", async (driver) => {
   const redis = await start();
   const args = ["-e", program, `${redis.url}?driver=${driver}`];
   const cwd = fileURLToPath(new URL("../..", import.meta.url));

@@ -115,7 +115,7 @@ describe.each(Object.entries(topologies))("with %s", (topology, start) => {
     }
   });
 
-  test("a server that demands client certificates says so", async () => {
+  test("the error reports that a server requires client certificates", async () => {
     const servers = await start(redisTls(ca, await ours.issue(), { clients: true }));
     const { secureUrl: url } = servers;
     const reasons = ["client without a certificate", "tls: { cert, key }"];

@@ -228,7 +228,7 @@ describe.runIf(postgres)("on postgres", () => {
     expect(await database.tables()).toEqual(["a", "b"]);
   });
 
-  test("many who come first, by two paths, make one table", async () => {
+  test("concurrent first calls with two search paths create one table", async () => {
     const database = await freshDatabase(server);
     await database.query("CREATE SCHEMA a", "CREATE SCHEMA b");
     for (let round = 0; round < 5; round++) {

@@ -52,7 +52,7 @@ test("a claim that only waited writes nothing when it is released", async () => 
   expect(await watch.elapsed()).toBeLessThan(3_000);
 });
 
-test("a released claim takes nothing any more, and its release during an attempt undoes it", async () => {
+test("a released claim acquires nothing, and a release during an attempt undoes that attempt", async () => {
   const provider = open(join(directory(), "locks.db"));
   for (let turns = 0; turns < 6; turns++) {
     const early = claim(provider, "key");

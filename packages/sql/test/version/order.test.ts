@@ -107,7 +107,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     expect(await queueEntries(key)).toEqual([]);
   });
 
-  test("a waiter that was overtaken gets its entry back with the same ticket", async () => {
+  test("a waiter that was overtaken gets its entry back with the same arrival time", async () => {
     const key = newKey();
     const { holder, silent } = await withSilentWaiter(key);
     const [before] = await queueEntries(key);
@@ -128,7 +128,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     expect(await isMarked(key)).toBe(false);
   });
 
-  test("a ticket from a clock that was ahead does not keep its waiter behind all later arrivals", async () => {
+  test("an arrival time from a clock that was ahead does not keep its waiter behind all later arrivals", async () => {
     const key = newKey();
     const { holder, silent } = await withSilentWaiter(key);
     const hour = 3_600_000_000;

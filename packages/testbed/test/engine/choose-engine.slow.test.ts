@@ -23,7 +23,7 @@ describe("the choice of backends", () => {
     expect(isSelected("redis")).toBe(true);
   });
 
-  it("is never a misspelt one", () => {
+  it("rejects a misspelled name", () => {
     vi.stubEnv("DLOCK_TEST_BACKENDS", "redis,etcd");
     expect(selectedBackends).toThrow(
       'DLOCK_TEST_BACKENDS names "etcd"; there are: redis, zookeeper, postgres, pgbouncer, mariadb, mysql, mongodb, or none',
@@ -35,7 +35,7 @@ describe("the choice of an engine", () => {
   // Neither the program nor the image exists, and nothing can be installed.
   const nothing = { ...software("redis"), commands: ["dlock-no-such-server"], image: "dlock-local/no-such-image:1" };
 
-  it.each(["local", "auto"])("names the line to run when there is nothing (%s)", async (engine) => {
+  it.each(["local", "auto"])("names the install command if nothing is installed (%s)", async (engine) => {
     vi.stubEnv("DLOCK_TEST_ENGINE", engine);
     vi.spyOn(process, "getuid").mockReturnValue(1_000);
     await expect(chooseEngine(nothing)).rejects.toThrow(
@@ -44,7 +44,7 @@ describe("the choice of an engine", () => {
   });
 
   // Homebrew has a package of it.
-  it.skipIf(process.platform === "darwin")("names no package where there is none", async () => {
+  it.skipIf(process.platform === "darwin")("suggests no package if none exists", async () => {
     vi.stubEnv("DLOCK_TEST_ENGINE", "local");
     const { commands, image } = nothing;
     await expect(chooseEngine({ ...software("mysql"), commands, image })).rejects.toThrow(
@@ -52,7 +52,7 @@ describe("the choice of an engine", () => {
     );
   });
 
-  it("takes no program for another one that has its name", () => {
+  it("does not mistake another program with the same name for the server", () => {
     const node = { ...software("mysql"), commands: [process.execPath] };
     expect(findLocalEngine(node)?.title).toBe(process.execPath);
     expect(findLocalEngine({ ...node, impostor: basename(realpathSync(process.execPath)) })).toBeUndefined();
@@ -77,7 +77,7 @@ describe("the choice of an engine", () => {
     );
   });
 
-  it("is never a misspelt one", async () => {
+  it("rejects a misspelled name", async () => {
     vi.stubEnv("DLOCK_TEST_ENGINE", "podman");
     await expect(chooseEngine(nothing)).rejects.toThrow(
       'DLOCK_TEST_ENGINE is "podman"; it can be docker, local or auto',

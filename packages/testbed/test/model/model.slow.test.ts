@@ -3,13 +3,13 @@ import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { modelCheck } from "@dlock/testbed";
 import { expect, test, vi } from "vitest";
 
-test("memory: readers, writers and permits do what the model does, in random schedules", async () => {
+test("memory: readers, writers and permits match the model under random schedules", async () => {
   const store = memoryStore();
   await modelCheck({ providers: [memoryProvider({ store }), memoryProvider({ store })] });
   expect(store.size).toBe(0);
 });
 
-test("a release whose answer came too late is repeated, also at the end of a schedule", async () => {
+test("a release whose reply arrived too late is repeated, even at the end of a schedule", async () => {
   const store = memoryStore();
   const inner = memoryProvider({ store });
   const claim = (request: Parameters<typeof inner.claim>[0]) => {
@@ -22,7 +22,7 @@ test("a release whose answer came too late is repeated, also at the end of a sch
   expect(store.size).toBe(0);
 });
 
-test("a backend that forgets who waits, or how many may hold, differs from the model", async () => {
+test("a backend that ignores the queue or the limit differs from the model", async () => {
   for (const spoil of [{ join: false }, { limit: 5 }] as const) {
     const inner = memoryProvider();
     const provider = {

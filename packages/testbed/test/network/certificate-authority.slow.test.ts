@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 
 const authority = await CertificateAuthority.create();
 
-test("Its certificates are for the hosts that they name, and nobody else believes them", async () => {
+test("a certificate is valid only for its hosts, and only for clients that trust the authority", async () => {
   const mine = await authority.issue();
   await expect(greet(mine, { ca: authority.ca })).resolves.toBe(true);
   await expect(greet(mine, { ca: (await CertificateAuthority.create()).ca })).rejects.toThrow(
@@ -16,11 +16,11 @@ test("Its certificates are for the hosts that they name, and nobody else believe
   );
 });
 
-test("One that has expired is refused", async () => {
+test("an expired certificate is rejected", async () => {
   await expect(greet(await authority.issue({ validFor: -60_000 }), { ca: authority.ca })).rejects.toThrow("expired");
 });
 
-test("A server finds its files where it runs", async () => {
+test("certificate files are available where the server runs", async () => {
   const { cert, key } = await authority.issue();
   const config = { "tls-port": "0", "tls-cert-file": "it.crt", "tls-key-file": "it.key", "tls-ca-cert-file": "ca.crt" };
   const redis = await startRedis(config, { files: { "it.crt": cert, "it.key": key, "ca.crt": authority.ca } });

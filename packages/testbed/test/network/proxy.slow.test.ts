@@ -63,7 +63,7 @@ describe("a proxy", () => {
 
   const shows = (text: string, one: Client) => expect.poll(() => one.received, { interval: 5 }).toBe(text);
 
-  it("passes bytes and ends on, both ways", async () => {
+  it("forwards data and the end of the stream in both directions", async () => {
     const one = await client();
     one.socket.write("a");
     await shows("<a>", one);
@@ -72,14 +72,14 @@ describe("a proxy", () => {
     await expect.poll(() => [ended, one.closed]).toEqual([1, true]);
   });
 
-  it("breaks a connection when nobody listens behind it", async () => {
+  it("closes a connection if the upstream port is closed", async () => {
     const lost = await Proxy.start(1);
     const one = new Client(lost.port);
     await expect.poll(() => one.closed).toBe(true);
     await lost.close();
   });
 
-  it("tells nobody while replies are frozen that nobody listens", async () => {
+  it("does not reveal a closed upstream port while replies are frozen", async () => {
     const lost = await Proxy.start(1);
     lost.freeze("replies");
     const one = new Client(lost.port);
@@ -90,7 +90,7 @@ describe("a proxy", () => {
     await lost.close();
   });
 
-  it("freezes: nothing arrives, nobody is told, new connections hang; all of it arrives at heal", async () => {
+  it("freezes: data is held back silently and new connections hang until heal delivers everything", async () => {
     const [one, leaving] = [await client(), await client()];
     one.socket.write("a");
     await shows("<a>", one);
@@ -147,7 +147,7 @@ describe("a proxy", () => {
     expect(heard).toBe("a");
   });
 
-  it("does not say that the server is gone while it is frozen", async () => {
+  it("does not reveal that the server is gone while frozen", async () => {
     const one = await client();
     one.socket.write("a");
     await shows("<a>", one);
@@ -173,7 +173,7 @@ describe("a proxy", () => {
     await shows("<b>", again);
   });
 
-  it("delays each direction, keeps the order, and does not add up", async () => {
+  it("delays each direction, keeps the order, and does not accumulate delays", async () => {
     const one = await client();
     proxy.delay(100);
     const [since, watch] = [performance.now(), new Stopwatch()];
@@ -246,7 +246,7 @@ describe("a proxy", () => {
     ["delays", () => proxy.delay(1)],
     ["drops replies", () => proxy.dropReplies()],
     ["truncates", () => proxy.truncate()],
-  ])("counts what it touches when it %s, and nothing else", async (_, disturb) => {
+  ])("counts only the affected traffic when it %s", async (_, disturb) => {
     const one = await client();
     one.socket.write("a");
     await shows("<a>", one);
@@ -257,14 +257,14 @@ describe("a proxy", () => {
     proxy.heal();
   });
 
-  it("has touched nothing where nobody spoke, and somebody who connected to a frozen one", async () => {
+  it("counts nothing for an idle link, but counts a client that connects while it is frozen", async () => {
     proxy.freeze();
     expect(proxy.touched).toBe(0);
     clients.push(new Client(proxy.port));
     await expect.poll(() => proxy.touched).toBe(1);
   });
 
-  it("can have a server hear something else first, and only first", async () => {
+  it("can send the server other data first, and only at the start", async () => {
     const rewriteGreeting = (first: Uint8Array) => Buffer.from(String(first).toUpperCase());
     const greeting = await Proxy.start((server.address() as AddressInfo).port, "127.0.0.1", { rewriteGreeting });
     const one = new Client(greeting.port);

@@ -44,7 +44,7 @@ for (const [what, program, status] of [
     0,
   ],
 ] as const) {
-  test(`what a child did not catch is reported with its stack: ${what}`, async () => {
+  test(`an uncaught error in a child is reported with its stack: ${what}`, async () => {
     const errors = watch();
     expect(await run(program, errors)).toBe(status);
     expect(() => errors.check()).toThrow(/did not catch an error:\n.*process \d+[^]*Error: oh\n[^]*culprit/);
@@ -52,7 +52,7 @@ for (const [what, program, status] of [
   });
 }
 
-test("a child that dies for want of memory is reported", async () => {
+test("a child that runs out of memory is reported", async () => {
   const errors = watch();
   const env = { ...process.env, ...errors.env };
   const program = "const all = []; for (;;) all.push(new Array(1e5).fill(1.5))";
@@ -62,7 +62,7 @@ test("a child that dies for want of memory is reported", async () => {
   expect(errors.take()).toEqual([]);
 });
 
-test("what is caught, and a child that is killed, is nothing to report", async () => {
+test("a caught error and a killed child are not reported", async () => {
   const errors = watch();
   await run('try { throw new Error("oh") } catch {} Promise.reject(new Error("oh")).catch(() => {})', errors);
   await run('process.kill(process.pid, "SIGKILL")', errors);
@@ -93,7 +93,7 @@ test("a child that outlives its test file fails the run", async () => {
   expect(status).toBe(1);
 });
 
-test("an error that nobody catches in the test process itself fails the run", async () => {
+test("an uncaught error in the test process itself fails the run", async () => {
   const { status, output } = await runVitest(
     `${imports} test("mother", () => { setTimeout(() => { throw new Error("oh") }, 0); return new Promise((resolve) => setTimeout(resolve, 100)); });`,
   );
@@ -101,7 +101,7 @@ test("an error that nobody catches in the test process itself fails the run", as
   expect(status).toBe(1);
 });
 
-test("a child that is killed fails nothing", async () => {
+test("a killed child does not fail the run", async () => {
   const { status, output } = await runVitest(
     `${imports} test("mother", async () => { const one = ${child("setInterval(() => {}, 1000)")}; one.kill("SIGKILL"); await once(one, "exit") });`,
   );

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 const reject = async (ms) => { await sleep(ms); throw new Error("oh after " + ms); };
 `;
 
-test("rejections that a failed test leaves behind fail nothing", async () => {
+test("rejections that a failed test leaves behind do not fail the run", async () => {
   const { status, output } = await runVitest(`${imports}
     test("disturbed", async () => {
       if (existsSync(import.meta.dirname + "/ran")) return;
@@ -21,7 +21,7 @@ test("rejections that a failed test leaves behind fail nothing", async () => {
   expect(status).toBe(0);
 });
 
-test("a rejection that nobody reads fails the run when its test passes", async () => {
+test("an unhandled rejection fails the run if its test passes", async () => {
   const { status, output } = await runVitest(`${imports}
     test.concurrent("culprit", async () => { void reject(10); void reject(400); await sleep(50); });
     test.concurrent("failed", { retry: 0 }, async () => { void reject(20); await sleep(50); expect(1).toBe(2); });

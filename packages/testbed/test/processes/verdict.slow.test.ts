@@ -21,7 +21,7 @@ function fails(name, times) {
 }
 `;
 
-test("a test that fails beside others and then passes alone is no failure, and is named", async () => {
+test("a test that fails and then passes its reruns is reported, but does not fail the run", async () => {
   const { status, output } = await runVitest(`${imports}
     test("sound", () => fails("sound", [2]));
     test("disturbed", () => fails("disturbed", [1]));
@@ -35,7 +35,7 @@ test("a test that fails beside others and then passes alone is no failure, and i
   expect(status).toBe(0);
 });
 
-test("one more failure alone is red; so is a skip; two holders at once, and what is marked so, are red at once", async () => {
+test("a failed or skipped rerun fails the run; an overlap or a test that allows no retry fails it immediately", async () => {
   const { status, output } = await runVitest(`${imports}
     test("seldom", () => fails("seldom", [1, 6]));
     test("strict", { retry: 0 }, () => fails("strict", [1]));
@@ -55,7 +55,7 @@ test("one more failure alone is red; so is a skip; two holders at once, and what
   expect(status).toBe(1);
 });
 
-test("two holders are red also where a test that fails reads nothing of them, but not while it is cleaned up", async () => {
+test("an overlap fails the run even if the failing test ignores it, except during cleanup", async () => {
   const { status, output } = await runVitest(`${imports}
     const overlap = async (holders) => { void sleep(0).then(() => assertNoOverlap(holders)); await sleep(50); };
     test("unread", async () => { if (count("unread") === 1) expect.fail(await overlap(2)); });
@@ -65,7 +65,7 @@ test("two holders are red also where a test that fails reads nothing of them, bu
   expect(status).toBe(1);
 });
 
-test("an error that a child did not catch is red at once, unless its test fails too", async () => {
+test("an uncaught error in a child fails the run immediately, unless its test fails too", async () => {
   const { status, output } = await runVitest(`${imports}
     const crash = () => void spawnSync(process.execPath, ["-e", "throw new Error('oh')"]);
     test("seldom", () => { if (count("seldom") === 1) crash(); });
@@ -75,7 +75,7 @@ test("an error that a child did not catch is red at once, unless its test fails 
   expect(status).toBe(1);
 });
 
-test("a run that ended before its last test is red", async () => {
+test("a run that ended before its last test fails", async () => {
   const body = `${imports}
     test("disturbed", () => fails("disturbed", [1]));
     test("broken", () => expect.fail());`;
@@ -104,13 +104,13 @@ function runTooSlow(stalls: string) {
   return runVitest(body, { DLOCK_STALL_MONITOR: folder });
 }
 
-test("on a quiet machine a repeat gets no more time, so what is always too slow is red", async () => {
+test("on an idle machine a rerun gets no extra time, so a test that is always too slow fails", async () => {
   const { status, output } = await runTooSlow("");
   expect(output).toContain("\nFAILED it.test.mjs > too slow");
   expect(status).toBe(1);
 });
 
-test("while other programs keep the machine busy, a repeat gets more time", async () => {
+test("while other programs keep the machine busy, a rerun gets more time", async () => {
   // One stall that began with the clock and has no end in sight.
   const { status, output } = await runTooSlow("1e15 0 1e15\n");
   expect(output).toContain("this repeat gets 3 times the time");

@@ -29,7 +29,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-describe.runIf(isSelected("redis"))("what was started", () => {
+describe.runIf(isSelected("redis"))("a started server", () => {
   it.each([
     ["is killed with SIGKILL", "process.kill(process.pid, 'SIGKILL')"],
     ["is interrupted", "process.kill(process.pid, 'SIGINT')"],
@@ -63,7 +63,7 @@ const onThisMachine =
   process.env["DLOCK_TEST_ENGINE"] !== "docker" &&
   findLocalEngine(software("postgres")) !== undefined;
 
-describe.runIf(isSelected("postgres") && onThisMachine)("a Postgres that stands still", () => {
+describe.runIf(isSelected("postgres") && onThisMachine)("a paused Postgres", () => {
   it("is gone with all its processes and its shared memory when the process that started it is killed", async () => {
     const { child, said: pids } = await run(postgres);
     expect(pids.length).toBeGreaterThan(3);

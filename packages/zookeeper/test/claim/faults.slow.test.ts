@@ -142,7 +142,7 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
     });
   }
 
-  test("who releases by force what another has ended meanwhile ends nothing: the next one holds by then", async () => {
+  test("a forced release of a hold that has already ended does not affect the next holder", async () => {
     const link = await zookeeper.link();
     onTestFinished(() => link.close());
     const [slow, others] = [open(link.url, { sessionTimeout: 20_000 }), open(zookeeper.url)];

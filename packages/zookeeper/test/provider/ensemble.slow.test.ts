@@ -115,7 +115,7 @@ describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
     expect(await holder.withLock(key, async () => "works")).toBe("works");
   });
 
-  test("a holder whose follower is cut off from the leader is told before anybody else is granted the lock", async () => {
+  test("a holder whose follower is cut off from the leader is notified before another client gets the lock", async () => {
     const [follower] = await ensemble.followers();
     const leader = await ensemble.leader();
     if (follower === undefined) throw new Error("there is no follower");

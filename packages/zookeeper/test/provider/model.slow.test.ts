@@ -7,7 +7,7 @@ describe.runIf(isSelected("zookeeper"))("on one server", async () => {
   const zookeeper = await startZooKeeper(reaping);
   afterAll(() => zookeeper.stop());
 
-  test("readers, writers and permits do what the model does, in random schedules", async () => {
+  test("readers, writers and permits match the model under random schedules", async () => {
     const { url } = zookeeper;
     const providers = [zookeeperProvider({ url }), zookeeperProvider({ url }, { curator: "read-write" })] as const;
     await modelCheck({ providers });

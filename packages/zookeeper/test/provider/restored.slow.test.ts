@@ -18,7 +18,7 @@ describe.runIf(isSelected("zookeeper"))("after a restore from a backup", () => {
 
   const tokenFrom = (locks: Locks, key: string) => locks.withLock(key, (lock) => lock.fencingToken);
 
-  test("after a restore tokens go on growing, for processes that have seen later ones and for new ones", async () => {
+  test("after a restore tokens keep increasing, both for processes that have seen later ones and for new processes", async () => {
     const key = name();
     const old = await locksOf();
     await tokenFrom(old, key);
@@ -35,7 +35,7 @@ describe.runIf(isSelected("zookeeper"))("after a restore from a backup", () => {
     }
   });
 
-  test("after a restore a lock that was released long ago is free, also while the process that had it lives on", async () => {
+  test("after a restore a lock that was released long ago is free, even if its former holder is still running", async () => {
     const [key, held] = [name(), name()];
     const [old, other] = [await locksOf(), await locksOf()];
     const lock = await old.acquire(key);

@@ -61,7 +61,7 @@ describe.runIf(isSelected("zookeeper"))("a session with an ensemble", () => {
     }
   });
 
-  test("the greeting of a leader without a quorum proves nothing: the others end the session later than it is certain", async () => {
+  test("a connect response from a leader without a quorum proves nothing: the session's guarantee ends before the others expire it", async () => {
     const leader = await ensemble.leader();
     const [other] = await ensemble.followers();
     if (other === undefined) throw new Error("no follower");

@@ -1,7 +1,7 @@
 import { createLocks, isLockError } from "@dlock/core";
 import { redisProvider } from "@dlock/redis";
 
-test("sells one unit under a lock, by a URL and by a provider", async () => {
+test("sells one unit under a lock, with a URL and with a provider", async () => {
   const url = process.env.REDIS_URL ?? "";
   const provider = redisProvider({ url });
   for (const where of [url, provider]) {

@@ -21,7 +21,7 @@ describe.runIf(isSelected("redis"))("a Redis cluster", () => {
     client.disconnect();
   });
 
-  it("can be disturbed for one client only, through links to all nodes", async () => {
+  it("can inject faults for one client only, through links to all nodes", async () => {
     const links = await cluster.link();
     const client = new Cluster([...links.addresses], { natMap: links.natMap });
     await client.set("key", "value");
@@ -34,14 +34,14 @@ describe.runIf(isSelected("redis"))("a Redis cluster", () => {
     await links.close();
   });
 
-  it("is whole again when a node was killed and restarted with its data", async () => {
+  it("recovers when a node is killed and restarted with its data", async () => {
     await cluster.nodes[1]?.server.kill();
     await expect.poll(() => cluster.nodes[0]?.client.cluster("INFO")).toContain("cluster_state:fail");
     await cluster.nodes[1]?.server.restart({ keepData: true });
     await cluster.settle();
   });
 
-  it("promotes the replica of a master when it is let, and not while it is not", async () => {
+  it("promotes a master's replica only while failover is allowed", async () => {
     const replicated = await startRedisCluster(3, { "cluster-node-timeout": "1000" }, { replicated: true });
     try {
       const [master, other] = replicated.nodes;

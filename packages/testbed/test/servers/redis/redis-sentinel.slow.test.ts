@@ -23,7 +23,7 @@ describe.runIf(isSelected("redis"))("a primary with a replica and a sentinel", (
     expect(sentinel.url).toBe(`redis+sentinel://127.0.0.1:${sentinel.sentinel.port}/${sentinel.name}`);
   });
 
-  it("forgets, when the replica is promoted, what was acknowledged while the replication was frozen", async () => {
+  it("loses writes that were acknowledged during frozen replication when the replica is promoted", async () => {
     const client = announced();
     await client.set("kept", "1");
     expect(await client.wait(1, 2_000)).toBe(1);
@@ -52,7 +52,7 @@ describe.runIf(isSelected("redis"))("a primary with a replica and a sentinel", (
     await expect.poll(() => split.client.get("lock")).toBe("C");
   });
 
-  it("can be disturbed for one client only", async () => {
+  it("can inject faults for one client only", async () => {
     const links = await sentinel.link();
     const [sentinelAddress] = links.addresses.slice(-1);
     const client = new Redis({ sentinels: [{ ...sentinelAddress }], name: sentinel.name, natMap: { ...links.natMap } });

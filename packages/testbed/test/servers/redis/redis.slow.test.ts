@@ -23,7 +23,7 @@ describe.runIf(isSelected("redis"))("a Redis server", () => {
     expect(await one.client.config("GET", "bind")).toEqual(["bind", "127.0.0.1"]);
   });
 
-  it("takes directives, and does not start with odd ones: the error shows the end of its log", async () => {
+  it("accepts directives, and fails to start with invalid ones, showing the end of its log", async () => {
     const one = await redis({ "maxmemory-policy": "allkeys-lru" });
     expect((await one.info("memory"))["maxmemory_policy"]).toBe("allkeys-lru");
     await expect(startRedis({ "maxmemory-policy": "whatever" })).rejects.toThrow(
@@ -39,7 +39,7 @@ describe.runIf(isSelected("redis"))("a Redis server", () => {
     await one.server.kill();
   });
 
-  it("keeps what it acknowledged when it is killed and restarted with its data, and nothing without", async () => {
+  it("keeps acknowledged writes after a kill only if it is restarted with its data", async () => {
     const one = await redis();
     for (let n = 0; n < 100; n++) await one.client.set(`key ${n}`, n);
     await one.server.kill();
@@ -51,7 +51,7 @@ describe.runIf(isSelected("redis"))("a Redis server", () => {
     expect(await one.client.dbsize()).toBe(0);
   });
 
-  it("keeps connections and answers late when it was stopped for a while", async () => {
+  it("keeps its connections during a pause, and replies afterwards", async () => {
     const one = await redis();
     await one.client.set("key", "value");
     await one.server.pause();
@@ -61,7 +61,7 @@ describe.runIf(isSelected("redis"))("a Redis server", () => {
     expect(await answer).toBe("value");
   });
 
-  it("can be killed, restarted and ended while it is stopped", async () => {
+  it("can be killed, restarted and stopped while it is paused", async () => {
     const one = await redis();
     await one.client.set("key", "value");
     await one.server.pause();
@@ -72,7 +72,7 @@ describe.runIf(isSelected("redis"))("a Redis server", () => {
     await expect(one.client.get("key")).rejects.toThrow();
   });
 
-  it("has a wall clock that is moved forward and back, and stays so when it is killed; nothing of it is left in the end", async (context) => {
+  it("has an adjustable wall clock whose offset survives a kill and is cleaned up at the end", async (context) => {
     const one = await startRedis({}, { clock: true });
     started.push(one);
     const { clock } = one.server;
@@ -107,7 +107,7 @@ describe.runIf(isSelected("redis"))("a Redis server", () => {
     expect(counts).toEqual({ get: 1, eval: 1, incr: 1 });
   });
 
-  it("comes in any number, for a quorum", async () => {
+  it("can be started several times for a quorum", async () => {
     const quorum = await startRedisQuorum(5);
     expect(quorum.url).toMatch(/^redis\+quorum:\/\/(127\.0\.0\.1:\d+,?){5}$/);
     await quorum.nodes[0]?.client.set("key", "value");
@@ -115,7 +115,7 @@ describe.runIf(isSelected("redis"))("a Redis server", () => {
     await quorum.stop();
   });
 
-  it("can be lent by its URL, and what is lent is left alone", async () => {
+  it("can be an external server given by URL, which is left untouched", async () => {
     const [lender, before] = [await redis(), process.env["DLOCK_TEST_REDIS_URL"]];
     process.env["DLOCK_TEST_REDIS_URL"] = `${lender.url}/3`;
     try {

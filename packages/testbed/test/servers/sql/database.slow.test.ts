@@ -51,11 +51,11 @@ describe.each(flavours)("a $name server", ({ name, start, nap, odd, folder }) =>
       expect(folders[0]).not.toEqual(folders[1]);
     });
 
-    it("takes options, and does not start with odd ones: the error shows the end of its log", async () => {
+    it("accepts options, and fails to start with invalid ones, showing the end of its log", async () => {
       await expect(start(odd)).rejects.toThrow(new RegExp(`${name} ended; the end of its log:[^]*(much|page.size)`));
     });
 
-    it("keeps what it committed when it is killed and restarted with its data, and nothing without", async () => {
+    it("keeps committed data after a kill only if it is restarted with its data", async () => {
       const one = await database();
       await one.query("create table t (n int)");
       for (let n = 1; n <= 3; n++) await one.query(`insert into t values (${n})`);
@@ -67,7 +67,7 @@ describe.each(flavours)("a $name server", ({ name, start, nap, odd, folder }) =>
       await expect(one.query("select * from t")).rejects.toThrow(/does(n't| not) exist/);
     });
 
-    it("stands still with all its processes when it is stopped, and answers late", async () => {
+    it("pauses all its processes, and replies after it resumes", async () => {
       const one = await database();
       await one.query("select 1"); // The process that serves this connection exists before the pause.
       await one.server.pause();
@@ -77,7 +77,7 @@ describe.each(flavours)("a $name server", ({ name, start, nap, odd, folder }) =>
       expect(await answer).toMatchObject([{ one: 1 }]);
     });
 
-    it("can be killed, restarted and ended while it is stopped", async () => {
+    it("can be killed, restarted and stopped while it is paused", async () => {
       const one = await database();
       await one.server.pause();
       await one.server.restart({ keepData: true });
@@ -87,7 +87,7 @@ describe.each(flavours)("a $name server", ({ name, start, nap, odd, folder }) =>
       await expect(one.query("select 1")).rejects.toThrow();
     });
 
-    it("shows the sessions of clients, and ends one that is asked for", async () => {
+    it("lists client sessions, and terminates one on request", async () => {
       const one = await database();
       expect(await one.sessions()).toEqual([]);
       const client = await open(one.url);
@@ -99,7 +99,7 @@ describe.each(flavours)("a $name server", ({ name, start, nap, odd, folder }) =>
       await expect.poll(() => one.sessions()).toEqual([]);
     });
 
-    it("tells who stands behind a lock", async () => {
+    it("reports the sessions that wait for a lock", async () => {
       const one = await database();
       await one.query("create table t (n int primary key)");
       await one.query("insert into t values (1)");

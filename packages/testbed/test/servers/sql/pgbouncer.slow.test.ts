@@ -28,7 +28,7 @@ describe.runIf(isSelected("pgbouncer") && isSelected("postgres"))("a pgbouncer",
   const backend = async (client: Client) =>
     (await client.query<{ pid: number }>("select pg_backend_pid() as pid")).rows[0]?.pid;
 
-  it("lends one server connection to many clients, a transaction at a time", async () => {
+  it("shares one server connection among many clients, one transaction at a time", async () => {
     await withClients({ pooler: await start() }, async (one, other) => {
       await one.query("begin");
       const first = await backend(one);
@@ -39,7 +39,7 @@ describe.runIf(isSelected("pgbouncer") && isSelected("postgres"))("a pgbouncer",
     });
   });
 
-  it("keeps a connection for a client in session mode, and shows what it does", async () => {
+  it("dedicates a connection to a client in session mode, and reports its activity", async () => {
     const pooler = await start({ pool_mode: "session", default_pool_size: "2" });
     await withClients({ pooler }, async (one, other) => {
       expect(await backend(one)).not.toBe(await backend(other));

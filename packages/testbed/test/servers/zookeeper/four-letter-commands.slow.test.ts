@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { sendCommand } from "../../../src/servers/zookeeper/four-letter-commands.js";
 
-test("the answer of a server that is starting counts, although it leaves the connection open", async () => {
+test("the reply of a starting server is accepted, although it leaves the connection open", async () => {
   const answer = "This ZooKeeper instance is not currently serving requests\n";
   const server = createServer(
     (socket) =>

@@ -20,7 +20,7 @@ describe.runIf(isSelected("zookeeper"))("a ZooKeeper ensemble", () => {
     expect(await other?.tree.paths()).toEqual(["/a"]);
   });
 
-  it("elects another leader when the leader is killed, which follows when it is back", async () => {
+  it("elects a new leader when the leader is killed, and the old one rejoins as a follower", async () => {
     const leader = await ensemble.leader();
     await leader.server.kill();
     const next = await ensemble.leader();
@@ -33,7 +33,7 @@ describe.runIf(isSelected("zookeeper"))("a ZooKeeper ensemble", () => {
     expect(await leader.tree.paths()).toEqual(["/a"]);
   });
 
-  it("has a follower that goes on reading for a while when it is frozen out, and serves nobody then", async () => {
+  it("has a partitioned follower serve reads for a while, and then stop serving", async () => {
     const leader = await ensemble.leader();
     const [cut, other] = await ensemble.followers();
     if (!cut || !other) throw new Error("there are two");
@@ -49,7 +49,7 @@ describe.runIf(isSelected("zookeeper"))("a ZooKeeper ensemble", () => {
     expect(await cut.tree.paths()).toEqual(["/a", "/unknown to the cut one"]);
   });
 
-  it("deposes a leader that is cut off from all others, which follows when it is reached again", async () => {
+  it("replaces a partitioned leader, which rejoins as a follower", async () => {
     const leader = await ensemble.leader();
     ensemble.around(leader).cut();
     await expect.poll(() => ensemble.leader()).not.toBe(leader);
@@ -59,7 +59,7 @@ describe.runIf(isSelected("zookeeper"))("a ZooKeeper ensemble", () => {
     expect(await leader.role()).toBe("follower");
   });
 
-  it("serves nobody without a majority, and again with it", async () => {
+  it("stops serving without a majority, and resumes when it returns", async () => {
     const followers = await ensemble.followers();
     await Promise.all(followers.map((node) => node.server.kill()));
     await expect.poll(roles).toEqual(["none", "none", "none"]);
@@ -68,7 +68,7 @@ describe.runIf(isSelected("zookeeper"))("a ZooKeeper ensemble", () => {
     expect(await roles()).toEqual(["follower", "follower", "leader"]);
   });
 
-  it("can be disturbed for one client only", async () => {
+  it("can inject faults for one client only", async () => {
     const links = await ensemble.link();
     expect(links.addresses).toHaveLength(3);
     links.cut();

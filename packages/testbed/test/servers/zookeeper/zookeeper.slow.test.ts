@@ -44,7 +44,7 @@ const watchData = (client: Client, path: string) =>
   );
 
 describe.runIf(isSelected("zookeeper"))("a ZooKeeper server", () => {
-  it("stands alone, on a port and with a tree of its own", async () => {
+  it("runs standalone, with its own port and tree", async () => {
     const [one, other] = await Promise.all([zookeeper(), zookeeper()]);
     expect(await one.role()).toBe("standalone");
     await one.tree.create("/a/b", "here");
@@ -53,7 +53,7 @@ describe.runIf(isSelected("zookeeper"))("a ZooKeeper server", () => {
     expect(await other.tree.paths()).toEqual([]);
   });
 
-  it("takes what zoo.cfg and the JVM take, and does not start with odd values: the error shows the end of its log", async () => {
+  it("accepts zoo.cfg and JVM options, and fails to start with invalid ones, showing the end of its log", async () => {
     const one = await zookeeper({ tickTime: "500", "-Dznode.container.checkIntervalMs": "700" });
     const timeout = (await session(one.url, 100)).getSessionTimeout();
     expect(timeout).toBe(1_000);
@@ -75,7 +75,7 @@ describe.runIf(isSelected("zookeeper"))("a ZooKeeper server", () => {
     expect(await one.tree.paths()).toEqual([]);
   });
 
-  it("stands still when it is stopped, goes on afterwards, and can be ended while it stands", async () => {
+  it("can be paused and resumed, and stopped while it is paused", async () => {
     const one = await zookeeper();
     const answer = vi.fn<(role: string) => void>();
     await one.server.pause();
@@ -90,7 +90,7 @@ describe.runIf(isSelected("zookeeper"))("a ZooKeeper server", () => {
     expect(await one.role()).toBe("none");
   });
 
-  it("tells who watches what, whose nodes are ephemeral, and how its counters grow", async () => {
+  it("reports its watches, the owners of ephemeral nodes, and its counters", async () => {
     const one = await zookeeper();
     const [holder, waiter] = [await session(one.url), await session(one.url)];
     await ephemeral(holder, "/held");
@@ -105,7 +105,7 @@ describe.runIf(isSelected("zookeeper"))("a ZooKeeper server", () => {
     expect(await one.watches()).toEqual(new Map());
   });
 
-  it("has a way to it that can be disturbed", async () => {
+  it("can be reached through a link that injects faults", async () => {
     const one = await zookeeper();
     const link = await one.link();
     expect(link.url).toBe(`zookeeper://127.0.0.1:${link.port}`);
@@ -116,7 +116,7 @@ describe.runIf(isSelected("zookeeper"))("a ZooKeeper server", () => {
     await expect.poll(() => one.tree.paths()).toEqual([]);
   });
 
-  it("shows its tree also where only an owner may look, and removes all below a node", async () => {
+  it("lists its tree even where ACLs restrict reading, and deletes a subtree", async () => {
     const one = await zookeeper();
     const owner = await session(one.url);
     owner.addAuthInfo("digest", Buffer.from("ann:secret"));
@@ -139,7 +139,7 @@ describe.runIf(isSelected("zookeeper"))("a ZooKeeper server", () => {
     expect(await one.tree.paths()).toEqual([]);
   });
 
-  it("shows its tree while nodes come and go", async () => {
+  it("lists its tree while nodes are created and deleted", async () => {
     const one = await zookeeper();
     const client = await session(one.url);
     const coming = Array.from({ length: 50 }, (_, n) => `/n${n}`);
@@ -154,7 +154,7 @@ describe.runIf(isSelected("zookeeper"))("a ZooKeeper server", () => {
     expect(await one.tree.paths()).toEqual([]);
   });
 
-  it("can be lent by its URL, and what is lent is left alone", async () => {
+  it("can be an external server given by URL, which is left untouched", async () => {
     const lender = await zookeeper();
     vi.stubEnv("DLOCK_TEST_ZOOKEEPER_URL", lender.url);
     try {
