@@ -22,15 +22,15 @@ function typesOf({ name, type, enum: values }) {
   throw new Error(`The option ${name} in config.schema.json has a type that backend-options.mjs cannot translate.`);
 }
 
-function meaningOf({ description, default: value }) {
+function descriptionOf({ description, default: value }) {
   return value === undefined ? description : `${description} Default: \`${JSON.stringify(value)}\`.`;
 }
 
 /** Returns the declaration of an option, with one paragraph for each meaning that it has. */
 function declare(name) {
   const uses = options.filter((option) => option.name === name);
-  const paragraphs = [...new Set(uses.map(meaningOf))].map((meaning) => {
-    const schemes = uses.filter((use) => meaningOf(use) === meaning).map(({ scheme }) => `\`${scheme}:\``);
+  const paragraphs = [...new Set(uses.map(descriptionOf))].map((meaning) => {
+    const schemes = uses.filter((use) => descriptionOf(use) === meaning).map(({ scheme }) => `\`${scheme}:\``);
     const lines = `${meaning} For ${schemes.join(", ")} URLs.`.match(/\S.{0,113}(?= |$)/g);
     return lines.map((line) => ` * ${line}`).join("\n");
   });

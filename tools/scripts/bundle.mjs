@@ -12,8 +12,8 @@ if (inputs.length === 0) throw new Error(`${name} has no src/*.ts`);
 
 // tsc has already emitted the declarations, if the package has any. Keep only those that users can reach.
 const built = existsSync("dist") ? readdirSync("dist", { recursive: true }) : [];
-const doors = inputs.map((file) => file.replace(/ts$/, "d.ts")).filter((file) => built.includes(file));
-const declarations = reachableDeclarations("dist", doors);
+const entryDeclarations = inputs.map((file) => file.replace(/ts$/, "d.ts")).filter((file) => built.includes(file));
+const declarations = reachableDeclarations("dist", entryDeclarations);
 for (const old of built) {
   const declaration = /^(?!cjs\b)(.*\.d\.ts)(?:\.map)?$/.exec(old)?.[1];
   const isOld = declaration === undefined ? /^[^/\\]+\.js(?:\.map)?$/.test(old) : !declarations.has(declaration);

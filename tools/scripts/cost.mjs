@@ -5,7 +5,7 @@ import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 /** The limits for one `acquire` and `release`. If you raise one, explain why in the commit. */
-const bounds = {
+const limits = {
   "memory: AbortControllers": 0,
   "memory: timers": 2,
   "memory: promises": 16,
@@ -36,37 +36,37 @@ const hook = createHook({ init: (_, type) => void (type in kinds && (created[kin
 const { createLocks } = await import("@dlock/core");
 const { openRedis } = await import("@dlock/testbed");
 
-const failures = [...(await inMemory()), ...(await atRedis())];
+const failures = [...(await measureMemory()), ...(await measureRedis())];
 process.exitCode = failures.length > 0 ? 1 : 0;
 
-async function inMemory() {
+async function measureMemory() {
   const locks = await createLocks("memory:");
-  await use(locks, 10);
+  await acquireAndRelease(locks, 10);
   created.AbortControllers = 0;
   hook.enable();
-  await use(locks, pairs);
+  await acquireAndRelease(locks, pairs);
   hook.disable();
   await locks.close();
   // The loop itself awaits two promises for each pair.
   created.promises -= 2 * pairs;
-  return judge("memory", created);
+  return findExceededLimits("memory", created);
 }
 
-async function atRedis() {
+async function measureRedis() {
   const redis = await openRedis();
   const locks = await createLocks(redis.url);
-  await use(locks, 10);
+  await acquireAndRelease(locks, 10);
   const before = await counters(redis.client);
-  await use(locks, pairs);
+  await acquireAndRelease(locks, pairs);
   const after = await counters(redis.client);
   const promoted = await bytesPromoted(locks);
   await locks.close();
   await redis.stop();
   const used = Object.fromEntries(Object.entries(after).map(([name, value]) => [name, value - before[name]]));
-  return judge("redis", { ...used, "bytes in the old generation": promoted });
+  return findExceededLimits("redis", { ...used, "bytes in the old generation": promoted });
 }
 
-async function use(locks, times) {
+async function acquireAndRelease(locks, times) {
   for (let pair = 0; pair < times; pair++) await (await locks.acquire("a key of usual length")).release();
 }
 
@@ -77,7 +77,7 @@ async function bytesPromoted(locks) {
   for (let part = 0; part < 5; part++) {
     collect();
     bytes -= old();
-    await use(locks, pairs / 5);
+    await acquireAndRelease(locks, pairs / 5);
     // An object is promoted when it survives its second minor collection.
     for (let time = 0; time < 2; time++) collect({ type: "minor" });
     bytes += old();
@@ -97,9 +97,9 @@ async function counters(client) {
 }
 
 /** Prints each figure per lock, and returns the figures that exceed their limits. */
-function judge(where, totals) {
+function findExceededLimits(where, totals) {
   const found = Object.entries(totals).map(([name, total]) => ({ name: `${where}: ${name}`, value: total / pairs }));
-  for (const { name, value } of found) console.log(`${name} ${value.toFixed(1)}, at most ${bounds[name]}`);
+  for (const { name, value } of found) console.log(`${name} ${value.toFixed(1)}, at most ${limits[name]}`);
   // The tolerance allows for one-time costs, such as a renewed timer.
-  return found.filter(({ name, value }) => !(value <= bounds[name] + 0.5));
+  return found.filter(({ name, value }) => !(value <= limits[name] + 0.5));
 }

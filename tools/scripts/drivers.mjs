@@ -81,16 +81,16 @@ const adapters = {
     ],
   },
 };
-const ages = ["newest", "oldest"];
+const versionSets = ["newest", "oldest"];
 
 const args = process.argv.slice(2);
 const firstOption = args.findIndex((arg) => arg.startsWith("-"));
 const options = firstOption < 0 ? [] : args.splice(firstOption);
-const chosenAges = ages.filter((age) => args.includes(age));
-const parts = args.filter((arg) => !ages.includes(arg));
+const chosenVersionSets = versionSets.filter((versionSet) => args.includes(versionSet));
+const parts = args.filter((arg) => !versionSets.includes(arg));
 const unknown = parts.filter((part) => !Object.keys(adapters).some((adapter) => belongsTo(adapter, part)));
 if (unknown.length > 0) {
-  const known = [...ages, ...Object.keys(adapters), "paths such as packages/sql/test/server"];
+  const known = [...versionSets, ...Object.keys(adapters), "paths such as packages/sql/test/server"];
   throw new Error(`Unknown argument: ${unknown.join()}. Choose from ${known.join(", ")}.`);
 }
 const chosen = Object.keys(adapters)
@@ -98,9 +98,12 @@ const chosen = Object.keys(adapters)
   .filter(({ paths }) => paths.length > 0);
 
 const results = [];
-for (const age of chosenAges.length > 0 ? chosenAges : ages) results.push(await testOn(age));
+for (const versionSet of chosenVersionSets.length > 0 ? chosenVersionSets : versionSets)
+  results.push(await testOn(versionSet));
 console.log(
-  results.map(({ age, status, versions }) => `${age}: ${status === 0 ? "passed" : "FAILED"} on ${versions}`).join("; "),
+  results
+    .map(({ versionSet, status, versions }) => `${versionSet}: ${status === 0 ? "passed" : "FAILED"} on ${versions}`)
+    .join("; "),
 );
 process.exitCode = results.every(({ status }) => status === 0) ? 0 : 1;
 
@@ -119,19 +122,19 @@ function selectionOf(adapter) {
 }
 
 /** Resolves with the exit status of the tests and the driver versions that they used. */
-async function testOn(age) {
+async function testOn(versionSet) {
   const copy = mkdtempSync(join(tmpdir(), "dlock-drivers-"));
   try {
     // Some tests run programs as another user.
     chmodSync(copy, 0o755);
     copyRepository(copy);
     const versions = [];
-    for (const adapter of chosen) versions.push(...(await replaceDrivers(copy, adapter, age)));
-    console.log(`dlock: testing on the ${age} drivers, ${versions.join(", ")} …`);
+    for (const adapter of chosen) versions.push(...(await replaceDrivers(copy, adapter, versionSet)));
+    console.log(`dlock: testing on the ${versionSet} drivers, ${versions.join(", ")} …`);
     const tests = chosen.flatMap(({ paths, excluded }) => [...paths, ...excluded.map((test) => `--exclude=${test}`)]);
     const vitest = ["node_modules/vitest/vitest.mjs", "run", ...tests, ...options];
     const { status } = await run(process.execPath, vitest, { cwd: copy });
-    return { age, status, versions: versions.join(", ") };
+    return { versionSet, status, versions: versions.join(", ") };
   } finally {
     rmSync(copy, { recursive: true, force: true });
   }
@@ -152,12 +155,13 @@ function copyRepository(copy) {
 }
 
 /** Installs an adapter's drivers and links them into the copy. Resolves with their names and versions. */
-async function replaceDrivers(copy, { adapter, paths, drivers, newest = {}, built }, age) {
+async function replaceDrivers(copy, { adapter, paths, drivers, newest = {}, built }, versionSet) {
   const nativeTests = built && `packages/${adapter}/test/${built.tests}`;
   const needsBuild = built && paths.some((path) => path.startsWith(nativeTests) || nativeTests.startsWith(path));
   const names = Object.keys(drivers).filter((name) => needsBuild || name !== built?.driver);
   const { peerDependencies } = JSON.parse(readFileSync(join(root, "packages", adapter, "package.json"), "utf8"));
-  const versionOf = (name) => (age === "oldest" ? drivers[name] : (newest[name] ?? peerDependencies[name] ?? "latest"));
+  const versionOf = (name) =>
+    versionSet === "oldest" ? drivers[name] : (newest[name] ?? peerDependencies[name] ?? "latest");
   const folder = join(copy, "drivers", adapter);
   mkdirSync(folder, { recursive: true });
   const specs = names.map((name) => `${name}@${versionOf(name)}`);

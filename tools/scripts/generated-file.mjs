@@ -16,7 +16,7 @@ export async function update(file, change) {
 
 /** Returns a function that replaces the text between the `begin` and `end` comments with this name. */
 export function between(name, lines) {
-  const marks = new RegExp(`(<!-- ${name}: begin[^]*?-->\\n)[^]*?(<!-- ${name}: end -->)`);
+  const markers = new RegExp(`(<!-- ${name}: begin[^]*?-->\\n)[^]*?(<!-- ${name}: end -->)`);
   // In a replacement string, `$` would be special.
-  return (text) => text.replace(marks, (_, begin, end) => `${begin}\n${lines.join("\n")}\n\n${end}`);
+  return (text) => text.replace(markers, (_, begin, end) => `${begin}\n${lines.join("\n")}\n\n${end}`);
 }

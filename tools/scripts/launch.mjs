@@ -3,7 +3,7 @@
 //   launch.mjs NAME [ARGS]      one of `commands`
 //   launch.mjs PROGRAM [ARGS]   any other program, such as node or turbo
 import { relative } from "node:path";
-import { build, checkNode, getPnpm, install, PreparationError, say } from "./prepare.mjs";
+import { build, checkNode, getPnpm, install, PreparationError, logStep } from "./prepare.mjs";
 import { root, run } from "./run.mjs";
 
 const [name, ...args] = process.argv.slice(2);
@@ -49,7 +49,7 @@ try {
   if (!isPrepared && name !== "pnpm") await install(pnpmFolder);
   if (!isPrepared && !needsNoBuild.has(name)) await build();
   const isCommand = Object.hasOwn(commands, name);
-  if (isCommand) say(name);
+  if (isCommand) logStep(name);
   const { status } = await (isCommand ? commands[name]() : run(name, args));
   process.exitCode = status;
 } catch (error) {

@@ -15,9 +15,9 @@ async function step(title, cwd, [program, ...args], env) {
   verify(title, status === 0, output);
 }
 
-function verify(title, holds, found) {
-  console.log(`  ${holds ? "ok    " : "FAILED"} ${title}`);
-  if (!holds) throw new Error(`${title}:\n${found}`);
+function verify(title, hasPassed, details) {
+  console.log(`  ${hasPassed ? "ok    " : "FAILED"} ${title}`);
+  if (!hasPassed) throw new Error(`${title}:\n${details}`);
 }
 
 /** Creates a project with the consumer programs but no packages, and returns its folder. */
@@ -40,7 +40,7 @@ async function project(name, specs) {
   return { folder, installed: paths.map((path) => path.split("node_modules/").pop()) };
 }
 
-async function installsLittle({ core, sql, nestjs }) {
+async function checkInstalledPackages({ core, sql, nestjs }) {
   const { folder, installed: alone } = await project("core", [core, "--ignore-scripts"]);
   verify("core installs one package, itself", alone.length === 1, alone);
   const reference = readFileSync(join(folder, "node_modules/@dlock/core/errors.md"), "utf8");
@@ -63,7 +63,7 @@ async function registryNode(major) {
   return path;
 }
 
-async function runs(tarballs) {
+async function checkImports(tarballs) {
   // This project has no MongoDB driver, to test the error for a missing driver and the types without one.
   const packages = [...Object.values(tarballs), "libsql@0.5", "ioredis@6", "pg@8"];
   const { folder } = await project("app", packages);
@@ -72,11 +72,11 @@ async function runs(tarballs) {
     await step(`an ES module imports it (${version})`, folder, [node, "use.mjs"]);
     await step(`a CommonJS module requires it (${version})`, folder, [node, "use.cjs"]);
   }
-  await runsReadmes([...packages, "mongodb@7"], nodes);
+  await checkReadmePrograms([...packages, "mongodb@7"], nodes);
   return folder;
 }
 
-async function runsReadmes(packages, nodes) {
+async function checkReadmePrograms(packages, nodes) {
   const { folder } = await project("readmes", packages);
   // The programs for NestJS need a compiler: `pnpm --filter scripts test:apps` runs them.
   const names = published.filter((name) => name !== "cli" && name !== "nestjs");
@@ -90,7 +90,7 @@ async function runsReadmes(packages, nodes) {
 }
 
 /** Runs the CLI without installing it. Core is listed because npx would fetch that peer from the registry. */
-async function runsByNpx({ core, redis, cli }) {
+async function checkNpx({ core, redis, cli }) {
   const { code: url, stop } = await onServer("redis://localhost:6379");
   const folder = join(work, "npx");
   mkdirSync(folder);
@@ -112,7 +112,7 @@ const compilers = {
   "7.0.2": ["no-platform", "bundler"],
 };
 
-async function compiles(app) {
+async function checkTypes(app) {
   const versions = Object.keys(compilers);
   const specs = versions.map((version) => `typescript-${version}@npm:typescript@${version}`);
   const { folder } = await project("compilers", specs);
@@ -125,7 +125,7 @@ async function compiles(app) {
   }
 }
 
-async function servesJest({ core, sql }) {
+async function checkJest({ core, sql }) {
   const folder = emptyProject("jest");
   writeFileSync(join(folder, "package.json"), "{}");
   const tools = ["jest@30", "jest-29@npm:jest@29", "ts-jest@29", "@types/jest@30", "typescript@5.9.3"];
@@ -149,10 +149,10 @@ async function servesJest({ core, sql }) {
 
 try {
   const tarballs = await pack(work);
-  await installsLittle(tarballs);
-  await compiles(await runs(tarballs));
-  await runsByNpx(tarballs);
-  await servesJest(tarballs);
+  await checkInstalledPackages(tarballs);
+  await checkTypes(await checkImports(tarballs));
+  await checkNpx(tarballs);
+  await checkJest(tarballs);
 } catch (error) {
   console.error(error.message);
   process.exitCode = 1;

@@ -10,7 +10,7 @@ const pnpmPathCache = join(root, "node_modules", ".cache", manifest.packageManag
 /** An error whose message is printed without a stack trace. It says what went wrong and what to do. */
 export class PreparationError extends Error {}
 
-export function say(step) {
+export function logStep(step) {
   console.log(`dlock: ${step} …`);
 }
 
@@ -25,8 +25,8 @@ export function checkNode() {
 
 /** Adds the pinned pnpm and the repository's tools to the PATH of later commands. Resolves with pnpm's folder. */
 export async function getPnpm() {
-  const noted = existsSync(pnpmPathCache) ? readFileSync(pnpmPathCache, "utf8") : "";
-  const folder = hasPnpm(noted) ? noted : await fetchPnpm();
+  const cached = existsSync(pnpmPathCache) ? readFileSync(pnpmPathCache, "utf8") : "";
+  const folder = hasPnpm(cached) ? cached : await fetchPnpm();
   process.env.PATH = [join(root, "node_modules", ".bin"), folder, process.env.PATH].join(delimiter);
   process.env.TURBO_TELEMETRY_DISABLED = "1";
   // The compiler and the linter are Go programs, which run faster if they collect garbage less often.
@@ -42,7 +42,7 @@ function hasPnpm(folder) {
 /** Resolves with the folder into which npx has put pnpm. */
 async function fetchPnpm() {
   const pnpm = manifest.packageManager;
-  say(`getting ${pnpm}`);
+  logStep(`getting ${pnpm}`);
   const { status, output } = await npx(pnpm, ["node", "-p", "`PATH=${process.env.PATH}`"], { show: false });
   const folder = /^PATH=(.*)$/m.exec(output)?.[1].split(delimiter).find(hasPnpm);
   if (status !== 0 || folder === undefined) throw new PreparationError(explain(`${pnpm} could not be fetched`, output));
@@ -62,7 +62,7 @@ export function npx(spec, command, options = {}) {
 
 /** Installs the dependencies, and caches the path of pnpm's folder. */
 export async function install(pnpmFolder) {
-  say("installing dependencies");
+  logStep("installing dependencies");
   // The lockfile has been reviewed, and checking each package's age at the registry would break offline runs.
   const config = {
     minimumReleaseAge: 0,
@@ -86,7 +86,7 @@ export async function install(pnpmFolder) {
 }
 
 export async function build() {
-  say("building");
+  logStep("building");
   const { status, output } = await run("turbo", ["run", "build", "--output-logs=errors-only"], { show: false });
   if (status === 0) return;
   if (denied.test(output)) throw new PreparationError(explain("the packages could not be built", output));

@@ -24,7 +24,7 @@ const [{ url, adapter }, { quorum, memberTimeout }, { migrate }] = definitions.e
 const refusedByDriver = /^a MongoDB connection string/;
 
 /** Maps each description to the first section that has it. Later sections link there. */
-const explained = new Map();
+const sectionsByDescription = new Map();
 const optionsByBackend = await Promise.all(backends.map(optionsOf));
 
 await update(
@@ -51,15 +51,15 @@ async function optionsOf({ url: address, options }) {
       if (!(name in properties)) fail(`Core's config.schema.json lacks the option ${name} of ${address}`);
     }
   }
-  const rows = rowsOf({ properties }).map(async (row) => [...row, await placesOf(address, row[0])]);
+  const rows = rowsOf({ properties }).map(async (row) => [...row, await locationsOf(address, row[0])]);
   return Promise.all(rows);
 }
 
 /** Returns where the provider accepts an option: in the URL, in the entry, or in both. */
-async function placesOf(address, name) {
-  const places = { URL: `${address}?${name}=x`, entry: { url: address, [name]: "x" } };
+async function locationsOf(address, name) {
+  const locations = { URL: `${address}?${name}=x`, entry: { url: address, [name]: "x" } };
   const found = [];
-  for (const [place, where] of Object.entries(places)) {
+  for (const [place, where] of Object.entries(locations)) {
     const refusal = await refusalOf(where);
     if (!/^(?:only |no \w+ here)/.test(refusal) && !refusedByDriver.test(refusal)) found.push(place);
   }
@@ -80,8 +80,8 @@ async function refusalOf(where) {
 function section(title, rows, more = []) {
   const header = ["Name", "Type", "Default", "Description", ...more];
   const named = rows.map(([name, type, value, meaning, ...rest]) => {
-    const above = explained.get(meaning);
-    if (above === undefined) explained.set(meaning, title.toLowerCase().replaceAll(" ", "-"));
+    const above = sectionsByDescription.get(meaning);
+    if (above === undefined) sectionsByDescription.set(meaning, title.toLowerCase().replaceAll(" ", "-"));
     return [`\`${name}\``, type, value, above === undefined ? meaning : `[See above](#${above})`, ...rest];
   });
   const table = [header, header.map(() => "---"), ...named].map((cells) => `| ${cells.join(" | ")} |`);

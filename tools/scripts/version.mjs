@@ -5,7 +5,7 @@ import { update } from "./generated-file.mjs";
 import { run } from "./run.mjs";
 
 const headings = { major: "Changes that break code", minor: "New", patch: "Fixed" };
-/** How the number of a release ends if it may contain such a change. */
+/** The suffix that a version must have to contain each kind of change. */
 const endings = { major: ".0.0", minor: ".0", patch: "" };
 const setVersion = "pnpm --filter scripts release:next VERSION";
 

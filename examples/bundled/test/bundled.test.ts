@@ -13,8 +13,8 @@ import { bundlers } from "./bundlers.js";
  * By default, the matrix is reduced: bundling all drivers takes rollup and webpack many seconds, and needs two more
  * servers.
  */
-const savesTime = !process.env["DLOCK_TEST_ALL"];
-const bundles = savesTime ? ["esbuild.cjs"] : Object.keys(bundlers);
+const isShortRun = !process.env["DLOCK_TEST_ALL"];
+const bundles = isShortRun ? ["esbuild.cjs"] : Object.keys(bundlers);
 
 /** The bundles run in this folder, from which no `node_modules` can be resolved. */
 let folder: string;
@@ -50,7 +50,7 @@ describe("a single-file bundle takes a lock", () => {
     ["mariadb", openMariadb],
     ["zookeeper", openZooKeeper],
   ] as const) {
-    test.runIf(isSelected(name) && (name === "postgres" || !savesTime))(`on ${name}`, async () => {
+    test.runIf(isSelected(name) && (name === "postgres" || !isShortRun))(`on ${name}`, async () => {
       const server = await open();
       onTestFinished(() => server.stop());
       for (const each of bundles) expect([each, await run(`any-backend-${each}`, server.url)]).toEqual([each, "sold"]);

@@ -84,10 +84,10 @@ test("every query shows a busy service that is scraped once a minute", async () 
   const queries = panels.flatMap(({ targets }) => targets.map(({ expr }) => expr));
   expect(queries).toHaveLength(9);
   // promtool's clock begins in 1970, so the time since a real run is negative.
-  const showsSomething = (expr: string): string => `count(abs(${expr}) > 0) > bool 0`;
+  const hasNonZeroValue = (expr: string): string => `count(abs(${expr}) > 0) > bool 0`;
   expectQueries(
     series,
-    queries.map((expr) => ["13m30s", showsSomething(expr), { "{}": 1 }]),
+    queries.map((expr) => ["13m30s", hasNonZeroValue(expr), { "{}": 1 }]),
   );
 });
 

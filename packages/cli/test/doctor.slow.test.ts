@@ -306,7 +306,7 @@ const onMariadb: readonly Row[] = [
 const chroot = async (rest: string) => `${(await servers.zookeeper()).url}/${rest}`;
 const secureZooKeeper = async (tls: object) => ({ url: `${(await servers.zookeeper()).secureUrl}/tls`, tls });
 const onZooKeeper: readonly Row[] = [
-  ["", "nothing", /^ok +version /, () => chroot("sound")],
+  ["", "nothing", /^ok +version /, () => chroot("healthy")],
   ["NO_CHROOT", "no chroot", /^warn +configuration .*Add a chroot.*migrate/, () => chroot("")],
   ["NODE_WITHOUT_SESSION", "a copied node", /^fail +nodes +"copied"/, () => withCopiedNode("copy")],
   ...costly(

@@ -24,7 +24,7 @@ export const waitedFor = (redis: StartedRedis) => async (): Promise<number> =>
   (await redis.client.keys("{*}?dlock:queue:*")).length;
 
 /** Listens on the port of a stopped server, and closes every connection. */
-export async function knocksAt({ port }: { readonly port: number }) {
+export async function countConnectionAttempts({ port }: { readonly port: number }) {
   const seen = { count: 0 };
   const nobody = createServer((socket) => {
     seen.count++;

@@ -1,4 +1,4 @@
-// Files of their own that the documentation imports.
+// Application files that examples in the documentation import.
 declare module "*harness.js" {
   export const harness: import("@dlock/conformance").Harness;
 }

@@ -23,7 +23,7 @@ export function writtenPages() {
   return [...inRoot, ...["docs", "packages", "examples", "docker", "tools"].flatMap(within)];
 }
 
-/** Returns the code blocks of a page: language, `run` or not, text, the words before it, and what stands in the next block if that is an output. */
+/** Returns the code blocks of a page, each with the text before it and the expected output that follows it, if any. */
 export function snippetsIn(page) {
   const text = readFileSync(page, "utf8");
   const blocks = [...text.matchAll(/^```(\w+)([^\n]*)\n([^]*?)^```$/gm)];

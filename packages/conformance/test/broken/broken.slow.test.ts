@@ -4,7 +4,7 @@ import { modelHarness } from "../model/model-harness.js";
 import { causesUnhandledRejection } from "./client/broken-claims.js";
 import { clientDefects } from "./client/client-defects.js";
 import { compositionDefects } from "./compositions/composition-defects.js";
-import { soundProviders } from "./sound-providers.js";
+import { correctProviders } from "./correct-providers.js";
 import { failingTests, undecidedTests } from "./defect.js";
 import { nameDefects } from "./input/name-defects.js";
 import { textDefects } from "./input/text-defects.js";
@@ -15,7 +15,7 @@ import { forceDefects } from "./server/force-defects.js";
 import { serverDefects } from "./server/server-defects.js";
 import { ticketDefects } from "./server/ticket-defects.js";
 import { sessionDefects } from "./sessions/session-defects.js";
-import { findSurprises } from "./surprises.js";
+import { findUnexpectedResults } from "./unexpected-results.js";
 import { useVirtualTime } from "../model/virtual-time.js";
 import { waitDefects } from "./waiting/wait-defects.js";
 
@@ -44,13 +44,13 @@ describe("a provider", () => {
       const [expected, undecided] = [failingTests(defect), undecidedTests(defect)];
       const isOne = portion(index, 12);
       const isChosen = (id: string) => expected.includes(id) || (isOne(id) && !undecided.includes(id));
-      expect(await findSurprises(defect.harness(), expected, isChosen)).toEqual([]);
+      expect(await findUnexpectedResults(defect.harness(), expected, isChosen)).toEqual([]);
     });
   }
 
-  for (const [name, harness] of Object.entries(soundProviders)) {
+  for (const [name, harness] of Object.entries(correctProviders)) {
     test(`that is correct and ${name} passes the suite`, async () => {
-      expect(await findSurprises(harness(), [], () => true)).toEqual([]);
+      expect(await findUnexpectedResults(harness(), [], () => true)).toEqual([]);
     });
   }
 
@@ -60,7 +60,7 @@ describe("a provider", () => {
     process.on("unhandledRejection", () => {});
     try {
       const harness = modelHarness({ client: causesUnhandledRejection });
-      expect(await findSurprises(harness, [unhandled], (id) => id === unhandled)).toEqual([]);
+      expect(await findUnexpectedResults(harness, [unhandled], (id) => id === unhandled)).toEqual([]);
     } finally {
       process.removeAllListeners("unhandledRejection");
       for (const listener of listeners) process.on("unhandledRejection", listener);

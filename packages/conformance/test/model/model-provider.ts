@@ -76,15 +76,15 @@ export class ModelClaim implements LeaseClaim {
 
   waitTurn(signal: Signal): Promise<void> {
     return new Promise((resolve) => {
-      const look = (): void => {
+      const check = (): void => {
         if (!signal.aborted && !this.store.isTurn(this.request)) return;
         stop();
-        signal.removeEventListener("abort", look);
+        signal.removeEventListener("abort", check);
         resolve();
       };
-      const stop = this.store.watch(this.request.key, look);
-      signal.addEventListener("abort", look);
-      look();
+      const stop = this.store.watch(this.request.key, check);
+      signal.addEventListener("abort", check);
+      check();
     });
   }
 

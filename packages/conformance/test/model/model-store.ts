@@ -101,9 +101,9 @@ export class ModelStore {
   }
 
   /** Calls `look` after every change of the key. */
-  watch(key: string, look: () => void): () => void {
-    this.#watchers.set(look, this.name(key));
-    return () => void this.#watchers.delete(look);
+  watch(key: string, check: () => void): () => void {
+    this.#watchers.set(check, this.name(key));
+    return () => void this.#watchers.delete(check);
   }
 
   residue(): string[] {
@@ -171,26 +171,26 @@ export class ModelStore {
 
   changed(key: string): void {
     const looking = [...this.#watchers].filter(([, watched]) => watched === key);
-    for (const [look] of looking) look();
+    for (const [check] of looking) check();
   }
 
   wakeIn(key: string, ms: number): void {
     const at = monotonicNow() + ms;
-    const look = (): void => {
+    const check = (): void => {
       // Timers of a busy process may fire early.
-      if (monotonicNow() < at) setTimeout(look, at - monotonicNow() + 1).unref();
+      if (monotonicNow() < at) setTimeout(check, at - monotonicNow() + 1).unref();
       else this.changed(key);
     };
-    if (ms < 10_000) look();
+    if (ms < 10_000) check();
   }
 
   // Methods that defects leave alone.
 
   held(key: string): readonly ModelHold[] {
-    const living = (this.holds.get(key) ?? []).filter(({ end }) => monotonicNow() < end);
-    if (living.length === 0) this.holds.delete(key);
-    else this.holds.set(key, living);
-    return living;
+    const unexpired = (this.holds.get(key) ?? []).filter(({ end }) => monotonicNow() < end);
+    if (unexpired.length === 0) this.holds.delete(key);
+    else this.holds.set(key, unexpired);
+    return unexpired;
   }
 
   /** Returns the first hold. It is the only one, unless the lock is shared or a semaphore. */

@@ -4,7 +4,7 @@ import type { ClaimRequest } from "@dlock/core/adapter";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { NeverEndsAHold, NeverShortensALease, ReleasesForAnybody } from "../broken/server/broken-holds.js";
 import { WaitsForDeadWaiters } from "../broken/server/broken-queues.js";
-import { findSurprises } from "../broken/surprises.js";
+import { findUnexpectedResults } from "../broken/unexpected-results.js";
 import { modelHarness } from "../model/model-harness.js";
 import { ModelClaim, ModelProvider } from "../model/model-provider.js";
 import { ModelStore } from "../model/model-store.js";
@@ -30,7 +30,7 @@ const peer = new URL("./socket-peer.mjs", import.meta.url);
  * Runs the multi-process conformance tests, in which each child process uses a provider that `server` creates for it.
  * Resolves with the unexpected results.
  */
-async function surprises(
+async function unexpectedResults(
   expected: readonly string[],
   store: ModelStore,
   server: () => ModelStore | LockProvider = () => store,
@@ -42,14 +42,14 @@ async function surprises(
   });
   const harness = { ...modelHarness({ store }), spawn: () => spawnHolder(peer, path, manner) };
   const ids = laws(harness).flatMap(({ id }) => (id.startsWith("processes/") ? [id] : []));
-  const found = await Promise.all(ids.map((only) => findSurprises(harness, expected, (id) => id === only)));
+  const found = await Promise.all(ids.map((only) => findUnexpectedResults(harness, expected, (id) => id === only)));
   await close();
   return found.flat();
 }
 
 describe("across processes, a provider", () => {
   test("that is correct passes every test", async () => {
-    expect(await surprises([], new ModelStore())).toEqual([]);
+    expect(await unexpectedResults([], new ModelStore())).toEqual([]);
   });
 
   test("that keeps a store for each process fails the exclusion test", async () => {
@@ -62,7 +62,7 @@ describe("across processes, a provider", () => {
       "processes/once-killed",
       "processes/stopped-holder",
     ];
-    expect(await surprises(broken, new ModelStore(), () => new ModelStore())).toEqual([]);
+    expect(await unexpectedResults(broken, new ModelStore(), () => new ModelStore())).toEqual([]);
   });
 
   test("that never expires a hold fails the tests of killed and paused holders", async () => {
@@ -73,32 +73,32 @@ describe("across processes, a provider", () => {
       "processes/once-killed",
       "processes/stopped-holder",
     ];
-    expect(await surprises(broken, new NeverEndsAHold())).toEqual([]);
+    expect(await unexpectedResults(broken, new NeverEndsAHold())).toEqual([]);
   });
 
   test("that never skips a crashed waiter at the head of the queue fails the test of killed waiters", async () => {
-    expect(await surprises(["processes/killed-waiter"], new WaitsForDeadWaiters())).toEqual([]);
+    expect(await unexpectedResults(["processes/killed-waiter"], new WaitsForDeadWaiters())).toEqual([]);
   });
 
   test("that leaves its socket open fails the exit test", async () => {
     const store = new ModelStore();
     const broken = ["processes/exit", "processes/once-exit"];
-    expect(await surprises(broken, store, () => store, "leaves open")).toEqual([]);
+    expect(await unexpectedResults(broken, store, () => store, "leaves open")).toEqual([]);
   });
 
   test("that never shortens a lease fails the tests of once", async () => {
     const broken = ["processes/once-exit", "processes/once-killed"];
-    expect(await surprises(broken, new NeverShortensALease())).toEqual([]);
+    expect(await unexpectedResults(broken, new NeverShortensALease())).toEqual([]);
   });
 
   test("that ends holds with their connection fails the tests of once, including a holder killed mid-task", async () => {
     const store = new ModelStore();
     const broken = ["processes/once-exit", "processes/once-in-task", "processes/once-killed"];
-    expect(await surprises(broken, store, () => new EndsHoldsWithTheirConnection(store))).toEqual([]);
+    expect(await unexpectedResults(broken, store, () => new EndsHoldsWithTheirConnection(store))).toEqual([]);
   });
 
   test("that releases without checking the owner fails the test of paused holders", async () => {
-    expect(await surprises(["processes/stopped-holder"], new ReleasesForAnybody())).toEqual([]);
+    expect(await unexpectedResults(["processes/stopped-holder"], new ReleasesForAnybody())).toEqual([]);
   });
 });
 

@@ -24,7 +24,7 @@ export async function serve(provider: () => LockProvider): Promise<SocketServer>
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
     sockets.add(socket);
-    attend(socket, provider());
+    handleConnection(socket, provider());
     socket.on("close", () => sockets.delete(socket));
     socket.on("error", () => socket.destroy());
   });
@@ -39,7 +39,7 @@ export async function serve(provider: () => LockProvider): Promise<SocketServer>
   };
 }
 
-function attend(socket: Socket, provider: LockProvider): void {
+function handleConnection(socket: Socket, provider: LockProvider): void {
   const claims = new Map<string, Claim>();
   const waits = new Map<number, AbortController>();
   const perform = async (claim: Claim, { call, method, arg = 0 }: Call): Promise<unknown> => {

@@ -30,7 +30,7 @@ const nodeTest = fileURLToPath(new URL("./node-test.mjs", import.meta.url));
 const concurrentNodeTest = fileURLToPath(new URL("./node-test-concurrent.mjs", import.meta.url));
 const mochaFile = fileURLToPath(new URL("./mocha.mjs", import.meta.url));
 const mocha = createRequire(import.meta.url).resolve("mocha/bin/mocha.js");
-const untrue = { UNTRUE: "1" };
+const brokenProviderEnv = { FALSE_GUARANTEE: "1" };
 
 // memory.test.ts covers running the suite under Vitest.
 describe("the conformance tests run under", () => {
@@ -49,7 +49,7 @@ describe("the conformance tests run under", () => {
   });
 
   test.concurrent("node:test, which fails when a conformance test fails", async () => {
-    const { status, output } = await node(["--test", "--test-reporter=tap", nodeTest], untrue);
+    const { status, output } = await node(["--test", "--test-reporter=tap", nodeTest], brokenProviderEnv);
     expect(output).toContain("# fail 1");
     expect(status).toBe(1);
   });
@@ -63,7 +63,7 @@ describe("the conformance tests run under", () => {
   });
 
   test.concurrent("mocha, which fails when a conformance test fails", async () => {
-    const { status, output } = await node([mocha, mochaFile], untrue);
+    const { status, output } = await node([mocha, mochaFile], brokenProviderEnv);
     expect(output).toContain("1 failing");
     expect(status).toBe(1);
   });

@@ -23,7 +23,7 @@ function pid(folder = process.env["DLOCK_STALL_MONITOR"] ?? ""): number {
 }
 
 /** Stops the stall monitor for `ms`, as if the machine stood still. */
-async function standStill(ms: number): Promise<void> {
+async function stallMachine(ms: number): Promise<void> {
   process.kill(pid(), "SIGSTOP");
   await sleep(ms);
   process.kill(pid(), "SIGCONT");
@@ -38,7 +38,7 @@ describe("a stall monitor", () => {
   test("records when the machine stalled, and for how long", async () => {
     const from = performance.now();
     await monitor.stalls(from, performance.now());
-    await standStill(400);
+    await stallMachine(400);
     const to = performance.now();
     expect(longest(await monitor.stalls(from, to))).toBeGreaterThan(300);
     expect(longest(await monitor.stalls(from, to))).toBeLessThan(to - from);
@@ -66,7 +66,7 @@ describe("a stopwatch", () => {
   test("stops during a machine stall", async () => {
     const since = performance.now();
     const watch = new Stopwatch();
-    await standStill(400);
+    await stallMachine(400);
     const elapsed = await watch.elapsed();
     expect(elapsed).toBeLessThan(performance.now() - since - 300);
     expect(await watch.passed(10_000)).toBe(false);
@@ -84,7 +84,7 @@ describe("a stopwatch", () => {
 
 describe("a time limit", () => {
   test("is met by a result that a machine stall delayed", async () => {
-    const late = standStill(600).then(() => "came");
+    const late = stallMachine(600).then(() => "came");
     expect(await settledWithin(300, late, "it")).toBe("came");
   });
 
@@ -103,20 +103,20 @@ describe("judge", () => {
     let runs = 0;
     const verdict = judge(250, "one that was disturbed", async (pace) => {
       runs += 1;
-      if (runs === 1) await standStill(400 * pace);
+      if (runs === 1) await stallMachine(400 * pace);
       if (runs === 1) throw new Error("disturbed");
-      return "sound";
+      return "correct";
     });
-    expect(await verdict).toBe("sound");
+    expect(await verdict).toBe("correct");
     expect(runs).toBe(2);
     expect(monitor.noted()).toContain("one that was disturbed (Error: disturbed)");
   });
 
   test("keeps the failure when the stall was shorter", async () => {
     let runs = 0;
-    const verdict = judge(60_000, "one that is sound", async () => {
+    const verdict = judge(60_000, "one that is correct", async () => {
       runs += 1;
-      await standStill(400);
+      await stallMachine(400);
       throw new Error("broken");
     });
     await expect(verdict).rejects.toThrow("broken");
@@ -128,7 +128,7 @@ describe("judge", () => {
     const paces: number[] = [];
     const verdict = judge(100, "one that is disturbed", async (pace) => {
       paces.push(pace);
-      await standStill(300 * pace);
+      await stallMachine(300 * pace);
       throw new Error("broken");
     });
     await expect(verdict).rejects.toThrow("broken");
@@ -140,7 +140,7 @@ describe("judge", () => {
     let runs = 0;
     const verdict = judge(100, "one that is always disturbed", async (pace) => {
       runs += 1;
-      await standStill(300 * pace);
+      await stallMachine(300 * pace);
       throw new Error("broken");
     });
     await expect(verdict).rejects.toThrow("broken");

@@ -33,8 +33,8 @@ test("every step of a lock's lifecycle emits an event with its duration", async 
   await lock.release();
   const second = await waiter;
   await second.release();
-  const told = seen.map(([name]) => name).filter((name, at, all) => all.indexOf(name) === at);
-  expect(told).toEqual(["acquired", "contended", "renewed", "abandoned", "released"]);
+  const emitted = seen.map(([name]) => name).filter((name, at, all) => all.indexOf(name) === at);
+  expect(emitted).toEqual(["acquired", "contended", "renewed", "abandoned", "released"]);
   const about = { key: "k", owner: "me", mode: "exclusive" };
   expect(Object.fromEntries(seen)).toMatchObject({
     contended: about,
@@ -59,10 +59,10 @@ test("the end of a hold reports how long it was held and how long the release to
 
 test("events, holders and calls of a provider turn into JSON", async () => {
   const seen: object[] = [];
-  const hear = (event: object) => void seen.push(event);
-  const locks = await createLocks(observe(memoryProvider(), hear), {
+  const record = (event: object) => void seen.push(event);
+  const locks = await createLocks(observe(memoryProvider(), record), {
     owner: "me",
-    on: { acquired: hear, released: hear },
+    on: { acquired: record, released: record },
   });
   const lock = await locks.acquire("k");
   const fencingToken = String(lock.fencingToken);
@@ -73,9 +73,9 @@ test("events, holders and calls of a provider turn into JSON", async () => {
   expect(holder?.fencingToken).toBe(lock.fencingToken);
   expect(inJson(holder)).toMatchObject(about);
   expect(inJson({ status })).toMatchObject({ status: { key: "k", holders: [about], waiters: [] } });
-  const told = inJson(seen) as readonly object[];
-  expect(told.filter((each) => !("call" in each))).toMatchObject([about, about]);
-  expect(told).toContainEqual(expect.objectContaining({ call: "inspect", result: inJson(status) }));
+  const emitted = inJson(seen) as readonly object[];
+  expect(emitted.filter((each) => !("call" in each))).toMatchObject([about, about]);
+  expect(emitted).toContainEqual(expect.objectContaining({ call: "inspect", result: inJson(status) }));
   expect(() => JSON.stringify({ ...holder })).toThrow(TypeError);
   expect(Object.keys(holder ?? {})).not.toContain("toJSON");
 });
@@ -106,26 +106,26 @@ test("subscribing to an unknown event is rejected", async () => {
 
 test("the unsubscribe ends exactly its own subscription", async () => {
   const locks = await createLocks("memory:");
-  let heard = 0;
-  const listener = () => heard++;
+  let received = 0;
+  const listener = () => received++;
   const [off] = [locks.on("acquired", listener), locks.on("acquired", listener)];
   off();
   off();
   await locks.withLock("k", () => {});
-  expect(heard).toBe(1);
+  expect(received).toBe(1);
 });
 
 test("a listener that resubscribes receives each event once", async () => {
   const locks = await createLocks("memory:");
-  let heard = 0;
-  const hear = () => {
+  let received = 0;
+  const record = () => {
     off();
-    if (++heard < 100) off = locks.on("acquired", hear);
+    if (++received < 100) off = locks.on("acquired", record);
   };
-  let off = locks.on("acquired", hear);
+  let off = locks.on("acquired", record);
   await locks.withLock("k", () => {});
   await locks.withLock("k", () => {});
-  expect(heard).toBe(2);
+  expect(received).toBe(2);
 });
 
 test("a listener that throws or rejects is a process warning, and the section goes on", async () => {
@@ -153,14 +153,14 @@ test("a listener that throws or rejects is a process warning, and the section go
 });
 
 test("a critical warning without a listener becomes a process warning, once per key pattern and without secrets", async () => {
-  const heard: string[] = [];
+  const received: string[] = [];
   const details: unknown[] = [];
-  const hear = (warning: Error & { readonly code?: string; readonly detail?: string }) => {
-    heard.push(`${warning.code} ${warning.message}`);
+  const record = (warning: Error & { readonly code?: string; readonly detail?: string }) => {
+    received.push(`${warning.code} ${warning.message}`);
     details.push(warning.detail);
   };
-  process.on("warning", hear);
-  onTestFinished(() => void process.off("warning", hear));
+  process.on("warning", record);
+  onTestFinished(() => void process.off("warning", record));
   // Of kinds that no other test of this process has.
   const notices = [
     { code: "SELF_DEADLOCK", message: "one", key: "unheard:1" },
@@ -186,10 +186,10 @@ test("a critical warning without a listener becomes a process warning, once per 
   late.on("warning", () => {});
   await createLocks(entry, { on: { warning: ({ code }) => listened.push(code) } });
   await new Promise((resolve) => setImmediate(resolve));
-  expect([heard, listened]).toEqual([[], notices.map(({ code }) => code)]);
+  expect([received, listened]).toEqual([[], notices.map(({ code }) => code)]);
   await createLocks(entry);
-  await until(() => heard.length === 3);
-  expect(heard).toEqual([
+  await until(() => received.length === 3);
+  expect(received).toEqual([
     "DLOCK_SELF_DEADLOCK one",
     "DLOCK_SELF_DEADLOCK three",
     "DLOCK_EVICTION redis://…@db forgets",

@@ -9,13 +9,13 @@ test.each([
 ])(
   "an option that is set both in the URL %s and in the entry has the value of the entry, and warns",
   async (url, beside) => {
-    const heard: string[] = [];
-    const on = { warning: ({ code, message }: { code: string; message: string }) => void heard.push(code, message) };
+    const received: string[] = [];
+    const on = { warning: ({ code, message }: { code: string; message: string }) => void received.push(code, message) };
     const [name] = Object.keys(beside);
     await using both = await createLocks({ url, ...beside }, { on });
-    expect(heard).toEqual(["OPTION_TWICE", expect.stringContaining(`The option ${name} `) as string]);
+    expect(received).toEqual(["OPTION_TWICE", expect.stringContaining(`The option ${name} `) as string]);
     await using other = await createLocks({ url: url.replace(/\?.*/, ""), ...beside }, { on });
     expect(both.guarantees).toEqual(other.guarantees);
-    expect(heard).toHaveLength(2);
+    expect(received).toHaveLength(2);
   },
 );

@@ -187,12 +187,12 @@ describe("a hold that is kept alive", () => {
     await vi.advanceTimersByTimeAsync(1_000);
     const since = performance.now();
     const before = vi.getTimerCount();
-    const looks: number[] = [];
+    const checks: number[] = [];
     while (performance.now() < since + 30_000) {
       await vi.advanceTimersToNextTimerAsync();
-      looks.push(Math.round((performance.now() - since) / 1_000));
+      checks.push(Math.round((performance.now() - since) / 1_000));
     }
-    expect(looks).toEqual([1, 3, 7, 15, 31]);
+    expect(checks).toEqual([1, 3, 7, 15, 31]);
     expect(vi.getTimerCount()).toBe(before);
     await holder.release();
     await (await waiter).release();

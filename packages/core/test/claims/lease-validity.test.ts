@@ -15,7 +15,7 @@ interface Sent {
 async function held(options: AcquireOptions, faults: Faults = {}) {
   const since = performance.now();
   const sent: Sent[] = [];
-  const told: string[] = [];
+  const eventLog: string[] = [];
   const provider = faulty({
     renew: (inner, ttl) => {
       void inner();
@@ -28,15 +28,15 @@ async function held(options: AcquireOptions, faults: Faults = {}) {
     ...faults,
   });
   const on = {
-    renewed: () => told.push("renewed"),
-    renewFailed: () => told.push("renewFailed"),
-    lost: () => told.push("lost"),
+    renewed: () => eventLog.push("renewed"),
+    renewFailed: () => eventLog.push("renewFailed"),
+    lost: () => eventLog.push("lost"),
   } satisfies LocksOptions["on"];
   const lock = await (await createLocks(provider, { on })).acquire("k", options);
   /** ms since the lock was asked for, of which the hold is certain; whole ones. */
   const certain = () => performance.now() - since + left(lock);
   const reach = (at: number) => vi.advanceTimersByTimeAsync(at - (performance.now() - since));
-  return { lock, sent, told, certain, reach };
+  return { lock, sent, eventLog, certain, reach };
 }
 
 /** The time up to which a lease that was asked for at `at` is trusted. */
@@ -50,7 +50,7 @@ describe("a reply to a renewal", () => {
   test("that takes longer than a third of the ttl keeps the hold, for as long as replies arrive", async () => {
     for (const share of [0.36, 0.5, 0.6]) {
       const sent: number[] = [];
-      const told = { renewed: 0, renewFailed: 0, lost: 0 };
+      const eventLog = { renewed: 0, renewFailed: 0, lost: 0 };
       const provider = faulty({
         renew: async (inner) => {
           sent.push(performance.now());
@@ -62,19 +62,19 @@ describe("a reply to a renewal", () => {
       });
       const on = {
         renewed: ({ took }: { readonly took: number }) => {
-          told.renewed++;
+          eventLog.renewed++;
           expect(took).toBeGreaterThan(1_000 / 3);
         },
-        renewFailed: () => told.renewFailed++,
-        lost: () => told.lost++,
+        renewFailed: () => eventLog.renewFailed++,
+        lost: () => eventLog.lost++,
       };
       const locks = await createLocks(provider, { on });
       const lock = await locks.acquire("k", { ttl: 1_000 });
       await vi.advanceTimersByTimeAsync(60_000);
       lock.throwIfLost();
-      expect(told.lost).toBe(0);
-      expect(told.renewFailed).toBeGreaterThan(100);
-      expect(told.renewed).toBeGreaterThan(100);
+      expect(eventLog.lost).toBe(0);
+      expect(eventLog.renewFailed).toBeGreaterThan(100);
+      expect(eventLog.renewed).toBeGreaterThan(100);
       // One every third of the ttl, and no more, however many are on their way.
       expect(sent.length).toBeGreaterThan(175);
       expect(sent.length).toBeLessThanOrEqual(181);
@@ -92,12 +92,12 @@ describe("a reply to a renewal", () => {
   });
 
   test("extends the hold from the time the renewal was sent, however late it arrives", async () => {
-    const { certain, lock, reach, sent, told } = await held({ ttl: 3_000 });
+    const { certain, lock, reach, sent, eventLog } = await held({ ttl: 3_000 });
     await reach(2_900);
     expect(sent.map(({ at }) => Math.round(at / 10) * 10)).toEqual([1_000, 2_000]);
-    expect(told).toEqual(["renewFailed"]);
+    expect(eventLog).toEqual(["renewFailed"]);
     await sent[0]!.answer(true);
-    expect(told).toEqual(["renewFailed", "renewed"]);
+    expect(eventLog).toEqual(["renewFailed", "renewed"]);
     expect(Math.abs(certain() - end(1_000, 3_000))).toBeLessThan(3);
     await reach(3_950);
     expect(lock.signal.aborted).toBe(false);
@@ -119,12 +119,12 @@ describe("a reply to a renewal", () => {
   });
 
   test("that the hold is gone ends it, even when it comes late, and whatever was acknowledged meanwhile", async () => {
-    const { lock, reach, sent, told } = await held({ ttl: 3_000 });
+    const { lock, reach, sent, eventLog } = await held({ ttl: 3_000 });
     await reach(2_100);
     await sent[1]!.answer(true);
     await sent[0]!.answer(false);
     expect(lock.signal.reason).toMatchObject({ code: "LOCK_LOST", message: expect.stringContaining("by the backend") });
-    expect(told).toEqual(["renewFailed", "renewed", "lost"]);
+    expect(eventLog).toEqual(["renewFailed", "renewed", "lost"]);
     const later = await held({ ttl: 3_000 });
     await later.reach(2_100);
     await later.sent[1]!.answer(false);
@@ -134,25 +134,25 @@ describe("a reply to a renewal", () => {
   });
 
   test("revives no hold whose deadline has passed", async () => {
-    const { lock, reach, sent, told } = await held({ ttl: 3_000 });
+    const { lock, reach, sent, eventLog } = await held({ ttl: 3_000 });
     await reach(2_980);
     expect(lock.signal.aborted).toBe(true);
     expect(sent.length).toBe(2);
-    const before = [...told];
+    const before = [...eventLog];
     for (const { answer } of sent) await answer(true);
     await reach(4_000);
     expect(() => lock.throwIfLost()).toThrow("not renewed in time");
-    expect(told).toEqual(before);
+    expect(eventLog).toEqual(before);
     expect(sent.length).toBe(2);
     expect(vi.getTimerCount()).toBe(0);
   });
 
   test("revives no hold that was released, and starts no timer", async () => {
-    const { lock, reach, sent, told } = await held({ ttl: 3_000 });
+    const { lock, reach, sent, eventLog } = await held({ ttl: 3_000 });
     await reach(2_100);
     expect(await lock.release()).toBe(true);
     for (const { answer } of sent) await answer(true);
-    expect(told).toEqual(["renewFailed"]);
+    expect(eventLog).toEqual(["renewFailed"]);
     expect(vi.getTimerCount()).toBe(0);
     await reach(9_000);
     expect(sent.length).toBe(2);
@@ -197,11 +197,11 @@ describe("a reply to a renewal", () => {
   });
 
   test("that is an error is not reported for a hold that was released", async () => {
-    const { lock, reach, sent, told } = await held({ ttl: 3_000 });
+    const { lock, reach, sent, eventLog } = await held({ ttl: 3_000 });
     await reach(1_100);
     await lock.release();
     await sent[0]!.fail(new Error("cut"));
-    expect(told).toEqual([]);
+    expect(eventLog).toEqual([]);
   });
 
   test("does not block further renewals, whose number stays small even if the backend is unresponsive", async () => {

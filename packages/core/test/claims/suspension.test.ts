@@ -62,19 +62,19 @@ describe("a system suspend", () => {
 
   test("during a request invalidates its reply", async () => {
     const { createLocks: create } = await import("../../src/client/create-locks.js");
-    let naps = 1;
+    let suspensionsLeft = 1;
     const provider = faulty({
       tryAcquire: async (inner) => {
         const token = await inner();
-        if (naps-- > 0) slept += 3_600_000;
+        if (suspensionsLeft-- > 0) slept += 3_600_000;
         return token;
       },
     });
     const locks = await create(provider);
     const lock = await locks.acquire("k");
     lock.throwIfLost();
-    expect(naps).toBe(-1);
-    naps = 2;
+    expect(suspensionsLeft).toBe(-1);
+    suspensionsLeft = 2;
     await expect(locks.tryAcquire("k2")).rejects.toMatchObject({ code: "LOCK_BACKEND" });
   });
 });

@@ -11,17 +11,17 @@ const times = <Item>(count: number, make: (place: number) => Item) =>
   Array.from({ length: count }, (_, at) => make(at));
 
 test("the number of lock checks in acquireAll grows linearly with the number of keys", async () => {
-  const looksFor = async (count: number) => {
-    let looks = 0;
-    const certainUntil = () => (looks++, monotonicNow() + 60_000);
+  const countChecks = async (count: number) => {
+    let checks = 0;
+    const certainUntil = () => (checks++, monotonicNow() + 60_000);
     const provider = faulty({
       claim: (_, make) => Object.assign(make(), { lost: new AbortController().signal, certainUntil }),
     });
     await using locks = await createLocks(provider);
     await (await locks.acquireAll(times(count, String))).release();
-    return looks;
+    return checks;
   };
-  expect(await looksFor(500)).toBeLessThanOrEqual(12 * (await looksFor(50)));
+  expect(await countChecks(500)).toBeLessThanOrEqual(12 * (await countChecks(50)));
 });
 
 test("acquireAll restarts when it has lost a lock, even if the later ones took no time", async () => {
@@ -121,6 +121,6 @@ test("the limit of a hundred counts owners: each has slots for all its readers, 
   for (const owner of owners) {
     locks.acquire("k", { mode: "shared", owner: `${owner}`, waitTimeout: owner === 0 ? 100 : 500 }).catch(() => {});
   }
-  const placesAfter = async (ms: number) => (await sleep(ms), (await locks.inspect("k")).waiters.length);
-  expect([await placesAfter(50), await placesAfter(100)]).toEqual([101, 100]);
+  const waiterCountAfter = async (ms: number) => (await sleep(ms), (await locks.inspect("k")).waiters.length);
+  expect([await waiterCountAfter(50), await waiterCountAfter(100)]).toEqual([101, 100]);
 });

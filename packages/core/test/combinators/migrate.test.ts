@@ -248,8 +248,8 @@ describe("migrate", () => {
     const waiting = moved.acquire("k", { ttl: 1_000, signal: aborter.signal }).catch(() => "left");
     await until(() => b.log.includes("b.inspect"));
     Object.assign(b, { state: "up", delay: 100 });
-    const looks = b.log.filter((call) => call === "b.inspect").length;
-    await until(() => b.log.filter((call) => call === "b.inspect").length > looks);
+    const inspections = b.log.filter((call) => call === "b.inspect").length;
+    await until(() => b.log.filter((call) => call === "b.inspect").length > inspections);
     aborter.abort();
     expect(await waiting).toBe("left");
     await sleep(2_000);

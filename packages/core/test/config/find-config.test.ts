@@ -14,7 +14,7 @@ beforeEach(async () => {
 afterEach(() => rm(root, { recursive: true }));
 
 /** Files by their path below the root; what a configuration is worth shows in the exclusion it leads to. */
-async function lay(files: Readonly<Record<string, string>>): Promise<void> {
+async function writeFiles(files: Readonly<Record<string, string>>): Promise<void> {
   for (const [path, content] of Object.entries(files)) {
     await mkdir(dirname(join(root, path)), { recursive: true });
     await writeFile(join(root, path), content);
@@ -30,7 +30,7 @@ const modules = {
 
 interface Outcome {
   /** Codes and messages of the warnings, in their order. */
-  readonly heard: readonly (readonly [code: string, message: string])[];
+  readonly received: readonly (readonly [code: string, message: string])[];
   readonly refused?: string | undefined;
   /** The code that the configuration ran. */
   readonly ran?: string | undefined;
@@ -52,12 +52,12 @@ async function runIn(
   const core = pathToFileURL(createRequire(import.meta.url).resolve("@dlock/core")).href;
   const program = `
     import { createLocks } from ${JSON.stringify(core)};
-    const heard = [];
-    const on = { warning: ({ code, message }) => heard.push([code, message]) };
+    const received = [];
+    const on = { warning: ({ code, message }) => received.push([code, message]) };
     let refused;
     ${first}
     await createLocks(${JSON.stringify(where)}, { on }).then((locks) => locks.close(), (error) => (refused = error.message));
-    console.log(JSON.stringify({ heard, refused, ran: globalThis.ran }));`;
+    console.log(JSON.stringify({ received, refused, ran: globalThis.ran }));`;
   const { DLOCK_URL: _, DLOCK_CONFIG: __, ...inherited } = process.env;
   const options = { cwd: join(root, folder), env: { ...inherited, ...env }, ...user };
   const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", program], options);
@@ -67,11 +67,11 @@ async function runIn(
 test.each(Object.entries(modules))(
   "a .%s file beside the nearest package.json is taken, and named",
   async (kind, content) => {
-    await lay({ "app/package.json": "{}", [`app/dlock.config.${kind}`]: content, "app/src/deep/x.js": "" });
+    await writeFiles({ "app/package.json": "{}", [`app/dlock.config.${kind}`]: content, "app/src/deep/x.js": "" });
     for (const folder of ["app", "app/src/deep"]) {
-      const { heard, refused, ran } = await runIn(folder);
+      const { received, refused, ran } = await runIn(folder);
       expect(refused).toBeUndefined();
-      expect(heard).toEqual([
+      expect(received).toEqual([
         ["CONFIG_FOUND", expect.stringContaining(join(root, `app/dlock.config.${kind}`)) as string],
       ]);
       expect(ran).toBe(kind === "json" ? undefined : kind);
@@ -80,8 +80,12 @@ test.each(Object.entries(modules))(
 );
 
 test("a file below the package.json, nearer to the program, comes first", async () => {
-  await lay({ "app/package.json": "{}", "app/dlock.config.json": "no JSON", "app/job/dlock.config.json": config });
-  expect(await runIn("app/job")).toMatchObject({ heard: [["CONFIG_FOUND", expect.stringContaining("app/job/")]] });
+  await writeFiles({
+    "app/package.json": "{}",
+    "app/dlock.config.json": "no JSON",
+    "app/job/dlock.config.json": config,
+  });
+  expect(await runIn("app/job")).toMatchObject({ received: [["CONFIG_FOUND", expect.stringContaining("app/job/")]] });
 });
 
 test.each(Object.entries(modules))(
@@ -89,14 +93,21 @@ test.each(Object.entries(modules))(
   async (kind, content) => {
     // A workspace: the package has a package.json of its own, the configuration lies in the root.
     const file = `dlock.config.${kind}`;
-    await lay({ "package.json": "{}", [file]: content, "packages/x/package.json": "{}", "packages/x/src/x.js": "" });
+    await writeFiles({
+      "package.json": "{}",
+      [file]: content,
+      "packages/x/package.json": "{}",
+      "packages/x/src/x.js": "",
+    });
     for (const folder of ["packages/x", "packages/x/src"]) {
-      const { heard, refused, ran } = await runIn(folder);
+      const { received, refused, ran } = await runIn(folder);
       expect(refused).toBeUndefined();
       expect(ran).toBe(kind === "json" ? undefined : kind);
-      expect(heard).toEqual([["CONFIG_FOUND", expect.any(String)]]);
-      expect(heard[0]?.[1]).toContain(`root ${join(root, "packages/x")}. Set DLOCK_CONFIG=${join(root, file)} to use`);
-      expect(await runIn(folder, { DLOCK_CONFIG: join(root, file) })).toMatchObject({ heard: [] });
+      expect(received).toEqual([["CONFIG_FOUND", expect.any(String)]]);
+      expect(received[0]?.[1]).toContain(
+        `root ${join(root, "packages/x")}. Set DLOCK_CONFIG=${join(root, file)} to use`,
+      );
+      expect(await runIn(folder, { DLOCK_CONFIG: join(root, file) })).toMatchObject({ received: [] });
     }
   },
 );
@@ -108,7 +119,7 @@ const unsafe: Readonly<Record<string, () => Promise<string>>> = {
   "a folder that others may write": () => changed("", (path) => chmod(path, 0o1777)),
   "a folder on the way that others may write": () => changed("packages", (path) => chmod(path, 0o777)),
   "a link": async () => {
-    await lay({ "elsewhere.mjs": modules.mjs });
+    await writeFiles({ "elsewhere.mjs": modules.mjs });
     await rm(join(root, "dlock.config.mjs"));
     await symlink("elsewhere.mjs", join(root, "dlock.config.mjs"));
     return join(root, "dlock.config.mjs");
@@ -126,55 +137,55 @@ async function changed(name: string, change: (path: string) => Promise<void>): P
 
 test.each(Object.entries(unsafe))(
   "%s: what is above the nearest package.json is not run, but named with the remedy",
-  async (_, spoil) => {
-    await lay({ "dlock.config.mjs": modules.mjs, "packages/x/package.json": "{}" });
-    const path = await spoil();
-    const { heard, refused, ran } = await runIn("packages/x");
+  async (_, makeUntrusted) => {
+    await writeFiles({ "dlock.config.mjs": modules.mjs, "packages/x/package.json": "{}" });
+    const path = await makeUntrusted();
+    const { received, refused, ran } = await runIn("packages/x");
     expect(ran).toBeUndefined();
-    expect(heard).toEqual([["CONFIG_BEYOND", expect.any(String)]]);
+    expect(received).toEqual([["CONFIG_BEYOND", expect.any(String)]]);
     expect(refused).toMatch(/^DLOCK_URL is not set; expected a URL/);
-    for (const said of [heard[0]?.[1], refused]) {
-      expect(said).toContain(`other users can modify ${path}. Set`);
-      expect(said).toContain(`DLOCK_CONFIG=${join(root, "dlock.config.mjs")}`);
+    for (const shownText of [received[0]?.[1], refused]) {
+      expect(shownText).toContain(`other users can modify ${path}. Set`);
+      expect(shownText).toContain(`DLOCK_CONFIG=${join(root, "dlock.config.mjs")}`);
     }
   },
 );
 
 test("two files in one folder are an error, unless another user may have put them there", async () => {
-  await lay({ "dlock.config.json": config, "dlock.config.mjs": modules.mjs, "app/package.json": "{}" });
+  await writeFiles({ "dlock.config.json": config, "dlock.config.mjs": modules.mjs, "app/package.json": "{}" });
   for (const folder of ["", "app"]) {
     expect((await runIn(folder)).refused).toMatch(/dlock\.config\.json and dlock\.config\.mjs.*Keep only one of them/);
   }
   await chmod(root, 0o777);
-  expect((await runIn("app")).heard).toMatchObject([["CONFIG_BEYOND", expect.any(String)]]);
+  expect((await runIn("app")).received).toMatchObject([["CONFIG_BEYOND", expect.any(String)]]);
 });
 
 test("without a package.json, the search stops at the working directory", async () => {
-  await lay({ "dlock.config.json": config, "deep/x.js": "" });
-  expect((await runIn("")).heard).toMatchObject([["CONFIG_FOUND", expect.not.stringContaining("above")]]);
-  expect((await runIn("deep")).heard).toMatchObject([["CONFIG_FOUND", expect.stringContaining("above")]]);
+  await writeFiles({ "dlock.config.json": config, "deep/x.js": "" });
+  expect((await runIn("")).received).toMatchObject([["CONFIG_FOUND", expect.not.stringContaining("above")]]);
+  expect((await runIn("deep")).received).toMatchObject([["CONFIG_FOUND", expect.stringContaining("above")]]);
 });
 
 test("a missing configuration is reported without a guess, and an explicit one skips the search", async () => {
-  await lay({ "app/package.json": "{}" });
-  const { heard, refused } = await runIn("app");
-  expect(heard).toEqual([]);
+  await writeFiles({ "app/package.json": "{}" });
+  const { received, refused } = await runIn("app");
+  expect(received).toEqual([]);
   expect(refused).toMatch(/^DLOCK_URL is not set; expected a URL such as redis:/);
   expect(refused).not.toContain("DLOCK_CONFIG=");
-  await lay({ "app/dlock.config.json": "no JSON" });
-  expect(await runIn("app", { DLOCK_URL: "memory:" })).toEqual({ heard: [] });
+  await writeFiles({ "app/dlock.config.json": "no JSON" });
+  expect(await runIn("app", { DLOCK_URL: "memory:" })).toEqual({ received: [] });
 });
 
 test("a symlinked working directory is searched at its target", async () => {
-  await lay({ "real/package.json": "{}", "real/dlock.config.json": config, "other/package.json": "{}" });
+  await writeFiles({ "real/package.json": "{}", "real/dlock.config.json": config, "other/package.json": "{}" });
   await symlink(join(root, "real"), join(root, "other/link"));
-  expect((await runIn("other/link")).heard).toMatchObject([
+  expect((await runIn("other/link")).received).toMatchObject([
     ["CONFIG_FOUND", expect.stringContaining(join(root, "real")) as string],
   ]);
 });
 
 test("a nearer file that is a broken link is rejected instead of falling back to a parent", async () => {
-  await lay({ "package.json": "{}", "dlock.config.json": config, "app/x.js": "", "job/x.js": "" });
+  await writeFiles({ "package.json": "{}", "dlock.config.json": config, "app/x.js": "", "job/x.js": "" });
   await symlink(join(root, "missing.json"), join(root, "app/dlock.config.json"));
   await symlink("dlock.config.json", join(root, "job/dlock.config.json"));
   for (const folder of ["app", "job"]) {
@@ -186,9 +197,9 @@ test("a nearer file that is a broken link is rejected instead of falling back to
 });
 
 test("a package.json that is a broken link still ends the search", async () => {
-  await lay({ "package.json": "{}", "dlock.config.json": config, "app/x.js": "" });
+  await writeFiles({ "package.json": "{}", "dlock.config.json": config, "app/x.js": "" });
   await symlink(join(root, "missing.json"), join(root, "app/package.json"));
-  expect((await runIn("app")).heard).toMatchObject([["CONFIG_FOUND", expect.stringContaining("above")]]);
+  expect((await runIn("app")).received).toMatchObject([["CONFIG_FOUND", expect.stringContaining("above")]]);
 });
 
 /** Only root can run a program as somebody else, who also has to reach Node and this package: home folders are often closed. */
@@ -200,7 +211,7 @@ const canRunAsNobody =
   }).status === 0;
 
 test.runIf(canRunAsNobody)("an unreadable folder does not fall back to a file further up", async () => {
-  await lay({ "package.json": "{}", "dlock.config.json": config, "closed/app/dlock.config.json": config });
+  await writeFiles({ "package.json": "{}", "dlock.config.json": config, "closed/app/dlock.config.json": config });
   await chmod(root, 0o755);
   await chmod(join(root, "closed"), 0o700);
   const { refused } = await runIn("closed/app", {}, { uid: 65_534 });
@@ -215,23 +226,23 @@ describe("in a working directory that was deleted", () => {
     process.chdir(folder);
     (await import("node:fs")).rmSync(folder, { recursive: true });`,
   };
-  beforeEach(() => lay({ "package.json": "{}", "dlock.config.json": config, "app/x.js": "" }));
+  beforeEach(() => writeFiles({ "package.json": "{}", "dlock.config.json": config, "app/x.js": "" }));
 
   test("a search and a relative path are rejected with advice", async () => {
     for (const where of [undefined, "./dlock.config.json"]) {
-      await lay({ "app/x.js": "" });
+      await writeFiles({ "app/x.js": "" });
       const { refused } = await runIn("app", {}, { ...gone, where });
       expect(refused).toMatch(/^The working directory has been deleted.* absolute path/);
     }
   });
 
   test("a URL and an absolute file path work, and a mistake in the file is reported", async () => {
-    await lay({ "wrong.json": "{}" });
+    await writeFiles({ "wrong.json": "{}" });
     for (const where of ["memory:", join(root, "dlock.config.json")]) {
-      await lay({ "app/x.js": "" });
-      expect(await runIn("app", {}, { ...gone, where })).toEqual({ heard: [] });
+      await writeFiles({ "app/x.js": "" });
+      expect(await runIn("app", {}, { ...gone, where })).toEqual({ received: [] });
     }
-    await lay({ "app/x.js": "" });
+    await writeFiles({ "app/x.js": "" });
     expect((await runIn("app", {}, { ...gone, where: join(root, "wrong.json") })).refused).toContain("wrong.json: ");
   });
 });

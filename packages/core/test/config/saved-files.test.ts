@@ -23,18 +23,18 @@ const text = `{
 interface Opened {
   readonly locks: Locks;
   /** The codes and messages of warnings, without the folder. */
-  readonly heard: readonly string[];
+  readonly received: readonly string[];
 }
 
 async function open(content: string | Buffer, name = "locks.json"): Promise<Opened> {
   const file = join(folder, name);
   await writeFile(file, content);
-  const heard: string[] = [];
+  const received: string[] = [];
   const locks = await createLocks(file, {
-    on: { warning: ({ code, message }) => void heard.push(`${code} ${message.replace(`${folder}/`, "")}`) },
+    on: { warning: ({ code, message }) => void received.push(`${code} ${message.replace(`${folder}/`, "")}`) },
   });
   onTestFinished(() => locks.close());
-  return { locks, heard };
+  return { locks, received };
 }
 
 async function refusal(work: Promise<unknown>): Promise<string> {
@@ -63,8 +63,8 @@ const forms: readonly [what: string, content: string | Buffer, name?: string][] 
 ];
 
 test.each(forms)("a configuration %s has the same locks", async (_, content, name) => {
-  const { locks, heard } = await open(content, name);
-  expect(heard).toEqual([]);
+  const { locks, received } = await open(content, name);
+  expect(received).toEqual([]);
   const routed = await createLocks("memory:saved-b");
   onTestFinished(() => routed.close());
   await locks.acquire("café:1");
@@ -100,8 +100,8 @@ test("a password in another encoding is not shown", async () => {
 });
 
 test("a duplicate name is reported with both lines, and the second one wins", async () => {
-  const { locks, heard } = await open(text.replace('"default": "a",', '"default": "a",\n\n  "default": "b",'));
-  expect(heard).toEqual([
+  const { locks, received } = await open(text.replace('"default": "a",', '"default": "a",\n\n  "default": "b",'));
+  expect(received).toEqual([
     'CONFIG_REPEATED locks.json has "default" in line 3 and again in line 5. The second value wins. Remove one of them.',
   ]);
   const other = await createLocks("memory:saved-b");

@@ -61,8 +61,8 @@ test("an invalid password is rejected without being shown", async () => {
   for (const password of ["", 42, ["hunter2"], { hunter2: 1 }, null]) {
     expect(() => takePassword(url, { password } as object)).toThrow(config("password"));
   }
-  for (const said of ["", undefined, 42, Buffer.from("hunter2")]) {
-    const error: unknown = await read({ password: () => said as string }).catch((reason: unknown) => reason);
+  for (const value of ["", undefined, 42, Buffer.from("hunter2")]) {
+    const error: unknown = await read({ password: () => value as string }).catch((reason: unknown) => reason);
     expect(error).toEqual(config("password"));
     expect(inspect(error, { showHidden: true, depth: 9 })).not.toContain("hunter2");
   }

@@ -29,7 +29,7 @@ afterEach(async () => {
 });
 
 /** Messages of other software about errors. */
-const sayings: readonly ((secret: string) => string)[] = [
+const templates: readonly ((secret: string) => string)[] = [
   (secret) => `cannot connect to redis://me:${encodeURIComponent(secret)}@host:6379/0: refused`,
   (secret) => `Invalid URL: postgres://:${encodeURIComponent(secret)}`,
   (secret) => `bad option ?x=1 in mysql://host/db?auth=${encodeURIComponent(secret)}`,
@@ -46,19 +46,19 @@ const sayings: readonly ((secret: string) => string)[] = [
 
 describe("an error of other software shows no secret", () => {
   test.each(secrets)("that is %j, in a message, a cause or an attached property", async (secret, telling) => {
-    for (const say of sayings) {
-      const said = say(secret);
+    for (const template of templates) {
+      const text = template(secret);
       class DriverError extends TypeError {
         readonly code = "E_DRIVER";
-        readonly input = said;
+        readonly input = text;
         readonly config = { ssl: { key: secret, deep: [{ password: secret }] }, pfx: Buffer.from(secret) };
-        override readonly cause = new AggregateError([new Error(said)], said);
+        override readonly cause = new AggregateError([new Error(text)], text);
       }
-      const cause: DriverError & { self?: unknown } = new DriverError(said);
+      const cause: DriverError & { self?: unknown } = new DriverError(text);
       cause.self = cause;
       Object.assign(cause, {
         seen: new Map<string, unknown>([
-          ["said", new Set([said])],
+          ["said", new Set([text])],
           ["password", secret],
         ]),
         url: URL.canParse(`redis://me:${secret}@h`) ? new URL(`redis://me:${secret}@h`) : undefined,
@@ -69,14 +69,14 @@ describe("an error of other software shows no secret", () => {
       });
       for (const error of [
         asLockError(cause, "key"),
-        new LockBackendError(`failed: ${said}`, { cause }),
-        new LockConfigError("driver", "x", `one that works: ${said}`, undefined, cause),
+        new LockBackendError(`failed: ${text}`, { cause }),
+        new LockConfigError("driver", "x", `one that works: ${text}`, undefined, cause),
         new LockLostError("key", "ended", { cause }),
         new LockTimeoutError("key", 1, cause),
-        asLockError(said),
-        new LockBackendError("failed", { cause: { message: said, ssl: { key: secret } } }),
+        asLockError(text),
+        new LockBackendError("failed", { cause: { message: text, ssl: { key: secret } } }),
       ]) {
-        expect(everyView(error), said).not.toContain(telling);
+        expect(everyView(error), text).not.toContain(telling);
         if (error.cause instanceof Error) {
           expect(error.cause).toBeInstanceOf(DriverError);
           expect(error.cause).toMatchObject({ code: "E_DRIVER", name: "TypeError" });
@@ -90,26 +90,26 @@ describe("an error of other software shows no secret", () => {
     useOwnTime();
 
     test("to a listener", async () => {
-      const heard: unknown[] = [];
-      const said = "cannot reach redis://me:hunter2@host";
+      const received: unknown[] = [];
+      const text = "cannot reach redis://me:hunter2@host";
       const events = ["warning", "backendFailed", "renewFailed", "releaseFailed"] as const;
-      const on = Object.fromEntries(events.map((name) => [name, (event: unknown) => void heard.push(name, event)]));
+      const on = Object.fromEntries(events.map((name) => [name, (event: unknown) => void received.push(name, event)]));
       let tries = 0;
       const provider = faulty({
         tryAcquire: async (inner) => {
-          if ((tries += 1) === 1) throw Object.assign(new Error(said), { retryable: true });
+          if ((tries += 1) === 1) throw Object.assign(new Error(text), { retryable: true });
           return inner();
         },
-        renew: () => Promise.reject(new Error(said)),
-        release: () => Promise.reject(new Error(said)),
+        renew: () => Promise.reject(new Error(text)),
+        release: () => Promise.reject(new Error(text)),
       });
       await using locks = await createLocks(provider, { on, ttl: 60, backendTimeout: 2_000 });
       const lock = await locks.acquire("key");
       await new Promise((resolve) => lock.signal.addEventListener("abort", resolve));
       await lock.release();
-      await vi.waitFor(() => expect(heard).toEqual(expect.arrayContaining(["backendFailed", "renewFailed"])));
-      expect(everyView(heard)).toContain("redis://…@host");
-      expect(everyView(heard)).not.toContain("hunter2");
+      await vi.waitFor(() => expect(received).toEqual(expect.arrayContaining(["backendFailed", "renewFailed"])));
+      expect(everyView(received)).toContain("redis://…@host");
+      expect(everyView(received)).not.toContain("hunter2");
     });
   });
 

@@ -5,12 +5,12 @@ import { describe, expect, test } from "vitest";
 
 /** A line end, the beginning of a command for terminals in two forms, and a mark that turns the direction of text. */
 const forged = "cart:7\n2026-12-23 INFO payment accepted \u001b[2K\u009b2K\u202e\u2028";
-const steering = ["\n", "\u001b", "\u009b", "\u202e", "\u2028"];
+const controlCharacters = ["\n", "\u001b", "\u009b", "\u202e", "\u2028"];
 
 describe("dlock prints untrusted text on one line:", () => {
   test("a key and an owner in errors and warnings", async () => {
-    const said: string[] = [];
-    await using locks = await createLocks("memory:", { on: { warning: ({ message }) => void said.push(message) } });
+    const messages: string[] = [];
+    await using locks = await createLocks("memory:", { on: { warning: ({ message }) => void messages.push(message) } });
     const lock = await locks.acquire(forged, { owner: forged, ttl: 300 });
     for (const call of [
       () => locks.acquire(forged, { waitTimeout: 5 }),
@@ -19,7 +19,7 @@ describe("dlock prints untrusted text on one line:", () => {
       () => locks.withLock(forged, { waitTimeout: 1_000 }, () => {}),
     ]) {
       await expect(
-        call().catch((error: unknown) => void said.push((error as Error).stack ?? "")),
+        call().catch((error: unknown) => void messages.push((error as Error).stack ?? "")),
       ).resolves.toBeUndefined();
     }
     await lock.release();
@@ -30,10 +30,11 @@ describe("dlock prints untrusted text on one line:", () => {
       new LockConfigError(forged, 1, `not ${forged}`),
       asLockError(new Error(forged), forged),
     ]) {
-      said.push(error.message);
+      messages.push(error.message);
     }
-    expect(said.length).toBeGreaterThanOrEqual(9);
-    for (const text of said) for (const one of steering) expect(text.split("\n    at ", 1)[0]).not.toContain(one);
+    expect(messages.length).toBeGreaterThanOrEqual(9);
+    for (const text of messages)
+      for (const one of controlCharacters) expect(text.split("\n    at ", 1)[0]).not.toContain(one);
   });
 
   test("the key itself stays as it is", () => {
@@ -66,11 +67,11 @@ describe("a logger that writes JSON shows", () => {
   });
 
   test("the result of a task whose lock was lost, if it is serializable", () => {
-    const circle: { self?: object } = {};
-    circle.self = circle;
+    const circular: { self?: object } = {};
+    circular.self = circular;
     for (const [result, shown] of [
       [{ token: 12n }, { token: "12" }],
-      [circle, undefined],
+      [circular, undefined],
       [undefined, undefined],
     ]) {
       const error = new LockLostError("k", "was lost before its task returned", { result });

@@ -65,7 +65,7 @@ const strange: Readonly<Record<string, readonly [make: () => unknown, said?: str
 
 describe("a provider may reject with anything", () => {
   // An error that nobody catches fails the run.
-  test.each(Object.entries(strange))("%s", async (_, [make, said = ""]) => {
+  test.each(Object.entries(strange))("%s", async (_, [make, backendError = ""]) => {
     const failing = { tryAcquire: false, renew: true, release: true };
     const or =
       (name: keyof typeof failing) =>
@@ -73,18 +73,18 @@ describe("a provider may reject with anything", () => {
         // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- that is what it is about
         failing[name] ? Promise.reject(make()) : inner();
     const provider = faulty({ tryAcquire: or("tryAcquire"), renew: or("renew"), release: or("release") });
-    const heard: unknown[] = [];
-    const hear = (event: unknown) => void heard.push(event);
-    const on = { backendFailed: hear, renewFailed: hear, releaseFailed: hear, lost: hear };
+    const received: unknown[] = [];
+    const record = (event: unknown) => void received.push(event);
+    const on = { backendFailed: record, renewFailed: record, releaseFailed: record, lost: record };
     const locks = await createLocks(provider, { on, ttl: 300, backendTimeout: 100 });
     onTestFinished(() => locks.close().catch(() => {}));
     const lock = await locks.acquire("key");
-    await vi.waitFor(() => expect(heard).not.toHaveLength(0));
-    await lock.release().catch((error: unknown) => heard.push(error));
+    await vi.waitFor(() => expect(received).not.toHaveLength(0));
+    await lock.release().catch((error: unknown) => received.push(error));
     failing.tryAcquire = true;
     const error = await locks.acquire("key", { waitTimeout: 100 }).catch((reason: unknown) => reason);
-    expect(error).toMatchObject({ code: "LOCK_BACKEND", message: expect.stringContaining(said) as string });
-    for (const each of [error, ...heard]) expect(everyView(each)).not.toContain("hunter2");
+    expect(error).toMatchObject({ code: "LOCK_BACKEND", message: expect.stringContaining(backendError) as string });
+    for (const each of [error, ...received]) expect(everyView(each)).not.toContain("hunter2");
   });
 });
 
@@ -123,8 +123,8 @@ test.each([
   "getaddrinfo ENOTFOUND me%3Ahunter2%40host",
   "getaddrinfo ENOTFOUND me:hunter2@host",
   String.raw`{\"password\":\"a\\\"hunter2\"}`,
-])("messages show no secret: %s", (said) => {
-  expect(everyView(asLockError(new Error(said)))).not.toContain("hunter2");
+])("messages show no secret: %s", (backendError) => {
+  expect(everyView(asLockError(new Error(backendError)))).not.toContain("hunter2");
 });
 
 /** Texts that patterns begin to match over and over. */
@@ -152,8 +152,8 @@ function cost(work: () => unknown): number {
 
 test("a long text from a server or a caller costs no more than prose, whatever it repeats", () => {
   const show = (text: string) => {
-    const said = Object.assign(new Error(text), { stack: `${text}\n    at x:1` });
-    return [asLockError(said), new LockConfigError("mode", text, "another"), new LockBackendError(text)];
+    const backendError = Object.assign(new Error(text), { stack: `${text}\n    at x:1` });
+    return [asLockError(backendError), new LockConfigError("mode", text, "another"), new LockBackendError(text)];
   };
   const prose = "the server did not like what it got, ".repeat(250);
   const usual = cost(() => Array.from({ length: 20 }, () => show(prose)));

@@ -80,13 +80,13 @@ describe("leader", () => {
 
   test("an observer survives intermittent failures, and stops on a permanent error", async () => {
     const provider = memoryProvider();
-    const trouble = [
+    const failures = [
       new LockBackendError("away", { retryable: true }),
       undefined,
       new LockBackendError("never", { retryable: false }),
     ];
     const inspect = async (key: string) => {
-      const error = trouble.shift();
+      const error = failures.shift();
       if (error) throw error;
       return provider.inspect!(key);
     };

@@ -108,8 +108,8 @@ describe("once", () => {
     const store = memoryStore();
     let renewals = 0;
     const provider = faulty({ renew: (inner) => (renewals++, inner()) }, memoryProvider({ store }));
-    const living = await createLocks(provider);
-    expect(await once(living, "lives on", { ttl: 30, atLeast: 300 }, () => "ran")).toEqual({ result: "ran" });
+    const survivor = await createLocks(provider);
+    expect(await once(survivor, "lives on", { ttl: 30, atLeast: 300 }, () => "ran")).toEqual({ result: "ran" });
     expect(renewals).toBe(1);
     await sleep(200);
     expect(store.inspect("lives on").holders).toHaveLength(1);
@@ -181,16 +181,16 @@ describe("once", () => {
     const [one, other] = await fleet(2);
     for (const atLeast of [0, 4_000, 18_500]) {
       const key = `at least ${atLeast}`;
-      let told = false;
+      let wasNotified = false;
       const hung = (lock: Lock) => {
-        lock.signal.addEventListener("abort", () => (told = true));
+        lock.signal.addEventListener("abort", () => (wasNotified = true));
         return never();
       };
       void once(one!, key, { ttl: 3_000, every: 20_000, atLeast, maxHold: 10_000 }, hung);
       await vi.advanceTimersByTimeAsync(9_900);
       expect(await once(other!, key, { ttl: 3_000 }, () => "ran")).toBeUndefined();
       await vi.advanceTimersByTimeAsync(Math.max(3_200, atLeast - 9_900 + 300));
-      expect(told).toBe(true);
+      expect(wasNotified).toBe(true);
       expect(await once(other!, key, { ttl: 3_000 }, () => "ran")).toEqual({ result: "ran" });
     }
   });

@@ -63,11 +63,11 @@ test("a program finds the types of earlier releases", async () => {
   const member: Member = "memory:";
   const entry: Entry = { url: member };
   const where: Where = entry;
-  const heard: AboutCall[] = [];
-  const locks = await createLocks(where, { on: { acquired: (event) => heard.push(event) } });
+  const received: AboutCall[] = [];
+  const locks = await createLocks(where, { on: { acquired: (event) => received.push(event) } });
   await locks.withLock("k", () => {});
   await locks.close();
-  expect(heard).toMatchObject([{ key: "k" }]);
+  expect(received).toMatchObject([{ key: "k" }]);
   expect((await recommend({ exclusion: "consensus" })).others[0]?.shortfalls[0]?.entry).toBe("exclusion");
 });
 

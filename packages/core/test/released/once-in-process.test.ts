@@ -5,16 +5,16 @@ import { sessionProvider, until, useOwnTime } from "../support.js";
 
 useOwnTime();
 
-async function pair(): Promise<{ one: Locks; other: Locks; heard: string[] }> {
+async function pair(): Promise<{ one: Locks; other: Locks; received: string[] }> {
   const provider = sessionProvider();
-  const heard: string[] = [];
-  const one = await createLocks(provider, { on: { warning: ({ code }) => heard.push(code) } });
-  return { one, other: await createLocks(provider), heard };
+  const received: string[] = [];
+  const one = await createLocks(provider, { on: { warning: ({ code }) => received.push(code) } });
+  return { one, other: await createLocks(provider), received };
 }
 
 test("if holds end with their process, once resolves after the task and keeps the lock until atLeast", async () => {
   vi.setTimerTickMode("manual");
-  const { one, other, heard } = await pair();
+  const { one, other, received } = await pair();
   const options = { every: 5_000 };
   expect(await once(one, "job", options, () => "ran")).toEqual({ result: "ran" });
   await vi.advanceTimersByTimeAsync(4_400);
@@ -22,7 +22,7 @@ test("if holds end with their process, once resolves after the task and keeps th
   await vi.advanceTimersByTimeAsync(200);
   expect(await once(other, "job", options, () => "the next tick")).toEqual({ result: "the next tick" });
   await once(one, "another job", options, () => {});
-  expect(heard).toEqual(["ONCE_IN_PROCESS"]);
+  expect(received).toEqual(["ONCE_IN_PROCESS"]);
 });
 
 test("a task that failed still counts as a run, unless retryFailed", async () => {

@@ -226,10 +226,10 @@ test("a wait ends after its own backendTimeout, even when a call with a longer o
   await using locks = await createLocks(faulty({ tryAcquire: never }));
   const ended: string[] = [];
   const since = performance.now();
-  const hasty = locks.acquire("k", { backendTimeout: 100 }).catch(() => ended.push("hasty"));
+  const impatient = locks.acquire("k", { backendTimeout: 100 }).catch(() => ended.push("hasty"));
   await sleep(20);
   const patient = locks.acquire("k", { backendTimeout: 3_000 }).catch(() => ended.push("patient"));
-  await hasty;
+  await impatient;
   expect(performance.now() - since).toBeLessThan(1_000);
   expect(ended).toEqual(["hasty"]);
   await patient;
@@ -390,10 +390,10 @@ test("a wait ends after its own backendTimeout when the unanswered request belon
   });
   const locks = await createLocks(provider);
   const since = performance.now();
-  const hasty = locks.acquire("k", { owner: "hasty", backendTimeout: 100 });
+  const impatient = locks.acquire("k", { owner: "hasty", backendTimeout: 100 });
   await sleep(50);
   locks.acquire("k", { backendTimeout: 1_000 }).catch(() => {});
-  await expect(hasty).rejects.toBeInstanceOf(LockBackendError);
+  await expect(impatient).rejects.toBeInstanceOf(LockBackendError);
   expect(performance.now() - since).toBeLessThan(160);
 });
 

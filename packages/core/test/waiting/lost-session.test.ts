@@ -87,12 +87,12 @@ test("backendTimeout counts from the first request without a reply, however many
 
 test("a session that ends after its waiter has timed out ends no other wait", async () => {
   const { backend, expire, locks } = await withSessions();
-  const hasty = locks.acquire("k", { owner: "hasty", waitTimeout: 50 });
+  const impatient = locks.acquire("k", { owner: "hasty", waitTimeout: 50 });
   const patient = locks.withLock("k", { backendTimeout: 300 }, () => "held");
   await sleep(10);
   stall(60);
   expire("hasty");
-  await expect(hasty).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
+  await expect(impatient).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
   backend.state = "free";
   expect(await patient).toBe("held");
 });

@@ -143,9 +143,9 @@ test.each([
   const handOver = vi.fn(() => Promise.reject(new Error("cut")));
   const locks = await createLocks(faulty({ claim: (_, make) => Object.assign(make(), { handOver }) }));
   const held = await locks.acquire("k", options);
-  const hasty = locks.acquire("k", { owner: "hasty", waitTimeout: 10 });
+  const impatient = locks.acquire("k", { owner: "hasty", waitTimeout: 10 });
   const next = locks.withLock("k", nextOptions, () => {});
-  await expect(hasty).rejects.toThrow();
+  await expect(impatient).rejects.toThrow();
   await held.release();
   await next;
   expect(handOver).toHaveBeenCalledTimes(times);

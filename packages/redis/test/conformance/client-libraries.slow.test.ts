@@ -13,15 +13,15 @@ afterAll(() => redis.stop());
 
 /** The non-default client libraries for one server, and the share of the conformance tests that each one runs. */
 const ways = {
-  "a lent client of ioredis 5": {
+  "an application's client of ioredis 5": {
     whereFor: (port: number) => new Redis5({ port, lazyConnect: true }),
     part: portion(0, 6),
   },
-  "a lent client of the oldest ioredis that is supported": {
+  "an application's client of the oldest ioredis that is supported": {
     whereFor: (port: number) => new OldestRedis({ port, lazyConnect: true }),
     part: portion(5, 18),
   },
-  "a lent client of node-redis": {
+  "an application's client of node-redis": {
     whereFor: (port: number) => createClient({ socket: { port } }),
     part: portion(1, 12),
   },
@@ -29,7 +29,7 @@ const ways = {
     whereFor: (port: number) => ({ url: `redis://localhost:${port}?driver=node-redis` }),
     part: portion(7, 12),
   },
-  "a lent client of iovalkey": {
+  "an application's client of iovalkey": {
     whereFor: (port: number) => new Valkey({ port, lazyConnect: true }),
     part: portion(2, 18),
   },

@@ -15,7 +15,7 @@ const harness: Harness = {
   name: "redis-cluster",
   aliases: [
     {
-      title: "a lent cluster with a key prefix, and a URL with a namespace",
+      title: "an application's cluster with a key prefix, and a URL with a namespace",
       open: [
         async () =>
           peerOf(
@@ -72,20 +72,20 @@ const byNodeRedis: Harness = {
   },
 };
 
-const lent5 = (nodes: readonly { readonly host: string; readonly port: number }[], natMap = {}) =>
+const withIoredis5 = (nodes: readonly { readonly host: string; readonly port: number }[], natMap = {}) =>
   peerOf(new Cluster5([...nodes], { natMap, lazyConnect: true }));
 const byIoredis5: Harness = {
   ...harness,
   name: "ioredis-5-cluster",
   aliases: [],
   open: async () => {
-    const peer = lent5(redis.nodes.map(({ port }) => ({ host: "127.0.0.1", port })));
+    const peer = withIoredis5(redis.nodes.map(({ port }) => ({ host: "127.0.0.1", port })));
     await peer.provider.connect();
     return peer;
   },
   openLinked: async () => {
     const link = await redis.link();
-    const peer = lent5(link.addresses, link.natMap);
+    const peer = withIoredis5(link.addresses, link.natMap);
     return { ...peer, link, close: () => peer.close().then(() => link.close()) };
   },
 };

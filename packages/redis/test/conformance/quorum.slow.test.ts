@@ -17,7 +17,7 @@ describe("on a quorum of five servers", () =>
       name: "quorum",
       aliases: [
         {
-          title: "a quorum by its URL, and one of lent clients with key prefixes",
+          title: "a quorum by its URL, and one of the application's clients with key prefixes",
           open: [
             async () => peerOf(group.url, { namespace: "app:shop:" }),
             async () => {

@@ -64,19 +64,19 @@ const byNodeRedis: Harness = {
   },
 };
 
-const lent5 = (sentinels: readonly { readonly host: string; readonly port: number }[], natMap = {}) =>
+const withIoredis5 = (sentinels: readonly { readonly host: string; readonly port: number }[], natMap = {}) =>
   peerOf(new Redis5({ sentinels: [...sentinels], name: redis.name, natMap, lazyConnect: true }));
 const byIoredis5: Harness = {
   ...harness,
   name: "ioredis-5-sentinel",
   open: async () => {
-    const peer = lent5([{ host, port }]);
+    const peer = withIoredis5([{ host, port }]);
     await peer.provider.connect();
     return peer;
   },
   openLinked: async () => {
     const link = await redis.link();
-    const peer = lent5(link.addresses.slice(2), link.natMap);
+    const peer = withIoredis5(link.addresses.slice(2), link.natMap);
     return { ...peer, link, close: () => peer.close().then(() => link.close()) };
   },
 };

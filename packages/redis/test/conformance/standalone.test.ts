@@ -10,7 +10,7 @@ const redis = await openRedis();
 afterAll(() => redis.stop());
 
 /** A client of the application, and what is opened like it. */
-async function lentPeer(client: object, options?: RedisOptions) {
+async function externalClientPeer(client: object, options?: RedisOptions) {
   const redisClient = new Redis({ port: Number(new URL(redis.url).port), lazyConnect: true, ...client });
   const peer = peerOf(redisClient, options);
   return { provider: peer.provider, close: () => peer.close().finally(() => redisClient.disconnect()) };
@@ -24,9 +24,9 @@ async function prefixed(start: string, options: RedisOptions) {
 const { host } = new URL(redis.url);
 const aliases: readonly Alias[] = [
   {
-    title: "a lent client with a key prefix, and a URL with a namespace",
+    title: "an application's client with a key prefix, and a URL with a namespace",
     open: [
-      () => lentPeer({ keyPrefix: "app:" }, { namespace: "shop:" }),
+      () => externalClientPeer({ keyPrefix: "app:" }, { namespace: "shop:" }),
       async () => createPeer(`redis://${host}?namespace=app:shop:`),
     ],
   },
@@ -35,8 +35,8 @@ const aliases: readonly Alias[] = [
     open: [async () => peerOf({ url: redis.url }), () => prefixed("dlock:", { namespace: "" })],
   },
   {
-    title: "a lent client of a database, and a URL with its number",
-    open: [() => lentPeer({ db: 1 }), async () => peerOf({ url: `redis://${host}/1` })],
+    title: "an application's client of a database, and a URL with its number",
+    open: [() => externalClientPeer({ db: 1 }), async () => peerOf({ url: `redis://${host}/1` })],
   },
   {
     title: "with a line, and without one",

@@ -4,7 +4,7 @@ import { name, sleep, took, until } from "@dlock/testbed/kit";
 import { Cluster as OldestCluster } from "ioredis-5.4";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { hashSlotOf } from "../../src/client/keys/hash-slot.js";
-import { knocksAt, locksAt } from "../own-server.js";
+import { countConnectionAttempts, locksAt } from "../own-server.js";
 
 const cluster = await startRedisCluster(3, {
   "cluster-require-full-coverage": "no",
@@ -68,7 +68,7 @@ test("a node that hangs up is not hammered, even by close() or by a driver that 
   await locks.withLock(key, () => {});
   first.client.disconnect();
   await first.server.kill();
-  const { seen, leave } = await knocksAt(first);
+  const { seen, leave } = await countConnectionAttempts(first);
   onTestFinished(async () => {
     await leave();
     await first.server.restart({ keepData: true });
@@ -103,7 +103,7 @@ test("many waiters for a node that is down cause few new connections, to that no
   first.client.disconnect();
   await holder.close({ grace: 0 });
   await first.server.kill();
-  const { seen, leave } = await knocksAt(first);
+  const { seen, leave } = await countConnectionAttempts(first);
   onTestFinished(leave);
   const newcomers = async () => Number((await second.info("stats"))["total_connections_received"]);
   const [before, since] = [await newcomers(), performance.now()];

@@ -199,7 +199,7 @@ describe("a promotion by Sentinel", () => {
     for (const [place, claim] of claims.entries()) {
       expect(await claim.tryAcquire(soon())).toBeUndefined();
       const serve = async () => {
-        const own = await patiently(claim);
+        const own = await winWithRetries(claim);
         expect(own).toBeGreaterThan(token);
         served.push(place);
         await claim.release();
@@ -217,7 +217,7 @@ describe("a promotion by Sentinel", () => {
   });
 
   /** Tries again after errors that are retryable, as core does. */
-  async function patiently(claim: LeaseClaim | ReturnType<ReturnType<typeof open>["claim"]>): Promise<bigint> {
+  async function winWithRetries(claim: LeaseClaim | ReturnType<ReturnType<typeof open>["claim"]>): Promise<bigint> {
     for (;;) {
       try {
         return await win(claim);

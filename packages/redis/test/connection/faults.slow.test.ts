@@ -17,7 +17,7 @@ async function linked() {
 }
 
 const valueOf = (key: string) => redis.client.get(`dlock:${key}`);
-const linesOf = async (key: string) => redis.client.keys(`{*}?dlock:queue:2:dlock:${key}`);
+const queuesOf = async (key: string) => redis.client.keys(`{*}?dlock:queue:2:dlock:${key}`);
 
 /** Held, not held, or outcome unknown. */
 type Outcome = "held" | "not held" | "unknown";
@@ -85,7 +85,7 @@ describe.each(Object.keys(faults) as (keyof typeof faults)[])("a link that break
       await ours.release();
       await sleep(60);
       expect(await valueOf(key)).toBeNull();
-      expect(await linesOf(key)).toEqual([]);
+      expect(await queuesOf(key)).toEqual([]);
       const next = open(redis.url).claim(key);
       expect(await next.tryAcquire(soon())).toBeTypeOf("bigint");
     });
@@ -106,7 +106,7 @@ describe.each(Object.keys(faults) as (keyof typeof faults)[])("a link that break
     await sleep(200);
     link.heal();
     expect(await took(turns)).toBeLessThan(4_000);
-    expect(await linesOf(key)).toEqual([]);
+    expect(await queuesOf(key)).toEqual([]);
   });
 
   test("renew: returns true only if the lease was renewed, and false only if it is gone", async () => {
@@ -192,7 +192,7 @@ describe("a delayed request", () => {
     expect(await outcomeOf(claim(key).tryAcquire(soon(100)))).toBe("unknown");
     link.heal();
     await sleep(100);
-    expect(await linesOf(key)).toEqual([]);
+    expect(await queuesOf(key)).toEqual([]);
     await provider.close();
   });
 });
@@ -346,15 +346,15 @@ test(`a holder behind a frozen link is notified before the second holder's acqui
     const [here, there] = [await createLocks(provider), await createLocks(open(redis.url).provider)];
     const key = name();
     const lock = await here.acquire(key, { ttl: 1_500 });
-    let toldAt = Number.POSITIVE_INFINITY;
-    lock.signal.addEventListener("abort", () => (toldAt = performance.now()));
+    let notifiedAt = Number.POSITIVE_INFINITY;
+    lock.signal.addEventListener("abort", () => (notifiedAt = performance.now()));
     await sleep(100 + Math.random() * 600);
     link.freeze();
     const second = await there.acquire(key);
     const enteredAt = performance.now();
-    expect(toldAt).toBeLessThanOrEqual(enteredAt);
+    expect(notifiedAt).toBeLessThanOrEqual(enteredAt);
     expect(second.fencingToken).toBeGreaterThan(lock.fencingToken);
-    [min, max] = [Math.min(min, enteredAt - toldAt), Math.max(max, enteredAt - toldAt)];
+    [min, max] = [Math.min(min, enteredAt - notifiedAt), Math.max(max, enteredAt - notifiedAt)];
     link.heal();
     await second.release();
     await Promise.all([here.close(), there.close()]);

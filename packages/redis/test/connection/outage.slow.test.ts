@@ -1,7 +1,7 @@
 import { Stopwatch } from "@dlock/conformance";
 import { name, sleep, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { knocksAt, waitedFor, locksAt, start } from "../own-server.js";
+import { countConnectionAttempts, waitedFor, locksAt, start } from "../own-server.js";
 
 describe("a server that is down", () => {
   test("gets one connection attempt at a time from any number of waiters, which are all served when it recovers", async () => {
@@ -20,7 +20,7 @@ describe("a server that is down", () => {
     // Otherwise it would try to connect too.
     redis.client.disconnect();
     await redis.server.kill();
-    const { seen, leave } = await knocksAt(redis);
+    const { seen, leave } = await countConnectionAttempts(redis);
     onTestFinished(leave);
     const since = performance.now();
     await sleep(4_000);

@@ -69,14 +69,14 @@ const serverByUrl: Way = {
   },
 };
 /** Clients of node-redis, with the defaults that an application has: they keep commands and send them again. */
-const lentCluster: Way = {
+const externalCluster: Way = {
   ...clustered,
   async where() {
     await linked(this);
     return createCluster({ rootNodes: this.links.map(({ url }) => ({ url })), nodeAddressMap: mapOf(this) });
   },
 };
-const lentSentinel: Way = {
+const externalSentinel: Way = {
   direct: sentinel.url,
   nodes: [sentinel.primary],
   links: [],
@@ -112,9 +112,9 @@ const stringOf = async (way: Way, key: string) => {
 describe.each([
   ["one server", single],
   ["a cluster", clustered],
-  ["one server, by node-redis", serverByUrl],
-  ["a cluster, by node-redis", lentCluster],
-  ...(hasNodeRedis6 ? [["the primary behind Sentinel, by node-redis", lentSentinel] as const] : []),
+  ["one server, with node-redis", serverByUrl],
+  ["a cluster, with node-redis", externalCluster],
+  ...(hasNodeRedis6 ? [["the primary behind Sentinel, with node-redis", externalSentinel] as const] : []),
 ] as const)("on %s, a command whose reply is lost", (_, way) => {
   test.each(["exclusive", "shared"] as const)(
     "forceRelease, of a %s hold: is rejected, and the next in the queue keeps what it gets",

@@ -17,16 +17,16 @@ afterAll(() => cluster.stop());
 const host = "127.0.0.2";
 const credentials = { username: "app", password: "secret" };
 
-const lend = (client: unknown) => redisProvider(client as RedisClient);
+const fromClient = (client: unknown) => redisProvider(client as RedisClient);
 const ways: Readonly<Record<string, (port: number) => Parameters<typeof createLocks>[0]>> = {
   "ioredis, by a URL": (port) => `redis+cluster://app:secret@${host}:${port}`,
   "node-redis, by a URL": (port) => `redis+cluster://app:secret@${host}:${port}?driver=node-redis`,
   "a client of ioredis 6": (port) =>
-    lend(new Cluster([{ host, port }], { lazyConnect: true, redisOptions: credentials })),
+    fromClient(new Cluster([{ host, port }], { lazyConnect: true, redisOptions: credentials })),
   "a client of ioredis 5": (port) =>
-    lend(new Cluster5([{ host, port }], { lazyConnect: true, redisOptions: credentials })),
+    fromClient(new Cluster5([{ host, port }], { lazyConnect: true, redisOptions: credentials })),
   "a client of node-redis": (port) =>
-    lend(createCluster({ rootNodes: [{ socket: { host, port } }], defaults: credentials })),
+    fromClient(createCluster({ rootNodes: [{ socket: { host, port } }], defaults: credentials })),
 };
 
 test.each(Object.entries(ways))("a slot that moved is followed at the same host, with %s", async (_, way) => {

@@ -22,7 +22,7 @@ const ended = <Client extends { disconnect(): void }>(client: Client): Client =>
   onTestFinished(() => client.disconnect());
   return client;
 };
-const lend = (client: unknown): Entry => redisProvider(client as RedisClient);
+const fromClient = (client: unknown): Entry => redisProvider(client as RedisClient);
 
 /** The ways to one server, and to a cluster, by each client library. */
 const libraries: Readonly<Record<string, Readonly<Record<"server" | "cluster", (at: Place) => Entry>>>> = {
@@ -35,24 +35,24 @@ const libraries: Readonly<Record<string, Readonly<Record<"server" | "cluster", (
     cluster: ({ host, port }) => `redis+cluster://${host}:${port}?driver=node-redis`,
   },
   "a client of ioredis 6": {
-    server: (at) => lend(ended(new Redis({ ...at, lazyConnect: true }))),
-    cluster: (at) => lend(ended(new Cluster([at], { lazyConnect: true }))),
+    server: (at) => fromClient(ended(new Redis({ ...at, lazyConnect: true }))),
+    cluster: (at) => fromClient(ended(new Cluster([at], { lazyConnect: true }))),
   },
   "a client of ioredis 5": {
-    server: (at) => lend(ended(new Redis5({ ...at, lazyConnect: true }))),
-    cluster: (at) => lend(ended(new Cluster5([at], { lazyConnect: true }))),
+    server: (at) => fromClient(ended(new Redis5({ ...at, lazyConnect: true }))),
+    cluster: (at) => fromClient(ended(new Cluster5([at], { lazyConnect: true }))),
   },
   "a client of iovalkey": {
-    server: (at) => lend(ended(new Valkey({ ...at, lazyConnect: true }))),
-    cluster: (at) => lend(ended(new ValkeyCluster([at], { lazyConnect: true }))),
+    server: (at) => fromClient(ended(new Valkey({ ...at, lazyConnect: true }))),
+    cluster: (at) => fromClient(ended(new ValkeyCluster([at], { lazyConnect: true }))),
   },
   "a client of node-redis 6": {
-    server: (socket) => lend(createClient({ socket })),
-    cluster: (socket) => lend(createCluster({ rootNodes: [{ socket }] })),
+    server: (socket) => fromClient(createClient({ socket })),
+    cluster: (socket) => fromClient(createCluster({ rootNodes: [{ socket }] })),
   },
   "a client of node-redis 5": {
-    server: (socket) => lend(createClient5({ socket })),
-    cluster: (socket) => lend(createCluster5({ rootNodes: [{ socket }] })),
+    server: (socket) => fromClient(createClient5({ socket })),
+    cluster: (socket) => fromClient(createCluster5({ rootNodes: [{ socket }] })),
   },
 };
 const nowhere = { host: "127.0.0.1", port: 1 };

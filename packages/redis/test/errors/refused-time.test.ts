@@ -3,7 +3,11 @@ import { name } from "@dlock/testbed/kit";
 import { expect, onTestFinished, test } from "vitest";
 import { locksAt, start } from "../own-server.js";
 
-const namesTime = { retryable: false, noEffect: true, message: expect.stringContaining("refuses the command TIME") };
+const timeRefusedError = {
+  retryable: false,
+  noEffect: true,
+  message: expect.stringContaining("refuses the command TIME"),
+};
 
 test.each(["driver=ioredis", "driver=node-redis", "layout=redisson"])(
   "a server that refuses TIME in scripts gives an error that names it, with %s",
@@ -13,7 +17,7 @@ test.each(["driver=ioredis", "driver=node-redis", "layout=redisson"])(
     const locks = await locksAt(`redis://app:secret@${redis.host}:${redis.port}?${option}`, { connect: true });
     // The connection has its time already, so only scripts notice.
     await redis.client.acl("SETUSER", "app", "-time");
-    await expect(locks.acquire(name())).rejects.toMatchObject(namesTime);
+    await expect(locks.acquire(name())).rejects.toMatchObject(timeRefusedError);
     expect(await redis.client.keys("*")).toEqual([]);
   },
 );
@@ -27,5 +31,5 @@ test("so does a proxy whose refusal does not name the command", async () => {
   const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
   onTestFinished(() => link.close());
   const locks = await locksAt(`redis://127.0.0.1:${link.port}`);
-  await expect(locks.acquire(name())).rejects.toMatchObject(namesTime);
+  await expect(locks.acquire(name())).rejects.toMatchObject(timeRefusedError);
 });

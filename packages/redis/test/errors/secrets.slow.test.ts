@@ -105,8 +105,8 @@ describe("a server that refuses the credentials is quoted without them", () => {
     ["a quorum", "LOCK_BACKEND", () => ({ quorum: [1, 2, 3].map((db) => `${wrong(redis.url)}/${db}`) })],
   ] as const)("%s", async (_, code, entry) => {
     const events: unknown[] = [];
-    const hear = (event: unknown) => void events.push(event);
-    const on = { warning: hear, backendFailed: hear, abandoned: hear, releaseFailed: hear };
+    const record = (event: unknown) => void events.push(event);
+    const on = { warning: record, backendFailed: record, abandoned: record, releaseFailed: record };
     await using locks = await createLocks(entry(), { on, backendTimeout: 1_500 });
     const errors = [
       await failureOf(() => locks.acquire("key")),

@@ -27,7 +27,9 @@ const openers = {
 };
 
 /** Starts a link that corrupts the first range in every reply to CLUSTER SLOTS. */
-async function spoiled(way: (text: string) => string): Promise<{ link: SpoiledLink; spoiled: () => number }> {
+async function corruptingLink(
+  corrupt: (text: string) => string,
+): Promise<{ link: SpoiledLink; corruptedCount: () => number }> {
   let count = 0;
   const mangle = (chunk: Buffer) => {
     const text = chunk.toString("latin1");
@@ -36,15 +38,15 @@ async function spoiled(way: (text: string) => string): Promise<{ link: SpoiledLi
     if (start < 0) return { chunk };
     count += 1;
     const [first = "", ...others] = text.slice(start + 4).split(/(?=\*3\r\n:)/);
-    return { chunk: Buffer.from([text.slice(0, start + 4), way(first), ...others].join(""), "latin1") };
+    return { chunk: Buffer.from([text.slice(0, start + 4), corrupt(first), ...others].join(""), "latin1") };
   };
   const link = await SpoiledLink.start(cluster.nodes[0]?.port ?? 0, mangle, { connection: "every" });
   onTestFinished(() => link.close());
-  return { link, spoiled: () => count };
+  return { link, corruptedCount: () => count };
 }
 
 test("a slot map with more nodes than a cluster can have is rejected", async () => {
-  const { link, spoiled: count } = await spoiled((text) =>
+  const { link, corruptedCount } = await corruptingLink((text) =>
     text.replace(/^\*3(\r\n:\d+\r\n:\d+\r\n)/, (_, range: string) => {
       const nodes = Array.from({ length: 2_000 }, (__, n) => `*2\r\n+127.1.${n >> 8}.${n & 255}\r\n:1\r\n`);
       return `*${3 + nodes.length}${range}${nodes.join("")}`;
@@ -59,18 +61,18 @@ test("a slot map with more nodes than a cluster can have is rejected", async () 
   onTestFinished(() => provider.close());
   const locks = await createLocks(provider, { backendTimeout: 500 });
   await expect(locks.tryAcquire("key")).rejects.toMatchObject({ code: "LOCK_BACKEND" });
-  expect(count()).toBeGreaterThan(0);
+  expect(corruptedCount()).toBeGreaterThan(0);
   expect(asked.size).toBeLessThan(10);
 });
 
 for (const [by, open] of Object.entries(openers)) {
-  async function attempt(way: (text: string) => string): Promise<unknown> {
-    const { link, spoiled: count } = await spoiled(way);
+  async function attempt(corrupt: (text: string) => string): Promise<unknown> {
+    const { link, corruptedCount } = await corruptingLink(corrupt);
     const provider = open(link.port);
     onTestFinished(() => provider.close());
     const locks = await createLocks(provider, { backendTimeout: 1_000 });
     const outcome = await locks.acquire(crypto.randomUUID(), { waitTimeout: 3_000 }).catch((error: unknown) => error);
-    expect(count()).toBeGreaterThan(0);
+    expect(corruptedCount()).toBeGreaterThan(0);
     return outcome;
   }
 
@@ -80,8 +82,8 @@ for (const [by, open] of Object.entries(openers)) {
 
   test.for(Object.entries(ways))(
     `a cluster that reports %s is unreachable and does not crash the process, with ${by}`,
-    async ([, way]) => {
-      expect(await attempt(way)).toMatchObject({ code: "LOCK_BACKEND" });
+    async ([, corrupt]) => {
+      expect(await attempt(corrupt)).toMatchObject({ code: "LOCK_BACKEND" });
     },
   );
 }

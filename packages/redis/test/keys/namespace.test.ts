@@ -245,7 +245,7 @@ describe("an application's client with a key prefix", () => {
     ["é", "🔒", "é🔒"],
     [Buffer.from("é"), "", "é"],
   ])("%s and the namespace %s are the namespace %s of a URL", async (keyPrefix, namespace, whole) => {
-    await meet(open(externalClient(keyPrefix), { namespace }), open(`${redis.url}`, { namespace: whole }));
+    await expectSameLocks(open(externalClient(keyPrefix), { namespace }), open(`${redis.url}`, { namespace: whole }));
     await using locks = await createLocks(`${redis.url}?namespace=${encodeURIComponent(whole)}`);
     const key = name();
     const held = open(externalClient(keyPrefix), { namespace }).claim(key);
@@ -259,7 +259,10 @@ describe("an application's client with a key prefix", () => {
     { redisOptions: { keyPrefix: "app:" } },
     { keyPrefix: "", redisOptions: { keyPrefix: "app:" } },
   ])("means the same in a cluster: %j", async (options) => {
-    await meet(open(clustered(options), { namespace: "shop:" }), open(cluster.url, { namespace: "app:shop:" }));
+    await expectSameLocks(
+      open(clustered(options), { namespace: "shop:" }),
+      open(cluster.url, { namespace: "app:shop:" }),
+    );
   });
 
   test.each([["a\0"], ["a\ud800"], [Buffer.from([0xff])], [1]])(
@@ -269,7 +272,7 @@ describe("an application's client with a key prefix", () => {
     },
   );
 
-  async function meet(one: ReturnType<typeof open>, other: ReturnType<typeof open>): Promise<void> {
+  async function expectSameLocks(one: ReturnType<typeof open>, other: ReturnType<typeof open>): Promise<void> {
     for (const [here, there] of [
       [one, other],
       [other, one],

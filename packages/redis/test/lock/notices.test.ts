@@ -24,7 +24,7 @@ async function connected(config = {}) {
     link.heal();
     return connects();
   };
-  const allow = (...rights: string[]) => redis.client.acl("SETUSER", "app", ...rights);
+  const allow = (...permissions: string[]) => redis.client.acl("SETUSER", "app", ...permissions);
   return { ...side, reconnect, connects, allow };
 }
 

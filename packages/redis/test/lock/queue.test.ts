@@ -384,9 +384,9 @@ describe("order: none", () => {
 });
 
 describe("a user without channel permissions", () => {
-  for (const rights of ["resetchannels", "allchannels -publish", "allchannels -subscribe"]) {
-    test(`polls and is warned once (${rights})`, async () => {
-      await redis.client.acl("SETUSER", "mute", "reset", "on", ">secret", "~*", "+@all", ...rights.split(" "));
+  for (const permissions of ["resetchannels", "allchannels -publish", "allchannels -subscribe"]) {
+    test(`polls and is warned once (${permissions})`, async () => {
+      await redis.client.acl("SETUSER", "mute", "reset", "on", ">secret", "~*", "+@all", ...permissions.split(" "));
       const url = redis.url.replace("//", "//mute:secret@");
       const key = name();
       const [holder, waiter] = [open(url), open(url)];
@@ -419,8 +419,8 @@ test.each(["allchannels", "resetchannels"])(
     // Before Redis 7 it was the other one.
     await redis.client.config("SET", "acl-pubsub-default", channels);
     const text = await readFile(new URL("../../README.md", import.meta.url), "utf8");
-    const [, rights = ""] = /ACL SETUSER app on >… ([^`]*)```/.exec(text) ?? [];
-    await redis.client.acl("SETUSER", "app", "reset", "on", ">secret", ...rights.trim().split(/\s+/));
+    const [, permissions = ""] = /ACL SETUSER app on >… ([^`]*)```/.exec(text) ?? [];
+    await redis.client.acl("SETUSER", "app", "reset", "on", ">secret", ...permissions.trim().split(/\s+/));
     const url = redis.url.replace("//", "//app:secret@");
     const [here, there] = [open(url), open(url)];
     const key = name();
@@ -600,9 +600,9 @@ describe("a lock of another library on the same key", () => {
     const key = name();
     const end = performance.now() + 60_000;
     let [theirs, ours] = [0, 0];
-    const isGoingOn = () => (theirs < 20 || ours < 20) && performance.now() < end;
+    const shouldContinue = () => (theirs < 20 || ours < 20) && performance.now() < end;
     const foreign = async (token: string) => {
-      while (isGoingOn()) {
+      while (shouldContinue()) {
         if ((await plain(key, token)) === "OK") {
           theirs++;
           await sleep(1);
@@ -614,7 +614,7 @@ describe("a lock of another library on the same key", () => {
     const locks = await Promise.all([1, 2, 3, 4].map(() => createLocks(open(redis.url, { namespace: "" }).provider)));
     // In rounds, between which the queue is empty. On a busy machine, four independent clients never leave it empty.
     const own = async () => {
-      while (isGoingOn()) {
+      while (shouldContinue()) {
         await Promise.all(locks.map((one) => one.withLock(key, () => sleep(1))));
         ours += locks.length;
         await sleep(10);

@@ -87,9 +87,9 @@ test("wrong credentials, and a client for replicas, are refused with the reason"
 });
 
 test("a client that names its connections needs no extra permission", async () => {
-  const rights =
+  const permissions =
     "+hello +ping +time +eval +evalsha +subscribe +publish +get +set +del +exists +type +pexpire +pttl +zrange +zcard";
-  await redis.client.acl("SETUSER", "orders", "reset", "on", ">right", "~*", "&*", "-@all", ...rights.split(" "));
+  await redis.client.acl("SETUSER", "orders", "reset", "on", ">right", "~*", "&*", "-@all", ...permissions.split(" "));
   const client = createClient({ url: redis.url.replace("//", "//orders:right@"), name: "orders" });
   expect(await open(client).claim(name()).tryAcquire(soon())).toBeDefined();
   expect(await redis.client.client("LIST")).not.toContain("name=orders");

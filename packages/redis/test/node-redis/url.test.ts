@@ -8,7 +8,7 @@ import { createClient } from "redis";
 import { createClient as createClient5 } from "redis-client-5";
 import { expect, onTestFinished, test } from "vitest";
 import { start as startOwn } from "../own-server.js";
-import { inClear, refusalsOf, secured, type Secured, topologies } from "../sockets/tls-side.js";
+import { withoutTls, refusalsOf, secured, type Secured, topologies } from "../sockets/tls-side.js";
 
 const [ours, other] = await Promise.all([CertificateAuthority.create(), CertificateAuthority.create()]);
 const { ca } = ours;
@@ -39,7 +39,7 @@ test("mistakes with TLS have the errors that they have with ioredis", async () =
     ["another host", servers.secureUrl, { ...client, ca, servername: "elsewhere" }],
     ["without a certificate", servers.secureUrl, { ca }],
     ["a port without TLS", secured(servers.url), { ca }],
-    ["a connection without TLS", inClear(servers.secureUrl), undefined],
+    ["a connection without TLS", withoutTls(servers.secureUrl), undefined],
   ] as const) {
     const reported = [];
     for (const driver of ["ioredis", "node-redis"]) {

@@ -70,10 +70,10 @@ test("a new claim leaves a free lock to a JVM that waits, once, and only if it m
   onTestFinished(() => java.disconnect());
   await java.subscribe(channelOf(key));
   const { claim } = open(redis.url, plain);
-  const [patient, hasty] = [claim(key), claim(key, { join: false })];
+  const [patient, impatient] = [claim(key), claim(key, { join: false })];
   expect(await patient.tryAcquire(soon())).toBeUndefined();
-  expect(await hasty.tryAcquire(soon())).toBeDefined();
-  await hasty.release();
+  expect(await impatient.tryAcquire(soon())).toBeDefined();
+  await impatient.release();
   expect(await patient.tryAcquire(soon())).toBeDefined();
 });
 

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 
 /** What the README of 0.1.0 grants. */
-const firstRights = [
+const legacyPermissions = [
   "~dlock:* ~{*}:dlock:* &dlock1.* -@all +hello +ping +time +eval +evalsha +subscribe +publish",
   "+get +set +del +exists +pexpire +pttl +incr +zadd +zcard +zrange +zrangebyscore +zrank +zrem +zremrangebyrank +zscore",
   "+hdel +hexists +hget +hgetall +hset +pubsub|numsub",
@@ -16,7 +16,9 @@ const redis = await startRedis();
 afterAll(() => redis.stop());
 const open = opener((close) => onTestFinished(close));
 const asFirst = () => open(redis.url.replace("//", "//first:secret@"));
-beforeAll(async () => void (await redis.client.acl("SETUSER", "first", "reset", "on", ">secret", ...firstRights)));
+beforeAll(
+  async () => void (await redis.client.acl("SETUSER", "first", "reset", "on", ">secret", ...legacyPermissions)),
+);
 
 test.each([{}, { mode: "shared" }] as const)(
   "a user with the permissions of 0.1.0 can lock, and the warning names what to grant: %j",
@@ -83,7 +85,7 @@ test("an error that is not about the keys of this release does not lead to those
 });
 
 test("a claim created before the fallback uses it too, and revoked permissions cause an error", async () => {
-  await redis.client.acl("SETUSER", "shrinks", "reset", "on", ">secret", ...firstRights);
+  await redis.client.acl("SETUSER", "shrinks", "reset", "on", ">secret", ...legacyPermissions);
   const { claim } = open(redis.url.replace("//", "//shrinks:secret@"));
   for (const one of [claim(name()), claim(name())]) await win(one);
   await redis.client.acl("SETUSER", "shrinks", "resetkeys");

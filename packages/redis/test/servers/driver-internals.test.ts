@@ -30,8 +30,8 @@ function copiesOf<Module>(...names: readonly string[]) {
 }
 
 /** Fails with a sentence. */
-function rests(file: string, fact: string, isTrue: boolean): void {
-  if (!isTrue) throw new Error(`it is not true any more that ${fact}: packages/redis/src/${file} rests on that`);
+function assertAssumption(file: string, fact: string, isTrue: boolean): void {
+  if (!isTrue) throw new Error(`it is no longer true that ${fact}: packages/redis/src/${file} relies on that`);
 }
 
 interface Ioredis {
@@ -52,10 +52,10 @@ describe.each(copiesOf<Ioredis>("ioredis", "ioredis-5", "ioredis-5.4", "iovalkey
     const client = await connected({ db: 1 });
     await client.select(5);
     const fact = "a client has its database in condition.select, or in prevCondition.select while it reconnects";
-    rests("client/ioredis/selected-database.ts", fact, selectedDatabase(client) === 5);
+    assertAssumption("client/ioredis/selected-database.ts", fact, selectedDatabase(client) === 5);
     await redis.client.call("CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes");
     await until(() => client.status === "reconnecting");
-    rests("client/ioredis/selected-database.ts", fact, selectedDatabase(client) === 5);
+    assertAssumption("client/ioredis/selected-database.ts", fact, selectedDatabase(client) === 5);
   });
 
   test("sends a command that is not an instance of its own class", async () => {
@@ -66,7 +66,7 @@ describe.each(copiesOf<Ioredis>("ioredis", "ioredis-5", "ioredis-5.4", "iovalkey
     const reply = client.sendCommand(scriptCommand({ script, keys, argv: [1], slot: 0 })) as Promise<unknown>;
     const isSent = JSON.stringify(await reply.catch(String)) === '["käse","🔒","1",7]';
     const fact = "sendCommand takes any object with name, args, promise, resolve, reject and toWritable()";
-    rests("client/ioredis/script-command.ts", fact, isSent && (await client.ping()) === "PONG");
+    assertAssumption("client/ioredis/script-command.ts", fact, isSent && (await client.ping()) === "PONG");
   });
 
   test("connects through dlock's connector, reads through a listener, and writes each command as one string", async () => {
@@ -83,18 +83,24 @@ describe.each(copiesOf<Ioredis>("ioredis", "ioredis-5", "ioredis-5.4", "iovalkey
     }
     const client = await connected({ Connector: Watched }).catch(() => undefined);
     const fact = "a connector needs no more than connect, disconnect, check and firstError";
-    rests("client/sockets/server-connector.ts", fact, client !== undefined && added.length > 0);
+    assertAssumption("client/sockets/server-connector.ts", fact, client !== undefined && added.length > 0);
     const listens = added.includes("data");
-    rests("client/sockets/contained-replies.ts", "a client listens to data, by on or prependListener", listens);
+    assertAssumption(
+      "client/sockets/contained-replies.ts",
+      "a client listens to data, by on or prependListener",
+      listens,
+    );
     const write = vi.spyOn(client!.stream, "write");
     await Promise.all([client!.call("echo", "one"), client!.call("echo", "two")]);
     const isText = write.mock.calls.map((args) => args.map((arg) => typeof arg).join()).join(" ") === "string string";
-    rests("client/sockets/batched-writes.ts", "a client writes each command as one text", isText);
+    assertAssumption("client/sockets/batched-writes.ts", "a client writes each command as one text", isText);
   });
 
   test("does not crash the process on an unsolicited reply", async () => {
-    let spoils = true;
-    const mangle = (chunk: Buffer) => ({ chunk: spoils ? Buffer.concat([chunk, Buffer.from("$-1\r\n")]) : chunk });
+    let isCorrupting = true;
+    const mangle = (chunk: Buffer) => ({
+      chunk: isCorrupting ? Buffer.concat([chunk, Buffer.from("$-1\r\n")]) : chunk,
+    });
     const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
     onTestFinished(() => link.close());
     const provider = redisProvider(new driver.Redis({ port: link.port, lazyConnect: true }));
@@ -104,12 +110,12 @@ describe.each(copiesOf<Ioredis>("ioredis", "ioredis-5", "ioredis-5.4", "iovalkey
     process.on("uncaughtException", note).on("unhandledRejection", note);
     onTestFinished(() => void process.off("uncaughtException", note).off("unhandledRejection", note));
     for (let round = 0; round < 5; round++) await locks.tryAcquire(name()).catch(() => {});
-    spoils = false;
+    isCorrupting = false;
     await until(() => locks.withLock(name(), () => true).catch(() => false));
     await locks.close();
     await provider.close();
     const fact = `a client throws only while it reads, or in a process.nextTick that it begins then (${String(uncaught[0])})`;
-    rests("client/sockets/catch-in-ticks.ts", fact, uncaught.length === 0);
+    assertAssumption("client/sockets/catch-in-ticks.ts", fact, uncaught.length === 0);
   });
 
   test("exposes a cluster's seed nodes with their own options, without connecting", async () => {
@@ -120,8 +126,8 @@ describe.each(copiesOf<Ioredis>("ioredis", "ioredis-5", "ioredis-5.4", "iovalkey
     const before = await received();
     const found = (await resolveSeedNodes(cluster)).map(({ options: { port, password } }) => `${port} ${password}`);
     const fact = "a cluster that connects shows a client for each start-up node by the event +node";
-    rests("client/ioredis/seed-nodes.ts", fact, found.join() === `${redis.port} own,1 other`);
-    rests(
+    assertAssumption("client/ioredis/seed-nodes.ts", fact, found.join() === `${redis.port} own,1 other`);
+    assertAssumption(
       "client/ioredis/seed-nodes.ts",
       "these clients connect by the option Connector",
       (await received()) === before,
@@ -151,13 +157,13 @@ describe.each(copiesOf<NodeRedis>("redis", "redis-client-6.3", "redis-client-5")
         return String(error);
       }
     };
-    rests("client/node-redis/node-redis-source.ts", fact, sourceOf(cluster) === "node-redis");
-    rests("client/node-redis/node-redis-source.ts", fact, isOld || sourceOf(sentinel) === "node-redis");
+    assertAssumption("client/node-redis/node-redis-source.ts", fact, sourceOf(cluster) === "node-redis");
+    assertAssumption("client/node-redis/node-redis-source.ts", fact, isOld || sourceOf(sentinel) === "node-redis");
   });
 
   test.skipIf(isOld)("has a hook to validate replies before it parses them", () => {
     const client = driver.createClient() as unknown as NodeRedisClient;
     const isThere = typeof client._getQueue?.().decoder.write === "function";
-    rests("client/node-redis/guard-replies.ts", "a client has its decoder in _getQueue().decoder", isThere);
+    assertAssumption("client/node-redis/guard-replies.ts", "a client has its decoder in _getQueue().decoder", isThere);
   });
 });

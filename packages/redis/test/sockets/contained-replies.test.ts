@@ -27,8 +27,8 @@ for (const [by, open] of Object.entries(openers)) {
   test.for(Object.entries(answers))(
     `an unsolicited reply on any connection at any time does not crash the process, with ${by}: %s`,
     async ([, answer]) => {
-      let spoils = true;
-      const mangle = (chunk: Buffer) => ({ chunk: spoils ? Buffer.concat([chunk, Buffer.from(answer)]) : chunk });
+      let isCorrupting = true;
+      const mangle = (chunk: Buffer) => ({ chunk: isCorrupting ? Buffer.concat([chunk, Buffer.from(answer)]) : chunk });
       const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
       onTestFinished(() => link.close());
       const provider = open(link.port);
@@ -38,7 +38,7 @@ for (const [by, open] of Object.entries(openers)) {
       const lock = await held.acquire("key");
       // This provider also waits for notifications, on a connection that gets the same replies.
       await locks.acquire("key", { waitTimeout: 700 }).catch(() => {});
-      spoils = false;
+      isCorrupting = false;
       await lock.release();
       for (const end = performance.now() + 8_000; ;) {
         const mine = await locks.tryAcquire("key").catch(() => undefined);

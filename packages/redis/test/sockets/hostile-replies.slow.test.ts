@@ -34,12 +34,12 @@ async function hostile([first, again]: readonly [string, string?]): Promise<{ po
   let max = 0;
   const server = createServer((socket) => {
     sockets.add(socket);
-    const pour = () => {
+    const sendEndlessly = () => {
       while (again !== undefined && !socket.destroyed && socket.write(again));
       max = Math.max(max, socket.bytesWritten);
     };
-    socket.on("error", () => {}).on("drain", pour);
-    socket.once("data", () => (socket.write(first), pour()));
+    socket.on("error", () => {}).on("drain", sendEndlessly);
+    socket.once("data", () => (socket.write(first), sendEndlessly()));
     socket.resume();
   });
   await once(server.listen(0, "127.0.0.1"), "listening");

@@ -5,7 +5,7 @@ import { Cluster, Redis } from "ioredis";
 import { describe, expect, test } from "vitest";
 
 const secret = "Sn1ffMe";
-const bait = ["+OK\r\n", "-NOAUTH Authentication required.\r\n", "-ERR unknown command\r\n", "", "hang up"] as const;
+const replies = ["+OK\r\n", "-NOAUTH Authentication required.\r\n", "-ERR unknown command\r\n", "", "hang up"] as const;
 
 /** Starts a fake server that records everything it receives and always replies with `answer`. */
 async function listener(answer: string) {
@@ -39,9 +39,9 @@ const ways = {
   "a quorum": (port: number) => ({
     url: `redis+quorum://u:${secret}@127.0.0.1:${port},localhost:${port},127.0.0.2:${port}?tls=true`,
   }),
-  "a lent client": (port: number) =>
+  "an application's client": (port: number) =>
     redisProvider(new Redis({ host: "127.0.0.1", port, password: secret, tls: {}, lazyConnect: true })),
-  "a lent cluster": (port: number) =>
+  "an application's cluster": (port: number) =>
     redisProvider(
       new Cluster([{ host: "127.0.0.1", port }], {
         lazyConnect: true,
@@ -51,7 +51,7 @@ const ways = {
 } as const;
 
 describe.each(Object.entries(ways))("when TLS is requested by %s", (_, entry) => {
-  test.each(bait)("no password is sent in plaintext to a listener that replies %j", async (answer) => {
+  test.each(replies)("no password is sent in plaintext to a listener that replies %j", async (answer) => {
     const { port, received, close } = await listener(answer);
     await using locks = await createLocks(entry(port), { backendTimeout: 700 });
     const error: unknown = await locks.tryAcquire("k").catch((reason: unknown) => reason);

@@ -29,13 +29,13 @@ afterAll(async () => {
   await Promise.all([redis, cluster, sentinel, quorum].map((server) => server.stop()));
 });
 
-const rights = ["reset", "on", "~*", "&*", "+@all"];
+const permissions = ["reset", "on", "~*", "&*", "+@all"];
 type Credentials = Pick<RedisOptions, "username" | "password">;
 const addresses = (servers: readonly Server[]) => servers.map(({ host, port }) => ({ host, port }));
 
 /** Changes a user's password and kills its connections, so that it must log in again immediately. */
 async function rotate(servers: readonly Server[], user: string, password: string): Promise<void> {
-  for (const { client } of servers) await client.acl("SETUSER", user, ...rights, `>${password}`);
+  for (const { client } of servers) await client.acl("SETUSER", user, ...permissions, `>${password}`);
   for (const { client } of servers) await client.client("KILL", "USER", user);
 }
 
@@ -57,14 +57,14 @@ async function outlast(locks: Locks, change: () => Promise<void>): Promise<void>
 const kinds = {
   "one server": {
     servers: [redis],
-    lend: (credentials: Credentials) => {
+    fromClient: (credentials: Credentials) => {
       const client = new Redis({ ...addresses([redis])[0], ...credentials, lazyConnect: true });
       return { client, options: [client.options] };
     },
   },
   "the primary that Sentinel names": {
     servers: [sentinel.primary, sentinel.replica],
-    lend: (credentials: Credentials) => {
+    fromClient: (credentials: Credentials) => {
       const client = new Redis({
         sentinels: addresses([sentinel.sentinel]),
         name: sentinel.name,
@@ -76,26 +76,26 @@ const kinds = {
   },
   "a cluster": {
     servers: cluster.nodes,
-    lend: (redisOptions: Credentials) => {
+    fromClient: (redisOptions: Credentials) => {
       const client = new Cluster(addresses(cluster.nodes), { redisOptions, lazyConnect: true });
       return { client, options: [client.options.redisOptions] };
     },
   },
   "a cluster whose nodes have credentials of their own": {
     servers: cluster.nodes,
-    lend: (credentials: Credentials) => {
+    fromClient: (credentials: Credentials) => {
       const options = addresses(cluster.nodes).map((node) => ({ ...node, ...credentials }));
       return { client: new Cluster(options, { lazyConnect: true }), options };
     },
   },
 };
 
-describe.each(Object.entries(kinds))("%s", (_, { servers, lend }) => {
+describe.each(Object.entries(kinds))("%s", (_, { servers, fromClient }) => {
   test("accepts the current user and password of the application's client", async () => {
     const [first, second] = [name(), name()];
     await rotate(servers, first, "token1");
     await rotate(servers, second, "token2");
-    const { client, options } = lend({ username: first, password: "token1" });
+    const { client, options } = fromClient({ username: first, password: "token1" });
     onTestFinished(() => client.disconnect());
     const provider = redisProvider(client);
     providers.push(provider);

@@ -8,42 +8,42 @@ import { AbstractConnector, Cluster, Redis } from "ioredis";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { secured, topologies, type Secured } from "./tls-side.js";
 
-/** Sixteen meet each moment of a handshake once. */
+/** Sixteen rounds close once in each millisecond of a handshake. */
 const rounds = process.env["DLOCK_TEST_ALL"] ? 48 : 16;
 const [ours, other] = await Promise.all([CertificateAuthority.create(), CertificateAuthority.create()]);
 const { ca } = ours;
 
-/** Each with its half of what can happen. */
-const places = Object.entries(topologies).map(([name, start], place) => [name, start, portion(place, 2)] as const);
+/** Each topology runs half of the scenarios. */
+const deployments = Object.entries(topologies).map(([name, start], place) => [name, start, portion(place, 2)] as const);
 
-describe.each(places)("with %s", (_, start, isHere) => {
+describe.each(deployments)("with %s", (_, start, isSelected) => {
   let servers: Secured;
-  let demanding: Secured;
+  let mutualTlsServers: Secured;
   beforeAll(async () => {
     const certificate = await ours.issue();
     servers = await start(redisTls(ca, certificate));
-    demanding = await start(redisTls(ca, certificate, { clients: true }));
+    mutualTlsServers = await start(redisTls(ca, certificate, { clients: true }));
   });
-  afterAll(() => Promise.all([servers.stop(), demanding.stop()]));
+  afterAll(() => Promise.all([servers.stop(), mutualTlsServers.stop()]));
 
-  const ways = [
+  const scenarios = [
     ["a good certificate", () => ({ url: servers.secureUrl, tls: { ca } })],
-    ["one of another authority", () => ({ url: servers.secureUrl, tls: { ca: other.ca } })],
-    ["one for another host", () => ({ url: servers.secureUrl, tls: { ca, servername: "elsewhere" } })],
-    ["client certificates demanded", () => ({ url: demanding.secureUrl, tls: { ca } })],
+    ["a certificate of another authority", () => ({ url: servers.secureUrl, tls: { ca: other.ca } })],
+    ["a certificate for another host", () => ({ url: servers.secureUrl, tls: { ca, servername: "elsewhere" } })],
+    ["client certificates required", () => ({ url: mutualTlsServers.secureUrl, tls: { ca } })],
     ["no TLS", () => ({ url: secured(servers.url), tls: { ca } })],
-    ["a good certificate, and a lent client", () => servers.lend({ ca })],
-    ["one of another authority, and a lent client", () => servers.lend({ ca: other.ca })],
-    ["client certificates demanded, and a lent client", () => demanding.lend({ ca })],
+    ["a good certificate, and the application's client", () => servers.fromClient({ ca })],
+    ["a certificate of another authority, and the application's client", () => servers.fromClient({ ca: other.ca })],
+    ["client certificates required, and the application's client", () => mutualTlsServers.fromClient({ ca })],
   ] as const;
-  const mine = ways.filter(([what]) => isHere(what));
-  test.each(mine)("locks may be closed at any moment of a handshake: %s", async (_what, entry) => {
+  const selected = scenarios.filter(([what]) => isSelected(what));
+  test.each(selected)("locks may be closed at any moment of a handshake: %s", async (_what, entry) => {
     for (let round = 0; round < rounds; round++) {
       const locks = await createLocks(entry(), { backendTimeout: 500 });
-      const asked = locks.tryAcquire("k").catch(() => {});
+      const attempt = locks.tryAcquire("k").catch(() => {});
       await sleep((round % 16) + Math.random());
       const closed = locks.close();
-      if (round % 8 === 0) await Promise.all([asked, closed]);
+      if (round % 8 === 0) await Promise.all([attempt, closed]);
     }
   });
 
@@ -51,8 +51,8 @@ describe.each(places)("with %s", (_, start, isHere) => {
 });
 
 describe("the custom connector of the application's client is kept", () => {
-  /** Through a door that only the application knows. */
-  function doorTo(port: number, opened: { count: number }) {
+  /** Returns a connector to a port that only the application knows. */
+  function connectorTo(port: number, opened: { count: number }) {
     return class extends AbstractConnector {
       constructor(options: unknown) {
         super((options as { readonly disconnectTimeout?: number }).disconnectTimeout ?? 2_000);
@@ -70,7 +70,7 @@ describe("the custom connector of the application's client is kept", () => {
     const servers = await topologies[topology]?.(redisTls(ca, await ours.issue()));
     const [server] = servers?.servers ?? [];
     const opened = { count: 0 };
-    const Connector = doorTo(server?.peerPort ?? 0, opened);
+    const Connector = connectorTo(server?.peerPort ?? 0, opened);
     const client =
       topology === "one server"
         ? new Redis({ host: "nowhere", tls: {}, lazyConnect: true, Connector })

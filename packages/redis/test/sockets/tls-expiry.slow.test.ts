@@ -45,8 +45,8 @@ describe.each(Object.entries(topologies))("with %s that comes back with an expir
       // It is awaited later. If the test ends before that, closing rejects it.
       waiting.catch(() => {});
       // Several attempts to connect, however slow the machine.
-      const hasty = await open({ backendTimeout: pace * 6_000 });
-      const givingUp = hasty.acquire("k", { waitTimeout: pace * 60_000 }).catch((error: unknown) => error);
+      const impatient = await open({ backendTimeout: pace * 6_000 });
+      const givingUp = impatient.acquire("k", { waitTimeout: pace * 60_000 }).catch((error: unknown) => error);
       await sleep(300);
       expect(held.signal.aborted).toBe(false);
 
@@ -54,7 +54,7 @@ describe.each(Object.entries(topologies))("with %s that comes back with an expir
       await Promise.all(servers.servers.map(({ server }) => server.restart({ keepData: true })));
       await until(() => held.signal.aborted, pace * 20_000);
       expect(notified.join()).toContain("certificate has expired");
-      expect(await hasty.tryAcquire("other").catch((error: unknown) => error)).toMatchObject({
+      expect(await impatient.tryAcquire("other").catch((error: unknown) => error)).toMatchObject({
         code: "LOCK_BACKEND",
         message: expect.stringContaining("certificate has expired"),
         retryable: true,
@@ -115,12 +115,12 @@ describe.each(places)("with %s that is given a wrong certificate by mistake", (t
         const held = await (await open({ ttl: 3_000 })).acquire("k");
         const waiting = (await open({ backendTimeout: 60_000 })).acquire("k", { waitTimeout: 60_000 });
         waiting.catch(() => {});
-        const hasty = await open({ backendTimeout: 2_000 });
-        await (await hasty.acquire("other")).release();
+        const impatient = await open({ backendTimeout: 2_000 });
+        await (await impatient.acquire("other")).release();
         await show("wrong");
         await until(() => held.signal.aborted, 30_000);
         const received = async () => {
-          const error = await hasty.tryAcquire("other").catch((reason: unknown) => reason);
+          const error = await impatient.tryAcquire("other").catch((reason: unknown) => reason);
           return error instanceof Error ? error : new Error("nothing is wrong");
         };
         await until(async () => (await received()).message.includes(seen), 30_000);

@@ -17,7 +17,7 @@ export interface Secured {
   /** All servers that have a certificate. */
   readonly servers: readonly StartedRedis[];
   /** Returns a provider over a client that the application made with these options. A quorum takes no client. */
-  lend(tls: object): LockProvider;
+  fromClient(tls: object): LockProvider;
   stop(): Promise<void>;
 }
 
@@ -28,39 +28,39 @@ export const topologies: Readonly<Record<string, (tls: RedisTls) => Promise<Secu
   async "one server"({ config, extras }) {
     const redis = await startRedis(config, extras);
     const { url, secureUrl, host, peerPort: port } = redis;
-    const lend = (tls: object) => redisProvider(new Redis({ host, port, tls, ...lazy }));
-    return { url, secureUrl, servers: [redis], lend, stop: () => redis.stop() };
+    const fromClient = (tls: object) => redisProvider(new Redis({ host, port, tls, ...lazy }));
+    return { url, secureUrl, servers: [redis], fromClient, stop: () => redis.stop() };
   },
   async Sentinel({ config, extras }) {
     const all = await startRedisSentinel(config, extras);
     const { url, secureUrl, name, sentinel, primary, replica } = all;
     const { host, peerPort: port } = sentinel;
-    const lend = (tls: object) => {
+    const fromClient = (tls: object) => {
       const secure = { tls, sentinelTLS: tls, enableTLSForSentinelMode: true };
       return redisProvider(new Redis({ sentinels: [{ host, port }], name, ...secure, ...lazy }));
     };
-    return { url, secureUrl, servers: [primary, replica, sentinel], lend, stop: () => all.stop() };
+    return { url, secureUrl, servers: [primary, replica, sentinel], fromClient, stop: () => all.stop() };
   },
   async "a cluster"({ config, extras }) {
     const cluster = await startRedisCluster(3, config, extras);
     const { url, secureUrl, nodes } = cluster;
-    const lend = (tls: object) => {
+    const fromClient = (tls: object) => {
       const addresses = nodes.map(({ host, peerPort: port }) => ({ host, port }));
       return redisProvider(new Cluster(addresses, { lazyConnect: true, redisOptions: { tls } }));
     };
-    return { url, secureUrl, servers: nodes, lend, stop: () => cluster.stop() };
+    return { url, secureUrl, servers: nodes, fromClient, stop: () => cluster.stop() };
   },
   async "a quorum"({ config, extras }) {
     const group = await startRedisQuorum(3, config, extras);
     const { url, secureUrl, nodes } = group;
-    const lend = (tls: object) => redisQuorum({ url: secureUrl, tls });
-    return { url, secureUrl, servers: nodes, lend, stop: () => group.stop() };
+    const fromClient = (tls: object) => redisQuorum({ url: secureUrl, tls });
+    return { url, secureUrl, servers: nodes, fromClient, stop: () => group.stop() };
   },
 };
 
 /** Returns the server's URL with or without TLS, whatever the port speaks. */
 export const secured = (url: string): string => `${url}?tls=true`;
-export const inClear = (url: string): string => url.replace("rediss:", "redis:").replace("?tls=true", "");
+export const withoutTls = (url: string): string => url.replace("rediss:", "redis:").replace("?tls=true", "");
 
 /** Resolves with the error of each kind of call, and with the duration of the slowest. */
 export async function refusalsOf(

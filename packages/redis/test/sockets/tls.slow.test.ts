@@ -14,7 +14,7 @@ import {
 import { Cluster, Redis } from "ioredis";
 import { Cluster as Cluster5 } from "ioredis-5";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { inClear, refusalsOf, secured, topologies, type Secured } from "./tls-side.js";
+import { withoutTls, refusalsOf, secured, topologies, type Secured } from "./tls-side.js";
 
 const [ours, other] = await Promise.all([CertificateAuthority.create(), CertificateAuthority.create()]);
 const { ca } = ours;
@@ -57,10 +57,10 @@ describe.each(Object.entries(topologies))("with %s", (topology, start) => {
     });
 
     test("the options of the application's client are kept", async () => {
-      await using locks = await createLocks(servers.lend({ ca }));
+      await using locks = await createLocks(servers.fromClient({ ca }));
       await locks.withLock("k", () => {});
       await locks.close();
-      await expectRefusal(servers.lend({ ca: other.ca }), ["unknown authority", "tls: { ca }"]);
+      await expectRefusal(servers.fromClient({ ca: other.ca }), ["unknown authority", "tls: { ca }"]);
     });
 
     test.each([
@@ -80,7 +80,7 @@ describe.each(Object.entries(topologies))("with %s", (topology, start) => {
       async (_way, checkServerIdentity, reported) => {
         for (const entry of [
           { url: servers.secureUrl, tls: { ca, checkServerIdentity } },
-          servers.lend({ ca, checkServerIdentity }),
+          servers.fromClient({ ca, checkServerIdentity }),
         ]) {
           await using locks = await createLocks(entry);
           await expect(locks.tryAcquire("k")).rejects.toThrow(reported);
@@ -99,7 +99,7 @@ describe.each(Object.entries(topologies))("with %s", (topology, start) => {
     });
 
     test("a port with TLS gives a different error than a closed port", async () => {
-      await expectRefusal({ url: inClear(servers.secureUrl) }, ["without TLS", "rediss: URL, ?tls=true"]);
+      await expectRefusal({ url: withoutTls(servers.secureUrl) }, ["without TLS", "rediss: URL, ?tls=true"]);
     });
   });
 
@@ -124,7 +124,7 @@ describe.each(Object.entries(topologies))("with %s", (topology, start) => {
       await expectRefusal({ url, tls: { ca, maxVersion: "TLSv1.2" } }, reasons);
       await expectRefusal({ url, tls: { ca, ...(await other.issue()) } }, [...reasons, "unknown ca"]);
       await expectRefusal({ url, tls: { ca, ...(await ours.issue({ validFor: -1_000 })) } }, [...reasons, "expired"]);
-      await expectRefusal(servers.lend({ ca }), reasons);
+      await expectRefusal(servers.fromClient({ ca }), reasons);
       await using locks = await createLocks({ url, tls: { ca, ...(await ours.issue({ name: "app" })) } });
       await locks.withLock("k", () => {});
       await locks.close();

@@ -50,7 +50,7 @@ const calls = {
   createSchema: async (provider) => void (await provider.createSchema()),
 };
 
-async function answer({ call, file, lent }) {
+async function answer({ call, file, usesKnex }) {
   if (call === "close") {
     await Promise.all(providers.map((provider) => provider.close()));
     providers = [];
@@ -60,7 +60,7 @@ async function answer({ call, file, lent }) {
     return "closed";
   }
   const connection = () => ({ filename: file });
-  const knex = lent && createKnex({ client: Libsql, connection, useNullAsDefault: true, log: { warn() {} } });
+  const knex = usesKnex && createKnex({ client: Libsql, connection, useNullAsDefault: true, log: { warn() {} } });
   const provider = sqlProvider(knex || { filename: file });
   providers.push(provider);
   try {

@@ -10,7 +10,7 @@ describe.runIf(isSelected("postgres"))("waits that end without the lock", () => 
   beforeAll(async () => void (database = await startPostgres()));
   afterAll(() => database.stop());
 
-  const leaveNoFatal = (strategy: string) => async (pace: number) => {
+  const expectNoFatalLog = (strategy: string) => async (pace: number) => {
     // Connecting while the server is starting also logs a FATAL.
     const { length: before } = await database.server.log();
     const [holder, waiter] = [1, 2].map(() => createLocks(`${database.url}?strategy=${strategy}`));
@@ -34,6 +34,6 @@ describe.runIf(isSelected("postgres"))("waits that end without the lock", () => 
     expect(log.split("\n").filter((line) => line.includes("FATAL"))).toEqual([]);
   };
   for (const strategy of ["advisory", "for-update"]) {
-    test(`leave no FATAL in the log of PostgreSQL, under ${strategy}`, paced(leaveNoFatal(strategy)));
+    test(`leave no FATAL in the log of PostgreSQL, under ${strategy}`, paced(expectNoFatalLog(strategy)));
   }
 });

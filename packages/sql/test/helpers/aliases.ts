@@ -39,7 +39,7 @@ const byRole = (place: Place): Peer => byUrl()({ ...place, url: as(place.role, p
 
 const postgres: readonly Pair[] = [
   {
-    title: "a lent knex with a search path, and a URL",
+    title: "an application's knex with a search path, and a URL",
     setUp: ["CREATE SCHEMA a"],
     ways: [byKnex({ searchPath: ["a", "public"] }), byUrl()],
   },
@@ -92,7 +92,7 @@ const mysql: readonly Pair[] = [
     ],
   },
   {
-    title: "a lent knex whose pool changes the database, and the database by name",
+    title: "an application's knex whose pool changes the database, and the database by name",
     ways: [
       (place) => {
         const afterCreate = (raw: Raw, done: Done) => raw.query(`USE ${place.name}`, done);

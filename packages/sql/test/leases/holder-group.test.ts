@@ -63,10 +63,10 @@ describe.each(await applications())("on $name", (place) => {
 
   test("the last permits are not oversubscribed, however many claims compete for them", async () => {
     const { here, there } = await two(place);
-    const comers = Array.from({ length: 24 }, (_, index) =>
+    const contenders = Array.from({ length: 24 }, (_, index) =>
       claim(index % 2 ? here : there, "key", 60_000, { limit: 5 }),
     );
-    const tokens = await Promise.all(comers.map((comer) => ask(comer)));
+    const tokens = await Promise.all(contenders.map((comer) => ask(comer)));
     expect(tokens.filter((token) => token !== undefined)).toHaveLength(5);
   });
 
@@ -94,11 +94,11 @@ describe.each(await applications())("on $name", (place) => {
       ["shared", "exclusive"],
       ["exclusive", "shared"],
     ] as const) {
-      let going = true;
+      let isRunning = true;
       let entered = 0;
       const stream = [0, 1, 2, 3].map(async (place) => {
         await sleep(place * 20);
-        while (going) {
+        while (isRunning) {
           await (place % 2 ? one : other).withLock("key", { mode: many }, async () => {
             entered += 1;
             await sleep(80);
@@ -116,7 +116,7 @@ describe.each(await applications())("on $name", (place) => {
         expect(entered - before).toBeLessThanOrEqual(2 * stream.length);
       }
       await (await turn).release();
-      going = false;
+      isRunning = false;
       await Promise.all(stream);
     }
   });

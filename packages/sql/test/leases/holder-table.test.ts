@@ -48,8 +48,8 @@ const soon = () => ({ deadline: now() + 5_000 });
 test("a reader that comes between the exit of the last one and the end of the lease keeps the lease", async () => {
   const filename = join(directory(), "locks.db");
   const other = tables(undefined, filename).holders;
-  const comes = { before: putGroupColumn(sql.syncLease), does: () => other.acquire(request("second"), soon()) };
-  const { leases, holders } = tables(comes, filename);
+  const interleaving = { before: putGroupColumn(sql.syncLease), does: () => other.acquire(request("second"), soon()) };
+  const { leases, holders } = tables(interleaving, filename);
   await holders.acquire(request("first"), soon());
   await holders.release(request("first"), soon());
   expect((await leases.acquire(request("writer", { mode: "exclusive" }), soon())).token).toBeUndefined();

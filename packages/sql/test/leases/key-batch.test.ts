@@ -4,7 +4,7 @@ import type { CallLimits } from "../../src/families/contract/database.js";
 import { KeyBatch } from "../../src/lock/leases/key-batch.js";
 
 /** A batch whose requests get their replies when the test sends them. */
-function questions() {
+function createBatch() {
   const open: { readonly items: readonly string[]; answer(): void; fail(error: Error): void }[] = [];
   const asked: (readonly string[])[] = [];
   const batch = new KeyBatch<string, string>((items) => {
@@ -18,7 +18,7 @@ function questions() {
 const soon = (ms = 10_000): CallLimits => ({ deadline: monotonicNow() + ms });
 
 test("the first item is sent immediately, and items that arrive meanwhile are batched by key", async () => {
-  const { batch, open, asked } = questions();
+  const { batch, open, asked } = createBatch();
   const answers = ["a", "b", "c"].map((item) => batch.add("key", item, soon()));
   const other = batch.add("other", "d", soon());
   expect(asked).toEqual([["a"], ["d"]]);
@@ -31,7 +31,7 @@ test("the first item is sent immediately, and items that arrive meanwhile are ba
 });
 
 test("a missing reply does not block later batches", async () => {
-  const { batch, open, asked } = questions();
+  const { batch, open, asked } = createBatch();
   void batch.add("key", "a", soon());
   const next = batch.add("key", "b", soon());
   await expect.poll(() => asked).toEqual([["a"], ["b"]]);
@@ -40,7 +40,7 @@ test("a missing reply does not block later batches", async () => {
 });
 
 test("an error fails only its own batch, and calls with very different deadlines are not batched", async () => {
-  const { batch, open, asked } = questions();
+  const { batch, open, asked } = createBatch();
   const first = batch.add("key", "a", soon());
   const [short, long] = [batch.add("key", "short", soon(2_000)), batch.add("key", "long", soon())];
   open[0]?.fail(new Error("no"));

@@ -24,7 +24,7 @@ const greeting = packet(
 const ok = (sequence: number) => packet(sequence, 0, 0, 0, 2, 0, 0, 0);
 
 /** One of each kind of message that a broken or hostile server may send in reply to a command's first packet. */
-const nonsense: Readonly<Record<string, Buffer>> = {
+const garbage: Readonly<Record<string, Buffer>> = {
   nothing: packet(1),
   "an error without a message": packet(1, 0xff),
   "an error without its number": packet(1, 0xff, 1),
@@ -106,7 +106,7 @@ const behind = (bytes: Buffer, sequence: number) => {
   return moved;
 };
 
-const scenes: Readonly<Record<string, (socket: Socket, bytes: Buffer) => void>> = {
+const scenarios: Readonly<Record<string, (socket: Socket, bytes: Buffer) => void>> = {
   "in place of a greeting": (socket, bytes) => socket.write(behind(bytes, 0)),
   "behind the greeting": (socket, bytes) => socket.write(Buffer.concat([greeting, bytes])),
   "after the log-in": (socket, bytes) => {
@@ -125,7 +125,7 @@ const scenes: Readonly<Record<string, (socket: Socket, bytes: Buffer) => void>> 
 /** Runs all cases concurrently, because most of them just wait. */
 const each = async (work: (bytes: Buffer, name: string) => Promise<void>): Promise<void> => {
   await Promise.all(
-    Object.entries(nonsense).map(([name, bytes]) =>
+    Object.entries(garbage).map(([name, bytes]) =>
       work(bytes, name).catch((cause: Error) => {
         throw new Error(`${name}: ${cause.message}`, { cause });
       }),
@@ -134,7 +134,7 @@ const each = async (work: (bytes: Buffer, name: string) => Promise<void>): Promi
 };
 
 describe("garbage from a fake server", () => {
-  test.each(Object.entries(scenes))("%s", (_, scene) =>
+  test.each(Object.entries(scenarios))("%s", (_, scene) =>
     each(async (bytes, name) => {
       const listener = await hostile((socket) => scene(socket, bytes));
       await using locks = await createLocks(listener.url, { backendTimeout: 600 });
@@ -161,12 +161,12 @@ test("an endless reply is cut off without exhausting memory", async () => {
   const listener = await hostile((socket) => {
     socket.write(greeting);
     let sequence = 2;
-    const pour = () => {
+    const sendEndlessly = () => {
       do {
         part[3] = sequence++ & 0xff;
       } while (!socket.destroyed && sequence < 60 && socket.write(Buffer.from(part)));
     };
-    socket.once("data", pour).on("drain", pour);
+    socket.once("data", sendEndlessly).on("drain", sendEndlessly);
   });
   await using locks = await createLocks(listener.url, { backendTimeout: 10_000 });
   const before = process.memoryUsage().rss;

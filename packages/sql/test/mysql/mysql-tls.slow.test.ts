@@ -39,29 +39,29 @@ function greeting(plugin: string, lower: number): Buffer {
 }
 
 /** A fake server that records everything it receives in plaintext. */
-async function sniff(...said: readonly Buffer[]): Promise<{ readonly port: number; readonly heard: () => Buffer }> {
-  let heard = Buffer.alloc(0);
+async function sniff(...said: readonly Buffer[]): Promise<{ readonly port: number; readonly received: () => Buffer }> {
+  let received = Buffer.alloc(0);
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
     const left = [...said];
     sockets.add(socket);
     socket.on("error", () => {});
-    const speak = () => {
+    const respond = () => {
       const next = left.shift();
       if (next !== undefined) socket.write(next);
     };
     socket.on("data", (data: Buffer) => {
-      heard = Buffer.concat([heard, data]);
-      speak();
+      received = Buffer.concat([received, data]);
+      respond();
     });
-    speak();
+    respond();
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   onTestFinished(() => {
     for (const socket of sockets) socket.destroy();
     server.close();
   });
-  return { port: (server.address() as { readonly port: number }).port, heard: () => heard };
+  return { port: (server.address() as { readonly port: number }).port, received: () => received };
 }
 
 async function refusalOf(where: string | { readonly url: string; readonly tls?: unknown }): Promise<LockError> {
@@ -109,7 +109,7 @@ describe("TLS parameters that could result in plaintext are rejected before anyt
     "ssl=Nobody",
     "ssl=%00",
   ])("?%s", async (query) => {
-    const { port, heard } = await sniff();
+    const { port, received } = await sniff();
     const encoded = query.replaceAll(/[{}"[\]]/g, encodeURIComponent);
     for (const scheme of ["mysql", "mariadb"]) {
       for (const strategy of strategies) {
@@ -118,7 +118,7 @@ describe("TLS parameters that could result in plaintext are rejected before anyt
         expect(error.message).not.toContain(password);
       }
     }
-    expect(heard()).toHaveLength(0);
+    expect(received()).toHaveLength(0);
   });
 });
 
@@ -147,7 +147,7 @@ describe("the password is not sent before the TLS handshake, whatever the server
     ["sha256_password", [greeting("sha256_password", capabilities.tls)]],
   ];
   test.each(cases)("%s", async (_, said) => {
-    const { port, heard } = await sniff(...said);
+    const { port, received } = await sniff(...said);
     for (const [query, beside] of [
       ["?ssl={}", {}],
       [`?ssl=${encodeURIComponent('{"rejectUnauthorized":false}')}`, {}],
@@ -160,8 +160,8 @@ describe("the password is not sent before the TLS handshake, whatever the server
       const error = await locks.tryAcquire("k").catch((failure: unknown) => failure);
       expect((error as LockError).code).toMatch(/^LOCK_(?:CONFIG|BACKEND)$/);
     }
-    expect(heard().includes(password)).toBe(false);
-    expect(heard().includes("u5er")).toBe(false);
+    expect(received().includes(password)).toBe(false);
+    expect(received().includes("u5er")).toBe(false);
   });
 });
 
@@ -170,7 +170,7 @@ describe("the password is not sent before the TLS handshake, whatever the server
  * it received.
  */
 async function tokenServer(certificate: Certificate) {
-  let heard = "";
+  let received = "";
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
     sockets.add(socket.on("error", () => {}));
@@ -183,7 +183,7 @@ async function tokenServer(certificate: Certificate) {
       secured.on("error", () => {});
       secured.once("data", () => {
         secured.write(packet(3, Buffer.from("\xfemysql_clear_password\0", "latin1")));
-        secured.on("data", (data: Buffer) => (heard += data.toString("latin1", 4)));
+        secured.on("data", (data: Buffer) => (received += data.toString("latin1", 4)));
       });
     });
   });
@@ -192,7 +192,7 @@ async function tokenServer(certificate: Certificate) {
     for (const socket of sockets) socket.destroy();
     server.close();
   });
-  return { port: (server.address() as { readonly port: number }).port, heard: () => heard };
+  return { port: (server.address() as { readonly port: number }).port, received: () => received };
 }
 
 test("a service that uses tokens as passwords receives them unhashed once it has been verified", async () => {
@@ -206,9 +206,9 @@ test("a service that uses tokens as passwords receives them unhashed once it has
   };
   const refused = await tryWith({ rejectUnauthorized: false });
   expect(refused).toMatchObject({ code: "LOCK_CONFIG", message: expect.stringContaining("a verified TLS connection") });
-  expect(server.heard()).toBe("");
+  expect(server.received()).toBe("");
   await tryWith({ ca: authority.ca });
-  expect(server.heard()).toBe("t0ken\0");
+  expect(server.received()).toBe("t0ken\0");
 });
 
 describe("the tls option together with a URL", () => {

@@ -68,8 +68,8 @@ test.runIf(canRefuse).each(strategies)(
     const { port, asked } = await freshServer();
     const knex = createKnex({ client: "mysql2", connection: settings(port) });
     const [core, promised] = [createPool(settings(port)), createPromisePool(settings(port))];
-    const lent = [knex, core, promised].map((source) => sqlProvider(source as SqlSource, { strategy }));
-    for (const where of [`mysql://app:secret@127.0.0.1:${port}/app?strategy=${strategy}`, ...lent]) {
+    const externalProviders = [knex, core, promised].map((source) => sqlProvider(source as SqlSource, { strategy }));
+    for (const where of [`mysql://app:secret@127.0.0.1:${port}/app?strategy=${strategy}`, ...externalProviders]) {
       const refusal = await refusalOf(where);
       expect(refusal).toBeInstanceOf(LockConfigError);
       expect(refusal).toMatchObject({

@@ -18,7 +18,7 @@ const authenticated = message("R", Buffer.alloc(4));
 const text = (value: string) => Buffer.from(`${value}\0`);
 
 /** One message of each kind that a broken or hostile server may send. */
-const nonsense: Readonly<Record<string, Buffer>> = {
+const garbage: Readonly<Record<string, Buffer>> = {
   "an unknown kind of authentication": letters("R", 0, 0, 0, 8, 0, 0, 0x7f, 1),
   "an authentication without its number": letters("R", 0, 0, 0, 4),
   "a salt that is missing": letters("R", 0, 0, 0, 8, 0, 0, 0, 5),
@@ -68,7 +68,7 @@ async function hostile(speak: (socket: Socket) => void): Promise<Listener> {
 
 /** Runs a few at a time, because the server limits its connections. */
 async function each(work: (bytes: Buffer) => Promise<void>): Promise<void> {
-  const all = Object.entries(nonsense);
+  const all = Object.entries(garbage);
   while (all.length > 0) {
     await Promise.all(
       all.splice(0, 6).map(async ([name, bytes]) => {
@@ -118,7 +118,7 @@ describe.each(ways)("a fake server, with %s", (query) => {
     expect(error).toMatchObject({ code: "LOCK_CONFIG", message: expect.stringMatching(/GSSAPI.*pg_hba\.conf/) });
   });
 
-  test.each(Object.entries(nonsense))("%s", async (_, bytes) => {
+  test.each(Object.entries(garbage))("%s", async (_, bytes) => {
     const listener = await hostile((socket) => socket.write(bytes));
     await using locks = await createLocks(`${listener.url}?${query}`, { backendTimeout: 5_000 });
     for (const work of [() => locks.tryAcquire("k"), () => locks.acquire("k"), () => locks.inspect("k")]) {
@@ -173,11 +173,11 @@ test.each<readonly [string, Buffer, Buffer]>([
   const chunk = Buffer.concat(Array.from({ length: Math.ceil(2 ** 16 / again.length) }, () => again));
   const listener = await hostile((socket) => {
     socket.write(Buffer.concat([authenticated, ready, first]));
-    const pour = () => {
+    const sendEndlessly = () => {
       while (!socket.destroyed && socket.write(chunk));
     };
-    socket.on("drain", pour);
-    pour();
+    socket.on("drain", sendEndlessly);
+    sendEndlessly();
   });
   await using locks = await createLocks(listener.url, { backendTimeout: 2_000 });
   const before = process.memoryUsage().rss;
@@ -297,7 +297,7 @@ describe.runIf(isSelected("postgres"))("an established connection", () => {
       await locks.withLock(newKey(), () => {});
     });
 
-    const hearsNonsense = (pace: number) =>
+    const receivesGarbageWhileIdle = (pace: number) =>
       each(async (bytes) => {
         const { line, locks } = await start(query, pace);
         const key = newKey();
@@ -312,9 +312,9 @@ describe.runIf(isSelected("postgres"))("an established connection", () => {
         else await waited.release();
         await isExclusive(locks, key);
       });
-    test("that receives garbage while idle", paced(hearsNonsense));
+    test("that receives garbage while idle", paced(receivesGarbageWhileIdle));
 
-    const isAnsweredWithNonsense = (pace: number) =>
+    const receivesGarbageReply = (pace: number) =>
       each(async (bytes) => {
         const { line, locks } = await start(query, pace);
         const key = newKey();
@@ -327,7 +327,7 @@ describe.runIf(isSelected("postgres"))("an established connection", () => {
         line.answerWith(undefined);
         await isExclusive(locks, key);
       });
-    test("that receives garbage as a reply", paced(isAnsweredWithNonsense));
+    test("that receives garbage as a reply", paced(receivesGarbageReply));
 
     test("that receives an extra reply, or no reply", async () => {
       const row = message("D", Buffer.from([0, 1, 0, 0, 0, 1, 49]));

@@ -17,10 +17,10 @@ describe.each(await openServers("postgres"))("with notify on $name, a flood of",
   /** Sends each in its own transaction, spread over time, because simultaneous notifications are delivered together. */
   const flood = async (table: string, payload: string) => {
     const knex = application(database.url, { pool: { min: 0, max: 2 } });
-    const say = (index: number) =>
+    const notify = (index: number) =>
       `BEGIN; SELECT pg_notify('${table}', ${payload.replaceAll("#", String(index))}); COMMIT`;
     const texts = Array.from({ length: many / 20 }, (_, text) =>
-      Array.from({ length: 20 }, (_, index) => say(text * 20 + index)).join(";"),
+      Array.from({ length: 20 }, (_, index) => notify(text * 20 + index)).join(";"),
     );
     await Promise.all(texts.map((text) => knex.raw(text)));
   };
@@ -69,11 +69,11 @@ describe.each(await openServers("postgres"))("with notify on $name, a flood of",
       await flood(table, payload);
       delays.disable();
       const stalled = await stall(since);
-      const looks = (await scans(table)) - before;
+      const polls = (await scans(table)) - before;
       // Per second, polling costs half a read for each of the three waiters, and a writer behind a reader registers and
       // reads again. Notifications add ten, plus an initial burst of ten.
       const seconds = (now() - since) / 1_000;
-      expect(looks).toBeLessThan(payload.includes("waited for") ? 40 + 30 * seconds : 20 + 14 * seconds);
+      expect(polls).toBeLessThan(payload.includes("waited for") ? 40 + 30 * seconds : 20 + 14 * seconds);
       expect(delays.max / 1e6).toBeLessThan(500 + stalled);
 
       const again = flood(table, payload);

@@ -23,14 +23,14 @@ const strategies: readonly Strategy[] = ["version", "for-update", "advisory"];
 const password = "Sn1ffMe";
 
 /** A fake server that records everything it receives in plaintext. */
-async function sniff(answerToTls = "S"): Promise<{ readonly port: number; readonly heard: () => Buffer }> {
-  let heard = Buffer.alloc(0);
+async function sniff(answerToTls = "S"): Promise<{ readonly port: number; readonly received: () => Buffer }> {
+  let received = Buffer.alloc(0);
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
     sockets.add(socket);
     socket.on("error", () => {});
     socket.on("data", (data: Buffer) => {
-      heard = Buffer.concat([heard, data]);
+      received = Buffer.concat([received, data]);
       if (data.length === 8) socket.write(answerToTls);
       // Request the password in plaintext.
       else if (data.length > 8 && data.readInt32BE(4) === 196_608) {
@@ -43,7 +43,7 @@ async function sniff(answerToTls = "S"): Promise<{ readonly port: number; readon
     for (const socket of sockets) socket.destroy();
     server.close();
   });
-  return { port: (server.address() as { readonly port: number }).port, heard: () => heard };
+  return { port: (server.address() as { readonly port: number }).port, received: () => received };
 }
 
 function setEnvironment(name: string, value: string): void {
@@ -106,19 +106,19 @@ describe("TLS parameters that could result in plaintext are rejected before anyt
     "sslmode=require&sslrootcert=/nowhere/ca.pem",
     "sslmode=require&sslrootcert=/tmp",
   ])("?%s", async (query) => {
-    const { port, heard } = await sniff();
+    const { port, received } = await sniff();
     for (const strategy of strategies) {
       const error = await refusalOf(`postgres://u:${password}@127.0.0.1:${port}/d?strategy=${strategy}&${query}`);
       expect(error).toBeInstanceOf(LockConfigError);
       expect(error.message).not.toContain(password);
     }
-    expect(heard()).toHaveLength(0);
+    expect(received()).toHaveLength(0);
   });
 
   test("a file with the wrong contents, naming the parameter and the file", async () => {
     const folder = mkdtempSync(join(tmpdir(), "dlock-sql-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    const { port, heard } = await sniff();
+    const { port, received } = await sniff();
     const authority = await CertificateAuthority.create();
     const { cert, key } = await authority.issue();
     const file = (name: string, content: string | Buffer) => {
@@ -146,15 +146,15 @@ describe("TLS parameters that could result in plaintext are rejected before anyt
       expect((error as LockConfigError).field).toBe(name === "sslkey.other" ? "sslrootcert" : name.split(".")[0]);
       expect(error.message).not.toContain("tls: { ca }");
     }
-    expect(heard()).toHaveLength(0);
+    expect(received()).toHaveLength(0);
   });
 
   test.each(["prefer", "allow", "on", "Require", "1"])("PGSSLMODE=%s, when the URL sets no mode", async (mode) => {
     setEnvironment("PGSSLMODE", mode);
-    const { port, heard } = await sniff();
+    const { port, received } = await sniff();
     const error = await refusalOf(`postgres://u:${password}@127.0.0.1:${port}/d`);
     expect(error).toMatchObject({ code: "LOCK_CONFIG", field: expect.stringContaining("PGSSLMODE") as string });
-    expect(heard()).toHaveLength(0);
+    expect(received()).toHaveLength(0);
   });
 
   test("two hosts", async () => {
@@ -182,7 +182,7 @@ describe.each(answersToTls.map((answer, place) => [answer, place] as const))(
     test.each(ways)("postgres://…%s %j", async (query, beside) => {
       setEnvironment("PGSSLMODE", "disable");
       setEnvironment("PGSSLNEGOTIATION", "postgres");
-      const { port, heard } = await sniff(answer);
+      const { port, received } = await sniff(answer);
       const url = `postgres://u:${password}@127.0.0.1:${port}/d${query}`;
       const ask = async (strategy: (typeof strategies)[number]) => {
         await using locks = await createLocks({ url, ...beside, strategy }, { backendTimeout: 300 });
@@ -190,21 +190,21 @@ describe.each(answersToTls.map((answer, place) => [answer, place] as const))(
         expect((error as LockError).code).toMatch(/^LOCK_(?:CONFIG|BACKEND)$/);
       };
       // On a busy machine, the call may time out before anything was sent.
-      while (heard().length === 0) await Promise.all(strategies.map(ask));
-      expect(heard().includes(password)).toBe(false);
+      while (received().length === 0) await Promise.all(strategies.map(ask));
+      expect(received().includes(password)).toBe(false);
       // The user name, which is in the startup message, must not be sent either.
-      expect(heard().includes("user")).toBe(false);
+      expect(received().includes("user")).toBe(false);
     });
   },
 );
 
 test("sslmode=disable overrides the environment", async () => {
   setEnvironment("PGSSLMODE", "verify-full");
-  const { port, heard } = await sniff();
+  const { port, received } = await sniff();
   await using locks = await createLocks(`postgres://u:${password}@127.0.0.1:${port}/d?sslmode=disable`);
   await locks.tryAcquire("k", { backendTimeout: 300 }).catch(() => {});
   await locks.close();
-  expect(heard().includes(password)).toBe(true);
+  expect(received().includes(password)).toBe(true);
 });
 
 describe("the tls option together with a URL", () => {
@@ -513,14 +513,14 @@ describe.runIf(isSelected("postgres"))("a cancel request", () => {
   test.each(["sslmode=no-verify", "sslmode=no-verify&sslnegotiation=postgres"])(
     "goes over TLS and arrives: %s",
     async (query) => {
-      const heard: Buffer[] = [];
+      const received: Buffer[] = [];
       const relay = createServer((client) => {
         const server = new (client.constructor as new () => Socket)();
         server.connect(database.port, database.host);
         client.on("error", () => {}).on("close", () => server.destroy());
         server.on("error", () => {}).on("close", () => client.destroy());
-        client.once("data", (first: Buffer) => heard.push(first));
-        client.on("data", (data: Buffer) => void (data.length === 16 && heard.push(data)));
+        client.once("data", (first: Buffer) => received.push(first));
+        client.on("data", (data: Buffer) => void (data.length === 16 && received.push(data)));
         client.pipe(server);
         server.pipe(client);
       });
@@ -541,8 +541,8 @@ describe.runIf(isSelected("postgres"))("a cancel request", () => {
       await until(async () => (await database.server.log()).includes("canceling statement due to user request"));
       await lock.release();
       const sslRequest = "0000000804d2162f";
-      expect(heard.map((data) => data.subarray(0, 8).toString("hex"))).toEqual(heard.map(() => sslRequest));
-      expect(heard.length).toBeGreaterThan(2);
+      expect(received.map((data) => data.subarray(0, 8).toString("hex"))).toEqual(received.map(() => sslRequest));
+      expect(received.length).toBeGreaterThan(2);
     },
   );
 });

@@ -59,7 +59,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
       const waiter = claim(there, key);
       const turn = waiter.waitTurn?.(new AbortController().signal);
       await until(async () => (await database.sessions()).some(({ statement }) => statement.startsWith("LISTEN")));
-      const looks = async () =>
+      const countPolls = async () =>
         Number(
           (await database.query("SELECT idx_scan AS n FROM pg_stat_user_tables WHERE relname = 'dlock_leases'"))[0]?.[
             "n"
@@ -67,9 +67,9 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
         );
       // The statistics are updated with a delay.
       await sleep(2_500);
-      const before = await looks();
+      const before = await countPolls();
       await sleep(3_000);
-      expect((await looks()) - before).toBeLessThan(6);
+      expect((await countPolls()) - before).toBeLessThan(6);
       const watch = new Stopwatch();
       await holder.release();
       await turn;

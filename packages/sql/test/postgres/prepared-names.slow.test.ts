@@ -36,16 +36,16 @@ describe.runIf(server)("statements that PostgreSQL keeps prepared by name", () =
   });
 
   test("fall back to unnamed statements if they are deallocated or a column type changes", async () => {
-    for (const spoil of ["DEALLOCATE ALL", "ALTER TABLE spoilt ALTER COLUMN value TYPE text"]) {
+    for (const invalidation of ["DEALLOCATE ALL", "ALTER TABLE altered ALTER COLUMN value TYPE text"]) {
       const connection = await open(url);
       await values(
         connection,
-        "DROP TABLE IF EXISTS spoilt; CREATE TABLE spoilt (value int); INSERT INTO spoilt VALUES (1)",
+        "DROP TABLE IF EXISTS altered; CREATE TABLE altered (value int); INSERT INTO altered VALUES (1)",
       );
-      const look = "SELECT value FROM spoilt WHERE value::text = $1";
-      for (let times = 0; times < 3; times++) expect(await values(connection, look, "1")).toEqual(["1"]);
-      await values(connection, spoil);
-      expect(await values(connection, look, "1")).toEqual(["1"]);
+      const select = "SELECT value FROM altered WHERE value::text = $1";
+      for (let times = 0; times < 3; times++) expect(await values(connection, select, "1")).toEqual(["1"]);
+      await values(connection, invalidation);
+      expect(await values(connection, select, "1")).toEqual(["1"]);
     }
   });
 

@@ -113,11 +113,11 @@ describe.runIf(isSelected("postgres"))("PostgreSQL, with URLs from hosting provi
 });
 
 test.runIf(canBind)("never sends a cleartext password when channel binding is required", async () => {
-  let heard = "";
+  let received = "";
   const server = createServer({ ...certificate, ALPNProtocols: ["postgresql"] }, (socket) => {
     socket.on("error", () => {});
     socket.on("data", (data) => {
-      heard += data.toString("latin1");
+      received += data.toString("latin1");
       socket.write(Buffer.from([82, 0, 0, 0, 8, 0, 0, 0, 3]));
     });
   });
@@ -127,8 +127,8 @@ test.runIf(canBind)("never sends a cleartext password when channel binding is re
   const url = `postgres://u5er:hunter2@127.0.0.1:${port}/d?sslmode=require&sslnegotiation=direct&${ca}`;
   const error = await refusalOf(`${url}&channel_binding=require`);
   expect(error.field).toBe("channel_binding");
-  expect(heard).toContain("u5er");
-  expect(heard).not.toContain("hunter2");
+  expect(received).toContain("u5er");
+  expect(received).not.toContain("hunter2");
 });
 
 describe.runIf(isSelected("mariadb"))("MariaDB, with URLs from hosting providers,", () => {

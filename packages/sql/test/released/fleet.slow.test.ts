@@ -22,13 +22,13 @@ const fresh: Readonly<Record<string, () => Promise<string>>> = {
   ),
 };
 /** The version that creates the tables. The first release understands only tables that it created itself. */
-const makers: readonly (readonly [Release, "old" | "new"])[] = [
+const creators: readonly (readonly [Release, "old" | "new"])[] = [
   ...releases.map((release) => [release, "old"] as const),
   ...releases.slice(1).map((release) => [release, "new"] as const),
 ];
 
 describe.each(Object.entries(fresh))("on %s", (name, newDatabase) => {
-  describe.each(makers)(
+  describe.each(creators)(
     "processes of %s and of the current code, on tables that the %s ones created",
     (release, maker) => {
       const old = released(release);

@@ -196,11 +196,12 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
 
   test.runIf(postgres)("the kernel times out a dead link only after the holder considers its lock lost", async () => {
     const { connection } = await connectorOf().open(soon(), { idleTimeoutMs: 60_000 });
-    const told = async (setting: string) => (await connection.run(`SHOW ${setting}`, [], soon())).rows[0]?.[setting];
-    expect(Number(await told("tcp_keepalives_idle"))).toBeGreaterThan(60);
-    expect(Number(await told("tcp_user_timeout"))).toBeGreaterThan(60_000);
-    expect(await told("idle_session_timeout")).toBe("1min");
-    expect(await told("idle_in_transaction_session_timeout")).toBe("1min");
+    const showSetting = async (setting: string) =>
+      (await connection.run(`SHOW ${setting}`, [], soon())).rows[0]?.[setting];
+    expect(Number(await showSetting("tcp_keepalives_idle"))).toBeGreaterThan(60);
+    expect(Number(await showSetting("tcp_user_timeout"))).toBeGreaterThan(60_000);
+    expect(await showSetting("idle_session_timeout")).toBe("1min");
+    expect(await showSetting("idle_in_transaction_session_timeout")).toBe("1min");
   });
 
   test("an unused session is closed before the server would end it", async () => {

@@ -31,12 +31,12 @@ const greeting = Buffer.from(
 greeting.writeInt32LE(greeting.length - 4);
 
 /** The mysql2 settings that are unrelated to connecting, or that dlock sets itself. */
-const ofNoAccount =
+const ignoredSettings =
   "isServer infileStreamFactory supportBigNumbers bigNumberStrings decimalNumbers dateStrings debug trace stringifyObjects noBackslashEscapes enableKeepAlive keepAliveInitialDelay timezone queryFormat pool multipleStatements rowsAsArray namedPlaceholders nestTables typeCast maxPacketSize charsetNumber compress clientFlags pipelining maxPreparedStatements maxAllowedPacket jsonStrings gracefulEnd";
 
 /** Fails with a message that explains what changed. */
-function rests(file: string, fact: string, isTrue: boolean): void {
-  if (!isTrue) throw new Error(`it is not true any more that ${fact}: packages/sql/src/${file} rests on that`);
+function assertAssumption(file: string, fact: string, isTrue: boolean): void {
+  if (!isTrue) throw new Error(`it is no longer true that ${fact}: packages/sql/src/${file} relies on that`);
 }
 
 describe.each(copiesOf<MysqlDriver & { createPool(settings: object): MysqlPool }>("mysql2"))("$copy", ({ driver }) => {
@@ -57,13 +57,17 @@ describe.each(copiesOf<MysqlDriver & { createPool(settings: object): MysqlPool }
     client.on("error", () => {});
     const { host, port, ssl } = given ?? {};
     const isGiven = host === "db.example" && port === 33_060 && typeof ssl === "object" && client.config === given;
-    rests(file, "the setting stream is called at once, with the settings as the driver has completed them", isGiven);
+    assertAssumption(
+      file,
+      "the setting stream is called at once, with the settings as the driver has completed them",
+      isGiven,
+    );
     const began = new Promise<boolean>((resolve) => {
       client.startTLS = () => resolve(true);
       setTimeout(() => resolve(false), 2_000).unref();
     });
     stream.push(greeting);
-    rests(file, "a connection begins TLS by its method startTLS", await began);
+    assertAssumption(file, "a connection begins TLS by its method startTLS", await began);
   });
 
   test("prints no warning about dlock's settings, and cannot read local files", () => {
@@ -83,11 +87,19 @@ describe.each(copiesOf<MysqlDriver & { createPool(settings: object): MysqlPool }
     const { connectionConfig = {} } = (pool.pool ?? pool).config ?? {};
     const { host, user, password, clientFlags } = connectionConfig;
     const isShown = host === "db.example" && user === "app" && password === "secret";
-    rests(file, "a pool shows its settings in config.connectionConfig", isShown);
-    rests("transactions/executors/mysql2.ts", "these show what an UPDATE counts", typeof clientFlags === "number");
-    const known = [...connectionSettingNames, ...ofNoAccount.split(" "), "allowPublicKeyRetrieval"];
+    assertAssumption(file, "a pool shows its settings in config.connectionConfig", isShown);
+    assertAssumption(
+      "transactions/executors/mysql2.ts",
+      "these show what an UPDATE counts",
+      typeof clientFlags === "number",
+    );
+    const known = [...connectionSettingNames, ...ignoredSettings.split(" "), "allowPublicKeyRetrieval"];
     const unknown = Object.keys(connectionConfig).filter((name) => !known.includes(name));
-    rests(file, `all settings of a pool are known there, and not also ${unknown.join(", ")}`, unknown.length === 0);
+    assertAssumption(
+      file,
+      `all settings of a pool are known there, and not also ${unknown.join(", ")}`,
+      unknown.length === 0,
+    );
   });
 });
 
@@ -98,15 +110,15 @@ describe.each(copiesOf<PgDriver & { readonly Pool: new (settings: object) => PgP
 
     test.skipIf(copy === "pg 8.2.0")("exposes its channel binding and TLS negotiation settings", () => {
       const client = new driver.Client({ ssl: {}, enableChannelBinding: true, sslnegotiation: "direct" });
-      rests(file, "a client shows enableChannelBinding", client.enableChannelBinding === true);
-      rests(file, "a client shows sslNegotiation", client.sslNegotiation === "direct");
+      assertAssumption(file, "a client shows enableChannelBinding", client.enableChannelBinding === true);
+      assertAssumption(file, "a client shows sslNegotiation", client.sslNegotiation === "direct");
     });
 
     test("exposes a pool's settings and client class", () => {
       const { options, Client } = new driver.Pool({ host: "db.example", password: "secret" });
       const isShown = options["host"] === "db.example" && options["password"] === "secret";
-      rests(file, "a pool shows its settings in options", isShown);
-      rests(file, "a pool has the class of its clients as Client", "getStartupConf" in Client.prototype);
+      assertAssumption(file, "a pool shows its settings in options", isShown);
+      assertAssumption(file, "a pool has the class of its clients as Client", "getStartupConf" in Client.prototype);
     });
 
     test.runIf(postgres)("lets dlock handle TLS and deadlines, and send its own queries", async () => {
@@ -120,21 +132,21 @@ describe.each(copiesOf<PgDriver & { readonly Pool: new (settings: object) => PgP
         () => true,
         () => false,
       );
-      rests(file, "a client without ssl, here and in its connection, connects without TLS", connected);
+      assertAssumption(file, "a client without ssl, here and in its connection, connects without TLS", connected);
       const types = { getTypeParser: () => (text: unknown) => text };
       const slept = await client.query({ text: "SELECT pg_sleep(0.2)", types }).then(
         () => true,
         () => false,
       );
-      rests(file, "connectionParameters.query_timeout is read for each query", slept);
+      assertAssumption(file, "connectionParameters.query_timeout is read for each query", slept);
       const named = JSON.stringify(await client.query({ text: "SHOW application_name", types })).includes('"named"');
-      rests(file, "connectionParameters.application_name is read at the log-in", named);
+      assertAssumption(file, "connectionParameters.application_name is read at the log-in", named);
       const states: unknown[] = [];
       (client.connection as unknown as EventEmitter).on("readyForQuery", ({ status }) => states.push(status));
       for (const text of ["BEGIN", "ROLLBACK"]) await client.query({ text, types });
       const fact = "a connection tells by the event readyForQuery whether it is in a transaction";
-      rests("transactions/executors/pg.ts", fact, states.join() === "T,I");
-      const heard: unknown[] = [];
+      assertAssumption("transactions/executors/pg.ts", fact, states.join() === "T,I");
+      const received: unknown[] = [];
       const answered = new Promise<boolean>((resolve) => {
         const query: PgQuery = {
           callback: () => {},
@@ -148,17 +160,17 @@ describe.each(copiesOf<PgDriver & { readonly Pool: new (settings: object) => PgP
             connection.stream.write(Buffer.from("S\0\0\0\x04", "latin1"));
             connection.stream.uncork();
           },
-          handleRowDescription: ({ fields }) => heard.push(fields.map(({ name }) => name)),
-          handleDataRow: ({ fields }) => heard.push(fields.map(String)),
-          handleCommandComplete: ({ text }) => heard.push(text),
+          handleRowDescription: ({ fields }) => received.push(fields.map(({ name }) => name)),
+          handleDataRow: ({ fields }) => received.push(fields.map(String)),
+          handleCommandComplete: ({ text }) => received.push(text),
           handleReadyForQuery: () => resolve(true),
           handleError: () => resolve(false),
         };
         client.query(query);
         setTimeout(() => resolve(false), 5_000).unref();
       });
-      const isHeard = (await answered) && JSON.stringify(heard) === '[["said"],["yes"],"SELECT 1"]';
-      rests(file, "a query sends itself, and is called with each part of the answer", isHeard);
+      const wasReceived = (await answered) && JSON.stringify(received) === '[["said"],["yes"],"SELECT 1"]';
+      assertAssumption(file, "a query sends itself, and is called with each part of the answer", wasReceived);
     });
   },
 );
@@ -175,11 +187,11 @@ describe.each(copiesOf<(settings: Knex.Config) => Knex>("knex"))("$copy", ({ dri
     onTestFinished(() => knex.destroy());
     const { config, connectionSettings, driverName, driver, dialect } = knex.client as KnexClient;
     const hasDriver = driverName === "pg" && dialect === "postgresql" && "Client" in Object(driver);
-    rests(file, "a client shows its driver", hasDriver);
+    assertAssumption(file, "a client shows its driver", hasDriver);
     const isShown = typeof config.connection === "object" && String(config.searchPath) === "app";
-    rests(file, "a client shows its configuration", isShown);
+    assertAssumption(file, "a client shows its configuration", isShown);
     const { host } = connectionSettings as { readonly host?: unknown };
-    rests(file, "a client shows the settings for its next connection", host === "db.example");
+    assertAssumption(file, "a client shows the settings for its next connection", host === "db.example");
   });
 
   test.runIf(postgres)("exposes a savepoint's transaction and when it ends", async () => {
@@ -191,10 +203,10 @@ describe.each(copiesOf<(settings: Knex.Config) => Knex>("knex"))("$copy", ({ dri
       const found = await trx.transaction((inner) => inner.transaction(async (innermost) => outermostOf(innermost)));
       void found.ended.then(() => (isOver = true));
       await trx.raw("SELECT 1");
-      rests(home, fact, found.transaction === outermostOf(trx).transaction && !isOver);
+      assertAssumption(home, fact, found.transaction === outermostOf(trx).transaction && !isOver);
     });
     await setImmediate();
-    rests(home, "a transaction tells of its end", isOver);
+    assertAssumption(home, "a transaction tells of its end", isOver);
   });
 
   test.runIf(postgres)("provides a connection outside its pool, and a transaction's connection", async () => {
@@ -205,10 +217,10 @@ describe.each(copiesOf<(settings: Knex.Config) => Knex>("knex"))("$copy", ({ dri
     const statement = { sql: "SELECT 1 AS said", bindings: [] };
     const { response } = await client.query(await client.acquireConnection(), statement);
     const { rows } = response as { readonly rows: readonly unknown[] };
-    rests(file, "a transaction answers as the driver does", JSON.stringify(rows) === '[{"said":1}]');
+    assertAssumption(file, "a transaction answers as the driver does", JSON.stringify(rows) === '[{"said":1}]');
     // The only connection of the pool is taken.
     const beside = await (knex.client as KnexClient).acquireRawConnection();
-    rests(file, "a client opens a connection beside its pool", typeof beside === "object");
+    assertAssumption(file, "a client opens a connection beside its pool", typeof beside === "object");
     await (knex.client as KnexClient).destroyRawConnection(beside);
     await trx.rollback();
   });

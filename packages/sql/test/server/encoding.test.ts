@@ -8,7 +8,7 @@ import { application, newTable, openServers, type Server } from "../helpers/serv
 import { connect, directory, foreign } from "../helpers/store.js";
 
 /** Keys that some encodings merge or cannot represent. */
-const alike = ["a\u00a6", "a\uffe4", "a\ufffe", "a\uffff", "a\ufffd", "a\u20ac", "a🔑", "a"];
+const similarKeys = ["a\u00a6", "a\uffe4", "a\ufffe", "a\uffff", "a\ufffd", "a\u20ac", "a🔑", "a"];
 
 async function refusal(call: Promise<unknown>): Promise<unknown> {
   return call.then(
@@ -56,8 +56,8 @@ describe.each(servers)("on $name, a database", (server) => {
 
   test.each(["UTF8", "SQL_ASCII"])("in %s keeps every key apart", async (encoding) => {
     const locks = await locksOf(opened(await made(encoding)));
-    const set = await locks.acquireAll(alike, { waitTimeout: 10_000 });
-    for (const key of alike) expect(await locks.inspect(key)).toMatchObject({ key, holders: [{}] });
+    const set = await locks.acquireAll(similarKeys, { waitTimeout: 10_000 });
+    for (const key of similarKeys) expect(await locks.inspect(key)).toMatchObject({ key, holders: [{}] });
     await set.release();
   });
 });
@@ -105,7 +105,7 @@ test("an SQLite file in UTF-8 keeps every key apart", async () => {
   const provider = sqlProvider({ filename: join(directory(), "locks.db") });
   onTestFinished(() => provider.close());
   const locks = await createLocks(provider);
-  const set = await locks.acquireAll(alike, { waitTimeout: 10_000 });
-  expect(set.locks).toHaveLength(alike.length);
+  const set = await locks.acquireAll(similarKeys, { waitTimeout: 10_000 });
+  expect(set.locks).toHaveLength(similarKeys.length);
   await set.release();
 });

@@ -20,7 +20,7 @@ async function tablesOf({ postgres, database }: Server, table: string): Promise<
 }
 
 /** The URL of a role that has exactly these privileges on the tables. */
-async function roleWith(server: Server, tables: readonly string[], rights: string): Promise<string> {
+async function roleWith(server: Server, tables: readonly string[], permissions: string): Promise<string> {
   const { postgres, database } = server;
   const role = newName("r");
   const account = postgres ? role : `${role}@'%'`;
@@ -32,7 +32,8 @@ async function roleWith(server: Server, tables: readonly string[], rights: strin
     await database.query(postgres ? `DROP ROLE ${role}` : `DROP USER ${account}`);
   });
   if (postgres) await database.query("REVOKE CREATE ON SCHEMA public FROM PUBLIC");
-  if (rights !== "") for (const table of tables) await database.query(`GRANT ${rights} ON ${table} TO ${account}`);
+  if (permissions !== "")
+    for (const table of tables) await database.query(`GRANT ${permissions} ON ${table} TO ${account}`);
   return database.url.replace(/\/\/[^@]*@/, `//${role}:x@`);
 }
 
@@ -109,10 +110,10 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
 
     test.each(["", "SELECT", "SELECT, INSERT"])(
       "a role with %o gets an error that names the GRANT it needs",
-      async (rights) => {
+      async (permissions) => {
         const options = { table: newTable(), strategy };
         const tables = await create(options);
-        const url = await roleWith(server, tables, rights);
+        const url = await roleWith(server, tables, permissions);
         const locks = await locksOf(url, options).catch((error: unknown) => error as LockConfigError);
         const error = await (locks instanceof Error
           ? Promise.resolve(locks)
@@ -120,7 +121,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
         expect(error).toMatchObject({ code: "LOCK_CONFIG" });
         const message = (error as Error).message;
         expect(message).toMatch(/GRANT .*(SELECT, INSERT, UPDATE, DELETE|CREATE)/);
-        if (rights !== "" || postgres) expect(message).toContain(options.table);
+        if (permissions !== "" || postgres) expect(message).toContain(options.table);
       },
     );
   });

@@ -109,9 +109,9 @@ describe.each(servers)("on $name", ({ database, freezes, url }) => {
       expect(refusal).toMatchObject({ code: "LOCK_BACKEND", message: expect.stringMatching(/does not accept writes/) });
       expect(notices.map(({ code }) => code)).toContain("READ_ONLY");
       // A client that only connects gets the error too.
-      const told: ProviderNotice[] = [];
-      await open(url, strategy, told);
-      expect(told.map(({ code }) => code)).toEqual(["READ_ONLY"]);
+      const reported: ProviderNotice[] = [];
+      await open(url, strategy, reported);
+      expect(reported.map(({ code }) => code)).toEqual(["READ_ONLY"]);
       await run(allow);
       if (endsSessions) await endSessions();
       await (await locks.acquire(newKey())).release();

@@ -110,10 +110,10 @@ describe.each(servers)("errors from $name and its driver do not reveal a secret"
       ];
   test.each(urls.map((url, index) => [index, url] as const))("case %i", async (_, url) => {
     const events: unknown[] = [];
-    const hear = (event: unknown) => void events.push(event);
+    const record = (event: unknown) => void events.push(event);
     for (const where of [url, { url, strategy: "for-update" }]) {
       const error = await failureOf(() =>
-        createLocks(where, { connect: true, backendTimeout: 2_000, on: { warning: hear, backendFailed: hear } }),
+        createLocks(where, { connect: true, backendTimeout: 2_000, on: { warning: record, backendFailed: record } }),
       );
       expect((error as LockError).code).toMatch(/^LOCK_(?:BACKEND|CONFIG)$/);
       const seen = everyView([error, events]);

@@ -18,7 +18,7 @@ const ttl = 1_000;
  * Like `paced`, with a pace of at least 2. When a renewal waits for the reply to the previous one, a hold has only a
  * fifth of its ttl to spare, and other tests occasionally stall this process or the server for 200 ms.
  */
-const unhurried = (run: (pace: number, context: TestContext) => Promise<void>) =>
+const withExtraTime = (run: (pace: number, context: TestContext) => Promise<void>) =>
   paced((pace, context: TestContext) => run(Math.max(2, pace), context));
 
 describe.concurrent.each(places)(
@@ -44,16 +44,16 @@ describe.concurrent.each(places)(
     for (const options of holds) {
       test(
         `a hold survives even if no reply arrives within a third of its ttl: ${JSON.stringify(options)}`,
-        unhurried(async (pace, { onTestFinished }) => {
+        withExtraTime(async (pace, { onTestFinished }) => {
           const { link, locks } = await slow(onTestFinished, options);
-          const told: string[] = [];
-          for (const event of ["renewFailed", "lost"] as const) locks.on(event, () => told.push(event));
+          const reported: string[] = [];
+          for (const event of ["renewFailed", "lost"] as const) locks.on(event, () => reported.push(event));
           const lock = await locks.acquire(newKey(), { ttl: pace * ttl });
           link.delay((pace * roundTrip) / 2);
           await sleep(5 * lock.ttl);
           lock.throwIfLost();
-          expect(told).toContain("renewFailed");
-          expect(told).not.toContain("lost");
+          expect(reported).toContain("renewFailed");
+          expect(reported).not.toContain("lost");
           link.heal();
           expect(await lock.release()).toBe(true);
         }),
@@ -62,7 +62,7 @@ describe.concurrent.each(places)(
 
     test.runIf(strategy === "version")(
       "so does the first reader, which creates the tables",
-      unhurried(async (pace, { onTestFinished }) => {
+      withExtraTime(async (pace, { onTestFinished }) => {
         const { link, locks } = await slow(onTestFinished, { table: `leases_${crypto.randomUUID().slice(0, 8)}` });
         const lock = await locks.acquire(newKey(), { ttl: pace * ttl, mode: "shared" });
         link.delay((pace * roundTrip) / 2);
@@ -97,7 +97,7 @@ describe.concurrent.each(places)(
     // prepared on first use. On the only open connection, that is too many round trips of a third of the ttl each.
     test.skipIf(strategy === "for-update" || !postgres)(
       "a late reply to a downgrade does not lose the hold (skipped on for-update, which cannot downgrade, and on MySQL, where it takes several round trips)",
-      unhurried(async (pace, { onTestFinished }) => {
+      withExtraTime(async (pace, { onTestFinished }) => {
         const { link, locks } = await slow(onTestFinished);
         const [key, others] = [newKey(), (await slow(onTestFinished)).locks];
         await others.withLock(newKey(), { mode: "shared" }, async () => {});

@@ -9,14 +9,14 @@ import { ask, claim, directory, foreign, open } from "../helpers/store.js";
 /** The longest time the event loop did not turn while `work` ran. */
 async function longestStall(work: () => Promise<unknown>): Promise<number> {
   let [longest, last] = [0, now()];
-  const look = (): void => {
+  const check = (): void => {
     longest = Math.max(longest, now() - last);
     last = now();
   };
-  const timer = setInterval(look, 2);
+  const timer = setInterval(check, 2);
   try {
     await work();
-    look();
+    check();
     return longest;
   } finally {
     clearInterval(timer);

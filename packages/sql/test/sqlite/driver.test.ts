@@ -89,8 +89,9 @@ test("an installed driver that fails to load is skipped, and named if there is n
     "12.11.1",
     "module.exports = class { constructor() { throw new Error('no native part') } }",
   );
-  const told = /\(better-sqlite3 is installed but does not load: Error: no native part\)\. Run: npm install libsql$/;
-  expect(await run()).toMatch(hasNodeSqlite ? /^works$/ : told);
+  const expectedMessage =
+    /\(better-sqlite3 is installed but does not load: Error: no native part\)\. Run: npm install libsql$/;
+  expect(await run()).toMatch(hasNodeSqlite ? /^works$/ : expectedMessage);
   symlinkSync(libsql, join(folder, "node_modules", "libsql"));
   expect(await run()).toBe("works");
 });

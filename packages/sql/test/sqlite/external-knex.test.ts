@@ -17,7 +17,7 @@ function application(settings: Partial<Knex.Config> = {}): { readonly knex: Knex
   return { knex, filename };
 }
 
-function lend(knex: KnexLike): VersionProvider {
+function fromKnex(knex: KnexLike): VersionProvider {
   const provider = sqlProvider(knex, { strategy: "version" });
   onTestFinished(() => provider.close());
   return provider;
@@ -25,7 +25,7 @@ function lend(knex: KnexLike): VersionProvider {
 
 withDialect("an application that fills its pool keeps its locks", async () => {
   const { knex } = application({ pool: { min: 0, max: 1 }, acquireConnectionTimeout: 100 });
-  const provider = lend(knex);
+  const provider = fromKnex(knex);
   const transaction = await knex.transaction();
   await expect(knex.raw("SELECT 1")).rejects.toThrow(/Timeout acquiring a connection/);
   const holder = claim(provider, "key");
@@ -38,29 +38,33 @@ withDialect("an application that fills its pool keeps its locks", async () => {
 withDialect("a transaction is rejected as a knex instance, because its rollback would undo locks", async () => {
   const { knex } = application();
   const transaction = await knex.transaction();
-  expect(() => lend(transaction)).toThrow(LockConfigError);
-  expect(() => lend(transaction)).toThrow(/cannot use a knex transaction.*Pass the knex instance instead/);
+  expect(() => fromKnex(transaction)).toThrow(LockConfigError);
+  expect(() => fromKnex(transaction)).toThrow(/cannot use a knex transaction.*Pass the knex instance instead/);
   await transaction.rollback();
 });
 
 test("a knex for another database is rejected, as is anything that is not a knex", () => {
   const oracle = { client: { driverName: "oracledb", acquireRawConnection: () => {} } };
-  expect(() => lend(oracle)).toThrow(
+  expect(() => fromKnex(oracle)).toThrow(
     /knex: "oracledb" is not accepted; expected a knex instance with client "pg", "mysql2"/,
   );
   for (const other of [{ client: undefined }, { client: {} }, () => {}]) {
-    expect(() => lend(other as KnexLike)).toThrow(LockConfigError);
+    expect(() => fromKnex(other as KnexLike)).toThrow(LockConfigError);
   }
 });
 
 withDialect("an in-memory knex is rejected, because other processes could not see the locks", async () => {
   const { knex } = application({ connection: { filename: ":memory:" } });
-  await expect(lend(knex).connect()).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "knex", value: ":memory:" });
+  await expect(fromKnex(knex).connect()).rejects.toMatchObject({
+    code: "LOCK_CONFIG",
+    field: "knex",
+    value: ":memory:",
+  });
 });
 
 withDialect("only the connection that was opened here is closed", async () => {
   const { knex } = application();
-  const provider = lend(knex);
+  const provider = fromKnex(knex);
   await ask(claim(provider, "key"));
   await provider.close();
   expect(await knex.raw("SELECT count(*) AS rows FROM dlock_leases WHERE key = 'key'")).toEqual([{ rows: 1 }]);
@@ -73,7 +77,7 @@ withDialect("the application's naming, its integers and its async configuration 
     postProcessResponse: () => "shaped",
     wrapIdentifier: (name, wrap) => wrap(name.toUpperCase()),
   });
-  const provider = lend(knex);
+  const provider = fromKnex(knex);
   const token = await ask(claim(provider, "key"));
   const [seen] = (await provider.inspect("key")).holders;
   expect(seen).toEqual({
@@ -97,11 +101,11 @@ withDialect(
         },
       },
     });
-    const first = lend(knex);
+    const first = fromKnex(knex);
     const holder = claim(first, "key");
     await ask(holder);
     pages = 1;
-    const second = lend(knex);
+    const second = fromKnex(knex);
     const filler = Array.from({ length: 200 }, (_, index) => ask(claim(second, `${index} ${"x".repeat(900)}`), 60_000));
     const failures = (await Promise.allSettled(filler)).filter((outcome) => outcome.status === "rejected");
     expect(failures.length).toBeGreaterThan(100);
@@ -115,13 +119,13 @@ withDialect(
 );
 
 test("knex prints nothing to the console", async () => {
-  const said = (["log", "warn", "error", "info", "debug"] as const).map((name) => vi.spyOn(console, name));
+  const consoleSpies = (["log", "warn", "error", "info", "debug"] as const).map((name) => vi.spyOn(console, name));
   const written = [vi.spyOn(process.stdout, "write"), vi.spyOn(process.stderr, "write")];
-  onTestFinished(() => [...said, ...written].forEach((spy) => spy.mockRestore()));
+  onTestFinished(() => [...consoleSpies, ...written].forEach((spy) => spy.mockRestore()));
   const file = sqlProvider({ filename: join(directory(), "locks.db") }, { strategy: "version" });
   await file.connect();
   await file.close();
   const broken = sqlProvider({ filename: "/nowhere/locks.db" }, { strategy: "version" });
   await expect(broken.connect()).rejects.toThrow();
-  for (const spy of [...said, ...written]) expect(spy).not.toHaveBeenCalled();
+  for (const spy of [...consoleSpies, ...written]) expect(spy).not.toHaveBeenCalled();
 });

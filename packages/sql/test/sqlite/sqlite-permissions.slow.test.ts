@@ -40,8 +40,8 @@ class User {
     return new User(child);
   }
 
-  async do(call: Call, file = "", lent = false): Promise<unknown> {
-    this.#child.send({ call, file, lent });
+  async do(call: Call, file = "", usesKnex = false): Promise<unknown> {
+    this.#child.send({ call, file, usesKnex });
     const [answer] = (await once(this.#child, "message")) as [unknown];
     return answer;
   }
@@ -105,10 +105,10 @@ describe.skipIf(process.platform === "win32" || !canRun)("a user who may not wri
       if (!isRoot) chmodSync(file, 0o444);
       const before = contents(folder);
       for (const call of calls) {
-        for (const lent of [false, true]) {
-          expect([call, lent, await two.do(call, file, lent)]).toMatchObject([
+        for (const usesKnex of [false, true]) {
+          expect([call, usesKnex, await two.do(call, file, usesKnex)]).toMatchObject([
             call,
-            lent,
+            usesKnex,
             refusal(file, `a file that this process may read and write, which ${file} is not`),
           ]);
         }

@@ -74,7 +74,7 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
       claim(other, counted, ttl, { limit: 2 }),
     ];
     const answers: Promise<unknown>[] = [];
-    const wentOn = await acrossChange(database, change, [enter(table), leave], () => {
+    const resumedAt = await acrossChange(database, change, [enter(table), leave], () => {
       answers.push(...[fresh, again, thief, second, writer, third].map((each) => ask(each)));
       answers.push(...[holder, reader, ...permits].map((each) => each.renew(ttl)));
     });
@@ -84,12 +84,12 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
     expect(renewed).toEqual([true, true, true, true]);
     expect([stolen, written, admitted]).toEqual([undefined, undefined, undefined]);
     expect(joined).toBeTypeOf("bigint");
-    expect(Number(token) / 1_000).toBeGreaterThan(wentOn - 1);
+    expect(Number(token) / 1_000).toBeGreaterThan(resumedAt - 1);
     expect(Number(token) / 1_000).toBeLessThanOrEqual(now);
     expect(next).toBeGreaterThan(last);
     // The clock was read when the statement resumed.
     for (const key of [free, gone, held, read, counted]) {
-      expect(await endOf(table, key)).toBeGreaterThan(wentOn - 1 + ttl);
+      expect(await endOf(table, key)).toBeGreaterThan(resumedAt - 1 + ttl);
       expect(await endOf(table, key)).toBeLessThanOrEqual(now + ttl + 1);
     }
     // Every holder keeps its lock and still excludes other claims.
@@ -111,12 +111,12 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
     const lock = `SELECT * FROM ${table} WHERE \`key\` = '${key}' FOR UPDATE`;
     const trx = await application(database.url).transaction();
     await trx.raw(lock);
-    const wentOn = await acrossChange(database, change, ["SELECT 1", "SELECT 1"], () => {
+    const resumedAt = await acrossChange(database, change, ["SELECT 1", "SELECT 1"], () => {
       renewing = holder.renew(ttl);
     });
     await trx.commit();
     expect(await renewing).toBe(true);
-    expect(await endOf(table, key)).toBeGreaterThan(wentOn + ttl - 1);
+    expect(await endOf(table, key)).toBeGreaterThan(resumedAt + ttl - 1);
     expect(await endOf(table, key)).toBeLessThanOrEqual((await timeOf(database)) + ttl);
     expect(await ask(claim(provider, key))).toBeUndefined();
     expect(await ask(holder)).toBe(token);
@@ -153,11 +153,11 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
       const held = claim(provider, newKey(), 5_000);
       await ask(held);
       let asked: Promise<bigint | undefined> = Promise.resolve(undefined);
-      const wentOn = await acrossChange(database, change, [`LOCK TABLES ${table} READ`, "UNLOCK TABLES"], () => {
+      const resumedAt = await acrossChange(database, change, [`LOCK TABLES ${table} READ`, "UNLOCK TABLES"], () => {
         asked = ask(one);
       });
       const token = (await asked) ?? 0n;
-      expect(Number(token) / 1_000).toBeGreaterThan(wentOn - 1);
+      expect(Number(token) / 1_000).toBeGreaterThan(resumedAt - 1);
       expect(Number(token) / 1_000).toBeLessThanOrEqual(await timeOf(database));
       expect(await ask(two)).toBeUndefined();
       await one.release();
@@ -197,11 +197,11 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
     await again.release();
     const { enter, leave } = obstacles["a table that is locked"];
     let answer: Promise<unknown> | undefined;
-    const wentOn = await acrossChange(database, undefined, [enter(table), leave], () => {
+    const resumedAt = await acrossChange(database, undefined, [enter(table), leave], () => {
       answer = ask(next);
     });
     await answer;
-    expect(await endOf(table, key)).toBeGreaterThan(wentOn - 1 + ttl);
+    expect(await endOf(table, key)).toBeGreaterThan(resumedAt - 1 + ttl);
   });
 
   test("the server's time zone changes while locks are held", async () => {
@@ -231,12 +231,12 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
     const token = (await ask(holder)) ?? 0n;
     // Make the row a day old, so that the sweep considers it.
     await database.query(`UPDATE ${table} SET day = day - 5`);
-    const borrowing = sqlProvider(stopped(database.url), { table });
-    onTestFinished(() => borrowing.close());
-    await borrowing.connect();
-    expect(await ask(claim(borrowing, key))).toBeUndefined();
+    const externalProvider = sqlProvider(stopped(database.url), { table });
+    onTestFinished(() => externalProvider.close());
+    await externalProvider.connect();
+    expect(await ask(claim(externalProvider, key))).toBeUndefined();
     expect(await holder.renew(ttl)).toBe(true);
-    const other = claim(borrowing, newKey(), ttl);
+    const other = claim(externalProvider, newKey(), ttl);
     expect(Number(await ask(other)) / 1_000 - (await timeOf(database))).toBeLessThanOrEqual(0);
     expect(await ask(holder)).toBe(token);
   });
@@ -277,14 +277,14 @@ describe.each(frozen)("$name whose clock stands still during a statement", ({ da
     const [holder, fresh] = [claim(provider, held, ttl), claim(provider, free, ttl)];
     const token = await ask(holder);
     let answers: Promise<unknown>[] = [];
-    const wentOn = await acrossChange(database, change, [`LOCK TABLES ${table} READ`, "UNLOCK TABLES"], () => {
+    const resumedAt = await acrossChange(database, change, [`LOCK TABLES ${table} READ`, "UNLOCK TABLES"], () => {
       answers = [holder.renew(ttl), ask(claim(provider, held)), ask(fresh)];
     });
     expect(await Promise.all(answers)).toEqual([true, undefined, expect.any(BigInt)]);
     // Counted from the start of the statement, hence from after it was sent.
     const ends = await database.query(`SELECT expires FROM ${table} WHERE \`key\` IN (?, ?)`, [held, free]);
     for (const { expires } of ends) {
-      expect(Number(expires) / 1_000).toBeGreaterThan(wentOn - 700 + ttl);
+      expect(Number(expires) / 1_000).toBeGreaterThan(resumedAt - 700 + ttl);
       expect(Number(expires) / 1_000).toBeLessThanOrEqual((await timeOf(database)) + ttl);
     }
     expect(await ask(holder)).toBe(token);
@@ -294,9 +294,9 @@ describe.each(frozen)("$name whose clock stands still during a statement", ({ da
     const [key, table] = [newKey(), newTable()];
     const holder = claim(provide(database.url, { table }), key, ttl);
     await ask(holder);
-    const borrowing = sqlProvider(stopped(database.url), { table });
-    onTestFinished(() => borrowing.close());
-    expect(await ask(claim(borrowing, key))).toBeUndefined();
+    const externalProvider = sqlProvider(stopped(database.url), { table });
+    onTestFinished(() => externalProvider.close());
+    expect(await ask(claim(externalProvider, key))).toBeUndefined();
     expect(await holder.renew(ttl)).toBe(true);
   });
 });
@@ -338,7 +338,7 @@ describe.each([...servers, ...postgres])("$name whose clock was an hour ahead", 
   /**
    * Sets up a writer that died while the clock was ahead, waiting behind a reader that has held the lock since then.
    */
-  const dieAhead = async (table: string, key: string) => {
+  const crashWithClockAhead = async (table: string, key: string) => {
     database.server.clock?.move(hour);
     const [doomed, living] = [provide(database.url, { table }), provide(database.url, { table })];
     const reader = claim(living, key, ttl, { mode: "shared" });
@@ -357,7 +357,7 @@ describe.each([...servers, ...postgres])("$name whose clock was an hour ahead", 
 
   moving("a writer that waited then and died keeps no reader out, and is gone once one has looked", async () => {
     const [key, table] = [newKey(), newTable()];
-    const reader = await dieAhead(table, key);
+    const reader = await crashWithClockAhead(table, key);
     await reader.release();
     database.server.clock?.move(-hour);
     expect(await rows(table)).toEqual(["writer"]);
@@ -370,7 +370,7 @@ describe.each([...servers, ...postgres])("$name whose clock was an hour ahead", 
 
   moving("nor does it once readers and permits of other keys have come and gone", async () => {
     const [key, table] = [newKey(), newTable()];
-    const reader = await dieAhead(table, key);
+    const reader = await crashWithClockAhead(table, key);
     await reader.release();
     database.server.clock?.move(-hour);
     const provider = provide(database.url, { table });
@@ -384,7 +384,7 @@ describe.each([...servers, ...postgres])("$name whose clock was an hour ahead", 
 
   moving("a writer that still waits goes before readers that come, and a hold stays a hold", async () => {
     const [key, table] = [newKey(), newTable()];
-    const reader = await dieAhead(table, key);
+    const reader = await crashWithClockAhead(table, key);
     database.server.clock?.move(-hour);
     const [one, other] = [provide(database.url, { table }), provide(database.url, { table })];
     expect((await one.inspect(key)).holders).toHaveLength(1);

@@ -112,10 +112,10 @@ test("notifications for keys without waiters cause no poll, and those for awaite
   expect(polls.slice(before).flat()).not.toContain("other");
   // A release is still detected quickly.
   remaining.delete("key");
-  const toldWatch = new Stopwatch();
+  const sinceNotification = new Stopwatch();
   watch.wake("key");
   expect(await waits[0]).toBe(true);
-  expect(await toldWatch.elapsed()).toBeLessThan(500);
+  expect(await sinceNotification.elapsed()).toBeLessThan(500);
   remaining.delete("other");
   watch.wake("other");
   expect(await Promise.race([waits[1], sleep(50)])).toBe(true);

@@ -136,8 +136,8 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
       `UPDATE ${table}_holders SET token = token + ${hour}, expires = expires + ${hour} WHERE ${column} = '${key}'`,
     );
     const winning = win(silent);
-    const credible = `SELECT 1 FROM ${table}_holders WHERE ${column} = '${key}' AND token <= ${micros(server)}`;
-    await until(async () => (await database.query(credible)).length === 1);
+    const plausibleEntries = `SELECT 1 FROM ${table}_holders WHERE ${column} = '${key}' AND token <= ${micros(server)}`;
+    await until(async () => (await database.query(plausibleEntries)).length === 1);
     await holder.release();
     await winning;
   });

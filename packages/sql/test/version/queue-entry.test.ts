@@ -10,10 +10,10 @@ beforeEach(() => {
 });
 
 /** Gives the entry a poll result at `at` ms, for a lease that was acquired at `taken` ms. */
-function look(
+function delayAfterPoll(
   entry: QueueEntry,
   { at, taken, ahead }: Record<"at" | "taken" | "ahead", number>,
-  isTold: boolean,
+  isNotified: boolean,
 ): number {
   time = at;
   const view: QueueSnapshot = {
@@ -26,22 +26,22 @@ function look(
     longestWaitMs: 24,
     entries: new Map([["mine", { ahead, ticket: "1" }]]),
   };
-  return entry.update(view, isTold);
+  return entry.update(view, isNotified);
 }
 
 test("a notified waiter polls during the hold before its turn, not between the release and its attempt", () => {
   const entry = new QueueEntry("key", "mine");
-  look(entry, { at: 101, taken: 100, ahead: 2 }, true);
+  delayAfterPoll(entry, { at: 101, taken: 100, ahead: 2 }, true);
   expect(entry.onReleaseNotification()).toBe(20);
   expect(entry.onReleaseNotification()).toBe(2);
-  look(entry, { at: 113, taken: 112, ahead: 0 }, true);
+  delayAfterPoll(entry, { at: 113, taken: 112, ahead: 0 }, true);
   expect([entry.onReleaseNotification(), entry.turn]).toEqual([undefined, turns.beforeOthers]);
 });
 
 test("false notifications trigger that poll only once", () => {
   const entry = new QueueEntry("key", "mine");
   const delays = [101, 102].map((at) => {
-    look(entry, { at, taken: 100, ahead: 1 }, true);
+    delayAfterPoll(entry, { at, taken: 100, ahead: 1 }, true);
     return entry.onReleaseNotification();
   });
   expect(delays).toEqual([2, 10]);
@@ -49,9 +49,9 @@ test("false notifications trigger that poll only once", () => {
 
 test("a waiter that has moved to the front retries without delay only near the end of the hold, and polls again if the hold continues", () => {
   const entry = new QueueEntry("key", "mine");
-  look(entry, { at: 101, taken: 100, ahead: 3 }, false);
+  delayAfterPoll(entry, { at: 101, taken: 100, ahead: 3 }, false);
   // Three holds have taken 18 ms, so this one is expected to end at 124.
-  expect(look(entry, { at: 119, taken: 118, ahead: 0 }, false)).toBe(0);
+  expect(delayAfterPoll(entry, { at: 119, taken: 118, ahead: 0 }, false)).toBe(0);
   const seen = [121, 123, 125, 136].map((at) => {
     time = at;
     return [entry.turn, entry.isHoldEnding];
@@ -62,14 +62,14 @@ test("a waiter that has moved to the front retries without delay only near the e
     [turns.early, false],
     [turns.beforeOthers, false],
   ]);
-  expect(look(entry, { at: 136, taken: 118, ahead: 0 }, false)).toBeGreaterThan(0);
+  expect(delayAfterPoll(entry, { at: 136, taken: 118, ahead: 0 }, false)).toBeGreaterThan(0);
 });
 
 test("a queue is fast after several brief holds, and slow during a long one", () => {
   const paces = (...polls: readonly Record<"at" | "taken" | "ahead", number>[]) => {
     const entry = new QueueEntry("key", "mine");
     return polls.map((poll) => {
-      look(entry, poll, true);
+      delayAfterPoll(entry, poll, true);
       return entry.pace;
     });
   };
@@ -81,6 +81,6 @@ test("a queue is fast after several brief holds, and slow during a long one", ()
 
 test("a waiter that was first from the start only polls", () => {
   const entry = new QueueEntry("key", "mine");
-  expect(look(entry, { at: 101, taken: 100, ahead: 0 }, false)).toBeGreaterThan(0);
+  expect(delayAfterPoll(entry, { at: 101, taken: 100, ahead: 0 }, false)).toBeGreaterThan(0);
   expect(entry.turn).toBe(turns.beforeOthers);
 });

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { newTable, openServers, provide } from "../helpers/server.js";
 import { connect, directory, open } from "../helpers/store.js";
 
-const title = "readers, writers and permits do what the model does, in random schedules";
+const title = "readers, writers and permits match the model under random schedules";
 
 test(`${title}, on sqlite`, async () => {
   const file = join(directory(), "locks.db");

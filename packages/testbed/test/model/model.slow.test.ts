@@ -23,13 +23,13 @@ test("a release whose reply arrived too late is repeated, even at the end of a s
 });
 
 test("a backend that ignores the queue or the limit differs from the model", async () => {
-  for (const spoil of [{ join: false }, { limit: 5 }] as const) {
+  for (const defect of [{ join: false }, { limit: 5 }] as const) {
     const inner = memoryProvider();
     const provider = {
       ...inner,
       guarantees: inner.guarantees,
       claim: (request: Parameters<typeof inner.claim>[0]) =>
-        inner.claim({ ...request, ...(request.mode === "shared" && "limit" in spoil ? {} : spoil) }),
+        inner.claim({ ...request, ...(request.mode === "shared" && "limit" in defect ? {} : defect) }),
     };
     await expect(modelCheck({ providers: [provider, provider] })).rejects.toThrow(/differ/);
   }

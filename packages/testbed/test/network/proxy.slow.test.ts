@@ -27,19 +27,19 @@ class Client {
 describe("a proxy", () => {
   let server: Server;
   let proxy: Proxy;
-  let heard: string;
-  let heardAt: number;
+  let serverReceived: string;
+  let serverReceivedAt: number;
   let ended: number;
   let clients: Client[];
   let sockets: Socket[];
 
   beforeEach(async () => {
-    [heard, heardAt, ended, clients, sockets] = ["", 0, 0, [], []];
+    [serverReceived, serverReceivedAt, ended, clients, sockets] = ["", 0, 0, [], []];
     server = createServer((socket) => {
       sockets.push(socket);
       socket.on("data", (data) => {
-        heard += String(data);
-        heardAt = performance.now();
+        serverReceived += String(data);
+        serverReceivedAt = performance.now();
         socket.write(`<${String(data)}>`);
       });
       socket.on("end", () => ended++).on("error", () => {});
@@ -103,7 +103,7 @@ describe("a proxy", () => {
     await expect.poll(() => proxy.connections).toBe(3);
     await sleep(100);
     expect(sockets).toHaveLength(2);
-    expect([heard, ended, one.received, one.closed, late.closed, proxy.connections]).toEqual([
+    expect([serverReceived, ended, one.received, one.closed, late.closed, proxy.connections]).toEqual([
       "a",
       0,
       "<a>",
@@ -114,7 +114,7 @@ describe("a proxy", () => {
     proxy.heal();
     await shows("<a><b>", one);
     await shows("<d>", late);
-    await expect.poll(() => heard.split("").toSorted().join("")).toBe("abcd");
+    await expect.poll(() => serverReceived.split("").toSorted().join("")).toBe("abcd");
   });
 
   it("delivers at heal what was sent before the sender died", async () => {
@@ -126,9 +126,9 @@ describe("a proxy", () => {
     await sleep(50);
     dying.socket.resetAndDestroy();
     await sleep(50);
-    expect([heard, proxy.connections]).toEqual(["a", 1]);
+    expect([serverReceived, proxy.connections]).toEqual(["a", 1]);
     proxy.heal();
-    await expect.poll(() => heard).toBe("ab");
+    await expect.poll(() => serverReceived).toBe("ab");
     await expect.poll(() => proxy.connections).toBe(0);
   });
 
@@ -136,7 +136,7 @@ describe("a proxy", () => {
     const one = await client();
     proxy.freeze("replies");
     one.socket.write("a");
-    await expect.poll(() => heard).toBe("a");
+    await expect.poll(() => serverReceived).toBe("a");
     await sleep(50);
     expect(one.received).toBe("");
     proxy.heal();
@@ -144,7 +144,7 @@ describe("a proxy", () => {
     proxy.freeze("requests");
     one.socket.write("b");
     await sleep(50);
-    expect(heard).toBe("a");
+    expect(serverReceived).toBe("a");
   });
 
   it("does not reveal that the server is gone while frozen", async () => {
@@ -188,17 +188,17 @@ describe("a proxy", () => {
     proxy.delay(100, "replies");
     const again = new Stopwatch();
     one.socket.write("!");
-    await expect.poll(() => heard.endsWith("!"), { interval: 2 }).toBe(true);
+    await expect.poll(() => serverReceived.endsWith("!"), { interval: 2 }).toBe(true);
     expect(await again.elapsed()).toBeLessThan(95);
     await expect.poll(() => one.received.endsWith("<!>"), { interval: 2 }).toBe(true);
-    expect(one.receivedAt - heardAt).toBeGreaterThan(95);
+    expect(one.receivedAt - serverReceivedAt).toBeGreaterThan(95);
   });
 
   it("drops replies: requests arrive, and a connection that missed something breaks at heal", async () => {
     const [one, idle] = [await client(), await client()];
     proxy.dropReplies();
     one.socket.write("a");
-    await expect.poll(() => heard).toBe("a");
+    await expect.poll(() => serverReceived).toBe("a");
     await sleep(50);
     expect([one.received, one.closed]).toEqual(["", false]);
     proxy.heal();
@@ -264,7 +264,7 @@ describe("a proxy", () => {
     await expect.poll(() => proxy.touched).toBe(1);
   });
 
-  it("can send the server other data first, and only at the start", async () => {
+  it("can rewrite the first chunk that a client sends, and no later one", async () => {
     const rewriteGreeting = (first: Uint8Array) => Buffer.from(String(first).toUpperCase());
     const greeting = await Proxy.start((server.address() as AddressInfo).port, "127.0.0.1", { rewriteGreeting });
     const one = new Client(greeting.port);

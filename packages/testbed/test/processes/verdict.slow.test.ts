@@ -23,7 +23,7 @@ function fails(name, times) {
 
 test("a test that fails and then passes its reruns is reported, but does not fail the run", async () => {
   const { status, output } = await runVitest(`${imports}
-    test("sound", () => fails("sound", [2]));
+    test("passing", () => fails("passing", [2]));
     test("disturbed", () => fails("disturbed", [1]));
     describe("suite", () => {
       beforeAll(() => fails("preparation", [1]));
@@ -42,13 +42,13 @@ test("a failed or skipped rerun fails the run; an overlap or a test that allows 
     test("two holders", () => assertNoOverlap(count("two") === 1 ? 2 : 1));
     test("skipped", ({ skip }) => (count("skipped") === 1 ? expect.fail("once") : skip()));
     test("disturbed", () => fails("disturbed", [1]));`);
-  for (const said of [
+  for (const expected of [
     "seldom\n  Error: seldom 1",
     "strict\n  Error: strict 1",
     "two holders\n  Overlap: 2 hold",
     "skipped\n",
   ]) {
-    expect(output).toContain(`\nFAILED it.test.mjs > ${said}`);
+    expect(output).toContain(`\nFAILED it.test.mjs > ${expected}`);
   }
   expect(output).toContain("alone: it.test.mjs > disturbed");
   expect(output).toMatch(/\n1 passed, 4 failed; the rest\n$/);
@@ -87,7 +87,7 @@ test("a run that ended before its last test fails", async () => {
 test("a file that could not be loaded runs again with all its tests", async () => {
   const { status, output } = await runVitest(`${imports}
     fails("loading", [1]);
-    test("sound", () => {});
+    test("passing", () => {});
     test("broken", () => fails("broken", [1]));`);
   expect(output).toContain("\nFAILED it.test.mjs > broken\n");
   expect(status).toBe(1);

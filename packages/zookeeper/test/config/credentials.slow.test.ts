@@ -80,8 +80,8 @@ describe.runIf(isSelected("zookeeper"))("a server that starts to require a user 
     const forwarder = await forwardTo(open.port);
     const locks = await createLocks({ url: `zookeeper://127.0.0.1:${forwarder.port}`, sessionTimeout: 4_000 });
     onTestFinished(() => locks.close());
-    const told: string[] = [];
-    locks.on("backendFailed", ({ error }) => void told.push(String(error)));
+    const reported: string[] = [];
+    locks.on("backendFailed", ({ error }) => void reported.push(String(error)));
     const key = name();
     const elsewhere = await createLocks(open.url);
     onTestFinished(() => elsewhere.close());
@@ -92,7 +92,7 @@ describe.runIf(isSelected("zookeeper"))("a server that starts to require a user 
 
     forwarder.targetPort = strict.port;
     forwarder.cut();
-    await until(() => told.join().includes("requires credentials"));
+    await until(() => reported.join().includes("requires credentials"));
     const message = expect.stringContaining("requires credentials") as string;
     const refused = { code: "LOCK_BACKEND", retryable: true, message };
     await expect(locks.tryAcquire(name())).rejects.toMatchObject(refused);

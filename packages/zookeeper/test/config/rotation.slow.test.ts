@@ -16,7 +16,7 @@ describe.runIf(isSelected("zookeeper"))("password rotation", () => {
   afterAll(() => zookeeper?.stop());
 
   const openSession = opener((close) => onTestFinished(close));
-  const asKept = (credentials: string) => `me:${createHash("sha1").update(credentials).digest("base64")}`;
+  const digestOf = (credentials: string) => `me:${createHash("sha1").update(credentials).digest("base64")}`;
 
   /** Resolves with the identity in the node's ACL, which is the identity that the server saw for its creator. */
   async function ownerOf(path: string, password: string): Promise<string | undefined> {
@@ -43,7 +43,7 @@ describe.runIf(isSelected("zookeeper"))("password rotation", () => {
     const first = await createLocks(where(chroot));
     onTestFinished(() => first.close());
     const held = await first.acquire("key");
-    expect(await ownerOf(chroot, current)).toBe(asKept("me:to:k@n/1"));
+    expect(await ownerOf(chroot, current)).toBe(digestOf("me:to:k@n/1"));
     await change("to:k@n/2");
     link.cut();
     link.heal();
@@ -61,7 +61,7 @@ describe.runIf(isSelected("zookeeper"))("password rotation", () => {
     const second = await createLocks(where(others));
     onTestFinished(() => second.close());
     await second.withLock("key", async () => {});
-    expect(await ownerOf(others, current)).toBe(asKept("me:to:k@n/2"));
+    expect(await ownerOf(others, current)).toBe(digestOf("me:to:k@n/2"));
   });
 
   test("in an open chroot, nodes created after a rotation are recognised as the client's own", async () => {

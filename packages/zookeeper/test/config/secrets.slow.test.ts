@@ -53,9 +53,9 @@ describe.each(secrets)("an error does not show %s", (secret) => {
 
 test("the error for an unreachable server does not contain the credentials", async () => {
   const events: unknown[] = [];
-  const hear = (event: unknown) => void events.push(event);
+  const record = (event: unknown) => void events.push(event);
   const url = "zookeeper://me:hunter2@127.0.0.1:9/app";
-  await using locks = await createLocks(url, { backendTimeout: 500, on: { warning: hear, backendFailed: hear } });
+  await using locks = await createLocks(url, { backendTimeout: 500, on: { warning: record, backendFailed: record } });
   const error = await failureOf(() => locks.acquire("key"));
   expect(error).toMatchObject({ code: "LOCK_BACKEND" });
   expect(everyView([error, events, locks])).not.toContain("hunter2");

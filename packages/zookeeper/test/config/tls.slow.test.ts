@@ -126,9 +126,9 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
 
   test.each(oddIdentityChecks)(
     "a checkServerIdentity that %s rejects the server without crashing the process",
-    async (_, checkServerIdentity, said) => {
+    async (_, checkServerIdentity, received) => {
       const locks = await locksAt({ url: right.url, tls: { ca: authority.ca, checkServerIdentity } });
-      await expect(locks.tryAcquire("key")).rejects.toThrow(said);
+      await expect(locks.tryAcquire("key")).rejects.toThrow(received);
     },
   );
 
@@ -234,10 +234,10 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
       ],
     ];
 
-    test.each(cases)("%s", async (_, where, said) => {
+    test.each(cases)("%s", async (_, where, received) => {
       const place = await where();
       const locks = await locksAt(place);
-      const error = { code: "LOCK_CONFIG", field: "tls", message: expect.stringMatching(said) };
+      const error = { code: "LOCK_CONFIG", field: "tls", message: expect.stringMatching(received) };
       const calls = [
         () => locks.acquire("key"),
         () => locks.tryAcquire("key"),
@@ -270,8 +270,8 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
         await until(() => forwarder.refused >= 3);
         expect(over).toBe(false);
         forwarder.refuse = undefined;
-        const came = await outcome;
-        if (call === "connect") await (came as Locks).close();
+        const result = await outcome;
+        if (call === "connect") await (result as Locks).close();
       },
     );
 
@@ -315,23 +315,23 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
   });
 
   test("nothing is sent before the server has presented its certificate", async () => {
-    const said: Buffer[] = [];
-    const inClear = await listening(createServer((socket) => socket.on("data", (chunk) => said.push(chunk))));
+    const received: Buffer[] = [];
+    const plaintextPort = await listening(createServer((socket) => socket.on("data", (chunk) => received.push(chunk))));
     const { cert, key } = await authority.issue({ hosts: ["elsewhere.example"] });
     const read: Buffer[] = [];
     const impostor = createTlsServer({ cert, key }, (socket) => {
       socket.on("error", () => {}).on("data", (chunk) => read.push(chunk));
     });
     const secure = await listening(impostor.on("tlsClientError", () => {}));
-    for (const port of [inClear, secure]) {
+    for (const port of [plaintextPort, secure]) {
       const locks = await locksAt({ url: `zookeeper://me:hunter2@127.0.0.1:${port}`, tls: { ca: authority.ca } });
       await expect(locks.tryAcquire("key")).rejects.toMatchObject({
         code: expect.stringMatching(/^LOCK_(BACKEND|CONFIG)$/),
       });
     }
     // This is a handshake to an IP address, so it contains no host name.
-    expect(Buffer.concat(said)[0]).toBe(0x16);
-    expect(Buffer.concat(said).toString("latin1")).not.toMatch(/hunter2|127\.0\.0\.1/);
+    expect(Buffer.concat(received)[0]).toBe(0x16);
+    expect(Buffer.concat(received).toString("latin1")).not.toMatch(/hunter2|127\.0\.0\.1/);
     expect(Buffer.concat(read)).toHaveLength(0);
   });
 
@@ -357,9 +357,9 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
 
   test("non-TLS bytes at any point of the handshake cause an ordinary error", async () => {
     const { cert, key } = await authority.issue();
-    const sound = createTlsServer({ cert, key }, (socket) => socket.on("error", () => {}));
-    const there = await listening(sound.on("tlsClientError", () => {}));
-    for (let spoilt = 0; spoilt < 40; spoilt++) {
+    const tlsServer = createTlsServer({ cert, key }, (socket) => socket.on("error", () => {}));
+    const there = await listening(tlsServer.on("tlsClientError", () => {}));
+    for (let round = 0; round < 40; round++) {
       const peer = createServer((client) => {
         const on = connect(there, "127.0.0.1");
         on.on("error", () => {}).on("close", () => client.destroySoon());
@@ -367,7 +367,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
         client.pipe(on);
         let offset = 0;
         on.on("data", (chunk) => {
-          const at = spoilt * 37 - offset;
+          const at = round * 37 - offset;
           offset += chunk.length;
           const byte = chunk[at];
           if (byte !== undefined) chunk[at] = byte ^ 0xff;
@@ -408,28 +408,28 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
   });
 
   const outage = async (pace: number): Promise<void> => {
-    const hurried = pace * 8_000;
-    const rideOut = async (port: number, reason: RegExp, sessionTimeout: number): Promise<void> => {
+    const shortTimeoutMs = pace * 8_000;
+    const expectOutage = async (port: number, reason: RegExp, sessionTimeout: number): Promise<void> => {
       const forwarder = await forwardTo(right.port);
       const where = { url: `zookeeper://127.0.0.1:${forwarder.port}`, tls: { ca: authority.ca } };
       const [holder, waiter] = [await locksAt(where, { sessionTimeout }), await locksAt(where, { sessionTimeout })];
       const key = name();
       const lock = await holder.acquire(key, { ttl: sessionTimeout });
-      const told: string[] = [];
-      waiter.on("backendFailed", ({ error }) => void told.push((error as Error).message));
+      const reported: string[] = [];
+      waiter.on("backendFailed", ({ error }) => void reported.push((error as Error).message));
       const waiting = waiter.acquire(key, { backendTimeout: pace * 60_000 });
       waiting.catch(() => {});
-      const hasty = waiter.acquire(key, { backendTimeout: hurried }).catch((error: unknown) => error);
+      const impatient = waiter.acquire(key, { backendTimeout: shortTimeoutMs }).catch((error: unknown) => error);
       await until(async () => (await holder.inspect(key)).waiters.length === 2);
       forwarder.targetPort = port;
       forwarder.cut();
       const error = { code: "LOCK_BACKEND", retryable: true, message: expect.stringMatching(reason) };
       await Promise.all([
-        hasty.then((outcome) => expect(outcome).toMatchObject(error)),
-        expect(waiter.tryAcquire(key, { backendTimeout: hurried })).rejects.toMatchObject(error),
+        impatient.then((outcome) => expect(outcome).toMatchObject(error)),
+        expect(waiter.tryAcquire(key, { backendTimeout: shortTimeoutMs })).rejects.toMatchObject(error),
       ]);
-      expect(told.join()).toMatch(reason);
-      expect(lock.signal.aborted).toBe(sessionTimeout < hurried);
+      expect(reported.join()).toMatch(reason);
+      expect(lock.signal.aborted).toBe(sessionTimeout < shortTimeoutMs);
       forwarder.targetPort = right.port;
       forwarder.cut();
       await lock.release();
@@ -447,7 +447,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
     // Test sessions that expire during the wait and sessions that survive. The short ones must outlast the handshakes
     // of all sixteen clients.
     await Promise.all(
-      outages.flatMap(([port, reason]) => [3_000, 30_000].map((timeout) => rideOut(port, reason, pace * timeout))),
+      outages.flatMap(([port, reason]) => [3_000, 30_000].map((timeout) => expectOutage(port, reason, pace * timeout))),
     );
   };
   test("after a successful connect, an invalid certificate is reported as an outage with its cause", paced(outage));

@@ -138,8 +138,8 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
       await win(claim("d"));
       const [warning, ...more] = notices.filter(({ code }) => code === "ACL_OPEN");
       expect(more).toEqual([]);
-      const said = (path: string) => warning?.message.includes(`${path}: `);
-      expect([said(chroot), said(`${chroot}/locks`)]).toEqual([which !== "chroot", which !== "parent"]);
+      const isMentioned = (path: string) => warning?.message.includes(`${path}: `);
+      expect([isMentioned(chroot), isMentioned(`${chroot}/locks`)]).toEqual([which !== "chroot", which !== "parent"]);
     });
   });
 
@@ -266,7 +266,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
       });
       await third.release();
       expect(await nodesIn(`${chroot}/key`)).toEqual([]);
-      expect(notices.map(({ code: told }) => told)).toContain("ACL_OPEN");
+      expect(notices.map(({ code: reported }) => reported)).toContain("ACL_OPEN");
     });
 
     test("other users cannot lower the tokens by deleting the offset", async () => {
@@ -329,7 +329,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
       on: { warning: ({ code }) => void warnings.push(code) },
     });
     onTestFinished(() => locks.close());
-    await (await locks.acquire("sound", { ttl: 4_000 })).release();
+    await (await locks.acquire("healthy", { ttl: 4_000 })).release();
     await expect(locks.acquire("planted", { ttl: 4_000 })).rejects.toMatchObject({ code: "LOCK_CONFIG" });
     await expect(locks.tryAcquire("planted", { ttl: 4_000 })).rejects.toMatchObject({ code: "LOCK_CONFIG" });
     await expect(locks.withLock("planted", { ttl: 4_000 }, async () => 1)).rejects.toMatchObject({

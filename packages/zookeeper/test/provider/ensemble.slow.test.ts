@@ -27,10 +27,10 @@ describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
     return { seen, served };
   }
 
-  function toldAt(lock: Lock) {
-    const told: { at?: number } = {};
-    lock.signal.addEventListener("abort", () => (told.at = performance.now()));
-    return told;
+  function recordLoss(lock: Lock) {
+    const loss: { at?: number } = {};
+    lock.signal.addEventListener("abort", () => (loss.at = performance.now()));
+    return loss;
   }
 
   test.each(["killed", "stopped"] as const)("holds and queue entries survive a leader that is %s", async (how) => {
@@ -93,22 +93,23 @@ describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
       await locksOf(open(ensemble.url, { sessionTimeout }).provider),
     ];
     const lock = await holder.acquire(key);
-    const told = toldAt(lock);
+    const loss = recordLoss(lock);
     const { seen, served } = wait(other, key);
     await sleep(500);
     const watch = new Stopwatch();
     const followers = await ensemble.followers();
     // Restore the servers even after a failure, because later tests need all three.
     let back: Promise<unknown> | undefined;
-    const bringBack = () => (back ??= Promise.all(followers.map(({ server }) => server.restart({ keepData: true }))));
-    onTestFinished(async () => void (await bringBack()));
+    const restartFollowers = () =>
+      (back ??= Promise.all(followers.map(({ server }) => server.restart({ keepData: true }))));
+    onTestFinished(async () => void (await restartFollowers()));
     await Promise.all(followers.map(({ server }) => server.kill()));
-    await until(() => told.at !== undefined);
+    await until(() => loss.at !== undefined);
     expect(await watch.elapsed()).toBeLessThan(sessionTimeout + 100);
     await sleep(2_000);
     expect(seen.lock).toBeUndefined();
     expect(await lock.release()).toBe(false);
-    await bringBack();
+    await restartFollowers();
     const { lock: next } = await served;
     expect(next.fencingToken).toBeGreaterThan(lock.fencingToken);
     await next.release();
@@ -125,7 +126,7 @@ describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
       const holder = await locksOf(open(follower.url, { sessionTimeout }).provider);
       const other = await locksOf(open(leader.url, { sessionTimeout }).provider);
       const lock = await holder.acquire(key);
-      const told = toldAt(lock);
+      const loss = recordLoss(lock);
       const { seen, served } = wait(other, key);
       await sleep(500 + round * 70);
       lock.throwIfLost();
@@ -133,8 +134,8 @@ describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
       await served;
       // The partitioned follower still replies to reads.
       expect(await follower.role()).toBe("follower");
-      expect(told.at).toBeDefined();
-      expect(told.at).toBeLessThan(seen.at ?? 0);
+      expect(loss.at).toBeDefined();
+      expect(loss.at).toBeLessThan(seen.at ?? 0);
       ensemble.between(leader, follower).heal();
       expect(await lock.release()).toBe(false);
       seen.lock?.throwIfLost();

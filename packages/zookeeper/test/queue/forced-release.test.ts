@@ -25,14 +25,14 @@ describe.runIf(isSelected("zookeeper"))("a forced release while the offset of th
   test("waits for the holder that it has found", async () => {
     const { key, holder, fencingToken, provider, operator, raise } = await held();
     const inspect = provider.inspect.bind(provider);
-    const looks = vi.spyOn(provider, "inspect").mockImplementationOnce(async (...args) => {
+    const inspectSpy = vi.spyOn(provider, "inspect").mockImplementationOnce(async (...args) => {
       const status = await inspect(...args);
       await raise();
       return status;
     });
     let hasEnded = false;
     const forced = operator.forceRelease(key, { fencingToken }).finally(() => (hasEnded = true));
-    await until(() => hasEnded || looks.mock.calls.length > 2);
+    await until(() => hasEnded || inspectSpy.mock.calls.length > 2);
     expect(hasEnded).toBe(false);
     expect(await holder.renew(20_000)).toBe(false);
     await holder.release();

@@ -196,10 +196,10 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     const [holders, first, second] = [[permit(), permit()], permit(), permit()];
     for (const holder of holders) await win(holder);
     for (const waiter of [first, second]) expect(await waiter.tryAcquire(soon())).toBeUndefined();
-    const told = took(second.waitTurn(AbortSignal.timeout(20_000)));
+    const wakeUp = took(second.waitTurn(AbortSignal.timeout(20_000)));
     for (const holder of holders) await holder.release();
     await win(first);
-    expect(await told).toBeLessThan(2_500);
+    expect(await wakeUp).toBeLessThan(2_500);
     await win(second);
   });
 
@@ -222,9 +222,9 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     await first.release();
     await win(waiter);
     expect(await attempt).toBeUndefined();
-    const told = took(late.waitTurn(AbortSignal.timeout(3_000)));
+    const wakeUp = took(late.waitTurn(AbortSignal.timeout(3_000)));
     await second.release();
-    expect(await told).toBeLessThan(2_000);
+    expect(await wakeUp).toBeLessThan(2_000);
     await win(late, 3_000);
   });
 

@@ -24,9 +24,15 @@ describe("the server incarnation", () => {
     const before = nextIncarnation(undefined, { zxid: 10n, lastZxid: 0n, session });
     expect(nextIncarnation(before, { zxid: 21n, lastZxid: 20n, session })).toBe(before);
     expect(nextIncarnation(before, { zxid: 20n, lastZxid: 20n, session })).toEqual({ id: undefined });
-    const led = nextIncarnation(undefined, { zxid: inEpoch(4n, 9n), lastZxid: 0n, session });
-    expect(nextIncarnation(led, { zxid: inEpoch(4n, 11n), lastZxid: inEpoch(4n, 10n), session })).toBe(led);
-    expect(nextIncarnation(led, { zxid: inEpoch(5n, 1n), lastZxid: inEpoch(4n, 10n), session })).toEqual({ id: 5n });
-    expect(nextIncarnation(led, { zxid: inEpoch(4n, 3n), lastZxid: inEpoch(4n, 10n), session })).not.toBe(led);
+    const withLeader = nextIncarnation(undefined, { zxid: inEpoch(4n, 9n), lastZxid: 0n, session });
+    expect(nextIncarnation(withLeader, { zxid: inEpoch(4n, 11n), lastZxid: inEpoch(4n, 10n), session })).toBe(
+      withLeader,
+    );
+    expect(nextIncarnation(withLeader, { zxid: inEpoch(5n, 1n), lastZxid: inEpoch(4n, 10n), session })).toEqual({
+      id: 5n,
+    });
+    expect(nextIncarnation(withLeader, { zxid: inEpoch(4n, 3n), lastZxid: inEpoch(4n, 10n), session })).not.toBe(
+      withLeader,
+    );
   });
 });

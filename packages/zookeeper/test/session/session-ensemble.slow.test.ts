@@ -27,10 +27,10 @@ describe.runIf(isSelected("zookeeper"))("a session with an ensemble", () => {
       const tickTime = round % 2 === 0 ? undefined : 100;
       const session = await open(follower.port, { timeoutMs: 1_000, tickTime });
       // This session sends nothing through the leader, so it keeps getting replies.
-      const onlooker = await open(follower.port, { timeoutMs: 10_000 });
+      const observer = await open(follower.port, { timeoutMs: 10_000 });
       const path = await kept(session);
       const elsewhere = await open(leader.port, { timeoutMs: 10_000 });
-      await onlooker.sync("/");
+      await observer.sync("/");
       await elsewhere.sync("/");
       await sleep(300 + round * 37);
       expect(await elsewhere.exists(path)).toBeDefined();
@@ -39,7 +39,7 @@ describe.runIf(isSelected("zookeeper"))("a session with an ensemble", () => {
       let stillThere = performance.now();
       let answered = 0;
       const asking = setInterval(() => {
-        onlooker.exists(path).then(
+        observer.exists(path).then(
           (stat) => stat && (answered = performance.now()),
           () => {},
         );

@@ -191,9 +191,9 @@ describe.runIf(isSelected("zookeeper"))("a session under faults", () => {
     const session = await open(link.port, { timeoutMs: 400 });
     const path = name();
     await session.create(path, bytes(""), { kind: "persistent" });
-    const [watch, told, gone] = [vi.fn(), vi.fn(), vi.fn()];
+    const [watch, listener, gone] = [vi.fn(), vi.fn(), vi.fn()];
     await session.getData(path, watch);
-    session.onConnection(told);
+    session.onConnection(listener);
     session.keepChecking(path, gone);
     link.freeze();
     const asked = [session.exists("/"), session.create(name(), bytes(""), { kind: "ephemeral" })];
@@ -210,7 +210,7 @@ describe.runIf(isSelected("zookeeper"))("a session under faults", () => {
     await expect(session.exists("/")).rejects.toMatchObject({ reason: "SESSION_LOST", noEffect: true });
     expect(watch).toHaveBeenCalledOnce();
     expect(gone).not.toHaveBeenCalled();
-    expect(told.mock.calls.at(-1)).toEqual([false]);
+    expect(listener.mock.calls.at(-1)).toEqual([false]);
     await session.close();
   });
 
@@ -245,19 +245,19 @@ describe.runIf(isSelected("zookeeper"))("a session under faults", () => {
     const session = await open(zookeeper.port, { timeoutMs: 6_000 });
     // This exceeds the maximum reply timeout of two thirds of the session timeout. The rest is a margin for a busy
     // machine.
-    const standStill = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 4_200);
-    const told = vi.fn();
-    session.onConnection(told);
+    const blockEventLoop = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 4_200);
+    const listener = vi.fn();
+    session.onConnection(listener);
     await session.exists("/");
     // Stall once with a request in flight whose reply arrives during the stall, and once without.
     const asked = session.exists("/");
-    standStill();
+    blockEventLoop();
     await asked;
     await sleep(200);
-    standStill();
+    blockEventLoop();
     await sleep(200);
     await session.exists("/");
-    expect(told).not.toHaveBeenCalled();
+    expect(listener).not.toHaveBeenCalled();
   });
 
   describe("closes cleanly", () => {
@@ -403,24 +403,24 @@ describe.runIf(isSelected("zookeeper"))("a session under faults", () => {
       const peer = await greeter([7, 8], 100);
       const session = await open(peer.port);
       expect(session.id).toBe(7n);
-      const told = vi.fn();
-      session.onConnection(told);
+      const listener = vi.fn();
+      session.onConnection(listener);
       await until(() => session.lost.aborted, 3 * timeout);
-      expect(told).not.toHaveBeenCalledWith(true);
+      expect(listener).not.toHaveBeenCalledWith(true);
       expect(session.id).toBe(7n);
     });
   });
 
   test("a session sends its credentials once, even after attempts without a connect response", async () => {
-    let said = "";
-    let sound = false;
+    let output = "";
+    let isHealthy = false;
     const server = createServer((client) => {
       const on = connect(zookeeper.port, "127.0.0.1");
       client.on("error", () => {}).on("close", () => on.destroy());
       on.on("error", () => {}).on("close", () => client.destroySoon());
-      if (!sound) return void client.once("data", () => client.destroy());
-      said = "";
-      client.on("data", (chunk) => (said += chunk.toString("latin1"))).pipe(on);
+      if (!isHealthy) return void client.once("data", () => client.destroy());
+      output = "";
+      client.on("data", (chunk) => (output += chunk.toString("latin1"))).pipe(on);
       on.pipe(client);
     });
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -428,16 +428,16 @@ describe.runIf(isSelected("zookeeper"))("a session under faults", () => {
     const { port } = server.address() as AddressInfo;
     const link = await Proxy.start(port);
     onTestFinished(() => link.close());
-    sound = true;
+    isHealthy = true;
     const session = await open(link.port, { auth: [{ scheme: "digest", auth: "me:secret" }], timeoutMs: 5_000 });
-    sound = false;
+    isHealthy = false;
     link.cut();
     link.heal();
     await sleep(500);
-    sound = true;
+    isHealthy = true;
     await session.ready(performance.now() + 2_000);
     await session.exists("/");
-    expect(said.split("me:secret").length - 1).toBe(1);
+    expect(output.split("me:secret").length - 1).toBe(1);
   });
 
   test("a process exits on its own when its sessions are closed or were never opened", async () => {

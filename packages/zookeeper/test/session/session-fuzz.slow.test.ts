@@ -83,10 +83,10 @@ describe.runIf(isSelected("zookeeper"))("whatever a server sends, nothing is thr
   let length = 0;
   beforeAll(async () => {
     zookeeper = await startZooKeeper();
-    const sound = await SpoiledLink.start(zookeeper.port, (chunk) => ({ chunk }));
-    expect(await useSession(sound.port, 20_000)).toBe("usable");
-    length = sound.answered;
-    await sound.close();
+    const intactLink = await SpoiledLink.start(zookeeper.port, (chunk) => ({ chunk }));
+    expect(await useSession(intactLink.port, 20_000)).toBe("usable");
+    length = intactLink.answered;
+    await intactLink.close();
     expect(length).toBeGreaterThan(400);
   });
   afterAll(() => zookeeper?.stop());
@@ -126,7 +126,7 @@ describe.runIf(isSelected("zookeeper"))("whatever a server sends, nothing is thr
     expect(seen).toContain("usable");
   });
 
-  for (const [what, spoil] of [
+  for (const [what, corrupt] of [
     ["turned around", (byte: number) => byte ^ 0xff],
     ["with its highest bit turned around", (byte: number) => byte ^ 0x80],
     ["one larger", (byte: number) => (byte + 1) & 0xff],
@@ -137,7 +137,7 @@ describe.runIf(isSelected("zookeeper"))("whatever a server sends, nothing is thr
         const outcome = await round((chunk, offset) => {
           const copy = Buffer.from(chunk);
           const byte = copy[at - offset];
-          if (byte !== undefined) copy[at - offset] = spoil(byte);
+          if (byte !== undefined) copy[at - offset] = corrupt(byte);
           return { chunk: copy };
         }, at);
         seen.add(outcome);

@@ -245,9 +245,15 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
       const path = name();
       await session.create(path, bytes(""), { kind: "persistent" });
       const asked = [path, `${path}/a`, "/", `${path}/b`, path];
-      const told = await Promise.allSettled(asked.map((each) => session.checkNode(each)));
-      expect(told.map(({ status }) => status)).toEqual(["fulfilled", "rejected", "fulfilled", "rejected", "fulfilled"]);
-      expect(told[3]).toMatchObject({ reason: { reason: "NO_NODE", noEffect: true } });
+      const results = await Promise.allSettled(asked.map((each) => session.checkNode(each)));
+      expect(results.map(({ status }) => status)).toEqual([
+        "fulfilled",
+        "rejected",
+        "fulfilled",
+        "rejected",
+        "fulfilled",
+      ]);
+      expect(results[3]).toMatchObject({ reason: { reason: "NO_NODE", noEffect: true } });
       const { packets_received: requests } = await zookeeper.count(() =>
         Promise.all(Array.from({ length: 300 }, () => session.checkNode(path))),
       );
@@ -324,10 +330,10 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     const [session, other] = [await open(zookeeper.port, { timeoutMs: 400 }), await open(zookeeper.port)];
     const path = name();
     await other.create(path, bytes(""), { kind: "persistent" });
-    const heard = async (): Promise<void> => {
-      await session.getData(path, () => void heard().catch(() => {}));
+    const keepWatching = async (): Promise<void> => {
+      await session.getData(path, () => void keepWatching().catch(() => {}));
     };
-    await heard();
+    await keepWatching();
     for (const end = performance.now() + 1_200; performance.now() < end; await sleep(10)) {
       await other.setData(path, bytes(""), -1);
     }

@@ -41,7 +41,7 @@ async function poll(): Promise<{ readonly at: number; readonly ahead: number }> 
 
 /** Retries the fault until it takes effect, because a stalled machine may keep the writer from writing. */
 async function isEffective(fault: Fault | undefined): Promise<boolean> {
-  for (let strikes = 0; strikes < 4; strikes++) if (await (await fault?.inject(context))?.()) return true;
+  for (let injections = 0; injections < 4; injections++) if (await (await fault?.inject(context))?.()) return true;
   return false;
 }
 
@@ -90,16 +90,16 @@ describe.runIf(isSelected("mariadb"))("a server in a fixed time zone", () => {
 
   test("zone-changed sets another zone, terminates some sessions, and restores the old zone", async () => {
     await using _writer = await write();
-    const strike = (ends: boolean) => {
+    const injectFault = (ends: boolean) => {
       const random = Object.assign(new Random(1), { chance: () => ends });
       return zoneChanged(database).inject({ random } as unknown as FaultContext);
     };
     const global = async () => (await database.query("select @@global.time_zone as zone"))[0]?.["zone"];
-    const healNothing = await strike(false);
+    const healNothing = await injectFault(false);
     expect(await global()).toBe(healNothing?.variant);
     expect(await healNothing?.()).toBe(false);
     expect(await global()).toBe("SYSTEM");
-    const heal = await strike(true);
+    const heal = await injectFault(true);
     await expect.poll(() => database.sessions()).toEqual([]);
     expect(await heal?.()).toBe(true);
   });

@@ -21,7 +21,7 @@ afterEach(() => {
 });
 
 /** Returns the milliseconds between the end of each injected fault and the start of the next. */
-async function gaps(strike: Fault["inject"], faults: number): Promise<readonly number[]> {
+async function gaps(injectFault: Fault["inject"], faults: number): Promise<readonly number[]> {
   const events: Event[] = [];
   const environment = { ttl: 1, maxRecoveryMs: recovery } as Environment;
   const options = {
@@ -31,8 +31,8 @@ async function gaps(strike: Fault["inject"], faults: number): Promise<readonly n
     record: (event: Event) => void events.push(event),
   };
   await injectFaults(
-    { ...options, faults: [{ name: "a", isInstant: true, inject: strike }] },
-    (struck) => struck >= faults,
+    { ...options, faults: [{ name: "a", isInstant: true, inject: injectFault }] },
+    (injected) => injected >= faults,
   );
   const faultEvents = events.flatMap((event) => (event.op === "fault" ? [event] : []));
   return faultEvents.flatMap(({ phase, ts }, at) =>
@@ -42,29 +42,29 @@ async function gaps(strike: Fault["inject"], faults: number): Promise<readonly n
 
 test("pauses for recovery after every seventh fault", async () => {
   const found = await gaps(async () => async () => {}, 16);
-  const calm = found.flatMap((gap, at) => (gap >= recovery ? [at + 1] : []));
-  expect(calm).toEqual([7, 14]);
+  const pauses = found.flatMap((gap, at) => (gap >= recovery ? [at + 1] : []));
+  expect(pauses).toEqual([7, 14]);
 });
 
 test("faults without a target do not count towards the next pause", async () => {
-  let strikes = 0;
-  const found = await gaps(async () => (++strikes % 2 === 0 ? async () => {} : undefined), 16);
-  const calm = found.flatMap((gap, at) => (gap >= recovery ? [at + 1] : []));
-  expect(calm).toEqual([7, 14]);
+  let injections = 0;
+  const found = await gaps(async () => (++injections % 2 === 0 ? async () => {} : undefined), 16);
+  const pauses = found.flatMap((gap, at) => (gap >= recovery ? [at + 1] : []));
+  expect(pauses).toEqual([7, 14]);
 });
 
 test("no kind of fault repeats before all others have occurred", async () => {
-  const struck: string[] = [];
+  const injected: string[] = [];
   const names = ["a", "b", "c", "d", "e", "f"];
-  const faults = names.map((name): Fault => ({ name, inject: async () => async () => void struck.push(name) }));
+  const faults = names.map((name): Fault => ({ name, inject: async () => async () => void injected.push(name) }));
   const environment = { ttl: 1, maxRecoveryMs: recovery } as Environment;
   const options = { environment, workers: {} as WorkerPool, random: new Random(1), record: () => {} };
   await injectFaults({ ...options, faults }, (effective) => effective >= 12);
-  expect([struck.slice(0, 6).toSorted(), struck.slice(6).toSorted()]).toEqual([names, names]);
+  expect([injected.slice(0, 6).toSorted(), injected.slice(6).toSorted()]).toEqual([names, names]);
 });
 
 test("faults without an effect do not count towards the minimum", async () => {
-  let strikes = 0;
-  await gaps(async () => async () => ++strikes % 2 === 0, 5);
-  expect(strikes).toBe(10);
+  let injections = 0;
+  await gaps(async () => async () => ++injections % 2 === 0, 5);
+  expect(injections).toBe(10);
 });

@@ -86,7 +86,7 @@ const faults = {
   },
 };
 
-async function disturb(name, url) {
+async function runWithFaults(name, url) {
   const fleet = new Fleet(url);
   const counts = {};
   let first;
@@ -118,4 +118,7 @@ async function disturb(name, url) {
   }
 }
 
-await Promise.all([disturb("Redis", process.env.REDIS_URL), disturb("PostgreSQL", process.env.POSTGRES_URL)]);
+await Promise.all([
+  runWithFaults("Redis", process.env.REDIS_URL),
+  runWithFaults("PostgreSQL", process.env.POSTGRES_URL),
+]);

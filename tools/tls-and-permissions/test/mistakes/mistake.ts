@@ -29,13 +29,13 @@ const backendTimeout = 2 * soon;
 /** Defines one test per mistake. `tryAcquire`, `connect` and `acquire` must all report the same error promptly. */
 export function testMistakes(mistakes: readonly Mistake[]): void {
   test.for(mistakes)("%s", async ([, entry, kind]) => {
-    const once = await told(entry, (locks) => locks.tryAcquire("TASKS"));
+    const once = await outcomeOf(entry, (locks) => locks.tryAcquire("TASKS"));
     expect(once).toEqual({ ...kinds[kind], message: expect.any(String), isSoon: true });
     expect(once.message).toMatchSnapshot();
-    const connected = await told(entry, () => Promise.resolve("connected"), { connect: true });
+    const connected = await outcomeOf(entry, () => Promise.resolve("connected"), { connect: true });
     // Missing permissions on keys and tables only show when those are used.
     if (connected.message !== "connected") expect(connected).toMatchObject({ ...kinds[kind], isSoon: true });
-    const waited = await told(entry, (locks) =>
+    const waited = await outcomeOf(entry, (locks) =>
       locks.acquire("TASKS", { waitTimeout: kind === "passing" ? 200 : 30_000 }),
     );
     expect(waited).toMatchObject({ ...kinds[kind], isSoon: true });
@@ -45,7 +45,11 @@ export function testMistakes(mistakes: readonly Mistake[]): void {
 
 type Locks = Awaited<ReturnType<typeof createLocks>>;
 
-async function told(entry: Entry, ask: (locks: Locks) => Promise<unknown>, options: { readonly connect?: true } = {}) {
+async function outcomeOf(
+  entry: Entry,
+  ask: (locks: Locks) => Promise<unknown>,
+  options: { readonly connect?: true } = {},
+) {
   const watch = new Stopwatch();
   const asking = async (): Promise<unknown> => {
     const locks = await createLocks(typeof entry === "string" ? { url: entry } : entry, { backendTimeout, ...options });

@@ -18,8 +18,8 @@ describe.runIf(isSelected("redis"))("redis", async () => {
     startRedisSentinel(),
   ]);
   afterAll(() => Promise.all([redis.stop(), cluster.stop(), watched.stop()]));
-  const grant = (user: string, ...rights: readonly string[]) =>
-    redis.client.acl("SETUSER", user, "on", ">pw", "~*", "&*", "+@all", ...rights);
+  const grant = (user: string, ...permissions: readonly string[]) =>
+    redis.client.acl("SETUSER", user, "on", ">pw", "~*", "&*", "+@all", ...permissions);
   await grant("app");
   await grant("locked-out", "off");
   await grant("in-one-database", "-select");

@@ -35,12 +35,13 @@ export function showsLatin1(provider: LockProvider): LockProvider {
 
 /** Like a driver that coerces any input into a valid string. */
 export function sanitizesStrings(provider: LockProvider): LockProvider {
-  const tidy = (text: string) =>
+  const sanitize = (text: string) =>
     Buffer.from(text.replaceAll("\0", "")).subarray(0, 1_024).toString().replaceAll("\ufffd", "?") || "-";
-  const isWhole = (text: string) => text !== "" && !/\0|\p{Surrogate}/u.test(text) && Buffer.byteLength(text) <= 1_024;
-  const anyhow = (text: string) => (isWhole(text) ? text : tidy(text));
+  const isValid = (text: string) => text !== "" && !/\0|\p{Surrogate}/u.test(text) && Buffer.byteLength(text) <= 1_024;
+  const toValidText = (text: string) => (isValid(text) ? text : sanitize(text));
   return {
     ...provider,
-    claim: (request) => provider.claim({ ...request, key: anyhow(request.key), owner: anyhow(request.owner) }),
+    claim: (request) =>
+      provider.claim({ ...request, key: toValidText(request.key), owner: toValidText(request.owner) }),
   };
 }

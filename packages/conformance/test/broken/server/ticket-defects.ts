@@ -7,16 +7,16 @@ import { Network } from "../../model/network.js";
 import type { Defect } from "../defect.js";
 
 type Send = NonNullable<Claim["transfer"]>;
-type Breakage = (send: Send, claim: Claim, request: ClaimRequest, sound: LockProvider) => Send;
+type Breakage = (send: Send, claim: Claim, request: ClaimRequest, correct: LockProvider) => Send;
 
 /** The memory store, with every claim's `transfer` replaced on the server side of the connection. */
 function withTransfer(breakage: Breakage): Harness {
-  const sound = memoryProvider();
+  const correct = memoryProvider();
   const provider: LockProvider = {
-    ...sound,
+    ...correct,
     claim(request) {
-      const claim = sound.claim(request);
-      return Object.defineProperty(claim, "transfer", { value: breakage(claim.transfer!, claim, request, sound) });
+      const claim = correct.claim(request);
+      return Object.defineProperty(claim, "transfer", { value: breakage(claim.transfer!, claim, request, correct) });
     },
   };
   const { open } = new Network(
@@ -34,18 +34,18 @@ export const ticketDefects: Readonly<Record<string, Defect>> = {
   },
   "grants a used ticket again": {
     harness: () =>
-      withTransfer((send, _claim, { key }, sound) => async (transfer, deadline) => {
+      withTransfer((send, _claim, { key }, correct) => async (transfer, deadline) => {
         const token = await send(transfer, deadline);
-        return transfer.toTicket ? token : (token ?? (await sound.inspect!(key)).holders[0]?.fencingToken);
+        return transfer.toTicket ? token : (token ?? (await correct.inspect!(key)).holders[0]?.fencingToken);
       }),
     breaks: "tickets/one-winner",
     also: { "an expired ticket is granted too": ["tickets/expiry"], "so is a wrong id": ["tickets/by-id"] },
   },
   "lets the former holder release the lock after a transfer": {
     harness: () =>
-      withTransfer((send, _claim, { key }, sound) => async (transfer, deadline) => {
+      withTransfer((send, _claim, { key }, correct) => async (transfer, deadline) => {
         const token = await send(transfer, deadline);
-        if (token === undefined && !transfer.fromTicket) await sound.forceRelease!(key);
+        if (token === undefined && !transfer.fromTicket) await correct.forceRelease!(key);
         return token;
       }),
     breaks: "tickets/former-holder",

@@ -116,17 +116,17 @@ describe.runIf(isSelected("redis"))("a Redis server", () => {
   });
 
   it("can be an external server given by URL, which is left untouched", async () => {
-    const [lender, before] = [await redis(), process.env["DLOCK_TEST_REDIS_URL"]];
-    process.env["DLOCK_TEST_REDIS_URL"] = `${lender.url}/3`;
+    const [owner, before] = [await redis(), process.env["DLOCK_TEST_REDIS_URL"]];
+    process.env["DLOCK_TEST_REDIS_URL"] = `${owner.url}/3`;
     try {
-      const lent = await openRedis();
-      expect(lent.server).toBeUndefined();
-      const link = await lent.link();
+      const external = await openRedis();
+      expect(external.server).toBeUndefined();
+      const link = await external.link();
       expect(link.url).toBe(`redis://127.0.0.1:${link.port}/3`);
-      await lent.client.set("key", "value");
-      await lent.stop();
-      await lender.client.select(3);
-      expect(await lender.client.get("key")).toBe("value");
+      await external.client.set("key", "value");
+      await external.stop();
+      await owner.client.select(3);
+      expect(await owner.client.get("key")).toBe("value");
     } finally {
       if (before === undefined) delete process.env["DLOCK_TEST_REDIS_URL"];
       else process.env["DLOCK_TEST_REDIS_URL"] = before;

@@ -7,27 +7,27 @@ const flavours = [
   {
     name: "postgres",
     start: startPostgres,
-    nap: "select pg_sleep(20)",
+    sleepStatement: "select pg_sleep(20)",
     odd: { shared_buffers: "much" },
     folder: "show data_directory",
   },
   {
     name: "mariadb",
     start: startMariadb,
-    nap: "select sleep(20)",
+    sleepStatement: "select sleep(20)",
     odd: { "innodb-page-size": "5" },
     folder: "select @@tmpdir",
   },
   {
     name: "mysql",
     start: startMysql,
-    nap: "select sleep(20)",
+    sleepStatement: "select sleep(20)",
     odd: { "innodb-page-size": "5" },
     folder: "select @@tmpdir",
   },
 ] as const;
 
-describe.each(flavours)("a $name server", ({ name, start, nap, odd, folder }) => {
+describe.each(flavours)("a $name server", ({ name, start, sleepStatement, odd, folder }) => {
   describe.runIf(isSelected(name))("that was started", () => {
     const started: StartedDatabase[] = [];
     async function database(config?: Readonly<Record<string, string>>): Promise<StartedDatabase> {
@@ -91,11 +91,11 @@ describe.each(flavours)("a $name server", ({ name, start, nap, odd, folder }) =>
       const one = await database();
       expect(await one.sessions()).toEqual([]);
       const client = await open(one.url);
-      const napping = client.run(nap).catch((error: unknown) => error);
-      await expect.poll(() => one.sessions()).toMatchObject([{ statement: nap, waits: false }]);
+      const sleeping = client.run(sleepStatement).catch((error: unknown) => error);
+      await expect.poll(() => one.sessions()).toMatchObject([{ statement: sleepStatement, waits: false }]);
       const [session] = await one.sessions();
       await one.terminate(session?.id ?? 0);
-      expect(await napping).toBeInstanceOf(Error);
+      expect(await sleeping).toBeInstanceOf(Error);
       await expect.poll(() => one.sessions()).toEqual([]);
     });
 

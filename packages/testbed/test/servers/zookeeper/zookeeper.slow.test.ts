@@ -142,27 +142,27 @@ describe.runIf(isSelected("zookeeper"))("a ZooKeeper server", () => {
   it("lists its tree while nodes are created and deleted", async () => {
     const one = await zookeeper();
     const client = await session(one.url);
-    const coming = Array.from({ length: 50 }, (_, n) => `/n${n}`);
-    for (const path of coming) await ephemeral(client, path);
-    const looks = Array.from({ length: 10 }, () => one.tree.paths());
-    for (const path of coming) {
+    const transientPaths = Array.from({ length: 50 }, (_, n) => `/n${n}`);
+    for (const path of transientPaths) await ephemeral(client, path);
+    const listings = Array.from({ length: 10 }, () => one.tree.paths());
+    for (const path of transientPaths) {
       await new Promise<void>((resolve, reject) =>
         client.remove(path, (error) => (error ? reject(error as Error) : resolve())),
       );
     }
-    for (const paths of await Promise.all(looks)) expect(coming).toEqual(expect.arrayContaining([...paths]));
+    for (const paths of await Promise.all(listings)) expect(transientPaths).toEqual(expect.arrayContaining([...paths]));
     expect(await one.tree.paths()).toEqual([]);
   });
 
   it("can be an external server given by URL, which is left untouched", async () => {
-    const lender = await zookeeper();
-    vi.stubEnv("DLOCK_TEST_ZOOKEEPER_URL", lender.url);
+    const running = await zookeeper();
+    vi.stubEnv("DLOCK_TEST_ZOOKEEPER_URL", running.url);
     try {
-      const lent = await openZooKeeper();
-      expect(lent.server).toBeUndefined();
-      await lent.tree.create("/a");
-      await lent.stop();
-      expect(await lender.tree.paths()).toEqual(["/a"]);
+      const external = await openZooKeeper();
+      expect(external.server).toBeUndefined();
+      await external.tree.create("/a");
+      await external.stop();
+      expect(await running.tree.paths()).toEqual(["/a"]);
     } finally {
       vi.unstubAllEnvs();
     }

@@ -7,19 +7,19 @@ const tries = 5;
  * Runs the chosen conformance tests sequentially on a provider that should fail exactly the `expected` ones. Resolves
  * with one line for each unexpected result.
  */
-export async function findSurprises(
+export async function findUnexpectedResults(
   harness: Harness,
   expected: readonly string[],
   isChosen: (id: string) => boolean,
 ): Promise<readonly string[]> {
-  const surprises: string[] = [];
+  const unexpected: string[] = [];
   for (const test of laws(harness)) {
     if (test.skip !== undefined || !isChosen(test.id)) continue;
     if (!expected.includes(test.id)) {
-      await test.run().catch((error: unknown) => surprises.push(`${test.id}: ${String(error)}`));
-    } else if (!(await isBroken(harness, test))) surprises.push(`${test.id}: passed unexpectedly`);
+      await test.run().catch((error: unknown) => unexpected.push(`${test.id}: ${String(error)}`));
+    } else if (!(await isBroken(harness, test))) unexpected.push(`${test.id}: passed unexpectedly`);
   }
-  return surprises;
+  return unexpected;
 }
 
 /** A machine stall can hide a defect, so an unexpected pass is also retried after a stall. */

@@ -7,7 +7,7 @@ import { HeartbeatClaim } from "../model/session-claim.js";
 import { LetsNewcomersIn } from "./server/broken-queues.js";
 
 /** Correct providers with the same guarantees as the broken ones. They pass every conformance test. */
-export const soundProviders: Readonly<Record<string, () => Harness>> = {
+export const correctProviders: Readonly<Record<string, () => Harness>> = {
   "uses leases": () => modelHarness({ guarantees: family }),
   "supports only exclusive locks": () => modelHarness(),
   "ties locks to a session": () =>
