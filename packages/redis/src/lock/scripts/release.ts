@@ -22,7 +22,10 @@ interface Successor {
  * next waiter that can be notified.
  *
  * A late or repeated release cannot end another claim's hold, because each case first looks for this claim's name. A
- * claim makes no attempt after its release, so it has no newer hold either.
+ * claim sends no attempt after its release, so it has no newer hold that a caller uses. See `tryScript` for an attempt
+ * that was sent earlier but arrives later.
+ *
+ * A release that is repeated after a lost reply returns 0, so 0 does not prove that the hold had been lost.
  *
  * Reply the successor's token, as a string, if it now holds the lock
  *       otherwise 1 (decoded as true) if the claim held the lock, or 0 if it did not

@@ -27,7 +27,8 @@ export interface RenewReply {
 
 /**
  * Renews a lease, but never recreates a lost hold. It shortens a lease only before a deadline, because a delayed
- * request could otherwise undo a later, longer renewal.
+ * request could otherwise undo a later, longer renewal. Lengthening needs no deadline: at worst, a late request keeps
+ * an abandoned hold for one more ttl.
  *
  * KEYS  to shorten a lease: see `allKeys`
  *       otherwise, for an exclusive hold: the lock only

@@ -14,7 +14,10 @@ export interface TryArgs {
   readonly claimName: string;
   /** In milliseconds. */
   readonly ttl: number;
-  /** Server time in µs. A request that arrives later has no effect. */
+  /**
+   * When the client stops waiting for the reply, in server µs. A request that arrives later has no effect. The client's
+   * estimate of the server's clock errs on the early side.
+   */
   readonly deadline: string;
   /**
    * Whether a refused claim joins the queue: `join` always does, `barge` only if the queue is not empty, and `once`
@@ -32,6 +35,14 @@ export interface TryArgs {
 /**
  * Makes one attempt. It acquires the lock if it is available and no waiter is ahead of this claim, or confirms a grant
  * that the claim received while it waited. Otherwise it queues the claim, depending on the mode.
+ *
+ * Start reading here. `lib/lock-string.ts` defines a claim and the lock's value, `lib/lock-layout.ts` the keys, and
+ * `lib/grants.ts` a grant, which is what makes a crashed waiter harmless. The script relies on the client for two things:
+ * - The client counts a lease from before it sent the request. However late the request or its reply arrives, the client
+ *   stops using the lock before the server lets it expire.
+ * - The server does not remember released claims, so an attempt that a release has overtaken can still take the lock
+ *   until its deadline. No caller uses that hold. The client releases again after the attempt's reply or its deadline,
+ *   and if the client has crashed, the hold expires after its ttl.
  *
  * Reply token (a string)  held for at least the full ttl from now
  *       now               held, with the proposed token
