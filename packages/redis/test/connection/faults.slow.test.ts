@@ -197,7 +197,23 @@ describe("a delayed request", () => {
   });
 });
 
-test("SCRIPT FLUSH costs nothing but a second command", async () => {
+test("after SCRIPT FLUSH, each script costs one extra command, and only once", async () => {
+  // The counters cover all clients, and a delayed request of an earlier test may still reach the shared server.
+  const server = await startRedis();
+  onTestFinished(() => server.stop());
+  const locks = await createLocks(open(server.url).provider);
+  const countScriptCalls = async () => {
+    const counts = await server.countCommands(async () => (await locks.acquire(name())).release());
+    return { evalsha: counts["evalsha"] ?? 0, eval: counts["eval"] ?? 0 };
+  };
+  await locks.withLock(name(), () => {});
+  await server.client.script("FLUSH");
+  // The acquire and the release each get NOSCRIPT, and then send their source.
+  expect(await countScriptCalls()).toEqual({ evalsha: 2, eval: 2 });
+  expect(await countScriptCalls()).toEqual({ evalsha: 2, eval: 0 });
+});
+
+test("concurrent calls succeed while SCRIPT FLUSH runs repeatedly", async () => {
   const locks = await createLocks(open(redis.url).provider);
   for (let round = 0; round < 3; round++) {
     await redis.client.script("FLUSH");

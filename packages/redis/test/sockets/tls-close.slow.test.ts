@@ -1,11 +1,11 @@
-import { connect } from "node:tls";
+import { connect, TLSSocket } from "node:tls";
 import { portion } from "@dlock/conformance";
 import { createLocks } from "@dlock/core";
 import { redisProvider } from "@dlock/redis";
 import { CertificateAuthority, redisTls } from "@dlock/testbed";
 import { sleep } from "@dlock/testbed/kit";
 import { AbstractConnector, Cluster, Redis } from "ioredis";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { secured, topologies, type Secured } from "./tls-side.js";
 
 /** Sixteen rounds close once in each millisecond of a handshake. */
@@ -47,7 +47,27 @@ describe.each(deployments)("with %s", (_, start, isSelected) => {
     }
   });
 
-  test("no error follows later, when the driver destroys sockets that did not close", () => sleep(2_500));
+  test("sockets that are stuck in a handshake are destroyed after close, without an uncaught error", async () => {
+    const onUncaught = vi.fn();
+    process.on("uncaughtExceptionMonitor", onUncaught);
+    const connectSpy = vi.spyOn(TLSSocket.prototype, "connect");
+    onTestFinished(async () => {
+      process.off("uncaughtExceptionMonitor", onUncaught);
+      connectSpy.mockRestore();
+      await Promise.all(servers.servers.map(({ server }) => server.resume()));
+    });
+    const openSockets = () => (connectSpy.mock.contexts as TLSSocket[]).filter((socket) => !socket.closed);
+    // The kernel accepts connections for a paused server, which then neither finishes a handshake nor closes its end.
+    await Promise.all(servers.servers.map(({ server }) => server.pause()));
+
+    const locks = await createLocks({ url: servers.secureUrl, tls: { ca } }, { backendTimeout: 500 });
+    const attempt = locks.tryAcquire("k").catch(() => {});
+    await expect.poll(() => openSockets().some((socket) => !socket.connecting)).toBe(true);
+    await Promise.all([locks.close(), attempt]);
+
+    await expect.poll(() => openSockets().length).toBe(0);
+    expect(onUncaught).not.toHaveBeenCalled();
+  });
 });
 
 describe("the custom connector of the application's client is kept", () => {
