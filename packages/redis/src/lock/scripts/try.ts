@@ -15,7 +15,7 @@ export interface TryArgs {
   /** In milliseconds. */
   readonly ttl: number;
   /**
-   * When the client stops waiting for the reply, in server µs. A request that arrives later has no effect. The client's
+   * When the client stops waiting, in server µs. A request that arrives later has no effect. The client's
    * estimate of the server's clock errs on the early side.
    */
   readonly deadline: string;
@@ -37,8 +37,8 @@ export interface TryArgs {
  * that the claim received while it waited. Otherwise it queues the claim, depending on the mode.
  *
  * Start reading here. `lib/lock-string.ts` defines a claim and the lock's value, `lib/lock-layout.ts` the keys, and
- * `lib/grants.ts` a grant, which is what makes a crashed waiter harmless. The script relies on the client for two things:
- * - The client counts a lease from before it sent the request. However late the request or its reply arrives, the client
+ * `lib/grants.ts` a grant, which makes a crashed waiter harmless. The script relies on the client for two things:
+ * - The client counts a lease from before it sent the request. However late the reply arrives, the client
  *   stops using the lock before the server lets it expire.
  * - The server does not remember released claims, so an attempt that a release has overtaken can still take the lock
  *   until its deadline. No caller uses that hold. The client releases again after the attempt's reply or its deadline,
