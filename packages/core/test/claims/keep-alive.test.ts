@@ -187,12 +187,12 @@ describe("a hold that is kept alive", () => {
     await vi.advanceTimersByTimeAsync(1_000);
     const since = performance.now();
     const before = vi.getTimerCount();
-    const looks: number[] = [];
+    const checks: number[] = [];
     while (performance.now() < since + 30_000) {
       await vi.advanceTimersToNextTimerAsync();
-      looks.push(Math.round((performance.now() - since) / 1_000));
+      checks.push(Math.round((performance.now() - since) / 1_000));
     }
-    expect(looks).toEqual([1, 3, 7, 15, 31]);
+    expect(checks).toEqual([1, 3, 7, 15, 31]);
     expect(vi.getTimerCount()).toBe(before);
     await holder.release();
     await (await waiter).release();
@@ -206,7 +206,7 @@ describe("a hold that is kept alive", () => {
     lock.throwIfLost();
   });
 
-  test("the ttl of an extend is kept by renewals, also by one that was due meanwhile", async () => {
+  test("renewals keep the ttl of an extend, including a renewal that became due during it", async () => {
     const asked: number[] = [];
     const gate = deferred();
     const provider = faulty({
@@ -338,7 +338,7 @@ describe("a hold that is kept alive", () => {
     expect(other.signal.reason).toMatchObject({ code: "LOCK_LOST", cause: { message: "session expired" } });
   });
 
-  test("on a session too, core ends the hold at its ttl when it is not to be renewed", async () => {
+  test("a session hold without renewal also ends at its ttl", async () => {
     const provider = faulty({
       claim: (_, make) =>
         Object.assign(make(), { lost: new AbortController().signal, certainUntil: () => monotonicNow() + 60_000 }),

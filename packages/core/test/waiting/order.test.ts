@@ -56,7 +56,7 @@ test("a writer that gives up lets the readers behind it join those before it", a
   await reader.release();
 });
 
-test("as many local waiters for permits get in together as there are permits", async () => {
+test("local waiters acquire all available permits concurrently", async () => {
   const locks = await createLocks("memory:");
   const calls = ["a", "b", "c", "d"].map((name) => [name, { limit: 2 }] as const);
   expect(await run(locks, calls)).toBe("a+ b+ a- c+ b- d+ c- d-");
@@ -143,9 +143,9 @@ test.each([
   const handOver = vi.fn(() => Promise.reject(new Error("cut")));
   const locks = await createLocks(faulty({ claim: (_, make) => Object.assign(make(), { handOver }) }));
   const held = await locks.acquire("k", options);
-  const hasty = locks.acquire("k", { owner: "hasty", waitTimeout: 10 });
+  const impatient = locks.acquire("k", { owner: "hasty", waitTimeout: 10 });
   const next = locks.withLock("k", nextOptions, () => {});
-  await expect(hasty).rejects.toThrow();
+  await expect(impatient).rejects.toThrow();
   await held.release();
   await next;
   expect(handOver).toHaveBeenCalledTimes(times);

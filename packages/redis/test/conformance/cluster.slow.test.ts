@@ -15,7 +15,7 @@ const harness: Harness = {
   name: "redis-cluster",
   aliases: [
     {
-      title: "a lent cluster with a key prefix, and a URL with a namespace",
+      title: "an application's cluster with a key prefix, and a URL with a namespace",
       open: [
         async () =>
           peerOf(
@@ -72,27 +72,27 @@ const byNodeRedis: Harness = {
   },
 };
 
-const lent5 = (nodes: readonly { readonly host: string; readonly port: number }[], natMap = {}) =>
+const withIoredis5 = (nodes: readonly { readonly host: string; readonly port: number }[], natMap = {}) =>
   peerOf(new Cluster5([...nodes], { natMap, lazyConnect: true }));
 const byIoredis5: Harness = {
   ...harness,
   name: "ioredis-5-cluster",
   aliases: [],
   open: async () => {
-    const peer = lent5(redis.nodes.map(({ port }) => ({ host: "127.0.0.1", port })));
+    const peer = withIoredis5(redis.nodes.map(({ port }) => ({ host: "127.0.0.1", port })));
     await peer.provider.connect();
     return peer;
   },
   openLinked: async () => {
     const link = await redis.link();
-    const peer = lent5(link.addresses, link.natMap);
+    const peer = withIoredis5(link.addresses, link.natMap);
     return { ...peer, link, close: () => peer.close().then(() => link.close()) };
   },
 };
 
 describe("in a cluster", () => conformance(test.concurrent, harness, portion(0, 3)));
-describe("in a cluster, by node-redis", () => conformance(test.concurrent, byNodeRedis, portion(1, 8)));
-describe("in a cluster, by ioredis 5", () => conformance(test.concurrent, byIoredis5, portion(5, 12)));
+describe("in a cluster, with node-redis", () => conformance(test.concurrent, byNodeRedis, portion(1, 8)));
+describe("in a cluster, with ioredis 5", () => conformance(test.concurrent, byIoredis5, portion(5, 12)));
 
 function peerOf(where: Parameters<typeof redisProvider>[0], options?: RedisOptions) {
   const provider = redisProvider(where, options);
