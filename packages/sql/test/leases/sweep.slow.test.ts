@@ -57,8 +57,10 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     const day = 86_400_000_000;
     await database.query(`UPDATE ${table} SET day = day - 5, version = version - 5 * ${day} WHERE version > ${day}`);
     expect(await holder.raise?.(token)).toBe(true);
-    // Each provider sweeps when it connects.
+    // Each provider starts a sweep when it connects. The old row shows when that has finished.
+    await database.query(`INSERT INTO ${table} VALUES ('old', '', '', 1, 0, 1)`);
     await provideAdvisory(database.url, table).connect();
+    await expect.poll(() => database.query(`SELECT 1 FROM ${table} WHERE day = 1`), { timeout: 10_000 }).toEqual([]);
     expect((await provider.inspect("long")).holders).toMatchObject([{ owner: "test" }]);
     await holder.release();
   });

@@ -382,14 +382,14 @@ describe.each(servers)("strategy version on $name", (server) => {
       (await database.query(`SELECT ${column} AS k FROM ${table} ORDER BY ${column}`)).map((row) => String(row["k"]));
     const provider = provide(database.url, { table });
     await provider.connect();
-    expect(await keys()).toEqual(["", "ahead", "held", "recent"]);
+    await expect.poll(keys, { timeout: 10_000 }).toEqual(["", "ahead", "held", "recent"]);
     if (rows[0]) await insert(rows[0]);
     for (let release = 0; release < 100; release++) {
       const holder = claim(provider, "recent");
       await ask(holder);
       await holder.release();
     }
-    expect(await keys()).toEqual(["", "ahead", "held", "recent"]);
+    await expect.poll(keys, { timeout: 10_000 }).toEqual(["", "ahead", "held", "recent"]);
   });
 
   test("neither the sweep nor an operation on another key waits for a row that a transaction has locked", async () => {

@@ -114,7 +114,7 @@ export class AdvisoryLock implements LockPrimitive {
     if (batch === undefined) await this.#tokens.runOn(step, this.#statementsFor(step).free);
     else await batch.add(step, false);
     if (step.target.mode === "shared") await this.readerTable?.remove(step.target);
-    void this.#tokens.leases.recordRelease();
+    this.#tokens.leases.recordRelease();
   }
 
   async listReaders(key: string, deadline: number): Promise<readonly HolderStatus[]> {

@@ -35,7 +35,9 @@ export class ReaderTable {
       const deadline = monotonicNow() + 1_000;
       await this.#tokens.query(this.statements.remove, bindingsOf(target), deadline);
       this.#removedCount += 1;
-      if (this.#removedCount % sweepEvery === 0) await this.#tokens.query(this.statements.sweep, {}, deadline);
+      if (this.#removedCount % sweepEvery === 0) {
+        this.#tokens.query(this.statements.sweep, {}, deadline).catch(() => {});
+      }
     } catch {
       // A later sweep deletes the row.
     }

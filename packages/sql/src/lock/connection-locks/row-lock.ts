@@ -88,7 +88,7 @@ export class RowLock implements LockPrimitive {
   async release(step: LockStep): Promise<void> {
     await this.#tokens.runAllOn(step, this.#rows.free);
     if (step.target.mode === "shared") await this.readerTable.remove(step.target);
-    void this.#tokens.leases.recordRelease();
+    this.#tokens.leases.recordRelease();
     this.#releaseCount += 1;
     if (this.#releaseCount % sweepEvery === 0) void this.#sweep();
   }

@@ -52,6 +52,7 @@ export class TokenTable {
       await this.leases.table.ensure({ schema, exists: this.family.leases(name).exists }, limits);
     }
     this.#isReady = true;
+    this.leases.table.startFirstSweep();
   }
 
   /** If the error reports a missing table, makes the next `prepare` check the tables again. */

@@ -139,9 +139,9 @@ export class HolderTable implements HoldTable {
     const deletedCount = await this.rows.leave([...claims, ...revoked], limits);
     await this.rows.syncLeaseExpiry(claims[0]?.key ?? "", limits);
     if (deletedCount < claims.length) await this.#leases.table.checkForReset();
-    await this.#leases.recordRelease();
+    this.#leases.recordRelease();
     this.#releaseCount += 1;
-    if (this.#releaseCount % sweepEvery === 0) await this.rows.sweep(limits);
+    if (this.#releaseCount % sweepEvery === 0) void this.rows.sweep(limits);
     return [];
   }
 }

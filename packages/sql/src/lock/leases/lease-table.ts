@@ -92,28 +92,29 @@ export class LeaseTable implements HoldTable {
       const wasRevoked = await this.#updateOne(this.#statements.release, { ...lease, claim: revokedId(id) }, limits);
       if (!wasRevoked) await this.table.checkForReset();
     }
-    await this.recordRelease();
+    this.recordRelease();
   }
 
-  /** Counts a release of any lock that gets its tokens from this table, and sweeps periodically. Never rejects. */
-  async recordRelease(): Promise<void> {
+  /** Counts a release of any lock that gets its tokens from this table, and periodically starts a sweep. */
+  recordRelease(): void {
     this.#releaseCount += 1;
-    if (this.#releaseCount % sweepEvery === 0) await this.#sweep();
+    if (this.#releaseCount % sweepEvery === 0) this.#startSweep();
   }
 
   /**
    * Counts an acquisition, and starts a background sweep if releases have not triggered one. Returns true if it did.
    */
   recordAcquisition(): boolean {
+    this.table.startFirstSweep();
     this.#acquisitionsSinceSweep += 1;
     if (this.#acquisitionsSinceSweep < maxUnswept) return false;
-    void this.#sweep();
+    this.#startSweep();
     return true;
   }
 
-  #sweep(): Promise<void> {
+  #startSweep(): void {
     this.#acquisitionsSinceSweep = 0;
-    return this.table.sweep();
+    void this.table.sweep();
   }
 
   /** Converts a key to the form in which the table stores it. */

@@ -25,6 +25,7 @@ export class PreparedTable {
   #resetReportedAt = Number.NEGATIVE_INFINITY;
   #resetCheck: Promise<void> | undefined;
   #isReady = false;
+  #mayHaveOldRows = false;
   #existsRow: Row | undefined;
 
   constructor(database: Database, statements: LeaseStatements, name: string, emit: ProviderContext["emit"]) {
@@ -79,7 +80,6 @@ export class PreparedTable {
     if (this.#isReady) return;
     await this.create(limits);
     await this.#database.finishSetup?.(limits);
-    await this.sweep();
     this.#isReady = true;
   }
 
@@ -87,6 +87,7 @@ export class PreparedTable {
   async verify(limits: CallLimits): Promise<void> {
     this.#isReady = false;
     await this.prepare(limits);
+    this.startFirstSweep();
   }
 
   /** Runs one statement, after making sure that the table exists. */
@@ -128,6 +129,16 @@ export class PreparedTable {
 
   close(): Promise<void> {
     return this.#database.close();
+  }
+
+  /**
+   * Starts a sweep if the table had old rows when it was prepared, because a short-lived process never reaches the
+   * periodic one. Call it when no statement is about to follow, or the pool would open another connection.
+   */
+  startFirstSweep(): void {
+    if (!this.#mayHaveOldRows) return;
+    this.#mayHaveOldRows = false;
+    void this.sweep();
   }
 
   /** Deletes old rows. This is only housekeeping, so it never rejects. */
@@ -186,6 +197,7 @@ export class PreparedTable {
     const [row] = (await this.#queryUnprepared(this.statements.readLayout, limits)).rows;
     if (row === undefined) return false;
     this.#hasSeenLayout = true;
+    if (!this.#isReady) this.#mayHaveOldRows = Number(row["has_old"] ?? 1) === 1;
     if (row["clock"] !== undefined) this.clock.learn(Number(row["clock"]), sentAt);
     const [storedLayout, { layout }] = [Number(row["layout"]), this.statements];
     if (storedLayout === layout) return true;

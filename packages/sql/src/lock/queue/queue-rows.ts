@@ -111,7 +111,7 @@ export class QueueRows {
     // first.
     await this.#departures.add(entry, limits);
     this.#departureCount += 1;
-    if (this.#departureCount % sweepEvery === 0) await this.#query(this.#sweep, {}, limits);
+    if (this.#departureCount % sweepEvery === 0) this.#query(this.#sweep, {}, limits).catch(() => {});
   }
 
   async #delete(entries: readonly NewQueueEntry[], limits: CallLimits): Promise<void> {

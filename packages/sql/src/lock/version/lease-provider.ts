@@ -91,8 +91,10 @@ export class LeaseProvider implements VersionProvider {
   }
 
   /** Makes sure that the lease table exists. */
-  prepare(deadline: number): Promise<void> {
-    return this.#context.leases.table.prepare({ deadline });
+  async prepare(deadline: number): Promise<void> {
+    const { table } = this.#context.leases;
+    await table.prepare({ deadline });
+    table.startFirstSweep();
   }
 
   /** See `LeaseTable.lastAcquisition`. */

@@ -15,7 +15,10 @@ export interface LeaseStatements {
   readonly insertLayout: string;
   /** Returns a row if the table exists. */
   readonly exists: string;
-  /** Selects the table's `layout` version and, except on SQLite, the server's `clock`. */
+  /**
+   * Selects the table's `layout` version. A server also selects its `clock`, and `has_old`, which is 0 if `sweep` would
+   * find nothing.
+   */
   readonly readLayout: string;
   /** Acquires the lease if it is free or already belongs to the claim. */
   take(run: RunStatement, bindings: TakeBindings & Bindings): Promise<TakeResult>;

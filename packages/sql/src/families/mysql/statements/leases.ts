@@ -99,7 +99,8 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
     ],
     insertLayout,
     exists: tableExists(name),
-    readLayout: `SELECT version AS layout, ${now} AS clock FROM ${table} WHERE \`key\` = ''`,
+    readLayout: `SELECT version AS layout, ${now} AS clock, (SELECT MIN(day) FROM ${table}) < ${yesterday} AS has_old
+FROM ${table} WHERE \`key\` = ''`,
     async take(run, bindings) {
       // Only MariaDB executes the `/*M! … */` comment.
       isMariadb ??= Number((await run("SELECT /*M! 1 + */ 0 AS mariadb", {})).rows[0]?.["mariadb"]) === 1;

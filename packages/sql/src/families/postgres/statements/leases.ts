@@ -145,7 +145,9 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
     ],
     insertLayout,
     exists: tableExists(name),
-    readLayout: `SELECT version AS layout, ${now} AS clock FROM ${table} WHERE key = ''`,
+    readLayout: `SELECT version AS layout, ${now} AS clock,
+  CAST((SELECT pg_catalog.min(day) FROM ${table}) < ${yesterday} AS integer) AS has_old
+FROM ${table} WHERE key = ''`,
     async take(run, bindings) {
       try {
         const [row] = (await run(take, bindings)).rows;
