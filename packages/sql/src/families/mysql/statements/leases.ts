@@ -64,18 +64,24 @@ export function mysqlLeases(name: string): ServerLeaseStatements {
 ) AS free ${joined} ON lease.\`key\` = free.\`key\`
 SET lease.version = LAST_INSERT_ID(free.next), lease.claim = :claim, lease.owner = :owner,
   lease.expires = ${now} + ${ttl}, lease.day = ${day}`;
-  // MariaDB can disable lock waits for one statement instead, which takes a third of the time. Assignments are applied
-  // from left to right, so `version` must come first, while `claim` and `expires` still have their old values.
-  const updateNoWait = `SET STATEMENT innodb_lock_wait_timeout = 0 FOR UPDATE ${table}
-SET version = LAST_INSERT_ID(IF(claim = :claim AND expires > ${now}, version, GREATEST(version + 1, ${now}))),
-  claim = :claim, owner = :owner, expires = ${now} + ${ttl}, day = ${day}
-WHERE \`key\` = :key AND (claim = :claim AND expires > ${now} OR ${isFree}) AND ${beforeDeadline}`;
   let isMariadb: boolean | undefined;
   const readLease = `SELECT ${now} AS clock, (SELECT IF(expires > ${now}, claim, X'') FROM ${table} WHERE \`key\` = :key) AS holder,
   (SELECT expires <= ${now} FROM ${table} WHERE \`key\` = :key) AS free,
   (SELECT ${corruptColumn(now, 1_000)} FROM ${table} WHERE \`key\` = :key) AS odd`;
   const insert = `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
 SELECT :key, :claim, :owner, LAST_INSERT_ID(${now}), ${now} + ${ttl}, ${today} FROM DUAL WHERE ${beforeDeadline}`;
+  // MariaDB can disable lock waits for one statement, so one upsert serves new and known keys. Assignments are applied
+  // from left to right. The first one decides, and sets the insert ID to the token or to 0. The others must not test
+  // the lease again, because it could expire between two of them.
+  const ifGranted = (column: string, value: string): string =>
+    `${column} = IF(LAST_INSERT_ID() <> 0, ${value}, ${column})`;
+  const upsertNoWait = `SET STATEMENT innodb_lock_wait_timeout = 0 FOR ${insert}
+ON DUPLICATE KEY UPDATE version = CASE
+    WHEN claim = :claim AND expires > ${now} THEN LAST_INSERT_ID(version)
+    WHEN ${isFree} THEN LAST_INSERT_ID(GREATEST(version + 1, ${now}))
+    ELSE IF(LAST_INSERT_ID(0) = 0, version, NULL) END,
+  ${ifGranted("claim", ":claim")}, ${ifGranted("owner", ":owner")},
+  ${ifGranted("expires", `${now} + ${ttl}`)}, ${ifGranted("day", day)}`;
   // This no-op write fails if another session has locked the whole table, which distinguishes that case from a locked
   // row.
   const touch = `UPDATE ${table} SET day = day WHERE FALSE`;
@@ -104,8 +110,8 @@ FROM ${table} WHERE \`key\` = ''`,
     async take(run, bindings) {
       // Only MariaDB executes the `/*M! … */` comment.
       isMariadb ??= Number((await run("SELECT /*M! 1 + */ 0 AS mariadb", {})).rows[0]?.["mariadb"]) === 1;
-      const updated = await (isMariadb ? run(updateNoWait, bindings).catch(ignoreLockTimeout) : run(update, bindings));
-      if (updated !== undefined && updated.affected > 0) return { token: updated.insertId };
+      const updated = await (isMariadb ? run(upsertNoWait, bindings).catch(ignoreLockTimeout) : run(update, bindings));
+      if (updated !== undefined && updated.affected > 0 && updated.insertId !== 0n) return { token: updated.insertId };
       if (bindings.turn === turns.early) return {};
       const [found] = (await run(readLease, { key: bindings.key })).rows;
       const clock = Number(found?.["clock"]);

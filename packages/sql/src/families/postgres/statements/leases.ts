@@ -110,17 +110,30 @@ FROM setting LEFT JOIN taken ON true LEFT JOIN LATERAL (
 ) AS seen ON true`;
   // LATERAL looks up each lease separately, whereas a plain join might scan the whole table. All leases share one
   // deadline.
-  const takeAll = `WITH free AS (
-  SELECT wanted.*, lease.next FROM pg_catalog.json_to_recordset(CAST(:leases AS json))
-    AS wanted (key text COLLATE "C", claim text, owner text, ttl bigint, turn integer), LATERAL (
+  //
+  // An insert cannot skip a row that another session has inserted and not committed. The timeout is short because the
+  // whole batch waits for such a row, and the key order keeps the inserts of two batches from deadlocking.
+  const takeAll = `WITH ${setLocal("lock_timeout", "20ms")}, wanted AS (
+  SELECT * FROM pg_catalog.json_to_recordset(CAST(:leases AS json))
+    AS wanted (key text COLLATE "C", claim text, owner text, ttl bigint, turn integer)
+), free AS (
+  SELECT wanted.*, lease.next FROM wanted, LATERAL (
     SELECT CASE WHEN claim = wanted.claim AND expires > ${now} THEN version ELSE greatest(version + 1, ${now}) END AS next
     FROM ${table} WHERE key = wanted.key AND ${beforeDeadline}
       AND (claim = wanted.claim AND expires > ${now} OR ${isFree("wanted.turn")})
     FOR UPDATE SKIP LOCKED
   ) AS lease
-) UPDATE ${table} AS lease
-SET claim = free.claim, owner = free.owner, version = free.next, expires = ${now} + free.ttl * 1000, day = ${dayAfter("free.turn")}
-FROM free WHERE lease.key = free.key RETURNING lease.claim, lease.version AS token`;
+), updated AS (
+  UPDATE ${table} AS lease
+  SET claim = free.claim, owner = free.owner, version = free.next, expires = ${now} + free.ttl * 1000, day = ${dayAfter("free.turn")}
+  FROM free WHERE lease.key = free.key RETURNING lease.claim, lease.version
+), inserted AS (
+  INSERT INTO ${table} (key, claim, owner, version, expires, day)
+  SELECT key, claim, owner, ${now}, ${now} + ttl * 1000, ${today} FROM wanted, setting
+  WHERE claim NOT IN (SELECT claim FROM updated) AND ${beforeDeadline}
+    AND (SELECT 1 FROM ${table} AS lease WHERE lease.key = wanted.key) IS NULL
+  ORDER BY key ON CONFLICT DO NOTHING RETURNING claim, version
+) SELECT claim, version AS token FROM updated UNION ALL SELECT claim, version FROM inserted`;
   // This no-op write distinguishes a locked table from a locked row: it fails only if another session has locked the
   // whole table.
   const touch = `UPDATE ${table} SET day = day WHERE false`;
@@ -162,8 +175,15 @@ FROM ${table} WHERE key = ''`,
       }
     },
     async takeAll(run, leases) {
-      const { rows } = await run(takeAll, { leases: JSON.stringify(leases), deadline: leases[0]?.deadline ?? 0 });
-      return new Map(rows.map(({ claim, token }) => [String(claim), BigInt(String(token))]));
+      try {
+        const { rows } = await run(takeAll, { leases: JSON.stringify(leases), deadline: leases[0]?.deadline ?? 0 });
+        return new Map(rows.map(({ claim, token }) => [String(claim), BigInt(String(token))]));
+      } catch (error) {
+        if (codeOf(error) !== lockNotAvailable) throw error;
+        await run(touch, {});
+        // Only a row is blocked. The caller now tries each lease alone, so that the others do not wait for it.
+        return new Map();
+      }
     },
     async nextToken(run, bindings) {
       const [row] = (await run(incrementVersion, bindings)).rows;
