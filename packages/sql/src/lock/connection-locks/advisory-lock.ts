@@ -2,6 +2,7 @@ import { type FencingToken, type Guarantees, type HolderStatus } from "@dlock/co
 import type {
   AdvisoryLockStatements,
   AdvisoryModeStatements,
+  HandOffStatements,
 } from "../../families/contract/statements/advisory-locks.js";
 import { AdvisoryBatch } from "./advisory-batch.js";
 import type { LockPrimitive, LockStep, AcquiredLock } from "./lock-primitive.js";
@@ -17,6 +18,7 @@ export class AdvisoryLock implements LockPrimitive {
   readonly heldQuery: string;
   readonly #statements: AdvisoryLockStatements;
   readonly #takeWithToken: string | undefined;
+  readonly #handOff: HandOffStatements | undefined;
   readonly #table: string;
   readonly #tokens: TokenTable;
   readonly readerTable: ReaderTable | undefined;
@@ -27,6 +29,7 @@ export class AdvisoryLock implements LockPrimitive {
     this.#statements = tokens.family.advisoryLocks;
     this.heldQuery = this.#statements.held;
     this.#takeWithToken = this.#statements.takeWithToken?.(table);
+    this.#handOff = this.#statements.handOff?.(table);
     this.#table = table;
     this.#tokens = tokens;
     this.readerTable = readers;
@@ -83,15 +86,30 @@ export class AdvisoryLock implements LockPrimitive {
     return { token: await this.#issueTokenSeparately(step) };
   }
 
-  async wait(step: LockStep): Promise<boolean> {
+  async wait(step: LockStep): Promise<AcquiredLock | undefined> {
+    if (this.#handOff !== undefined && step.target.mode === "exclusive") {
+      return this.#waitWithToken(step, this.#handOff);
+    }
     try {
-      return await this.#runAcquire(step, this.#statementsFor(step).wait);
+      return (await this.#runAcquire(step, this.#statementsFor(step).wait)) ? {} : undefined;
     } catch (error) {
       const { freeAll } = this.#statements;
       if (freeAll === undefined || !this.#tokens.isLockTimeout(error)) throw error;
       await this.#tokens.runOn(step, freeAll);
-      return false;
+      return undefined;
     }
+  }
+
+  /** If the lock comes without a token, `nextToken` waits for the table or reports what is wrong with the row. */
+  async #waitWithToken(step: LockStep, { wait, recover }: HandOffStatements): Promise<AcquiredLock | undefined> {
+    try {
+      const row = (await this.#tokens.runAllOn(step, wait)).at(-1)?.rows[0];
+      return { token: row && this.#tokens.leases.tokenIn(row["token"], step.target.key) };
+    } catch (error) {
+      if (!this.#tokens.isLockTimeout(error)) throw error;
+    }
+    const row = (await this.#tokens.runAllOn(step, recover)).at(-1)?.rows[0];
+    return row?.["taken"] === "t" ? {} : undefined;
   }
 
   nextToken(step: LockStep): Promise<FencingToken> {

@@ -31,6 +31,11 @@ export interface ConnectionContext {
   readonly waiting: Settings["waiting"];
 }
 
+/** An acquired lock and the session that holds it. */
+interface SessionLock extends AcquiredLock {
+  readonly session: LockSession;
+}
+
 /**
  * Manages the sessions on which one claim tries and waits for its lock. The session that gets the lock goes to the
  * claim.
@@ -66,7 +71,7 @@ export class ClaimSessions {
    * Tries the lock once. Resolves with the session that holds it, or with `undefined` if the lock or a connection was
    * not available.
    */
-  async tryAcquire(deadline: number): Promise<(AcquiredLock & { readonly session: LockSession }) | undefined> {
+  async tryAcquire(deadline: number): Promise<SessionLock | undefined> {
     const { pool, primitive, tokens } = this.#context;
     await tokens.prepare({ deadline });
     const session = await this.#findSession(deadline);
@@ -94,7 +99,7 @@ export class ClaimSessions {
    * Waits for the lock and resolves with the session that holds it. Resolves with `undefined` if there was no
    * connection to wait on, or if the claim had to end it; `tryAcquire` may still find the lock free.
    */
-  async wait(signal: Signal): Promise<LockSession | undefined> {
+  async wait(signal: Signal): Promise<SessionLock | undefined> {
     const { pool, primitive, tokens } = this.#context;
     await tokens.prepare({ deadline: defaultDeadline(), signal });
     const find = () => pool.getDedicated(this.#ttl);
@@ -104,7 +109,8 @@ export class ClaimSessions {
       const sliceDeadline = primitive.sharesSessions ? monotonicNow() + waitSliceMs : Number.POSITIVE_INFINITY;
       const session = await pool.wait(find, sliceDeadline, signal, yieldToWaiters);
       if (session === undefined) return undefined;
-      if (await this.#waitOn(session, signal)) return session;
+      const acquired = await this.#waitOn(session, signal);
+      if (acquired !== undefined) return { ...acquired, session };
       if (this.#abandoned.has(session)) return undefined;
     }
   }
@@ -169,29 +175,32 @@ export class ClaimSessions {
   }
 
   /**
-   * Waits for the lock on the session. Resolves with false if it yielded the session to a queued claim instead, because
-   * the current holder may need another connection to finish its work. With `waiting: "queue"`, false means that the
-   * session was abandoned.
+   * Waits for the lock on the session. Resolves with `undefined` if it yielded the session to a queued claim instead,
+   * because the current holder may need another connection to finish its work. With `waiting: "queue"`, that result
+   * means that the session was abandoned.
    */
-  async #waitOn(session: LockSession, signal: Signal): Promise<boolean> {
+  async #waitOn(session: LockSession, signal: Signal): Promise<AcquiredLock | undefined> {
     const { pool, primitive, tokens, waiting } = this.#context;
     const mayYieldAt = monotonicNow() + waitSliceMs / 2;
     try {
-      while (!(await this.#waitOnce(session, signal))) {
+      let acquired: AcquiredLock | undefined;
+      for (;;) {
+        acquired = await this.#waitOnce(session, signal);
+        if (acquired !== undefined) break;
         if (waiting === "queue") {
           await this.abandon(session);
-          return false;
+          return undefined;
         }
         if (monotonicNow() < mayYieldAt || !pool.hasWaiters) continue;
         this.returnSession(session);
         // Let the woken claim run first, or this claim would take the session straight back.
         await nextTurn();
-        return false;
+        return undefined;
       }
       session.register(this.target.id);
       // The wait is over, so other locks can share the session again.
       session.isDedicated = !primitive.sharesSessions;
-      return true;
+      return acquired;
     } catch (error) {
       tokens.recheckIfMissing(error);
       await this.abandon(session);
@@ -199,7 +208,7 @@ export class ClaimSessions {
     }
   }
 
-  async #waitOnce(session: LockSession, signal: Signal): Promise<boolean> {
+  async #waitOnce(session: LockSession, signal: Signal): Promise<AcquiredLock | undefined> {
     const { pool, primitive, tokens, waiting } = this.#context;
     const { target } = this;
     const expectReply = () => {
@@ -208,7 +217,8 @@ export class ClaimSessions {
     expectReply();
     try {
       if (waiting === "queue") {
-        return await waitInQueue({ pool, tokens, session, target, onConfirmed: expectReply }, signal);
+        const isGranted = await waitInQueue({ pool, tokens, session, target, onConfirmed: expectReply }, signal);
+        return isGranted ? {} : undefined;
       }
       return await primitive.wait({ session, target, deadline: monotonicNow() + 2 * waitSliceMs, signal });
     } finally {

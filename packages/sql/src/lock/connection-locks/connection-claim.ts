@@ -32,6 +32,8 @@ export class ConnectionClaim implements SessionClaim {
   /** The session that holds the lock. */
   #session: LockSession | undefined;
   #token: FencingToken | undefined;
+  /** The token that came with the lock at the end of a wait. */
+  #tokenFromWait: FencingToken | undefined;
   #mayHaveReaderRow = false;
   /** The highest floor passed to `raise`. If it exceeds the token, `inspect` shows it instead of the token. */
   #floor: FencingToken = 0n;
@@ -123,7 +125,12 @@ export class ConnectionClaim implements SessionClaim {
     }
     await this.#sessions.confirmAbandonedEnded();
     // `waitTurn` has already acquired the lock.
-    if (this.#session !== undefined) return this.#establishHold(this.#session, undefined, deadline);
+    if (this.#session !== undefined) {
+      // The session is trusted from when the wait was sent. After a long wait, the hold would start with little or none
+      // of its ttl, so the claim gets another token, which also confirms the session.
+      const token = this.#session.isHeartbeatDue ? undefined : this.#tokenFromWait;
+      return this.#establishHold(this.#session, token, deadline);
+    }
     const acquired = await this.#sessions.tryAcquire(deadline);
     this.#session = acquired?.session;
     return acquired && this.#establishHold(acquired.session, acquired.token, deadline);
@@ -170,7 +177,9 @@ export class ConnectionClaim implements SessionClaim {
   async #wait(signal: Signal): Promise<void> {
     if (signal.aborted || this.#session !== undefined) return;
     await this.#sessions.confirmAbandonedEnded();
-    this.#session = await this.#sessions.wait(signal);
+    const acquired = await this.#sessions.wait(signal);
+    this.#session = acquired?.session;
+    this.#tokenFromWait = acquired?.token;
   }
 
   async #downgrade(): Promise<boolean> {

@@ -41,8 +41,8 @@ export interface LockPrimitive {
   idOf(key: string): string;
   /** Tries the lock without waiting. Resolves with `undefined` if it is not free. */
   tryAcquire(step: LockStep): Promise<AcquiredLock | undefined>;
-  /** Waits for the lock for a limited time. Resolves with false on a timeout. */
-  wait(step: LockStep): Promise<boolean>;
+  /** Waits for the lock for a limited time. Resolves with `undefined` on a timeout. */
+  wait(step: LockStep): Promise<AcquiredLock | undefined>;
   /** Issues the fencing token, and afterwards verifies that the session still holds the lock. */
   nextToken(step: LockStep): Promise<FencingToken>;
   release(step: LockStep): Promise<void>;

@@ -82,6 +82,14 @@ export class LockSession {
     return this.#hasEnded ? Number.NEGATIVE_INFINITY : sentAt + this.idleTimeoutMs - driftMargin(this.idleTimeoutMs);
   }
 
+  get isHeartbeatDue(): boolean {
+    return monotonicNow() >= this.#heartbeatDueAt;
+  }
+
+  get #heartbeatDueAt(): number {
+    return (this.#opened?.connection.lastConfirmedSendAt ?? Number.NEGATIVE_INFINITY) + this.idleTimeoutMs / 3;
+  }
+
   /** Whether more than one lock is registered. */
   get isShared(): boolean {
     return this.#locks.size > 1;
@@ -216,7 +224,7 @@ export class LockSession {
   #scheduleHeartbeat(): void {
     clearTimeout(this.#timer);
     if (this.isEmpty || this.#hasEnded || this.#opened === undefined) return;
-    const delayMs = this.#opened.connection.lastConfirmedSendAt + this.idleTimeoutMs / 3 - monotonicNow();
+    const delayMs = this.#heartbeatDueAt - monotonicNow();
     const heartbeat = () => {
       // Errors can be ignored here: a claim that needs the outcome calls `heartbeat` itself.
       this.heartbeat().catch(() => {});

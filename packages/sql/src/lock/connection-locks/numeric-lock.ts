@@ -26,6 +26,10 @@ export class NumericLock extends AdvisoryLock {
     return super.tryAcquire(await withSessionInClaim(step));
   }
 
+  override async wait(step: LockStep): Promise<AcquiredLock | undefined> {
+    return super.wait(await withSessionInClaim(step));
+  }
+
   override async nextToken(step: LockStep): Promise<FencingToken> {
     return super.nextToken(await withSessionInClaim(step));
   }

@@ -49,14 +49,14 @@ export class RowLock implements LockPrimitive {
     }
   }
 
-  async wait(step: LockStep): Promise<boolean> {
+  async wait(step: LockStep): Promise<AcquiredLock | undefined> {
     const { free } = this.#rows;
     try {
-      if (await this.#lockRow("wait", step)) return true;
+      if (await this.#lockRow("wait", step)) return {};
     } catch (error) {
       if (!this.#tokens.isLockTimeout(error)) throw error;
       await this.#tokens.runAllOn(step, free);
-      return false;
+      return undefined;
     }
     await this.#tokens.runAllOn(step, free);
     try {
@@ -65,7 +65,7 @@ export class RowLock implements LockPrimitive {
       // After a failure the session may still hold the lock that serializes inserts, so it has to be ended.
       if (this.#rows.insertMutex !== undefined || !this.#tokens.isLockTimeout(error)) throw error;
     }
-    return false;
+    return undefined;
   }
 
   /**

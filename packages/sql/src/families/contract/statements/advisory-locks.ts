@@ -23,6 +23,17 @@ interface BatchStatements {
   take(table: string): readonly string[];
 }
 
+/** Statements that wait for an exclusive lock and issue its token in one round trip, on a session without locks. */
+export interface HandOffStatements {
+  /**
+   * The last statement returns the `token`, or no row if the stored version cannot be incremented. They fail with a
+   * `lockTimeout` code if either the lock or the lease table stays locked.
+   */
+  readonly wait: readonly string[];
+  /** Run these after a timeout. The last one returns `taken` if the session holds the lock, which it then does once. */
+  readonly recover: readonly string[];
+}
+
 /** A database family's advisory lock statements. */
 export interface AdvisoryLockStatements {
   /** Returns the `:id` for a key. A hash collision is safe: it only makes the two keys wait for each other. */
@@ -36,6 +47,8 @@ export interface AdvisoryLockStatements {
    * cannot be incremented. If the lease table is locked, it fails like a batch.
    */
   takeWithToken?(table: string): string;
+  /** Omitted if the driver cannot send a statement before the previous one has finished. */
+  handOff?(table: string): HandOffStatements;
   /** Omitted if the server has no shared advisory locks. */
   readonly shared?: AdvisoryModeStatements | undefined;
   /** Atomically converts an exclusive lock to a shared lock. */

@@ -24,6 +24,7 @@ export function advisoryCall(name: string, id: string): string {
   ELSE pg_catalog.${name}(${part(1)}, ${part(2)}) END`;
 }
 
+const shortenLockTimeout = "SELECT pg_catalog.set_config('lock_timeout', '200ms', true)";
 const boundId = "CAST(:id AS text)";
 const call = (name: string) => advisoryCall(name, boundId);
 
@@ -60,7 +61,7 @@ AND pid NOT IN (SELECT pid FROM ${granted(id, "ShareLock")} AND pid IS NOT NULL)
  * a separate statement, because a setting in the same statement would take effect after the table is locked.
  */
 export const takeAndIssueTokens = (table: string, requests: string): readonly string[] => [
-  "SELECT pg_catalog.set_config('lock_timeout', '200ms', true)",
+  shortenLockTimeout,
   `WITH lock AS (
   SELECT key, claim, owner, ${advisoryCall("pg_try_advisory_lock", "id")} AS taken FROM ${requests}
 ), counted AS (
@@ -76,16 +77,29 @@ export const disableTimeouts =
 export const isQueued =
   "SELECT 1 FROM pg_catalog.pg_locks WHERE pid = CAST(:backend AS integer) AND locktype = 'advisory' AND NOT granted";
 
+const exclusive = {
+  take: `SELECT ${call("pg_try_advisory_lock")} AS taken`,
+  wait: `SELECT CAST(${call("pg_advisory_lock")} AS text) = '' AS taken`,
+  free: `SELECT ${call("pg_advisory_unlock")}`,
+};
 const waitToShare = `CAST(${call("pg_advisory_lock_shared")} AS text) = ''`;
 
 /** Advisory locks on PostgreSQL. */
 export const postgresAdvisoryLocks: AdvisoryLockStatements = {
   idOf: advisoryLockId,
-  exclusive: {
-    take: `SELECT ${call("pg_try_advisory_lock")} AS taken`,
-    wait: `SELECT CAST(${call("pg_advisory_lock")} AS text) = '' AS taken`,
-    free: `SELECT ${call("pg_advisory_unlock")}`,
-  },
+  exclusive,
+  handOff: (table) => ({
+    wait: [
+      // The statements run again if the table is missing, and the session must not get the reentrant lock twice.
+      freeAll,
+      exclusive.wait,
+      shortenLockTimeout,
+      // As a separate statement, this locks the table only after the wait, so DDL does not queue behind a waiter.
+      issueToken(`${inSchema}"${table}"`, `VALUES (:key, :claim, :owner, ${tokenColumns})`),
+    ],
+    // The transaction-level lock keeps the next waiter out while the session-level lock is released and taken again.
+    recover: [`SELECT ${call("pg_try_advisory_xact_lock")}`, freeAll, exclusive.take],
+  }),
   batch: {
     free: `SELECT ${advisoryCall("pg_advisory_unlock", "id")}
 FROM pg_catalog.json_array_elements_text(CAST(:ids AS json)) AS id`,
