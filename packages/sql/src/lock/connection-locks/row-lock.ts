@@ -36,14 +36,23 @@ export class RowLock implements LockPrimitive {
   }
 
   async tryAcquire(step: LockStep): Promise<AcquiredLock | undefined> {
-    const { find: look, free } = this.#rows;
+    const { find, free, insertMutex } = this.#rows;
     for (let tries = 1; ; tries++) {
       const { isLocked, token } = await this.#tryLockRow(step);
       if (isLocked) return { token };
+      if (insertMutex !== undefined) {
+        if (hasRow(await this.#tokens.runOn(step, find))) {
+          await this.#tokens.runAllOn(step, free);
+          return undefined;
+        }
+        // Entering the mutex ends the transaction, which saves the round trip for a rollback.
+        await this.#insert(step);
+        continue;
+      }
       // Keep the gate while inserting a missing row, or the first claims for a key could all make each other fail.
       // Limit the tries, because other sessions can lock the row without the gate.
       const keepsGate = token !== undefined && tries < 3;
-      const [row] = await this.#tokens.runAllOn(step, keepsGate ? [look, "ROLLBACK"] : [look, ...free]);
+      const [row] = await this.#tokens.runAllOn(step, keepsGate ? [find, "ROLLBACK"] : [find, ...free]);
       if (!hasRow(row)) await this.#insert(step);
       else if (!keepsGate) return undefined;
     }
@@ -102,10 +111,10 @@ export class RowLock implements LockPrimitive {
    * A token in the result therefore means that the session has the gate.
    */
   async #tryLockRow(step: LockStep): Promise<AcquiredLock & { readonly isLocked: boolean }> {
-    const { begin, takeGate, take, releaseSnapshot: forget, free } = this.#rows;
+    const { begin, takeGate, insertIfMissing, take, releaseSnapshot: forget, free } = this.#rows;
     if (takeGate === undefined || step.target.mode === "shared") return { isLocked: await this.#lockRow("take", step) };
-    // The token must be committed before the holder uses it.
-    const statements = [...begin, ...takeGate, "COMMIT AND CHAIN", take.exclusive, ...forget];
+    // The token must be committed before the holder uses it, and a new row before other sessions wait for it.
+    const statements = [...begin, ...takeGate, insertIfMissing, "COMMIT AND CHAIN", take.exclusive, ...forget];
     try {
       const replies = await this.#tokens.runAllOn(step, statements);
       const gateReply = replies[begin.length + takeGate.length - 1];
@@ -128,7 +137,7 @@ export class RowLock implements LockPrimitive {
 
   /** Inserts the row in its own transaction, so that other sessions never wait for an uncommitted insert. */
   async #insert(step: LockStep): Promise<void> {
-    const { insert, insertConflicts: inserted, insertMutex: alone, find: look } = this.#rows;
+    const { insert, insertIfMissing, insertConflicts: inserted, insertMutex: alone } = this.#rows;
     if (alone === undefined) {
       await this.#tokens.runOn(step, insert);
       return;
@@ -137,12 +146,10 @@ export class RowLock implements LockPrimitive {
     await this.#tokens.runOn(insertLock, alone.enter);
     // No `finally` is needed: after a failure the caller ends the session. It must, because the session still has
     // this insert lock, and is in autocommit mode, in which it could not keep a row locked.
-    if (!hasRow(await this.#tokens.runOn(step, look))) {
-      await this.#tokens.runOn(step, insert).catch((error: unknown) => {
-        // An application transaction may have inserted the row, because it does not take the insert lock.
-        if (!hasCode(error, inserted)) throw error;
-      });
-    }
+    await this.#tokens.runOn(step, insertIfMissing).catch((error: unknown) => {
+      // An application transaction may have inserted the row, because it does not take the insert lock.
+      if (!hasCode(error, inserted)) throw error;
+    });
     await this.#tokens.runOn(insertLock, alone.leave);
   }
 

@@ -34,12 +34,17 @@ export interface LockRowStatements extends AuxiliaryTable {
   /** Returns the row if it exists, whether or not it is locked. */
   readonly find: string;
   readonly insert: string;
+  /**
+   * Like `insert`, but does not touch an existing row, and so does not wait for its holder. It needs READ COMMITTED.
+   * If there is a gate, it inserts nothing while another session has that.
+   */
+  readonly insertIfMissing: string;
   /** The codes with which `insert` fails when another session inserted the row first. */
   readonly insertConflicts: Codes;
   /**
    * A mutex around `insert`, for servers on which an insert blocks if another session has inserted and locked the same
-   * row in the meantime. A claim runs `enter` with `:id` set to `idOf(key)`, and checks for the row again before it
-   * inserts. The session is in autocommit mode between `enter` and `leave`, so it must be ended if `leave` did not run.
+   * row in the meantime. A claim runs `enter` with `:id` set to `idOf(key)`, and then `insertIfMissing`.
+   * The session is in autocommit mode between `enter` and `leave`, so it must be ended if `leave` did not run.
    */
   readonly insertMutex?:
     | { readonly enter: string; readonly leave: string; readonly idOf: (key: string) => string }

@@ -25,6 +25,7 @@ export function mysqlLockRows(table: string): LockRowStatements {
     wait: { exclusive: `${find} FOR UPDATE`, shared: `${find} ${forShare}` },
     find,
     insert: `INSERT INTO ${rows} (\`key\`) VALUES (:key)`,
+    insertIfMissing: `INSERT INTO ${rows} (\`key\`) SELECT :key FROM DUAL WHERE NOT EXISTS (${find})`,
     // A duplicate key, or a timeout while waiting for the session that inserted and locked the row first.
     insertConflicts: [1062, 1205],
     insertMutex: {

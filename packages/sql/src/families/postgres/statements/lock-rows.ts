@@ -35,6 +35,9 @@ export function postgresLockRows(table: string): LockRowStatements {
     },
     find: `SELECT key FROM ${rows} WHERE key = :key`,
     insert: `INSERT INTO ${rows} (key) VALUES (:key) ON CONFLICT DO NOTHING`,
+    insertIfMissing: `INSERT INTO ${rows} (key) SELECT CAST(:key AS text)
+WHERE CASE WHEN EXISTS (SELECT 1 FROM ${rows} WHERE key = :key) THEN false ELSE pg_catalog.pg_try_advisory_xact_lock(${gate}) END
+ON CONFLICT DO NOTHING`,
     insertConflicts: [],
     gateOf: (key) => advisoryLockId(`${table}_rows`, key),
     // Check the gate instead of the row, because probing the row would briefly lock it.
