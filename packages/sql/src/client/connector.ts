@@ -9,7 +9,7 @@ import {
 } from "@dlock/core/adapter";
 import type { DriverConnection } from "../families/contract/driver/driver-connection.js";
 import type { ServerVersion, SessionId, SessionIdentity, SessionSettings } from "../families/contract/session.js";
-import type { Strategy } from "../families/contract/database.js";
+import type { Row, Strategy } from "../families/contract/database.js";
 import { Connection } from "./connection.js";
 import { logIn } from "./log-in.js";
 import { hasDedicatedSessions } from "./dedicated-sessions.js";
@@ -49,6 +49,7 @@ export class Connector {
   /** Whether a connection has ever succeeded, which proves that the configuration is valid. */
   #hasConnected = false;
   #hasInspected = false;
+  #acceptsAllSettings = true;
   #hasDedicatedSessions: boolean | undefined;
   #hasHiddenPooler: boolean | undefined;
   /** The cached result of `#setUp`, once a pooler has been detected. */
@@ -148,7 +149,6 @@ export class Connector {
     this.#connections.add(connection);
     connection.onLost(() => this.#connections.delete(connection));
     const opened = await this.#setUp(connection, driver, settings, failed);
-    await this.#inspect(connection);
     if (this.#isClosed) throw new LockClosedError();
     this.#hasConnected = true;
     return opened;
@@ -193,22 +193,41 @@ export class Connector {
     // path determines where the table is.
     const isPrepared = isDirect || !session.isSharedByPoolers || identity.isShared === true;
     if (isPrepared) await this.source.prepare?.(driver.raw);
+    let role: Row | undefined;
     if (isDirect) {
       driver.setTerminator?.(() => this.terminateSession(id));
       driver.enableNamedStatements?.();
-      await connection.queryRows(session.set(settings, server));
-      for (const sql of session.optionalSettings(server)) {
-        // These statements are optional, because some platforms do not support them.
-        await connection.queryRows(sql).catch((error: unknown) => {
-          if (connection.lost.aborted) throw error;
-        });
-      }
+      role = await this.#applySettings(connection, settings, server);
     } else {
       for (const sql of session.proxied) await connection.queryRows(sql);
     }
     const info = { ...server, isDirect, isPrepared, id };
     if (!isPrepared) this.#pooledInfo = info;
+    await this.#inspect(connection, server, role);
     return { connection, ...info };
+  }
+
+  /** Configures a direct session. Resolves with the row of the heartbeat if that came in the same round trip. */
+  async #applySettings(
+    connection: Connection,
+    settings: SessionSettings,
+    server: ServerVersion,
+  ): Promise<Row | undefined> {
+    const { session } = this.source.family;
+    const runOptional = (sql: string) =>
+      connection.queryRows(sql).catch((error: unknown) => {
+        if (connection.lost.aborted) throw error;
+        return undefined;
+      });
+    if (this.#acceptsAllSettings) {
+      const rows = await runOptional(session.setAll(settings, server));
+      if (rows !== undefined) return rows[0];
+      this.#acceptsAllSettings = false;
+    }
+    // Some platforms do not support all the optional settings, and one rejected setting fails the others with it.
+    await connection.queryRows(session.set(settings, server));
+    for (const sql of session.optionalSettings(server)) await runOptional(sql);
+    return undefined;
   }
 
   /** Checks that the session belongs to dlock alone. The settings determine how thorough the check is. */
@@ -244,13 +263,14 @@ export class Connector {
   /**
    * Emits warnings about the server on the first connection, so that an application that only connects sees them too.
    */
-  async #inspect(connection: Connection): Promise<void> {
+  async #inspect(connection: Connection, { dialect }: ServerVersion, knownRole: Row | undefined): Promise<void> {
     if (this.#hasInspected) return;
     this.#hasInspected = true;
     const { family } = this.source;
-    const [role] = await connection.queryRows(family.session.heartbeat);
+    const role = knownRole ?? (await connection.queryRows(family.session.heartbeat))[0];
     if (Number(role?.["writes"]) === 0) this.#warnReadOnly();
-    const notice = this.#strategy && (await family.inspect?.((sql) => connection.queryRows(sql), this.#strategy));
+    const notice =
+      this.#strategy && (await family.inspect?.((sql) => connection.queryRows(sql), this.#strategy, dialect));
     if (notice !== undefined) this.emit(notice);
   }
 

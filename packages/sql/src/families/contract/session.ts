@@ -95,6 +95,11 @@ export interface SessionStatements {
   /** Returns further setup statements, which the server may reject without harm. */
   optionalSettings(server: ServerVersion): readonly string[];
   /**
+   * Returns one SQL string with the effect of `set` and `optionalSettings`. If it returns a row, that is the row of
+   * `heartbeat`.
+   */
+  setAll(settings: SessionSettings, server: ServerVersion): string;
+  /**
    * Whether poolers share a session among clients. If so, settings made by the application's connection hooks would
    * leak to other clients.
    */

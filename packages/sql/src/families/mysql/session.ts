@@ -75,17 +75,15 @@ export const mysqlSession: SessionStatements = {
     const assignments = Object.entries(settings).map(([name, value]) => `SESSION ${name} = ${value}`);
     return `SET ${[...assignments, `${initialRole} = ${role}`].join(", ")}`;
   },
-  optionalSettings({ dialect }) {
-    const mode = dialect === "mariadb" ? "tx_read_only" : "transaction_read_only";
-    return [
-      "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED",
-      // A session may read by default, but what an administrator has set for all is obeyed.
-      // Undo a read-only default that applies only to this session, but respect a global one set by an administrator.
-      `SET SESSION ${mode} = @@GLOBAL.${mode}`,
-      // Restart the clock if a connection hook of the application froze it. If `secure_timestamp` rejects this, the
-      // clock cannot have been frozen in the first place.
-      "SET SESSION timestamp = DEFAULT",
-    ];
+  optionalSettings: ({ dialect }) => [
+    "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED",
+    ...resetsOf(dialect).map((assignment) => `SET ${assignment}`),
+  ],
+  setAll(settings, server) {
+    const isolation = server.dialect === "mariadb" ? "tx_isolation" : "transaction_isolation";
+    return [this.set(settings, server), `SESSION ${isolation} = 'READ-COMMITTED'`, ...resetsOf(server.dialect)].join(
+      ", ",
+    );
   },
   // Some servers report `read_only` as OFF or ON instead of 0 or 1.
   heartbeat: `SELECT CONCAT(${role}) IN ('0', 'OFF') AND NOT ${isSessionReadOnly} AS writes, CONCAT(${initialRole}) IN ('0', 'OFF') AS wrote`,
@@ -101,6 +99,18 @@ export const mysqlSession: SessionStatements = {
     mariadb: { leases: { version: 100_600, name: "10.6" }, sessions: { version: 100_600, name: "MariaDB 10.6" } },
   },
 };
+
+/** Returns the assignments that undo what a connection hook may have set. */
+function resetsOf(dialect: ServerDialect): readonly string[] {
+  const mode = dialect === "mariadb" ? "tx_read_only" : "transaction_read_only";
+  return [
+    // Undo a read-only default that applies only to this session, but respect a global one set by an administrator.
+    `SESSION ${mode} = @@GLOBAL.${mode}`,
+    // Restart the clock if a connection hook of the application froze it. If `secure_timestamp` rejects this, the
+    // clock cannot have been frozen in the first place.
+    "SESSION timestamp = DEFAULT",
+  ];
+}
 
 /**
  * Returns the process list tables to try, in order. The preferred table may omit sessions; the last one has them all.

@@ -88,6 +88,9 @@ export const postgresSession: SessionStatements = {
   },
   // Without this, the server does not notice that a client has died while its statement is waiting for a lock.
   optionalSettings: ({ version }) => (version >= 140_000 ? ["SET client_connection_check_interval = '500ms'"] : []),
+  setAll(settings, server) {
+    return [this.set(settings, server), ...this.optionalSettings(server), this.heartbeat].join("; ");
+  },
   // `wrote` is constant because a demoted primary closes its sessions. A server that is set to read-only keeps them
   // open, so `writes` must be checked.
   heartbeat: `SELECT CASE WHEN pg_catalog.current_setting('default_transaction_read_only') = 'off' AND NOT pg_catalog.pg_is_in_recovery()

@@ -12,6 +12,7 @@ const schemasQuery = `SELECT space.nspname AS name, CASE WHEN class.oid IS NULL 
 FROM pg_catalog.pg_namespace AS space LEFT JOIN pg_catalog.pg_class AS class
   ON class.relnamespace = space.oid AND class.relname = :table AND class.relkind IN ('r', 'p', 'v', 'm', 'f')
 WHERE space.nspname IN (:names) OR class.oid IS NOT NULL`;
+const combinedQuery = `SELECT * FROM (${sessionQuery}) AS session LEFT JOIN (${schemasQuery}) AS schemas ON true`;
 
 /**
  * Finds the table's schema. Emits `TABLE_ELSEWHERE` if another schema has a table with the same name, and
@@ -20,15 +21,18 @@ WHERE space.nspname IN (:names) OR class.oid IS NOT NULL`;
  */
 export async function locateInPostgres(search: TableSearch): Promise<LocatedTable> {
   const { table, configuredSchema, knownSchema, searchPath, hasOwnPath, isBorrowed, emit, query } = search;
-  const [session = {}] = await query(sessionQuery, {});
+  // The schemas to look up depend on the session's search path. Assuming the default path usually saves a round trip.
+  const assumed = configuredSchema === undefined ? [...(searchPath ?? []), "$user", "public"] : [configuredSchema];
+  const assumedRows = await query(combinedQuery, { names: assumed, table });
+  const [session = {}] = assumedRows;
   const path = hasOwnPath ? session["path"] : session["start"];
   const defaultPath = searchPath ?? parseSearchPath(String(path));
   const candidates = knownSchema === undefined ? defaultPath : [knownSchema];
   const roles = (isBorrowed ? [session["login"]] : [session["role"], session["login"]]).map(String);
-  const rows = await query(schemasQuery, {
-    names: [...(configuredSchema === undefined ? candidates : [configuredSchema]), ...roles],
-    table,
-  });
+  const names = configuredSchema === undefined ? candidates : [configuredSchema];
+  const rows = names.every((name) => assumed.includes(name))
+    ? assumedRows.filter(({ name }) => name !== null)
+    : await query(schemasQuery, { names, table });
   const found = new Map(rows.map(({ name, has }) => [String(name), { hasTable: has === "yes" }]));
   const otherSchemasWithTable = (schema: string) =>
     [...found].filter(([name, { hasTable }]) => hasTable && name !== schema && !isSystem(name)).map(([name]) => name);
