@@ -203,7 +203,7 @@ export class Connector {
     }
     const info = { ...server, isDirect, isPrepared, id };
     if (!isPrepared) this.#pooledInfo = info;
-    await this.#inspect(connection, server, role);
+    await this.#inspect(connection, role);
     return { connection, ...info };
   }
 
@@ -263,14 +263,13 @@ export class Connector {
   /**
    * Emits warnings about the server on the first connection, so that an application that only connects sees them too.
    */
-  async #inspect(connection: Connection, { dialect }: ServerVersion, knownRole: Row | undefined): Promise<void> {
+  async #inspect(connection: Connection, knownRole: Row | undefined): Promise<void> {
     if (this.#hasInspected) return;
     this.#hasInspected = true;
     const { family } = this.source;
     const role = knownRole ?? (await connection.queryRows(family.session.heartbeat))[0];
     if (Number(role?.["writes"]) === 0) this.#warnReadOnly();
-    const notice =
-      this.#strategy && (await family.inspect?.((sql) => connection.queryRows(sql), this.#strategy, dialect));
+    const notice = this.#strategy && (await family.inspect?.((sql) => connection.queryRows(sql), this.#strategy));
     if (notice !== undefined) this.emit(notice);
   }
 

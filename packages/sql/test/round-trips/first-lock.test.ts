@@ -18,6 +18,6 @@ describe.each(await openServers("postgres", "mariadb"))("a new client on $name",
       onTestFinished(() => client.end());
       if (postgres) await client.connect();
     });
-    expect(count - login).toBe(postgres ? 6 : 17);
+    expect(count - login).toBe(postgres ? 6 : 18);
   });
 });

@@ -3,7 +3,7 @@ import type { ServerDriver, UrlRules } from "./driver/server-driver.js";
 import type { FailureCodes } from "./failure-codes.js";
 import type { Strategy } from "./database.js";
 import type { RowFamily } from "./row-family.js";
-import type { QuerySession, ServerDialect, SessionStatements } from "./session.js";
+import type { QuerySession, SessionStatements } from "./session.js";
 import type { AdvisoryLockStatements } from "./statements/advisory-locks.js";
 import type { HolderStatements } from "./statements/holders.js";
 import type { ServerLeaseStatements } from "./statements/leases.js";
@@ -69,5 +69,5 @@ export interface ServerFamily {
   /** Checks the server settings that affect locks. `schema` is the schema of the lease table. */
   diagnose(query: QueryRows, schema: string, table: string): Promise<readonly Finding[]>;
   /** Resolves with a warning if this kind of server, such as a multi-primary cluster, is unsafe for the strategy. */
-  inspect?(query: QuerySession, strategy: Strategy, dialect: ServerDialect): Promise<ProviderNotice | undefined>;
+  inspect?(query: QuerySession, strategy: Strategy): Promise<ProviderNotice | undefined>;
 }

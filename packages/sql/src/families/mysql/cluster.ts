@@ -1,6 +1,6 @@
 import type { ProviderNotice } from "@dlock/core";
 import type { Strategy } from "../contract/database.js";
-import type { QuerySession, ServerDialect } from "../contract/session.js";
+import type { QuerySession } from "../contract/session.js";
 
 const perNode = "locks of this strategy exist only on the node that granted them: let all processes use one node";
 const risks: Readonly<Record<Strategy, string>> = {
@@ -20,17 +20,12 @@ export const singlePrimary = "SHOW GLOBAL VARIABLES LIKE 'group_replication_sing
  * Detects multi-primary clusters. Resolves with a `GALERA` notice for a Galera node, and with a `GROUP_REPLICATION`
  * notice for a member of a MySQL replication group that has several primaries.
  */
-export async function inspectCluster(
-  query: QuerySession,
-  strategy: Strategy,
-  dialect: ServerDialect,
-): Promise<ProviderNotice | undefined> {
+export async function inspectCluster(query: QuerySession, strategy: Strategy): Promise<ProviderNotice | undefined> {
   const where = `where ${risks[strategy]}`;
   const nodes = Number((await query(galeraSize))[0]?.["Value"] ?? 0);
   if (nodes > 0) {
     return { code: "GALERA", message: `the server is a node of a Galera cluster (${nodes} now), ${where}` };
   }
-  if (dialect === "mariadb") return undefined;
   if ((await query(singlePrimary))[0]?.["Value"] !== "OFF") return undefined;
   return { code: "GROUP_REPLICATION", message: `the server belongs to a group with several primaries, ${where}` };
 }
