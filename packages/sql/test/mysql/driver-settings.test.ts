@@ -54,6 +54,6 @@ describe.each(await openServers("mariadb", "mysql"))("the application's mysql2 o
     const url = route === "directly" ? database.url : await startPooler(database);
     const locks = await locksOf(opened(application(url, { pool: { min: 0, afterCreate } }), { table }));
     for (const mode of ["exclusive", "shared"] as const) await locks.withLock("key", { mode }, () => {});
-    expect(await database.query(`SELECT 1 FROM ${table} WHERE day = 1`)).toEqual([]);
+    await expect.poll(() => database.query(`SELECT 1 FROM ${table} WHERE day = 1`), { timeout: 10_000 }).toEqual([]);
   });
 });

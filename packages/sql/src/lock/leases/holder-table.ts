@@ -126,9 +126,11 @@ export class HolderTable implements HoldTable {
       if (admitted.size > 0) {
         const isSweepDue = this.#leases.recordAcquisition();
         if (isSweepDue) void this.rows.sweep(limits);
+      } else {
+        // A sweep or another process got to the lease first. The group may still have room, so back off and retry.
+        await this.#leases.table.waitForSweeps(limits);
+        await delay(Math.random() * 2 ** failedJoins, { background: false });
       }
-      // Another process changed the lease first. The group may still have room, so back off and retry.
-      if (admitted.size === 0) await delay(Math.random() * 2 ** failedJoins, { background: false });
     }
     return requests.map(({ id }) => ({ token: tokens.get(id) }));
   }

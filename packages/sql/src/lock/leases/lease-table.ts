@@ -63,7 +63,12 @@ export class LeaseTable implements HoldTable {
       const releasing = this.#releasing.get(request.key);
       if (releasing) await Promise.race([releasing, waitForRelease(limits)]);
     }
-    const result = await this.#acquisitions.run({ request, turn }, limits);
+    const mayMeetSweep = this.table.isSweeping && turn !== turns.early;
+    let result = await this.#acquisitions.run({ request, turn }, limits);
+    if (mayMeetSweep && result.token === undefined && !result.holder) {
+      await this.table.waitForSweeps(limits);
+      result = await this.#acquisitions.run({ request, turn }, limits);
+    }
     if (result.token !== undefined) this.recordAcquisition();
     return result;
   }

@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import { monotonicNow, type ProviderContext, ServerClock } from "@dlock/core/adapter";
+import { delay, monotonicNow, type ProviderContext, ServerClock } from "@dlock/core/adapter";
 import type { Bindings, CallLimits, Database, Reply, Row } from "../../families/contract/database.js";
 import type { LeaseStatements, RunStatement } from "../../families/contract/statements/leases.js";
 
@@ -21,6 +21,7 @@ export class PreparedTable {
   readonly #emit: ProviderContext["emit"];
   /** The `exists` queries that have found their table. */
   readonly #foundTables = new Set<string>();
+  readonly #sweeps = new Set<Promise<unknown>>();
   #hasSeenLayout = false;
   #resetReportedAt = Number.NEGATIVE_INFINITY;
   #resetCheck: Promise<void> | undefined;
@@ -144,7 +145,22 @@ export class PreparedTable {
   /** Deletes old rows. This is only housekeeping, so it never rejects. */
   async sweep(): Promise<void> {
     const deadline = monotonicNow() + this.statements.sweepTimeoutMs;
-    await this.#database.query(this.statements.sweep, {}, { deadline }).catch(() => {});
+    const sweep = this.#database.query(this.statements.sweep, {}, { deadline }).catch(() => {});
+    this.#sweeps.add(sweep);
+    await sweep;
+    this.#sweeps.delete(sweep);
+  }
+
+  /** A sweep locks the rows that it deletes, so an attempt on one of them fails although the lock is free. */
+  get isSweeping(): boolean {
+    return this.#sweeps.size > 0;
+  }
+
+  /** Waits for this client's running sweeps, but leaves half of the remaining time for another attempt. */
+  async waitForSweeps({ deadline, signal }: CallLimits): Promise<void> {
+    if (!this.isSweeping) return;
+    const maxWaitMs = Math.min(this.statements.sweepTimeoutMs, (deadline - monotonicNow()) / 2);
+    await Promise.race([Promise.all(this.#sweeps), delay(maxWaitMs, { signal, background: true })]);
   }
 
   /**
