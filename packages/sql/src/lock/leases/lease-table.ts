@@ -63,7 +63,12 @@ export class LeaseTable implements HoldTable {
       const releasing = this.#releasing.get(request.key);
       if (releasing) await Promise.race([releasing, waitForRelease(limits)]);
     }
-    const result = await this.#acquisitions.run({ request, turn }, limits);
+    const mayMeetSweep = this.table.isSweeping && turn !== turns.early;
+    let result = await this.#acquisitions.run({ request, turn }, limits);
+    if (mayMeetSweep && result.token === undefined && !result.holder) {
+      await this.table.waitForSweeps(limits);
+      result = await this.#acquisitions.run({ request, turn }, limits);
+    }
     if (result.token !== undefined) this.recordAcquisition();
     return result;
   }
@@ -92,28 +97,29 @@ export class LeaseTable implements HoldTable {
       const wasRevoked = await this.#updateOne(this.#statements.release, { ...lease, claim: revokedId(id) }, limits);
       if (!wasRevoked) await this.table.checkForReset();
     }
-    await this.recordRelease();
+    this.recordRelease();
   }
 
-  /** Counts a release of any lock that gets its tokens from this table, and sweeps periodically. Never rejects. */
-  async recordRelease(): Promise<void> {
+  /** Counts a release of any lock that gets its tokens from this table, and periodically starts a sweep. */
+  recordRelease(): void {
     this.#releaseCount += 1;
-    if (this.#releaseCount % sweepEvery === 0) await this.#sweep();
+    if (this.#releaseCount % sweepEvery === 0) this.#startSweep();
   }
 
   /**
    * Counts an acquisition, and starts a background sweep if releases have not triggered one. Returns true if it did.
    */
   recordAcquisition(): boolean {
+    this.table.startFirstSweep();
     this.#acquisitionsSinceSweep += 1;
     if (this.#acquisitionsSinceSweep < maxUnswept) return false;
-    void this.#sweep();
+    this.#startSweep();
     return true;
   }
 
-  #sweep(): Promise<void> {
+  #startSweep(): void {
     this.#acquisitionsSinceSweep = 0;
-    return this.table.sweep();
+    void this.table.sweep();
   }
 
   /** Converts a key to the form in which the table stores it. */

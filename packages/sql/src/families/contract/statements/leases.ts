@@ -15,12 +15,15 @@ export interface LeaseStatements {
   readonly insertLayout: string;
   /** Returns a row if the table exists. */
   readonly exists: string;
-  /** Selects the table's `layout` version and, except on SQLite, the server's `clock`. */
+  /**
+   * Selects the table's `layout` version. A server also selects its `clock`, and `has_old`, which is 0 if `sweep` would
+   * find nothing.
+   */
   readonly readLayout: string;
   /** Acquires the lease if it is free or already belongs to the claim. */
   take(run: RunStatement, bindings: TakeBindings & Bindings): Promise<TakeResult>;
   /**
-   * Acquires each lease whose row exists and is free, skipping rows that another session has locked. Resolves with the
+   * Acquires each lease that is free or has no row yet, skipping rows that another session has locked. Resolves with the
    * tokens of the successful claims, by claim ID. If omitted, leases are acquired one at a time.
    */
   takeAll?(run: RunStatement, leases: readonly TakeBindings[]): Promise<ReadonlyMap<string, bigint>>;
