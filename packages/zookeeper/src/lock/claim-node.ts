@@ -9,6 +9,9 @@ import { NodeIdentity, type NodeLocation, type NodeSpec } from "./node-identity.
 import type { RememberedNode } from "./orphaned-nodes.js";
 import { removeWhenAllowed } from "./stuck-nodes.js";
 
+/** The server that confirms a node. The connected server may be a follower that lags behind. */
+type Verifier = "leader" | "connected server";
+
 /** Manages the ephemeral node of one claim, from the create request until the node is confirmed to be gone. */
 export class ClaimNode implements RememberedNode {
   /** The bytes that the node reserves in its session's budget, which are enough for any name that it may get. */
@@ -132,16 +135,16 @@ export class ClaimNode implements RememberedNode {
   }
 
   /**
-   * Resolves when the leader confirms that the node exists and it still belongs to this claim, and rejects with
+   * Resolves when `verifier` confirms that the node exists and it still belongs to this claim, and rejects with
    * `NO_NODE` otherwise. Ownership matters because a client that may delete the node may also recreate it under the
    * same name. If a downgrade renames the node meanwhile, the check is repeated with the new name.
    */
-  async verify(session: Session): Promise<void> {
+  async verify(session: Session, verifier: Verifier = "leader"): Promise<void> {
     for (;;) {
       if (this.#downgrading) await this.settled();
       const { path } = this;
       try {
-        return await this.#verifyPath(session, path);
+        return await this.#verifyPath(session, path, verifier);
       } catch (error) {
         await this.settled();
         if (path === this.path || !failedWith(error, "NO_NODE")) throw error;
@@ -238,8 +241,8 @@ export class ClaimNode implements RememberedNode {
     }
   }
 
-  async #verifyPath(session: Session, path: string): Promise<void> {
-    const exists = session.checkNode(path);
+  async #verifyPath(session: Session, path: string, verifier: Verifier): Promise<void> {
+    const exists = verifier === "leader" ? session.checkNode(path) : undefined;
     // Send the read after the batched check, so that its result is at least as recent as the leader's confirmation.
     const read = Promise.resolve().then(() => session.exists(path));
     const [stat] = await Promise.all([read, exists]);

@@ -1,6 +1,8 @@
 import { isSelected, startZooKeeper } from "@dlock/testbed";
-import { assertNoOverlap, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
-import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { assertNoOverlap, name, requestFor, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { Session } from "../../src/client/session.js";
+import { zookeeperProvider } from "../../src/zookeeper-provider.js";
 import { reaping } from "../harness.js";
 import { opener } from "../open-provider.js";
 
@@ -57,6 +59,31 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
       queue = next ? [next, ...others] : [];
     }
   });
+
+  test.each([
+    { provenShare: 0.9, checks: 0 },
+    { provenShare: 0.4, checks: 1 },
+  ])(
+    "a woken waiter sends $checks checks to the leader if its session is proven for $provenShare of its timeout",
+    async ({ provenShare, checks }) => {
+      // The provider comes from the sources, because the build has a `Session` class of its own.
+      const provider = zookeeperProvider({ url: zookeeper.url }, { sessionTimeout: 30_000 });
+      onTestFinished(() => provider.close());
+      const claim = (key: string) => provider.claim(requestFor(key));
+      const key = name();
+      const [holder, waiter] = [claim(key), claim(key)];
+      const token = await win(holder);
+      expect(await waiter.tryAcquire(soon())).toBeUndefined();
+      await holder.release();
+      onTestFinished(() => void vi.restoreAllMocks());
+      vi.spyOn(Session.prototype, "certainUntil").mockImplementation(function (this: Session) {
+        return performance.now() + this.timeoutMs * provenShare;
+      });
+      const checkNode = vi.spyOn(Session.prototype, "checkNode");
+      expect(await waiter.tryAcquire(soon())).toBeGreaterThan(token);
+      expect(checkNode).toHaveBeenCalledTimes(checks);
+    },
+  );
 
   test("a floor that another process raised applies immediately, even if the offset was cached", async () => {
     const [{ claim }, { claim: other }] = [open(zookeeper.url), open(zookeeper.url)];
