@@ -11,7 +11,7 @@ import { checkDuration, checkFields } from "../contract/check.js";
 import type { Guarantees } from "../contract/guarantees.js";
 import { matchesPattern } from "../contract/key-pattern.js";
 import type { LockStatus } from "../contract/lock-status.js";
-import { isMark } from "../contract/mark-key.js";
+import { isMark, queueTag } from "../contract/mark-key.js";
 import type { InspectOptions, ProviderNotice } from "../contract/provider.js";
 import { checkText, prefixedKey } from "../contract/text.js";
 import { asLockError, LockConfigError, LockLostError } from "../errors/errors.js";
@@ -183,7 +183,8 @@ export class ScopedLocks implements Locks {
         // Filter again, because the provider treats a `*` in the prefix as a wildcard.
         const isMatch =
           status.key.startsWith(this.#prefix) && matchesPattern(pattern, status.key.slice(this.#prefix.length));
-        if (isMatch && !isReceipt(status) && !isMark(status)) yield statusWithJson(status);
+        const isInternal = isReceipt(status) || isMark(status) || status.key.endsWith(queueTag);
+        if (isMatch && !isInternal) yield statusWithJson(status);
       }
     } catch (error) {
       throw asLockError(error);

@@ -5,8 +5,8 @@ import type { LockStatus } from "./lock-status.js";
  * it.
  */
 export const markTag = "#dlock:finished";
-/** Longer job keys are truncated, so that the key of the mark stays within the limit of 1,024 bytes. */
-const maxJobKeyBytes = 1_024 - markTag.length;
+/** A key is truncated if it would exceed this limit together with its tag. */
+const maxKeyBytes = 1_024;
 const truncatedBytes = 900;
 
 /** Ends the key of the gate lock under which `acquirePermits` collects the permits of a semaphore. */
@@ -21,9 +21,20 @@ export function withoutGateTag(key: string): string {
  * Returns the key of a job's mark. It starts with the job's key, so that the same prefixes and permissions cover both.
  */
 export function markKeyOf(key: string): string {
-  if (Buffer.byteLength(key) <= maxJobKeyBytes) return key + markTag;
+  return withTag(key, markTag);
+}
+
+/** Ends the key of the lock in which the waiters of a quorum queue, and is the owner of their claims on it. */
+export const queueTag = "#dlock:queue";
+
+export function queueKeyOf(key: string): string {
+  return withTag(key, queueTag);
+}
+
+function withTag(key: string, tag: string): string {
+  if (Buffer.byteLength(key) + tag.length <= maxKeyBytes) return key + tag;
   const hash = process.getBuiltinModule("node:crypto").createHash("sha256").update(key).digest("hex");
-  return `${Buffer.from(key).toString("utf8", 0, truncatedBytes)}~${hash}${markTag}`;
+  return `${Buffer.from(key).toString("utf8", 0, truncatedBytes)}~${hash}${tag}`;
 }
 
 /**

@@ -21,7 +21,7 @@ export const fifo: Pick<Harness, "guarantees" | "offers" | "timing"> = {
 /** For a quorum of servers: it has no queue. The first call to a server takes longer, because it has to connect. */
 export const quorumHarness: Pick<Harness, "guarantees" | "offers" | "timing"> = {
   guarantees: { ...guarantees, exclusion: "quorum", order: "none", waiting: "poll", modes: ["exclusive", "shared"] },
-  offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise"],
+  offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "waitTurn"],
   timing: { ttl: 600, slack: 600 },
 };
 

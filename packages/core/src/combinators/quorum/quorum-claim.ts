@@ -7,12 +7,15 @@ import { type MemberClaim, newClaim } from "../member-claim.js";
 import { countVotes } from "./count-votes.js";
 import { MemberSlot } from "./member-slot.js";
 import { Proposal, tokenToPropose } from "./proposal.js";
+import type { QueueDirectory } from "./queue-directory.js";
+import { QueuePlace } from "./queue-place.js";
 import { lastsLongEnough, noMajorityError, type QuorumMembers } from "./quorum-members.js";
 import { releaseAll, VotingRounds } from "./voting-rounds.js";
 
 /**
  * A claim that a majority of the members must grant, as in the Redlock algorithm. It starts on the fast path, a
  * `Proposal`, whenever possible. All other cases are handled by `VotingRounds`, with one `MemberSlot` per member.
+ * Between its attempts, a refused claim waits in a `QueuePlace`.
  */
 export abstract class QuorumClaim {
   readonly raise?: (floor: FencingToken) => Promise<boolean>;
@@ -39,6 +42,11 @@ export abstract class QuorumClaim {
   #ttl: number;
   #isReleased = false;
   #createdRounds: VotingRounds | undefined;
+  /** `undefined` if the claim does not wait, or if no member can keep a queue. */
+  readonly #queues: QueueDirectory | undefined;
+  #place: QueuePlace | undefined;
+  /** True once the claim has met another client, on any member or in the queue. */
+  #isContended = false;
 
   /**
    * With `renewsLeases`, this claim keeps renewing the members' leases while the lock is held, because core does not
@@ -46,10 +54,12 @@ export abstract class QuorumClaim {
    */
   constructor(
     { members, needed, callTimeout, raisesTokens }: QuorumMembers,
+    queues: QueueDirectory | undefined,
     request: ClaimRequest,
     renewsLeases: boolean,
   ) {
     this.request = { ...request, join: false };
+    this.#queues = request.join ? queues : undefined;
     this.#needed = needed;
     this.#renewsLeases = renewsLeases;
     this.#ttl = request.ttl;
@@ -69,10 +79,46 @@ export abstract class QuorumClaim {
     return this.holding.some(({ claim }) => claim.revoked);
   }
 
-  async tryAcquire(deadline: number): Promise<FencingToken | undefined> {
+  get waitTurn(): Claim["waitTurn"] {
+    const queues = this.#queues;
+    if (queues === undefined) return undefined;
+    return async (signal) => {
+      if (!this.#isReleased) await this.#placeIn(queues).waitTurn(signal);
+    };
+  }
+
+  tryAcquire(deadline: number): Promise<FencingToken | undefined> {
     if (this.#token !== undefined) return this.#confirm(deadline);
-    const isFirstAttempt = this.#proposal === undefined && this.#createdSlots === undefined;
-    const canPropose = isFirstAttempt && this.#lost === undefined && this.request.mode === "exclusive";
+    // A reader always tries first, because it may be able to share the lock with the current holders.
+    const isNewWriter = this.#isFirstVote && this.#place === undefined && this.request.mode === "exclusive";
+    if (isNewWriter && this.#queues?.isContended(this.request.key)) return this.#voteInTurn(this.#queues, deadline);
+    return this.#vote(deadline);
+  }
+
+  get #isFirstVote(): boolean {
+    return this.#proposal === undefined && this.#createdSlots === undefined;
+  }
+
+  #placeIn(queues: QueueDirectory): QueuePlace {
+    this.#place ??= new QueuePlace(queues, this.request, this.#callTimeoutMs);
+    return this.#place;
+  }
+
+  /** Queues before trying. A client that has just released the lock would otherwise beat the waiter that it woke. */
+  async #voteInTurn(queues: QueueDirectory, deadline: number): Promise<FencingToken | undefined> {
+    const place = this.#placeIn(queues);
+    // Half of the time is left for the vote, in case the queue's host does not respond.
+    await place.refresh((monotonicNow() + deadline) / 2);
+    if (place.isBehind) {
+      this.#isContended = true;
+      return undefined;
+    }
+    queues.forgetContention(this.request.key);
+    return this.#vote(deadline);
+  }
+
+  async #vote(deadline: number): Promise<FencingToken | undefined> {
+    const canPropose = this.#isFirstVote && this.#lost === undefined && this.request.mode === "exclusive";
     const token = canPropose ? tokenToPropose(this.#initialClaims, this.#needed) : undefined;
     if (token === undefined) return this.#rounds.begin(deadline);
     const proposal = new Proposal(this.#needed, () => this.#createSlots());
@@ -93,7 +139,15 @@ export abstract class QuorumClaim {
    * Resolves once a majority has confirmed the release, so that other clients can acquire the lock. The remaining
    * members are released in the background.
    */
-  async release(): Promise<void> {
+  release(): Promise<void> {
+    if (this.#isContended && this.#token !== undefined) this.#queues?.recordContention(this.request.key);
+    const released = this.#releaseMembers();
+    // The turn passes on after the releases were sent, so that the next waiter finds the lock free.
+    this.#place?.leave();
+    return released;
+  }
+
+  async #releaseMembers(): Promise<void> {
     const proposal = this.#token === undefined ? undefined : this.#proposal;
     this.#isReleased = true;
     this.#token = undefined;
@@ -150,6 +204,9 @@ export abstract class QuorumClaim {
       needed: this.#needed,
       callTimeoutMs: this.#callTimeoutMs,
       isReleased: () => this.#isReleased,
+      onRefused: () => {
+        this.#isContended = true;
+      },
       onWon: (token) => {
         this.#floor = token;
         this.#token = token;
@@ -174,6 +231,11 @@ export abstract class QuorumClaim {
     this.#createdSlots = slots;
     this.#adoptedVotes = this.#proposal?.transferTo(slots, this.#token) ?? [];
     this.#proposal = undefined;
+    // A refusal that arrives after the majority's grants reaches no voting round.
+    const onVote = (isGranted: boolean): void => {
+      if (!isGranted) this.#isContended = true;
+    };
+    for (const vote of this.#adoptedVotes) vote.then(onVote, () => {});
     // `release` may already have resolved on a majority, so the remaining members have to be released from here.
     if (this.#isReleased) {
       for (const slot of slots) slot.close().catch(() => {});

@@ -2,7 +2,7 @@ import { checkCount, checkDuration, checkFields } from "../../contract/check.js"
 import { checkRequest, type ClaimRequest } from "../../contract/claim-request.js";
 import type { Guarantees } from "../../contract/guarantees.js";
 import type { HolderStatus, LockStatus } from "../../contract/lock-status.js";
-import { markTag } from "../../contract/mark-key.js";
+import { markTag, queueTag } from "../../contract/mark-key.js";
 import type { LockProvider } from "../../contract/provider.js";
 import { checkKey, checkText } from "../../contract/text.js";
 import { LockBackendError, LockConfigError } from "../../errors/errors.js";
@@ -12,6 +12,7 @@ import { canRaise, checkProvider, combinedGuarantees, smallestCapacity } from ".
 import { forcedReleaseMethods } from "../forced-release.js";
 import { listMembers } from "../list-members.js";
 import { countVotes } from "./count-votes.js";
+import { canHostQueues, QueueDirectory } from "./queue-directory.js";
 import { noMajorityError, type QuorumMember, type QuorumMembers } from "./quorum-members.js";
 import type { LeaseClaim, SessionClaim } from "../../contract/claim.js";
 import { commonTtl } from "../member-claim.js";
@@ -22,8 +23,8 @@ import type { Signal } from "../../contract/signal.js";
 class SessionQuorumClaim extends QuorumClaim implements SessionClaim {
   declare readonly lost: Signal;
 
-  constructor(quorumMembers: QuorumMembers, request: ClaimRequest) {
-    super(quorumMembers, request, true);
+  constructor(quorumMembers: QuorumMembers, queues: QueueDirectory | undefined, request: ClaimRequest) {
+    super(quorumMembers, queues, request, true);
   }
 
   get ttl(): number {
@@ -37,8 +38,8 @@ class SessionQuorumClaim extends QuorumClaim implements SessionClaim {
 
 /** A quorum claim whose members all use leases. Core calls `renew`, which has to succeed on a majority. */
 class LeaseQuorumClaim extends QuorumClaim implements LeaseClaim {
-  constructor(quorumMembers: QuorumMembers, request: ClaimRequest) {
-    super(quorumMembers, request, false);
+  constructor(quorumMembers: QuorumMembers, queues: QueueDirectory | undefined, request: ClaimRequest) {
+    super(quorumMembers, queues, request, false);
   }
 
   get ttl(): number | undefined {
@@ -90,6 +91,8 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
   const quorumMembers = quorumMembersOf(providers, options);
   const { members, needed } = quorumMembers;
   const guarantees = guaranteesOf(providers);
+  const queueHosts = members.filter(canHostQueues);
+  const queues = queueHosts.length > 0 ? new QueueDirectory(queueHosts) : undefined;
   /**
    * Sends a request to all members, and resolves with the responses that arrive in time. Rejects if they are not a
    * majority.
@@ -126,7 +129,7 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
         );
       }
       const Claim = guarantees.alive === "lease" ? LeaseQuorumClaim : SessionQuorumClaim;
-      return new Claim(quorumMembers, request);
+      return new Claim(quorumMembers, queues, request);
     },
     ...(supports("inspect") && {
       // Waits for all members: the hold's token is the largest that any member issued, and that member may be the
@@ -207,6 +210,7 @@ function guaranteesOf(providers: readonly LockProvider[]): Guarantees {
 function mergeStatuses(key: string, needed: number, statuses: readonly (LockStatus | undefined)[]): LockStatus {
   const byOwner = new Map<string, HolderStatus[]>();
   for (const holder of statuses.flatMap((status) => status?.holders ?? [])) {
+    if (holder.owner === queueTag) continue;
     byOwner.set(holder.owner, [...(byOwner.get(holder.owner) ?? []), holder]);
   }
   const holders = [...byOwner.values()]

@@ -33,6 +33,8 @@ interface VotingOptions {
   /** The timeout for one request to one member. */
   readonly callTimeoutMs: number;
   isReleased(): boolean;
+  /** Called when any member refuses an attempt, even if the majority grants it. */
+  onRefused(): void;
   /**
    * Called synchronously when the lock is won, so that a release cannot run before the claim has recorded its token.
    */
@@ -97,6 +99,7 @@ export class VotingRounds {
 
   async #decide({ responses, sentAt, roundDeadline }: Round): Promise<Outcome> {
     const votes = await countVotes(responses, this.#needed, sentAt);
+    if (votes.no > 0) this.#options.onRefused();
     if (this.#options.isReleased()) return undefined;
     if (votes.yes < this.#needed) {
       this.#holder = majorityHolder(

@@ -16,9 +16,11 @@ export function openQuorum(servers: readonly NamedSource[], options: RedisQuorum
   checkFields("options", options, [...quorumFields, "emit"]);
   const { memberTimeout, emit = () => {}, ...memberOptions } = options;
   const providers = servers.map(({ name, source }) => {
-    const emitNamed: typeof emit = ({ message, ...notice }) => emit({ ...notice, message: `${name}: ${message}` });
-    // Quorum claims never wait in a single member's queue.
-    return openProvider(source, { ...memberOptions, order: "none", emit: emitNamed });
+    const emitNamed: typeof emit = ({ message, ...notice }) => {
+      // A quorum's queue never hands the lock over, so it does not shut out another library as one server's queue does.
+      if (notice.code !== "OTHER_LIBRARY") emit({ ...notice, message: `${name}: ${message}` });
+    };
+    return openProvider(source, { ...memberOptions, emit: emitNamed });
   });
   return {
     driver: servers[0]?.source.driver ?? "ioredis",
