@@ -11,7 +11,9 @@ import { MemberClaim, newClaim } from "../member-claim.js";
 import type { QueueDirectory } from "./queue-directory.js";
 
 /** The lease of a turn. Only a waiter restarts it, so a long, crashed or evicted holder does not block the queue. */
-const turnTtlMs = 1_000;
+const maxTurnTtlMs = 1_000;
+/** A turn is as short as the lock's ttl, but has to outlast the delay between two polls. */
+const minTurnTtlMs = 250;
 /** How often a waiter checks that the host still responds, and the longest that it waits for the response. */
 const hostCheckMs = 500;
 /** A waiter tries the quorum out of turn after one to two times this long, in case the queue is stuck. */
@@ -141,8 +143,9 @@ export class QueuePlace {
   }
 
   #claimOn(host: LockProvider, key: string, mode: ClaimRequest["mode"]): MemberClaim {
+    const ttl = Math.max(minTurnTtlMs, Math.min(this.#request.ttl, maxTurnTtlMs));
     // With the caller's owner, `inspect` and `forceRelease` would take the claim for a part of that owner's hold.
-    const request = { ...this.#request, key, mode, owner: queueTag, ttl: turnTtlMs, join: true };
+    const request = { ...this.#request, key, mode, owner: queueTag, ttl, join: true };
     const options = { callTimeoutMs: this.#callTimeoutMs, onUncertain: () => {} };
     return new MemberClaim(newClaim(host, request), request, options);
   }
