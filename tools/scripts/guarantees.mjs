@@ -89,7 +89,7 @@ const tradeOffs = [
     backend: "[Redis quorum](docs/combinators.md#quorum) (Redlock) `redis+quorum://`",
     useCase: "Locking on Redis must continue while a server is down.",
     strengths: "Needs only a majority of the servers.",
-    weaknesses: "Three or more servers. Waiters poll in no order. No semaphores or tickets.",
+    weaknesses: "Three or more servers. No strict waiting order. No semaphores or tickets.",
     failover: "Keeps locks, unless a server rejoins too soon without its data.",
     latency: latencyOf("redis-quorum"),
   },

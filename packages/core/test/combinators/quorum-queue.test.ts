@@ -1,4 +1,4 @@
-import { createLocks, type LockOptions, type Locks } from "@dlock/core";
+import { createLocks, type Locks } from "@dlock/core";
 import { quorum } from "@dlock/core/combinators";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { sleep, useOwnTime } from "../support.js";
@@ -78,7 +78,7 @@ describe("the queue of a quorum", () => {
     const { clients } = await fleet(4);
     const running = contend(clients.slice(1), { holdMs: 200, total: 30 });
     await sleep(500);
-    const options: LockOptions = { mode: "shared", waitTimeout: 1_500 };
+    const options = { mode: "shared", waitTimeout: 1_500 } as const;
     expect(await clients[0].withLock("k", options, () => "read")).toBe("read");
     await running;
   });

@@ -126,7 +126,9 @@ export class QueuePlace {
    */
   async #waitForRelease(host: LockProvider, signal: Signal): Promise<void> {
     const watcher = this.#claimOn(host, this.#request.key, "shared");
-    const stopListening = onAbort(signal, () => void watcher.release());
+    const stopListening = onAbort(signal, () => {
+      void watcher.release();
+    });
     try {
       const token = await watcher.tryAcquire(monotonicNow() + this.#callTimeoutMs, withoutRenewal);
       if (token === undefined) return await waitTurnWithin(pollDelay(maxPollDelayMs), watcher, signal);
