@@ -1,5 +1,6 @@
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { HolderStatus, LockStatus } from "../contract/lock-status.js";
+import { queueTag } from "../contract/mark-key.js";
 import type { LockProvider } from "../contract/provider.js";
 
 /** The status of a lock on one member. */
@@ -40,7 +41,9 @@ function memberTokensOf(
   statuses: readonly MemberStatus[],
   token: FencingToken,
 ): readonly [LockProvider, FencingToken][] {
-  const holders = ({ status }: MemberStatus): readonly HolderStatus[] => status?.holders ?? [];
+  // A quorum's waiter can briefly hold the lock on one member, with any token.
+  const holders = ({ status }: MemberStatus): readonly HolderStatus[] =>
+    status?.holders.filter((holder) => holder.owner !== queueTag) ?? [];
   const owner = statuses.flatMap(holders).find(({ fencingToken }) => fencingToken === token)?.owner;
   return statuses.flatMap((member) => {
     const tokens = holders(member).flatMap((holder) => (holder.owner === owner ? holder.fencingToken : []));

@@ -96,6 +96,18 @@ describe("the queue of a quorum", () => {
     await writing;
   });
 
+  test("does not divert a forced release when a waiter's claim on the host has the holder's token", async () => {
+    const members = ["a", "b", "c"].map((name) => member(name, { now: () => 1_000 }).inner);
+    const owners = ["#dlock:queue", "ann", "ann"];
+    const tokens = await Promise.all(
+      members.map((provider, index) => claimOf(provider, { owner: owners[index]! }).tryAcquire(soon())),
+    );
+    expect(new Set(tokens).size).toBe(1);
+    await using locks = await createLocks(quorum(members));
+    expect((await locks.forceRelease("k", { any: true, grace: 0 })).ended).toMatchObject([{ owner: "ann" }]);
+    expect((await locks.inspect("k")).holders).toEqual([]);
+  });
+
   test("is not listed, and keeps nothing of waiters that gave up", async () => {
     const { clients, host } = await fleet(3);
     await using direct = await createLocks(host.inner);
