@@ -1,13 +1,13 @@
 import type { LockRequest } from "../api/lock-request.js";
-import { gateTag, markTag } from "../contract/mark-key.js";
+import { gateTag, markTag, queueTag } from "../contract/mark-key.js";
 import type { ProviderNotice } from "../contract/provider.js";
 
 /** True if the application chose a key that one of dlock's helper locks can have. */
 export function hasReservedKey({ key, set }: LockRequest): boolean {
-  return key.endsWith(markTag) || (key.endsWith(gateTag) && set?.kind !== "gate");
+  return key.endsWith(markTag) || key.endsWith(queueTag) || (key.endsWith(gateTag) && set?.kind !== "gate");
 }
 
 export function reservedKeyWarning(key: string): ProviderNotice {
-  const message = `"${key}" ends like one of dlock's own locks, so it can block the jobs or permits of another key, or be blocked by them. Use a key that ends in neither "${gateTag}" nor "${markTag}".`;
+  const message = `"${key}" ends like one of dlock's own locks, so it can block the jobs, permits or waiters of another key, or be blocked by them. Use a key that does not end in "${gateTag}", "${markTag}" or "${queueTag}".`;
   return { code: "RESERVED_KEY", message, key };
 }

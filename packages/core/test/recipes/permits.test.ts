@@ -138,7 +138,7 @@ test("a wait for permits warns of a deadlock only if this process has forgotten 
   expect(warnings).toEqual(["SELF_DEADLOCK"]);
 });
 
-test.for(["a#dlock:gate", "a#dlock:finished"])("the key %s causes a warning", async (key) => {
+test.for(["a#dlock:gate", "a#dlock:finished", "a#dlock:queue"])("the key %s causes a warning", async (key) => {
   const warnings: object[] = [];
   await using locks = await createLocks("memory:", { on: { warning: (notice) => warnings.push(notice) } });
   await locks.withLock(key, () => {});
