@@ -68,12 +68,12 @@ function sourceFromEnv(name: string): string | undefined {
  */
 function search(context: ProviderContext): string {
   const { file, above, unsafe } = findConfig();
-  if (file === undefined) throw new LockConfigError("where", undefined, acceptedIfUnset);
+  if (file === undefined) throw unsetError(acceptedIfUnset);
   const remedy = `Set DLOCK_CONFIG=${file} to use it`;
   if (unsafe !== undefined) {
     const why = `${file} was skipped, because it is above the project root ${above} and other users can modify ${unsafe}`;
     context.emit({ code: "CONFIG_BEYOND", message: `${why}. ${remedy} anyway.` });
-    throw new LockConfigError("where", undefined, `${acceptedIfUnset}. ${why}. ${remedy} anyway.`);
+    throw unsetError(`${acceptedIfUnset}. ${why}. ${remedy} anyway.`);
   }
   const advice = above === undefined ? "" : `, which is above the project root ${above}. ${remedy} from any directory.`;
   context.emit({ code: "CONFIG_FOUND", message: `the configuration is ${file}${advice}` });
@@ -109,4 +109,10 @@ function withStringUrl(entry: Readonly<Record<string, unknown>>): object {
 
 function isEntry(value: object): boolean {
   return entryKinds.some((kind) => kind in value);
+}
+
+/** A caller that omits `where` relies on the environment variable, so the message names that instead. */
+function unsetError(expected: string): LockConfigError {
+  const message = `DLOCK_URL is not set; expected ${expected}`;
+  return new LockConfigError("where", undefined, expected, undefined, undefined, message);
 }

@@ -203,8 +203,7 @@ export class LockConfigError extends LockError {
     // `accepted` may quote the value, including its credentials.
     const quotesValue = typeof value === "string" && value !== shown && value.length > 5;
     const expected = maskedText(quotesValue ? accepted.replaceAll(value, () => String(shown)) : accepted);
-    // A caller of `createLocks()` without `where` relies on the environment variable, so name that instead.
-    const missing = field === "where" ? "DLOCK_URL" : shownField;
+    const missing = field === "where" ? "The first argument" : shownField;
     const mistake = value === undefined ? `${missing} is not set` : `${shownField}: ${show(shown)} is not accepted`;
     const text = message === undefined ? `${mistake}; expected ${expected}` : maskedText(message);
     super("LOCK_CONFIG", text, key === undefined ? key : truncate(withoutTickets(key)), cause);

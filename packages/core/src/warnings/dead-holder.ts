@@ -35,7 +35,7 @@ export async function deadHolderWarning(status: LockStatus, lookup: StatusLookup
   if (predecessor) {
     await delay(responseTimeoutMs, { background: true });
     const later = await lookup.inspect(key);
-    const who = `"${predecessor.owner}". That is this process's label, but not one of its locks, so an earlier process with the same label has exited`;
+    const who = `"${predecessor.owner}". That is this process's label, but not one of its locks. Unless a request of this process was delayed or lost, an earlier process with the same label has exited`;
     if (later && predecessorOf(later)?.fencingToken === predecessor.fencingToken) return warning(predecessor, who);
   }
   for (const holder of holders) {

@@ -56,8 +56,9 @@ export function redisProvider(where: RedisClient | RedisServer, options: RedisOp
   if (unsupported) throw new LockConfigError("where", unsupported.name, `{ url } with ${unsupported.url}`);
   if (isIoredis(where)) return openProvider(ioredisSource(where), resolvedOptions);
   if (typeof where !== "object" || where === null || !("url" in where)) {
+    const awaitHint = "then" in Object(where) ? " (await the promise first)" : "";
     // Do not show a string, which may be a URL with a password.
-    throw new LockConfigError("where", typeof where === "string" ? "a string" : where, acceptedTargets);
+    throw new LockConfigError("where", typeof where === "string" ? "a string" : where, acceptedTargets + awaitHint);
   }
   checkFields("where", where, ["url", ...serverFields]);
   const { source, query } = parseUrl(where);

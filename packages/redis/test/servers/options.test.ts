@@ -330,3 +330,11 @@ function caught(call: () => unknown): unknown {
   }
   throw new Error("nothing was thrown");
 }
+
+test("a missing client is not blamed on DLOCK_URL, which a provider does not read", () => {
+  expect(() => redisProvider(undefined as never)).toThrow(/^The first argument is not set; expected .* a client/);
+});
+
+test("the promise of a client is refused with the advice to await it", () => {
+  expect(() => redisProvider(Promise.resolve() as never)).toThrow(/await the promise first/);
+});
