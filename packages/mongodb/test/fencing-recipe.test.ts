@@ -18,7 +18,7 @@ const [driverRecipe = "", mongooseRecipe = ""] = [...blocks].map(([, code]) => c
 async function openShop(recipe: string) {
   const db = mongodb.client.db(name());
   await db.collection("products").insertOne({ sku: "42", stock: 5 });
-  const mongoose = await new Mongoose().connect(mongodb.url, { dbName: db.databaseName });
+  const mongoose = await new Mongoose({ sanitizeFilter: true }).connect(mongodb.url, { dbName: db.databaseName });
   onTestFinished(async () => {
     await mongoose.disconnect();
     await db.dropDatabase();
