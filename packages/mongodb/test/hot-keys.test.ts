@@ -91,3 +91,21 @@ test("the replies to a waiter do not contain the queue", async () => {
   expect(lockCommands(commands)).toContain("find");
   expect(Math.max(...sizes)).toBeLessThan(2_000);
 });
+
+test("close does not send the attempts that are still waiting for a connection", async () => {
+  const { client, commands } = clientFor(url, { maxPoolSize: 2 });
+  const collection = name();
+  const locks = await locksFor(providerFor(client, { collection }));
+  const calls = Array.from({ length: 200 }, (_, index) => locks.acquire(`key-${index}`));
+  await Promise.race(calls);
+
+  commands.length = 0;
+  await locks.close();
+  expect(lockCommands(commands).length).toBeLessThan(50);
+  expect(
+    await client
+      .db()
+      .collection(collection)
+      .countDocuments({ queue: { $ne: [] } }),
+  ).toBe(0);
+});

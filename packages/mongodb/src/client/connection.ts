@@ -20,6 +20,8 @@ export interface RequestOptions {
   /** Default: `defaultBackendTimeout` from now, which is also the maximum. */
   readonly deadline?: number | undefined;
   readonly isRenewal?: boolean;
+  /** Checked when the request's turn comes. If it returns true, the request fails without being sent. */
+  readonly isAbandoned?: () => boolean;
 }
 
 /** One call of the driver. `maxTimeMS` stops it at the server, and `signal` in the driver. */
@@ -204,7 +206,7 @@ export class Connection {
         await slot.granted;
         this.#checkOpen();
         const maxTimeMS = Math.ceil(deadline - monotonicNow());
-        if (maxTimeMS <= 0) throw createTimeoutError();
+        if (maxTimeMS <= 0 || options.isAbandoned?.()) throw createTimeoutError();
         wasSent = true;
         return await request(database, { maxTimeMS, signal: aborter.signal });
       } finally {

@@ -61,15 +61,25 @@ export class LockStore {
   }
 
   /** Applies the steps in order, to a new document if necessary, and reads where the claims `ids` stand afterwards. */
-  async upsert(key: string, steps: readonly Step[], ids: readonly string[]): Promise<Outcome<QueueView>> {
+  async upsert(
+    key: string,
+    steps: readonly Step[],
+    ids: readonly string[],
+    isAbandoned: () => boolean,
+  ): Promise<Outcome<QueueView>> {
     this.#index.ensure();
     const deadline = Math.max(...steps.map((step) => step.deadline ?? Infinity));
-    const outcome = await this.#modify<QueueView>(key, steps, (now) => queueView(ids, now), { deadline, upsert: true });
+    const options = { deadline, isAbandoned, upsert: true };
+    const outcome = await this.#modify<QueueView>(key, steps, (now) => queueView(ids, now), options);
     return (step) => outcome(step) ?? emptyQueue;
   }
 
   /** Grants a lock whose queue is empty. Resolves with `undefined` if the attempt has to be made with `upsert`. */
-  async acquireFree(request: ClaimRequest, deadline: number): Promise<QueueView | undefined> {
+  async acquireFree(
+    request: ClaimRequest,
+    deadline: number,
+    isAbandoned: () => boolean,
+  ): Promise<QueueView | undefined> {
     if (!this.#connection.isDirect) return undefined;
     this.#index.ensure();
     const build = (): Document => ({
@@ -78,7 +88,7 @@ export class LockStore {
       upsert: true,
       fields: { _id: 0, first: { $first: "$queue" }, now: "$$NOW" },
     });
-    const { first, now } = (await this.#findAndModify<{ first?: QueueEntry }>(build, { deadline })) ?? {};
+    const { first, now } = (await this.#findAndModify<{ first?: QueueEntry }>(build, { deadline, isAbandoned })) ?? {};
     // An older entry with this id would not have had its lease restarted.
     const isGranted = first?.id === request.id && first.since?.getTime() === now?.getTime();
     return isGranted ? { ...emptyQueue, length: 1, entries: [{ ...first, position: 0 }] } : undefined;

@@ -1,5 +1,5 @@
 import type { Signal } from "@dlock/core";
-import { Batch, type ClaimRequest, DeadlineTimer, monotonicNow } from "@dlock/core/adapter";
+import { Batch, type ClaimRequest, DeadlineTimer, hadNoEffect, monotonicNow } from "@dlock/core/adapter";
 import { acquire, release } from "./changes.js";
 import { groupForWrites, idsOf } from "./key-groups.js";
 import type { LockStore, Outcome, Step } from "./lock-store.js";
@@ -100,8 +100,14 @@ export class WriteQueue {
 
   #sendAttempts(line: Line): void {
     const releases = line.releases.splice(0);
-    const groups = groupAttempts(line.attempts.splice(0, maxAttemptsPerWrite));
-    const done = this.#write(line.key, releases, groups);
+    const attempts = line.attempts.splice(0, maxAttemptsPerWrite);
+    const groups = groupAttempts(attempts);
+    // A write can wait long for a connection, and would then only delay the releases behind it.
+    const isAbandoned = (): boolean => releases.length === 0 && attempts.every(({ released }) => released.aborted);
+    const done = this.#write(line.key, releases, groups, isAbandoned).catch((error: unknown): Outcome<QueueView> => {
+      if (hadNoEffect(error) && isAbandoned()) return () => emptyQueue;
+      throw error;
+    });
     for (const { resolve } of releases) resolve(done);
     for (const group of groups) {
       const view = done.then((outcome) => outcome(group));
@@ -114,18 +120,19 @@ export class WriteQueue {
     key: string,
     releases: readonly Release[],
     groups: readonly AttemptGroup[],
+    isAbandoned: () => boolean,
   ): Promise<Outcome<QueueView>> {
     const attempts = groups.flatMap((group) => group.attempts);
     const [first] = attempts;
     const isAlone = attempts.length === 1 && releases.length === 0;
     if (isAlone && first?.mayAssumeFree && this.#cautiousAttemptsLeft === 0) {
-      const view = await this.#store.acquireFree(first.request, first.deadline);
+      const view = await this.#store.acquireFree(first.request, first.deadline, isAbandoned);
       if (view !== undefined) return () => view;
     }
     // The releases go first, so that the same write can pass the lock on.
     const releaseSteps = releases.length === 0 ? [] : [{ change: release(releases.map(({ id }) => id)) }];
     const ids = attempts.map(({ request }) => request.id);
-    const outcome = await this.#store.upsert(key, [...releaseSteps, ...groups], ids);
+    const outcome = await this.#store.upsert(key, [...releaseSteps, ...groups], ids, isAbandoned);
     return (step) => {
       const view = outcome(step);
       this.#cautiousAttemptsLeft = view.length > 1 ? cautiousAttempts : Math.max(0, this.#cautiousAttemptsLeft - 1);
