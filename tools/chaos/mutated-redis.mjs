@@ -56,7 +56,7 @@ export const redisParts = [
     "lock/poison.slow": '^"inf" rejects|^a list rejects|^alone, never, is|of another type',
   }),
   part(["open-provider", "redis-provider"], {
-    "servers/options": "unknown ones|which library|what is no client|is never used|key prefix|prefix as the namespace",
+    "servers/options": "unknown options|which library|is not a client|is never used|key prefix|prefix as the namespace",
     "conformance/standalone": "guarantees and offers",
     "redisson/layout": "a hash with one field",
   }),

@@ -136,7 +136,7 @@ describe("URLs", () => {
     });
   });
 
-  test("do not say tls=false where there is TLS", () => {
+  test("reject tls=false if TLS is enabled elsewhere", () => {
     expect(caught(() => createProvider({ url: "rediss://h?tls=false" }, { emit }))).toMatchObject({ field: "url" });
     for (const url of ["redis://h?tls=false", "redis+quorum://a,b,c?tls=false"]) {
       expect(caught(() => createProvider({ url, tls: {} }, { emit }))).toMatchObject({ field: "url" });
@@ -171,7 +171,7 @@ describe("options that cannot work are refused by name", () => {
     });
   });
 
-  test("unknown ones too", () => {
+  test("unknown options are refused too", () => {
     expect(caught(() => redisProvider({ url: "redis://h" }, { namespaces: "" } as object))).toMatchObject({
       code: "LOCK_CONFIG",
     });
@@ -193,7 +193,7 @@ test("a provider reports that waiters poll without a queue, and which library th
   expect([guarantees.waiting, driver]).toEqual(["poll", "node-redis"]);
 });
 
-test("a client in the place of a URL, and what is no client, is refused by one sentence that says what to write", () => {
+test("a client in place of a URL, or a value that is not a client, is rejected with a one-sentence fix", () => {
   const [client, other] = [new Redis({ lazyConnect: true }), createClient()];
   const refusals = [
     () => redisProvider({ url: client as never }),
