@@ -233,7 +233,10 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
     await database.query(`UPDATE ${table} SET day = day - 5`);
     const externalProvider = sqlProvider(stopped(database.url), { table });
     onTestFinished(() => externalProvider.close());
+    // The sweep runs in the background, and this row shows when it has finished.
+    await database.query(`INSERT INTO ${table} VALUES ('old', '', '', 1, 0, 1)`);
     await externalProvider.connect();
+    await expect.poll(() => database.query(`SELECT 1 FROM ${table} WHERE day = 1`)).toEqual([]);
     expect(await ask(claim(externalProvider, key))).toBeUndefined();
     expect(await holder.renew(ttl)).toBe(true);
     const other = claim(externalProvider, newKey(), ttl);
