@@ -40,6 +40,8 @@ function page(results: readonly ComparisonResult[]): string {
 
 This page compares the throughput and latency of dlock with other lock libraries and with bare drivers, on real servers. ${headline(results)}
 
+These figures were measured on dlock 0.4.0, and each caller reuses its key. They do not reflect the queue on a quorum, or the current code for new SQL keys, contended ZooKeeper locks and MongoDB.
+
 _Throughput_ is the number of locks acquired and released per second. _Latency_ is the time until a caller holds the lock. _Ratio_ is dlock's throughput divided by the other library's, so dlock is faster where it is above 1. A _bare driver_ sends only the minimal commands for a lock: it has no fencing tokens, no renewal and usually no way to wait.
 
 ${acrossNetwork(results)}
@@ -71,7 +73,7 @@ ${scaling()}
 
 - Each library runs in its own warmed-up processes, and the libraries take turns, so that noise affects all of them alike. Figures are medians over the rounds, and ratios compare results from the same round. Ratios that CPU time decides can still differ by about a fifth between runs.
 - Other libraries use their defaults, except that they wait without a timeout. Redisson and Curator run all their clients in one JVM, each client with its own connections.
-- Clients, servers and the simulated network share one machine (${machine}, ${node}). With many calls in flight, its CPUs are the limit, so trust the ratios more than the absolute throughput. Only MongoDB waits for the disk, because the write concern of its locks requires it.
+- Clients, servers and the simulated network share one machine (${machine}, ${node}). With many calls in flight, its CPUs are the limit, so trust the ratios more than the absolute throughput. The test servers do not flush to disk, except MongoDB, whose write concern requires it. With the servers' default settings, SQL and ZooKeeper locks wait for the disk too.
 
 [medians.csv](../tools/bench/results/medians.csv) contains every figure, and [runs.csv](../tools/bench/results/runs.csv) the command, date, machine and versions of each run. [Benchmarks](../tools/bench/README.md) explains how to repeat them and regenerate this page.
 `;
@@ -119,7 +121,7 @@ Sixteen processes contend for one key and hold it for 5 ms.
 
 ${markdown(networkTable(results, allBackends, "network-contended", figures), 2)}
 
-Libraries that poll give the lock to the caller that happens to try first, which is often the previous holder. That keeps their median latency low while other callers starve, some of them for the whole measurement. On Redis and ZooKeeper, dlock serves waiters in FIFO order, so each caller waits for the others once. On a quorum, dlock also polls. redlock 5 has no row there because it did not finish: after a split vote, its waiters block each other until their locks expire.
+Libraries that poll give the lock to the caller that happens to try first, which is often the previous holder. That keeps their median latency low while other callers starve, some of them for the whole measurement. On Redis and ZooKeeper, dlock serves waiters in FIFO order, so each caller waits for the others once. redlock 5 has no row on the quorum because it did not finish: after a split vote, its waiters block each other until their locks expire.
 
 ${chart("redis-p99", "The p99 latency of a contended lock on Redis", plotSubjects(redis, ["network-contended"], "p99"))}
 
