@@ -133,7 +133,7 @@ export const lines = [
   {
     name: "what a late answer proves",
     file: "packages/core/src/claims/keep-alive.ts",
-    edits: [["if (!this.ended) this.#confirm", "if (!this.ended && !renewal.isOverdue) this.#confirm"]],
+    edits: [["if (!this.checkEnded()) this.#confirm", "if (!this.checkEnded() && !renewal.isOverdue) this.#confirm"]],
     backend: "redis",
     nemesis: "answers-slow",
   },

@@ -67,16 +67,16 @@ export abstract class HoldValidity {
     return isLease(this.claim);
   }
 
-  /** True if the hold has been given up or lost. */
-  get ended(): boolean {
-    return this.loss() !== undefined || this.#endReason !== undefined;
+  /** Ends the hold if its lease has run out, and returns whether it has been given up or lost. */
+  checkEnded(): boolean {
+    return this.checkLoss() !== undefined || this.#endReason !== undefined;
   }
 
   /**
    * Returns the `LockLostError` if the lock is lost. It checks the clock, so it detects an expiry even if no timer has
    * fired yet, and then ends the hold.
    */
-  loss(): LockLostError | undefined {
+  checkLoss(): LockLostError | undefined {
     if (this.#endReason === undefined) {
       if (this.lease.suspended) {
         this.lose("may have ended while the machine slept");
@@ -94,7 +94,7 @@ export abstract class HoldValidity {
 
   /** Throws `LockLostError` unless the lock is known to be held for at least another `marginMs`. */
   throwIfLost(marginMs = 0): void {
-    const loss = this.loss();
+    const loss = this.checkLoss();
     if (loss !== undefined) throw loss;
     if (this.#endReason !== undefined) throw new LockLostError(this.key, "was given up");
     const remainingMs = this.deadline - monotonicNow();

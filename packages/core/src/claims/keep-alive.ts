@@ -86,7 +86,7 @@ export class KeepAlive extends HoldValidity {
     if (this.#renewAt === undefined || other.#renewAt === undefined || !this.leased || other.ttl !== this.ttl) return;
     const now = monotonicNow();
     const renewAt = other.#renewAt > now ? other.#renewAt : renewalTime(other.#renewAt, this.ttl);
-    if (this.ended || renewAt <= now || renewAt >= this.#renewAt) return;
+    if (this.checkEnded() || renewAt <= now || renewAt >= this.#renewAt) return;
     this.#scheduleRenewal(renewAt);
   }
 
@@ -126,28 +126,28 @@ export class KeepAlive extends HoldValidity {
 
   /** The deadline may have moved since the timer was set. If so, wait for the new deadline. */
   #checkExpiry(): void {
-    if (this.loss() === undefined) this.#watchExpiry();
+    if (this.checkLoss() === undefined) this.#watchExpiry();
   }
 
   #renewInBackground(): void {
-    if (this.loss() !== undefined) return;
+    if (this.checkLoss() !== undefined) return;
     this.#watchExpiry();
     // The lock of a set may have scheduled this renewal before its `maxHold` began.
     if (monotonicNow() >= this.requested.renewUntil) return;
     void this.#enqueue(async (deadline) => {
-      if (this.ended) return;
+      if (this.checkEnded()) return;
       const renewal = this.#beginRenewal(this.requested.ttl);
       await this.#renew(renewal, deadline, true).catch((error: unknown) => this.#scheduleRetry(renewal, error));
     });
   }
 
   #scheduleRetry({ isOverdue }: Renewal, error: unknown): void {
-    if (this.ended) return;
+    if (this.checkEnded()) return;
     this.failure = error;
     const now = monotonicNow();
     this.#listener.renewFailed?.(error, this.deadline - now);
     // The listener may have released the lock.
-    if (now >= this.requested.renewUntil || this.ended) return;
+    if (now >= this.requested.renewUntil || this.checkEnded()) return;
     // Retry immediately if the request has already waited a third of the ttl. Its reply may still arrive, but by then
     // the next renewal must be in flight.
     const hasWaitedEnough = isOverdue && this.#backendTimeoutMs >= this.ttl / 3;
@@ -163,7 +163,7 @@ export class KeepAlive extends HoldValidity {
       });
       this.throwIfLost();
     } catch (error) {
-      throw this.loss() ?? asLockError(error, this.key);
+      throw this.checkLoss() ?? asLockError(error, this.key);
     }
   }
 
@@ -208,7 +208,7 @@ export class KeepAlive extends HoldValidity {
       };
       const onReply = (): void => finish(resolve);
       const resend = (): void => {
-        if (this.ended || monotonicNow() >= resendUntil) return;
+        if (this.checkEnded() || monotonicNow() >= resendUntil) return;
         const copy = new Renewal(this.lease, original.ttl, this.claim.ttl);
         renewals.push(copy);
         timer.set(copy.sentAt + delayMs);
@@ -230,7 +230,7 @@ export class KeepAlive extends HoldValidity {
         return;
       }
       // A late reply must not revive a hold that has already ended.
-      if (!this.ended) this.#confirm(renewal, background);
+      if (!this.checkEnded()) this.#confirm(renewal, background);
     };
     const createTimeoutError = (): Error => {
       renewal.isOverdue = true;

@@ -303,10 +303,10 @@ function statusWithJson(status: LockStatus): LockStatus {
 export async function runAndRelease<Result>(lock: LockHandle, task: Task<Result>): Promise<Result> {
   try {
     // Other code in this process may have blocked the event loop since the lock was granted.
-    const earlyLoss = lock.hold.keepAlive.loss();
+    const earlyLoss = lock.hold.keepAlive.checkLoss();
     if (earlyLoss) throw new LockLostError(lock.key, "was lost before its task began", { cause: earlyLoss });
     const result = await runInSection(lock, () => task(lock));
-    const cause = lock.hold.keepAlive.loss();
+    const cause = lock.hold.keepAlive.checkLoss();
     if (cause) throw new LockLostError(lock.key, "was lost before its task returned", { cause, result });
     return result;
   } finally {

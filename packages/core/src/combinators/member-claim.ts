@@ -68,7 +68,7 @@ export class MemberClaim {
     if (lost && !lost.aborted) this.#stopListening = onAbort(lost, () => options.onUncertain(lost.reason));
   }
 
-  /** The token from the latest response. The hold may have expired since; see `isCertain`. */
+  /** The token from the latest response. The hold may have expired since; see `checkCertain`. */
   get token(): FencingToken | undefined {
     return this.#token;
   }
@@ -95,15 +95,15 @@ export class MemberClaim {
 
   /**
    * True if the member holds the lock, as far as this object knows. After `stopRenewing`, the caller tracks lease
-   * expiry instead.
+   * expiry instead. A hold whose lease has run out ends here.
    */
-  get isCertain(): boolean {
-    return this.#token !== undefined && !this.isSessionOver && this.#keepAlive?.loss() === undefined;
+  checkCertain(): boolean {
+    return this.#token !== undefined && !this.isSessionOver && this.#keepAlive?.checkLoss() === undefined;
   }
 
   /** The monotonic time until which the hold is certain, or `-Infinity` if this object is not renewing a hold. */
-  get deadline(): number {
-    return this.isCertain ? (this.#keepAlive?.deadline ?? Number.NEGATIVE_INFINITY) : Number.NEGATIVE_INFINITY;
+  checkDeadline(): number {
+    return this.checkCertain() ? (this.#keepAlive?.deadline ?? Number.NEGATIVE_INFINITY) : Number.NEGATIVE_INFINITY;
   }
 
   /**

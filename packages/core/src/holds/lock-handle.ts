@@ -58,9 +58,9 @@ export class LockHandle implements Lock {
     return this.hold.keepAlive.signal;
   }
 
-  /** True if this handle has been released or the hold is known to be lost. */
-  get ended(): boolean {
-    return this.#releaseResult !== undefined || this.hold.keepAlive.ended;
+  /** Ends the hold if its lease has run out. Returns true if the hold is lost or this handle has been released. */
+  checkEnded(): boolean {
+    return this.#releaseResult !== undefined || this.hold.keepAlive.checkEnded();
   }
 
   throwIfLost(marginMs = 0): void {
@@ -69,7 +69,7 @@ export class LockHandle implements Lock {
   }
 
   certainFor(): number {
-    return this.ended ? 0 : Math.max(0, this.hold.keepAlive.deadline - monotonicNow());
+    return this.checkEnded() ? 0 : Math.max(0, this.hold.keepAlive.deadline - monotonicNow());
   }
 
   async extend(ttl?: number): Promise<void> {
@@ -133,7 +133,7 @@ export class LockHandle implements Lock {
 
   /** Throws if this handle has been released. The hold cannot tell, because other handles may still keep it alive. */
   #checkNotReleased(): void {
-    if (this.#releaseResult !== undefined && !this.hold.keepAlive.loss()) {
+    if (this.#releaseResult !== undefined && !this.hold.keepAlive.checkLoss()) {
       throw new LockLostError(this.key, "was given up");
     }
   }

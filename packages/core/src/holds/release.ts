@@ -16,7 +16,7 @@ import { addLeftLease } from "./left-leases.js";
  */
 export function releaseHandle(hold: Hold, end?: number): Promise<boolean> {
   const wasLastHandle = hold.removeHandle(end);
-  if (hold.keepAlive.loss() !== undefined) return Promise.resolve(false);
+  if (hold.keepAlive.checkLoss() !== undefined) return Promise.resolve(false);
   if (!wasLastHandle) return Promise.resolve(true);
   const { keepUntil, handoff, context } = hold;
   if (keepUntil !== undefined && keepUntil > monotonicNow()) return expireAt(hold, keepUntil);
@@ -59,7 +59,7 @@ async function discardTicket({ context, request }: Hold, ticketId: string, expir
 /** Hands the claim to the next waiter in this process, or releases it if that is not possible. */
 async function handOff(hold: Hold, handoff: LocalHandoff): Promise<boolean> {
   const token = await keepProcessAlive(handoff.next());
-  if (hold.keepAlive.loss() !== undefined) return false;
+  if (hold.keepAlive.checkLoss() !== undefined) return false;
   const successor = hold.context.successors.get(hold.key);
   const start = hold.mode === "exclusive" ? hold.keepAlive.startFor(hold.request.ttl) : undefined;
   if (token === undefined || successor === undefined || start === undefined) return release(hold);

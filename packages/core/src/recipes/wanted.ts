@@ -67,7 +67,7 @@ function pollForWaiters(lock: LockHandle, intervalMs: number): Signal {
 
   function onFailure(error: unknown): false {
     // An outage needs no warning, because the hold's renewals report it.
-    if (hasWarned || isRetryable(error) || lock.ended) return false;
+    if (hasWarned || isRetryable(error) || lock.checkEnded()) return false;
     hasWarned = true;
     const message = `The holder of "${key}" will not learn that other processes wait, because it cannot read the waiters: ${asLockError(error, key).message}`;
     hold.context.emitter.warn({ code: "WAITERS_UNREADABLE", message, key, error });
@@ -76,9 +76,9 @@ function pollForWaiters(lock: LockHandle, intervalMs: number): Signal {
 
   async function poll(): Promise<void> {
     // The handle of a reentrant call can end long before its hold.
-    if (lock.ended) return stop();
+    if (lock.checkEnded()) return stop();
     const isWanted = await blocksWaiter(hold).catch(onFailure);
-    if (lock.ended) return stop();
+    if (lock.checkEnded()) return stop();
     if (!isWanted) return timer.set(monotonicNow() + intervalMs);
     stop();
     wanted.abort(new DOMException(`Another caller is waiting for "${key}".`, "AbortError"));
@@ -95,7 +95,7 @@ async function blocksWaiter(hold: Hold): Promise<boolean> {
   // The backend may not know of a local waiter: on SQL, readers do not join the queue.
   if (isSoleHolder && context.hasWaiters(key)) return true;
   const status = await withPollLimit(context.provider, async () => {
-    if (hold.keepAlive.ended) return undefined;
+    if (hold.keepAlive.checkEnded()) return undefined;
     const sentAt = monotonicNow();
     const inspect = async () => context.provider.inspect?.(key, { requireWaiters: true });
     const deadline = sentAt + request.backendTimeout;

@@ -2,6 +2,7 @@ import type { HoldStart } from "../claims/hold-validity.js";
 import { KeepAlive as RenamedKeepAlive, type KeepAliveListener, type KeepAliveTerms } from "../claims/keep-alive.js";
 import type { LeaseRestart, LeaseValidity } from "../claims/lease-validity.js";
 import type { Claim } from "../contract/claim.js";
+import type { LockLostError } from "../errors/errors.js";
 
 type Restart = LeaseRestart & { readonly span: number };
 
@@ -28,5 +29,21 @@ export class KeepAlive extends RenamedKeepAlive {
     lease.prove = (restart) => lease.confirmed(restart);
     lease.doubt = (restart) => lease.unanswered(restart);
     lease.forget = (restart) => lease.hadNoEffect(restart);
+  }
+
+  /** The same as `checkEnded`. */
+  get ended(): boolean {
+    return this.checkEnded();
+  }
+
+  /** The same as `checkLoss`. */
+  loss(): LockLostError | undefined {
+    return super.checkLoss();
+  }
+
+  /** Ends the hold if its lease has run out, and returns the `LockLostError` if the lock is lost. */
+  override checkLoss(): LockLostError | undefined {
+    // A subclass may override the released name.
+    return this.loss();
   }
 }

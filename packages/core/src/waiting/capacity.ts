@@ -35,7 +35,7 @@ export function watchCapacity(
   const usesCapacity = (key: string): boolean => holds.provider.capacityFor?.(key) === capacity;
   const check = (): void => {
     if (!waiter.isWaiting) return;
-    const held = holds.all().filter(({ keepAlive, key }) => !keepAlive.ended && usesCapacity(key));
+    const held = holds.all().filter(({ keepAlive, key }) => !keepAlive.checkEnded() && usesCapacity(key));
     // A wait with a deadline ends on its own, so it cannot cause a permanent deadlock.
     const unbounded = allWaiters().filter(
       ({ deadline, request }) => deadline === Number.POSITIVE_INFINITY && usesCapacity(request.key),

@@ -39,16 +39,16 @@ export class Section {
     lock.hold.isLent = false;
   }
 
-  /** The nearest enclosing section, for any key, that has not ended. */
-  get outer(): Section | undefined {
+  /** Returns the nearest enclosing section, for any key, that has not ended. */
+  findOuter(): Section | undefined {
     // Unlink ended sections. Otherwise a chain of sections that each start the next would never be garbage-collected.
-    while (this.#outer?.lock.ended) this.#outer = this.#outer.#outer;
+    while (this.#outer?.lock.checkEnded()) this.#outer = this.#outer.#outer;
     return this.#outer;
   }
 
-  /** The nearest enclosing section on the same hold that is still running or still has waiters. */
-  get #activeParent(): Section | undefined {
-    while (this.#parent?.lock.ended && !this.#parent.#waiters?.size) this.#parent = this.#parent.#parent;
+  /** Returns the nearest enclosing section on the same hold that is still running or still has waiters. */
+  #findActiveParent(): Section | undefined {
+    while (this.#parent?.lock.checkEnded() && !this.#parent.#waiters?.size) this.#parent = this.#parent.#parent;
     return this.#parent;
   }
 
@@ -126,7 +126,7 @@ export class Section {
 
   #enter(): void {
     this.#handleCount += 1;
-    const parent = this.#activeParent;
+    const parent = this.#findActiveParent();
     if (parent) parent.#enter();
   }
 
@@ -134,12 +134,12 @@ export class Section {
   #leave(): void {
     this.#handleCount -= 1;
     this.#admitNext();
-    const parent = this.#activeParent;
+    const parent = this.#findActiveParent();
     if (parent) parent.#leave();
   }
 
   #admitNext(): void {
-    if (this.hold.keepAlive.ended) return this.#failAll();
+    if (this.hold.keepAlive.checkEnded()) return this.#failAll();
     for (const waiter of this.#waiters ?? []) {
       if (!this.#canAdmit) return;
       this.#admit(waiter);
@@ -148,20 +148,20 @@ export class Section {
 
   /** The hold is kept as long as calls wait inside the section, so it can only have ended because it was lost. */
   #failAll(): void {
-    for (const waiter of this.#waiters ?? []) waiter.fail(this.hold.keepAlive.loss());
+    for (const waiter of this.#waiters ?? []) waiter.fail(this.hold.keepAlive.checkLoss());
   }
 }
 
 /** Runs the task in an async context that lets nested calls find the section of `lock`. */
 export function runInSection<Result>(lock: LockHandle, task: () => Result): Result {
   const outer = sections.getStore();
-  return sections.run(new Section(lock, outer?.lock.ended ? outer.outer : outer), task);
+  return sections.run(new Section(lock, outer?.lock.checkEnded() ? outer.findOuter() : outer), task);
 }
 
 /** Like `runInSection` for several locks. It does not recurse, because a set can be larger than the call stack. */
 export function runInSections<Result>(locks: readonly LockHandle[], task: () => Result): Result {
   let section = sections.getStore();
-  for (const lock of locks) section = new Section(lock, section?.lock.ended ? section.outer : section);
+  for (const lock of locks) section = new Section(lock, section?.lock.checkEnded() ? section.findOuter() : section);
   return sections.run(section, task);
 }
 
@@ -175,8 +175,8 @@ export function runOutside<Result>(task: () => Result): Result {
 /** Returns the holds of all enclosing sections that belong to `context`. */
 export function enclosingHolds(context: HoldContext): readonly Hold[] {
   const holds: Hold[] = [];
-  for (let section = sections.getStore(); section !== undefined; section = section.outer) {
-    if (section.hold.context === context && !section.lock.ended) holds.push(section.hold);
+  for (let section = sections.getStore(); section !== undefined; section = section.findOuter()) {
+    if (section.hold.context === context && !section.lock.checkEnded()) holds.push(section.hold);
   }
   return holds;
 }
@@ -186,11 +186,10 @@ export function enclosingHolds(context: HoldContext): readonly Hold[] {
  * gets `undefined`.
  */
 export function enclosingSection(context: HoldContext, key: string): Section | undefined {
-  for (let section = sections.getStore(); section !== undefined; section = section.outer) {
-    // Read `ended` for every section, even for other keys. The getter detects a loss and aborts that lock's signal,
-    // which this call may be about to use.
-    const { ended } = section.lock;
-    if (!ended && section.hold.context === context && section.hold.key === key) return section;
+  for (let section = sections.getStore(); section !== undefined; section = section.findOuter()) {
+    // Check the sections of other keys too, because this call may be about to use the signal of one that is lost.
+    const hasEnded = section.lock.checkEnded();
+    if (!hasEnded && section.hold.context === context && section.hold.key === key) return section;
   }
   return undefined;
 }

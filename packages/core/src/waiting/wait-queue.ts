@@ -126,9 +126,13 @@ export class WaitQueue {
    */
   async #runClaim(group: WaiterGroup, claim: QueuedClaim, pendingReply?: Promise<Grant | undefined>): Promise<void> {
     if (claim.isStopped) return;
-    for (const round = claim.interrupt(); claim.round === round; pendingReply = undefined) {
+    const round = claim.interrupt();
+    let adoptedReply = pendingReply;
+    while (claim.round === round) {
       try {
-        const grant = await (pendingReply ?? this.#attempt(group, claim));
+        const reply = adoptedReply ?? this.#attempt(group, claim);
+        adoptedReply = undefined;
+        const grant = await reply;
         if (claim.round !== round) return;
         if (grant !== undefined) return this.#onGranted(group, claim, grant);
         this.#onRefused(group, claim);

@@ -26,7 +26,7 @@ class SessionMigrationClaim extends MigrationClaim implements SessionClaim {
   }
 
   certainUntil(): number {
-    return Math.min(...this.claims.map((claim) => claim.deadline));
+    return Math.min(...this.claims.map((claim) => claim.checkDeadline()));
   }
 }
 

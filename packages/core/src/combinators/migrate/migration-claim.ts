@@ -113,7 +113,9 @@ export abstract class MigrationClaim {
     const waiting = first.token === undefined ? first : second;
     // Do not wait if there is no pending attempt to wait for, or if the state of either hold calls for a new attempt.
     const shouldRetryNow =
-      !waiting.hasAttempted || waiting.isSessionOver || (waiting === second && (!first.isCertain || second.isCertain));
+      !waiting.hasAttempted ||
+      waiting.isSessionOver ||
+      (waiting === second && (!first.checkCertain() || second.checkCertain()));
     if (shouldRetryNow) return;
     const wait = new AbortController();
     this.#wake = () => wait.abort();
@@ -171,7 +173,7 @@ export abstract class MigrationClaim {
         this.#state.isSecondDown = true;
         this.#isSecondDown = true;
         this.#replace(() => true);
-      } else if (!this.#isComplete && first.deadline <= monotonicNow()) {
+      } else if (!this.#isComplete && first.checkDeadline() <= monotonicNow()) {
         // Holding only the second backend would deadlock with a client that holds the first and waits for the second.
         this.#replace((claim) => claim === second);
       }

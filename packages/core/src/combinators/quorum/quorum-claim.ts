@@ -172,8 +172,8 @@ export abstract class QuorumClaim {
    * The monotonic time until which a majority certainly holds the lock. Valid only while this claim renews the leases
    * itself.
    */
-  protected get majorityCertainUntil(): number {
-    const ends = this.heldClaims.map((claim) => claim.deadline).sort((a, b) => b - a);
+  protected checkMajorityDeadline(): number {
+    const ends = this.heldClaims.map((claim) => claim.checkDeadline()).sort((a, b) => b - a);
     return ends[this.#needed - 1] ?? Number.NEGATIVE_INFINITY;
   }
 
@@ -266,7 +266,7 @@ export abstract class QuorumClaim {
 
   #onMemberUncertain(reason: unknown): void {
     if (this.#token === undefined) return;
-    if (this.revoked || this.heldClaims.filter((claim) => claim.isCertain).length < this.#needed) {
+    if (this.revoked || this.heldClaims.filter((claim) => claim.checkCertain()).length < this.#needed) {
       this.#lost?.abort(reason);
     }
   }

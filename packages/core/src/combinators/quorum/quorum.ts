@@ -32,7 +32,7 @@ class SessionQuorumClaim extends QuorumClaim implements SessionClaim {
   }
 
   certainUntil(): number {
-    return this.majorityCertainUntil;
+    return this.checkMajorityDeadline();
   }
 }
 

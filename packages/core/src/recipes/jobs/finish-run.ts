@@ -82,7 +82,7 @@ async function watchForRevocation(hold: Hold): Promise<void> {
  * instance of this package, or its provider has no `inspect`.
  */
 function markableHold(lock: Lock, { until }: RunSpan): Hold | undefined {
-  if (!(lock instanceof LockHandle) || lock.ended || until - monotonicNow() < minTtlMs) return undefined;
+  if (!(lock instanceof LockHandle) || lock.checkEnded() || until - monotonicNow() < minTtlMs) return undefined;
   return lock.hold.context.provider.inspect === undefined ? undefined : lock.hold;
 }
 
@@ -113,7 +113,7 @@ async function writeLeaseMark(hold: Hold, span: RunSpan, deadline: number): Prom
  * its mark yet.
  */
 async function holdMark(hold: Hold, span: RunSpan, deadline: number, onRevoked: () => void): Promise<boolean> {
-  if (hold.keepAlive.ended) return true;
+  if (hold.keepAlive.checkEnded()) return true;
   const { provider, releases } = hold.context;
   const { backendTimeout } = hold.request;
   // A session has a single timeout for all its locks, so a shorter ttl would only trigger a warning.

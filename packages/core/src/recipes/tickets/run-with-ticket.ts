@@ -27,7 +27,7 @@ export async function runWithTicket<Result>(
     } catch (error) {
       // Wait here, where the lease is still being renewed.
       await takeover.settle();
-      if (!lock.ended) {
+      if (!lock.checkEnded()) {
         failedHold = lock.hold;
         // The ticket counts as a writer, so that a nested reader that outlives the task does not downgrade the lock.
         failedHold.writerCount += 1;
@@ -45,5 +45,5 @@ export async function runWithTicket<Result>(
 
 /** After a loss, a nested task may still be running, and the next delivery must not overlap it. */
 function canReturn({ mode, keepAlive }: Hold): boolean {
-  return mode === "exclusive" && keepAlive.loss() === undefined;
+  return mode === "exclusive" && keepAlive.checkLoss() === undefined;
 }
