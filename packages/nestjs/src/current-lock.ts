@@ -23,7 +23,12 @@ export function currentLock(): Lock {
   const lock = current.getStore();
   if (lock === undefined) {
     const message = "currentLock() found no lock. Call it inside a method that is decorated with @WithLock or @Once.";
-    throw new LockConfigError("currentLock()", lock, "a call inside @WithLock or @Once", undefined, undefined, message);
+    throw new LockConfigError({
+      field: "currentLock()",
+      value: lock,
+      accepted: "a call inside @WithLock or @Once",
+      message,
+    });
   }
   return lock;
 }

@@ -97,7 +97,7 @@ function decorator<Args extends unknown[]>(
     if (descriptor === undefined || typeof original !== "function" || typeof target === "function") {
       const accepted = "an instance method, with experimentalDecorators enabled";
       const message = `${label} cannot decorate ${String(name)}. Use it on ${accepted}.`;
-      throw new LockConfigError(label, String(name), accepted, undefined, undefined, message);
+      throw new LockConfigError({ field: label, value: String(name), accepted, message });
     }
     Inject(Locks)(target, locksProperty);
     Inject(MethodRunner)(target, runnerProperty);
@@ -108,7 +108,7 @@ function decorator<Args extends unknown[]>(
         const method = `${target.constructor.name}.${String(name)}`;
         const accepted = "an instance that Nest created, after its constructor has returned";
         const message = `${method} uses ${label}, but Nest has not injected its locks. Call it on ${accepted}.`;
-        throw new LockConfigError(label, method, accepted, undefined, undefined, message);
+        throw new LockConfigError({ field: label, value: method, accepted, message });
       }
       // Decorators above this one may have wrapped the method again, and the scheduler reads its metadata from the
       // outermost function.

@@ -48,7 +48,7 @@ function checkJob(name: string, options: OnceOptions, method: object, modules: M
     if (error.field !== "every" || error.value !== undefined) throw error.within(`@Once of ${name}: `);
     const accepted = "a method that also has @Cron or @Interval, or the period as an option: @Once(key, { every })";
     const message = `${name} uses @Once but has no schedule. Add @Cron or @Interval, or write @Once(key, { every }).`;
-    throw new LockConfigError("@Once", name, accepted, undefined, undefined, message);
+    throw new LockConfigError({ field: "@Once", value: name, accepted, message });
   }
 }
 

@@ -105,7 +105,7 @@ export async function loadAdapter(url: string): Promise<ProviderFactory> {
     const message =
       `No adapter found for ${scheme}: URLs. Run "npm install ${adapter.install}". ` +
       `A bundled program cannot load an adapter by URL, and has to call ${inBundle}.`;
-    throw new LockConfigError("url", `${scheme}:`, accepted, undefined, undefined, message);
+    throw new LockConfigError({ field: "url", value: `${scheme}:`, accepted, message });
   }
   return factoryOf(loaded, "url", `${scheme}:`, adapter.package);
 }
@@ -119,7 +119,12 @@ export async function loadThirdPartyAdapter(name: string, folder: string): Promi
   try {
     loaded = await importFirst([resolve(folder, "package.json"), ...resolutionRoots()], name);
   } catch (error) {
-    throw new LockConfigError("adapter", name, `a module that can be loaded: ${messageOf(error)}`, undefined, error);
+    throw new LockConfigError({
+      field: "adapter",
+      value: name,
+      accepted: `a module that can be loaded: ${messageOf(error)}`,
+      cause: error,
+    });
   }
   if (loaded === undefined) {
     const isFile = /^\.{0,2}[\\/]|^[a-z]:/i.test(name);

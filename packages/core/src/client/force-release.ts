@@ -34,7 +34,7 @@ export async function forceRelease(
   if (!provider.inspect || !canEnd) {
     const message = `Cannot force-release "${key}": this backend does not support ending that hold. Stop the holder's process instead.`;
     const accepted = "a backend that supports forced release";
-    throw new LockConfigError("forceRelease", key, accepted, key, undefined, message);
+    throw new LockConfigError({ field: "forceRelease", value: key, accepted, key, message });
   }
   const send = <Reply>(call: () => Promise<Reply>): Promise<Reply> => {
     coordinator.checkOpen(key);

@@ -203,7 +203,13 @@ export class ScopedLocks implements Locks {
     const call = provider.inspect?.bind(provider);
     if (!call) {
       const message = `Cannot inspect "${fullKey}": this backend's provider does not implement inspect.`;
-      throw new LockConfigError("inspect", key, "a backend that supports inspect", fullKey, undefined, message);
+      throw new LockConfigError({
+        field: "inspect",
+        value: key,
+        accepted: "a backend that supports inspect",
+        key: fullKey,
+        message,
+      });
     }
     // Request stable tokens, because the caller may pass one of them to `forceRelease`.
     const readStatus = async () => statusWithJson(await call(fullKey, { ...options, keepTokens: true }));
@@ -221,7 +227,7 @@ export class ScopedLocks implements Locks {
     this.#coordinator.checkOpen();
     if (!provider.list) {
       const message = "Cannot list locks: this backend's provider does not implement list.";
-      throw new LockConfigError("list", pattern, "a backend that supports list", undefined, undefined, message);
+      throw new LockConfigError({ field: "list", value: pattern, accepted: "a backend that supports list", message });
     }
     try {
       for await (const found of provider.list(this.#prefix + pattern)) {

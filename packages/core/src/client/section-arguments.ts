@@ -26,7 +26,13 @@ export function parseSectionArguments<Options, Task>(
   const [options, task] = args.length === 1 ? [undefined, args[0]] : args;
   if (typeof task === "function") return { options, task };
   const errorKey = typeof key === "string" ? key : undefined;
-  throw new LockConfigError("task", task, accepted, errorKey, undefined, explainMistake(method, args));
+  throw new LockConfigError({
+    field: "task",
+    value: task,
+    accepted,
+    key: errorKey,
+    message: explainMistake(method, args),
+  });
 }
 
 function explainMistake(method: SectionMethod, args: readonly unknown[]): string | undefined {

@@ -148,13 +148,13 @@ function checkNesting(backends: Config["backends"]): void {
     if (ancestors.includes(name)) {
       const cycle = path.join(" → ");
       const message = `${field} contains a circular reference (${cycle}). Remove one of these references.`;
-      throw new LockConfigError(field, cycle, "no circular reference", undefined, undefined, message);
+      throw new LockConfigError({ field, value: cycle, accepted: "no circular reference", message });
     }
     const level = known.get(name) ?? depthOf(backends[name], path);
     if (level > maxDepth || path.length > maxDepth) {
       const depth = Math.max(level, path.length);
       const message = `${field} is nested ${depth} levels deep. Use at most ${maxDepth} levels.`;
-      throw new LockConfigError(field, depth, `at most ${maxDepth} levels`, undefined, undefined, message);
+      throw new LockConfigError({ field, value: depth, accepted: `at most ${maxDepth} levels`, message });
     }
     known.set(name, level);
     return level;

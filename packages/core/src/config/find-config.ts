@@ -59,7 +59,7 @@ export function findConfig(): FoundConfig {
     if (found.length > 1 && unsafe === undefined) {
       const files = found.join(" and ");
       const message = `Found more than one configuration file in ${folder}: ${files}. Keep only one of them.`;
-      throw new LockConfigError("configuration file", files, "one of them", undefined, undefined, message);
+      throw new LockConfigError({ field: "configuration file", value: files, accepted: "one of them", message });
     }
     return { file, above, unsafe };
   }
@@ -74,7 +74,12 @@ function exists(file: string): boolean {
     return lstatSync(file, { throwIfNoEntry: false }) !== undefined;
   } catch (error) {
     const why = (error as Error).message;
-    throw new LockConfigError("configuration file", file, `a folder that can be searched: ${why}`, undefined, error);
+    throw new LockConfigError({
+      field: "configuration file",
+      value: file,
+      accepted: `a folder that can be searched: ${why}`,
+      cause: error,
+    });
   }
 }
 

@@ -114,5 +114,5 @@ function isEntry(value: object): boolean {
 /** A caller that omits `where` relies on the environment variable, so the message names that instead. */
 function unsetError(expected: string): LockConfigError {
   const message = `DLOCK_URL is not set; expected ${expected}`;
-  return new LockConfigError("where", undefined, expected, undefined, undefined, message);
+  return new LockConfigError({ field: "where", accepted: expected, message });
 }

@@ -82,5 +82,5 @@ function refuse(file: string, error: unknown): never {
     fieldOf(error, "code") === "ERR_UNKNOWN_FILE_EXTENSION"
       ? `a .json, .js or .mjs file: Node ${process.versions.node} does not import TypeScript (22.18 and later do, or a loader such as tsx)`
       : `a file that can be read: ${messageOf(error)}`;
-  throw new LockConfigError("configuration file", displayPath(file), accepted, undefined, error);
+  throw new LockConfigError({ field: "configuration file", value: displayPath(file), accepted, cause: error });
 }

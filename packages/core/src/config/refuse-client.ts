@@ -38,5 +38,5 @@ export function refuseClient(where: unknown): void {
   const client = clients.find(({ members }) => members.every((member) => member in where));
   if (client === undefined) return;
   const message = `Expected a lock provider but got ${client.value}. Wrap it in ${client.accepted}.`;
-  throw new LockConfigError("where", client.value, client.accepted, undefined, undefined, message);
+  throw new LockConfigError({ field: "where", value: client.value, accepted: client.accepted, message });
 }

@@ -21,7 +21,7 @@ export function checkPem(kind: "ca" | "cert" | "key", content: unknown, field: s
   if (begin.test(text) && (kind !== "ca" || isReadable(text))) return;
   const advice = file === undefined ? "Pass the contents of the file, not its name." : `Check the file ${file}.`;
   const message = `${field} does not contain ${what} in PEM format. ${advice}`;
-  throw new LockConfigError(field, "…", `${what} in PEM format`, undefined, undefined, message);
+  throw new LockConfigError({ field, value: "…", accepted: `${what} in PEM format`, message });
 }
 
 function textOf(content: unknown): string {

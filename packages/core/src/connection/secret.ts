@@ -68,7 +68,7 @@ export function takePassword<Url>(
   if (sources.length > 1) {
     const accepted = "only one of the URL, the option password and the option passwordFile";
     const message = `The password is set more than once. Use ${accepted}.`;
-    throw new LockConfigError("password", "…", accepted, undefined, undefined, message);
+    throw new LockConfigError({ field: "password", value: "…", accepted, message });
   }
   if (file !== undefined) {
     return { url: `${start}@${text.slice(whole.length)}` as Url, password: secretFile("url", file) };

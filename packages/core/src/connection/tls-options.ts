@@ -145,6 +145,6 @@ export function withSecureContext<Options extends ConnectionOptions>(
     // Keep only OpenSSL errors as the cause. They never quote a secret, but Node's own errors may.
     const cause = reason === undefined ? undefined : error;
     const text = `Cannot use the ${field} options, because node:tls reported: ${problem}. Check the certificates and keys.`;
-    throw new LockConfigError(field, "these options", accepted, undefined, cause, text);
+    throw new LockConfigError({ field, value: "these options", accepted, cause, message: text });
   }
 }

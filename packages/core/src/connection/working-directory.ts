@@ -20,5 +20,5 @@ export function absolutePath(path: string): string {
   const message =
     "The working directory has been deleted, so a relative path cannot be resolved. " +
     "Use an absolute path, or set DLOCK_URL, or set DLOCK_CONFIG to an absolute path.";
-  throw new LockConfigError("working directory", undefined, "a directory that exists", undefined, undefined, message);
+  throw new LockConfigError({ field: "working directory", accepted: "a directory that exists", message });
 }

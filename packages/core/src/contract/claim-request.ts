@@ -80,5 +80,5 @@ export function limitConflict(
 export function leaseRequiredError({ alive }: Guarantees, key: string): LockConfigError {
   const backends = 'Redis, SQL with strategy "version", or memory';
   const message = `The lock "${key}" must be able to outlive its process, but this backend ties locks to a session or connection. Use a backend with leases: ${backends}.`;
-  return new LockConfigError("alive", alive, `"lease" (${backends})`, key, undefined, message);
+  return new LockConfigError({ field: "alive", value: alive, accepted: `"lease" (${backends})`, key, message });
 }

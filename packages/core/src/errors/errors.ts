@@ -179,6 +179,26 @@ export class LockClosedError extends LockError {
  */
 const customMessages = new WeakMap<LockConfigError, string>();
 
+/** The arguments of `LockConfigError`, by name. */
+interface ConfigErrorFields {
+  readonly field: string;
+  readonly value?: unknown;
+  readonly accepted: string;
+  readonly key?: string | undefined;
+  readonly cause?: unknown;
+  readonly message?: string | undefined;
+}
+
+type ConfigErrorArguments = [string, unknown, string, (string | undefined)?, unknown?, (string | undefined)?];
+
+function isNamed(args: readonly unknown[]): args is [ConfigErrorFields] {
+  return typeof args[0] === "object";
+}
+
+function namedFields([field, value, accepted, key, cause, message]: ConfigErrorArguments): ConfigErrorFields {
+  return { field, value, accepted, key, cause, message };
+}
+
 /** An argument or a configuration value is invalid. Retrying the same call does not help. */
 export class LockConfigError extends LockError {
   static {
@@ -196,7 +216,11 @@ export class LockConfigError extends LockError {
   readonly accepted: string;
 
   /** `message` replaces the generic message, for mistakes that the value alone does not explain. */
-  constructor(field: string, value: unknown, accepted: string, key?: string, cause?: unknown, message?: string) {
+  constructor(fields: ConfigErrorFields);
+  /** Takes the same fields by position. */
+  constructor(field: string, value: unknown, accepted: string, key?: string, cause?: unknown, message?: string);
+  constructor(...args: [ConfigErrorFields] | ConfigErrorArguments) {
+    const { field, value, accepted, key, cause, message } = isNamed(args) ? args[0] : namedFields(args);
     const [, path = field] = /: (.*)$/s.exec(field) ?? [];
     const shown = loggableValue(value, path, key);
     const shownField = maskedText(field);

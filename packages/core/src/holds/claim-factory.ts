@@ -33,7 +33,7 @@ export class ClaimFactory {
     if (localHandoffs > 0 && claim.raise === undefined) {
       const accepted = "none: this backend cannot reserve fencing tokens";
       const message = `Cannot use handoff for "${key}": this backend cannot reserve fencing tokens. Remove the handoff option.`;
-      throw new LockConfigError("handoff", { local: localHandoffs }, accepted, key, undefined, message);
+      throw new LockConfigError({ field: "handoff", value: { local: localHandoffs }, accepted, key, message });
     }
     return new TrackedClaim(claim, request, this.latency);
   }

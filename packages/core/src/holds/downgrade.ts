@@ -8,19 +8,18 @@ export async function downgrade(hold: Hold): Promise<void> {
   if (!canDowngrade(hold)) {
     const accepted = "a lock without a limit, on a backend that supports atomic downgrades";
     const message = `Cannot downgrade "${key}": that requires ${accepted}. Release the lock and acquire it with mode "shared" instead.`;
-    throw new LockConfigError("downgrade", hold.mode, accepted, key, undefined, message);
+    throw new LockConfigError({ field: "downgrade", value: hold.mode, accepted, key, message });
   }
   await keepAlive.change(async () => {
     if (hold.handleCount > 1) {
       const message = `Cannot downgrade "${key}": reentrant calls share this lock and rely on it being exclusive. Downgrade after they have released it.`;
-      throw new LockConfigError(
-        "downgrade",
-        hold.mode,
-        "a lock that no reentrant call shares",
+      throw new LockConfigError({
+        field: "downgrade",
+        value: hold.mode,
+        accepted: "a lock that no reentrant call shares",
         key,
-        undefined,
         message,
-      );
+      });
     }
     await sendDowngrade(hold);
   });

@@ -105,7 +105,7 @@ export class LockHandle implements Lock {
     if (hold.mode !== "exclusive" || hold.request.limit !== 1 || isReentered) {
       const accepted = "an exclusive lock without a limit, which no nested call has re-entered";
       const message = `Cannot create a ticket for "${key}". Only ${accepted}, can become a ticket.`;
-      throw new LockConfigError("lock", key, accepted, key, undefined, message);
+      throw new LockConfigError({ field: "lock", value: key, accepted, key, message });
     }
     const transferred = releaseToTicket(hold, target);
     this.#releaseResult = transferred.then(

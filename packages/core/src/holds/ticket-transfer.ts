@@ -32,7 +32,7 @@ export function checkTicketSupport(claim: Claim, key: string): void {
   if (claim.transfer !== undefined) return;
   const backends = 'Redis, MongoDB, SQL with strategy "version", SQLite or memory';
   const message = `The backend of "${key}" does not support tickets or locks under an id. Use ${backends}, without a quorum, a migration or Redisson's layout.`;
-  throw new LockConfigError("backend", key, backends, key, undefined, message);
+  throw new LockConfigError({ field: "backend", value: key, accepted: backends, key, message });
 }
 
 /** Sends a transfer with retries, which are safe because a claim recognizes its own earlier transfer. */

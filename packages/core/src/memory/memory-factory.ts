@@ -38,6 +38,6 @@ function nameIn(url: string): string {
   try {
     return decodeURIComponent(name);
   } catch (error) {
-    throw new LockConfigError("url", url, accepted, undefined, error);
+    throw new LockConfigError({ field: "url", value: url, accepted, cause: error });
   }
 }

@@ -44,7 +44,13 @@ export function wantedSignal(lock: Lock, options: WantedOptions = {}): Signal {
   }
   if (!reportsWaiters(context.provider, key, request.limit)) {
     const message = `Cannot tell when "${key}" is wanted, because its backend does not report the waiters for this lock. Use a backend that guarantees order "fifo" or, except for semaphores, an SQL server with the strategy "version" and its queue.`;
-    throw new LockConfigError("lock", key, "a lock whose backend reports waiters", key, undefined, message);
+    throw new LockConfigError({
+      field: "lock",
+      value: key,
+      accepted: "a lock whose backend reports waiters",
+      key,
+      message,
+    });
   }
   return pollForWaiters(lock, interval);
 }

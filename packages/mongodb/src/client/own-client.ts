@@ -84,7 +84,7 @@ function createClient(url: string, options: MongoClientOptions): MongoClient {
   const [, require] = driverModules.installed(["mongodb"]).next().value ?? [];
   if (require === undefined) {
     const message = "No MongoDB driver found. Run: npm install mongodb. In a bundle, use mongodbProvider(client).";
-    throw new LockConfigError("url", url, "the package mongodb to be installed", undefined, undefined, message);
+    throw new LockConfigError({ field: "url", value: url, accepted: "the package mongodb to be installed", message });
   }
   const driver = require("mongodb") as typeof import("mongodb");
   try {

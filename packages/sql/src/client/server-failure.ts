@@ -24,16 +24,20 @@ export function toServerError(error: unknown, server: string, isConnecting = fal
     ? truncatedMessage(error) || String((error as DriverErrorFields).code)
     : String(error);
   if (isServerErrorOfKind("misconfigured", error)) {
-    return new LockConfigError(
-      "database",
-      server,
-      `a database that accepts this login: ${serverMessage}`,
-      undefined,
-      error,
-    );
+    return new LockConfigError({
+      field: "database",
+      value: server,
+      accepted: `a database that accepts this login: ${serverMessage}`,
+      cause: error,
+    });
   }
   if (isServerErrorOfKind("forbidden", error)) {
-    return new LockConfigError("database", server, missingPermissionAdvice(serverMessage), undefined, error);
+    return new LockConfigError({
+      field: "database",
+      value: server,
+      accepted: missingPermissionAdvice(serverMessage),
+      cause: error,
+    });
   }
   return new LockBackendError(
     `${server} ${isReadOnly(error) ? "does not accept writes" : "failed"}: ${serverMessage}`,

@@ -69,14 +69,12 @@ export function knexSource(knex: KnexLike): ServerSource {
   const { connection, searchPath } = client.config;
   if (typeof connection !== "function" && (typeof connection !== "object" || connection === null)) {
     const message = 'The knex instance has no "connection" setting. Add one, because dlock opens its own connections.';
-    throw new LockConfigError(
-      "knex",
-      "no connection",
-      "a knex instance with a connection",
-      undefined,
-      undefined,
+    throw new LockConfigError({
+      field: "knex",
+      value: "no connection",
+      accepted: "a knex instance with a connection",
       message,
-    );
+    });
   }
   const settings = async () => {
     const resolved: unknown =
@@ -141,12 +139,11 @@ export function loadServerDriver(name: string): unknown {
     }
   }
   const message = `The ${name} driver is not installed. Run: npm install ${name}`;
-  throw new LockConfigError(
-    "driver",
-    name,
-    `the driver to be installed: npm install ${name}`,
-    undefined,
-    firstError,
+  throw new LockConfigError({
+    field: "driver",
+    value: name,
+    accepted: `the driver to be installed: npm install ${name}`,
+    cause: firstError,
     message,
-  );
+  });
 }

@@ -24,5 +24,5 @@ export function checkTlsOption(url: string, tls: unknown): Tls | undefined {
   const [parameter] = conflict;
   const accepted = `one of the two, tls or ${parameter} in the URL`;
   const message = `TLS is configured twice: by the tls option and by ${parameter} in the URL. Remove one of the two.`;
-  throw new LockConfigError("tls", `beside ?${parameter}=`, accepted, undefined, undefined, message);
+  throw new LockConfigError({ field: "tls", value: `beside ?${parameter}=`, accepted, message });
 }

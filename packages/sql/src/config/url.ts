@@ -108,6 +108,11 @@ function decode(path: string, url: string): string {
     return decodeURIComponent(path);
   } catch (error) {
     // The cause's message ("URI malformed") adds nothing, so it is not quoted.
-    throw new LockConfigError("url", url, "UTF-8 in which a % is written as %25", undefined, error);
+    throw new LockConfigError({
+      field: "url",
+      value: url,
+      accepted: "UTF-8 in which a % is written as %25",
+      cause: error,
+    });
   }
 }

@@ -38,7 +38,7 @@ export const nestingRemedy =
 export function nestedTransactionError(field = "database"): LockConfigError {
   const accepted = "the database or pool that the transaction belongs to";
   const message = `lockedTransaction cannot run inside an open transaction: a savepoint commits nothing, so the lock would be released before the COMMIT. ${nestingRemedy}`;
-  return new LockConfigError(field, "a transaction", accepted, undefined, undefined, message);
+  return new LockConfigError({ field, value: "a transaction", accepted, message });
 }
 
 /** Call this on finding an outer transaction. Throws `LockConfigError` unless a test suite has allowed nesting. */

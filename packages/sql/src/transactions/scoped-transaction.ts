@@ -62,7 +62,7 @@ export async function workInScope<Result>(
   const accepted = "a function that calls the scope and resolves only after the COMMIT";
   const message =
     "The transaction function resolved before the task had succeeded. It must await the scope, and resolve only after the COMMIT.";
-  throw new LockConfigError("transaction", "a function that resolved early", accepted, undefined, undefined, message);
+  throw new LockConfigError({ field: "transaction", value: "a function that resolved early", accepted, message });
 }
 
 /**
@@ -131,11 +131,17 @@ function begin(library: Begin, scope: Scope): Promise<void> {
 function synchronousDriverError(cause: unknown): LockConfigError {
   const message =
     "The database driver is synchronous: it ends the transaction before the task has awaited anything. Use a driver that waits for the task.";
-  return new LockConfigError("database", "synchronous", "a driver that waits for the task", undefined, cause, message);
+  return new LockConfigError({
+    field: "database",
+    value: "synchronous",
+    accepted: "a driver that waits for the task",
+    cause,
+    message,
+  });
 }
 
 function noCommitError(): LockConfigError {
   const accepted = "a function that commits after the task";
   const message = `The transaction function does not commit after the task. Either its driver cannot wait for a task, and you need an asynchronous one, or it joins an open transaction. ${nestingRemedy}`;
-  return new LockConfigError("database", "synchronous", accepted, undefined, undefined, message);
+  return new LockConfigError({ field: "database", value: "synchronous", accepted, message });
 }

@@ -16,12 +16,10 @@ export function parseTicket(ticket: unknown): { readonly key: string; readonly t
   }
   // The value is left out, because a slightly damaged ticket still gives access to its lock.
   const message = "The ticket is malformed. Pass the string that createTicket returned, unchanged.";
-  throw new LockConfigError(
-    "ticket",
-    typeof ticket,
-    "a string that createTicket returned",
-    undefined,
-    undefined,
+  throw new LockConfigError({
+    field: "ticket",
+    value: typeof ticket,
+    accepted: "a string that createTicket returned",
     message,
-  );
+  });
 }

@@ -192,7 +192,13 @@ function openTicket(locks: Locks, ticket: string, options: ResumeOptions): Ticke
   // A prefix confines its users to their own keys, so a ticket must not lead out of it.
   if (!key.startsWith(prefix)) {
     const message = `The ticket is for "${key}", which is outside the prefix "${prefix}" of these locks. Resume it with the prefix that created it.`;
-    throw new LockConfigError("ticket", key, `a key that starts with "${prefix}"`, key, undefined, message);
+    throw new LockConfigError({
+      field: "ticket",
+      value: key,
+      accepted: `a key that starts with "${prefix}"`,
+      key,
+      message,
+    });
   }
   const request = checkLockRequest(key, options, defaults, true);
   return { coordinator, request, ticketId, isIdReused: false, tickUntil: tickUntilOf(ticketId) };

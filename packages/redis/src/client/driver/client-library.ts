@@ -72,5 +72,5 @@ export function notInstalledError(
   const inBundle = `bundle needs import { redisProvider } from "@dlock/redis/${name}"`;
   const accepted = `version 5 or later to be installed: ${command}; a ${inBundle}`;
   const message = `${problem}. Run: ${command} (dlock needs version 5 or later). A ${inBundle}`;
-  return new LockConfigError("driver", name, accepted, undefined, undefined, message);
+  return new LockConfigError({ field: "driver", value: name, accepted, message });
 }

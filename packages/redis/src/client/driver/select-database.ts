@@ -33,7 +33,7 @@ export async function selectDatabase(
 
 function selectError(database: number, error: Error, hasSingleDatabase: boolean): LockConfigError {
   const accepted = `${describeAccepted(error, hasSingleDatabase)}; the server replied: ${error.message}`;
-  return new LockConfigError("database", database, accepted, undefined, redactCommand(error));
+  return new LockConfigError({ field: "database", value: database, accepted, cause: redactCommand(error) });
 }
 
 function describeAccepted(error: unknown, hasSingleDatabase: boolean): string {

@@ -31,14 +31,13 @@ export function isCertificateDateError(error: unknown): error is Error {
 export function certificateDateConfigError(error: Error): LockConfigError {
   const advice = dateAdvice(error);
   const actual = "a certificate that is not valid now";
-  return new LockConfigError(
-    "tls",
-    actual,
-    "a valid certificate",
-    undefined,
-    error,
-    `The server has ${actual}; ${advice}`,
-  );
+  return new LockConfigError({
+    field: "tls",
+    value: actual,
+    accepted: "a valid certificate",
+    cause: error,
+    message: `The server has ${actual}; ${advice}`,
+  });
 }
 
 function dateAdvice(error: Error): string {
@@ -49,14 +48,14 @@ function dateAdvice(error: Error): string {
 export function plaintextPortError(): LockConfigError {
   const accepted = "the server's TLS port, or a URL without TLS";
   const message = `Cannot start TLS on a port without TLS. Use ${accepted}.`;
-  return new LockConfigError("tls", "a port without TLS", accepted, undefined, undefined, message);
+  return new LockConfigError({ field: "tls", value: "a port without TLS", accepted, message });
 }
 
 /** Returns the error for a plaintext connection to a TLS port. */
 export function tlsPortError(): LockConfigError {
   const accepted = "a rediss: URL, ?tls=true or the tls option";
   const message = `The server refused a connection without TLS. Use ${accepted}.`;
-  return new LockConfigError("tls", "a connection without TLS", accepted, undefined, undefined, message);
+  return new LockConfigError({ field: "tls", value: "a connection without TLS", accepted, message });
 }
 
 /** Returns the error for options that `node:tls` rejects. */

@@ -41,12 +41,10 @@ export function checkServerMode(info: string): void {
 }
 
 function serverKindError(actual: string, expected: string): LockConfigError {
-  return new LockConfigError(
-    "server",
-    actual,
-    expected,
-    undefined,
-    undefined,
-    `The server is ${actual}. Use ${expected}.`,
-  );
+  return new LockConfigError({
+    field: "server",
+    value: actual,
+    accepted: expected,
+    message: `The server is ${actual}. Use ${expected}.`,
+  });
 }

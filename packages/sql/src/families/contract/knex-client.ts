@@ -53,6 +53,6 @@ export function checkNoTransaction(knex: KnexLike): void {
     const accepted = "the knex instance that started it: a rollback would undo locks";
     const message =
       "A provider cannot use a knex transaction, because a rollback would undo locks. Pass the knex instance instead.";
-    throw new LockConfigError("knex", "a transaction", accepted, undefined, undefined, message);
+    throw new LockConfigError({ field: "knex", value: "a transaction", accepted, message });
   }
 }

@@ -26,7 +26,7 @@ export async function locateInMysql({
   if (configuredSchema === undefined) {
     const accepted = "the database for the lock table: the connection has none";
     const message = "The connection has no default database. Set the schema option to the database for the lock table.";
-    throw new LockConfigError("schema", "not given", accepted, undefined, undefined, message);
+    throw new LockConfigError({ field: "schema", value: "not given", accepted, message });
   }
   throw new LockConfigError("schema", configuredSchema, "a database that exists and that this user can access");
 }

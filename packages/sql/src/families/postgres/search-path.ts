@@ -88,7 +88,7 @@ export function isSystem(name: string): boolean {
 
 function schemaRequired(problem: string, choice: string): LockConfigError {
   const message = `${problem} Set ?schema= to ${choice}.`;
-  return new LockConfigError("schema", "not given", `?schema= set to ${choice}`, undefined, undefined, message);
+  return new LockConfigError({ field: "schema", value: "not given", accepted: `?schema= set to ${choice}`, message });
 }
 
 function list(names: readonly string[]): string {

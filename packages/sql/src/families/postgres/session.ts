@@ -119,5 +119,5 @@ function checkEncoding(encoding: string): void {
   const accepted =
     "a database in UTF8, which keeps all keys apart: CREATE DATABASE … ENCODING 'UTF8' TEMPLATE template0";
   const message = `The database encoding ${encoding} could make different keys collide. Use a UTF8 database: CREATE DATABASE … ENCODING 'UTF8' TEMPLATE template0`;
-  throw new LockConfigError("database", `encoding ${encoding}`, accepted, undefined, undefined, message);
+  throw new LockConfigError({ field: "database", value: `encoding ${encoding}`, accepted, message });
 }

@@ -51,5 +51,5 @@ export async function openTableWarning(schema: string, table: string, query: Que
 function createDeniedError(schema: string, cause: unknown): LockConfigError {
   const serverMessage = ((cause as Error).cause as Error | undefined)?.message;
   const accepted = `a schema in which this role may create tables (GRANT USAGE, CREATE ON SCHEMA), or in which an administrator has run the SQL from schema("postgres", …): ${serverMessage}`;
-  return new LockConfigError("schema", schema, accepted, undefined, cause);
+  return new LockConfigError({ field: "schema", value: schema, accepted, cause });
 }

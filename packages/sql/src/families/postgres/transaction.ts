@@ -39,7 +39,7 @@ const isTrue = (value: unknown) => value === true || value === "t";
 
 function unusableTransaction(value: string, problem: string, accepted: string): LockConfigError {
   const message = `The transaction ${problem}. Use ${accepted}.`;
-  return new LockConfigError("trx", value, accepted, undefined, undefined, message);
+  return new LockConfigError({ field: "trx", value, accepted, message });
 }
 
 /** Transaction support for PostgreSQL. */

@@ -177,7 +177,12 @@ export class SqliteDatabase implements Database {
       const version = queryValue(connection, "SELECT sqlite_version() AS version", "version");
       if (!isSupportedVersion(version)) {
         const message = `The driver contains SQLite ${version}, but dlock needs SQLite 3.42 or later. Update the driver.`;
-        throw new LockConfigError("driver", `SQLite ${version}`, "SQLite 3.42 or later", undefined, undefined, message);
+        throw new LockConfigError({
+          field: "driver",
+          value: `SQLite ${version}`,
+          accepted: "SQLite 3.42 or later",
+          message,
+        });
       }
       // The driver's busy handler would block the event loop, so `#use` retries with timers instead.
       connection.exec("PRAGMA busy_timeout = 0");

@@ -33,7 +33,7 @@ export function loadDriver(requested?: Driver): unknown {
     requested === undefined ? "No SQLite driver found" : `The SQLite driver ${requested} is not available`;
   const details = loadErrors.size > 0 ? ` (${[...loadErrors].join("; ")})` : "";
   const message = `${problem}${details}. Run: npm install ${packageToInstall}`;
-  throw new LockConfigError("driver", requested ?? packages.join(" or "), accepted, undefined, undefined, message);
+  throw new LockConfigError({ field: "driver", value: requested ?? packages.join(" or "), accepted, message });
 }
 
 function load(require: Require, name: Driver, loadErrors: Set<string>): unknown {

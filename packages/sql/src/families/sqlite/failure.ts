@@ -36,7 +36,7 @@ export function sqliteFailure(error: unknown, { field }: FileSource, file: strin
     return new LockBackendError(message, { cause: error, retryable: true, noEffect: true });
   }
   if (["PERM", "READONLY", "CANTOPEN", "NOTADB"].includes(result)) {
-    return new LockConfigError(field, file, acceptedFile(file, result), undefined, error);
+    return new LockConfigError({ field, value: file, accepted: acceptedFile(file, result), cause: error });
   }
   const driverMessage = messageOf(error);
   const reason = isBusy(error) ? "another connection kept it locked" : driverMessage;

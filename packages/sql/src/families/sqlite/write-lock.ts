@@ -22,7 +22,7 @@ export async function takeWriteLock(connection: Connection, table: string, deadl
         const accepted = "a transaction that takes its lock before it reads";
         const message =
           "SQLite does not let this transaction write, because another connection has written since its first read. Acquire the lock before the transaction reads.";
-        throw new LockConfigError("trx", "a snapshot", accepted, undefined, error, message);
+        throw new LockConfigError({ field: "trx", value: "a snapshot", accepted, cause: error, message });
       }
       if (!isBusy(error)) throw error;
       if (monotonicNow() >= deadline) {

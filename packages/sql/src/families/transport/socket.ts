@@ -49,7 +49,7 @@ export async function dial(
  */
 function addressError({ host, port, path }: ServerAddress, error: unknown): LockConfigError {
   const refuse = (field: string, value: unknown, accepted: string) =>
-    new LockConfigError(field, value, accepted, undefined, error);
+    new LockConfigError({ field, value, accepted, cause: error });
   if (path !== undefined) return refuse("path", path, "the path of a Unix socket");
   if (Number.isInteger(port) && port >= 0 && port <= 65_535) return refuse("host", host, "a host name");
   return refuse("port", port, "a port from 1 to 65535, in the URL, in PGPORT or in your knex settings");

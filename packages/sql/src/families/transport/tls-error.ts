@@ -36,7 +36,7 @@ const adviceByKind: Readonly<Record<TlsFailure["kind"], ((advice: TlsAdvice) => 
  */
 export function tlsConfigError(error: Error, server: string, advice: TlsAdvice): LockConfigError | undefined {
   const refuse = (accepted: string, reason: string) =>
-    new LockConfigError("tls", server, `${accepted} (${reason})`, undefined, error);
+    new LockConfigError({ field: "tls", value: server, accepted: `${accepted} (${reason})`, cause: error });
   if ("code" in error && error.code === noTls) {
     return refuse(`a server that supports TLS. ${advice.noTls}`, error.message);
   }

@@ -25,5 +25,5 @@ export function numericLockId(table: string, key: string): string {
   if (internalKey.test(key)) return advisoryLockId(table, key);
   const accepted = 'a 64-bit integer such as "42", or two 32-bit integers such as "7,42"';
   const message = `Cannot use the key "${key}" with keys: "numeric". Write ${accepted}, without a prefix, spaces, a plus sign or leading zeros. For other keys, use a route or a second createLocks without this option.`;
-  throw new LockConfigError("key", key, accepted, key, undefined, message);
+  throw new LockConfigError({ field: "key", value: key, accepted, key, message });
 }

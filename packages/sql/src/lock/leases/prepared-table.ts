@@ -125,7 +125,7 @@ export class PreparedTable {
   translateError(error: unknown): unknown {
     if (!this.#database.isForeignTable(error)) return error;
     const accepted = `a table with the columns that schema() creates, or a name that is not yet used in ${this.#database.location}`;
-    return new LockConfigError("table", this.name, accepted, undefined, error);
+    return new LockConfigError({ field: "table", value: this.name, accepted, cause: error });
   }
 
   close(): Promise<void> {

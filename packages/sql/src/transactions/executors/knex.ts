@@ -30,7 +30,7 @@ export function noOpenTransactionError(): LockConfigError {
 function invalidTransactionError(value: unknown, message?: string): LockConfigError {
   const accepted =
     "an open transaction of a knex on pg, mysql2 or better-sqlite3, or an executor such as pgExecutor(client) in a transaction";
-  return new LockConfigError("trx", value, accepted, undefined, undefined, message);
+  return new LockConfigError({ field: "trx", value, accepted, message });
 }
 
 /** Wraps a knex transaction, which may also be on SQLite. Throws `LockConfigError` unless the transaction is open. */

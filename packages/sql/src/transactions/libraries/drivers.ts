@@ -38,7 +38,7 @@ export const drivers: Library = {
     if (!isConnection(db)) return undefined;
     if (isNestingAllowed()) return { begin: beginSavepoint(db, (sql) => db.query(sql)) };
     const message = `lockedTransaction needs a pool, not a single connection, which may be inside an open transaction. ${nestingRemedy}`;
-    throw new LockConfigError("database", "a connection", "a pool", undefined, undefined, message);
+    throw new LockConfigError({ field: "database", value: "a connection", accepted: "a pool", message });
   },
 };
 

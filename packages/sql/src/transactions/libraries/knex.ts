@@ -94,7 +94,7 @@ async function checkCommittable(trx: KnexTransaction, key: string): Promise<void
     const accepted = "a task that leaves COMMIT and ROLLBACK to lockedTransaction";
     const message =
       "The task committed or rolled back the transaction itself. Leave COMMIT and ROLLBACK to lockedTransaction.";
-    throw new LockConfigError("trx", "ended by the task", accepted, undefined, undefined, message);
+    throw new LockConfigError({ field: "trx", value: "ended by the task", accepted, message });
   }
   const isOpen = await probe(trx).catch((error: unknown) => {
     throw probeFailure(key, error);

@@ -73,7 +73,7 @@ export class Row {
     const accepted = "a hook that returns the row count of an update unchanged";
     const message =
       "knex's postProcessResponse hook changed the row count of an update. Make it return numbers unchanged.";
-    throw new LockConfigError("knex", "its postProcessResponse", accepted, undefined, undefined, message);
+    throw new LockConfigError({ field: "knex", value: "its postProcessResponse", accepted, message });
   }
 
   /**

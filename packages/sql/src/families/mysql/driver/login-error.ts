@@ -21,7 +21,7 @@ const [accessDenied, hostDenied, insecureTransport] = [1045, 1130, 3159];
 export function mysqlLoginError(error: Error, server: string): LockConfigError | undefined {
   const { code, errno } = error as { readonly code?: unknown; readonly errno?: unknown };
   const refuse = (accepted: string, field = "database") =>
-    new LockConfigError(field, server, `${accepted} (${truncatedMessage(error)})`, undefined, error);
+    new LockConfigError({ field, value: server, accepted: `${accepted} (${truncatedMessage(error)})`, cause: error });
   if (code === "HANDSHAKE_NO_SSL_SUPPORT") return refuse(`a server that supports TLS. ${advice.noTls}`, "tls");
   if (code === "HANDSHAKE_SSL_ERROR") {
     const skipVerification =

@@ -99,7 +99,12 @@ export function createConnection(
   const client = driver.createConnection(settings);
   if (typeof client.startTLS !== "function") {
     const message = "This version of mysql2 starts TLS in a way that dlock does not support. Install an older version.";
-    throw new LockConfigError("driver", "this version of mysql2", "an older version", undefined, undefined, message);
+    throw new LockConfigError({
+      field: "driver",
+      value: "this version of mysql2",
+      accepted: "an older version",
+      message,
+    });
   }
   client.startTLS = (done) => secure(client, done);
   // Apply this setting afterwards, and only if it exists, because older drivers warn about unknown settings.

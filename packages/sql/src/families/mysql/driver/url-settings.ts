@@ -68,7 +68,7 @@ function parseKeyRetrieval(value: string | null): object {
 /** Returns the error for two URL parameters that cannot be combined. */
 export function conflictError(parameter: string, other: string | undefined): LockConfigError {
   const message = `The URL sets both ${other} and ${parameter}. Remove one of the two.`;
-  return new LockConfigError(parameter, `beside ${other}`, "one of the two", undefined, undefined, message);
+  return new LockConfigError({ field: parameter, value: `beside ${other}`, accepted: "one of the two", message });
 }
 
 const tlsParameters = ["ssl", "ssl-mode", "sslaccept"] as const;

@@ -42,5 +42,5 @@ export function postgresLoginError(error: Error, server: string): LockConfigErro
   const accepted = adviceByMessage.find(([pattern]) => pattern.test(reason))?.[1];
   return accepted === undefined
     ? undefined
-    : new LockConfigError("database", server, `${accepted}: ${text}`, undefined, error);
+    : new LockConfigError({ field: "database", value: server, accepted: `${accepted}: ${text}`, cause: error });
 }

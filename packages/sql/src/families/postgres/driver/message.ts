@@ -29,7 +29,7 @@ function readAuthentication(body: MessageReader, code: number): void {
   if (method !== undefined) {
     const accepted = "password or certificate authentication, such as scram-sha-256 in pg_hba.conf";
     const message = `The server requires ${method} authentication, which pg does not support. Allow scram-sha-256 or certificate authentication for this user in pg_hba.conf.`;
-    throw new LockConfigError("database", `a log-in by ${method}`, accepted, undefined, undefined, message);
+    throw new LockConfigError({ field: "database", value: `a log-in by ${method}`, accepted, message });
   }
   if (code === 5) {
     body.skip(4);

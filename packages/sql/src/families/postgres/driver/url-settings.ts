@@ -69,7 +69,7 @@ function tlsOfQuery(
   if (hasCert !== hasKey) {
     const accepted = "both sslcert and sslkey, or neither";
     const message = `The URL sets ${hasCert ? "sslcert without sslkey" : "sslkey without sslcert"}. Set ${accepted}.`;
-    throw new LockConfigError(name ?? "sslcert", "alone", accepted, undefined, undefined, message);
+    throw new LockConfigError({ field: name ?? "sslcert", value: "alone", accepted, message });
   }
   const effectiveMode = mode ?? (name === undefined ? modeOfEnvironment() : "verify-full");
   if (effectiveMode === undefined || effectiveMode === "disable") return undefined;
@@ -151,7 +151,12 @@ async function loadPem([name, path]: readonly [keyof typeof files, string]): Pro
   } catch (error) {
     // Running out of file descriptors is temporary, so it is not a configuration error.
     if (["EMFILE", "ENFILE", "EAGAIN"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
-    throw new LockConfigError(name, path, `a file that can be read: ${(error as Error).message}`, undefined, error);
+    throw new LockConfigError({
+      field: name,
+      value: path,
+      accepted: `a file that can be read: ${(error as Error).message}`,
+      cause: error,
+    });
   }
   checkPem(files[name], content, name, path);
   return [files[name], content];
