@@ -6,7 +6,7 @@ import { inheritedDescriptors } from "./descriptors.js";
 import { GroupWitness } from "./group-witness.js";
 import { ignoringHangup, isUnderNohup } from "./nohup.js";
 import { type ProcessEntry, processTable } from "./process-table.js";
-import { type CommandMarks, sendSignal } from "./process-tree.js";
+import { type CommandIdentity, sendSignal } from "./process-tree.js";
 
 /** The command's exit status as a shell would report it, or the error that prevented it from starting. */
 export type CommandEnd = number | NodeJS.ErrnoException;
@@ -33,7 +33,7 @@ export class Command {
     this.#argv = this.ignoresHangup ? ignoringHangup(argv) : argv;
   }
 
-  get marks(): CommandMarks {
+  get identity(): CommandIdentity {
     return { variable: `DLOCK_RUN=${this.#id}`, sharedSession: this.#sharedSession, pid: this.#pid };
   }
 

@@ -2,7 +2,7 @@ import { hasVariable, type ProcessEntry, processTable } from "./process-table.js
 import { setTimeout as delay } from "node:timers/promises";
 
 /** The attributes that identify a command's processes among all others. */
-export interface CommandMarks {
+export interface CommandIdentity {
   /** A unique `NAME=value` in the command's environment, which its children inherit. */
   readonly variable: string;
   /**
@@ -20,19 +20,19 @@ export interface CommandMarks {
  * of the command.
  */
 export class ProcessTree {
-  readonly #marks: CommandMarks;
+  readonly #identity: CommandIdentity;
   /**
    * The start time of each process seen in the tree, by PID. This keeps a process in the tree after its parent exits.
    */
   readonly #seen = new Map<number, string>();
 
-  constructor(marks: CommandMarks) {
-    this.#marks = marks;
+  constructor(identity: CommandIdentity) {
+    this.#identity = identity;
   }
 
   /** Sends the signals to every process in the tree. Returns false if the tree is empty. */
   signal(...signals: readonly NodeJS.Signals[]): boolean {
-    const { pid, sharedSession } = this.#marks;
+    const { pid, sharedSession } = this.#identity;
     // Listing processes can be slow on a busy machine, so first stop the command's group, which contains most of them.
     const isUrgent = signals.includes("SIGKILL") && pid !== undefined && sharedSession === undefined;
     if (isUrgent) sendSignal(-pid, "SIGSTOP");
@@ -57,7 +57,7 @@ export class ProcessTree {
   }
 
   #isRoot({ pid, session, started }: ProcessEntry): boolean {
-    const { variable, sharedSession, pid: command } = this.#marks;
+    const { variable, sharedSession, pid: command } = this.#identity;
     if (pid === command || session === command || this.#seen.get(pid) === started) return true;
     return (command === undefined || session === sharedSession) && hasVariable(pid, variable);
   }

@@ -24,7 +24,7 @@ export async function runHeld(lock: Lock, command: Command, watcher: Watcher): P
   const marginMs = (): number => Math.min(lock.ttl, maxTtlForMarginsMs) / 6;
   const planNow = (): WatchPlan => {
     const end = machineNow() + lock.certainFor();
-    return { marks: command.marks, terminateAt: end - 2 * marginMs(), killAt: end - marginMs() };
+    return { identity: command.identity, terminateAt: end - 2 * marginMs(), killAt: end - marginMs() };
   };
   let plan = planNow();
   if (plan.terminateAt <= machineNow()) {
@@ -55,7 +55,7 @@ export async function runHeld(lock: Lock, command: Command, watcher: Watcher): P
   // Terminate any processes that the command left running in the background.
   updatePlan({ ...plan, terminateAt: 0, killAt: Math.min(plan.killAt, machineNow() + marginMs()) });
   const watched = await watcher.ended;
-  if (watched === "died") await terminateTree(new ProcessTree(command.marks), () => 0);
+  if (watched === "died") await terminateTree(new ProcessTree(command.identity), () => 0);
   const end = await exited;
 
   if (lock.signal.aborted) return { reason: (lock.signal.reason as Error).message };

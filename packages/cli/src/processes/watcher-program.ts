@@ -32,7 +32,7 @@ function checkTime(): void {
 async function end(status: number): Promise<void> {
   if (isEnding) return;
   isEnding = true;
-  if (plan !== undefined) await terminateTree(new ProcessTree(plan.marks), () => killAt);
+  if (plan !== undefined) await terminateTree(new ProcessTree(plan.identity), () => killAt);
   closeStandardStreams();
   process.exit(status);
 }

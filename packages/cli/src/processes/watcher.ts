@@ -4,11 +4,11 @@ import { existsSync, fstatSync, readdirSync } from "node:fs";
 import type { Readable, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import type { Guarantees } from "@dlock/core";
-import type { CommandMarks } from "./process-tree.js";
+import type { CommandIdentity } from "./process-tree.js";
 
 /** The deadlines that dlock periodically sends to its watcher, as one line of JSON. Times come from `machineNow`. */
 export interface WatchPlan {
-  readonly marks: CommandMarks;
+  readonly identity: CommandIdentity;
   /** When the command gets SIGTERM, unless a newer plan arrives first. 0 means that dlock requests termination now. */
   readonly terminateAt: number;
   readonly killAt: number;

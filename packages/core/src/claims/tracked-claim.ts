@@ -29,7 +29,7 @@ export interface Grant {
   readonly asked: Instant;
   /** Another attempt by this claim, whose outcome is unknown, may still take effect until this time. */
   readonly doubtfulUntil: number;
-  /** When the hold begins, if that is later than `asked`, as it is after a hand-off within this process. */
+  /** When the hold begins, if that is later than `asked`, as it is after a local hand-off. */
   readonly since?: number | undefined;
 }
 
@@ -111,8 +111,8 @@ export class TrackedClaim {
   }
 
   /** Takes over an attempt that was already sent, and treats it as if `tryAcquire` had sent it. */
-  follow({ reply: answer, deadline, asked }: SentAttempt): Promise<Grant | undefined> {
-    return this.#attempt(() => answer, deadline, asked);
+  follow({ reply, deadline, asked }: SentAttempt): Promise<Grant | undefined> {
+    return this.#attempt(() => reply, deadline, asked);
   }
 
   /** Tracks one attempt. `call` sends the request that acquires the lock for this claim. */

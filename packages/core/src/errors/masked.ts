@@ -188,8 +188,8 @@ function maskedStack(stack: string): string {
   const framesIndex = stack.search(/\n[^\S\n]+at /);
   const [head, frames] = framesIndex < 0 ? [stack, ""] : [stack.slice(0, framesIndex), stack.slice(framesIndex)];
   const [location] = /^\S[^\n]*:\d+(?=\n)/.exec(head) ?? [];
-  const mark = location === undefined ? -1 : head.search(/\n[^\S\n]*\^/);
-  if (mark < 0) return maskedText(head) + maskedText(frames);
-  const [message = ""] = /(?<=\n)\S.*/s.exec(head.slice(mark + 1)) ?? [];
+  const caretIndex = location === undefined ? -1 : head.search(/\n[^\S\n]*\^/);
+  if (caretIndex < 0) return maskedText(head) + maskedText(frames);
+  const [message = ""] = /(?<=\n)\S.*/s.exec(head.slice(caretIndex + 1)) ?? [];
   return maskedText(`${location}\n${message}`) + maskedText(frames);
 }

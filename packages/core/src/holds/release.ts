@@ -22,7 +22,7 @@ export function releaseHandle(hold: Hold, end?: number): Promise<boolean> {
   if (keepUntil !== undefined && keepUntil > monotonicNow()) return expireAt(hold, keepUntil);
   warnIfInTransaction(hold);
   const shouldHandOff = handoff?.canHandOff === true && context.successors.get(hold.key) !== undefined;
-  return shouldHandOff ? handOff(hold, handoff).finally(context.releases.begin()) : release(hold);
+  return shouldHandOff ? handOffLocally(hold, handoff).finally(context.releases.begin()) : release(hold);
 }
 
 /** Ends the hold by moving its lease to a ticket. Only the sole handle of the hold may call this. */
@@ -57,7 +57,7 @@ async function discardTicket({ context, request }: Hold, ticketId: string, expir
 }
 
 /** Hands the claim to the next waiter in this process, or releases it if that is not possible. */
-async function handOff(hold: Hold, handoff: LocalHandoff): Promise<boolean> {
+async function handOffLocally(hold: Hold, handoff: LocalHandoff): Promise<boolean> {
   const token = await keepProcessAlive(handoff.next());
   if (hold.keepAlive.checkLoss() !== undefined) return false;
   const successor = hold.context.successors.get(hold.key);

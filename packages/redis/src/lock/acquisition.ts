@@ -47,7 +47,7 @@ export class Acquisition {
   readonly #deployment: Deployment;
   readonly #request: ClaimRequest;
   readonly #released: Signal;
-  /** The claim's name without the layout mark. */
+  /** The claim's name without the layout prefix. */
   readonly #name: string;
   #queueEntry: QueueEntry | undefined;
   /** The token of a hold that we rolled back. It must not count as a grant, even if the rollback never arrived. */
@@ -109,7 +109,7 @@ export class Acquisition {
     // The user may only access this layout, so a release must not touch the other layouts.
     if (layout.neighbour === undefined) this.identities.length = 0;
     const keys = lockKeysOf(this.#deployment.settings.namespace + this.#request.key, layout);
-    const identity = { layout, keys, claimName: layout.mark + this.#name };
+    const identity = { layout, keys, claimName: layout.prefix + this.#name };
     this.identities.push(identity);
     return identity;
   }

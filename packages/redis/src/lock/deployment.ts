@@ -7,7 +7,7 @@ import type { ConnectionSource } from "../client/driver/driver.js";
 import type { ServerName } from "../client/driver/server-name.js";
 import { isNotPermitted, failedMidScript } from "../client/errors/error-reply.js";
 import { type LockKeys, lockKeysOf } from "../client/keys/lock-keys.js";
-import { markOf, newProcessName } from "./names/claim-name.js";
+import { layoutPrefixOf, newProcessName } from "./names/claim-name.js";
 import { legacyLayout, legacyOnlyLayout, type Layout, currentLayout } from "../client/keys/layout.js";
 import { Channel } from "./notifications/channel.js";
 import { inspectScript } from "./scripts/inspect.js";
@@ -48,7 +48,7 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
   readonly renewals: Renewals;
   readonly settings: Settings;
   /**
-   * A random ID. Prefixed with a layout mark, it is this process's channel name and the start of each of its claim
+   * A random ID. Prefixed with a layout prefix, it is this process's channel name and the start of each of its claim
    * names.
    */
   readonly process: string = newProcessName();
@@ -57,7 +57,7 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
   readonly #channels = new Map<Layout, Channel>();
   readonly #replicated: ReplicatedCommands | undefined;
   /**
-   * The marks of the layouts in which our scripts are known to be allowed to publish. Each layout has its own channels,
+   * The prefixes of the layouts in which our scripts are known to be allowed to publish. Each layout has its own channels,
    * and so its own ACL rule.
    */
   readonly #mayPublish = new Set<string>();
@@ -112,7 +112,7 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
     const known = this.#channels.get(layout);
     if (known !== undefined) return known;
     const warn = (message: string) => this.warnOnce("NO_CHANNEL", message);
-    const channel = new Channel(layout.mark + this.process, this.connections, warn);
+    const channel = new Channel(layout.prefix + this.process, this.connections, warn);
     this.#channels.set(layout, channel);
     return channel;
   }
@@ -154,12 +154,12 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
    * stop polling once the permission has been granted.
    */
   testPublishing(keys: LockKeys, claimName: string, ttl: number): void {
-    const [mark, script] = [markOf(claimName), this.scripts.testPublishing];
-    if (script === undefined || this.#mayPublish.has(mark)) return;
+    const [layoutPrefix, script] = [layoutPrefixOf(claimName), this.scripts.testPublishing];
+    if (script === undefined || this.#mayPublish.has(layoutPrefix)) return;
     const args = { claimName, failureTtlMs: Math.max(ttl, minPublishFailureTtlMs) };
     this.connections.run(script, keys, args, monotonicNow() + 1_000).then(
       (reason) => {
-        if (reason === "") this.#mayPublish.add(mark);
+        if (reason === "") this.#mayPublish.add(layoutPrefix);
         else this.warnOfPolling(reason);
       },
       // The request that follows fails too, and reports the error.

@@ -135,7 +135,7 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
     const defaultLayout = this.deployment.layout;
     const layout = defaultLayout.neighbour === undefined ? defaultLayout : requestedLayout;
     const { neighbour } = layout;
-    if (neighbour === undefined || !inspection.value.startsWith(neighbour.mark)) return { layout, inspection };
+    if (neighbour === undefined || !inspection.value.startsWith(neighbour.prefix)) return { layout, inspection };
     return { layout: neighbour, inspection: await this.run(inspectScript, key, undefined, neighbour) };
   }
 

@@ -6,8 +6,8 @@ import { errorCodeOf } from "../client/errors/error-reply.js";
 /** The COUNT for SCAN. The server blocks other clients while it examines this many keys. */
 const scanCount = 1_000;
 /** The start of a dlock value in any layout. */
-const mark = /^dlock\d\./;
-const markLength = 7;
+const layoutPrefix = /^dlock\d\./;
+const layoutPrefixLength = 7;
 
 /** Scans every primary for locks that match the pattern, and yields their names in batches, without the namespace. */
 export async function* scanLockNames(
@@ -33,7 +33,7 @@ export async function* scanLockNames(
 /** Checks the value, because the pattern can also match the application's keys and our own auxiliary keys. */
 export async function isLockString(server: ServerConnection, name: string): Promise<boolean> {
   try {
-    return mark.test(String(await server.send("GETRANGE", name, 0, markLength - 1)));
+    return layoutPrefix.test(String(await server.send("GETRANGE", name, 0, layoutPrefixLength - 1)));
   } catch (error) {
     if (errorCodeOf(error) === "WRONGTYPE") return false;
     throw error;

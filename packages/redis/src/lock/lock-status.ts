@@ -8,23 +8,26 @@ import type { Inspection } from "./scripts/inspect.js";
 /** Converts the reply of the `inspect` script to a `LockStatus`. */
 export function lockStatusOf(
   key: string,
-  { mark }: Layout,
+  { prefix }: Layout,
   { value, pttl, queue, tokens, leases }: Inspection,
 ): LockStatus {
   const waiters = queue.map((claim) => ({ owner: labelOf(claim), mode: modeOf(claim) }));
-  const group = isGroupHold(value, mark) ? /^\|([sp])/.exec(value.slice(mark.length)) : null;
+  const group = isGroupHold(value, prefix) ? /^\|([sp])/.exec(value.slice(prefix.length)) : null;
   if (group === null) return { key, holders: value === "" ? [] : [holderOf(value, pttl)], waiters };
   const mode = group[1] === "s" ? "shared" : "exclusive";
   return { key, holders: holdersOf(mode, tokens, leases), waiters };
 }
 
 /** Returns the holds that can be force-released, or `"foreign"` if another layout or library holds the lock. */
-export function holdNamesOf({ mark }: Layout, { value, tokens, leases }: Inspection): readonly HoldName[] | "foreign" {
+export function holdNamesOf(
+  { prefix }: Layout,
+  { value, tokens, leases }: Inspection,
+): readonly HoldName[] | "foreign" {
   if (value === "") return [];
-  if (!value.startsWith(mark)) return "foreign";
+  if (!value.startsWith(prefix)) return "foreign";
   // A damaged token becomes `""`, which the script also matches, so such a hold can still be released.
   const leadingDigits = (text = "") => /^\d*/.exec(text)?.[0] ?? "";
-  if (isGroupHold(value, mark)) {
+  if (isGroupHold(value, prefix)) {
     return [...leases.keys()].map((claimName) => ({ claimName, token: leadingDigits(tokens.get(claimName)) }));
   }
   const [claimName = "", token = ""] = value.split("|");
@@ -32,8 +35,8 @@ export function holdNamesOf({ mark }: Layout, { value, tokens, leases }: Inspect
 }
 
 /** True if the lock is held as a shared lock or a semaphore. */
-function isGroupHold(value: string, mark: string): boolean {
-  return value.startsWith(`${mark}|`);
+function isGroupHold(value: string, prefix: string): boolean {
+  return value.startsWith(`${prefix}|`);
 }
 
 function holdersOf(

@@ -32,7 +32,7 @@ export function scriptError(
   }
   const [, code, detail = ""] = scriptErrorPattern.exec(serverMessage) ?? [];
   if (code === otherLimitError) return limitConflict({ key, limit: limit ?? 1 }, detail, error);
-  if (code === brokenCounterError) return counterError(key, keys.fence, detail, error);
+  if (code === brokenCounterError) return counterError(key, keys.counter, detail, error);
   if (code === endlessHoldError) return noExpiryError(key, keys.lock, error);
   if (errorCodeOf(error) === "WRONGTYPE") return auxiliaryTypeError(key, keys, error);
   if (code !== otherTypeError) return toLockError(error, key);
@@ -81,8 +81,8 @@ function noExpiryError(key: string, lock: string, cause: unknown): LockBackendEr
  * One of the lock's auxiliary keys has the wrong type. The error lacks `noEffect`, because the script may already have
  * written other keys.
  */
-function auxiliaryTypeError(key: string, { queue, holders, fences }: LockKeys, cause: unknown): LockError {
-  const names = [queue, holders, fences].map(quoted).join(", ");
+function auxiliaryTypeError(key: string, { queue, holders, tokens }: LockKeys, cause: unknown): LockError {
+  const names = [queue, holders, tokens].map(quoted).join(", ");
   const message = `Cannot use the lock "${key}": one of the redis keys ${names} has the wrong type (WRONGTYPE), and was left unchanged. To repair it, DEL that key while the lock is not held.`;
   return new LockBackendError(message, { key, cause, retryable: false });
 }

@@ -21,9 +21,9 @@ export async function transferHold(
   const { connections, settings } = deployment;
   const { fromTicket, toTicket, owner, ttl } = transfer;
   const { keys, layout, claimName } = acquisition.identity;
-  const ownPrefix = `${claimName.slice(layout.mark.length)}|`;
+  const ownPrefix = `${claimName.slice(layout.prefix.length)}|`;
   const args = {
-    targetName: toTicket === undefined ? claimName : layout.mark + ticketName(toTicket, owner),
+    targetName: toTicket === undefined ? claimName : layout.prefix + ticketName(toTicket, owner),
     targetPrefix: toTicket === undefined ? ownPrefix : ticketPrefix(toTicket),
     sourcePrefix: fromTicket === undefined ? ownPrefix : ticketPrefix(fromTicket),
     ttlMs: ttl,

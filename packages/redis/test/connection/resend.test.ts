@@ -226,7 +226,7 @@ describe("a repeat", () => {
 
     const early = [claim(key, { mode: "shared" }), claim(key, { mode: "shared" })] as LeaseClaim[];
     for (const reader of early) await win(reader);
-    const seen = Object.entries(await redis.client.hgetall(lockKeysOf(`dlock:${key}`).fences)).flat();
+    const seen = Object.entries(await redis.client.hgetall(lockKeysOf(`dlock:${key}`).tokens)).flat();
     const late = claim(key, { mode: "shared" }) as LeaseClaim;
     await win(late);
     expect(await run(forceReleaseScript, key, ...seen)).toBe(2);

@@ -16,19 +16,28 @@ const open = opener((close) => onTestFinished(close));
 
 const lock = "dlock:stock:42";
 const queue = "{30a}\0dlock:queue:2:dlock:stock:42";
-const fence = "{30a}\0dlock:fence";
+const counter = "{30a}\0dlock:fence";
 const holders = "{30a}\0dlock:holders:2:dlock:stock:42";
-const fences = "{30a}\0dlock:fences:2:dlock:stock:42";
+const tokens = "{30a}\0dlock:fences:2:dlock:stock:42";
 const ours = /^dlock2\.[0-9a-f]{32}:[0-9a-z]{13}:the%20label$/;
 
 describe("keys", () => {
   test("have the documented names", () => {
     const publishFailure = "{30a}\0dlock:silence";
-    const first = { queue: "{30a}:dlock:queue:1:dlock:stock:42", fence: "{30a}:dlock:fence" };
-    const present = { slot: hashSlotOf("30a"), lock, queue, fence, holders, fences, publishFailure, neighbour: first };
+    const first = { queue: "{30a}:dlock:queue:1:dlock:stock:42", counter: "{30a}:dlock:fence" };
+    const present = {
+      slot: hashSlotOf("30a"),
+      lock,
+      queue,
+      counter,
+      holders,
+      tokens,
+      publishFailure,
+      neighbour: first,
+    };
     const { allKeys, attemptKeys, ...named } = lockKeysOf(lock);
     expect(named).toEqual(present);
-    expect(allKeys.names).toEqual([lock, queue, fence, holders, fences, first.queue, first.fence]);
+    expect(allKeys.names).toEqual([lock, queue, counter, holders, tokens, first.queue, first.counter]);
     expect(attemptKeys.names).toEqual([...allKeys.names, publishFailure]);
     expect(lockKeysOf(lock, legacyLayout)).toEqual({
       allKeys: expect.anything(),
@@ -36,15 +45,15 @@ describe("keys", () => {
       ...present,
       ...first,
       holders: "{30a}:dlock:holders:1:dlock:stock:42",
-      fences: "{30a}:dlock:fences:1:dlock:stock:42",
-      neighbour: { queue, fence },
+      tokens: "{30a}:dlock:fences:1:dlock:stock:42",
+      neighbour: { queue, counter },
     });
     expect(lockKeysOf(lock, legacyOnlyLayout)).toMatchObject({
       publishFailure: "{30a}:dlock:silence",
       neighbour: first,
     });
     const names = ["a", "{a}", "}{", "{}", "{}{a}", "a{b}c", "{{a}}", "dlock:é", "dlock:🔒{x"].map(
-      (name) => lockKeysOf(name).fence,
+      (name) => lockKeysOf(name).counter,
     );
     expect(names).toMatchInlineSnapshot(`
       [
@@ -77,12 +86,12 @@ describe("values", () => {
   test("of a hold: owner|token, and the same token in the counter", async () => {
     const { claim } = open(redis.url);
     const token = await win(claim("stock:42", request));
-    expect((await redis.client.keys("*")).toSorted()).toEqual([lock, fence].toSorted());
+    expect((await redis.client.keys("*")).toSorted()).toEqual([lock, counter].toSorted());
     const [owner = "", shown, ...rest] = ((await redis.client.get(lock)) ?? "").split("|");
     expect(owner).toMatch(ours);
     expect([shown, rest]).toEqual([String(token), []]);
-    expect(await redis.client.get(fence)).toBe(String(token));
-    expect(await redis.client.pttl(fence)).toBe(-1);
+    expect(await redis.client.get(counter)).toBe(String(token));
+    expect(await redis.client.pttl(counter)).toBe(-1);
   });
 
   test("of a queue: owners, scored with the µs at which they joined, expiring a minute after the last attempt", async () => {
@@ -139,13 +148,13 @@ describe("values of shared locks and semaphores", () => {
     const reader = { owner: "reader", mode: "shared", ttl: 5_000 } as const;
     const token = await win(claim("stock:42", { ...reader, ttl: 20_000 }));
     await win(claim("stock:42", reader));
-    expect((await redis.client.keys("*")).toSorted()).toEqual([lock, fence, holders, fences].toSorted());
+    expect((await redis.client.keys("*")).toSorted()).toEqual([lock, counter, holders, tokens].toSorted());
     expect(await redis.client.get(lock)).toBe("dlock2.|s");
     const [first = "", ends, second = "", later] = await redis.client.zrange(holders, "0", "-1", "WITHSCORES");
     for (const owner of [first, second]) expect(owner).toMatch(one);
     expect((Number(later) - Number(ends)) / 1_000).toBeGreaterThan(14_000);
-    expect(await redis.client.hget(fences, second)).toBe(String(token));
-    for (const key of [lock, holders, fences]) {
+    expect(await redis.client.hget(tokens, second)).toBe(String(token));
+    for (const key of [lock, holders, tokens]) {
       expect(await redis.client.pttl(key)).toBeGreaterThan(19_000);
       expect(await redis.client.pttl(key)).toBeLessThanOrEqual(20_000);
     }
@@ -158,17 +167,17 @@ describe("values of shared locks and semaphores", () => {
     const readers = [1, 2].map(() => claim("stock:42", { owner: "reader", mode: "shared", ttl: 20_000 }));
     for (const reader of readers) expect(await reader.tryAcquire(soon())).toBeUndefined();
     await writer.release();
-    for (const value of await redis.client.hvals(fences)) expect(value).toMatch(/^\d{16}\|g$/);
+    for (const value of await redis.client.hvals(tokens)) expect(value).toMatch(/^\d{16}\|g$/);
     expect(await redis.client.pttl(lock)).toBeLessThanOrEqual(1_500);
     for (const [confirmed, reader] of readers.entries()) {
       await reader.tryAcquire(soon());
-      const unconfirmed = (await redis.client.hvals(fences)).filter((value) => value.endsWith("|g"));
+      const unconfirmed = (await redis.client.hvals(tokens)).filter((value) => value.endsWith("|g"));
       expect(unconfirmed).toHaveLength(1 - confirmed);
       expect(await redis.client.zcount(holders, (Date.now() + 10_000) * 1_000, "+inf")).toBe(confirmed + 1);
     }
     expect(await redis.client.pttl(lock)).toBeGreaterThan(19_000);
     await readers[0]?.release();
-    expect(await redis.client.hlen(fences)).toBe(1);
+    expect(await redis.client.hlen(tokens)).toBe(1);
     expect(await redis.client.zcard(holders)).toBe(1);
   });
 
@@ -183,7 +192,7 @@ describe("values of shared locks and semaphores", () => {
     await subscriber.subscribe(process);
     await redis.client.zadd(queue, "1", `${process}:p2.1:first`);
     await permits[0]?.release();
-    expect(await redis.client.hget(fences, `${process}:p2.1:first`)).toMatch(/^\d{16}\|g$/);
+    expect(await redis.client.hget(tokens, `${process}:p2.1:first`)).toMatch(/^\d{16}\|g$/);
     expect(await redis.client.zcard(holders)).toBe(2);
   });
 });
@@ -209,7 +218,7 @@ test("a label may be any string", async () => {
 describe("data that other processes wrote", () => {
   test("is understood: a hold, a queue, a counter", async () => {
     await redis.client.set(lock, "dlock2.aa:1:their%20label|1700000000000001", "PX", 60_000);
-    await redis.client.set(fence, "99999999999999999");
+    await redis.client.set(counter, "99999999999999999");
     await redis.client.zadd(queue, "5", "dlock2.aa:3:b", "4", "dlock2.aa:2:a~");
     const { claim, provider } = open(redis.url);
     const { holders, waiters } = await provider.inspect("stock:42");

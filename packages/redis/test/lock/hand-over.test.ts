@@ -180,7 +180,7 @@ test("a request that arrives after its deadline is a plain release, which notifi
   await win(holder);
   await queue(next);
   const owner = (await held(key))?.split("|")[0] ?? "";
-  const { lock, queue: members, fence, holders, fences } = lockKeysOf(`dlock:${key}`);
+  const { lock, queue: members, counter, holders, tokens } = lockKeysOf(`dlock:${key}`);
   const [successor = ""] = await redis.client.zrange(members, "0", "0");
   const turn = win(next);
   const reply = await redis.client.eval(
@@ -188,9 +188,9 @@ test("a request that arrives after its deadline is a plain release, which notifi
     5,
     lock,
     members,
-    fence,
+    counter,
     holders,
-    fences,
+    tokens,
     owner,
     successor,
     "20000",

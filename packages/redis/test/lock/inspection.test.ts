@@ -88,11 +88,11 @@ test.each(["secret", "secret|12", "dlock-secret", "dlock-secret|12x", "dlock-sec
 test("an expired group hold is not shown, and a hold with a damaged token has the token 0", async () => {
   const { provider } = open(redis.url);
   const key = name();
-  const { lock, holders, fences } = lockKeysOf(`dlock:${key}`);
+  const { lock, holders, tokens } = lockKeysOf(`dlock:${key}`);
   const end = (Date.now() + 60_000) * 1_000;
   await client.set(lock, "dlock2.|s", "PX", 60_000);
   await client.zadd(holders, 1, "dlock2.over", end, "dlock2.a", end, "dlock2.b", end, "dlock2.c", end, "dlock2.d");
-  await client.hset(fences, { "dlock2.over": "11", "dlock2.a": "12|g", "dlock2.b": "13x", "dlock2.c": "x14" });
+  await client.hset(tokens, { "dlock2.over": "11", "dlock2.a": "12|g", "dlock2.b": "13x", "dlock2.c": "x14" });
   expect((await provider.inspect(key)).holders.map(({ fencingToken }) => fencingToken)).toEqual([12n, 0n, 0n, 0n]);
   expect(await provider.forceRelease(key)).toBe(true);
   expect(await client.exists(lock)).toBe(0);
@@ -109,10 +109,10 @@ test("a lease in its last millisecond has an expiry, and a reader that has just 
 test("readers of the first release are shown, also while a claim meets them, and are ended by force", async () => {
   const { claim, provider } = open(redis.url);
   const key = name();
-  const { lock, holders, fences } = lockKeysOf(`dlock:${key}`, legacyLayout);
+  const { lock, holders, tokens } = lockKeysOf(`dlock:${key}`, legacyLayout);
   await client.set(lock, "dlock1.|s", "PX", 60_000);
   await client.zadd(holders, (Date.now() + 60_000) * 1_000, "dlock1.a:s.b:old");
-  await client.hset(fences, "dlock1.a:s.b:old", "12");
+  await client.hset(tokens, "dlock1.a:s.b:old", "12");
   const shown = { holders: [{ owner: "old", mode: "shared", fencingToken: 12n }] };
   expect(await provider.inspect(key)).toMatchObject(shown);
   const meeting = claim(key, { join: false }).tryAcquire(soon());

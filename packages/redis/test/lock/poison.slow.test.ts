@@ -86,7 +86,7 @@ describe.each(topologies)("on %s, a token counter that is", (_, url, side) => {
   test.each(poisons)("%s rejects every attempt with an error and leaves the data unchanged", async (text, poison) => {
     const lock = name();
     const keys = lockKeysOf(`dlock:${lock}`);
-    const counter = keys.fence;
+    const counter = keys.counter;
     await side.del(counter);
     await poison(side, counter);
     onTestFinished(async () => void (await side.del(counter)));
@@ -120,7 +120,7 @@ describe.each(topologies)("on %s, a token counter that is", (_, url, side) => {
     "%s while the lock is held: the holder can release, and waiters get the error",
     async (_text, poison) => {
       const lock = name();
-      const counter = lockKeysOf(`dlock:${lock}`).fence;
+      const counter = lockKeysOf(`dlock:${lock}`).counter;
       await side.del(counter);
       onTestFinished(async () => void (await side.del(counter)));
       const holder = open(url).claim(lock);
@@ -266,7 +266,7 @@ test("a script that fails midway may have taken effect, and its writes are undon
 test.each([
   ["queue", (side: Side, key: string) => side.set(key, "text")],
   ["holders", (side: Side, key: string) => side.set(key, "text")],
-  ["fences", (side: Side, key: string) => side.rpush(key, "7")],
+  ["tokens", (side: Side, key: string) => side.rpush(key, "7")],
 ] as const)("%s of another type are named in the error and left unchanged", async (part, poison) => {
   const lock = name();
   const key = lockKeysOf(`dlock:${lock}`)[part];
@@ -285,7 +285,7 @@ test.each([
 
 test("the largest possible token is issued, and none after it", async () => {
   const lock = name();
-  const counter = lockKeysOf(`dlock:${lock}`).fence;
+  const counter = lockKeysOf(`dlock:${lock}`).counter;
   await redis.client.set(counter, String(2n ** 63n - 2n));
   const holder = open(redis.url).claim(lock);
   expect(await win(holder)).toBe(2n ** 63n - 1n);
@@ -311,7 +311,7 @@ test("a quorum tolerates a poisoned minority, and reports a poisoned majority", 
   const servers = await Promise.all([startRedis(), startRedis(), startRedis()]);
   for (const server of servers) onTestFinished(() => server.stop());
   const lock = name();
-  const counter = lockKeysOf(`dlock:${lock}`).fence;
+  const counter = lockKeysOf(`dlock:${lock}`).counter;
   const hosts = servers.map(({ url }) => new URL(url).host).join(",");
   const provider = redisQuorum({ url: `redis+quorum://${hosts}` });
   onTestFinished(() => provider.close?.());

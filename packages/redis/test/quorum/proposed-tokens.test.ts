@@ -47,13 +47,13 @@ describe("a server", () => {
   test("issues its own time if no counter proves that a proposal is large enough", async () => {
     const { take, keys } = await open();
     const before = await take();
-    await client.del(keys.fence);
+    await client.del(keys.counter);
     expect(await take(before)).toBeGreaterThan(before);
   });
 
   test("rejects a proposal that is far from its clock", async () => {
     const { take, keys } = await open();
-    await client.set(keys.fence, "1000000000000000");
+    await client.set(keys.counter, "1000000000000000");
     const before = await serverMicros();
     expect(await take(before - 2_000_000n)).toBeGreaterThanOrEqual(before);
     expect(await take(before + 3_600_000_000n)).toBeLessThanOrEqual(await serverMicros());
@@ -62,11 +62,11 @@ describe("a server", () => {
   test("keeps the counter of the first release in step with a proposal, and stays above it", async () => {
     const { take, firstKeys } = await open();
     const first = await take();
-    await client.set(firstKeys.fence, `${first}`);
+    await client.set(firstKeys.counter, `${first}`);
     const proposed = (await serverMicros()) + 900_000n;
     expect(await take(proposed)).toBe(proposed);
-    expect(await client.get(firstKeys.fence)).toBe(`${proposed}`);
-    await client.set(firstKeys.fence, `${proposed + 10n}`);
+    expect(await client.get(firstKeys.counter)).toBe(`${proposed}`);
+    await client.set(firstKeys.counter, `${proposed + 10n}`);
     expect(await take(proposed + 5n)).toBeGreaterThan(proposed + 10n);
   });
 

@@ -151,7 +151,7 @@ test("a paused server that later executes an old request does no harm", async ()
 describe("servers that grant a lock long after the majority", () => {
   const ttl = 60_000;
   const tokensAt = (key: string) =>
-    Promise.all([3, 4].map((n) => group.nodes[n]!.client.get(lockKeysOf(`dlock:${key}`).fence)));
+    Promise.all([3, 4].map((n) => group.nodes[n]!.client.get(lockKeysOf(`dlock:${key}`).counter)));
 
   /** Resolves with a hold whose requests wait at two paused servers, and with a wait for those servers to grant it. */
   async function heldByThree() {

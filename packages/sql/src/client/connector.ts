@@ -253,10 +253,10 @@ export class Connector {
 
   /** Checks, once, whether each connection has a dedicated session even though the session IDs suggest a pooler. */
   async #checkDedicatedSessions(failed: AbortSignal): Promise<boolean> {
-    const { initialName: nameAtStart } = this.source.family.session;
-    if (nameAtStart === undefined) return false;
+    const { initialName } = this.source.family.session;
+    if (initialName === undefined) return false;
     const connect = async (name: string) => (await this.#dial(failed, name)).connection;
-    this.#hasDedicatedSessions ??= await hasDedicatedSessions(connect, nameAtStart);
+    this.#hasDedicatedSessions ??= await hasDedicatedSessions(connect, initialName);
     return this.#hasDedicatedSessions;
   }
 

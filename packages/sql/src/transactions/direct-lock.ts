@@ -34,13 +34,13 @@ export async function tryLockDirectly(
     lock ??= await find(deadline);
     isPossible = lock !== undefined;
     if (lock === undefined) return true;
-    const { take, values: names, prepare, wait: waiting } = lock;
+    const { take, values, prepare, wait } = lock;
     // Send nothing after an abort, because the connection may already be in another transaction.
-    const tryAcquire = async () => !signal?.aborted && (await trx.count(take, names)) > 0;
+    const tryAcquire = async () => !signal?.aborted && (await trx.count(take, values)) > 0;
     if (await tryAcquire()) return true;
     const remainingMs = waitTimeout === 0 ? 1 : Math.ceil(deadline - monotonicNow());
     if (signal?.aborted || remainingMs <= 0) return false;
-    const [name = "", gate = ""] = names;
+    const [name = "", gate = ""] = values;
     const [state] = await trx.rows(prepare, [name, gate, String(remainingMs), String(waitSliceMs)]);
     const { holder, odd } = state ?? {};
     if (odd === "version" || odd === "expires") throw corruptRow(table, key, odd);
@@ -48,7 +48,7 @@ export async function tryLockDirectly(
     if (!isPossible) return true;
     if (signal?.aborted) return false;
     waitSliceMs *= 2;
-    await trx.count(waiting);
+    await trx.count(wait);
     return tryAcquire();
   };
   await retryUntilAcquired(wait, attempt, async () => {});
@@ -90,10 +90,11 @@ export async function lockDirectly(
  * transaction scope.
  */
 export async function lockAdvisory(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
-  const { inTransactionLocks: own } = trx.family;
+  const { inTransactionLocks } = trx.family;
   const { keys, table, key } = wait;
   const id = keys === "numeric" ? numericLockId(table, key) : trx.server?.advisoryLocks.idOf(table, key);
-  if (own !== undefined && id !== undefined) return lockDirectly(trx, wait, async () => own.advisory(id));
+  if (inTransactionLocks !== undefined && id !== undefined)
+    return lockDirectly(trx, wait, async () => inTransactionLocks.advisory(id));
   const accepted =
     "another strategy: MySQL and MariaDB release a GET_LOCK lock when the connection ends, not when the transaction ends";
   throw new LockConfigError("strategy", "advisory", accepted, key);

@@ -14,29 +14,29 @@ import type { TransactionRunner } from "./transaction-runner.js";
  */
 export async function lockLease(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
   const { family } = trx;
-  const { inTransactionLocks: own } = family;
+  const { inTransactionLocks } = family;
   const find = async (deadline: number) => {
-    if (own === undefined || (await trx.strictIsolation()) !== undefined) return undefined;
+    if (inTransactionLocks === undefined || (await trx.strictIsolation()) !== undefined) return undefined;
     const schema = await findSchema(trx, wait, wait.table, () => shareLeases(trx, wait), deadline);
-    return own.lease(trx.tableIn(schema, wait.table), String(family.stored(wait.key)));
+    return inTransactionLocks.lease(trx.tableIn(schema, wait.table), String(family.stored(wait.key)));
   };
-  if (own !== undefined && (await tryLockDirectly(trx, wait, find))) await notify(trx, wait);
+  if (inTransactionLocks !== undefined && (await tryLockDirectly(trx, wait, find))) await notify(trx, wait);
   else await pinLease(trx, wait);
 }
 
 async function pinLease(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
   const { key, table } = wait;
-  const { singleWriter: soleWriter } = trx.family;
+  const { singleWriter } = trx.family;
   const { value: leases, release } = shareLeases(trx, wait);
   const pin = new TransactionPin(trx, wait, leases);
   // On SQLite, an earlier lock has made this transaction the only writer. No other connection can acquire a lease now,
   // not even the companion, so it is enough to check that the key is free.
-  if (soleWriter !== undefined && pin.hasAny) {
+  if (singleWriter !== undefined && pin.hasAny) {
     const isFree = async (deadline: number) => {
       if (await pin.isHeld(deadline)) return true;
       const schema = await leases.locate(deadline);
-      await soleWriter.takeWriteLock(await trx.client.acquireConnection(), trx.tableIn(schema, table), deadline);
-      return (await trx.count(soleWriter.findHolder(table), [key])) === 0;
+      await singleWriter.takeWriteLock(await trx.client.acquireConnection(), trx.tableIn(schema, table), deadline);
+      return (await trx.count(singleWriter.findHolder(table), [key])) === 0;
     };
     await retryUntilAcquired(wait, isFree, createBackoff()).finally(release);
     return;

@@ -24,13 +24,17 @@ const lockedRows = new WeakMap<object, Set<string>>();
 /** Implements the `for-update` strategy in a transaction. It locks the same row as the provider, in the same way. */
 export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
   const { source, family } = trx;
-  const { inTransactionLocks: own } = family;
+  const { inTransactionLocks } = family;
   const sql = source.family.lockRows(wait.table);
   const share = () => shareResource(trx, resourceName("for-update", wait), () => new CompanionRows(source, wait, sql));
-  if (own === undefined) return lockByPolling(trx, wait, sql, share());
+  if (inTransactionLocks === undefined) return lockByPolling(trx, wait, sql, share());
   await lockDirectly(trx, wait, async (deadline) => {
     const schema = await findSchema(trx, wait, sql.name, share, deadline);
-    return own.row(trx.tableIn(schema, sql.name), String(family.stored(wait.key)), sql.gateOf?.(wait.key) ?? "");
+    return inTransactionLocks.row(
+      trx.tableIn(schema, sql.name),
+      String(family.stored(wait.key)),
+      sql.gateOf?.(wait.key) ?? "",
+    );
   });
 }
 

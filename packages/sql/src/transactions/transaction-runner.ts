@@ -130,7 +130,7 @@ export class TransactionRunner {
    * libraries do not report that.
    */
   async isOpen(): Promise<boolean> {
-    if (this.#markerSet !== undefined) return (await this.count(this.family.mark?.find ?? "")) > 0;
+    if (this.#markerSet !== undefined) return (await this.count(this.family.marker?.find ?? "")) > 0;
     if (this.family.isOpen === undefined) return true;
     // Drivers hide the transaction status after a result set, so run a statement that returns no rows.
     if (this.#isOpen === undefined) await this.#run("DO 0", []);
@@ -147,11 +147,11 @@ export class TransactionRunner {
   }
 
   async #run(sql: string, bindings: readonly unknown[]): Promise<SqlAnswer> {
-    const { mark } = this.family;
+    const { marker } = this.family;
     try {
       // A library that reports the end of a transaction never moves it to another connection, so it needs no marker.
-      if (mark !== undefined && this.ended === undefined) {
-        this.#markerSet ??= this.#send(mark.set, []);
+      if (marker !== undefined && this.ended === undefined) {
+        this.#markerSet ??= this.#send(marker.set, []);
         await this.#markerSet;
       }
       const reply = await this.#send(sql, bindings);

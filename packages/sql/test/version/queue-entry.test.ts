@@ -24,7 +24,7 @@ function delayAfterPoll(
     isUnmarked: false,
     length: 4,
     longestWaitMs: 24,
-    entries: new Map([["mine", { ahead, ticket: "1" }]]),
+    entries: new Map([["mine", { ahead, arrival: "1" }]]),
   };
   return entry.update(view, isNotified);
 }

@@ -32,8 +32,8 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     const key = newKey();
     await using locks = await open();
     await locks.acquire(key);
-    const row = (name: string, group: string, ticket: number, seconds: number) =>
-      `('${key}', '${name}', '${group}', '${name}', ${ticket}, ${micros(server)} + ${seconds * 1_000_000})`;
+    const row = (name: string, group: string, arrival: number, seconds: number) =>
+      `('${key}', '${name}', '${group}', '${name}', ${arrival}, ${micros(server)} + ${seconds * 1_000_000})`;
     await database.query(`INSERT INTO ${table}_holders VALUES ${row("a", "place", 2, 19)}, ${row("b", "place", 1, 19)},
       ${row("expired", "place", 3, -1)}, ${row("ahead", "place", 4, 600)}, ${row("writer ahead", "writer", 0, 19)}`);
     expect(await waitersOf(locks, key)).toEqual(["b", "a"]);

@@ -82,11 +82,11 @@ export class Session extends NodeClient {
       await session.ready(until);
     } catch (error) {
       stop();
-      const { cause: fault } = error as Error;
-      const mismatch = await findMismatch(fault, options.servers, options.tls);
+      const { cause } = error as Error;
+      const mismatch = await findMismatch(cause, options.servers, options.tls);
       if (mismatch) throw unavailable("TLS_FAILED", "no session", mismatch);
-      if (!(fault instanceof ClosedBeforeConnectResponse) || options.tls) throw error;
-      throw unavailable("CONNECTION_LOSS", await describeServerState(fault.server), fault);
+      if (!(cause instanceof ClosedBeforeConnectResponse) || options.tls) throw error;
+      throw unavailable("CONNECTION_LOSS", await describeServerState(cause.server), cause);
     } finally {
       stopListening?.();
     }

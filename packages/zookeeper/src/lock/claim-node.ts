@@ -1,5 +1,5 @@
 import { monotonicNow, onAbort } from "@dlock/core/adapter";
-import { downgradedName, maxNameBytes, parseQueueNode, revokedMark } from "./queue/queue-node.js";
+import { downgradedName, maxNameBytes, parseQueueNode, revokedSuffix } from "./queue/queue-node.js";
 import { pathBytes } from "../client/ephemeral-budget.js";
 import { failedWith, ZooKeeperError } from "../client/protocol/zookeeper-error.js";
 import { retryOnConnectionLoss } from "../client/retry-on-connection-loss.js";
@@ -38,7 +38,7 @@ export class ClaimNode implements RememberedNode {
     this.#identity = new NodeIdentity(lockPath, spec);
   }
 
-  /** True once `verify` has seen the revocation mark in the node's data. */
+  /** True once `verify` has seen the revocation suffix in the node's data. */
   get isRevoked(): boolean {
     return this.#isRevoked;
   }
@@ -250,8 +250,8 @@ export class ClaimNode implements RememberedNode {
     if (!isOurs) throw new ZooKeeperError("NO_NODE", `${path} belongs to another claim`, { noEffect: true });
     // The data length reveals a possible revocation for free. Read the data to confirm it, because another client may
     // have written anything.
-    if (stat.dataLength !== this.#identity.data.length + revokedMark.length) return;
-    this.#isRevoked ||= Buffer.from((await session.getData(path)).data).includes(revokedMark);
+    if (stat.dataLength !== this.#identity.data.length + revokedSuffix.length) return;
+    this.#isRevoked ||= Buffer.from((await session.getData(path)).data).includes(revokedSuffix);
   }
 
   /**

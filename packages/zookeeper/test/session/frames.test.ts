@@ -45,12 +45,12 @@ describe("dlock's wire format matches that of node-zookeeper-client", () => {
   test.each([
     newSession(30_000),
     { id: 0x12_3456_789a_bcden, password: Buffer.from("0123456789abcdef"), timeoutMs: 7 },
-  ])("it requests the session $id, with one extra byte that declines a read-only session", (ticket) => {
-    const { id, password, timeoutMs: timeout } = ticket;
+  ])("it requests the session $id, with one extra byte that declines a read-only session", (credentials) => {
+    const { id, password, timeoutMs: timeout } = credentials;
     const theirs = record("ConnectRequest", 0, long(0n), timeout, long(id), Buffer.from(password));
     const expected = Buffer.concat([new jute.Request(null, theirs).toBuffer(), Buffer.from([0])]);
     expected.writeInt32BE(expected.length - 4, 0);
-    expect(connectRequest(ticket)).toEqual(expected);
+    expect(connectRequest(credentials)).toEqual(expected);
   });
 
   test("it reads the same values from a connect response", () => {

@@ -4,7 +4,7 @@
  */
 export interface Layout {
   /** The prefix of every lock value and channel name, such as `dlock2.`. */
-  readonly mark: string;
+  readonly prefix: string;
   /**
    * Returns the name of an auxiliary key. The key belongs to `lock` if it is given, and otherwise to the whole hash
    * slot.
@@ -21,7 +21,7 @@ export interface Layout {
 
 function layout(number: number, separator: string, neighbour: () => Layout | undefined): Layout {
   return {
-    mark: `dlock${number}.`,
+    prefix: `dlock${number}.`,
     nameOf: (tag, part, lock) => `{${tag}}${separator}dlock:${part}${lock === undefined ? "" : `:${number}:${lock}`}`,
     get neighbour() {
       return neighbour();

@@ -11,18 +11,18 @@ export interface LockKeys {
   /** A sorted set of the waiting claims. */
   readonly queue: string;
   /** The counter that holds the last fencing token. All locks in the slot share it. */
-  readonly fence: string;
+  readonly counter: string;
   /** For shared locks and semaphores: a sorted set of the holders, scored by expiry time. */
   readonly holders: string;
   /** For shared locks and semaphores: a hash with each holder's fencing token. */
-  readonly fences: string;
+  readonly tokens: string;
   /** Exists while a process that cannot PUBLISH takes locks in this slot. Its value is the server's error. */
   readonly publishFailure: string;
-  /** The queue and counter of the neighbouring layout. If there is no neighbour, these repeat `queue` and `fence`. */
-  readonly neighbour: { readonly queue: string; readonly fence: string };
+  /** The queue and counter of the neighbouring layout. If there is no neighbour, these repeat `queue` and `counter`. */
+  readonly neighbour: { readonly queue: string; readonly counter: string };
   /**
-   * The KEYS that most scripts take: 1 lock, 2 queue, 3 fence, 4 holders, 5 fences, 6 the neighbouring layout's queue,
-   * and 7 its fence.
+   * The KEYS that most scripts take: 1 lock, 2 queue, 3 counter, 4 holders, 5 tokens, 6 the neighbouring layout's queue,
+   * and 7 its counter.
    */
   readonly allKeys: KeyList;
   /** The KEYS of an attempt to acquire the lock: `allKeys`, followed by `publishFailure`. */
@@ -50,14 +50,14 @@ function makeKeys(lock: string, layout: Layout): LockKeys {
   const tag = hashTagOf(slot);
   const queueAndCounterIn = ({ nameOf, counterOf }: Layout) => ({
     queue: nameOf(tag, "queue", lock),
-    fence: counterOf?.(lock) ?? nameOf(tag, "fence"),
+    counter: counterOf?.(lock) ?? nameOf(tag, "fence"),
   });
-  const { queue, fence } = queueAndCounterIn(layout);
+  const { queue, counter } = queueAndCounterIn(layout);
   const holders = layout.nameOf(tag, "holders", lock);
-  const fences = layout.nameOf(tag, "fences", lock);
+  const tokens = layout.nameOf(tag, "fences", lock);
   const publishFailure = (layout.neighbour === undefined ? layout : currentLayout).nameOf(tag, "silence");
   const neighbour = queueAndCounterIn(layout.neighbour ?? layout);
-  const allKeys = new KeyList([lock, queue, fence, holders, fences, neighbour.queue, neighbour.fence]);
+  const allKeys = new KeyList([lock, queue, counter, holders, tokens, neighbour.queue, neighbour.counter]);
   const attemptKeys = new KeyList([publishFailure], allKeys);
-  return { slot, lock, queue, fence, holders, fences, publishFailure, neighbour, allKeys, attemptKeys };
+  return { slot, lock, queue, counter, holders, tokens, publishFailure, neighbour, allKeys, attemptKeys };
 }

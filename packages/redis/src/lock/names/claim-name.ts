@@ -11,7 +11,7 @@ export interface ClaimIdentity {
 }
 
 /**
- * Returns a random process ID. Prefixed with a layout mark, it is the process's channel name and the start of each of
+ * Returns a random process ID. Prefixed with a layout prefix, it is the process's channel name and the start of each of
  * its claim names.
  */
 export function newProcessName(): string {
@@ -50,7 +50,7 @@ function encodeLabel(owner: string): string {
 
 /**
  * Returns a new, unguessable claim name of the form `process:claim:label` (see LAYOUT.md). The caller prepends the
- * layout mark. The label is percent-encoded, because spaces, colons, bars and tildes are delimiters elsewhere.
+ * layout prefix. The label is percent-encoded, because spaces, colons, bars and tildes are delimiters elsewhere.
  */
 export function newClaimName(
   process: string,
@@ -66,13 +66,13 @@ export function ticketPrefix(ticketId: string): string {
   return `${ticketId}:ticket:`;
 }
 
-/** Returns the name under which a ticket holds a lock, without the layout mark. Older releases read it as a claim. */
+/** Returns the name under which a ticket holds a lock, without the layout prefix. Older releases read it as a claim. */
 export function ticketName(ticketId: string, owner: string): string {
   return ticketPrefix(ticketId) + encodeLabel(owner);
 }
 
-/** Returns the layout mark at the start of a claim name. */
-export function markOf(claimName: string): string {
+/** Returns the layout prefix at the start of a claim name. */
+export function layoutPrefixOf(claimName: string): string {
   return claimName.slice(0, claimName.indexOf(".") + 1);
 }
 

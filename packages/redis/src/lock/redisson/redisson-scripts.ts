@@ -36,7 +36,7 @@ interface RedissonOptions {
  */
 export const headStartMs = 10;
 
-const allKeys = (keys: LockKeys) => new KeyList([keys.lock, channelOf(keys.lock), keys.fence]);
+const allKeys = (keys: LockKeys) => new KeyList([keys.lock, channelOf(keys.lock), keys.counter]);
 const lockAndChannel = ({ lock }: LockKeys) => new KeyList([lock, channelOf(lock)]);
 const isOne = (raw: unknown) => raw === 1;
 

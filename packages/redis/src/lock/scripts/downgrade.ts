@@ -30,7 +30,7 @@ if not token then return 0 end
 local remainingMs = redis.call('PTTL', lock.key)
 -- Delete first. Once a script has deleted something, Redis lets it write even when memory is full.
 redis.call('DEL', lock.holdersKey, lock.tokensKey)
-redis.call('SET', lock.key, lock.layoutMark .. '|s', 'PX', remainingMs)
+redis.call('SET', lock.key, lock.layoutPrefix .. '|s', 'PX', remainingMs)
 redis.call('HSET', lock.tokensKey, claim, token)
 setHoldExpiry(lock, claim, now + remainingMs * 1000, now)
 fillGroup(lock, now)

@@ -89,7 +89,7 @@ return 1
   // are missing.
   keys(keys, { isSoleHolder, shortenUntil }) {
     if (shortenUntil !== "") return keys.allKeys;
-    return new KeyList(isSoleHolder ? [keys.lock] : [keys.lock, keys.lock, keys.lock, keys.holders, keys.fences]);
+    return new KeyList(isSoleHolder ? [keys.lock] : [keys.lock, keys.lock, keys.lock, keys.holders, keys.tokens]);
   },
   argv: ({ claimName, ttl, shortenUntil }) => [claimName, ttl, shortenUntil],
   reply: decodeRenew,

@@ -18,11 +18,11 @@ export const testPublishingScript: Script<TestPublishingArgs, string> = new Scri
   lua: `
 local publishFailureKey = KEYS[1]
 local claim, failureTtlMs = ARGV[1], ARGV[2]
-local channel, layoutMark = string.match(claim, '^[^:]+'), string.sub(claim, 1, 7)
+local channel, layoutPrefix = string.match(claim, '^[^:]+'), string.sub(claim, 1, 7)
 
 local reply = redis.pcall('PUBLISH', channel, '')
 if type(reply) ~= 'table' or not reply.err then return '' end
-local reason = '&' .. layoutMark .. '* ' .. reply.err
+local reason = '&' .. layoutPrefix .. '* ' .. reply.err
 redis.pcall('SET', publishFailureKey, reason, 'PX', failureTtlMs)
 return reason
 `,

@@ -5,7 +5,7 @@ import { lockStringLua } from "./lib/lock-string.js";
 import { serverTimeLua } from "./lib/server-time.js";
 import { maxRetryDelayMs, waitersLua } from "./lib/waiters.js";
 
-/** The arguments of the script `transfer`. A prefix is how a lock string continues after its layout mark. */
+/** The arguments of the script `transfer`. A prefix is how a lock string continues after its layout prefix. */
 export interface TransferArgs {
   /** The full name under which the target holds the lock. */
   readonly targetName: string;
@@ -23,7 +23,7 @@ export type TransferReply =
   | { readonly outcome: "refused" };
 
 /**
- * Moves an exclusive hold between a claim and a ticket, as `Claim.transfer` describes. It ignores the layout mark of
+ * Moves an exclusive hold between a claim and a ticket, as `Claim.transfer` describes. It ignores the layout prefix of
  * the source, because the process that created a ticket may use the other layout.
  *
  * Reply token (a string)  the target holds the lock

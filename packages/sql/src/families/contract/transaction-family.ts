@@ -107,7 +107,7 @@ export interface TransactionFamily {
    * transaction. `set` marks the transaction without taking a snapshot, and `find` returns a row only within the marked
    * transaction. Omitted if the family has `isOpen`.
    */
-  readonly mark?: { readonly set: string; readonly find: string };
+  readonly marker?: { readonly set: string; readonly find: string };
   /** Resolves with false if the server has ended the transaction. Omitted if only the client can end a transaction. */
   isOpen?(trx: UncertainTransaction): Promise<boolean>;
   /**

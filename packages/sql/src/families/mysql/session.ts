@@ -125,9 +125,9 @@ async function findInProcessList(lists: readonly string[], query: QuerySession):
   for (;;) {
     for (const list of lists) {
       try {
-        const [row] = await query(`SELECT HEX(host) AS mark FROM ${list} WHERE id = CONNECTION_ID()`);
+        const [row] = await query(`SELECT HEX(host) AS fingerprint FROM ${list} WHERE id = CONNECTION_ID()`);
         if (row !== undefined || list === lists.at(-1)) {
-          return { processList: list, fingerprint: String(row?.["mark"]) };
+          return { processList: list, fingerprint: String(row?.["fingerprint"]) };
         }
       } catch (error) {
         if (codeOf(error) !== processListUnavailable) throw error;

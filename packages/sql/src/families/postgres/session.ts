@@ -17,7 +17,7 @@ const sessionOf = (pid: string) => `(SELECT pg_catalog.set_config('role', 'none'
 const identity = `SELECT pg_catalog.pg_backend_pid() AS backend, pg_catalog.current_setting('server_version_num') AS version,
   pg_catalog.current_setting('server_encoding') AS encoding, pg_catalog.version() AS banner,
   pg_catalog.host(pg_catalog.inet_client_addr()) || ':' || pg_catalog.inet_client_port() AS client,
-  (SELECT extract(epoch FROM session.backend_start) FROM ${sessionOf("pg_catalog.pg_backend_pid()")}) AS mark`;
+  (SELECT extract(epoch FROM session.backend_start) FROM ${sessionOf("pg_catalog.pg_backend_pid()")}) AS fingerprint`;
 
 /**
  * Enables writes for a role that is read-only by default. It leaves the setting alone if an administrator has made the
@@ -38,7 +38,7 @@ export const postgresSession: SessionStatements = {
   async identify(query) {
     const [row = {}] = await query(identity);
     if (typeof row["encoding"] === "string") checkEncoding(row["encoding"]);
-    const id = { backend: String(row["backend"]), fingerprint: String(row["mark"]) };
+    const id = { backend: String(row["backend"]), fingerprint: String(row["fingerprint"]) };
     // PGlite is PostgreSQL in single-user mode, compiled to WebAssembly. Early versions mention only their compiler.
     const isShared = /PGlite|Emscripten/i.test(String(row["banner"]));
     return { dialect: "postgres", version: Number(row["version"]), id, client: String(row["client"]), isShared };

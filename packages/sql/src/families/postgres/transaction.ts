@@ -111,7 +111,7 @@ WHERE class.relname = ? AND class.relkind IN ('r', 'p') AND pg_catalog.left(spac
     row: rowLockInTransaction,
     advisory: advisoryLockInTransaction,
   },
-  mark: {
+  marker: {
     set: "SET LOCAL dlock.open = 'yes'",
     find: "SELECT 1 AS open WHERE pg_catalog.current_setting('dlock.open', true) = 'yes'",
   },

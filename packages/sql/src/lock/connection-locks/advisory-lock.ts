@@ -148,11 +148,11 @@ export class AdvisoryLock implements LockPrimitive {
 
   /** Returns the session's batch, or `undefined` if this lock cannot be batched. */
   #batchFor({ session, target: { mode } }: LockStep): AdvisoryBatch | undefined {
-    const { batch: together } = this.#statements;
-    if (together === undefined || mode === "shared") return undefined;
+    const statements = this.#statements.batch;
+    if (statements === undefined || mode === "shared") return undefined;
     let batch = this.#batches.get(session);
     if (batch === undefined) {
-      batch = new AdvisoryBatch(this.#tokens, together.free, together.take(this.#table));
+      batch = new AdvisoryBatch(this.#tokens, statements.free, statements.take(this.#table));
       this.#batches.set(session, batch);
     }
     return batch;

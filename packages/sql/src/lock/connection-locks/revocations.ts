@@ -40,7 +40,7 @@ export class Revocations {
     const rows = checks.map(({ row }) => row);
     // Errors can be ignored: the hold does not depend on this check, and its next renewal checks again.
     const found = await this.#tokens.leases.remaining(rows, { deadline: defaultDeadline() }).catch(() => undefined);
-    for (const { row, onRevoked: revoked } of checks) if (found?.has(row)) revoked();
+    for (const { row, onRevoked } of checks) if (found?.has(row)) onRevoked();
   }
 }
 

@@ -111,10 +111,10 @@ export class RowLock implements LockPrimitive {
    * A token in the result therefore means that the session has the gate.
    */
   async #tryLockRow(step: LockStep): Promise<AcquiredLock & { readonly isLocked: boolean }> {
-    const { begin, takeGate, insertIfMissing, take, releaseSnapshot: forget, free } = this.#rows;
+    const { begin, takeGate, insertIfMissing, take, releaseSnapshot, free } = this.#rows;
     if (takeGate === undefined || step.target.mode === "shared") return { isLocked: await this.#lockRow("take", step) };
     // The token must be committed before the holder uses it, and a new row before other sessions wait for it.
-    const statements = [...begin, ...takeGate, insertIfMissing, "COMMIT AND CHAIN", take.exclusive, ...forget];
+    const statements = [...begin, ...takeGate, insertIfMissing, "COMMIT AND CHAIN", take.exclusive, ...releaseSnapshot];
     try {
       const replies = await this.#tokens.runAllOn(step, statements);
       const gateReply = replies[begin.length + takeGate.length - 1];
@@ -137,20 +137,20 @@ export class RowLock implements LockPrimitive {
 
   /** Inserts the row in its own transaction, so that other sessions never wait for an uncommitted insert. */
   async #insert(step: LockStep): Promise<void> {
-    const { insert, insertIfMissing, insertConflicts: inserted, insertMutex: alone } = this.#rows;
-    if (alone === undefined) {
+    const { insert, insertIfMissing, insertConflicts, insertMutex } = this.#rows;
+    if (insertMutex === undefined) {
       await this.#tokens.runOn(step, insert);
       return;
     }
-    const insertLock = { ...step, target: { ...step.target, id: alone.idOf(step.target.key) } };
-    await this.#tokens.runOn(insertLock, alone.enter);
+    const insertLock = { ...step, target: { ...step.target, id: insertMutex.idOf(step.target.key) } };
+    await this.#tokens.runOn(insertLock, insertMutex.acquire);
     // No `finally` is needed: after a failure the caller ends the session. It must, because the session still has
     // this insert lock, and is in autocommit mode, in which it could not keep a row locked.
     await this.#tokens.runOn(step, insertIfMissing).catch((error: unknown) => {
       // An application transaction may have inserted the row, because it does not take the insert lock.
-      if (!hasCode(error, inserted)) throw error;
+      if (!hasCode(error, insertConflicts)) throw error;
     });
-    await this.#tokens.runOn(insertLock, alone.leave);
+    await this.#tokens.runOn(insertLock, insertMutex.release);
   }
 
   /** Deletes the unlocked rows of keys that no longer have a token row. This is only housekeeping. */

@@ -94,10 +94,10 @@ export class HolderRows {
     limits: CallLimits,
   ): Promise<ReadonlyMap<string, FencingToken>> {
     const [{ key, mode, limit, owner, ttl }] = requests as readonly [ClaimRequest];
-    const { encodeForJson: textInJson = String } = this.#statements;
+    const { encodeForJson = String } = this.#statements;
     const entering = requests.map(({ id, owner }, place): JoiningClaim => ({
       claim: id,
-      owner: textInJson(owner),
+      owner: encodeForJson(owner),
       place,
     }));
     const room = mode === "shared" ? unlimited : limit;
@@ -124,9 +124,9 @@ export class HolderRows {
 
   /** Renews the claims for `ttl` milliseconds. Resolves with true only if all of them still hold the lock. */
   async renew(claims: readonly ClaimKey[], ttl: number, limits: CallLimits): Promise<boolean> {
-    const { renew, extraRenewedRows: renewedBesides } = this.#statements;
+    const { renew, extraRenewedRows } = this.#statements;
     const { affected } = await this.#query(renew, { ...this.#bindingsOf(claims), ttl: Math.ceil(ttl) }, limits);
-    return affected === claims.length + renewedBesides;
+    return affected === claims.length + extraRenewedRows;
   }
 
   async raise(claim: ClaimKey, floor: FencingToken, limits: CallLimits): Promise<boolean> {

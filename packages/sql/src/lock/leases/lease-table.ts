@@ -47,12 +47,12 @@ export class LeaseTable implements HoldTable {
   #acquisitionsSinceSweep = 0;
 
   constructor(database: Database, statements: LeaseStatements, name: string, emit: ProviderContext["emit"] = () => {}) {
-    const { renew, renewAll, release: giveUp, releaseAll: giveUpAll } = statements;
+    const { renew, renewAll, release, releaseAll } = statements;
     this.table = new PreparedTable(database, statements, name, emit);
     this.#statements = statements;
     this.#acquisitions = new LeaseBatch(acquireOperation(this.table));
     this.#renewals = new LeaseBatch(updateOperation(this.table, renew, renewAll));
-    this.#releases = new LeaseBatch(updateOperation(this.table, giveUp, giveUpAll));
+    this.#releases = new LeaseBatch(updateOperation(this.table, release, releaseAll));
   }
 
   async acquire(request: ClaimRequest, limits: CallLimits, turn: Turn = turns.alone): Promise<AcquireResult> {

@@ -19,7 +19,7 @@ const leaveTimeoutMs = 1_000;
 
 /**
  * Manages this process's entries in the wait queues of leases. One poll serves all entries that are due. It also writes
- * their rows, and marks the leases as having a queue.
+ * their rows, and flags the leases as having a queue.
  *
  * The queue only provides fairness. After any error the entry is dropped, and its claim falls back to plain polling.
  */
@@ -121,8 +121,8 @@ export class LeaseQueues {
       await writing;
     }
     const snapshots = await this.#rows.read(keys, limits);
-    const unmarked = keys.filter((key) => snapshots.get(key)?.isUnmarked && this.#waiting.has(key));
-    if (unmarked.length > 0) await this.#rows.mark(unmarked, limits);
+    const unflagged = keys.filter((key) => snapshots.get(key)?.isUnflagged && this.#waiting.has(key));
+    if (unflagged.length > 0) await this.#rows.flag(unflagged, limits);
     return snapshots;
   }
 

@@ -4,11 +4,11 @@ import { type NewQueueEntry, queueEntryTtlMs } from "../../families/contract/sta
 import { isReaderGroup } from "../leases/holder-group.js";
 import type { QueueSnapshot } from "./queue-rows.js";
 
-/** The assumed duration of a hand-off from one claim to the next, when there is no measurement. */
-const handOffMs = 10;
+/** The assumed duration of a change of holder, when there is no measurement. */
+const holderChangeMs = 10;
 
 /**
- * For this long after a hold begins, the next claim sends attempts instead of polls. That saves the hand-off a round
+ * For this long after a hold begins, the next claim sends attempts instead of polls. That saves a round
  * trip.
  */
 const shortHoldMs = 16;
@@ -26,7 +26,7 @@ const minPaceSample = 3;
 const longHoldMs = 50;
 
 /** The longest delay between polls for a claim with `ahead` entries in front of it. */
-const maxPollDelayMs = (ahead: number): number => 100 + handOffMs * ahead;
+const maxPollDelayMs = (ahead: number): number => 100 + holderChangeMs * ahead;
 
 /**
  * How long a lease must stay free before a claim overtakes the entries ahead of it, whose processes may have died. This
@@ -42,7 +42,7 @@ export class QueueEntry implements NewQueueEntry {
   /** The key in its stored form. */
   readonly key: string;
   readonly claim: string;
-  ticket = "0";
+  arrival = "0";
   /** The last statement that wrote the entry's row, if any. Never rejects. */
   lastWrite: Promise<unknown> | undefined;
   /** Set when the claim leaves the queue, and resolves when its row has been deleted. Never rejects. */
@@ -153,7 +153,7 @@ export class QueueEntry implements NewQueueEntry {
       this.#hasSkippedPoll = true;
       return undefined;
     }
-    if (releasesAhead !== 1 || this.#hasPolledAtFront) return handOffMs * releasesAhead;
+    if (releasesAhead !== 1 || this.#hasPolledAtFront) return holderChangeMs * releasesAhead;
     // Poll once during the next hold, so that no poll is needed between its release and this claim's attempt.
     this.#hasPolledAtFront = true;
     return acquireMs;
@@ -174,7 +174,7 @@ export class QueueEntry implements NewQueueEntry {
     const [own, free] = [entries.get(this.claim), remaining <= 0];
     // The row has expired, or a claim that overtook this entry has deleted it. Write it again.
     if (own === undefined) this.#refreshAt = 0;
-    else this.ticket = own.ticket;
+    else this.arrival = own.arrival;
     if (version !== this.#lease.version || free !== this.#lease.free) this.#lease = { version, free, since: now };
     const ahead = own?.ahead ?? length;
     this.#start ??= { version: Number(version), ahead };

@@ -20,9 +20,9 @@ export interface QueueSnapshot {
   /** Milliseconds until the lease expires, or 0 if it is free. */
   readonly remaining: number;
   /**
-   * Whether the lease is held but not yet marked as having a queue. The mark keeps newcomers from jumping the queue.
+   * Whether the lease is held but not yet flagged as having a queue. The flag keeps newcomers from jumping the queue.
    */
-  readonly isUnmarked: boolean;
+  readonly isUnflagged: boolean;
   /** The number of entries in the queue. */
   readonly length: number;
   /** How long the first entry has waited. */
@@ -30,7 +30,7 @@ export interface QueueSnapshot {
   /**
    * The first entry and the entries of this process, by claim id. `ahead` is the number of entries in front of each.
    */
-  readonly entries: Map<string, { readonly ahead: number; readonly ticket: string }>;
+  readonly entries: Map<string, { readonly ahead: number; readonly arrival: string }>;
 }
 
 /** The number of departures between sweeps, which delete the entries of processes that died long ago. */
@@ -58,9 +58,11 @@ export class QueueRows {
 
   /** Inserts the entries, or renews them if they exist. */
   async upsert(entries: readonly NewQueueEntry[], limits: CallLimits): Promise<void> {
-    const { enqueue: enter, encodeForJson: textInJson = String } = this.#statements;
-    const json = JSON.stringify(entries.map(({ key, claim, ticket }) => ({ key: textInJson(key), claim, ticket })));
-    await this.#query(enter, { places: json, process: this.#providerId }, limits);
+    const { enqueue, encodeForJson = String } = this.#statements;
+    const json = JSON.stringify(
+      entries.map(({ key, claim, arrival }) => ({ key: encodeForJson(key), claim, arrival })),
+    );
+    await this.#query(enqueue, { places: json, process: this.#providerId }, limits);
   }
 
   /** Resolves with a snapshot for each key that has a lease row. */
@@ -74,14 +76,14 @@ export class QueueRows {
         version: textOf(row["version"]),
         ageMs: (Number(row["clock"]) - Number(row["version"])) / 1_000,
         remaining: remainingOf(row["remaining"]),
-        isUnmarked: Number(row["unmarked"]) === 1,
+        isUnflagged: Number(row["unflagged"]) === 1,
         length: Number(row["places"]),
         longestWaitMs: 0,
         entries: new Map(),
       };
       snapshots.set(key, snapshot);
       snapshot.longestWaitMs = Math.max(snapshot.longestWaitMs, Number(row["waited"]));
-      snapshot.entries.set(textOf(row["claim"]), { ahead: Number(row["nth"]) - 1, ticket: textOf(row["ticket"]) });
+      snapshot.entries.set(textOf(row["claim"]), { ahead: Number(row["nth"]) - 1, arrival: textOf(row["arrival"]) });
     }
     this.#table.checkPolledKeys(keys, snapshots);
     return snapshots;
@@ -93,17 +95,17 @@ export class QueueRows {
     return rows.map((row) => ({ owner: textOf(row["owner"]) || "(a writer)", mode: "exclusive" }));
   }
 
-  /** Marks the leases as having a queue, so that newcomers cannot acquire them. */
-  async mark(keys: readonly string[], limits: CallLimits): Promise<void> {
-    await this.#query(this.#statements.mark, { keys }, limits);
+  /** Flags the leases as having a queue, so that newcomers cannot acquire them. */
+  async flag(keys: readonly string[], limits: CallLimits): Promise<void> {
+    await this.#query(this.#statements.flag, { keys }, limits);
   }
 
   /**
-   * Deletes the entries ahead of this one. A claim that is still alive rewrites its entry with the same ticket, and so
+   * Deletes the entries ahead of this one. A claim that is still alive rewrites its entry with the same arrival time, and so
    * keeps its position.
    */
-  async deleteAhead({ key, ticket }: NewQueueEntry, limits: CallLimits): Promise<void> {
-    await this.#query(this.#statements.deleteAhead, { key, ticket }, limits);
+  async deleteAhead({ key, arrival }: NewQueueEntry, limits: CallLimits): Promise<void> {
+    await this.#query(this.#statements.deleteAhead, { key, arrival }, limits);
   }
 
   async leave(entry: NewQueueEntry, limits: CallLimits): Promise<void> {

@@ -85,7 +85,7 @@ export class TurnWait {
   async shouldTryAgain(deadline: number): Promise<boolean> {
     const entry = this.#entry;
     if (entry?.turn === turns.newcomer && !this.#holder) {
-      // The lease is free but marked as having a queue. The mark outlives waiters that left or died, so check the
+      // The lease is free but flagged as having a queue. The flag outlives waiters that left or died, so check the
       // queue.
       await this.#queues?.peek(entry, deadline);
       return entry.turn !== turns.newcomer;

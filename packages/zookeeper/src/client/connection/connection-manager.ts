@@ -1,5 +1,5 @@
 import { type Instant, monotonicNow, withDeadline } from "@dlock/core/adapter";
-import { newSession, type SessionTicket } from "../protocol/login.js";
+import { newSession, type SessionCredentials } from "../protocol/login.js";
 import type { Operation } from "../protocol/operation.js";
 import { failedWith, unavailable, ZooKeeperError } from "../protocol/zookeeper-error.js";
 import type { ConnectionConfig } from "../transport/credentials.js";
@@ -40,7 +40,7 @@ const defaultReplyTimeoutMs = 4_000;
 export class ConnectionManager {
   readonly #selector: ServerSelector;
   readonly #listener: ConnectionListener;
-  #session: SessionTicket;
+  #session: SessionCredentials;
   #current: Connection | undefined;
   #incarnation: ServerIncarnation | undefined;
   /** The last zxid that the previous connection received. */

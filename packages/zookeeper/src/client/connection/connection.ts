@@ -6,7 +6,7 @@ import {
   type Identity,
   connectRequest,
   readConnectResponse,
-  type SessionTicket,
+  type SessionCredentials,
 } from "../protocol/login.js";
 import { check, closeSession, exists, type Operation } from "../protocol/operation.js";
 import { unavailable, type ZooKeeperError } from "../protocol/zookeeper-error.js";
@@ -38,7 +38,7 @@ export class Connection {
   readonly serving: Promise<Connection>;
   /** Resolves with the reason when the connection closes. `SESSION_LOST` and `AUTH_FAILED` also end the session. */
   readonly closed: Promise<Error>;
-  #session: SessionTicket;
+  #session: SessionCredentials;
   #connectSentAt: Instant = new Instant();
   #slowestStepMs = 0;
   readonly #listener: ServerListener;
@@ -52,7 +52,7 @@ export class Connection {
   #replyTimeoutMs = 0;
 
   /** Starts to connect and log in. */
-  constructor(server: Server, config: ConnectionConfig, session: SessionTicket, listener: ServerListener) {
+  constructor(server: Server, config: ConnectionConfig, session: SessionCredentials, listener: ServerListener) {
     this.server = server;
     this.#listener = listener;
     this.#session = session;
@@ -73,7 +73,7 @@ export class Connection {
   }
 
   /** The requested session or, once the server has accepted it, the session that the server granted. */
-  get session(): SessionTicket {
+  get session(): SessionCredentials {
     return this.#session;
   }
 

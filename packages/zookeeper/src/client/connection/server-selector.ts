@@ -1,5 +1,5 @@
 import { delay } from "@dlock/core/adapter";
-import type { SessionTicket } from "../protocol/login.js";
+import type { SessionCredentials } from "../protocol/login.js";
 import { failedWith } from "../protocol/zookeeper-error.js";
 import { SetupMismatch } from "../transport/connection-error.js";
 import type { ConnectionConfig } from "../transport/credentials.js";
@@ -61,7 +61,7 @@ export class ServerSelector {
    * Tries the addresses one by one, in repeated rounds. Resolves with the first connection that completes the login, or
    * with `undefined` after `stop`. Rejects with a `ZooKeeperError` if the session has expired or authentication fails.
    */
-  async find(session: SessionTicket): Promise<Connection | undefined> {
+  async find(session: SessionCredentials): Promise<Connection | undefined> {
     // The timeout doubles after each round in which a server timed out.
     let loginTimeoutMs = this.#loginTimeoutMs(session);
     while (!this.#isStopped) {
@@ -99,7 +99,7 @@ export class ServerSelector {
   }
 
   /** Waits for a short, random time, so that reconnects do not become a busy loop. */
-  backOff({ timeoutMs }: SessionTicket): Promise<void> {
+  backOff({ timeoutMs }: SessionCredentials): Promise<void> {
     return delay(Math.random() * Math.min(maxRetryDelayMs, timeoutMs / 20), { background: true });
   }
 
@@ -109,7 +109,7 @@ export class ServerSelector {
     for (const connection of this.#connecting) void connection.end();
   }
 
-  #loginTimeoutMs({ id, timeoutMs }: SessionTicket): number {
+  #loginTimeoutMs({ id, timeoutMs }: SessionCredentials): number {
     const { addressCount, slowestStepMs } = this;
     // The session timeout is unknown until a server has granted the session.
     return id === 0n
@@ -121,7 +121,7 @@ export class ServerSelector {
    * Resolves with a logged-in connection, or with the reason why this server failed. After a `ReplyTimeout`, the server
    * may still complete the login.
    */
-  async #tryServer(server: Server, session: SessionTicket, loginTimeoutMs: number): Promise<Connection | Error> {
+  async #tryServer(server: Server, session: SessionCredentials, loginTimeoutMs: number): Promise<Connection | Error> {
     const connection = new Connection(server, this.#config, session, this.#listener);
     this.#connecting.add(connection);
     void connection.closed.then(() => this.#connecting.delete(connection));
@@ -139,7 +139,7 @@ export class ServerSelector {
     return outcome;
   }
 
-  #select(connection: Connection, { id }: SessionTicket): Connection {
+  #select(connection: Connection, { id }: SessionCredentials): Connection {
     this.#slowestStepMs = connection.slowestStepMs;
     this.#lastAddress = addressOf(connection.server);
     this.#connecting.delete(connection);

@@ -2,7 +2,7 @@ import { FrameReader } from "../frames/frame-reader.js";
 import { codes, RequestWriter } from "./request-writer.js";
 
 /** The values with which a client opens or resumes a session. */
-export interface SessionTicket {
+export interface SessionCredentials {
   /** 0 requests a new session. */
   readonly id: bigint;
   /** The secret that the server issued with the id. */
@@ -20,13 +20,13 @@ export interface Identity {
 /** The protocol reserves this xid for authentication requests. */
 const authXid = -4;
 
-/** Returns the ticket that requests a new session. */
-export function newSession(timeoutMs: number): SessionTicket {
+/** Returns the credentials that request a new session. */
+export function newSession(timeoutMs: number): SessionCredentials {
   return { id: 0n, password: new Uint8Array(16), timeoutMs };
 }
 
 /** Returns the first request on a connection, which opens or resumes a session. It has no xid. */
-export function connectRequest({ id, password, timeoutMs }: SessionTicket): Buffer {
+export function connectRequest({ id, password, timeoutMs }: SessionCredentials): Buffer {
   // A server disconnects clients whose `lastSeen` zxid is ahead of its own. After a restore from a backup, every server
   // would disconnect this client, so always send 0.
   const [version, lastSeen] = [0, 0n];
@@ -36,7 +36,7 @@ export function connectRequest({ id, password, timeoutMs }: SessionTicket): Buff
 }
 
 /** Parses the reply to `connectRequest`. A timeout of 0 means that the session has expired. */
-export function readConnectResponse(frame: Buffer): SessionTicket {
+export function readConnectResponse(frame: Buffer): SessionCredentials {
   const response = new FrameReader(frame).skip(4);
   const [timeoutMs, id] = [response.int(), response.long()];
   // Copy the password, because the frame is a view into a larger buffer.

@@ -4,14 +4,14 @@ import type { Acl } from "../../client/protocol/acl.js";
 import { failedWith } from "../../client/protocol/zookeeper-error.js";
 import type { ServerIncarnation } from "../../client/server-incarnation.js";
 import type { Session } from "../../client/session.js";
-import { markedOffset, markOf, markedIncarnation } from "./offset-mark.js";
+import { stampedOffset, stampOf, stampedIncarnation } from "./offset-stamp.js";
 import { OffsetNode, type StoredOffset } from "./offset-node.js";
 import type { AclChecker } from "./acl-checker.js";
 
 /** A time in 2001, in Unix microseconds. Tokens start at the current time, so a valid token is never smaller. */
 const minToken = 10n ** 15n;
 
-/** An offset without a mark counts as just set by an operator for this long after its last change. */
+/** An offset without a stamp counts as just set by an operator for this long after its last change. */
 const manualChangeGraceMs = 60_000;
 
 /** The node of a claim that is about to be granted its lock. */
@@ -96,8 +96,8 @@ export class TokenOffset {
       }
       if (!(await this.node.checkAcl(session, found, this.#largest))) continue;
       if (this.#isCaughtUp(session)) this.#checkNotDecreased(before, found);
-      const incarnation = markedIncarnation(found.value);
-      const value = incarnation === undefined ? min : markedOffset(min, incarnation);
+      const incarnation = stampedIncarnation(found.value);
+      const value = incarnation === undefined ? min : stampedOffset(min, incarnation);
       if (found.value >= min || (await this.node.replace(session, found, value))) return;
     }
   }
@@ -122,7 +122,7 @@ export class TokenOffset {
     const now = microseconds(await granted.leaderTime());
     // In an open chroot, another client may have deleted the offset. The new offset must not be below the old one.
     const min = maxOf((now > minToken ? now : minToken) - granted.czxid, this.#floorFor(granted));
-    const created = await this.node.create(session, markedOffset(min, incarnation?.id ?? 0n));
+    const created = await this.node.create(session, stampedOffset(min, incarnation?.id ?? 0n));
     if (created !== undefined && incarnation !== undefined) this.#caughtUp.add(incarnation);
     return created;
   }
@@ -133,11 +133,11 @@ export class TokenOffset {
    */
   async #catchUp(session: Session, offset: StoredOffset, granted: GrantedNode): Promise<StoredOffset | undefined> {
     const { incarnation } = session;
-    const [marked, floor] = [markedIncarnation(offset.value), this.#floorFor(granted)];
+    const [stamped, floor] = [stampedIncarnation(offset.value), this.#floorFor(granted)];
     let current: StoredOffset | undefined = offset;
-    if (incarnation?.id === undefined || marked !== markOf(incarnation.id) || offset.value < floor) {
+    if (incarnation?.id === undefined || stamped !== stampOf(incarnation.id) || offset.value < floor) {
       const min = maxOf(advancedOffset(offset, granted.czxid, await granted.leaderTime()), floor);
-      const value = markedOffset(min, incarnation?.id ?? marked ?? 0n);
+      const value = stampedOffset(min, incarnation?.id ?? stamped ?? 0n);
       try {
         current = await this.node.replace(session, offset, value);
       } catch (error) {
@@ -172,7 +172,7 @@ export class TokenOffset {
 function advancedOffset({ value, mtime }: StoredOffset, czxid: bigint, now: number): bigint {
   const elapsedMs = Math.max(0, now - mtime);
   // An operator has just set the offset on purpose, so keep it.
-  if (markedIncarnation(value) === undefined && elapsedMs < manualChangeGraceMs) return value;
+  if (stampedIncarnation(value) === undefined && elapsedMs < manualChangeGraceMs) return value;
   // Each new leader epoch adds 2^32 to the tokens, which is about an hour in microseconds. While the tokens are ahead
   // of the clock, advance them at half speed, so that the clock catches up.
   const isAhead = czxid + value > microseconds(now);

@@ -7,7 +7,7 @@ import { failedWith, ignoring } from "../../client/protocol/zookeeper-error.js";
 import type { Session } from "../../client/session.js";
 import { holdersIn } from "./blocker.js";
 import { TokenCache } from "./token-cache.js";
-import { ownerLabel, type QueueNode, queueNodesIn, revokedMark } from "./queue-node.js";
+import { ownerLabel, type QueueNode, queueNodesIn, revokedSuffix } from "./queue-node.js";
 import { orderQueue } from "./queue-order.js";
 import { readQueue } from "./queue-snapshot.js";
 
@@ -52,13 +52,13 @@ export class QueueInspector {
   }
 
   /**
-   * Appends the revocation mark to the data of the holder with this token. The holder notices the changed length when
+   * Appends the revocation suffix to the data of the holder with this token. The holder notices the changed length when
    * it next verifies its node.
    */
   async revoke(session: Session, lockPath: string, token: FencingToken): Promise<void> {
     const held = await this.#holderWith(session, lockPath, token);
-    if (held === undefined || Buffer.from(held.data).includes(revokedMark)) return;
-    const marked = Buffer.concat([held.data, Buffer.from(revokedMark)]);
+    if (held === undefined || Buffer.from(held.data).includes(revokedSuffix)) return;
+    const marked = Buffer.concat([held.data, Buffer.from(revokedSuffix)]);
     await session
       .setData(`${lockPath}/${held.node.name}`, marked, held.stat.version)
       .catch(ignoring("NO_NODE", "BAD_VERSION"));

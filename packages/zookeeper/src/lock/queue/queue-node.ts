@@ -57,7 +57,7 @@ export function queueNodesIn(children: readonly string[]): QueueNode[] {
 
 /** Parses a node's name. Returns `undefined` if the name is not that of a queue node. */
 export function parseQueueNode(name: string): QueueNode | undefined {
-  // Every hand-off parses the whole queue. Spreading shared defaults into these objects would make that much slower.
+  // Every change of holder parses the whole queue. Spreading shared defaults into these objects would make that much slower.
   if (name === soleNodeName) {
     return { name, sequence: Number.NEGATIVE_INFINITY, mode: "exclusive", limit: 1, replacedCzxid: undefined };
   }
@@ -73,11 +73,11 @@ export function parseQueueNode(name: string): QueueNode | undefined {
 }
 
 /** Appended to a node's data to revoke its hold. Owner labels cannot contain this character. */
-export const revokedMark = "\0";
+export const revokedSuffix = "\0";
 
 /** Returns the owner's label from the data of any node in a queue. */
 export function ownerLabel(name: string, data: Uint8Array): string {
-  const [text = ""] = Buffer.from(data).toString().split(revokedMark, 1);
+  const [text = ""] = Buffer.from(data).toString().split(revokedSuffix, 1);
   return name === soleNodeName ? text.replace(/^[\da-f-]{36} /, "") : text;
 }
 

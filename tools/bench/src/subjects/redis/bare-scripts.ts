@@ -20,7 +20,7 @@ export const open: OpenLocker = async (url) => {
   // The scripts refuse requests that arrive after their deadline, so use one in the far future.
   const request = { ttl: 30_000, deadline: "9000000000000000", mode: "join", arrival: "", polls: false } as const;
   const [process, owned] = [
-    currentLayout.mark + newProcessName(),
+    currentLayout.prefix + newProcessName(),
     { owner: "bench", mode: "exclusive", limit: 1 } as const,
   ];
   const turns = await openTurns(redis, process);

@@ -47,7 +47,7 @@ local function writeHold(lock, claim, ttl, now, suffix)
   end
   if redis.call('EXISTS', lock.key) == 0 then
     redis.call('DEL', lock.holdersKey, lock.tokensKey)
-    local reply = redis.pcall('SET', lock.key, lock.layoutMark .. '|' .. kind, 'PX', ttl)
+    local reply = redis.pcall('SET', lock.key, lock.layoutPrefix .. '|' .. kind, 'PX', ttl)
     if isError(reply) then return nil, reply end
   end
   redis.call('HSET', lock.tokensKey, claim, storedToken)

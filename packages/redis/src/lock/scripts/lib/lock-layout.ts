@@ -16,13 +16,13 @@ local function lockOf(keys, claim)
     tokensKey = keys[5], -- a hash of their tokens
     neighbourQueueKey = keys[6], -- see neighbour-layout.ts
     neighbourCounterKey = keys[7],
-    layoutMark = string.sub(claim, 1, 7), -- such as 'dlock2.'
+    layoutPrefix = string.sub(claim, 1, 7), -- such as 'dlock2.'
   }
 end
 
 -- True if the lock is held in this layout, rather than by another library or another dlock layout.
 local function isOurs(lock, value)
-  return value and string.sub(value, 1, 7) == lock.layoutMark
+  return value and string.sub(value, 1, 7) == lock.layoutPrefix
 end
 
 -- Returns the kind of hold that a claim requests: 's' for a reader, 'p3' for one of three permits, or 'exclusive'.
@@ -32,7 +32,7 @@ end
 
 -- Returns the kind of the holders if a group holds the lock.
 local function groupOf(lock, value)
-  if not value or string.sub(value, 1, 7) ~= lock.layoutMark then return nil end
+  if not value or string.sub(value, 1, 7) ~= lock.layoutPrefix then return nil end
   return string.match(value, '^|([sp]%d*)$', 8)
 end
 `;

@@ -16,7 +16,7 @@ export const unconfirmedSuffix = "|g";
  *
  * A claim is one caller's request for the lock, from its first attempt to its release. Its name is random and is never
  * used again, so a request that names a claim cannot be mistaken for that of a later holder. The name starts with
- * the channel of its process, which begins with the layout mark and ends before the first colon. After the colon, a
+ * the channel of its process, which begins with the layout prefix and ends before the first colon. After the colon, a
  * reader's name continues with `s.`, and that of a claim for one of three permits with `p3.`.
  */
 export const lockStringLua: string = `

@@ -97,13 +97,13 @@ export interface ServerLeaseStatements extends LeaseStatements {
 /** Runs one statement in autocommit mode. */
 export type RunStatement = (sql: string, bindings: Bindings) => Promise<Reply>;
 
-/** Values for the `:turn` binding, which tells `take` how to treat a lease that is marked as having a queue. */
+/** Values for the `:turn` binding, which tells `take` how to treat a lease that is flagged as having a queue. */
 export const turns = {
-  /** The claim must not overtake the queue, so it does not acquire a marked lease. */
+  /** The claim must not overtake the queue, so it does not acquire a flagged lease. */
   newcomer: 0,
-  /** The claim ignores the mark, and clears it when it acquires the lease. */
+  /** The claim ignores the flag, and clears it when it acquires the lease. */
   alone: 1,
-  /** The claim ignores the mark, and keeps it for the waiters that remain in the queue. */
+  /** The claim ignores the flag, and keeps it for the waiters that remain in the queue. */
   beforeOthers: -1,
   /** Like `beforeOthers`, but the lease is probably still held, so a failed attempt need not look up the reason. */
   early: -2,

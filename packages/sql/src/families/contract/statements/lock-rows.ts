@@ -47,7 +47,7 @@ export interface LockRowStatements extends AuxiliaryTable {
    * The session is in autocommit mode between `enter` and `leave`, so it must be ended if `leave` did not run.
    */
   readonly insertMutex?:
-    | { readonly enter: string; readonly leave: string; readonly idOf: (key: string) => string }
+    | { readonly acquire: string; readonly release: string; readonly idOf: (key: string) => string }
     | undefined;
   /**
    * Returns the ID of the key's gate: an advisory lock that `take` and `wait` acquire with the row, so that readers

@@ -2,7 +2,7 @@ import { groupColumn as group, maxWriterTtlMs, writerGroup } from "./holders.js"
 
 /**
  * One dialect's statements for the queue of waiters on a lease. A queue entry is a row in the holders table, and its
- * `token` column holds a ticket: the time at which the claim arrived. While claims are waiting, the lease is marked by
+ * `token` column holds the time at which the claim arrived. While claims are waiting, the lease is flagged by
  * a negative `day`, which makes a newcomer's attempt fail.
  *
  * The queue only provides fairness. Mutual exclusion does not depend on it, and earlier dlock versions ignore it.
@@ -12,25 +12,25 @@ export interface QueueStatements {
   readonly encodeForJson?: (text: string) => string;
   /**
    * Inserts or renews the entries in `:places`, a JSON array of `NewQueueEntry` objects, with `:process` as their
-   * owner. A ticket issued while the clock was ahead is reset to the current time; otherwise, every new arrival would
+   * owner. An arrival time issued while the clock was ahead is reset to the current time; otherwise, every new arrival would
    * overtake it.
    */
   readonly enqueue: string;
   /**
    * Reads the queues of those `:keys` that have a lease row. Every result row describes the lease with `key`, `holder`,
-   * `version`, `clock`, `remaining` (ms), `unmarked` and `places` (the queue length).
+   * `version`, `clock`, `remaining` (ms), `unflagged` and `places` (the queue length).
    *
    * Each key yields at least one row. The first queue entry and each entry of `:process` get a row that also has
-   * `claim`, `ticket`, `waited` (ms) and `nth` (the one-based position).
+   * `claim`, `arrival`, `waited` (ms) and `nth` (the one-based position).
    */
   readonly read: string;
   /** Selects the `owner` of each queue entry of `:key` in order, and of each writer that waits for its readers. */
   readonly waiters: string;
-  /** Marks the leases of the `:keys` that `read` reported as `unmarked`. It skips locked rows. */
-  readonly mark: string;
+  /** Flags the leases of the `:keys` that `read` reported as `unflagged`. It skips locked rows. */
+  readonly flag: string;
   /** Deletes the entries of the `:claims` from the queues of the `:keys`. */
   readonly dequeue: string;
-  /** Deletes the entries that are ahead of `:ticket` in the queue of `:key`. */
+  /** Deletes the entries that are ahead of `:arrival` in the queue of `:key`. */
   readonly deleteAhead: string;
 }
 
@@ -39,7 +39,7 @@ export interface NewQueueEntry {
   readonly key: string;
   readonly claim: string;
   /** The arrival time in Unix microseconds, or "0" for the current time. */
-  readonly ticket: string;
+  readonly arrival: string;
 }
 
 /** The group name in the row of a queue entry. */
@@ -50,10 +50,10 @@ export const queueEntryTtlMs = 10_000;
 export const transactionOwnerSuffix = "in a transaction";
 
 /**
- * Returns an SQL condition that is true for a lease that still needs the queue mark. It excludes leases that belong to
+ * Returns an SQL condition that is true for a lease that still needs the queue flag. It excludes leases that belong to
  * a transaction, because writing to that row could make the transaction fail.
  */
-export const isUnmarked = (now: string): string =>
+export const isUnflagged = (now: string): string =>
   `day > 0 AND expires > ${now} AND owner NOT LIKE '%${transactionOwnerSuffix}'`;
 
 /**
@@ -67,18 +67,18 @@ export function commonQueueStatements({
   holders,
   key,
   now,
-}: Dialect): Omit<QueueStatements, "enqueue" | "mark"> {
+}: Dialect): Omit<QueueStatements, "enqueue" | "flag"> {
   // The LIMIT stops the planner from merging the subquery, so the clock is read once per key. The join ignores entries
   // that expire implausibly late, which were written while the clock was ahead. It also ignores the holder's own entry,
   // which may not have been deleted yet.
   const read = `SELECT * FROM (
-  SELECT lease.${key}, lease.claim AS holder, lease.version, lease.clock, lease.unmarked,
+  SELECT lease.${key}, lease.claim AS holder, lease.version, lease.clock, lease.unflagged,
     (greatest(lease.expires, lease.clock) - lease.clock) / 1000.0 AS remaining,
-    waiter.claim, waiter.token AS ticket, (lease.clock - waiter.token) / 1000.0 AS waited, waiter.owner = :process AS mine,
+    waiter.claim, waiter.token AS arrival, (lease.clock - waiter.token) / 1000.0 AS waited, waiter.owner = :process AS mine,
     row_number() OVER (PARTITION BY lease.${key} ORDER BY waiter.token, waiter.claim) AS nth,
     count(waiter.claim) OVER (PARTITION BY lease.${key}) AS places
   FROM (
-    SELECT ${key}, claim, version, expires, ${now} AS clock, CASE WHEN ${isUnmarked(now)} THEN 1 ELSE 0 END AS unmarked
+    SELECT ${key}, claim, version, expires, ${now} AS clock, CASE WHEN ${isUnflagged(now)} THEN 1 ELSE 0 END AS unflagged
     FROM ${leases} WHERE ${key} IN (:keys) LIMIT 1000
   ) AS lease LEFT JOIN ${holders} AS waiter ON waiter.${key} = lease.${key} AND waiter.${group} = '${queueGroup}'
     AND waiter.expires BETWEEN lease.clock AND lease.clock + ${2_000 * queueEntryTtlMs} AND waiter.claim <> lease.claim
@@ -91,6 +91,6 @@ WHERE waiter.${key} = :key AND waiter.${group} IN ('${queueGroup}', '${writerGro
     CASE WHEN waiter.${group} = '${queueGroup}' THEN ${2_000 * queueEntryTtlMs} ELSE ${1_000 * maxWriterTtlMs} END
 ORDER BY waiter.token, waiter.claim`,
     dequeue: `DELETE FROM ${holders} WHERE ${key} IN (:keys) AND claim IN (:claims) AND ${group} = '${queueGroup}'`,
-    deleteAhead: `DELETE FROM ${holders} WHERE ${key} = :key AND ${group} = '${queueGroup}' AND token < :ticket`,
+    deleteAhead: `DELETE FROM ${holders} WHERE ${key} = :key AND ${group} = '${queueGroup}' AND token < :arrival`,
   };
 }

@@ -29,8 +29,8 @@ export function mysqlLockRows(table: string): LockRowStatements {
     // A duplicate key, or a timeout while waiting for the session that inserted and locked the row first.
     insertConflicts: [1062, 1205],
     insertMutex: {
-      enter: `SET SESSION autocommit = 1, @dlock_inserting = GET_LOCK(${lockName}, 1)`,
-      leave: `SET SESSION autocommit = 0, @dlock_inserting = RELEASE_LOCK(${lockName})`,
+      acquire: `SET SESSION autocommit = 1, @dlock_inserting = GET_LOCK(${lockName}, 1)`,
+      release: `SET SESSION autocommit = 0, @dlock_inserting = RELEASE_LOCK(${lockName})`,
       idOf: (key) => lockId(`${table}_rows`, key),
     },
     held: `SELECT 1 AS held FROM ${rows} WHERE \`key\` = :key

@@ -1,7 +1,7 @@
 import { groupColumn as group, holderTable } from "../../contract/statements/holders.js";
 import {
   commonQueueStatements,
-  isUnmarked,
+  isUnflagged,
   queueGroup,
   queueEntryTtlMs,
   type QueueStatements,
@@ -16,13 +16,13 @@ export function mysqlQueue(name: string): QueueStatements {
     ...commonQueueStatements({ leases, holders, key: "`key`", now }),
     encodeForJson,
     enqueue: `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
-SELECT UNHEX(name), id, '${queueGroup}', :process, COALESCE(NULLIF(ticket, 0), ${now}), ${now} + ${queueEntryTtlMs * 1_000}
+SELECT UNHEX(name), id, '${queueGroup}', :process, COALESCE(NULLIF(arrival, 0), ${now}), ${now} + ${queueEntryTtlMs * 1_000}
 FROM JSON_TABLE(:places, '$[*]' COLUMNS (
-  ${hexColumn("name", "key")}, id VARCHAR(100) CHARACTER SET utf8mb4 PATH '$.claim', ticket BIGINT PATH '$.ticket'
+  ${hexColumn("name", "key")}, id VARCHAR(100) CHARACTER SET utf8mb4 PATH '$.claim', arrival BIGINT PATH '$.arrival'
 )) AS wanted ON DUPLICATE KEY UPDATE expires = IF(${group} = '${queueGroup}', VALUES(expires), expires),
   token = IF(${group} = '${queueGroup}', LEAST(token, ${now}), token)`,
-    mark: `UPDATE (
-  SELECT \`key\` FROM ${leases} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) AND ${isUnmarked(now)} LIMIT 1000 FOR UPDATE SKIP LOCKED
+    flag: `UPDATE (
+  SELECT \`key\` FROM ${leases} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) AND ${isUnflagged(now)} LIMIT 1000 FOR UPDATE SKIP LOCKED
 ) AS held STRAIGHT_JOIN ${leases} AS lease FORCE INDEX (PRIMARY) ON lease.\`key\` = held.\`key\` SET lease.day = -lease.day`,
   };
 }

@@ -41,7 +41,7 @@ export const notifying = (channel: string, notify: boolean, statement: string): 
 const isFree = (turn: string): string =>
   `expires <= ${now} AND ${canIncrement("version")} AND (day >= 0 OR ${turn} <> 0)`;
 /**
- * Returns the `day` to store when a claim with this `Turn` acquires the lease. A negative day is the queue mark: it
+ * Returns the `day` to store when a claim with this `Turn` acquires the lease. A negative day is the queue flag: it
  * shows that claims are waiting, which makes a newcomer's attempt fail.
  */
 const dayAfter = (turn: string): string => `${today} * CASE WHEN ${turn} < 0 THEN -1 ELSE 1 END`;

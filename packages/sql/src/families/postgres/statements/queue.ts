@@ -1,7 +1,7 @@
 import { groupColumn as group, holderTable } from "../../contract/statements/holders.js";
 import {
   commonQueueStatements,
-  isUnmarked,
+  isUnflagged,
   queueGroup,
   queueEntryTtlMs,
   type QueueStatements,
@@ -17,11 +17,11 @@ export function postgresQueue(name: string): QueueStatements {
   return {
     ...common,
     enqueue: `${asyncCommit} INSERT INTO ${holders} AS waiter (key, claim, ${group}, owner, token, expires)
-SELECT key, claim, '${queueGroup}', :process, coalesce(nullif(ticket, 0), ${now}), ${now} + ${queueEntryTtlMs * 1_000}
-FROM setting, pg_catalog.json_to_recordset(CAST(:places AS json)) AS wanted (key text, claim text, ticket bigint)
+SELECT key, claim, '${queueGroup}', :process, coalesce(nullif(arrival, 0), ${now}), ${now} + ${queueEntryTtlMs * 1_000}
+FROM setting, pg_catalog.json_to_recordset(CAST(:places AS json)) AS wanted (key text, claim text, arrival bigint)
 ON CONFLICT (key, claim) DO UPDATE SET expires = excluded.expires, token = least(waiter.token, ${now})
 WHERE waiter.${group} = '${queueGroup}'`,
-    mark: `${asyncCommit}, held AS (SELECT key FROM ${leases} WHERE key IN (:keys) AND ${isUnmarked(now)} FOR UPDATE SKIP LOCKED)
+    flag: `${asyncCommit}, held AS (SELECT key FROM ${leases} WHERE key IN (:keys) AND ${isUnflagged(now)} FOR UPDATE SKIP LOCKED)
 UPDATE ${leases} AS lease SET day = -day FROM setting, held WHERE lease.key = held.key`,
     dequeue: `${asyncCommit} ${common.dequeue} AND EXISTS (SELECT 1 FROM setting)`,
   };
