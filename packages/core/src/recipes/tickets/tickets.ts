@@ -96,7 +96,13 @@ export async function withTicket<Result>(
   ticket: string,
   options: WithTicketOptions,
   task: Task<Result>,
-): Promise<{ result: Result } | undefined> {
+): Promise<
+  | {
+      /** The task's return value, which may itself be `undefined`. */
+      readonly result: Result;
+    }
+  | undefined
+> {
   if (typeof task !== "function") {
     throw new LockConfigError("task", task, "a function, as in withTicket(locks, ticket, { retryTtl }, () => work())");
   }
