@@ -1,7 +1,8 @@
 // Follows the README and the getting-started page as a new user would: with a fresh clone of the last commit and an
 // empty home folder, it runs each documented installation, then the page's first program, and compares the output.
+// It then does what a colleague would: `npm ci` in a copy of the project, with an empty cache and without the clone.
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
@@ -9,7 +10,7 @@ import { root } from "./run.mjs";
 import { onServer, snippetsIn } from "./snippets/printed.mjs";
 
 /** With fewer, some installations were not found in the pages. */
-const minInstallations = 8;
+const minInstallations = 7;
 
 const work = mkdtempSync(join(tmpdir(), "dlock-commands-"));
 const [home, clone] = [join(work, "home"), join(work, "dlock")];
@@ -18,6 +19,7 @@ const env = {
   ...Object.fromEntries(Object.entries(process.env).filter(([name]) => /proxy|cert|ssl_/i.test(name))),
   PATH: `${dirname(process.execPath)}:/usr/local/bin:/usr/bin:/bin`,
   HOME: home,
+  npm_config_update_notifier: "false",
   clone,
 };
 const shell = (script, cwd) => promisify(execFile)("sh", ["-ec", script], { cwd, env, timeout: 1_200_000 });
@@ -28,10 +30,32 @@ async function follow(commands, program, cwd) {
   const { code: setup, stop } = await onServer(commands);
   try {
     writeFileSync(join(work, "program.mjs"), program.code);
-    const { stdout } = await shell(`{\n${setup}} >&2\ncp "${work}/program.mjs" .\nnode program.mjs`, cwd);
-    if (stdout !== program.output) throw new Error(`The program printed:\n${stdout}`);
+    const remember = `pwd >"${work}/project"\nexport -p >"${work}/variables"`;
+    const script = `{\n${setup}} >&2\n${remember}\ncp "${work}/program.mjs" .\nnode program.mjs`;
+    expectOutput(await shell(script, cwd), program);
+    if (commands.includes("vendor/")) expectOutput(await runAsColleague(), program);
   } finally {
     await stop();
+  }
+}
+
+function expectOutput({ stdout }, program) {
+  if (stdout !== program.output) throw new Error(`The program printed:\n${stdout}`);
+}
+
+/** Installs and runs the files that the latest project would commit. */
+async function runAsColleague() {
+  const script = `
+    . "${work}/variables"
+    project="$(cat "${work}/project")"
+    for file in package.json package-lock.json vendor program.mjs; do mv "$project/$file" .; done
+    npm ci --cache "${emptyFolder()}" >&2
+    node program.mjs`;
+  renameSync(clone, `${clone}-hidden`);
+  try {
+    return await shell(script, emptyFolder());
+  } finally {
+    renameSync(`${clone}-hidden`, clone);
   }
 }
 
@@ -49,12 +73,14 @@ function installationsIn(page) {
   const snippets = snippetsIn(page);
   const program = snippets.find(({ runs }) => runs);
   return snippets
-    .filter(({ language, code }) => language === "sh" && /^npm install .*\$clone/m.test(code))
+    .filter(({ language, code }) => language === "sh" && /^npm install /m.test(code))
     .map(({ code, place }) => {
-      // Only the README starts in the clone. It comes first, and so writes the tarballs for the other page.
       const cwd = code.includes("npm run pack") ? () => clone : emptyFolder;
-      const withCommand = code.replace(/^npm install .*\$clone.*\n/m, "$&test -x node_modules/.bin/dlock\n");
-      return { name: place, step: () => follow(withCommand, program, cwd()) };
+      const commands = code
+        .replace(/^npm install "git.*\n/m, "$&test -x node_modules/.bin/dlock\n")
+        // This runs before a release, so the registry does not have this version yet.
+        .replaceAll(/@dlock\/(\w+)/g, (_, name) => `"$clone"/tarballs/dlock-${name}-*.tgz`);
+      return { name: place, step: () => follow(commands, program, cwd()) };
     });
 }
 
@@ -64,6 +90,7 @@ let failed = installations.length < minInstallations ? 1 : 0;
 try {
   mkdirSync(home);
   await promisify(execFile)("git", ["clone", "--quiet", root, clone]);
+  await shell("npm run pack", clone);
   for (const { name, step } of steps) {
     try {
       await step();

@@ -63,6 +63,12 @@ try {
     report(`only ${typescript.length} examples and ${programs.length} programs were found`);
   }
   if (inComments.length < least.inComments) report(`only ${inComments.length} examples were found in doc comments`);
+  for (const { language, code, place } of snippets) {
+    const unquoted = code.replaceAll(/'[^'\n]*'|"[^"\n]*"/g, "''");
+    if (language === "sh" && /(?:^|\s)#(?!!)/.test(unquoted)) {
+      report(`${place}: an interactive zsh does not recognize comments. Move this one into the text.`);
+    }
+  }
   // Programs are printed as JavaScript that TypeScript accepts too.
   for (const { name, code } of [...typescript, ...inComments, ...programs]) {
     writeFileSync(join(generated, `${name}.ts`), `${code}\nexport {};\n`);
