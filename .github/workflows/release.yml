@@ -38,8 +38,6 @@ jobs:
           node-version: 24
       - name: The tag is the version
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./packages/core/package.json").version')"
-      - run: |
-          echo '//registry.npmjs.org/:_authToken=${NODE_AUTH_TOKEN}' >> ~/.npmrc
-          npm run pnpm -- --filter scripts release --provenance --no-git-checks
-        env:
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
+      # Trusted publishing: pnpm exchanges this job's OIDC token for a short-lived npm token. npm trusts the job by the
+      # name of this file and of its environment, so renaming either breaks the release.
+      - run: npm run pnpm -- --filter scripts release --provenance --no-git-checks

@@ -1,0 +1,28 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { publishedPage } from "../published-page.mjs";
+import { writtenPages } from "../snippets/printed.mjs";
+
+const published = (page: string): string => publishedPage(readFileSync(page, "utf8"));
+
+test("no published page says that the packages are not on npm, or installs them from a clone", () => {
+  const outdated =
+    /.*(?:not (?:yet )?on npm|published yet|until .* on npm|\$clone|vendor\/|#commit-the-tarballs|#installing-from-git).*/gi;
+  const found = writtenPages().flatMap(
+    (page) =>
+      published(page)
+        .match(outdated)
+        ?.map((line) => `${page}: ${line}`) ?? [],
+  );
+  expect(found, "Use one of the forms that published-page.mjs recognizes").toEqual([]);
+});
+
+test("the published quick start installs the packages by name", () => {
+  expect(published("README.md")).toContain(
+    "```sh\nmkdir shop && cd shop && npm init --yes\nnpm install @dlock/core @dlock/sql libsql\n```",
+  );
+});
+
+test("the sentences around a note stay", () => {
+  expect(publishedPage("One. The packages are not on npm yet: [see](../a.md#b). Two.")).toBe("One. Two.");
+});
