@@ -3,7 +3,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { openPostgres, openRedis } from "@dlock/testbed";
+import { openMariadb, openMongoDB, openPostgres, openRedis, openZooKeeper } from "@dlock/testbed";
 import { packInto } from "./tarballs.mjs";
 import { root, run } from "./run.mjs";
 
@@ -13,6 +13,18 @@ const tsc =
   "node node_modules/typescript/bin/tsc --strict --skipLibCheck --target es2022 --experimentalDecorators --emitDecoratorMetadata";
 const asEsm = `${tsc} --module es2022 --moduleResolution bundler --outDir esm`;
 const node = (major) => ({ with: { ioredis: "6", node: major }, steps: ["node_modules/.bin/node sell.mjs"] });
+
+/** Turns off telemetry and update checks. Wrangler looks for updates when it prints its banner. */
+const noTelemetry = {
+  DO_NOT_TRACK: "1",
+  DENO_NO_UPDATE_CHECK: "1",
+  NEXT_TELEMETRY_DISABLED: "1",
+  WRANGLER_HIDE_BANNER: "true",
+  WRANGLER_SEND_ERROR_REPORTS: "false",
+  WRANGLER_SEND_METRICS: "false",
+  YARN_ENABLE_TELEMETRY: "false",
+  npm_config_update_notifier: "false",
+};
 
 /**
  * - `with`: the dependencies besides dlock.
@@ -58,7 +70,7 @@ const apps = {
     steps: ["node node_modules/vitest/vitest.mjs run --globals"],
     says: "1 passed",
   },
-  bun: { with: { ioredis: "6", bun: "1" }, steps: ["node_modules/.bin/bun sell.mjs"] },
+  bun: runtimeApp({ bun: "1" }, ["bun contend.mjs", "bun contend.mjs sqlite:./locks.db"]),
   "bun-client": {
     with: { bun: "1", bluebird: "3" },
     files: ["tools/scripts/apps/bun-client"],
@@ -72,7 +84,20 @@ const apps = {
     "@nestjs/core": "11",
     ioredis: "5",
   }),
-  deno: { with: { ioredis: "6", deno: "2" }, steps: ["node_modules/.bin/deno run --allow-all sell.mjs"] },
+  // These are the permissions that docs/platforms.md lists.
+  deno: runtimeApp({ deno: "2" }, [
+    "deno run --allow-net --allow-env --allow-read --allow-sys contend.mjs",
+    "deno run --allow-write=. --allow-env --allow-read --allow-sys contend.mjs sqlite:./locks.db",
+  ]),
+  workers: {
+    with: { ioredis: "6", pg: "8", wrangler: "^4.173.1", node: "24" },
+    files: ["tools/scripts/apps/workers"],
+    steps: [
+      "node_modules/.bin/node node_modules/wrangler/bin/wrangler.js deploy --dry-run --outdir dist",
+      "node visit.mjs",
+    ],
+    says: "no update was lost",
+  },
   node20: node("20"),
   node22: node("22"),
   node24: node("24"),
@@ -82,6 +107,16 @@ const apps = {
   "node-cron": jobApp({ "node-cron": "4" }, [`${asEsm} node-cron.ts`, "node fleet.mjs esm/node-cron.js"]),
   croner: jobApp({ croner: "latest" }, [`${asEsm} croner.ts`, "node fleet.mjs esm/croner.js"]),
 };
+
+/** Contends for a lock on every backend, in a runtime other than Node. */
+function runtimeApp(runtime, commands) {
+  return {
+    with: { ...runtime, ioredis: "6", pg: "8", mysql2: "3", mongodb: "7" },
+    files: ["tools/scripts/apps/runtimes"],
+    steps: commands.map((command) => `node_modules/.bin/${command}`),
+    says: "no update was lost",
+  };
+}
 
 /** An application with a dependency that uses redlock. It is installed first, and then gets the manual's shim. */
 function shimApp(version, dependent) {
@@ -144,10 +179,11 @@ if (unknown.length > 0) {
   throw new Error(`Unknown application: ${unknown.join()}. Choose from ${Object.keys(apps).join(", ")}.`);
 }
 const work = mkdtempSync(join(tmpdir(), "dlock-apps-"));
-const [redis, postgres] = await Promise.all([openRedis(), openPostgres()]);
+const servers = await Promise.all([openRedis(), openPostgres(), openMariadb(), openMongoDB(), openZooKeeper()]);
+const [REDIS_URL, POSTGRES_URL, MYSQL_URL, MONGODB_URL, ZOOKEEPER_URL] = servers.map(({ url }) => url);
 let failed = 0;
 try {
-  const dlock = await packInto(work, ["core", "redis", "sql", "nestjs"]);
+  const dlock = await packInto(work, ["core", "redis", "sql", "mongodb", "zookeeper", "nestjs"]);
   // Run them sequentially, because some need a lot of memory.
   for (const name of names.length > 0 ? names : Object.keys(apps)) {
     const start = performance.now();
@@ -159,7 +195,7 @@ try {
     if (problem !== undefined) console.log(problem);
   }
 } finally {
-  await Promise.all([redis.stop(), postgres.stop()]);
+  await Promise.all(servers.map((server) => server.stop()));
   rmSync(work, { recursive: true, force: true });
 }
 process.exitCode = failed === 0 ? 0 : 1;
@@ -190,7 +226,7 @@ async function use(
       show: false,
       cwd: folder,
       timeout: 300_000,
-      env: { ...env, REDIS_URL: redis.url, POSTGRES_URL: postgres.url },
+      env: { ...noTelemetry, ...env, REDIS_URL, POSTGRES_URL, MYSQL_URL, MONGODB_URL, ZOOKEEPER_URL },
     };
     const [program, ...args] = command.split(" ");
     const { status, output } = await run(program, args, options);
