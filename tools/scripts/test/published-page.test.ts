@@ -7,7 +7,7 @@ const published = (page: string): string => publishedPage(readFileSync(page, "ut
 
 test("no published page says that the packages are not on npm, or installs them from a clone", () => {
   const outdated =
-    /.*(?:not (?:yet )?on npm|published yet|until .* on npm|\$clone|vendor\/|#commit-the-tarballs|#installing-from-git).*/gi;
+    /^.*(?:not (?:yet )?on npm|published yet|until .* on npm|\$clone|vendor\/|#commit-the-tarballs|#installing-from-git).*/gim;
   const found = writtenPages().flatMap(
     (page) =>
       published(page)
