@@ -1,28 +1,12 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
 import { createLocks, type Locks } from "@dlock/core";
 import { isSelected, startRedis } from "@dlock/testbed";
 import { type Queue, UnrecoverableError, type Worker } from "bullmq";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { importBlock, type Work } from "./import-block.js";
 
 const page = readFileSync(new URL("../../../docs/recipes/job-queue.md", import.meta.url), "utf8");
 const [handlerCode = "", workerCode = ""] = [...page.matchAll(/^```ts\n(.*?)^```/gms)].map(([, code]) => code);
-
-type Work = () => Promise<void>;
-
-/** Imports a code block of the page, and provides the two names that it expects. */
-async function importBlock<Exports>(code: string, url: string, scope: { locks: Locks; work?: Work }): Promise<Exports> {
-  const folder = mkdtempSync(join(import.meta.dirname, "../dist/recipe-"));
-  const file = join(folder, "block.ts");
-  writeFileSync(file, `const { locks, work } = recipeScope;\n${code.replace("redis://localhost:6379", url)}`);
-  vi.stubGlobal("recipeScope", scope);
-  try {
-    return await import(file);
-  } finally {
-    vi.unstubAllGlobals();
-    rmSync(folder, { recursive: true });
-  }
-}
 
 async function setUp() {
   const redis = await startRedis();
