@@ -200,7 +200,7 @@ if (values.write) {
     return missing.length === 0 ? [] : [`narrower: ${name}, without ${missing.join(" | ")}`];
   });
   problems.push(...addedRequirements(now, released));
-  // The latest release stands in for the earlier ones, whose known differences SUPPORT.md lists.
+  // The latest release stands in for the earlier ones, whose known differences docs/upgrading.md lists.
   const latestRelease = releaseFolder(releases.at(-1));
   if (latestRelease !== undefined) problems.push(...findUnassignable(workingCopy, latestRelease));
   for (const problem of problems) console.log(problem);
