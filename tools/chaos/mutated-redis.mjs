@@ -25,17 +25,17 @@ export const redisParts = [
   part(["redis-claim"], {
     "lock/attempts": all,
     "lock/hand-over": all,
-    "lock/waiters": "rests|gives up|order none|its own layout|that release",
+    "lock/waiters": "is idle|gives up|order none|its own layout|that release",
     "lock/renewals": "set back|longer renewal|costs one",
     "lock/inspection": "by their token",
   }),
-  part(["lease", "renewals"], { "lock/renewals": "^(?!who waits)", "lock/notices": "by a renewal" }),
-  part(["queue-entry"], { "lock/waiters": all, "lock/attempts": "leaves its place|subscribes anew" }),
+  part(["lease", "renewals"], { "lock/renewals": "^(?!a waiter is notified)", "lock/notices": "by a renewal" }),
+  part(["queue-entry"], { "lock/waiters": all, "lock/attempts": "leaves its place|resubscribes" }),
   part(["deployment"], {
     "lock/waiters": all,
     "released/permissions.slow": all,
     "lock/notices": all,
-    "lock/attempts": "free lock|taken back|for good|mistaken",
+    "lock/attempts": "free lock|rolled back|fails permanently|mistaken",
     "redisson/layout": "a hash with one field",
   }),
   part(["lease-provider", "lock-names", "lock-status"], {
@@ -49,11 +49,11 @@ export const redisParts = [
   }),
   part(["retry-delay"], { "lock/retry-delay": all }),
   part(["script-error"], {
-    "lock/attempts": "another type|three times|no answer",
+    "lock/attempts": "another type|three times|gets no reply",
     "released/permissions.slow": "not about the keys",
-    "lock/renewals": "refuses to renew|trouble that passes",
+    "lock/renewals": "refuses to renew|a transient error",
     "redisson/layout": "a counter that is no number",
-    "lock/poison.slow": '^"inf" grants|^a list grants|^alone, never, is|of another type',
+    "lock/poison.slow": '^"inf" rejects|^a list rejects|^alone, never, is|of another type',
   }),
   part(["open-provider", "redis-provider"], {
     "servers/options": "unknown ones|which library|what is no client|is never used|key prefix|prefix as the namespace",

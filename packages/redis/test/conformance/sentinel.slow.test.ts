@@ -64,29 +64,29 @@ const byNodeRedis: Harness = {
   },
 };
 
-const lent5 = (sentinels: readonly { readonly host: string; readonly port: number }[], natMap = {}) =>
+const withIoredis5 = (sentinels: readonly { readonly host: string; readonly port: number }[], natMap = {}) =>
   peerOf(new Redis5({ sentinels: [...sentinels], name: redis.name, natMap, lazyConnect: true }));
 const byIoredis5: Harness = {
   ...harness,
   name: "ioredis-5-sentinel",
   open: async () => {
-    const peer = lent5([{ host, port }]);
+    const peer = withIoredis5([{ host, port }]);
     await peer.provider.connect();
     return peer;
   },
   openLinked: async () => {
     const link = await redis.link();
-    const peer = lent5(link.addresses.slice(2), link.natMap);
+    const peer = withIoredis5(link.addresses.slice(2), link.natMap);
     return { ...peer, link, close: () => peer.close().then(() => link.close()) };
   },
 };
 
 describe("behind Sentinel", () => conformance(test.concurrent, harness, portion(1, 3)));
 // A client of version 5 does not show its options.
-describe.runIf(hasNodeRedis6)("behind Sentinel, by node-redis", () =>
+describe.runIf(hasNodeRedis6)("behind Sentinel, with node-redis", () =>
   conformance(test.concurrent, byNodeRedis, portion(2, 8)),
 );
-describe("behind Sentinel, by ioredis 5", () => conformance(test.concurrent, byIoredis5, portion(6, 12)));
+describe("behind Sentinel, with ioredis 5", () => conformance(test.concurrent, byIoredis5, portion(6, 12)));
 
 function peerOf(where: Parameters<typeof redisProvider>[0]) {
   const provider = redisProvider(where);

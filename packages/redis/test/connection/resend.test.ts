@@ -69,14 +69,14 @@ const serverByUrl: Way = {
   },
 };
 /** Clients of node-redis, with the defaults that an application has: they keep commands and send them again. */
-const lentCluster: Way = {
+const externalCluster: Way = {
   ...clustered,
   async where() {
     await linked(this);
     return createCluster({ rootNodes: this.links.map(({ url }) => ({ url })), nodeAddressMap: mapOf(this) });
   },
 };
-const lentSentinel: Way = {
+const externalSentinel: Way = {
   direct: sentinel.url,
   nodes: [sentinel.primary],
   links: [],
@@ -112,10 +112,10 @@ const stringOf = async (way: Way, key: string) => {
 describe.each([
   ["one server", single],
   ["a cluster", clustered],
-  ["one server, by node-redis", serverByUrl],
-  ["a cluster, by node-redis", lentCluster],
-  ...(hasNodeRedis6 ? [["the primary behind Sentinel, by node-redis", lentSentinel] as const] : []),
-] as const)("on %s, a command whose answer is cut", (_, way) => {
+  ["one server, with node-redis", serverByUrl],
+  ["a cluster, with node-redis", externalCluster],
+  ...(hasNodeRedis6 ? [["the primary behind Sentinel, with node-redis", externalSentinel] as const] : []),
+] as const)("on %s, a command whose reply is lost", (_, way) => {
   test.each(["exclusive", "shared"] as const)(
     "forceRelease, of a %s hold: is rejected, and the next in the queue keeps what it gets",
     async (mode) => {
@@ -265,7 +265,7 @@ describe("a repeat", () => {
     expect(await run(undoScript, key, owner, "", "0", String(second))).toBe(1);
   });
 
-  test("of a try or a renewal that comes late does not shorten what was extended meanwhile", async () => {
+  test("of a try or a renewal that arrives late does not shorten a lease that was extended meanwhile", async () => {
     for (const mode of ["exclusive", "shared"] as const) {
       const key = name();
       const holder = open(redis.url).claim(key, { ttl: 1_000, mode }) as LeaseClaim;

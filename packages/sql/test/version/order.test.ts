@@ -107,7 +107,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     expect(await queueEntries(key)).toEqual([]);
   });
 
-  test("a waiter that was overtaken gets its entry back with the same ticket", async () => {
+  test("a waiter that was overtaken gets its entry back with the same arrival time", async () => {
     const key = newKey();
     const { holder, silent } = await withSilentWaiter(key);
     const [before] = await queueEntries(key);
@@ -128,7 +128,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     expect(await isMarked(key)).toBe(false);
   });
 
-  test("a ticket from a clock that was ahead does not keep its waiter behind all later arrivals", async () => {
+  test("an arrival time from a clock that was ahead does not keep its waiter behind all later arrivals", async () => {
     const key = newKey();
     const { holder, silent } = await withSilentWaiter(key);
     const hour = 3_600_000_000;
@@ -136,8 +136,8 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
       `UPDATE ${table}_holders SET token = token + ${hour}, expires = expires + ${hour} WHERE ${column} = '${key}'`,
     );
     const winning = win(silent);
-    const credible = `SELECT 1 FROM ${table}_holders WHERE ${column} = '${key}' AND token <= ${micros(server)}`;
-    await until(async () => (await database.query(credible)).length === 1);
+    const plausibleEntries = `SELECT 1 FROM ${table}_holders WHERE ${column} = '${key}' AND token <= ${micros(server)}`;
+    await until(async () => (await database.query(plausibleEntries)).length === 1);
     await holder.release();
     await winning;
   });

@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import { monotonicNow, type ProviderContext, ServerClock } from "@dlock/core/adapter";
+import { delay, monotonicNow, type ProviderContext, ServerClock } from "@dlock/core/adapter";
 import type { Bindings, CallLimits, Database, Reply, Row } from "../../families/contract/database.js";
 import type { LeaseStatements, RunStatement } from "../../families/contract/statements/leases.js";
 
@@ -21,10 +21,12 @@ export class PreparedTable {
   readonly #emit: ProviderContext["emit"];
   /** The `exists` queries that have found their table. */
   readonly #foundTables = new Set<string>();
+  readonly #sweeps = new Set<Promise<unknown>>();
   #hasSeenLayout = false;
   #resetReportedAt = Number.NEGATIVE_INFINITY;
   #resetCheck: Promise<void> | undefined;
   #isReady = false;
+  #mayHaveOldRows = false;
   #existsRow: Row | undefined;
 
   constructor(database: Database, statements: LeaseStatements, name: string, emit: ProviderContext["emit"]) {
@@ -79,7 +81,6 @@ export class PreparedTable {
     if (this.#isReady) return;
     await this.create(limits);
     await this.#database.finishSetup?.(limits);
-    await this.sweep();
     this.#isReady = true;
   }
 
@@ -87,6 +88,7 @@ export class PreparedTable {
   async verify(limits: CallLimits): Promise<void> {
     this.#isReady = false;
     await this.prepare(limits);
+    this.startFirstSweep();
   }
 
   /** Runs one statement, after making sure that the table exists. */
@@ -130,10 +132,35 @@ export class PreparedTable {
     return this.#database.close();
   }
 
+  /**
+   * Starts a sweep if the table had old rows when it was prepared, because a short-lived process never reaches the
+   * periodic one. Call it when no statement is about to follow, or the pool would open another connection.
+   */
+  startFirstSweep(): void {
+    if (!this.#mayHaveOldRows) return;
+    this.#mayHaveOldRows = false;
+    void this.sweep();
+  }
+
   /** Deletes old rows. This is only housekeeping, so it never rejects. */
   async sweep(): Promise<void> {
     const deadline = monotonicNow() + this.statements.sweepTimeoutMs;
-    await this.#database.query(this.statements.sweep, {}, { deadline }).catch(() => {});
+    const sweep = this.#database.query(this.statements.sweep, {}, { deadline }).catch(() => {});
+    this.#sweeps.add(sweep);
+    await sweep;
+    this.#sweeps.delete(sweep);
+  }
+
+  /** A sweep locks the rows that it deletes, so an attempt on one of them fails although the lock is free. */
+  get isSweeping(): boolean {
+    return this.#sweeps.size > 0;
+  }
+
+  /** Waits for this client's running sweeps, but leaves half of the remaining time for another attempt. */
+  async waitForSweeps({ deadline, signal }: CallLimits): Promise<void> {
+    if (!this.isSweeping) return;
+    const maxWaitMs = Math.min(this.statements.sweepTimeoutMs, (deadline - monotonicNow()) / 2);
+    await Promise.race([Promise.all(this.#sweeps), delay(maxWaitMs, { signal, background: true })]);
   }
 
   /**
@@ -186,6 +213,7 @@ export class PreparedTable {
     const [row] = (await this.#queryUnprepared(this.statements.readLayout, limits)).rows;
     if (row === undefined) return false;
     this.#hasSeenLayout = true;
+    if (!this.#isReady) this.#mayHaveOldRows = Number(row["has_old"] ?? 1) === 1;
     if (row["clock"] !== undefined) this.clock.learn(Number(row["clock"]), sentAt);
     const [storedLayout, { layout }] = [Number(row["layout"]), this.statements];
     if (storedLayout === layout) return true;
