@@ -7,7 +7,7 @@
  * - `byOtherTests`: the tested versions of software that has no `runs`.
  */
 export const supported = [
-  { name: "Node", range: "20.19 and later; 22.3 and later", runs: ["20.19.0", "22.3.0", "22", "24", "26"] },
+  { name: "Node", range: "20.19 and later, except 21.0 to 22.2", runs: ["20.19.0", "22.3.0", "22", "24", "26"] },
   { name: "Redis", backend: "redis", range: "6.2 and later", runs: ["6.2.5", "newest"] },
   { name: "Valkey", backend: "redis", range: "all", runs: ["9.0.3", "newest"], unavailable: "before 9.0" },
   {
