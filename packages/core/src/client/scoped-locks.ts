@@ -11,7 +11,7 @@ import { checkDuration, checkFields } from "../contract/check.js";
 import type { Guarantees } from "../contract/guarantees.js";
 import { matchesPattern } from "../contract/key-pattern.js";
 import type { LockStatus } from "../contract/lock-status.js";
-import { isMark } from "../contract/mark-key.js";
+import { isMark, queueTag } from "../contract/mark-key.js";
 import type { InspectOptions, ProviderNotice } from "../contract/provider.js";
 import { checkText, prefixedKey } from "../contract/text.js";
 import { asLockError, LockConfigError, LockLostError } from "../errors/errors.js";
@@ -229,7 +229,8 @@ export class ScopedLocks implements Locks {
         // Filter again, because the provider treats a `*` in the prefix as a wildcard.
         const isMatch =
           status.key.startsWith(this.#prefix) && matchesPattern(pattern, status.key.slice(this.#prefix.length));
-        if (isMatch && !isReceipt(status) && !isMark(status)) yield statusWithJson(status);
+        const isInternal = isReceipt(status) || isMark(status) || status.key.endsWith(queueTag);
+        if (isMatch && !isInternal) yield statusWithJson(status);
       }
     } catch (error) {
       throw asLockError(error);
@@ -302,10 +303,10 @@ function statusWithJson(status: LockStatus): LockStatus {
 export async function runAndRelease<Result>(lock: LockHandle, task: Task<Result>): Promise<Result> {
   try {
     // Other code in this process may have blocked the event loop since the lock was granted.
-    const earlyLoss = lock.hold.keepAlive.loss();
+    const earlyLoss = lock.hold.keepAlive.checkLoss();
     if (earlyLoss) throw new LockLostError(lock.key, "was lost before its task began", { cause: earlyLoss });
     const result = await runInSection(lock, () => task(lock));
-    const cause = lock.hold.keepAlive.loss();
+    const cause = lock.hold.keepAlive.checkLoss();
     if (cause) throw new LockLostError(lock.key, "was lost before its task returned", { cause, result });
     return result;
   } finally {
