@@ -39,7 +39,7 @@ const isTrue = (value: unknown) => value === true || value === "t";
 
 function unusableTransaction(value: string, problem: string, accepted: string): LockConfigError {
   const message = `The transaction ${problem}. Use ${accepted}.`;
-  return new LockConfigError("trx", value, accepted, undefined, undefined, message);
+  return new LockConfigError({ field: "trx", value, accepted, message });
 }
 
 /** Transaction support for PostgreSQL. */
@@ -111,7 +111,7 @@ WHERE class.relname = ? AND class.relkind IN ('r', 'p') AND pg_catalog.left(spac
     row: rowLockInTransaction,
     advisory: advisoryLockInTransaction,
   },
-  mark: {
+  marker: {
     set: "SET LOCAL dlock.open = 'yes'",
     find: "SELECT 1 AS open WHERE pg_catalog.current_setting('dlock.open', true) = 'yes'",
   },
