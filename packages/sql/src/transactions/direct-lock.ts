@@ -34,7 +34,7 @@ export async function tryLockDirectly(
     lock ??= await find(deadline);
     isPossible = lock !== undefined;
     if (lock === undefined) return true;
-    const { take, values, prepare, wait } = lock;
+    const { take, values, prepare } = lock;
     // Send nothing after an abort, because the connection may already be in another transaction.
     const tryAcquire = async () => !signal?.aborted && (await trx.count(take, values)) > 0;
     if (await tryAcquire()) return true;
@@ -48,7 +48,7 @@ export async function tryLockDirectly(
     if (!isPossible) return true;
     if (signal?.aborted) return false;
     waitSliceMs *= 2;
-    await trx.count(wait);
+    await trx.count(lock.wait);
     return tryAcquire();
   };
   await retryUntilAcquired(wait, attempt, async () => {});
@@ -93,8 +93,9 @@ export async function lockAdvisory(trx: TransactionRunner, wait: TransactionWait
   const { inTransactionLocks } = trx.family;
   const { keys, table, key } = wait;
   const id = keys === "numeric" ? numericLockId(table, key) : trx.server?.advisoryLocks.idOf(table, key);
-  if (inTransactionLocks !== undefined && id !== undefined)
+  if (inTransactionLocks !== undefined && id !== undefined) {
     return lockDirectly(trx, wait, async () => inTransactionLocks.advisory(id));
+  }
   const accepted =
     "another strategy: MySQL and MariaDB release a GET_LOCK lock when the connection ends, not when the transaction ends";
   throw new LockConfigError("strategy", "advisory", accepted, key);

@@ -21,7 +21,7 @@ function delayAfterPoll(
     version: String(taken * 1_000),
     ageMs: at - taken,
     remaining: 30_000,
-    isUnmarked: false,
+    isUnflagged: false,
     length: 4,
     longestWaitMs: 24,
     entries: new Map([["mine", { ahead, arrival: "1" }]]),

@@ -109,9 +109,9 @@ FROM (
 LEFT JOIN ${holders} AS holder ON holder.\`key\` = lease.\`key\`
 GROUP BY lease.\`key\`, lease.claim, lease.version, lease.expires, lease.clock, lease.present`,
     async join(run, bindings) {
-      const { key, claims, group, seen } = bindings;
+      const { key, claims, seen } = bindings;
       await run(insertPendingRows, bindings);
-      const { affected, insertId } = await run(group === seen ? joinGroup : beginGroup, bindings);
+      const { affected, insertId } = await run(bindings.group === seen ? joinGroup : beginGroup, bindings);
       if (affected === 0) return [];
       return claims.length === 1 ? [{ claim: claims[0], token: insertId }] : (await run(tokens, { key, claims })).rows;
     },
