@@ -50,4 +50,4 @@ export { removeOnExit } from "./processes/watchdog.js";
 export { UncaughtErrors } from "./processes/uncaught-errors.js";
 export { fuzz, fuzzLimit, fuzzRounds, fuzzSeed } from "./fuzz/fuzz.js";
 export type { FuzzSubject } from "./fuzz/fuzz-subject.js";
-export { SpoiledLink, type Mangle, type SpoiledChunk } from "./fuzz/spoiled-link.js";
+export { CorruptingLink, type Mangle, type MangledChunk } from "./fuzz/corrupting-link.js";

@@ -1,5 +1,5 @@
 import { createLocks } from "@dlock/core";
-import { SpoiledLink, startRedis } from "@dlock/testbed";
+import { CorruptingLink, startRedis } from "@dlock/testbed";
 import { name, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 
@@ -10,7 +10,7 @@ afterAll(() => redis.stop());
 async function behindProxy(reported: string, driver: string) {
   const down = { answers: 0 };
   const mangle = (chunk: Buffer) => ({ chunk: down.answers-- > 0 ? Buffer.from(`-${reported}\r\n`) : chunk });
-  const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
+  const link = await CorruptingLink.start(redis.port, mangle, { connection: "every" });
   onTestFinished(() => link.close());
   const locks = await createLocks(`redis://127.0.0.1:${link.port}?driver=${driver}`, {
     ttl: 600_000,
@@ -48,7 +48,7 @@ test("a proxy that refuses all commands before AUTH gets the password", async ()
   const mangle = (chunk: Buffer) => ({
     chunk: chunk.toString("latin1").startsWith("%") ? Buffer.from("-NOAUTH Authentication required.\r\n") : chunk,
   });
-  const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
+  const link = await CorruptingLink.start(redis.port, mangle, { connection: "every" });
   onTestFinished(() => link.close());
   const locks = await createLocks(`redis://app:right@127.0.0.1:${link.port}`);
   onTestFinished(() => locks.close());

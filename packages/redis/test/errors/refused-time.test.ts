@@ -1,4 +1,4 @@
-import { SpoiledLink } from "@dlock/testbed";
+import { CorruptingLink } from "@dlock/testbed";
 import { name } from "@dlock/testbed/kit";
 import { expect, onTestFinished, test } from "vitest";
 import { locksAt, start } from "../own-server.js";
@@ -28,7 +28,7 @@ test("so does a proxy whose refusal does not name the command", async () => {
   const mangle = (chunk: Buffer) => ({
     chunk: Buffer.from(String(chunk).replace(timeReply, "-unsupported command\r\n")),
   });
-  const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
+  const link = await CorruptingLink.start(redis.port, mangle, { connection: "every" });
   onTestFinished(() => link.close());
   const locks = await locksAt(`redis://127.0.0.1:${link.port}`);
   await expect(locks.acquire(name())).rejects.toMatchObject(timeRefusedError);

@@ -1,6 +1,6 @@
 import { createLocks } from "@dlock/core";
 import { redisProvider } from "@dlock/redis";
-import { SpoiledLink, startRedisCluster } from "@dlock/testbed";
+import { CorruptingLink, startRedisCluster } from "@dlock/testbed";
 import { Cluster } from "ioredis";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 
@@ -29,7 +29,7 @@ const openers = {
 /** Starts a link that corrupts the first range in every reply to CLUSTER SLOTS. */
 async function corruptingLink(
   corrupt: (text: string) => string,
-): Promise<{ link: SpoiledLink; corruptedCount: () => number }> {
+): Promise<{ link: CorruptingLink; corruptedCount: () => number }> {
   let count = 0;
   const mangle = (chunk: Buffer) => {
     const text = chunk.toString("latin1");
@@ -40,7 +40,7 @@ async function corruptingLink(
     const [first = "", ...others] = text.slice(start + 4).split(/(?=\*3\r\n:)/);
     return { chunk: Buffer.from([text.slice(0, start + 4), corrupt(first), ...others].join(""), "latin1") };
   };
-  const link = await SpoiledLink.start(cluster.nodes[0]?.port ?? 0, mangle, { connection: "every" });
+  const link = await CorruptingLink.start(cluster.nodes[0]?.port ?? 0, mangle, { connection: "every" });
   onTestFinished(() => link.close());
   return { link, corruptedCount: () => count };
 }

@@ -1,5 +1,5 @@
 import type { LeaseClaim } from "@dlock/core/adapter";
-import { SpoiledLink, startRedis } from "@dlock/testbed";
+import { CorruptingLink, startRedis } from "@dlock/testbed";
 import { name, soon, staysPending, until, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
@@ -19,7 +19,7 @@ const queue = (key: string) => client.zrange(lockKeysOf(`dlock:${key}`).queue, "
 /** Returns the URL of a proxy that rewrites the server's replies. */
 async function changing(change: (answer: string) => string): Promise<string> {
   const mangle = (chunk: Buffer) => ({ chunk: Buffer.from(change(chunk.toString("latin1")), "latin1") });
-  const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
+  const link = await CorruptingLink.start(redis.port, mangle, { connection: "every" });
   onTestFinished(() => link.close());
   return `redis://127.0.0.1:${link.port}`;
 }

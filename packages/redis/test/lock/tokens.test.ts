@@ -1,6 +1,6 @@
 import { createLocks } from "@dlock/core";
 import { redisProvider } from "@dlock/redis";
-import { SpoiledLink, startRedis } from "@dlock/testbed";
+import { CorruptingLink, startRedis } from "@dlock/testbed";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 
 const redis = await startRedis();
@@ -12,7 +12,7 @@ test("only a positive integer that resources can compare is accepted as a fencin
     const answer = chunk.toString("latin1").replace(/\$16\r\n\d{16}\r\n/, `$${reported.length}\r\n${reported}\r\n`);
     return { chunk: Buffer.from(answer, "latin1") };
   };
-  const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
+  const link = await CorruptingLink.start(redis.port, mangle, { connection: "every" });
   onTestFinished(() => link.close());
   await using locks = await createLocks(redisProvider({ url: `redis://127.0.0.1:${link.port}` }), {
     // close() waits until no attempt can take effect.

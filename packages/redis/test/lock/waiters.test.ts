@@ -1,5 +1,5 @@
 import type { Claim } from "@dlock/core/adapter";
-import { SpoiledLink, startRedis } from "@dlock/testbed";
+import { CorruptingLink, startRedis } from "@dlock/testbed";
 import { name, soon, staysPending, until, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { legacyLayout, currentLayout } from "../../src/client/keys/layout.js";
@@ -45,7 +45,7 @@ test("a message that overtakes the refusal is not lost", async () => {
   const { key, holder } = await taken();
   let delay = 0;
   const mangle = (chunk: Buffer) => ({ chunk, delay: chunk.toString().startsWith("*6\r\n:") ? delay : 0 });
-  const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
+  const link = await CorruptingLink.start(redis.port, mangle, { connection: "every" });
   onTestFinished(() => link.close());
   const { claim } = open(`redis://127.0.0.1:${link.port}`);
   await refused(claim((await taken()).key));

@@ -1,6 +1,6 @@
 import { LockConfigError } from "@dlock/core";
 import { redisProvider } from "@dlock/redis";
-import { CertificateAuthority, redisTls, SpoiledLink, startRedis, startRedisCluster } from "@dlock/testbed";
+import { CertificateAuthority, redisTls, CorruptingLink, startRedis, startRedisCluster } from "@dlock/testbed";
 import { name, sleep, soon, until, win } from "@dlock/testbed/kit";
 import { createClient, createClientPool, createCluster } from "redis";
 import { createClient as createClient5 } from "redis-client-5";
@@ -143,7 +143,7 @@ test.each([
     if (damaged !== reported) damages--;
     return { chunk: Buffer.from(damaged, "latin1"), delay: 100 };
   };
-  const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
+  const link = await CorruptingLink.start(redis.port, mangle, { connection: "every" });
   onTestFinished(() => link.close());
   const { claim } = open(create({ socket: { host: "127.0.0.1", port: link.port } }));
   await win(claim(name()));

@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import { createLocks } from "@dlock/core";
 import { redisProvider } from "@dlock/redis";
-import { SpoiledLink, startRedis } from "@dlock/testbed";
+import { CorruptingLink, startRedis } from "@dlock/testbed";
 import { name, until } from "@dlock/testbed/kit";
 import type { Cluster, Redis } from "ioredis";
 import type { createClient, createCluster, createSentinel } from "redis";
@@ -101,7 +101,7 @@ describe.each(copiesOf<Ioredis>("ioredis", "ioredis-5", "ioredis-5.4", "iovalkey
     const mangle = (chunk: Buffer) => ({
       chunk: isCorrupting ? Buffer.concat([chunk, Buffer.from("$-1\r\n")]) : chunk,
     });
-    const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
+    const link = await CorruptingLink.start(redis.port, mangle, { connection: "every" });
     onTestFinished(() => link.close());
     const provider = redisProvider(new driver.Redis({ port: link.port, lazyConnect: true }));
     const locks = await createLocks(provider, { backendTimeout: 500 });

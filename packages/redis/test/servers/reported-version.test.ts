@@ -1,5 +1,5 @@
 import { redisProvider } from "@dlock/redis";
-import { openRedis, SpoiledLink } from "@dlock/testbed";
+import { openRedis, CorruptingLink } from "@dlock/testbed";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 
 const redis = await openRedis();
@@ -16,7 +16,7 @@ async function findingsOf(info: string, setReply = "$-1\r\n"): Promise<string[]>
     if (String(chunk) === "$-1\r\n") return { chunk: Buffer.from(setReply) };
     return { chunk: Buffer.from(String(chunk).includes("# Server") ? `$${info.length}\r\n${info}\r\n` : chunk) };
   };
-  const link = await SpoiledLink.start(redis.port, mangle);
+  const link = await CorruptingLink.start(redis.port, mangle);
   onTestFinished(() => link.close());
   const provider = redisProvider({ url: `redis://127.0.0.1:${link.port}` });
   onTestFinished(() => provider.close());

@@ -1,6 +1,6 @@
 import { createLocks } from "@dlock/core";
 import { redisProvider } from "@dlock/redis";
-import { SpoiledLink, startRedis } from "@dlock/testbed";
+import { CorruptingLink, startRedis } from "@dlock/testbed";
 import { Redis } from "ioredis";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 
@@ -29,7 +29,7 @@ for (const [by, open] of Object.entries(openers)) {
     async ([, answer]) => {
       let isCorrupting = true;
       const mangle = (chunk: Buffer) => ({ chunk: isCorrupting ? Buffer.concat([chunk, Buffer.from(answer)]) : chunk });
-      const link = await SpoiledLink.start(redis.port, mangle, { connection: "every" });
+      const link = await CorruptingLink.start(redis.port, mangle, { connection: "every" });
       onTestFinished(() => link.close());
       const provider = open(link.port);
       onTestFinished(() => provider.close());

@@ -4,7 +4,7 @@ import type { FuzzSubject } from "./fuzz-subject.js";
 import { HoldRegister } from "./hold-register.js";
 import { PendingCalls, HangError } from "./pending-calls.js";
 import type { NamedMangle } from "./random-mangle.js";
-import { SpoiledLink } from "./spoiled-link.js";
+import { CorruptingLink } from "./corrupting-link.js";
 
 /** How far a call may overrun its timeout on a busy machine before it counts as hung. */
 const slackMs = 3_000;
@@ -63,7 +63,7 @@ export class Round {
   async run(): Promise<void> {
     const { host, port } = this.#subject.server;
     const { backendTimeout } = this.#times;
-    const link = await SpoiledLink.start(port, this.#fault.mangle, { host, connection: this.#connection });
+    const link = await CorruptingLink.start(port, this.#fault.mangle, { host, connection: this.#connection });
     const provider = await this.#subject.open(link.port);
     const locks = await createLocks(provider, this.#times);
     try {

@@ -1,5 +1,5 @@
 import type { Random } from "./random.js";
-import type { Mangle, SpoiledChunk } from "./spoiled-link.js";
+import type { Mangle, MangledChunk } from "./corrupting-link.js";
 
 /** A reply fault, with a name for error messages. */
 export interface NamedMangle {
@@ -76,7 +76,7 @@ const corruptingFaults: readonly FaultFactory[] = [
 
 const faults = [...transportFaults, ...corruptingFaults] as unknown as readonly [FaultFactory, ...FaultFactory[]];
 
-function truncateAt(name: string, faultOffset: number, end: Pick<SpoiledChunk, "last" | "mute">): NamedMangle {
+function truncateAt(name: string, faultOffset: number, end: Pick<MangledChunk, "last" | "mute">): NamedMangle {
   const mangle: Mangle = (chunk, offset) =>
     offset + chunk.length <= faultOffset
       ? { chunk }

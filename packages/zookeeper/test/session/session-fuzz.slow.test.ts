@@ -5,7 +5,7 @@ import {
   fuzzSeed,
   isSelected,
   type Mangle,
-  SpoiledLink,
+  CorruptingLink,
   startZooKeeper,
   type StartedZooKeeper,
 } from "@dlock/testbed";
@@ -83,7 +83,7 @@ describe.runIf(isSelected("zookeeper"))("whatever a server sends, nothing is thr
   let length = 0;
   beforeAll(async () => {
     zookeeper = await startZooKeeper();
-    const intactLink = await SpoiledLink.start(zookeeper.port, (chunk) => ({ chunk }));
+    const intactLink = await CorruptingLink.start(zookeeper.port, (chunk) => ({ chunk }));
     expect(await useSession(intactLink.port, 20_000)).toBe("usable");
     length = intactLink.answered;
     await intactLink.close();
@@ -97,7 +97,7 @@ describe.runIf(isSelected("zookeeper"))("whatever a server sends, nothing is thr
 
   /** `from` is the offset of the first corrupt byte. */
   async function round(mangle: Mangle, from = 0, pace?: number): Promise<string> {
-    const way = await SpoiledLink.start(zookeeper.port, mangle);
+    const way = await CorruptingLink.start(zookeeper.port, mangle);
     try {
       return await useSession(way.port, from > opening ? 20_000 : undefined, pace);
     } finally {

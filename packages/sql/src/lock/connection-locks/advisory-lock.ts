@@ -2,7 +2,7 @@ import { type FencingToken, type Guarantees, type HolderStatus } from "@dlock/co
 import type {
   AdvisoryLockStatements,
   AdvisoryModeStatements,
-  HandOffStatements,
+  WaitWithTokenStatements,
 } from "../../families/contract/statements/advisory-locks.js";
 import { AdvisoryBatch } from "./advisory-batch.js";
 import type { LockPrimitive, LockStep, AcquiredLock } from "./lock-primitive.js";
@@ -18,7 +18,7 @@ export class AdvisoryLock implements LockPrimitive {
   readonly heldQuery: string;
   readonly #statements: AdvisoryLockStatements;
   readonly #takeWithToken: string | undefined;
-  readonly #handOff: HandOffStatements | undefined;
+  readonly #waitStatements: WaitWithTokenStatements | undefined;
   readonly #table: string;
   readonly #tokens: TokenTable;
   readonly readerTable: ReaderTable | undefined;
@@ -29,7 +29,7 @@ export class AdvisoryLock implements LockPrimitive {
     this.#statements = tokens.family.advisoryLocks;
     this.heldQuery = this.#statements.held;
     this.#takeWithToken = this.#statements.takeWithToken?.(table);
-    this.#handOff = this.#statements.handOff?.(table);
+    this.#waitStatements = this.#statements.waitWithToken?.(table);
     this.#table = table;
     this.#tokens = tokens;
     this.readerTable = readers;
@@ -87,8 +87,8 @@ export class AdvisoryLock implements LockPrimitive {
   }
 
   async wait(step: LockStep): Promise<AcquiredLock | undefined> {
-    if (this.#handOff !== undefined && step.target.mode === "exclusive") {
-      return this.#waitWithToken(step, this.#handOff);
+    if (this.#waitStatements !== undefined && step.target.mode === "exclusive") {
+      return this.#waitWithToken(step, this.#waitStatements);
     }
     try {
       return (await this.#runAcquire(step, this.#statementsFor(step).wait)) ? {} : undefined;
@@ -101,7 +101,7 @@ export class AdvisoryLock implements LockPrimitive {
   }
 
   /** If the lock comes without a token, `nextToken` waits for the table or reports what is wrong with the row. */
-  async #waitWithToken(step: LockStep, { wait, recover }: HandOffStatements): Promise<AcquiredLock | undefined> {
+  async #waitWithToken(step: LockStep, { wait, recover }: WaitWithTokenStatements): Promise<AcquiredLock | undefined> {
     try {
       const row = (await this.#tokens.runAllOn(step, wait)).at(-1)?.rows[0];
       return { token: row && this.#tokens.leases.tokenIn(row["token"], step.target.key) };

@@ -24,7 +24,7 @@ interface BatchStatements {
 }
 
 /** Statements that wait for an exclusive lock and issue its token in one round trip, on a session without locks. */
-export interface HandOffStatements {
+export interface WaitWithTokenStatements {
   /**
    * The last statement returns the `token`, or no row if the stored version cannot be incremented. They fail with a
    * `lockTimeout` code if either the lock or the lease table stays locked.
@@ -48,7 +48,7 @@ export interface AdvisoryLockStatements {
    */
   takeWithToken?(table: string): string;
   /** Omitted if the driver cannot send a statement before the previous one has finished. */
-  handOff?(table: string): HandOffStatements;
+  waitWithToken?(table: string): WaitWithTokenStatements;
   /** Omitted if the server has no shared advisory locks. */
   readonly shared?: AdvisoryModeStatements | undefined;
   /** Atomically converts an exclusive lock to a shared lock. */

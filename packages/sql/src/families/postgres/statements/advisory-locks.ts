@@ -88,7 +88,7 @@ const waitToShare = `CAST(${call("pg_advisory_lock_shared")} AS text) = ''`;
 export const postgresAdvisoryLocks: AdvisoryLockStatements = {
   idOf: advisoryLockId,
   exclusive,
-  handOff: (table) => ({
+  waitWithToken: (table) => ({
     wait: [
       // The statements run again if the table is missing, and the session must not get the reentrant lock twice.
       freeAll,

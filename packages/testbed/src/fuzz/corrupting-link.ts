@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { loopback } from "../network/free-port.js";
 
 /** What the client receives instead of a chunk that the server sent. */
-export interface SpoiledChunk {
+export interface MangledChunk {
   readonly chunk: Buffer;
   /** Closes the connection after this chunk. */
   readonly last?: boolean;
@@ -19,16 +19,16 @@ export interface SpoiledChunk {
  * Transforms a chunk from the server. `offset` is the number of bytes that the server sent before it on this
  * connection.
  */
-export type Mangle = (chunk: Buffer, offset: number) => SpoiledChunk;
+export type Mangle = (chunk: Buffer, offset: number) => MangledChunk;
 
-export interface SpoiledLinkOptions {
+export interface CorruptingLinkOptions {
   readonly host?: string;
   /** The index of the connection to corrupt, or `every`. Defaults to 0. Other connections pass through unchanged. */
   readonly connection?: number | "every";
 }
 
 /** A proxy that corrupts the server's replies on one connection or on all of them. */
-export class SpoiledLink {
+export class CorruptingLink {
   readonly port: number;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
@@ -39,7 +39,7 @@ export class SpoiledLink {
     this.port = (server.address() as AddressInfo).port;
   }
 
-  static async start(port: number, mangle: Mangle, options: SpoiledLinkOptions = {}): Promise<SpoiledLink> {
+  static async start(port: number, mangle: Mangle, options: CorruptingLinkOptions = {}): Promise<CorruptingLink> {
     const { host = loopback, connection = 0 } = options;
     let count = 0;
     const server = createServer({ noDelay: true }, (client) => {
@@ -47,11 +47,11 @@ export class SpoiledLink {
       link.#join(client, upstream);
       const isCorrupted = connection === "every" || count === connection;
       count += 1;
-      if (isCorrupted) link.#spoil(client, upstream, mangle);
+      if (isCorrupted) link.#corrupt(client, upstream, mangle);
       else upstream.pipe(client);
     });
     await new Promise<void>((resolve) => server.listen(0, loopback, resolve));
-    const link = new SpoiledLink(server);
+    const link = new CorruptingLink(server);
     return link;
   }
 
@@ -80,17 +80,17 @@ export class SpoiledLink {
     client.pipe(upstream);
   }
 
-  #spoil(client: Socket, upstream: Socket, mangle: Mangle): void {
+  #corrupt(client: Socket, upstream: Socket, mangle: Mangle): void {
     let sent = Promise.resolve();
     let hasEnded = false;
     let offset = 0;
     upstream.on("data", (chunk) => {
       if (hasEnded) return;
-      const spoiled = mangle(chunk, offset);
+      const mangled = mangle(chunk, offset);
       offset += chunk.length;
       this.#replyBytes += chunk.length;
-      hasEnded = spoiled.last === true || spoiled.mute === true;
-      sent = sent.then(() => deliver(client, spoiled));
+      hasEnded = mangled.last === true || mangled.mute === true;
+      sent = sent.then(() => deliver(client, mangled));
     });
     upstream.on("end", () => {
       void sent.then(() => client.destroySoon());
@@ -98,7 +98,7 @@ export class SpoiledLink {
   }
 }
 
-async function deliver(client: Socket, { chunk, delay, singly, last }: SpoiledChunk): Promise<void> {
+async function deliver(client: Socket, { chunk, delay, singly, last }: MangledChunk): Promise<void> {
   if (delay !== undefined) await sleep(delay);
   if (singly) {
     for (const byte of chunk) {
