@@ -76,8 +76,8 @@ export class ScopedLocks implements Locks {
   }
 
   /**
-   * Returns the internals that recipes need, also from behind a wrapper. Returns `undefined` if `locks` is a test double
-   * or comes from another copy of this package.
+   * Returns the internals that recipes need, also from behind a wrapper. Returns `undefined` if `locks` is a test
+   * double or comes from another copy of this package.
    */
   static scopeOf(locks: unknown): Scope | undefined {
     if (typeof locks !== "object" || locks === null) return undefined;

@@ -49,7 +49,9 @@ export async function releaseToTicket(hold: Hold, target: TicketTarget): Promise
   }
 }
 
-/** `close` waits for the first attempt only. The others continue because a ticket can last much longer than an outage. */
+/**
+ * `close` waits for the first attempt only. The others continue because a ticket can last much longer than an outage.
+ */
 async function discardTicket({ context, request }: Hold, ticketId: string, expiresAt: number): Promise<void> {
   const cleanUp = ticketCleanup(context.provider, request, ticketId);
   const isDone = await cleanUp().finally(context.releases.begin());

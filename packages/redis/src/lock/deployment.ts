@@ -48,7 +48,7 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
   readonly renewals: Renewals;
   readonly settings: Settings;
   /**
-   * A random ID. Prefixed with a layout prefix, it is this process's channel name and the start of each of its claim
+   * A random ID. With a layout prefix, it is this process's channel name and the start of each of its claim
    * names.
    */
   readonly process: string = newProcessName();
@@ -57,8 +57,8 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
   readonly #channels = new Map<Layout, Channel>();
   readonly #replicated: ReplicatedCommands | undefined;
   /**
-   * The prefixes of the layouts in which our scripts are known to be allowed to publish. Each layout has its own channels,
-   * and so its own ACL rule.
+   * The prefixes of the layouts in which our scripts are known to be allowed to publish. Each layout has its own
+   * channels, and so its own ACL rule.
    */
   readonly #mayPublish = new Set<string>();
   readonly #emittedCodes = new Set<string>();

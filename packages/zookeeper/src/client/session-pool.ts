@@ -4,7 +4,9 @@ import { ZooKeeperError } from "./protocol/zookeeper-error.js";
 import type { Session } from "./session.js";
 import type { SharedSession } from "./shared-session.js";
 
-/** Servers accept 60 connections from one address by default (`maxClientCnxns`), and other clients need some of them. */
+/**
+ * Servers accept 60 connections from one address by default (`maxClientCnxns`), and other clients need some of them.
+ */
 const maxSessions = 32;
 /** An overflow session is closed after it has had no nodes and no new claims for this long. */
 const idleMs = 5_000;

@@ -20,7 +20,9 @@ export function isClient(where: unknown): boolean {
   return typeof where === "object" && where !== null && "connect" in where && !("url" in where);
 }
 
-/** Reads the settings of a node-zookeeper-client without calling it. Throws a `LockConfigError` for any other client. */
+/**
+ * Reads the settings of a node-zookeeper-client without calling it. Throws a `LockConfigError` for any other client.
+ */
 export function readClient(client: object): { readonly address: EnsembleAddress; readonly sessionTimeout: number } {
   const { connectionManager: manager } = client as { readonly connectionManager?: Partial<ClientInternals> };
   if (!isClientInternals(manager)) throw new LockConfigError("where", client, accepted);

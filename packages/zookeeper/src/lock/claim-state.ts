@@ -59,7 +59,8 @@ export class ClaimState {
       if (session.lost.aborted) {
         this.onSessionLost();
       } else if (!isConnected) {
-        // A waiting claim sends no requests. Without a new attempt, it would not notice that the servers are unreachable.
+        // A waiting claim sends no requests. Without a new attempt, it would not notice that the servers are
+        // unreachable.
         this.wakeUp.now();
       }
     });

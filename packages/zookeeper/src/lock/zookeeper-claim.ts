@@ -139,8 +139,8 @@ export class ZooKeeperClaim implements SessionClaim {
   /** Handles a node that the server does not allow this session to delete. */
   async #handleUndeletableNode(session: Session): Promise<void> {
     if (this.#namespace.aclChecker === undefined && !this.#node.isSole) {
-      // Another user created the lock node. Retry in the background, because closing the session would end its other holds
-      // too. That is not safe for a sole node, whose name another claim may reuse.
+      // Another user created the lock node. Retry in the background, because closing the session would end its other
+      // holds too. That is not safe for a sole node, whose name another claim may reuse.
       this.#node.abandon(session);
     } else {
       // After a password rotation, the server sees this session as a different user. Only closing it removes the node.

@@ -64,7 +64,9 @@ export abstract class MigrationClaim {
     if (state.raisesTokens) this.raise = raise;
   }
 
-  /** Lets a ticket be released on either backend. A member of the claim passes through prefixes, routes and observers. */
+  /**
+   * Lets a ticket be released on either backend. A member of the claim passes through prefixes, routes and observers.
+   */
   get backendClaims(): readonly Claim[] {
     return this.#claims.map(({ claim }) => claim);
   }

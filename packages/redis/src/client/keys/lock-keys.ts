@@ -21,8 +21,8 @@ export interface LockKeys {
   /** The queue and counter of the neighbouring layout. If there is no neighbour, these repeat `queue` and `counter`. */
   readonly neighbour: { readonly queue: string; readonly counter: string };
   /**
-   * The KEYS that most scripts take: 1 lock, 2 queue, 3 counter, 4 holders, 5 tokens, 6 the neighbouring layout's queue,
-   * and 7 its counter.
+   * The KEYS that most scripts take: 1 lock, 2 queue, 3 counter, 4 holders, 5 tokens, 6 the neighbouring layout's
+   * queue, and 7 its counter.
    */
   readonly allKeys: KeyList;
   /** The KEYS of an attempt to acquire the lock: `allKeys`, followed by `publishFailure`. */

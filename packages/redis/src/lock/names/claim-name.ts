@@ -11,7 +11,7 @@ export interface ClaimIdentity {
 }
 
 /**
- * Returns a random process ID. Prefixed with a layout prefix, it is the process's channel name and the start of each of
+ * Returns a random process ID. With a layout prefix, it is the process's channel name and the start of each of
  * its claim names.
  */
 export function newProcessName(): string {

@@ -5,7 +5,7 @@ import { lockStringLua } from "./lib/lock-string.js";
 import { serverTimeLua } from "./lib/server-time.js";
 import { maxRetryDelayMs, waitersLua } from "./lib/waiters.js";
 
-/** The arguments of the script `transfer`. A prefix is how a lock string continues after its layout prefix. */
+/** The arguments of the script `transfer`. The two prefixes are matched against the lock string after `dlock2.`. */
 export interface TransferArgs {
   /** The full name under which the target holds the lock. */
   readonly targetName: string;

@@ -34,8 +34,8 @@ export class LeaseQueues {
   #disabledUntil = 0;
 
   /**
-   * `beforePoll` is called before each poll. If it throws, the waits fail with that error. `onPaceChange` is called when
-   * `isFast` changes.
+   * `beforePoll` is called before each poll. If it throws, the waits fail with that error. `onPaceChange` is called
+   * when `isFast` changes.
    */
   constructor(rows: QueueRows, beforePoll: () => void, onPaceChange: () => void) {
     this.#rows = rows;

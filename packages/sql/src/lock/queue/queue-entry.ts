@@ -7,10 +7,7 @@ import type { QueueSnapshot } from "./queue-rows.js";
 /** The assumed duration of a change of holder, when there is no measurement. */
 const holderChangeMs = 10;
 
-/**
- * For this long after a hold begins, the next claim sends attempts instead of polls. That saves a round
- * trip.
- */
+/** For this long after a hold begins, the next claim sends attempts instead of polls. That saves a round trip. */
 const shortHoldMs = 16;
 
 /** This close to the expected end of a short hold, attempts are sent back to back, because a timer can be this late. */

@@ -101,8 +101,8 @@ export class QueueRows {
   }
 
   /**
-   * Deletes the entries ahead of this one. A claim that is still alive rewrites its entry with the same arrival time, and so
-   * keeps its position.
+   * Deletes the entries ahead of this one. A claim that is still alive rewrites its entry with the same arrival time,
+   * and so keeps its position.
    */
   async deleteAhead({ key, arrival }: NewQueueEntry, limits: CallLimits): Promise<void> {
     await this.#query(this.#statements.deleteAhead, { key, arrival }, limits);

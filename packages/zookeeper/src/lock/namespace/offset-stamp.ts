@@ -15,7 +15,7 @@ export function stampedOffset(min: bigint, incarnation: bigint): bigint {
   return min + modulo(stampBase + stampOf(incarnation) - min, stampModulus);
 }
 
-/** Returns the four digits that represent the incarnation in a stamp. One in 10,000 incarnations has the same digits. */
+/** Returns the four digits of the incarnation in a stamp. One in 10,000 incarnations has the same digits. */
 export function stampOf(incarnation: bigint): bigint {
   return modulo(incarnation, incarnationModulus);
 }

@@ -57,7 +57,7 @@ export function queueNodesIn(children: readonly string[]): QueueNode[] {
 
 /** Parses a node's name. Returns `undefined` if the name is not that of a queue node. */
 export function parseQueueNode(name: string): QueueNode | undefined {
-  // Every change of holder parses the whole queue. Spreading shared defaults into these objects would make that much slower.
+  // Every change of holder parses the whole queue. Spreading defaults into these objects would be much slower.
   if (name === soleNodeName) {
     return { name, sequence: Number.NEGATIVE_INFINITY, mode: "exclusive", limit: 1, replacedCzxid: undefined };
   }

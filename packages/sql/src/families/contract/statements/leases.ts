@@ -23,8 +23,8 @@ export interface LeaseStatements {
   /** Acquires the lease if it is free or already belongs to the claim. */
   take(run: RunStatement, bindings: TakeBindings & Bindings): Promise<TakeResult>;
   /**
-   * Acquires each lease that is free or has no row yet, skipping rows that another session has locked. Resolves with the
-   * tokens of the successful claims, by claim ID. If omitted, leases are acquired one at a time.
+   * Acquires each lease that is free or has no row yet, skipping rows that another session has locked. Resolves with
+   * the tokens of the successful claims, by claim ID. If omitted, leases are acquired one at a time.
    */
   takeAll?(run: RunStatement, leases: readonly TakeBindings[]): Promise<ReadonlyMap<string, bigint>>;
   /** Renews the lease if it belongs to the claim and has not expired. */

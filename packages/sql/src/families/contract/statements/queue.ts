@@ -12,8 +12,8 @@ export interface QueueStatements {
   readonly encodeForJson?: (text: string) => string;
   /**
    * Inserts or renews the entries in `:places`, a JSON array of `NewQueueEntry` objects, with `:process` as their
-   * owner. An arrival time issued while the clock was ahead is reset to the current time; otherwise, every new arrival would
-   * overtake it.
+   * owner. An arrival time issued while the clock was ahead is reset to the current time; otherwise, every new arrival
+   * would overtake it.
    */
   readonly enqueue: string;
   /**

@@ -50,8 +50,8 @@ export class StatementBatch implements PgQuery {
   /** Instrumentation reads the SQL of every query object. Without it, OpenTelemetry never ends the query's span. */
   readonly text: string;
   /**
-   * To add a comment to a query that has no name, OpenTelemetry replaces it with a copy that lacks its methods. An empty
-   * name prevents that, and `pg` ignores it.
+   * To add a comment to a query that has no name, OpenTelemetry replaces it with a copy that lacks its methods. An
+   * empty name prevents that, and `pg` ignores it.
    */
   readonly name = "";
   readonly #statements: readonly BoundStatement[];
