@@ -113,6 +113,7 @@ function runtimeApp(runtime, commands) {
   return {
     with: { ...runtime, ioredis: "6", pg: "8", mysql2: "3", mongodb: "7" },
     files: ["tools/scripts/apps/runtimes"],
+    needsAllServers: true,
     steps: commands.map((command) => `node_modules/.bin/${command}`),
     says: "no update was lost",
   };
@@ -179,13 +180,16 @@ if (unknown.length > 0) {
   throw new Error(`Unknown application: ${unknown.join()}. Choose from ${Object.keys(apps).join(", ")}.`);
 }
 const work = mkdtempSync(join(tmpdir(), "dlock-apps-"));
-const servers = await Promise.all([openRedis(), openPostgres(), openMariadb(), openMongoDB(), openZooKeeper()]);
+const selected = names.length > 0 ? names : Object.keys(apps);
+const needsAllServers = selected.some((name) => apps[name].needsAllServers);
+const openers = [openRedis, openPostgres, ...(needsAllServers ? [openMariadb, openMongoDB, openZooKeeper] : [])];
+const servers = await Promise.all(openers.map((open) => open()));
 const [REDIS_URL, POSTGRES_URL, MYSQL_URL, MONGODB_URL, ZOOKEEPER_URL] = servers.map(({ url }) => url);
 let failed = 0;
 try {
   const dlock = await packInto(work, ["core", "redis", "sql", "mongodb", "zookeeper", "nestjs"]);
   // Run them sequentially, because some need a lot of memory.
-  for (const name of names.length > 0 ? names : Object.keys(apps)) {
+  for (const name of selected) {
     const start = performance.now();
     const problem = await use(name, apps[name], dlock);
     if (problem !== undefined) failed += 1;
