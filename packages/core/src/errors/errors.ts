@@ -215,7 +215,10 @@ export class LockConfigError extends LockError {
   /** A description of the values that are accepted. */
   readonly accepted: string;
 
-  /** `message` replaces the generic message, for mistakes that the value alone does not explain. */
+  /**
+   * Takes `{ field, value, accepted, key, cause, message }`, of which `field` and `accepted` are required. `message`
+   * replaces the generic message, for mistakes that the value alone does not explain.
+   */
   constructor(fields: ConfigErrorFields);
   /** Takes the same fields by position. */
   constructor(field: string, value: unknown, accepted: string, key?: string, cause?: unknown, message?: string);

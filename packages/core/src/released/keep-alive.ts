@@ -33,7 +33,13 @@ export class KeepAlive extends RenamedKeepAlive {
 
   /** The same as `checkEnded`. */
   get ended(): boolean {
-    return this.checkEnded();
+    return super.checkEnded();
+  }
+
+  /** Ends the hold if its lease has run out, and returns whether it has been given up or lost. */
+  override checkEnded(): boolean {
+    // A subclass may override the released name.
+    return this.ended;
   }
 
   /** The same as `checkLoss`. */

@@ -25,8 +25,8 @@ const stragglersMs = 2_500;
  * schedule was shortened, a later tick replaces that run or emits the warning `JOB_BLOCKED`.
  *
  * If the backend fails or does not respond, `once` retries for 10 seconds, or for half of the period if that is
- * shorter, and then rejects like `tryWithLock`. On leases that survive a failover, as in a MongoDB replica set, a longer
- * `backendTimeout` of `createLocks` replaces the 10 seconds, up to three quarters of `atLeast`.
+ * shorter, and then rejects like `tryWithLock`. On leases that survive a failover, as in a MongoDB replica set, a
+ * longer `backendTimeout` of `createLocks` replaces the 10 seconds, up to three quarters of `atLeast`.
  *
  * The `tickEnded` event reports the outcome of each call.
  *
