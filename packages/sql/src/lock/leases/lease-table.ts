@@ -133,9 +133,7 @@ export class LeaseTable implements HoldTable {
    */
   async remaining(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, number>> {
     const { rows } = await this.table.query(this.#statements.remaining, { keys }, limits);
-    const remaining = new Map(rows.map((row) => [textOf(row["key"]), remainingOf(row["remaining"])]));
-    this.table.checkPolledKeys(keys, remaining);
-    return remaining;
+    return new Map(rows.map((row) => [textOf(row["key"]), remainingOf(row["remaining"])]));
   }
 
   /** Resolves with the lease's exclusive holder, or with the name of the group that shares it. */

@@ -58,9 +58,11 @@ export class LeaseProvider implements VersionProvider {
     this.#context = {
       leases,
       holders,
-      leasePoller: new LeasePoller((keys, deadline) => {
+      leasePoller: new LeasePoller(async (keys, deadline) => {
         this.#listen();
-        return leases.remaining(keys, { deadline });
+        const remaining = await leases.remaining(keys, { deadline });
+        leases.table.checkPolledKeys(keys, remaining);
+        return remaining;
       }, pollInterval),
       groupPoller: new LeasePoller((keys, deadline) => {
         this.#listen();
