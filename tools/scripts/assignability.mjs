@@ -60,15 +60,19 @@ function compile(entries, releaseHome) {
   return ts.createProgram([...assertions.keys()], compilerOptions, host);
 }
 
-/** Returns the names of the members of each class, by the name of the class. */
+/** Returns the names of the members of each class and of its base class, by the name of the class. */
 function readClassMembers(home) {
   const members = new Map();
+  const baseClasses = new Map();
   for (const file of ts.sys.readDirectory(join(home, "packages"), [".d.ts"], ["*/dist/cjs"], ["*/dist"])) {
     for (const node of parseClasses(ts.sys.readFile(file))) {
       const names = node.members.map((member) => member.name?.getText());
       members.set(node.name.text, [...(members.get(node.name.text) ?? []), ...names]);
+      const base = node.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword)?.types[0];
+      if (base !== undefined) baseClasses.set(node, base.expression.getText());
     }
   }
+  for (const [node, base] of baseClasses) members.get(node.name.text).push(...(members.get(base) ?? []));
   return members;
 }
 
