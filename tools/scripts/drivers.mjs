@@ -98,8 +98,9 @@ const chosen = Object.keys(adapters)
   .filter(({ paths }) => paths.length > 0);
 
 const results = [];
-for (const versionSet of chosenVersionSets.length > 0 ? chosenVersionSets : versionSets)
+for (const versionSet of chosenVersionSets.length > 0 ? chosenVersionSets : versionSets) {
   results.push(await testOn(versionSet));
+}
 console.log(
   results
     .map(({ versionSet, status, versions }) => `${versionSet}: ${status === 0 ? "passed" : "FAILED"} on ${versions}`)

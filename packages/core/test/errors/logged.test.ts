@@ -33,8 +33,9 @@ describe("dlock prints untrusted text on one line:", () => {
       messages.push(error.message);
     }
     expect(messages.length).toBeGreaterThanOrEqual(9);
-    for (const text of messages)
+    for (const text of messages) {
       for (const one of controlCharacters) expect(text.split("\n    at ", 1)[0]).not.toContain(one);
+    }
   });
 
   test("the key itself stays as it is", () => {

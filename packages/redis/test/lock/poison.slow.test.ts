@@ -230,9 +230,9 @@ describe.each(topologies)("on %s, a hold that ends too late or never,", (_, url,
 
   test.each(["missing", "nan"])("whose token is %s, can be released by force, and once only", async (token) => {
     for (const requestOptions of several) {
-      const { lock, keys, holder, other } = await held(requestOptions, async (_side, { holders, fences }) => {
+      const { lock, keys, holder, other } = await held(requestOptions, async (_side, { holders, tokens }) => {
         const [owner = ""] = await side.zrange(holders, "0", "0");
-        await (token === "missing" ? side.hdel(fences, owner) : side.hset(fences, owner, token));
+        await (token === "missing" ? side.hdel(tokens, owner) : side.hset(tokens, owner, token));
       });
       const beside = other.claim(lock, requestOptions);
       await win(beside);

@@ -32,8 +32,9 @@ async function roleWith(server: Server, tables: readonly string[], permissions: 
     await database.query(postgres ? `DROP ROLE ${role}` : `DROP USER ${account}`);
   });
   if (postgres) await database.query("REVOKE CREATE ON SCHEMA public FROM PUBLIC");
-  if (permissions !== "")
+  if (permissions !== "") {
     for (const table of tables) await database.query(`GRANT ${permissions} ON ${table} TO ${account}`);
+  }
   return database.url.replace(/\/\/[^@]*@/, `//${role}:x@`);
 }
 

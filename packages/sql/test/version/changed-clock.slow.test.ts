@@ -371,7 +371,7 @@ describe.each([...servers, ...postgres])("$name whose clock was an hour ahead", 
     expect(await rows(table)).toEqual([]);
   });
 
-  moving("nor does it once readers and permits of other keys have come and gone", async () => {
+  moving("the sweep deletes a dead writer's row after permits of other keys were released", async () => {
     const [key, table] = [newKey(), newTable()];
     const reader = await crashWithClockAhead(table, key);
     await reader.release();
@@ -382,7 +382,7 @@ describe.each([...servers, ...postgres])("$name whose clock was an hour ahead", 
       expect(await ask(other)).toBeTypeOf("bigint");
       await other.release();
     }
-    expect(await rows(table)).toEqual([]);
+    await expect.poll(() => rows(table)).toEqual([]);
   });
 
   moving("a writer that still waits goes before readers that come, and a hold stays a hold", async () => {
