@@ -8,6 +8,14 @@ type Query = (sql: string) => Promise<readonly Readonly<Record<string, unknown>>
  */
 const isHeld = "claim <> '' and expires > 0";
 
+/** Twice the lifetime of a queue entry, in microseconds. */
+const maxQueueEntryUs = 20_000_000;
+
+/** A queue entry that was written while the clock was ahead counts as expired, because every client ignores it. */
+function isFromFastClock(row: Readonly<Record<string, unknown>>): boolean {
+  return String(row["holder_group"]) === "place" && Number(row["remaining"]) > maxQueueEntryUs;
+}
+
 /**
  * Lists the rows that still belong to a client. `now` is an SQL expression for the time as these tables store it.
  *
@@ -20,10 +28,10 @@ export async function sqlResidue(query: Query, tables: string, now: string): Pro
   const results = names.map(async (name) => {
     const condition = name.endsWith("_leases") ? isHeld : name.endsWith("_holders") ? `expires > ${now}` : "";
     if (condition === "") return [];
-    const rows = await query(`select claim, owner, expires - ${now} as remaining from ${name} where ${condition}`);
-    return rows.map(
-      ({ claim, owner, remaining }) => `${name}: ${String(claim)} of ${String(owner)}, ${String(remaining)} left`,
-    );
+    const rows = await query(`select *, expires - ${now} as remaining from ${name} where ${condition}`);
+    return rows
+      .filter((row) => !isFromFastClock(row))
+      .map(({ claim, owner, remaining }) => `${name}: ${String(claim)} of ${String(owner)}, ${String(remaining)} left`);
   });
   return (await Promise.all(results)).flat();
 }
