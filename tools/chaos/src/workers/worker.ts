@@ -231,7 +231,8 @@ async function main(): Promise<void> {
   const end = new AbortController();
   const listeners = await ListenerLeakDetector.of(end.signal);
   const broken: LockProvider | undefined = config.defect && addDefect(await openBackend(config.entry), config.defect);
-  const opened = await openLocks(config.entry, {}, broken);
+  // The calls by id briefly hold an ordinary lock with the default ttl, which a killed worker leaves behind.
+  const opened = await openLocks(config.entry, config.usesTickets ? { ttl: config.ttl } : {}, broken);
   // A worker lives only for seconds, so the optimizing compiler costs more CPU time than it saves. Set the flag only
   // now, because with a V8 flag Node has to compile its built-in modules too.
   setFlagsFromString("--no-opt");
