@@ -8,7 +8,7 @@ const avoidMs = 10_000;
 const contentionMemoryMs = 1_000;
 const maxContendedKeys = 1_000;
 
-/** True if the member can keep the queues. It needs leases, because a turn that nobody ends has to expire. */
+/** True if the member can keep the queues. It needs leases, because the turn of a crashed waiter has to expire. */
 export function canHostQueues({ provider: { guarantees, capacityFor } }: QuorumMember): boolean {
   const { order, waiting, alive, modes } = guarantees;
   return order === "fifo" && waiting === "push" && alive === "lease" && modes.includes("shared") && !capacityFor;
