@@ -27,6 +27,8 @@ const postgres = databaseEnvironment("postgres", "version");
 const postgresForUpdate = databaseEnvironment("postgres", "for-update");
 const postgresAdvisory = databaseEnvironment("postgres", "advisory");
 const mariadb = databaseEnvironment("mariadb", "version");
+const mariadbForUpdate = databaseEnvironment("mariadb", "for-update");
+const mariadbAdvisory = databaseEnvironment("mariadb", "advisory");
 const onMysql = {
   mysql: databaseEnvironment("mysql", "version"),
   "mysql-for-update": withFewerCells(databaseEnvironment("mysql", "for-update"), "link-frozen"),
@@ -49,8 +51,8 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
     "primary-partitioned",
   ),
   mongodb: mongodbEnvironment,
-  "mariadb-for-update": databaseEnvironment("mariadb", "for-update"),
-  "mariadb-advisory": databaseEnvironment("mariadb", "advisory"),
+  "mariadb-for-update": mariadbForUpdate,
+  "mariadb-advisory": mariadbAdvisory,
   zookeeper,
   mariadb,
   // MySQL runs only on request, because Debian has no package for it.
@@ -78,6 +80,9 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   "postgres-search-path": searchPathEnvironment,
   "zookeeper-released": withReleases(zookeeper),
   "mariadb-released": withReleases(mariadb),
+  "mariadb-for-update-released": withReleases(mariadbForUpdate),
+  "mariadb-advisory-released": withReleases(mariadbAdvisory),
+  "mongodb-released": withReleases(mongodbEnvironment, "0.4.0"),
   "postgres-released": withReleases(postgres),
   "postgres-for-update-released": withReleases(postgresForUpdate),
   "postgres-advisory-released": withReleases(postgresAdvisory),

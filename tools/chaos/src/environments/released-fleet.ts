@@ -10,17 +10,18 @@ import type { OpenEnvironment } from "./environment.js";
  */
 const basicFaults = ["holder-paused", "holder-killed", "waiter-killed", "link-cut", "server-killed", "leader-killed"];
 
-/** Returns a setup in which each released version runs in one worker, and the current build in at least two more. */
-export function withReleases(open: OpenEnvironment): OpenEnvironment {
+/** Returns a setup in which each release from `oldest` on runs in one worker, and this build in at least two more. */
+export function withReleases(open: OpenEnvironment, oldest: Release = releases[0]): OpenEnvironment {
+  const fleet = releases.slice(releases.indexOf(oldest));
   return async (workers, clock) => {
-    const environment = await open(Math.max(workers, releases.length + 2), clock);
+    const environment = await open(Math.max(workers, fleet.length + 2), clock);
     try {
-      // Let 0.1.0 create the tables. On tables that a later version created, it would support only exclusive locks.
-      const { locks, close } = await openLocks(entryFor(releases[0], environment.directEntry));
+      // The oldest release creates the tables. On those of a later version, 0.1.0 supports only exclusive locks.
+      const { locks, close } = await openLocks(entryFor(oldest, environment.directEntry));
       const mode = locks.guarantees.modes.includes("shared") ? "shared" : "exclusive";
       await locks.withLock("first use", { mode }, () => {});
       await close();
-      const entries = environment.entries.map((entry, n) => (releases[n] ? entryFor(releases[n], entry) : entry));
+      const entries = environment.entries.map((entry, n) => (fleet[n] ? entryFor(fleet[n], entry) : entry));
       // The fencing counters of 0.1.0 on Redis have a different name, but remain by design like the current ones.
       const residue = async () => (await environment.residue()).filter((what) => !what.endsWith("}:dlock:fence"));
       // 0.1.0 passes a lock on within its own queue, which 0.2.0 never joins.
