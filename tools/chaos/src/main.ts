@@ -9,7 +9,7 @@ import { type Environment, withAllDrivers } from "./environments/environment.js"
 import { cellsFile, cellsFromCsv } from "./report/cells.js";
 import { oldBuildProblems, reportProblems } from "./report/problems.js";
 import { writeReport } from "./report/report.js";
-import { currentCommit } from "./run/build.js";
+import { currentCommit, currentVersion } from "./run/build.js";
 import { minimumProblems } from "./run/cell-minimum.js";
 import type { CellMinimum } from "./run/cell-minimum.js";
 import { hasPassed } from "./run/cell-summary.js";
@@ -137,7 +137,8 @@ async function main(): Promise<void> {
   ];
   if (values.report !== undefined) {
     problems.push(...reportProblems(summaries, controls), ...oldBuildProblems(summaries, commit));
-    writeReport(values.report, { ...minimum, summaries, controls, setups: Object.keys(environments), seed, commit });
+    const setups = Object.keys(environments);
+    writeReport(values.report, { ...minimum, summaries, controls, setups, seed, commit, version: currentVersion() });
     // `npm run check` requires formatted pages.
     spawnSync("oxfmt", [values.report]);
   }

@@ -15,6 +15,8 @@ export interface ReportData extends CellMinimum {
   readonly seed: number;
   /** The newest commit that cells ran on. */
   readonly commit: string;
+  /** The version of dlock at that commit. */
+  readonly version: string;
 }
 
 const simulationSection = `## Deterministic simulation
@@ -30,7 +32,8 @@ export function writeReport(page: string, data: ReportData): void {
 }
 
 /** Returns the text of docs/fault-injection.md. Its table combines all setups of a server in one row. */
-export function formatPage({ summaries, controls, setups, sections, faults, seed, commit }: ReportData): string {
+export function formatPage(data: ReportData): string {
+  const { summaries, controls, setups, sections, faults, seed, commit, version } = data;
   const total = (count: (summary: CellSummary) => number): string => sumOf(summaries, count);
   const rows = [...new Set(summaries.map(serverOf))].toSorted().map((name) => formatRow(name, summaries));
   const day = new Date(Math.max(...summaries.map(({ begun }) => begun))).toISOString().slice(0, 10);
@@ -56,7 +59,7 @@ dlock is tested under failures on real servers. Worker processes compete for loc
 | --- | --: | --: | --: | --- |
 ${rows.join("\n")}
 
-The figures were measured on ${day}, at commit \`${commit}\`.${earlierNote}
+The figures were measured on ${day}, with dlock ${version} at commit \`${commit}\`.${earlierNote}
 ${missingSetupsNote(missing)}
 [cells.csv](../tools/chaos/results/cells.csv) has one row per cell, and the [known gaps](../tools/chaos/README.md#known-gaps) list what is not tested. This command repeats the run, and rewrites both this page and that file:
 

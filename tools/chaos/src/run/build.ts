@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 
 /** The number of commits to `packages/` by which a cell's build may differ from the current build. */
 export const maxCommitsBehind = 5;
@@ -14,6 +15,12 @@ export function currentCommit(): string {
   const commit = git("rev-parse", "--short=8", "HEAD");
   if (commit === undefined) return "unknown";
   return git("status", "--porcelain", "--", ...sources) ? `${commit}-dirty` : commit;
+}
+
+/** Returns the version of the packages that the workers run. */
+export function currentVersion(): string {
+  const manifest = new URL("../package.json", import.meta.resolve("@dlock/core"));
+  return (JSON.parse(readFileSync(manifest, "utf8")) as { readonly version: string }).version;
 }
 
 /**

@@ -8,11 +8,11 @@ const summaries = [
   summary({ backend: "redis-quorum", fault: "flushall", commit: "bbbbbbbb", violations: { overlap: 4 }, announced: 3 }),
 ];
 
-const run = { summaries, controls: [], sections: 2_000, faults: 20, seed: 1, commit: "bbbbbbbb" };
+const run = { summaries, controls: [], sections: 2_000, faults: 20, seed: 1, commit: "bbbbbbbb", version: "1.2.3" };
 
-test("the page names its commit, and has one row for all setups of a server", () => {
+test("the page names its version and commit, and has one row for all setups of a server", () => {
   const page = formatPage({ ...run, setups: ["redis", "redis-quorum"] });
-  expect(page).toContain("at commit `bbbbbbbb`");
+  expect(page).toContain("with dlock 1.2.3 at commit `bbbbbbbb`");
   expect(page).toContain("Of the 2 cells, 1 ran on earlier builds, whose packages were at most 5 commits behind.");
   expect(page).toContain("found 1 violations that the guarantees forbid.");
   expect(page).toContain("| redis | 2 | 4,000 | 40 | `flushall` 5 |");
