@@ -6,6 +6,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -21,7 +22,7 @@ import org.redisson.config.Config;
  * per line and replies to each with one line:
  *
  * <pre>
- * connect LOCK URL KEY CLIENTS CALLERS IS_CONTENDED HOLD_MS
+ * connect LOCK URL KEY CLIENTS CALLERS KEYS HOLD_MS
  * run RAMP_UP_MS WINDOW_MS    (the reply is a LoadSample in JSON)
  * disconnect
  * </pre>
@@ -87,33 +88,33 @@ public class Load {
     }
 
     private final List<Client> clients = new ArrayList<>();
-    private final List<Lock> locks = new ArrayList<>();
     private final List<Double> waits = new ArrayList<>();
+    private final List<Double> handOffs = new ArrayList<>();
+    private final String key, keys;
     private final long holdMs;
     private final int[] served;
     private long opensAt, closesAt, total;
+    private volatile long releasedAt = Long.MIN_VALUE;
     private volatile boolean isOver;
 
     private Load(String[] fields) throws Exception {
-        String kind = fields[1], key = fields[3];
+        String kind = fields[1];
         URI url = URI.create(fields[2]);
         int clientCount = Integer.parseInt(fields[4]), callers = Integer.parseInt(fields[5]);
-        boolean isContended = Boolean.parseBoolean(fields[6]);
+        key = fields[3];
+        keys = fields[6];
         holdMs = Long.parseLong(fields[7]);
         served = new int[clientCount * callers];
         while (clients.size() < clientCount) {
             Client client = kind.equals("curator") ? curator(url) : redisson(url, kind.equals("redisson-fair"));
             clients.add(client);
             client.locks().apply(key).acquire().close();
-            for (int n = 0; n < callers; n++) {
-                locks.add(client.locks().apply(isContended ? key : key + "-" + locks.size()));
-            }
         }
     }
 
     private String run(long rampUpMs, long windowMs) throws Exception {
         List<Thread> threads = new ArrayList<>();
-        for (int n = 0; n < locks.size(); n++) {
+        for (int n = 0; n < served.length; n++) {
             int caller = n;
             threads.add(new Thread(() -> runCaller(caller)));
         }
@@ -123,21 +124,35 @@ public class Load {
         for (Thread thread : threads) thread.start();
         for (Thread thread : threads) thread.join();
         long cpu = (machine.getProcessCpuTime() - cpuAtStart) / 1_000;
-        return "{\"served\":" + Arrays.toString(served) + ",\"waits\":" + waits + ",\"total\":" + total + ",\"cpu\":" + cpu + "}";
+        return "{\"served\":" + Arrays.toString(served) + ",\"waits\":" + waits + ",\"handOffs\":" + handOffs
+                + ",\"total\":" + total + ",\"cpu\":" + cpu + "}";
     }
 
     private void runCaller(int caller) {
+        Function<String, Lock> locks = clients.get(caller % clients.size()).locks();
+        boolean isContended = keys.equals("one");
+        String callerKey = isContended ? key : key + "-" + caller;
+        Lock reused = locks.apply(callerKey);
         try {
-            while (!isOver) {
+            for (int section = 1; !isOver; section++) {
                 long calledAt = System.nanoTime();
-                AutoCloseable hold = locks.get(caller).acquire();
+                Lock lock = keys.equals("new") ? locks.apply(callerKey + "-" + section) : reused;
+                AutoCloseable hold = lock.acquire();
                 double waitMs = (System.nanoTime() - calledAt) / 1e6;
-                if (holdMs > 0) Thread.sleep(holdMs);
+                if (isContended) recordHandOff();
+                if (holdMs > 0) Thread.sleep(ThreadLocalRandom.current().nextLong(1, 2 * holdMs));
+                if (isContended) releasedAt = System.nanoTime();
                 hold.close();
                 record(caller, waitMs);
             }
         } catch (Exception error) {
             throw new IllegalStateException(error);
+        }
+    }
+
+    private synchronized void recordHandOff() {
+        if (releasedAt >= opensAt && releasedAt < closesAt && !isOver) {
+            handOffs.add((System.nanoTime() - releasedAt) / 1e6);
         }
     }
 

@@ -21,18 +21,20 @@ if (!settings.report) {
     settings.only,
     comparisons.map(({ name }) => name),
   );
-  checkFilter(
-    "--workload",
-    settings.workload,
-    selected.flatMap((comparison) => comparison.workloads),
-  );
+  checkFilter("--workload", settings.workload, selected.flatMap(availableWorkloads));
   checkFilter("--subject", settings.subject, selected.flatMap(subjectNames));
 }
 for (const comparison of selected) await run(comparison, settings);
 if (settings.write || settings.report) writePage();
 
+function availableWorkloads({ workloads: published, extras = [] }: Comparison): readonly string[] {
+  return settings.workload.length === 0 ? published : [...published, ...extras];
+}
+
 function chosenWorkloads(comparison: Comparison): Workload[] {
-  return workloads.filter(({ name }) => comparison.workloads.includes(name) && isSelected(name, settings.workload));
+  return workloads.filter(
+    ({ name }) => availableWorkloads(comparison).includes(name) && isSelected(name, settings.workload),
+  );
 }
 
 /** Returns the names of the subjects that can run a chosen workload, including the other builds of dlock. */

@@ -20,6 +20,7 @@ const fleets: readonly (readonly [ServerName, readonly Fleet[]])[] = [
   ["postgres", [small, [100, 10_000]]],
   ["mariadb", [small, [100, 10_000]]],
   ["zookeeper", [small, [100, 10_000]]],
+  ["mongodb", [small]],
 ];
 
 const { only, write } = readSettings(process.argv.slice(2));
@@ -30,7 +31,18 @@ checkFilter(
 );
 for (const [name, sizes] of fleets) {
   if (!isSelected(name, only)) continue;
-  const table = [["processes", "held", "lost", "connections", "bytes", "% of a core", "µs of a lock"]];
+  const table = [
+    [
+      "processes",
+      "held",
+      "lost",
+      "connections",
+      "bytes per held lock",
+      "bytes per released key",
+      "% of a core",
+      "µs of a lock",
+    ],
+  ];
   for (const fleet of sizes) {
     const server = await startServer(name);
     try {
@@ -53,6 +65,7 @@ async function simulate(server: BenchServer, [processes, held]: Fleet): Promise<
     all.push(locks);
   }
   const empty = (await server.size?.()) ?? Number.NaN;
+  const bytesPerKey = async (): Promise<number> => (((await server.size?.()) ?? Number.NaN) - empty) / held;
   const [holds, taking] = await costOf(() =>
     Promise.all(all.map((locks, at) => acquireSpread(locks, at, [processes, held]))),
   );
@@ -60,11 +73,11 @@ async function simulate(server: BenchServer, [processes, held]: Fleet): Promise<
   const [, holding] = await costOf(() => delay(renewalIntervalMs));
   const share = holding / 1_000 / (performance.now() - start);
   const connections = openFiles() - files;
-  const bytes = ((await server.size?.()) ?? Number.NaN) - empty;
+  const heldBytes = await bytesPerKey();
   const lost = holds.flat().filter(({ signal }) => signal.aborted).length;
   const [, releasing] = await costOf(() => Promise.all(holds.map(releaseSequentially)));
   await Promise.all(all.map((locks) => locks.close()));
-  return [processes, held, lost, connections, bytes, 100 * share, (taking + releasing) / held];
+  return [processes, held, lost, connections, heldBytes, await bytesPerKey(), 100 * share, (taking + releasing) / held];
 }
 
 /** Spreads the acquisitions of one process over a renewal interval, so that their renewals are not batched. */

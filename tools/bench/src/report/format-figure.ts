@@ -9,6 +9,7 @@ const digits = (value: number) => value.toLocaleString("en", { maximumSignifican
 const ms = (value: number) => `${digits(value)} ms`;
 const micros = (value: number) => `${digits(value)} µs`;
 const kilobytes = (value: number) => `${digits(value / 1_000)} kB`;
+const count = (value: number) => value.toFixed(1);
 const percent = (value: number) => `${digits(100 * value)}%`;
 
 /** The column of each figure. */
@@ -18,10 +19,15 @@ export const columns: Readonly<Record<FigureName, Column>> = {
   p50: { title: "p50 wait", format: ms },
   p99: { title: "p99 wait", format: ms },
   maxWait: { title: "max wait", format: ms },
+  handOff: { title: "hand-off", format: ms },
   minServed: { title: "min served", format: digits },
   maxServed: { title: "max served", format: digits },
-  requests: { title: "requests", format: (value) => value.toFixed(1) },
-  roundTrips: { title: "round trips", format: (value) => value.toFixed(1) },
+  requests: { title: "requests", format: count },
+  roundTrips: { title: "round trips", format: count },
+  acquireTrips: { title: "round trips to acquire", format: count },
+  firstLockTrips: { title: "round trips of the first lock", format: count },
+  writes: { title: "writes", format: count },
+  flushes: { title: "flushes", format: count },
   pingP50: { title: "p50 ping", format: ms },
   pingP99: { title: "p99 ping", format: ms },
   serverCpu: { title: "server CPU", format: micros },

@@ -10,23 +10,22 @@ export interface Measurement {
   readonly rounds: readonly Figures[];
 }
 
-/** The stored form of a measurement: the median of each figure, and two ratios. */
+/** The stored form of a measurement: the median of each figure. */
 export interface Summary extends Omit<Measurement, "rounds">, Figures {
-  /** The rate of the workload's first dlock subject, divided by this subject's rate in the same round. */
-  readonly dlockRateRatio?: number;
-  /** The same for CPU time. */
-  readonly dlockCpuRatio?: number;
+  /** The rates of the slowest and the fastest round. */
+  readonly minRate?: number;
+  readonly maxRate?: number;
 }
 
 /** Reduces the rounds of one comparison to medians. */
 export function summarize(measurements: readonly Measurement[]): readonly Summary[] {
   return measurements.map((measurement) => {
-    const { workload, subject, kind } = measurement;
-    const dlock = measurements.find((other) => other.workload === workload && other.kind === "dlock");
+    const { workload, subject, kind, rounds } = measurement;
+    const rates = rounds.flatMap(({ rate }) => rate ?? []).toSorted((a, b) => a - b);
     const figures = [
       ...figureNames.map((figure) => [figure, median(measurement, figure)] as const),
-      ["dlockRateRatio", dlock && medianRatio(dlock, measurement, "rate")] as const,
-      ["dlockCpuRatio", dlock && medianRatio(dlock, measurement, "cpu")] as const,
+      ["minRate", rates[0]] as const,
+      ["maxRate", rates.at(-1)] as const,
     ];
     const rounded = figures.flatMap(([name, value]) =>
       value === undefined ? [] : [[name, Number(value.toPrecision(4))]],
@@ -40,17 +39,13 @@ export function median({ rounds }: Measurement, figure: FigureName): number | un
   return medianOf(rounds.map((round) => round[figure]));
 }
 
-/** Returns the median of the ratios to another subject in the same round. */
-export function medianRatio(measurement: Measurement, base: Measurement, figure: FigureName): number | undefined {
-  return medianOf(
-    measurement.rounds.map((round, turn) => {
-      const [own, other] = [round[figure], base.rounds[turn]?.[figure]];
-      return own === undefined || other === undefined ? undefined : own / other;
-    }),
-  );
+/** Divides two figures. Returns `undefined` if either was not measured. */
+export function ratioOf(figure: number | undefined, base: number | undefined): number | undefined {
+  return figure === undefined || base === undefined ? undefined : figure / base;
 }
 
-function medianOf(values: readonly (number | undefined)[]): number | undefined {
+/** Returns the median of the values that are defined. */
+export function medianOf(values: readonly (number | undefined)[]): number | undefined {
   const sorted = values.filter((value) => value !== undefined).toSorted((a, b) => a - b);
   return sorted[Math.floor(sorted.length / 2)];
 }

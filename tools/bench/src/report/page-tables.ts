@@ -1,118 +1,85 @@
 import type { FigureName } from "./figures.js";
-import { formatFigure, formatRatio } from "./format-figure.js";
-import type { Summary } from "./measurement.js";
+import { columns, formatFigure, formatRatio } from "./format-figure.js";
+import { ratioOf, type Summary } from "./measurement.js";
 import { type ComparisonResult, summariesOf } from "./results.js";
 import { titleOf } from "./titles.js";
 import type { Table } from "./workload-table.js";
 
-/** The comparisons in which other lock libraries run across the network. */
-export const networkComparisons: readonly string[] = ["redis-network", "redis-quorum", "zookeeper"];
+/** Returns the results of one subject under a workload. */
+type Lookup = (workload: string) => Summary | undefined;
 
-type LoopbackRow = readonly [backend: string, title: string, comparison: string, workload: string, peer?: string];
+/** `own` has the results of the row's subject, and `dlock` those of dlock with its defaults on the same server. */
+type Column = readonly [title: string, cell: (own: Lookup, dlock: Lookup) => string];
 
-/** A row without a peer shows the peer with the highest throughput. */
-const loopbackRows: readonly LoopbackRow[] = [
-  ["Redis", "1 in flight", "redis", "uncontended-1"],
-  ["Redis", "64 in flight", "redis", "uncontended-64"],
-  ["Redis", "contended", "redis", "clients-16"],
-  ["Redis", "1 in flight", "redisson", "uncontended-1"],
-  ["Redis", "64 in flight", "redisson", "uncontended-64"],
-  ["Redis", "contended", "redisson", "clients-16", "Redisson"],
-  ["Redis", "contended", "redisson", "clients-16", "Redisson, fair"],
-  ["Redis quorum", "1 in flight", "redis-quorum", "uncontended-1"],
-  ["Redis quorum", "8 in flight", "redis-quorum", "uncontended-8"],
-  ["ZooKeeper", "1 in flight", "zookeeper", "uncontended-1"],
-  ["ZooKeeper", "64 in flight", "zookeeper", "uncontended-64"],
-  ["ZooKeeper", "contended", "zookeeper", "clients-16"],
-  ["Memory", "1 in flight", "memory", "uncontended-1"],
+/** Returns a column that shows one figure of a workload. */
+export function figure(title: string, workload: string, name: FigureName): Column {
+  return [title, (own) => formatFigure(own(workload) ?? {}, name)];
+}
+
+/** Returns the columns for the throughput under a workload, and for dlock's throughput divided by it. */
+export function throughput(title: string, workload: string): readonly Column[] {
+  const ratio = (own: Lookup, dlock: Lookup): string =>
+    own(workload) === dlock(workload) ? "" : formatRatio(ratioOf(dlock(workload)?.rate, own(workload)?.rate));
+  return [figure(title, workload, "rate"), ["Ratio", ratio]];
+}
+
+/** The mean hand-off, divided by the round trip that was measured at the same time. */
+export const handOffTrips: Column = [
+  "Hand-off",
+  (own) => ratioOf(own("hand-off")?.handOff, own("hand-off")?.pingP50)?.toFixed(1) ?? "",
 ];
 
-const headings: Partial<Readonly<Record<FigureName, string>>> = {
-  p50: "p50 latency",
-  p99: "p99 latency",
-  maxWait: "Maximum",
-  requests: "Requests",
-  pingP50: "Ping",
-};
-
-/** Returns a row for each subject of a workload, with dlock first on each backend. */
-export function networkTable(
-  results: readonly ComparisonResult[],
-  comparisons: readonly string[],
-  workload: string,
-  figures: readonly FigureName[],
-): Table {
-  const rows = comparisons.flatMap((comparison) => {
+/** Returns a row for each subject that ran `workload`, with dlock first on each backend. */
+export function subjectTable(results: readonly ComparisonResult[], workload: string, shown: readonly Column[]): Table {
+  const rows = results.flatMap(({ comparison }) => {
     const summaries = summariesOf(results, comparison, workload);
     const ordered = ["dlock", "peer", "bare"].flatMap((kind) => summaries.filter((summary) => summary.kind === kind));
     return ordered.map((summary, index) => [
       index === 0 ? titleOf(comparison) : "",
       labelOf(summary),
-      formatFigure(summary, "rate"),
-      index === 0 ? "" : formatRatio(summary.dlockRateRatio),
-      ...figures.map((figure) => formatFigure(summary, figure)),
+      ...shown.map(([, cell]) => cell(lookUp(results, comparison, summary.subject), lookUp(results, comparison))),
     ]);
   });
-  return [["Backend", "Library", "Throughput", "Ratio", ...figures.map((figure) => headings[figure] ?? "")], ...rows];
+  return [["Backend", "Library", ...shown.map(([title]) => title)], ...rows];
 }
 
-/** Compares dlock with the bare driver of each backend, across the network. */
-export function bareDriverTable(results: readonly ComparisonResult[]): Table {
-  const rows = results.flatMap(({ comparison }) => {
-    const summaries = summariesOf(results, comparison, "network-1");
-    const dlock = summaries.find(({ kind }) => kind === "dlock");
-    const bare = summaries.find(isBare);
-    if (dlock === undefined || bare === undefined) return [];
-    const concurrent = summariesOf(results, comparison, "network-64").find(isBare);
-    const ratios = [bare, concurrent].map((summary) => formatRatio(summary?.dlockRateRatio));
-    const pairs = (["roundTrips", "p50", "rate"] as const).map((figure) => pairOf(dlock, bare, figure));
-    return [[titleOf(comparison), ...pairs, ...ratios]];
-  });
-  return [["Backend", "Round trips", "p50 latency", "Throughput", "Ratio", "Ratio, 64 in flight"], ...rows];
+/** Returns the main figures of each backend with its default settings. */
+export function summaryTable(results: readonly ComparisonResult[]): Table {
+  const backends: readonly (readonly [uncontended: string, contended?: string])[] = [
+    ["redis"],
+    ["redis-quorum"],
+    ["postgres-version", "postgres-order"],
+    ["mariadb-version", "mariadb-order"],
+    ["zookeeper"],
+    ["mongodb"],
+  ];
+  const rows = backends.map(([uncontended, contended = uncontended]) => [
+    titleOf(contended),
+    formatFigure(lookUp(results, uncontended)("network-1") ?? {}, "p50"),
+    formatFigure(lookUp(results, uncontended)("network-64") ?? {}, "rate"),
+    formatFigure(lookUp(results, contended)("network-contended") ?? {}, "handOff"),
+  ]);
+  return [["Backend", "Time to acquire a new key", "Locks per second, many keys", "Hand-off on a hot key"], ...rows];
 }
 
-/** Compares dlock with other libraries on loopback. Omits the rows that were never measured. */
-export function loopbackTable(results: readonly ComparisonResult[]): Table {
-  const rows = loopbackRows.flatMap(([backend, title, comparison, workload, peerName]) => {
-    const summaries = summariesOf(results, comparison, workload);
-    const dlock = summaries.find(({ subject }) => subject === "dlock");
-    const peer =
-      peerName === undefined ? fastestPeer(summaries) : summaries.find(({ subject }) => subject === peerName);
-    if (dlock === undefined || peer === undefined) return [];
-    const ratios = [peer.dlockRateRatio, peer.dlockCpuRatio].map((ratio) => formatRatio(ratio));
-    return [[`${backend}, ${title}`, peer.subject, pairOf(dlock, peer, "rate"), ...ratios, pairOf(dlock, peer, "p99")]];
-  });
-  return [["Workload", "Other library", "Throughput", "Ratio", "CPU ratio", "p99 latency"], ...rows];
+/** Returns the factors by which costs grow with the size of the work, from the rows of growth.csv. */
+export function scalingTable(growth: Table): Table {
+  const size = (cell = ""): string => columns.rate.format(Number(cell));
+  const rows = growth.map(([name = "", cost, smaller, , larger, , ratio = ""]) => [
+    name,
+    cost === "elapsed" ? "Elapsed time" : "CPU time",
+    `${size(smaller)} → ${size(larger)}`,
+    ratio,
+  ]);
+  return [["Case", "Cost", "Size", "Factor"], ...rows];
 }
 
-/** Compares the ways to wait for a contended lock on PostgreSQL. */
-export function postgresQueueTable(results: readonly ComparisonResult[]): Table {
-  const labels = { "version, no queue": "`queue=false`", version: "The default", "version, notify": "`notify=true`" };
-  const summaries = summariesOf(results, "postgres-order", "clients-16-long");
-  const rows = Object.entries(labels).flatMap(([name, label]) => {
-    const summary = summaries.find(({ subject }) => subject === name);
-    if (summary?.dlockRateRatio === undefined) return [];
-    // The stored ratio divides the first subject, which has no queue, by this subject.
-    const ratio = formatRatio(1 / summary.dlockRateRatio);
-    return [[label, formatFigure(summary, "rate"), ratio, formatFigure(summary, "p50"), formatFigure(summary, "p99")]];
-  });
-  return [["Setting", "Throughput", "Relative to `queue=false`", "p50 latency", "p99 latency"], ...rows];
+/** Returns the results of one subject of a comparison. */
+export function lookUp(results: readonly ComparisonResult[], comparison: string, name = "dlock"): Lookup {
+  return (workload) => summariesOf(results, comparison, workload).find(({ subject }) => subject === name);
 }
 
-/** Returns the other library with the highest throughput. */
-export function fastestPeer(summaries: readonly Summary[]): Summary | undefined {
-  return summaries.filter(({ kind }) => kind === "peer").toSorted((a, b) => (b.rate ?? 0) - (a.rate ?? 0))[0];
-}
-
-function isBare({ kind }: Summary): boolean {
-  return kind === "bare";
-}
-
-function labelOf(summary: Summary): string {
-  if (isBare(summary)) return "Bare driver";
-  return summary.kind === "dlock" ? `**${summary.subject}**` : summary.subject;
-}
-
-function pairOf(dlock: Summary, other: Summary, figure: FigureName): string {
-  return `${formatFigure(dlock, figure)} / ${formatFigure(other, figure)}`;
+function labelOf({ kind, subject }: Summary): string {
+  if (kind === "bare") return subject.startsWith("Hand-written") ? subject : "Bare driver";
+  return subject.replace(/^dlock, (.*)/, "dlock, `$1`").replace(/^dlock/, "**dlock**");
 }

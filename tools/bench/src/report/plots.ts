@@ -1,7 +1,6 @@
 import * as Plot from "@observablehq/plot";
 import { parseHTML } from "linkedom";
-import { columns, formatRatio } from "./format-figure.js";
-import { bareRatiosOf } from "./bare-ratios.js";
+import { columns } from "./format-figure.js";
 import type { ComparisonResult } from "./results.js";
 import { titleOf } from "./titles.js";
 
@@ -12,20 +11,6 @@ interface Bar {
   readonly value: number;
   readonly text: string;
   readonly isDlock: boolean;
-}
-
-/** Returns an SVG chart of dlock's uncontended throughput on each backend, relative to the bare driver. */
-export function plotBareRatios(results: readonly ComparisonResult[]): string {
-  const bars = results.flatMap((result) =>
-    bareRatiosOf(result).map(({ title, inFlight, ratio }) => ({
-      group: title,
-      name: inFlight === 1 ? "1 in flight" : "many in flight",
-      value: ratio,
-      text: formatRatio(ratio),
-      isDlock: true,
-    })),
-  );
-  return draw(bars, "throughput (bare driver = 1)");
 }
 
 /** Returns an SVG chart of one figure, for all subjects of the workloads. */

@@ -43,15 +43,7 @@ export function writeResult(comparison: string, run: Run, measurements: readonly
 
   const earlier = readMedians().filter((row) => isKept(row, row.workload));
   const rows = [...earlier, ...measurements.map((summary) => ({ comparison, ...summary }))];
-  const columns = [
-    "comparison",
-    "workload",
-    "subject",
-    "kind",
-    "dlockRateRatio",
-    "dlockCpuRatio",
-    ...figureNames,
-  ] as const;
+  const columns = ["comparison", "workload", "subject", "kind", "minRate", "maxRate", ...figureNames] as const;
   writeFileSync(fileOf("medians"), `${csvFormat(rows, columns)}\n`);
 }
 

@@ -1,6 +1,6 @@
 import { type FigureName, figureNames } from "./figures.js";
 import { columns, formatRatio } from "./format-figure.js";
-import { type Measurement, median, medianRatio } from "./measurement.js";
+import { type Measurement, median, ratioOf } from "./measurement.js";
 
 /** The rows of a table, starting with the header. */
 export type Table = readonly (readonly string[])[];
@@ -25,7 +25,7 @@ export function workloadTable(measurements: readonly Measurement[]): Table {
     ],
     ...measurements.map((measurement) => [
       measurement.subject,
-      ...ratios.map((figure) => formatRatio(medianRatio(measurement, base, figure))),
+      ...ratios.map((figure) => formatRatio(ratioOf(median(measurement, figure), median(base, figure)))),
       ...present.map((figure) => {
         const value = median(measurement, figure);
         return value === undefined ? "" : columns[figure].format(value);

@@ -5,11 +5,13 @@ import type { LoadSample } from "../worker/measuring-window.js";
 export function mergeSamples(samples: readonly LoadSample[], windowMs: number, isContended: boolean): Figures {
   const served = samples.flatMap((sample) => sample.served);
   const wait = quantilesOf(samples.flatMap((sample) => sample.waits));
+  const handOffs = samples.flatMap((sample) => sample.handOffs);
   return {
     rate: (1_000 * sum(served)) / windowMs,
     cpu: sum(samples.map(({ cpu }) => cpu)) / sectionsIn(samples),
     p50: wait(0.5),
     p99: wait(0.99),
+    ...(handOffs.length > 0 && { handOff: sum(handOffs) / handOffs.length }),
     ...(isContended && { maxWait: wait(1), minServed: Math.min(...served), maxServed: Math.max(...served) }),
   };
 }

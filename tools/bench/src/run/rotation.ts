@@ -25,7 +25,7 @@ export class Rotation {
   readonly #server: BenchServer;
   readonly #contenders: readonly Contender[];
   readonly #warmPaths = new Set<string>();
-  #network: Network | undefined;
+  readonly #networks = new Map<number, Network>();
 
   constructor({ name: comparison, subjects }: Comparison, server: BenchServer, settings: Settings) {
     this.#settings = settings;
@@ -65,9 +65,8 @@ export class Rotation {
       for (const contender of rounds.keys()) await measure(contender, warmUp, warmUpTiming);
     }
 
-    if (workload.network) this.#network ??= await startNetwork(this.#server.url);
-    const network = workload.network ? this.#network : undefined;
-    const roundCount = workload.once ? 1 : this.#settings.rounds;
+    const network = await this.#networkFor(workload);
+    const roundCount = this.#roundCount(workload);
     for (let round = 0; round < roundCount; round++) {
       for (const [contender, figures] of rounds) {
         figures.push(await measure(contender, workload, this.#timing(workload), network));
@@ -84,7 +83,14 @@ export class Rotation {
 
   stop(): void {
     this.#stopWorkers();
-    this.#network?.stop();
+    for (const network of this.#networks.values()) network.stop();
+  }
+
+  async #networkFor({ roundTripMs }: Workload): Promise<Network | undefined> {
+    if (roundTripMs === undefined) return undefined;
+    const network = this.#networks.get(roundTripMs) ?? (await startNetwork(this.#server.url, roundTripMs));
+    this.#networks.set(roundTripMs, network);
+    return network;
   }
 
   #stopWorkers(): void {
@@ -98,28 +104,39 @@ export class Rotation {
   #nextWarmUp(workload: Workload): Workload | undefined {
     const { work, fresh } = workload;
     if (work.task !== "load" || fresh) return undefined;
-    const path = `${work.keys} ${work.processes ?? 1}`;
+    const path = `${isContended(work)} ${work.processes ?? 1}`;
     if (this.#warmPaths.has(path)) return undefined;
     this.#warmPaths.add(path);
     return { ...workload, work: { ...work, holdMs: 0 } };
+  }
+
+  /** Contended rounds are longer, so there are fewer of them. */
+  #roundCount({ once = false, work }: Workload): number {
+    if (once) return 1;
+    const { rounds } = this.#settings;
+    return isContended(work) ? Math.ceil(rounds / 2) : rounds;
   }
 
   #timing({ fresh = false, work }: Workload): Timing {
     if (fresh) return { rampUpMs: 0, windowMs: 1_000 };
     const { windowMs } = this.#settings;
     // Some libraries poll only a few times per second, so a short window would cut off their longest waits.
-    return { rampUpMs, windowMs: work.task === "load" && work.keys === "one" ? 3 * windowMs : windowMs };
+    return { rampUpMs, windowMs: isContended(work) ? 4 * windowMs : windowMs };
   }
+}
+
+function isContended(work: Workload["work"]): boolean {
+  return work.task === "load" && work.keys === "one";
 }
 
 export function supports(subject: Subject, { only, work }: Workload): boolean {
   const { kind, canWait = true, toleratesFaults = true } = subject;
   if (work.task === "load" && work.fault !== undefined && !toleratesFaults) return false;
   if ("start" in subject && work.task !== "load") return false;
-  if (only !== undefined && only !== kind) return false;
+  if (only !== undefined && !only.some((allowed) => allowed === kind)) return false;
   // The bare scripts do not recover if the next waiter never takes its turn.
   if (kind === "scripts" && work.task === "waiters") return false;
-  return canWait || work.task === "first-lock" || (work.task === "load" && work.keys === "own");
+  return canWait || work.task === "first-lock" || (work.task === "load" && !isContended(work));
 }
 
 /**

@@ -24,7 +24,7 @@ export interface Settings {
 }
 
 const quick = { seconds: "0.3", rounds: "1", "warm-up": "1" };
-const thorough = { seconds: "0.5", rounds: "3", "warm-up": "6" };
+const thorough = { seconds: "1", rounds: "5", "warm-up": "6" };
 
 /** Returns the settings. Throws if an argument is unknown or invalid. */
 export function readSettings(args: readonly string[]): Settings {

@@ -20,11 +20,17 @@ export class SubjectWorkers {
   }
 
   /** Resolves with the figures of one measurement. With a `network`, the clients connect through it. */
-  async measure({ work, fresh = false }: Workload, timing: Timing, network?: Network): Promise<Figures> {
+  async measure(
+    { work, fresh = false, roundTripMs = 0 }: Workload,
+    timing: Timing,
+    network?: Network,
+  ): Promise<Figures> {
     if (fresh) this.stop();
     const key = `bench-${randomUUID()}`;
     if (work.task === "load") return this.#measureLoad(work, key, timing, network);
-    return this.#worker(0).call("measure", { url: this.#server.url, key, work });
+    const { url } = network ?? this.#server;
+    if (work.task === "round-trips") return this.#worker(0).call("countRoundTrips", url, key, roundTripMs);
+    return this.#worker(0).call("measure", { url, key, work });
   }
 
   stop(): void {
@@ -38,14 +44,18 @@ export class SubjectWorkers {
     await Promise.all(workers.map((worker) => worker.call("connect", { url, key, work })));
 
     const before = await this.#readCounters(network);
+    const flushesBefore = (await this.#server.flushes?.()) ?? {};
     const running = Promise.all(workers.map((worker) => worker.call("run", timing)));
     const [samples, pings] = await Promise.all([running, network?.pingDuring(running)]);
     const after = await this.#readCounters(network);
 
     await Promise.all(workers.map((worker) => worker.call("disconnect")));
+    // A PostgreSQL session reports its last flushes when it ends.
+    const flushesAfter = (await this.#server.flushes?.()) ?? {};
     return {
       ...mergeSamples(samples, timing.windowMs, work.keys === "one"),
       ...usagePerSection(before, after, samples),
+      ...usagePerSection(flushesBefore, flushesAfter, samples),
       ...(pings && pingFigures(pings)),
     };
   }

@@ -19,13 +19,12 @@ export interface Network {
   stop(): void;
 }
 
-const oneWayMicroseconds = 500;
 const pingIntervalMs = 20;
 const loopback = "127.0.0.1";
 const portPattern = /(?<=127\.0\.0\.1:)\d+/g;
 
-/** Compiles and starts relay.c, which adds 1 ms to each round trip. Needs Linux and a C compiler. */
-export async function startNetwork(serverUrl: string): Promise<Network> {
+/** Compiles and starts relay.c, which adds `roundTripMs` to each round trip. Needs Linux and a C compiler. */
+export async function startNetwork(serverUrl: string, roundTripMs: number): Promise<Network> {
   const serverPorts: readonly string[] = serverUrl.match(portPattern) ?? [];
   if (serverPorts.length === 0) throw new Error(`A simulated network needs a server on ${loopback}.`);
   const folder = mkdtempSync(join(tmpdir(), "dlock-bench-"));
@@ -34,6 +33,7 @@ export async function startNetwork(serverUrl: string): Promise<Network> {
 
   const echo = createServer({ noDelay: true }, (socket) => socket.pipe(socket)).listen(0, loopback);
   await once(echo, "listening");
+  const oneWayMicroseconds = (1_000 * roundTripMs) / 2;
   const args = [oneWayMicroseconds, (echo.address() as AddressInfo).port, ...serverPorts].map(String);
   const relay = spawn(program, args, { stdio: ["pipe", "pipe", "inherit"] });
   const lines = createInterface({ input: relay.stdout })[Symbol.asyncIterator]();

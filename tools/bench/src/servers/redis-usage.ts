@@ -18,3 +18,12 @@ export async function redisUsage(redis: Redis): Promise<Figures> {
     serverCpu: 1e6 * sum(cpu, "used_cpu_user", "used_cpu_sys"),
   };
 }
+
+/** Resolves with the memory of all keys in bytes. `used_memory` would include client buffers, which come and go. */
+export async function redisKeyBytes(redis: Redis): Promise<number> {
+  const script = `
+    local bytes = 0
+    for _, key in ipairs(redis.call('KEYS', '*')) do bytes = bytes + redis.call('MEMORY', 'USAGE', key, 'SAMPLES', 0) end
+    return bytes`;
+  return Number(await redis.client.eval(script, 0));
+}

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import {
   type Server,
   startMariadb,
@@ -15,8 +16,8 @@ import {
 } from "@dlock/testbed";
 import type { Figures } from "../report/figures.js";
 import type { Load } from "../workloads/workload.js";
-import { liveJavaHeap } from "./child-usage.js";
-import { redisUsage } from "./redis-usage.js";
+import { redisKeyBytes, redisUsage } from "./redis-usage.js";
+import { zooKeeperUsage } from "./zookeeper-usage.js";
 
 /** The name of a backend. The testbed starts a server for all except `memory` and `sqlite`. */
 export type ServerName = keyof typeof starters;
@@ -28,7 +29,9 @@ export interface BenchServer {
   injectFault?(fault: Load["fault"]): Promise<void>;
   /** Resolves with the server's counters, which only grow. */
   usage?(): Promise<Figures>;
-  /** Resolves with the size of the server's data in bytes. */
+  /** Resolves with how often the server has flushed to disk. */
+  flushes?(): Promise<Figures>;
+  /** Resolves with the size of the stored locks in bytes, without buffers, caches and free space. */
   size?(): Promise<number>;
   /** Resolves with the server's name and version. */
   version?(): Promise<string>;
@@ -40,6 +43,11 @@ interface StartedServer {
   stop(): Promise<void>;
 }
 
+/** A PostgreSQL session reports its statistics shortly after its client has disconnected. */
+const sessionExitMs = 200;
+/** By default, ZooKeeper would still be removing one subject's empty nodes during the turns of the others. */
+const promptCleanUp = { "-Dznode.container.maxPerMinute": "1000000" };
+
 const starters = {
   memory: async (): Promise<BenchServer> => ({ url: "memory:bench", stop: () => {} }),
   sqlite: async (): Promise<BenchServer> => {
@@ -49,16 +57,26 @@ const starters = {
   redis: async (): Promise<BenchServer> => {
     const redis = await startRedis({ appendonly: "no" });
     const version = async () => `Redis ${(await redis.info("server"))["redis_version"]}`;
-    const size = async () => Number((await redis.info("memory"))["used_memory"]);
+    const size = () => redisKeyBytes(redis);
     return { ...basicsOf(redis), version, size, usage: () => redisUsage(redis) };
   },
   postgres: async (): Promise<BenchServer> => {
     const postgres = await startPostgres({ max_connections: "600" });
-    const size = async () =>
-      Number((await postgres.query("SELECT pg_total_relation_size('dlock_leases') AS size"))[0]?.["size"]);
+    const size = async () => {
+      await postgres.query("VACUUM FULL dlock_leases");
+      return Number((await postgres.query("SELECT pg_total_relation_size('dlock_leases') AS size"))[0]?.["size"]);
+    };
     const version = async () =>
       `PostgreSQL ${String((await postgres.query("SHOW server_version"))[0]?.["server_version"])}`;
     return { ...basicsOf(postgres), version, size };
+  },
+  "postgres-flushing": async (): Promise<BenchServer> => {
+    const postgres = await startPostgres({ fsync: "on", full_page_writes: "on" });
+    const flushes = async () => {
+      await delay(sessionExitMs);
+      return { flushes: Number((await postgres.query("SELECT wal_sync FROM pg_stat_wal"))[0]?.["wal_sync"]) };
+    };
+    return { ...basicsOf(postgres), flushes };
   },
   pgbouncer: async (): Promise<BenchServer> => {
     const postgres = await startPostgres();
@@ -72,7 +90,7 @@ const starters = {
   mariadb: async (): Promise<BenchServer> => {
     const mariadb = await startMariadb({ "max-connections": "600" });
     const size = async () => {
-      await mariadb.query("ANALYZE TABLE dlock_leases");
+      await mariadb.query("OPTIMIZE TABLE dlock_leases");
       const sql =
         "SELECT data_length + index_length AS size FROM information_schema.tables WHERE table_name = 'dlock_leases'";
       return Number((await mariadb.query(sql))[0]?.["size"]);
@@ -81,16 +99,34 @@ const starters = {
       `MariaDB ${String((await mariadb.query("SELECT version() AS version"))[0]?.["version"])}`;
     return { ...basicsOf(mariadb), version, size };
   },
+  "mariadb-flushing": async (): Promise<BenchServer> => {
+    const mariadb = await startMariadb({ "innodb-flush-log-at-trx-commit": "1", "innodb-doublewrite": "ON" });
+    const flushes = async () => ({
+      flushes: Number((await mariadb.query("SHOW GLOBAL STATUS LIKE 'Innodb_data_fsyncs'"))[0]?.["Value"]),
+    });
+    return { ...basicsOf(mariadb), flushes };
+  },
   zookeeper: async (): Promise<BenchServer> => {
-    const zookeeper = await startZooKeeper();
+    const zookeeper = await startZooKeeper(promptCleanUp);
     const version = async () => `ZooKeeper ${/version: ([\d.]+)/.exec(await zookeeper.say("srvr"))?.[1]}`;
-    const usage = async () => ({ requests: (await zookeeper.counters())["packets_received"] ?? Number.NaN });
-    return { ...basicsOf(zookeeper), version, usage, size: liveJavaHeap };
+    const size = async () => Number((await zookeeper.counters())["approximate_data_size"]);
+    return { ...basicsOf(zookeeper), version, size, usage: () => zooKeeperUsage([zookeeper]) };
+  },
+  "zookeeper-flushing": async (): Promise<BenchServer> => {
+    const zookeeper = await startZooKeeper({ forceSync: "yes", "-Dznode.container.checkIntervalMs": "60000" });
+    const flushes = async () => ({ flushes: Number((await zookeeper.counters())["cnt_fsynctime"]) });
+    return { ...basicsOf(zookeeper), flushes };
   },
   mongodb: async (): Promise<BenchServer> => {
     const mongodb = await startMongoDB();
     const version = async () => `MongoDB ${String((await mongodb.client.db().admin().buildInfo())["version"])}`;
-    return { ...basicsOf(mongodb), version };
+    const size = async () => Number((await mongodb.client.db().stats())["dataSize"]);
+    const flushes = async () => {
+      const status = await mongodb.client.db().admin().serverStatus();
+      const { log } = status["wiredTiger"] as { readonly log: Readonly<Record<string, number>> };
+      return { flushes: Number(log["log sync operations"]) };
+    };
+    return { ...basicsOf(mongodb), version, size, flushes };
   },
   "mongodb-replica-set": (): Promise<BenchServer> => startMongoDBReplicaSet(),
   "redis-quorum": async (): Promise<BenchServer> => {
@@ -98,12 +134,13 @@ const starters = {
     return severalServers(quorum, async () => quorum.nodes.slice(0, 2));
   },
   "zookeeper-ensemble": async (): Promise<BenchServer> => {
-    const ensemble = await startZooKeeperEnsemble();
-    return severalServers(ensemble, async () => (await ensemble.followers()).slice(0, 1));
+    const ensemble = await startZooKeeperEnsemble(3, promptCleanUp);
+    const servers = severalServers(ensemble, async () => (await ensemble.followers()).slice(0, 1));
+    return { ...servers, usage: () => zooKeeperUsage(ensemble.nodes) };
   },
 };
 
-/** Starts the server. Only MongoDB waits for the disk, because the write concern of its locks requires it. */
+/** Starts the server. Only the `flushing` ones wait for the disk, and MongoDB, whose write concern requires it. */
 export function startServer(name: ServerName): Promise<BenchServer> {
   return starters[name]();
 }

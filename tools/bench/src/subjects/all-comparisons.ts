@@ -1,4 +1,3 @@
-import { workloads } from "../workloads/all-workloads.js";
 import type { Comparison } from "./comparison.js";
 import { dlock, dlockWithHandoff } from "./dlock.js";
 import { onJvm } from "./jvm.js";
@@ -37,15 +36,63 @@ const transactions = [
   ),
 ] as const;
 const requests = ["requests-25", "requests-100"];
-const network = ["network-1", "network-64", "network-contended"];
-const uncontended = ["first-lock", "uncontended-1", "uncontended-8", "uncontended-32"];
-const severalServers = ["uncontended-1", "uncontended-8", "faulty-8"];
+const uncontended = ["network-1", "network-reused", "round-trips"];
+const contended = ["network-contended", "hand-off"];
+const network = [...uncontended, "network-64", ...contended];
+const loopback = ["uncontended-1", "uncontended-64", "clients-16"];
+const tuning = [
+  "first-lock",
+  "cold",
+  ...loopback,
+  "uncontended-8",
+  "uncontended-32",
+  "callers-64",
+  "callers-1000",
+  "holds-10000",
+  "waiters-10000",
+];
 
-const redisWorkloads = workloads
-  .map(({ name }) => name)
-  .filter(
-    (name) => !["uncontended-32", "clients-16-long", "paused-1", "faulty-8", ...requests, ...network].includes(name),
-  );
+const bareRedis = bare("SET NX PX + Lua delete", () => import("./redis/bare.js"));
+const bareMongoDB = bare("insert + delete", () => import("./mongodb/bare.js"));
+const bareAdvisory = bare("Hand-written advisory lock", advisory, true);
+const redlock5 = peer("redlock 5", () => import("./redis/redlock-5.js"));
+const redisSemaphore = peer("redis-semaphore", () => import("./redis/redis-semaphore.js"));
+const verrou = peer("verrou", () => import("./redis/verrou.js"));
+const curator = onJvm("Curator", "curator");
+const withSetting = (setting: string): Subject => dlock(`?${setting}`, `dlock, ${setting.replace("strategy=", "")}`);
+const sqlStrategies = [dlock(), withSetting("strategy=for-update"), withSetting("strategy=advisory")] as const;
+
+/** `waysToWait` are settings of the default strategy. */
+function onSql(server: "postgres" | "mariadb", title: string, waysToWait: readonly string[]): readonly Comparison[] {
+  const strategy = (name: string, baseline: Subject, workloads: readonly string[]): Comparison => ({
+    name: `${server}-${name}`,
+    title: `${title}, ${name}`,
+    server,
+    workloads,
+    extras: name === "version" ? tuning : ["first-lock", "uncontended-1", "uncontended-8", "uncontended-32"],
+    subjects: [baseline, dlock(`?strategy=${name}`)],
+  });
+  return [
+    strategy("version", bare("upsert + delete", lease), ["uncontended-1", ...uncontended, "network-64"]),
+    strategy("for-update", bare("insert + begin + select for update + commit", forUpdate, true), uncontended),
+    strategy("advisory", bareAdvisory, uncontended),
+    {
+      name: `${server}-order`,
+      title,
+      server,
+      workloads: [...contended, "clients-16"],
+      extras: ["clients-16-long", "callers-64"],
+      subjects: [...sqlStrategies, ...waysToWait.map(withSetting), bareAdvisory],
+    },
+    {
+      name: `${server}-flushes`,
+      title,
+      server: `${server}-flushing`,
+      workloads: ["cold"],
+      subjects: [...sqlStrategies, bareAdvisory],
+    },
+  ];
+}
 
 /** All comparisons, in the order in which they run. */
 export const comparisons: readonly Comparison[] = [
@@ -53,217 +100,149 @@ export const comparisons: readonly Comparison[] = [
     name: "memory",
     title: "Memory",
     server: "memory",
-    workloads: [
-      "first-lock",
-      "cold",
-      "uncontended-1",
-      "uncontended-64",
-      "callers-64",
-      "callers-1000",
-      "holds-10000",
-      "waiters-10000",
-    ],
+    workloads: ["uncontended-1"],
+    extras: tuning,
     subjects: [peer("async-mutex", () => import("./memory/async-mutex.js")), dlock()],
   },
   {
     name: "redis",
     title: "Redis",
     server: "redis",
-    workloads: redisWorkloads,
+    workloads: [...loopback, ...network],
     subjects: [
-      bare("SET NX PX + Lua delete", () => import("./redis/bare.js")),
-      subject("scripts of dlock, by hand", "scripts", () => import("./redis/bare-scripts.js")),
+      bareRedis,
       dlock(),
-      peer("redlock 4", () => import("./redis/redlock-4.js")),
-      peer("redlock 5", () => import("./redis/redlock-5.js")),
-      peer("redis-semaphore", () => import("./redis/redis-semaphore.js")),
-      peer("verrou", () => import("./redis/verrou.js")),
-      peer("redlock-universal", () => import("./redis/redlock-universal.js")),
+      verrou,
+      redlock5,
+      redisSemaphore,
+      ...onJvm("Redisson", "redisson"),
+      ...onJvm("Redisson, fair", "redisson-fair"),
     ],
   },
   {
-    name: "redis-network",
-    title: "Redis",
+    name: "redis-tuning",
+    title: "Redis, all Node libraries",
     server: "redis",
-    workloads: network,
+    workloads: [],
+    extras: [...tuning, "callers-64-hold", "readers-16", "processes-8", "holds-1000", "waiters-1000"],
     subjects: [
-      bare("SET NX PX + Lua delete", () => import("./redis/bare.js")),
+      bareRedis,
+      subject("scripts of dlock, by hand", "scripts", () => import("./redis/bare-scripts.js")),
       dlock(),
-      peer("verrou", () => import("./redis/verrou.js")),
-      peer("redlock 5", () => import("./redis/redlock-5.js")),
-      peer("redis-semaphore", () => import("./redis/redis-semaphore.js")),
-      ...onJvm("Redisson", "redisson"),
-      ...onJvm("Redisson, fair", "redisson-fair"),
+      peer("redlock 4", () => import("./redis/redlock-4.js")),
+      redlock5,
+      redisSemaphore,
+      verrou,
+      peer("redlock-universal", () => import("./redis/redlock-universal.js")),
     ],
   },
   {
     name: "redis-quorum",
     title: "Redis, quorum of five",
     server: "redis-quorum",
-    workloads: [...severalServers, ...network, "paused-1"],
+    workloads: ["uncontended-1", "network-1", "network-64", "round-trips", ...contended, "paused-1"],
+    extras: ["uncontended-8", "faulty-8"],
     subjects: [
       // redlock 5 keeps a minority of the servers between its retries, so a split vote blocks all waiters for the ttl.
-      { ...peer("redlock 5", () => import("./redis/redlock-5.js")), toleratesFaults: false, canWait: false },
-      { ...peer("redis-semaphore", () => import("./redis/redis-semaphore.js")), toleratesFaults: false },
+      { ...redlock5, toleratesFaults: false, canWait: false },
+      { ...redisSemaphore, toleratesFaults: false },
       dlock(),
     ],
-  },
-  {
-    name: "redisson",
-    title: "Redis, compared with Redisson",
-    server: "redis",
-    workloads: ["uncontended-1", "uncontended-64", "clients-16"],
-    subjects: [dlock(), ...onJvm("Redisson", "redisson"), ...onJvm("Redisson, fair", "redisson-fair")],
   },
   {
     name: "redis-handoff",
     title: "Redis, local hand-offs",
     server: "redis",
     workloads: ["callers-64"],
-    subjects: [
-      dlock(),
-      dlockWithHandoff(),
-      peer("redlock 5", () => import("./redis/redlock-5.js")),
-      peer("redis-semaphore", () => import("./redis/redis-semaphore.js")),
-    ],
+    subjects: [dlock(), dlockWithHandoff()],
   },
   {
     name: "striped",
     title: "Redis, one hot resource in stripes",
     server: "redis",
-    workloads: ["clients-16-long"],
+    workloads: [],
+    extras: ["clients-16-long"],
     subjects: [stripes(1), stripes(2), stripes(5), stripes(10)],
   },
-  {
-    name: "postgres-version",
-    title: "PostgreSQL, version",
-    server: "postgres",
-    workloads: [...uncontended, ...network, "clients-16", "callers-64"],
-    subjects: [bare("upsert + delete", lease), dlock("?strategy=version")],
-  },
+  ...onSql("postgres", "PostgreSQL", ["notify=true", "queue=false"]),
   {
     name: "postgres-handoff",
     title: "PostgreSQL, version, local hand-offs",
     server: "postgres",
-    workloads: ["callers-64"],
+    workloads: [],
+    extras: ["callers-64"],
     subjects: [dlock("?strategy=version"), dlockWithHandoff("?strategy=version")],
-  },
-  {
-    name: "postgres-order",
-    title: "PostgreSQL, waiters with and without a queue",
-    server: "postgres",
-    workloads: ["clients-16", "clients-16-long", "callers-64"],
-    subjects: [
-      dlock("?queue=false", "version, no queue"),
-      dlock("", "version"),
-      dlock("?notify=true", "version, notify"),
-      dlock("?strategy=advisory", "advisory"),
-    ],
-  },
-  {
-    name: "postgres-for-update",
-    title: "PostgreSQL, for-update",
-    server: "postgres",
-    workloads: [...uncontended, "network-1"],
-    subjects: [bare("begin + select for update + commit", forUpdate, true), dlock("?strategy=for-update")],
-  },
-  {
-    name: "postgres-advisory",
-    title: "PostgreSQL, advisory",
-    server: "postgres",
-    workloads: [...uncontended, "network-1"],
-    subjects: [bare("advisory lock + unlock", advisory, true), dlock("?strategy=advisory")],
   },
   {
     name: "transactions",
     title: "PostgreSQL, a lock in each transaction",
     server: "postgres",
-    workloads: requests,
+    workloads: [],
+    extras: requests,
     subjects: transactions,
   },
   {
     name: "transactions-pgbouncer",
     title: "PostgreSQL behind pgbouncer, a lock in each transaction",
     server: "pgbouncer",
-    workloads: requests,
+    workloads: [],
+    extras: requests,
     subjects: transactions,
   },
-  {
-    name: "mariadb-version",
-    title: "MariaDB, version",
-    server: "mariadb",
-    workloads: [...uncontended, ...network, "clients-16", "callers-64"],
-    subjects: [bare("upsert + delete", lease), dlock("?strategy=version")],
-  },
-  {
-    name: "mariadb-order",
-    title: "MariaDB, waiters with and without a queue",
-    server: "mariadb",
-    workloads: ["clients-16", "clients-16-long", "callers-64"],
-    subjects: [
-      dlock("?queue=false", "version, no queue"),
-      dlock("", "version"),
-      dlock("?strategy=advisory", "advisory"),
-    ],
-  },
-  {
-    name: "mariadb-for-update",
-    title: "MariaDB, for-update",
-    server: "mariadb",
-    workloads: [...uncontended, "network-1"],
-    subjects: [bare("begin + select for update + commit", forUpdate, true), dlock("?strategy=for-update")],
-  },
-  {
-    name: "mariadb-advisory",
-    title: "MariaDB, advisory",
-    server: "mariadb",
-    workloads: [...uncontended, "network-1"],
-    subjects: [bare("GET_LOCK + RELEASE_LOCK", advisory, true), dlock("?strategy=advisory")],
-  },
+  ...onSql("mariadb", "MariaDB", ["queue=false"]),
   {
     name: "sqlite",
     title: "SQLite",
     server: "sqlite",
-    workloads: ["uncontended-1", "uncontended-64", "callers-64", "first-lock"],
+    workloads: ["uncontended-1"],
+    extras: tuning,
     subjects: [bare("two statements", () => import("./sql/sqlite.js")), dlock()],
   },
   {
     name: "zookeeper",
     title: "ZooKeeper",
     server: "zookeeper",
-    workloads: ["uncontended-1", "uncontended-64", ...network, "clients-16", "callers-64", "first-lock"],
-    subjects: [
-      bare("create + getChildren + delete", () => import("./zookeeper/bare.js")),
-      dlock(),
-      ...onJvm("Curator", "curator"),
-    ],
+    workloads: [...loopback, ...network],
+    extras: tuning,
+    subjects: [bare("create + delete", () => import("./zookeeper/bare.js")), dlock(), ...curator],
   },
   {
     name: "zookeeper-ensemble",
     title: "ZooKeeper, three servers",
     server: "zookeeper-ensemble",
-    workloads: severalServers,
+    workloads: ["uncontended-1", ...contended],
+    extras: ["uncontended-8", "faulty-8"],
+    subjects: [dlock(), ...curator],
+  },
+  {
+    name: "zookeeper-flushes",
+    title: "ZooKeeper",
+    server: "zookeeper-flushing",
+    workloads: ["cold"],
     subjects: [dlock()],
   },
   {
     name: "zookeeper-handoff",
     title: "ZooKeeper, local hand-offs",
     server: "zookeeper",
-    workloads: ["callers-64"],
+    workloads: [],
+    extras: ["callers-64"],
     subjects: [dlock(), dlockWithHandoff()],
   },
   {
     name: "mongodb",
     title: "MongoDB",
     server: "mongodb",
-    workloads: ["uncontended-1", "uncontended-64", ...network, "clients-16", "callers-64", "holds-10000", "first-lock"],
-    subjects: [bare("insert + delete", () => import("./mongodb/bare.js")), dlock()],
+    workloads: ["cold", "uncontended-1", ...network],
+    extras: tuning,
+    subjects: [bareMongoDB, dlock()],
   },
   {
     name: "mongodb-replica-set",
     title: "MongoDB, three members",
     server: "mongodb-replica-set",
-    workloads: ["uncontended-1", "uncontended-64", "clients-16"],
-    subjects: [bare("insert + delete", () => import("./mongodb/bare.js")), dlock()],
+    workloads: [],
+    extras: loopback,
+    subjects: [bareMongoDB, dlock()],
   },
 ];

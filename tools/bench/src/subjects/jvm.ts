@@ -37,7 +37,7 @@ function start(lock: JvmLock): ConnectForeignLoad {
     return reply.value;
   };
   return async ({ url, key, work: { clients = 1, callers, keys, holdMs = 0 } }) => {
-    await send("connect", lock, url, key, clients, callers, keys === "one", holdMs);
+    await send("connect", lock, url, key, clients, callers, keys, holdMs);
     return {
       run: async ({ rampUpMs, windowMs }) =>
         JSON.parse(await send("run", Math.round(rampUpMs), Math.round(windowMs))) as LoadSample,

@@ -26,6 +26,7 @@ export interface WorkerMethods {
   connect(job: Job<Load>): Promise<void>;
   run(timing: Timing): Promise<LoadSample>;
   disconnect(): Promise<void>;
+  countRoundTrips(url: string, key: string, roundTripMs: number): Promise<Figures>;
   /** Measures any other kind of work. */
   measure(job: Job<SteadyState | FirstLock>): Promise<Figures>;
 }

@@ -10,6 +10,8 @@ export interface LoadSample {
   readonly served: readonly number[];
   /** The durations of the acquire calls, in ms. */
   readonly waits: readonly number[];
+  /** The times from a call to release a contended lock until the next caller held it, in ms. */
+  readonly handOffs: readonly number[];
   /** The number of critical sections before, inside and after the window. */
   readonly total: number;
   /** The CPU time for all of those sections, in µs. */
@@ -23,6 +25,7 @@ export class MeasuringWindow {
   readonly #cpuAtStart = process.cpuUsage();
   readonly #served: number[];
   readonly #waits: number[] = [];
+  readonly #handOffs: number[] = [];
   #total = 0;
   #isOver = false;
 
@@ -34,6 +37,13 @@ export class MeasuringWindow {
 
   get isOver(): boolean {
     return this.#isOver;
+  }
+
+  /** Records that a caller has just acquired the lock that was released at `releasedAt`. */
+  recordHandOff(releasedAt: number): void {
+    if (releasedAt >= this.#opensAt && releasedAt < this.#closesAt && !this.#isOver) {
+      this.#handOffs.push(performance.now() - releasedAt);
+    }
   }
 
   /** Records a completed critical section. */
@@ -50,6 +60,12 @@ export class MeasuringWindow {
   /** Call this after all callers have finished. */
   sample(): LoadSample {
     const { user, system } = process.cpuUsage(this.#cpuAtStart);
-    return { served: this.#served, waits: this.#waits, total: this.#total, cpu: user + system };
+    return {
+      served: this.#served,
+      waits: this.#waits,
+      handOffs: this.#handOffs,
+      total: this.#total,
+      cpu: user + system,
+    };
   }
 }

@@ -1,3 +1,4 @@
+import { randomInt } from "node:crypto";
 import { setImmediate as nextTurn, setTimeout as delay } from "node:timers/promises";
 import type { Locker, OpenLocker } from "../subjects/locker.js";
 import type { Load } from "../workloads/workload.js";
@@ -12,7 +13,7 @@ export interface ConnectedLoad {
 
 /** Connects the clients of one process. */
 export async function connectLoad(open: OpenLocker, { url, key, work }: Job<Load>): Promise<ConnectedLoad> {
-  const { clients = 1, callers, keys, holdMs = 0, readers = false } = work;
+  const { processes = 1, clients = 1, callers, keys, holdMs = 0, readers = false } = work;
   const lockers = await Promise.all(Array.from({ length: clients }, async () => open(url)));
   // Clients connect at their first lock, and some open another connection at their first wait. That can take longer
   // than the ramp-up, and would count as a wait.
@@ -23,14 +24,19 @@ export async function connectLoad(open: OpenLocker, { url, key, work }: Job<Load
     }),
   );
 
+  const seesEveryHandOff = keys === "one" && processes === 1 && !readers;
+  let releasedAt = 0;
+
   async function runCaller(locker: Locker, caller: number, window: MeasuringWindow): Promise<void> {
     const callerKey = keys === "one" ? key : `${key}-${caller}`;
     const isReader = readers && caller % 10 !== 0;
     for (let section = 1; !window.isOver; section++) {
       const calledAt = performance.now();
-      const release = await locker.acquire(callerKey, isReader);
+      const release = await locker.acquire(keys === "new" ? `${callerKey}-${section}` : callerKey, isReader);
       const waitMs = performance.now() - calledAt;
-      if (holdMs > 0) await delay(holdMs);
+      if (seesEveryHandOff) window.recordHandOff(releasedAt);
+      if (holdMs > 0) await delay(randomInt(1, 2 * holdMs));
+      if (seesEveryHandOff) releasedAt = performance.now();
       await release();
       window.record(caller, waitMs);
       // In-memory locks only wait for promises, which would starve timers and sockets.

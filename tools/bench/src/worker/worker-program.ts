@@ -3,6 +3,7 @@ import { comparisons } from "../subjects/all-comparisons.js";
 import type { ConnectForeignLoad } from "../subjects/subject.js";
 import type { OpenLocker } from "../subjects/locker.js";
 import type { WorkerMethods, WorkerReply, WorkerRequest, WorkerSubject } from "./job.js";
+import { countRoundTrips } from "./count-round-trips.js";
 import { runFirstLock } from "./run-first-lock.js";
 import { runHolds } from "./run-holds.js";
 import { type ConnectedLoad, connectLoad } from "./run-load.js";
@@ -35,6 +36,7 @@ const methods: WorkerMethods = {
     await connected?.disconnect();
     connected = undefined;
   },
+  countRoundTrips: async (...args) => countRoundTrips(await load(), ...args),
   measure: async ({ url, key, work }) => {
     if (work.task === "first-lock") return runFirstLock(load, url, key);
     const run = work.task === "holds" ? runHolds : runWaiters;

@@ -4,46 +4,62 @@ const load = (
   name: string,
   title: string,
   work: Omit<Load, "task">,
-  options: Pick<Workload, "network" | "fresh" | "once" | "only"> = {},
+  options: Pick<Workload, "roundTripMs" | "fresh" | "once" | "only"> = {},
 ): Workload => ({ name, title, work: { task: "load", ...work }, ...options });
 
 const uncontended = (callers: number) =>
-  load(`uncontended-${callers}`, `Uncontended, ${callers} in flight`, { callers, keys: "own" });
+  load(`uncontended-${callers}`, `Uncontended, ${callers} in flight`, { callers, keys: "new" });
 
 const steadyState = (task: SteadyState["task"], count: number, only?: "dlock"): Workload => ({
   name: `${task}-${count}`,
   title: `${count.toLocaleString("en")} ${task === "holds" ? "locks held" : "callers, each waiting for its own key"}`,
   once: true,
-  ...(only && { only }),
+  ...(only && { only: [only] }),
   work: { task, count },
 });
 
 const clients = { clients: 16, callers: 1, keys: "one" } as const;
 const callers = { callers: 64, keys: "one" } as const;
 const cold = { fresh: true, once: true };
-const network = { network: true };
+const network = { roundTripMs: 1 };
 const once = { once: true };
 
 /** All workloads, in the order in which they run. */
 export const workloads: readonly Workload[] = [
   { name: "first-lock", title: "From import to the first held lock", fresh: true, work: { task: "first-lock" } },
-  load("cold", "The first second of a process, 1 in flight", { callers: 1, keys: "own" }, cold),
+  load("cold", "The first second of a process, 1 in flight", { callers: 1, keys: "new" }, cold),
   uncontended(1),
   uncontended(8),
   uncontended(32),
   uncontended(64),
-  load("network-1", "1 ms round trip, uncontended, 1 in flight", { callers: 1, keys: "own" }, network),
-  load("network-64", "1 ms round trip, uncontended, 64 in flight", { callers: 64, keys: "own" }, network),
+  load("network-1", "1 ms round trip, uncontended, 1 in flight", { callers: 1, keys: "new" }, network),
+  load("network-64", "1 ms round trip, uncontended, 64 in flight", { callers: 64, keys: "new" }, network),
   load(
-    "network-contended",
-    "1 ms round trip, one key, 16 processes, held for 5 ms",
-    { processes: 16, callers: 1, keys: "one", holdMs: 5 },
-    network,
+    "network-reused",
+    "1 ms round trip, a reused key, 1 in flight",
+    { callers: 1, keys: "reused" },
+    { ...network, only: ["dlock", "bare"] },
   ),
-  load("paused-1", "Two of five servers are paused, 1 in flight", { callers: 1, keys: "own", fault: "paused" }),
-  load("faulty-8", "One server was killed, 8 in flight", { callers: 8, keys: "own", fault: "killed" }),
+  // The slower the network, the less CPU time distorts a duration that is given in round trips.
+  {
+    name: "round-trips",
+    title: "100 ms round trip, until a lock is held",
+    roundTripMs: 100,
+    once: true,
+    only: ["dlock"],
+    work: { task: "round-trips" },
+  },
+  load("network-contended", "1 ms round trip, 16 clients, held for 1 to 9 ms", { ...clients, holdMs: 5 }, network),
+  load(
+    "hand-off",
+    "10 ms round trip, 16 clients, held for 1 to 19 ms",
+    { ...clients, holdMs: 10 },
+    { roundTripMs: 10, once: true },
+  ),
+  load("paused-1", "Two of five servers are paused, 1 in flight", { callers: 1, keys: "new", fault: "paused" }),
+  load("faulty-8", "One server was killed, 8 in flight", { callers: 8, keys: "new", fault: "killed" }),
   load("clients-16", "One key, 16 clients, held for 1 ms", { ...clients, holdMs: 1 }),
-  load("clients-16-long", "One key, 16 clients, held for 5 ms", { ...clients, holdMs: 5 }),
+  load("clients-16-long", "One key, 16 clients, held for 1 to 9 ms", { ...clients, holdMs: 5 }),
   load("callers-64", "One key, 64 callers of one process", callers),
   load("callers-64-hold", "One key, 64 callers of one process, held for 1 ms", { ...callers, holdMs: 1 }, once),
   load("callers-1000", "One key, 1,000 callers of one process", { ...callers, callers: 1_000 }, once),
@@ -53,7 +69,7 @@ export const workloads: readonly Workload[] = [
     "readers-16",
     "One key, 16 clients, held for 1 ms, 9 of 10 read",
     { ...clients, holdMs: 1, readers: true },
-    { only: "dlock" },
+    { only: ["dlock"] },
   ),
   load("processes-8", "One key, 8 processes, held for 1 ms", { ...clients, processes: 8, clients: 1, holdMs: 1 }, once),
   steadyState("holds", 1_000, "dlock"),

@@ -7,9 +7,9 @@ export interface Load {
   readonly clients?: number;
   /** The number of concurrent callers per client. */
   readonly callers: number;
-  /** With `own`, each caller has its own key. With `one`, all callers contend for the same key. */
-  readonly keys: "own" | "one";
-  /** How long a caller holds the lock. The default is 0. */
+  /** With `new`, each lock has a new key. With `reused`, each caller keeps its own. With `one`, all share a key. */
+  readonly keys: "new" | "reused" | "one";
+  /** The mean hold time. Holds vary evenly from 1 ms up, because equal ones suit clients that predict a release. */
   readonly holdMs?: number;
   /** True if nine out of ten callers take a shared lock. */
   readonly readers?: boolean;
@@ -28,17 +28,22 @@ export interface FirstLock {
   readonly task: "first-lock";
 }
 
+/** The round trips until a lock is held, for a new client and for a connected one. */
+export interface RoundTrips {
+  readonly task: "round-trips";
+}
+
 /** The work that every subject does in one measurement. */
 export interface Workload {
   readonly name: string;
   readonly title: string;
-  /** True if the clients reach the server through a simulated network with a 1 ms round trip. */
-  readonly network?: boolean;
+  /** The round trip of a simulated network between the clients and the server. By default, they use loopback. */
+  readonly roundTripMs?: number;
   /** True if each measurement starts a new process, without a warm-up. */
   readonly fresh?: boolean;
   /** True if one round is enough, because it is long or has many callers. */
   readonly once?: boolean;
-  /** By default, every subject that supports the work takes part. */
-  readonly only?: "dlock";
-  readonly work: Load | SteadyState | FirstLock;
+  /** The kinds of subjects that take part. By default, every subject that supports the work does. */
+  readonly only?: readonly ("dlock" | "bare")[];
+  readonly work: Load | SteadyState | FirstLock | RoundTrips;
 }

@@ -1,15 +1,19 @@
 import { Mutex } from "async-mutex";
 import type { OpenLocker } from "../locker.js";
 
-/** One mutex per key, as an application would keep them. */
+/** One mutex per key in use, as an application would keep them. */
 const mutexes = new Map<string, Mutex>();
 
 /** async-mutex with its defaults. */
 export const open: OpenLocker = () => ({
-  acquire: (key) => {
-    let mutex = mutexes.get(key);
-    if (mutex === undefined) mutexes.set(key, (mutex = new Mutex()));
-    return mutex.acquire();
+  acquire: async (key) => {
+    const mutex = mutexes.get(key) ?? new Mutex();
+    mutexes.set(key, mutex);
+    const release = await mutex.acquire();
+    return () => {
+      release();
+      if (!mutex.isLocked()) mutexes.delete(key);
+    };
   },
   close: async () => {},
 });
