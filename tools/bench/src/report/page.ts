@@ -33,11 +33,11 @@ These are dlock's figures with its default settings, for one process whose serve
 
 ${markdown(summaryTable(results), 1)}
 
-- **For an occasional lock, choose by [guarantees](guarantees.md), not by speed.** A free key takes one or two round trips on every backend. In production, SQL and ZooKeeper also [wait for the disk](#disk-flushes), which only MongoDB does in this table.
+- **For an occasional lock, choose by [guarantees](guarantees.md), not by speed.** By default, a free key takes one or two round trips on every backend. In production, SQL and ZooKeeper also [wait for the disk](#disk-flushes), which only MongoDB does in this table.
 - **For many keys at once,** choose Redis or PostgreSQL, where dlock batches the concurrent calls of a process.
 - **For a hot key,** choose Redis, ZooKeeper or the \`advisory\` strategy of SQL. On MongoDB and with the default SQL strategy, waiters poll, so the key stays unused for longer between two holders.
 
-_Throughput_ is the number of locks acquired and released per second, and _latency_ is the time until a caller holds the lock. _Ratio_ is the throughput of the backend's first row divided by that of the row, so dlock is faster where it is above 1. A _bare driver_ sends only the minimal commands for a lock: it has no fencing tokens, no renewal and usually no way to wait.`;
+_Throughput_ is the number of locks acquired and released per second, and _latency_ is the time until a caller holds the lock. _Ratio_ is the throughput of the backend's first row divided by that of the row, so dlock is faster where it is above 1. A _bare driver_ sends only the minimal commands for a lock, such as an insert and a delete: it has no fencing tokens, no renewal and usually no way to wait.`;
 }
 
 function uncontended(results: readonly ComparisonResult[]): string {
@@ -72,11 +72,11 @@ function contended(results: readonly ComparisonResult[]): string {
   ]);
   return `## Contended locks
 
-Sixteen clients contend for one key at a 1 ms round trip, and hold it for 1 to 9 ms. _Requests_ is what the servers received per lock. _Hand-off_ is the mean time from a call to release until the next caller holds the lock, in round trips. It is measured at a 10 ms round trip, with holds of 1 to 19 ms.
+Sixteen clients contend for one key at a 1 ms round trip, and hold it for 1 to 9 ms. _Requests_ is what the servers received per lock. _Hand-off_ is the mean time from a call to release until a caller holds the lock again, in round trips. It is measured at a 10 ms round trip, with holds of 1 to 19 ms.
 
 ${markdown(table, 2)}
 
-Without a queue, the lock goes to the caller that happens to try first, which is often the previous holder. That keeps the throughput high and the median latency low while other callers starve, some of them for the whole round. In a queue, each caller waits for the others once. redlock 5 has no row on the quorum because it does not finish: after a split vote, its waiters block each other until their locks expire.
+Without a queue, the lock goes to the caller that happens to try first, which is often the previous holder. That keeps the throughput high and the hand-off and the median latency low while other callers starve, some of them for the whole round. In a queue, each caller waits for the others once. redlock 5 has no row on the quorum because it does not finish: after a split vote, its waiters block each other until their locks expire.
 
 ${chart("redis-p99", "The p99 latency of a contended lock on Redis", plotSubjects(readResult("redis"), [workload], "p99"))}
 
@@ -84,7 +84,7 @@ ${chart("redis-p99", "The p99 latency of a contended lock on Redis", plotSubject
 
 A queue costs the most when holds are short. Here the 16 clients hold the key for 1 ms each, on loopback.
 
-${markdown(subjectTable(results, "clients-16", [...throughput("Throughput", "clients-16"), figure("p99 latency", "clients-16", "p99")]), 2)}`;
+${markdown(subjectTable(results, "clients-16", [...throughput("Throughput", "clients-16"), figure("Longest wait", "clients-16", "maxWait")]), 2)}`;
 }
 
 function flushes(results: readonly ComparisonResult[]): string {
@@ -143,13 +143,15 @@ function method(results: readonly ComparisonResult[]): string {
     .flatMap(({ measurements }) => measurements)
     .flatMap(({ minRate, maxRate }) => ratioOf(maxRate, minRate) ?? [])
     .filter((spread) => spread > 1);
+  const pings = results.map(({ comparison }) => lookUp(results, comparison)("network-1")?.pingP50);
+  const pingP50 = medianOf(pings) ?? Number.NaN;
   const percent = (spread = 1): string => `${Math.round(100 * (spread - 1))}%`;
   return `## Method
 
 - Each library runs in its own warmed-up process, and the libraries take turns, so that noise affects all of them alike. Contending clients share that process, but each has its own connections.
 - Figures are medians of five 1-second rounds, or of three 4-second rounds under contention. Round trips, hand-offs in round trips and flushes come from one round. A row's fastest round was typically ${percent(medianOf(spreads))} faster than its slowest, and at most ${percent(Math.max(...spreads))}, so read ratios near 1 as ties.
-- Other libraries use their defaults, except that they wait without a timeout. A bare SQL driver has as many connections as dlock: 4 beside \`version\`, and otherwise 20.
-- Clients, servers and the relay that simulates the network share one machine (${machine}, ${node}), so trust the ratios more than the absolute figures. The relay does not delay the traffic among ZooKeeper's servers.
+- Other libraries use their defaults, except that they wait without a timeout. A bare SQL driver has as many connections as dlock: 4 beside \`version\`, and otherwise 20. Unlike dlock, it does not prepare its statements. dlock's figures include deleting its empty ZooKeeper nodes; Curator leaves that to the server, where it is not measured.
+- Clients, servers and the relay that simulates the network share one machine (${machine}, ${node}), so trust the ratios more than the absolute figures. The relay's 1 ms round trip measured ${formatFigure({ pingP50 }, "pingP50")}. It does not delay the traffic among ZooKeeper's servers.
 
 [medians.csv](../tools/bench/results/medians.csv) contains every figure, and [runs.csv](../tools/bench/results/runs.csv) the command, date, commit and versions. [Benchmarks](../tools/bench/README.md) explains how to repeat the run and regenerate this page.
 `;

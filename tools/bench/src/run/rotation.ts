@@ -121,7 +121,8 @@ export class Rotation {
     if (fresh) return { rampUpMs: 0, windowMs: 1_000 };
     const { windowMs } = this.#settings;
     // Some libraries poll only a few times per second, so a short window would cut off their longest waits.
-    return { rampUpMs, windowMs: isContended(work) ? 4 * windowMs : windowMs };
+    if (isContended(work)) return { rampUpMs, windowMs: 4 * windowMs };
+    return { rampUpMs: rampUpMs + (this.#server.cleanUpDelayMs ?? 0), windowMs };
   }
 }
 

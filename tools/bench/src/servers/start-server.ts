@@ -25,6 +25,8 @@ export type ServerName = keyof typeof starters;
 /** The server of a comparison. */
 export interface BenchServer {
   readonly url: string;
+  /** How long after a release dlock cleans up a key. A round ramps up for that long, so that it includes the work. */
+  readonly cleanUpDelayMs?: number;
   /** Injects a fault into a backend with several servers. A pause lasts until the next call. */
   injectFault?(fault: Load["fault"]): Promise<void>;
   /** Resolves with the server's counters, which only grow. */
@@ -45,8 +47,9 @@ interface StartedServer {
 
 /** A PostgreSQL session reports its statistics shortly after its client has disconnected. */
 const sessionExitMs = 200;
-/** By default, ZooKeeper would still be removing one subject's empty nodes during the turns of the others. */
-const promptCleanUp = { "-Dznode.container.maxPerMinute": "1000000" };
+/** ZooKeeper would otherwise delete one subject's empty nodes during the turns of the others. */
+const withoutCleanUp = { "-Dznode.container.checkIntervalMs": "3600000" };
+const cleanUpDelayMs = 1_000;
 
 const starters = {
   memory: async (): Promise<BenchServer> => ({ url: "memory:bench", stop: () => {} }),
@@ -107,13 +110,13 @@ const starters = {
     return { ...basicsOf(mariadb), flushes };
   },
   zookeeper: async (): Promise<BenchServer> => {
-    const zookeeper = await startZooKeeper(promptCleanUp);
+    const zookeeper = await startZooKeeper(withoutCleanUp);
     const version = async () => `ZooKeeper ${/version: ([\d.]+)/.exec(await zookeeper.say("srvr"))?.[1]}`;
     const size = async () => Number((await zookeeper.counters())["approximate_data_size"]);
-    return { ...basicsOf(zookeeper), version, size, usage: () => zooKeeperUsage([zookeeper]) };
+    return { ...basicsOf(zookeeper), version, size, cleanUpDelayMs, usage: () => zooKeeperUsage([zookeeper]) };
   },
   "zookeeper-flushing": async (): Promise<BenchServer> => {
-    const zookeeper = await startZooKeeper({ forceSync: "yes", "-Dznode.container.checkIntervalMs": "60000" });
+    const zookeeper = await startZooKeeper({ ...withoutCleanUp, forceSync: "yes" });
     const flushes = async () => ({ flushes: Number((await zookeeper.counters())["cnt_fsynctime"]) });
     return { ...basicsOf(zookeeper), flushes };
   },
@@ -134,9 +137,9 @@ const starters = {
     return severalServers(quorum, async () => quorum.nodes.slice(0, 2));
   },
   "zookeeper-ensemble": async (): Promise<BenchServer> => {
-    const ensemble = await startZooKeeperEnsemble(3, promptCleanUp);
+    const ensemble = await startZooKeeperEnsemble(3, withoutCleanUp);
     const servers = severalServers(ensemble, async () => (await ensemble.followers()).slice(0, 1));
-    return { ...servers, usage: () => zooKeeperUsage(ensemble.nodes) };
+    return { ...servers, cleanUpDelayMs, usage: () => zooKeeperUsage(ensemble.nodes) };
   },
 };
 
