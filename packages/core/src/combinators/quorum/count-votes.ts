@@ -24,11 +24,14 @@ export function graceDeadline(since: number): number {
  * Counts the members' votes. Resolves when all members have voted, or after a short grace period once it is certain
  * whether `needed` of them vote yes. The grace period lets slightly slower members take part, without letting an
  * unresponsive member hold up the result. `since` is the monotonic time at which the requests were sent. Never rejects.
+ *
+ * With `stopsAtSplit`, the grace period also begins once `needed` members have voted, even if they disagree.
  */
 export function countVotes(
   votes: readonly Promise<boolean>[],
   needed: number,
   since: number = monotonicNow(),
+  { stopsAtSplit = false }: { readonly stopsAtSplit?: boolean } = {},
 ): Promise<VoteCount> {
   return new Promise((resolve) => {
     const counts = { yes: 0, no: 0 };
@@ -43,9 +46,10 @@ export function countVotes(
     };
     const timer = new DeadlineTimer(end, { background: false });
     const check = (): void => {
+      const counted = stopsAtSplit ? counts.yes + counts.no : counts.yes;
       if (pending.size === 0) {
         end();
-      } else if (!isDecided && (counts.yes >= needed || counts.no > votes.length - needed)) {
+      } else if (!isDecided && (counted >= needed || counts.no > votes.length - needed)) {
         isDecided = true;
         timer.set(graceDeadline(since));
       }

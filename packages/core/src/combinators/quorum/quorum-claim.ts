@@ -117,6 +117,15 @@ export abstract class QuorumClaim {
     return this.#vote(deadline);
   }
 
+  /** Joins the queue, and resolves with true if another client has the turn. */
+  async #giveWay(queues: QueueDirectory, deadline: number): Promise<boolean> {
+    // A claim that has already queued either has the turn, or tries out of turn because the queue may be stuck.
+    if (this.#place !== undefined || this.#isReleased) return false;
+    const place = this.#placeIn(queues);
+    await place.refresh((monotonicNow() + deadline) / 2);
+    return place.isBehind;
+  }
+
   async #vote(deadline: number): Promise<FencingToken | undefined> {
     const canPropose = this.#isFirstVote && this.#lost === undefined && this.request.mode === "exclusive";
     const token = canPropose ? tokenToPropose(this.#initialClaims, this.#needed) : undefined;
@@ -199,10 +208,12 @@ export abstract class QuorumClaim {
   }
 
   get #rounds(): VotingRounds {
+    const queues = this.request.mode === "exclusive" ? this.#queues : undefined;
     this.#createdRounds ??= new VotingRounds(this.#slots, {
       request: this.request,
       needed: this.#needed,
       callTimeoutMs: this.#callTimeoutMs,
+      giveWay: queues && ((deadline) => this.#giveWay(queues, deadline)),
       isReleased: () => this.#isReleased,
       onRefused: () => {
         this.#isContended = true;

@@ -13,8 +13,11 @@ const maxRetries = 6;
 /** The upper bound of the delay before the first retry. */
 const initialBackoffMs = 10;
 
-/** The hold's token, `"split"` if competing claims each won a minority, or `undefined` if the lock was denied. */
-type Outcome = FencingToken | "split" | undefined;
+/**
+ * The hold's token, `"split"` if competing claims each won a minority, or `undefined` if the lock was denied. A split
+ * is `"undecided"` if the members that did not vote could have completed a majority.
+ */
+type Outcome = FencingToken | "split" | "undecided" | undefined;
 
 /** One attempt on every member. */
 interface Round {
@@ -32,6 +35,12 @@ interface VotingOptions {
   readonly needed: number;
   /** The timeout for one request to one member. */
   readonly callTimeoutMs: number;
+  /**
+   * Resolves with true if the claim should wait for another client's turn instead of retrying. If this is set, a split
+   * first round does not wait for an unresponsive member, because its grants would block that client in the meantime.
+   * Retries do wait, since the member may be merely slow.
+   */
+  readonly giveWay: ((deadline: number) => Promise<boolean>) | undefined;
   isReleased(): boolean;
   /** Called when any member refuses an attempt, even if the majority grants it. */
   onRefused(): void;
@@ -63,12 +72,12 @@ export class VotingRounds {
 
   /** Tries to acquire the lock. Has the same contract as `Claim.tryAcquire`. */
   begin(deadline: number): Promise<FencingToken | undefined> {
-    return this.#retrySplitVotes(deadline, this.#runRound(deadline));
+    return this.#retrySplitVotes(deadline, this.#runRound(deadline, 0));
   }
 
   /** Like `begin`, but for a first round whose requests have already been sent. */
   resume(first: Round, deadline: number): Promise<FencingToken | undefined> {
-    return this.#retrySplitVotes(deadline, this.#decide(first));
+    return this.#retrySplitVotes(deadline, this.#decide(first, 0));
   }
 
   /** Retries while the vote is split, up to the retry limit or half of the time to the deadline. */
@@ -77,28 +86,27 @@ export class VotingRounds {
     // round that runs into the deadline would look like an outage.
     const lastRoundAt = (monotonicNow() + deadline) / 2;
     for (let round = 0; ; round++) {
-      const outcome = await (round === 0 ? first : this.#runRound(deadline));
-      if (outcome !== "split") return outcome;
+      const outcome = await (round === 0 ? first : this.#runRound(deadline, round));
+      if (outcome !== "split" && outcome !== "undecided") return outcome;
+      if (outcome === "undecided" && (await this.#options.giveWay?.(lastRoundAt))) return undefined;
       const delayMs = initialBackoffMs * 2 ** round * Math.random();
       if (round === maxRetries || monotonicNow() + delayMs >= lastRoundAt) return undefined;
       await delay(delayMs, { background: false });
     }
   }
 
-  async #runRound(deadline: number): Promise<Outcome> {
+  async #runRound(deadline: number, round: number): Promise<Outcome> {
     if (this.#options.isReleased()) return undefined;
     const sentAt = monotonicNow();
     const roundDeadline = Math.min(deadline, sentAt + this.#options.callTimeoutMs);
     for (const slot of this.#slots) slot.replace();
-    return this.#decide({
-      responses: this.#slots.map((slot) => slot.tryAcquire(roundDeadline)),
-      sentAt,
-      roundDeadline,
-    });
+    const responses = this.#slots.map((slot) => slot.tryAcquire(roundDeadline));
+    return this.#decide({ responses, sentAt, roundDeadline }, round);
   }
 
-  async #decide({ responses, sentAt, roundDeadline }: Round): Promise<Outcome> {
-    const votes = await countVotes(responses, this.#needed, sentAt);
+  async #decide({ responses, sentAt, roundDeadline }: Round, round: number): Promise<Outcome> {
+    const stopsAtSplit = round === 0 && this.#options.giveWay !== undefined;
+    const votes = await countVotes(responses, this.#needed, sentAt, { stopsAtSplit });
     if (votes.no > 0) this.#options.onRefused();
     if (this.#options.isReleased()) return undefined;
     if (votes.yes < this.#needed) {
@@ -113,7 +121,8 @@ export class VotingRounds {
       const isUnknown = votes.yes + votes.failed.size >= this.#needed;
       if (isUnknown && votes.yes + votes.no < this.#needed) throw this.#noMajorityError(this.#slots, votes.failed);
       // If no member granted the lock, another client holds it or is about to, so an immediate retry is pointless.
-      return votes.yes > 0 ? "split" : undefined;
+      if (votes.yes === 0) return undefined;
+      return isUnknown ? "undecided" : "split";
     }
     // Release the attempts on the other members: a grant that arrives from now on is too late to join the hold.
     for (const slot of this.#slots) {
