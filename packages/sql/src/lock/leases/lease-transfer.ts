@@ -20,10 +20,10 @@ export function transferLease(
   const source = fromTicket === undefined ? id : `ticket/${fromTicket}`;
   const target = toTicket === undefined ? id : `ticket/${toTicket}`;
   return table.use(limits, async (run) => {
-    let skippedToken: string | undefined;
+    let skipped: { readonly version: string; readonly until: string } | undefined;
     for (let attempt = 0; attempt < maxAttempts; attempt++) {
       const bindings = { key: storedKey, source, claim: target, owner, ttl, deadline: clock.at(limits.deadline) };
-      const { affected } = await run(statements.transfer, bindings);
+      const { affected } = await run(statements.transfer, { ...bindings, version: 0, until: 0, ...skipped });
       const { rows } = await run(statements.holder, { key: storedKey }).catch((cause: unknown) => {
         // The error may claim that nothing took effect, which is true of the read but not of the update.
         const message = `Cannot confirm the transfer of "${key}": ${messageOf(cause)}`;
@@ -34,9 +34,10 @@ export function transferLease(
       if (holder !== source && holder !== target) return undefined;
       const token = textOf(lease?.["token"]);
       if (affected === 1 && holder === target) return parseToken(token, table.name, key);
-      if (token !== skippedToken) {
-        // The ticket's id may have got the lease between the two statements.
-        skippedToken = token;
+      const until = textOf(lease?.["expires"] ?? 0);
+      if (token !== skipped?.version || until !== skipped.until) {
+        // The ticket's id may have got the lease between the two statements, or the server needs these values.
+        skipped = { version: token, until };
         continue;
       }
       // The update skipped a lease that was there all along: the statement was late, or the version cannot grow.

@@ -38,7 +38,8 @@ export interface LeaseStatements {
   readonly raise: string;
   /**
    * Gives the unexpired lease of `:source` to `:claim`, with a larger version, unless `:deadline` has passed. If
-   * `:claim` already has the lease, the statement only extends it.
+   * `:claim` already has the lease, the statement only extends it. A server that cannot check the deadline after a
+   * stall moves the lease only if `:version` and `:until` match the `token` and `expires` that its `holder` selects.
    */
   readonly transfer: string;
   /** Releases the lease if it belongs to the claim. */

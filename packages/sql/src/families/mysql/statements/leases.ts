@@ -15,6 +15,8 @@ const lockWaitTimeout = 1205;
  * session is in UTC, and the statement's start time otherwise.
  */
 export const now: string = `TIMESTAMPDIFF(MICROSECOND, '1970-01-01', IF(@@time_zone = '${utc}', SYSDATE(6), UTC_TIMESTAMP(6)))`;
+/** An SQL condition that is false if `now` is the statement's start time, as on a server with `sysdate-is-now`. */
+const isClockRunning = `${now} <> TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6))`;
 /** The current day, in days since 1970. */
 export const today: string = `(${now} DIV 86400000000)`;
 // This uses the statement's start time, because an index cannot be used with a clock that advances. `SET timestamp` can
@@ -147,20 +149,24 @@ FROM ${table} WHERE \`key\` = ''`,
 WHERE \`key\` = :key AND claim = :claim AND expires > ${now}`,
     // MySQL assigns columns from left to right, so `claim` has to come last. The `+ 1` makes every matched row count as
     // affected, also on a connection without the flag FOUND_ROWS.
+    //
+    // Without a running clock, a stalled statement cannot tell that its deadline has passed, and the source may have
+    // acquired or extended the lease since. It then moves only a lease that is unchanged since the caller read it.
     transfer: `UPDATE ${table} SET
   version = IF(claim = :claim, version, GREATEST(version + 1, ${now})),
   expires = GREATEST(IF(claim = :claim, expires + 1, 0), ${now} + ${ttl}),
   owner = IF(claim = :claim, owner, :owner),
   claim = :claim
 WHERE \`key\` = :key AND expires > ${now} AND ${beforeDeadline}
-  AND (claim = :claim OR claim = :source AND ${canIncrement("version")})`,
+  AND (claim = :claim OR claim = :source AND ${canIncrement("version")}
+    AND (${isClockRunning} OR version = CAST(:version AS SIGNED) AND expires = CAST(:until AS SIGNED)))`,
     release: `UPDATE ${table} SET claim = '', expires = 0 WHERE \`key\` = :key AND claim = :claim`,
     releaseAll: `UPDATE (
   SELECT \`key\` FROM ${table} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) AND claim IN (:claims) LIMIT 1000 FOR UPDATE SKIP LOCKED
 ) AS own ${joined} ON lease.\`key\` = own.\`key\` SET lease.claim = '', lease.expires = 0`,
     // Without GREATEST, a corrupt minimum `expires` would overflow the subtraction and fail the query for all keys.
     remaining: `SELECT \`key\`, (GREATEST(expires, ${now}) - ${now}) / 1000 AS remaining FROM ${table} WHERE \`key\` IN (:keys)`,
-    holder: `SELECT claim, owner, version AS token, (expires - ${now}) / 1000 AS remaining FROM ${table}
+    holder: `SELECT claim, owner, version AS token, expires, (expires - ${now}) / 1000 AS remaining FROM ${table}
 WHERE \`key\` = :key AND claim <> '' AND expires > ${now}`,
     keys: `SELECT \`key\`, HEX(\`key\`) AS position FROM ${table} WHERE \`key\` > UNHEX(:after) AND (:all = 1 OR expires > ${now}) ORDER BY \`key\` LIMIT 1000`,
     evict: `UPDATE ${table} SET claim = '', expires = 0 WHERE \`key\` = :key AND claim = :claim
