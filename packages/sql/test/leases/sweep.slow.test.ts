@@ -48,6 +48,21 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     await expect.poll(() => database.query(`SELECT 1 FROM ${table} WHERE ${column} = 'old'`)).toEqual([]);
   });
 
+  test("a queue entry from a clock that was ahead is deleted, unlike a hold from that clock", async () => {
+    const { database } = server;
+    const table = newTable();
+    const locks = await createLocks({ url: database.url, table }, { connect: true });
+    onTestFinished(() => locks.close());
+    const row = (id: string, group: string, seconds: number) =>
+      `('other', '${id}', '${group}', '${id}', 1, ${micros(server)} + ${seconds * 1_000_000})`;
+    const rows = [row("stale", "place", 3_600), row("waiter", "place", 19), row("reader", "shared/1", 3_600)];
+    await database.query(`INSERT INTO ${table}_holders VALUES ${rows.join(", ")}`);
+    for (let releases = 0; releases < 32; releases++) await locks.withLock("mine", { limit: 2 }, async () => {});
+    await expect
+      .poll(() => database.query(`SELECT owner FROM ${table}_holders ORDER BY owner`), { timeout: 10_000 })
+      .toEqual([{ owner: "reader" }, { owner: "waiter" }]);
+  });
+
   test("the row of a lock that was held for days stays once its holder has written it again", async () => {
     const { database } = server;
     const table = newTable();

@@ -64,7 +64,7 @@ export interface HolderStatements {
   readonly revoke: string;
   /** Deletes the `stale` rows of the `:keys`. */
   readonly deleteStale: string;
-  /** Deletes a batch of long-expired and stale rows. */
+  /** Deletes a batch of long-expired and stale rows, including stale queue entries. */
   readonly sweep: string;
 }
 

@@ -46,6 +46,8 @@ export interface NewQueueEntry {
 export const queueGroup = "place";
 /** How long a queue entry lasts unless it is renewed. */
 export const queueEntryTtlMs = 10_000;
+/** The furthest ahead that a queue entry can expire, allowing for clock corrections. Clients ignore later entries. */
+const maxQueueEntryTtlUs = 2_000 * queueEntryTtlMs;
 /** Ends the `owner` of a lease that a transaction is about to pin. It must stay the same in all dlock versions. */
 export const transactionOwnerSuffix = "in a transaction";
 
@@ -55,6 +57,10 @@ export const transactionOwnerSuffix = "in a transaction";
  */
 export const isUnflagged = (now: string): string =>
   `day > 0 AND expires > ${now} AND owner NOT LIKE '%${transactionOwnerSuffix}'`;
+
+/** Returns an SQL condition that is true for a queue entry that was written while the clock was far ahead. */
+export const isStaleQueueEntry = (now: string): string =>
+  `${group} = '${queueGroup}' AND expires > ${now} + ${maxQueueEntryTtlUs}`;
 
 /**
  * The SQL fragments that differ between servers: the table names, the quoted `key` column, and the clock in Unix µs.
@@ -81,14 +87,14 @@ export function commonQueueStatements({
     SELECT ${key}, claim, version, expires, ${now} AS clock, CASE WHEN ${isUnflagged(now)} THEN 1 ELSE 0 END AS unflagged
     FROM ${leases} WHERE ${key} IN (:keys) LIMIT 1000
   ) AS lease LEFT JOIN ${holders} AS waiter ON waiter.${key} = lease.${key} AND waiter.${group} = '${queueGroup}'
-    AND waiter.expires BETWEEN lease.clock AND lease.clock + ${2_000 * queueEntryTtlMs} AND waiter.claim <> lease.claim
+    AND waiter.expires BETWEEN lease.clock AND lease.clock + ${maxQueueEntryTtlUs} AND waiter.claim <> lease.claim
 ) AS queue WHERE mine OR nth = 1`;
   return {
     read,
     waiters: `SELECT waiter.owner FROM ${holders} AS waiter JOIN ${leases} AS lease ON lease.${key} = waiter.${key}
 WHERE waiter.${key} = :key AND waiter.${group} IN ('${queueGroup}', '${writerGroup}') AND waiter.claim <> lease.claim
   AND waiter.expires BETWEEN ${now} AND ${now} +
-    CASE WHEN waiter.${group} = '${queueGroup}' THEN ${2_000 * queueEntryTtlMs} ELSE ${1_000 * maxWriterTtlMs} END
+    CASE WHEN waiter.${group} = '${queueGroup}' THEN ${maxQueueEntryTtlUs} ELSE ${1_000 * maxWriterTtlMs} END
 ORDER BY waiter.token, waiter.claim`,
     dequeue: `DELETE FROM ${holders} WHERE ${key} IN (:keys) AND claim IN (:claims) AND ${group} = '${queueGroup}'`,
     deleteAhead: `DELETE FROM ${holders} WHERE ${key} = :key AND ${group} = '${queueGroup}' AND token < :arrival`,

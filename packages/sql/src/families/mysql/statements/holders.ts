@@ -8,7 +8,7 @@ import {
   legacyGroupColumn,
   writerGroup,
 } from "../../contract/statements/holders.js";
-import { queueGroup as queued } from "../../contract/statements/queue.js";
+import { isStaleQueueEntry, queueGroup as queued } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKeyLength } from "../../tables/stored-key.js";
 import { beforeDeadline, dayAgo, encodeForJson, hexColumn, now, tableExists, today, ttl } from "./leases.js";
@@ -141,7 +141,8 @@ ON DUPLICATE KEY UPDATE ${group} = '${writerGroup}', expires = ${now} + ${ttl}`,
 WHERE \`key\` = :key AND ${group} = :group AND expires > ${now} ORDER BY ${holders}.token`,
     deleteStale: `DELETE FROM ${holders} WHERE \`key\` IN (:keys) AND ${stale}`,
     sweep: `DELETE old FROM (
-  SELECT \`key\`, claim FROM ${holders} WHERE expires < ${dayAgo} OR (${stale}) LIMIT 128 FOR UPDATE SKIP LOCKED
+  SELECT \`key\`, claim FROM ${holders} WHERE expires < ${dayAgo} OR (${stale}) OR (${isStaleQueueEntry(now)})
+  LIMIT 128 FOR UPDATE SKIP LOCKED
 ) AS dead STRAIGHT_JOIN ${holders} AS old FORCE INDEX (PRIMARY) ON old.\`key\` = dead.\`key\` AND old.claim = dead.claim`,
   };
 }

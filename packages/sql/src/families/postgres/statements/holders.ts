@@ -8,6 +8,7 @@ import {
   legacyGroupColumn,
   writerGroup,
 } from "../../contract/statements/holders.js";
+import { isStaleQueueEntry } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { dayAgo, notifying, beforeDeadline, now, setLocal, tableExists, today, ttl } from "./leases.js";
 
@@ -22,7 +23,7 @@ export function postgresHolders(
   const [leases, holders] = [`${inSchema}"${name}"`, `${inSchema}"${holderTable(name)}"`];
   const isLiveHolder = (claims: string) =>
     `mine.key = lease.key AND mine.claim IN (${claims}) AND mine.${group} = lease.claim AND mine.expires > ${now}`;
-  // Only rows of waiting writers can be stale, because a live waiter keeps rewriting its row. A hold that was granted
+  // Only rows of waiting claims can be stale, because a live waiter keeps rewriting its row. A hold that was granted
   // while the clock was ahead is still valid.
   const maxWriterTtlUs = maxWriterTtlMs * 1_000;
   const stale = `${group} = '${writerGroup}' AND expires > ${now} + ${maxWriterTtlUs}`;
@@ -129,6 +130,7 @@ VALUES (:key, :claim, '${writerGroup}', '', 0, ${now} + ${ttl}) ${upsert}`,
 WHERE key = :key AND ${group} = :group AND expires > ${now} ORDER BY token`,
     deleteStale: `DELETE FROM ${holders} WHERE key IN (:keys) AND ${stale}`,
     sweep: `DELETE FROM ${holders} AS old USING (SELECT key, claim FROM ${holders}
-WHERE expires < ${dayAgo} OR (${stale}) LIMIT 128 FOR UPDATE SKIP LOCKED) AS dead WHERE old.key = dead.key AND old.claim = dead.claim`,
+WHERE expires < ${dayAgo} OR (${stale}) OR (${isStaleQueueEntry(now)})
+  LIMIT 128 FOR UPDATE SKIP LOCKED) AS dead WHERE old.key = dead.key AND old.claim = dead.claim`,
   };
 }
