@@ -1,5 +1,6 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import { opened } from "../helpers/fresh-database.js";
+import { startPooler } from "../helpers/pooler.js";
 import { countRoundTrips } from "../helpers/round-trips.js";
 import { application, newKey, newTable, openServers } from "../helpers/server.js";
 import { ask, claim } from "../helpers/store.js";
@@ -12,7 +13,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("new keys on $n
     return (keys: readonly string[]) => Promise.all(keys.map((key) => ask(claim(provider, key), 20_000)));
   }
 
-  test.skipIf(name === "mysql")("are acquired in one round trip", async () => {
+  test("are acquired in one round trip", async () => {
     const take = await open();
     expect(await countRoundTrips(url, async () => expect(await take(["new"])).not.toContain(undefined))).toBe(1);
   });
@@ -37,6 +38,18 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("new keys on $n
     const tokens = (await Promise.all([one(forward), other(backward)])).flat();
     const granted = [...forward, ...backward].filter((_, at) => tokens[at] !== undefined);
     expect(granted.toSorted()).toEqual(keys.toSorted());
+  });
+
+  test.skipIf(name === "postgres")("are granted behind a pooler, where a locked row is still skipped", async () => {
+    const table = newTable();
+    const provider = opened(await startPooler(database), { table });
+    const first = claim(provider, "key");
+    expect(await ask(first, 20_000)).toBeTypeOf("bigint");
+    await first.release();
+    const trx = await application(url).transaction();
+    onTestFinished(async () => void (await trx.rollback()));
+    await trx.raw(`UPDATE ${table} SET owner = 'transaction'`);
+    expect(await ask(claim(provider, "key"), 20_000)).toBeUndefined();
   });
 
   test("are granted beside a key that a transaction has inserted and not committed", async () => {

@@ -59,31 +59,30 @@ export function mysqlLeases(name: string): ServerLeaseStatements {
   const joined = `STRAIGHT_JOIN ${table} AS lease FORCE INDEX (PRIMARY)`;
   const isFree = `expires <= ${now} AND ${canIncrement("version")} AND (day >= 0 OR CAST(:turn AS SIGNED) <> 0)`;
   const day = `${today} * IF(CAST(:turn AS SIGNED) < 0, -1, 1)`;
-  const update = `UPDATE (
-  SELECT \`key\`, IF(claim = :claim AND expires > ${now}, version, GREATEST(version + 1, ${now})) AS next
-  FROM ${table} WHERE \`key\` = :key AND (claim = :claim AND expires > ${now} OR ${isFree}) AND ${beforeDeadline}
-  LIMIT 1 FOR UPDATE SKIP LOCKED
-) AS free ${joined} ON lease.\`key\` = free.\`key\`
-SET lease.version = LAST_INSERT_ID(free.next), lease.claim = :claim, lease.owner = :owner,
-  lease.expires = ${now} + ${ttl}, lease.day = ${day}`;
   let isMariadb: boolean | undefined;
   const readLease = `SELECT ${now} AS clock, (SELECT IF(expires > ${now}, claim, X'') FROM ${table} WHERE \`key\` = :key) AS holder,
   (SELECT expires <= ${now} FROM ${table} WHERE \`key\` = :key) AS free,
   (SELECT ${corruptColumn(now, 1_000)} FROM ${table} WHERE \`key\` = :key) AS odd`;
   const insert = `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
 SELECT :key, :claim, :owner, LAST_INSERT_ID(${now}), ${now} + ${ttl}, ${today} FROM DUAL WHERE ${beforeDeadline}`;
-  // MariaDB can disable lock waits for one statement, so one upsert serves new and known keys. Assignments are applied
-  // from left to right. The first one decides, and sets the insert ID to the token or to 0. The others must not test
-  // the lease again, because it could expire between two of them.
+  // One upsert serves new and known keys. Assignments are applied from left to right. The first one decides, and sets
+  // the insert ID to the token or to 0. The others must not test the lease again, because it could expire between two
+  // of them.
   const ifGranted = (column: string, value: string): string =>
     `${column} = IF(LAST_INSERT_ID() <> 0, ${value}, ${column})`;
-  const upsertNoWait = `SET STATEMENT innodb_lock_wait_timeout = 0 FOR ${insert}
-ON DUPLICATE KEY UPDATE version = CASE
+  const updateIfFree = `ON DUPLICATE KEY UPDATE version = CASE
     WHEN claim = :claim AND expires > ${now} THEN LAST_INSERT_ID(version)
     WHEN ${isFree} THEN LAST_INSERT_ID(GREATEST(version + 1, ${now}))
     ELSE IF(LAST_INSERT_ID(0) = 0, version, NULL) END,
   ${ifGranted("claim", ":claim")}, ${ifGranted("owner", ":owner")},
   ${ifGranted("expires", `${now} + ${ttl}`)}, ${ifGranted("day", day)}`;
+  const mariadbUpsert = `SET STATEMENT innodb_lock_wait_timeout = 0 FOR ${insert} ${updateIfFree}`;
+  // MySQL cannot disable lock waits, so it writes only if it has locked the row or finds none. Above READ COMMITTED, as
+  // behind a pooler, that second lookup would wait for a locked row, so a new key is left to the separate insert.
+  const mysqlUpsert = `${insert} AND (
+  EXISTS (SELECT 1 FROM ${table} AS free WHERE \`key\` = :key AND (claim = :claim AND expires > ${now} OR ${isFree}) FOR UPDATE SKIP LOCKED)
+  OR @@transaction_isolation = 'READ-COMMITTED' AND NOT EXISTS (SELECT 1 FROM ${table} AS known WHERE \`key\` = :key)
+) ${updateIfFree}`;
   // This no-op write fails if another session has locked the whole table, which distinguishes that case from a locked
   // row.
   const touch = `UPDATE ${table} SET day = day WHERE FALSE`;
@@ -112,7 +111,12 @@ FROM ${table} WHERE \`key\` = ''`,
     async take(run, bindings) {
       // Only MariaDB executes the `/*M! … */` comment.
       isMariadb ??= Number((await run("SELECT /*M! 1 + */ 0 AS mariadb", {})).rows[0]?.["mariadb"]) === 1;
-      const updated = await (isMariadb ? run(upsertNoWait, bindings).catch(ignoreLockTimeout) : run(update, bindings));
+      const updated = await run(isMariadb ? mariadbUpsert : mysqlUpsert, bindings).catch(ignoreLockTimeout);
+      if (updated === undefined && !isMariadb) {
+        // MySQL has already waited, either for an uncommitted insert or for the whole table.
+        await run(touch, {});
+        return {};
+      }
       if (updated !== undefined && updated.affected > 0 && updated.insertId !== 0n) return { token: updated.insertId };
       if (bindings.turn === turns.early) return {};
       const [found] = (await run(readLease, { key: bindings.key })).rows;
