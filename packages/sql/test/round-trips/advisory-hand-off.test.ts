@@ -7,10 +7,15 @@ import { countRoundTrips } from "../helpers/round-trips.js";
 import { application, newTable, openServers } from "../helpers/server.js";
 import { ask, claim } from "../helpers/store.js";
 
-describe.each(await openServers("postgres"))("an advisory hand-off on $name", ({ database }) => {
+describe.each(await openServers("postgres", "mariadb"))("an advisory hand-off on $name", ({ database, postgres }) => {
   const { url } = database;
   const key = "8701";
-  const waits = () => database.query("SELECT 1 FROM pg_locks WHERE locktype = 'advisory' AND NOT granted");
+  const waits = () =>
+    database.query(
+      postgres
+        ? "SELECT 1 FROM pg_locks WHERE locktype = 'advisory' AND NOT granted"
+        : "SELECT 1 FROM information_schema.processlist WHERE state = 'User lock'",
+    );
 
   async function contend(options: SqlOptions = {}, ttl = 60_000) {
     const table = newTable();
@@ -31,13 +36,18 @@ describe.each(await openServers("postgres"))("an advisory hand-off on $name", ({
     return { table, provider, waiter, handOff, expectHeldOnce };
   }
 
-  test.each([{}, { keys: "numeric" }] as const)("delivers the token with the grant (%j)", async (options) => {
-    const { provider, waiter, handOff, expectHeldOnce } = await contend(options);
-    await handOff();
-    expect(await countRoundTrips(url, () => ask(waiter))).toBe(0);
-    expect((await provider.inspect(key)).holders).toMatchObject([{ owner: "waiter", fencingToken: await ask(waiter) }]);
-    await expectHeldOnce();
-  });
+  test.each<SqlOptions>(postgres ? [{}, { keys: "numeric" }] : [{}])(
+    "delivers the token with the grant (%j)",
+    async (options) => {
+      const { provider, waiter, handOff, expectHeldOnce } = await contend(options);
+      await handOff();
+      expect(await countRoundTrips(url, () => ask(waiter))).toBe(0);
+      expect((await provider.inspect(key)).holders).toMatchObject([
+        { owner: "waiter", fencingToken: await ask(waiter) },
+      ]);
+      await expectHeldOnce();
+    },
+  );
 
   test("confirms the session again after a wait that used up much of the ttl", async () => {
     const { waiter, handOff } = await contend({}, 3_000);
@@ -46,6 +56,14 @@ describe.each(await openServers("postgres"))("an advisory hand-off on $name", ({
     await handOff();
     await ask(waiter);
     expect(waiter.certainUntil()).toBeGreaterThan(releasedAt + 2_000);
+  });
+
+  test.skipIf(postgres)("gives no token to a waiter whose wait in the server times out", { retry: 0 }, async () => {
+    const { provider, handOff, expectHeldOnce } = await contend();
+    await sleep(5_500);
+    expect((await provider.inspect(key)).holders).toMatchObject([{ owner: "test" }]);
+    await handOff();
+    await expectHeldOnce();
   });
 
   test("holds the lock exactly once if the table was dropped during the wait", async () => {
@@ -59,8 +77,9 @@ describe.each(await openServers("postgres"))("an advisory hand-off on $name", ({
     const { table, handOff, expectHeldOnce } = await contend();
     const trx = await application(url).transaction();
     onTestFinished(async () => void (trx.isCompleted() || (await trx.rollback())));
-    await trx.raw(`LOCK TABLE ${table}`);
+    await trx.raw(`LOCK TABLE ${table}${postgres ? "" : " WRITE"}`);
     await handOff();
+    if (!postgres) await trx.raw("UNLOCK TABLES");
     await trx.rollback();
     await expectHeldOnce();
   });

@@ -18,7 +18,6 @@ export class AdvisoryLock implements LockPrimitive {
   readonly heldQuery: string;
   readonly #statements: AdvisoryLockStatements;
   readonly #takeWithToken: string | undefined;
-  readonly #waitStatements: WaitWithTokenStatements | undefined;
   readonly #table: string;
   readonly #tokens: TokenTable;
   readonly readerTable: ReaderTable | undefined;
@@ -29,7 +28,6 @@ export class AdvisoryLock implements LockPrimitive {
     this.#statements = tokens.family.advisoryLocks;
     this.heldQuery = this.#statements.held;
     this.#takeWithToken = this.#statements.takeWithToken?.(table);
-    this.#waitStatements = this.#statements.waitWithToken?.(table);
     this.#table = table;
     this.#tokens = tokens;
     this.readerTable = readers;
@@ -87,8 +85,10 @@ export class AdvisoryLock implements LockPrimitive {
   }
 
   async wait(step: LockStep): Promise<AcquiredLock | undefined> {
-    if (this.#waitStatements !== undefined && step.target.mode === "exclusive") {
-      return this.#waitWithToken(step, this.#waitStatements);
+    const { dialect } = await step.session.opened(step.deadline);
+    const withToken = this.#statements.waitWithToken?.(this.#table, dialect);
+    if (withToken !== undefined && step.target.mode === "exclusive") {
+      return this.#waitWithToken(step, withToken);
     }
     try {
       return (await this.#runAcquire(step, this.#statementsFor(step).wait)) ? {} : undefined;

@@ -1,3 +1,5 @@
+import type { ServerDialect } from "../session.js";
+
 /**
  * The statements for an advisory lock in one mode. `:id` identifies the lock on the server. `take` and `wait` return a
  * column `taken`, which is `t` or 1 on success.
@@ -47,8 +49,8 @@ export interface AdvisoryLockStatements {
    * cannot be incremented. If the lease table is locked, it fails like a batch.
    */
   takeWithToken?(table: string): string;
-  /** Omitted if the driver cannot send a statement before the previous one has finished. */
-  waitWithToken?(table: string): WaitWithTokenStatements;
+  /** Returns `undefined` if one request cannot carry both the wait and a later statement. */
+  waitWithToken?(table: string, dialect: ServerDialect): WaitWithTokenStatements | undefined;
   /** Omitted if the server has no shared advisory locks. */
   readonly shared?: AdvisoryModeStatements | undefined;
   /** Atomically converts an exclusive lock to a shared lock. */

@@ -104,6 +104,10 @@ export class MysqlDriverConnection implements DriverConnection {
 }
 
 function replyOf(result: unknown): Reply {
+  // A compound statement returns its result set, followed by its status.
+  if (Array.isArray(result) && Array.isArray(result[0])) {
+    return { rows: result[0] as Row[], affected: result[0].length };
+  }
   if (Array.isArray(result)) return { rows: result as Row[], affected: result.length };
   const { affectedRows, insertId } = result as { readonly affectedRows: number; readonly insertId: number | string };
   return { rows: [], affected: affectedRows, insertId: BigInt(insertId) };

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { waitSliceMs } from "../../contract/session.js";
-import type { AdvisoryLockStatements } from "../../contract/statements/advisory-locks.js";
+import type { AdvisoryLockStatements, WaitWithTokenStatements } from "../../contract/statements/advisory-locks.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { issueToken, tokenRow } from "./leases.js";
 
@@ -19,7 +19,9 @@ export function lockId(table: string, key: string): string {
  * True if the session has the lock or gets it now. Named locks are reentrant, so without the first test, a server that
  * evaluated the condition twice would hold the lock twice, and the release would not free it.
  */
-const isAcquired = `IF(IS_USED_LOCK(${lockName}) = CONNECTION_ID(), 1, GET_LOCK(${lockName}, 0)) = 1`;
+const isAcquired = (waitSeconds: number): string =>
+  `IF(IS_USED_LOCK(${lockName}) = CONNECTION_ID(), 1, GET_LOCK(${lockName}, ${waitSeconds})) = 1`;
+const waitSliceSeconds = Math.ceil(waitSliceMs / 1_000);
 
 /**
  * The server locks the table before it tries the named lock, so a backup would delay even the reply that the lock is
@@ -28,15 +30,29 @@ const isAcquired = `IF(IS_USED_LOCK(${lockName}) = CONNECTION_ID(), 1, GET_LOCK(
 const insertWithoutWaiting =
   "/*M! SET STATEMENT lock_wait_timeout = 0 FOR */ INSERT /*+ SET_VAR(lock_wait_timeout = 1) */";
 
+/**
+ * A compound statement, which MySQL allows only in stored programs, opens the table after the wait, so DDL does not
+ * queue behind a waiter. GET_LOCK returns 0 after a timeout, which SIGNAL turns into the error for a lock timeout.
+ */
+function mariadbWaitWithToken(table: string): WaitWithTokenStatements {
+  const insert = `SET STATEMENT lock_wait_timeout = 0, innodb_lock_wait_timeout = 0 FOR
+INSERT ${issueToken(`${inSchema}\`${table}\``, `VALUES (${tokenRow})`)}`;
+  const wait = `BEGIN NOT ATOMIC IF ${isAcquired(waitSliceSeconds)}
+THEN ${insert}; SELECT LAST_INSERT_ID() AS token FROM DUAL WHERE LAST_INSERT_ID() <> 0;
+ELSE SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1205; END IF; END`;
+  return { wait: [wait], recover: [`SELECT IF(${isAcquired(0)}, 't', 'f') AS taken`] };
+}
+
 /** Advisory locks on MySQL and MariaDB, built on GET_LOCK, which has no shared mode. */
 export const mysqlAdvisoryLocks: AdvisoryLockStatements = {
   idOf: lockId,
   exclusive: {
     take: `SELECT GET_LOCK(${lockName}, 0) AS taken`,
-    wait: `SELECT GET_LOCK(${lockName}, ${Math.ceil(waitSliceMs / 1_000)}) AS taken`,
+    wait: `SELECT GET_LOCK(${lockName}, ${waitSliceSeconds}) AS taken`,
     free: `SELECT RELEASE_LOCK(${lockName})`,
   },
   takeWithToken: (table) =>
-    `${insertWithoutWaiting} ${issueToken(`${inSchema}\`${table}\``, `SELECT ${tokenRow} FROM DUAL WHERE ${isAcquired}`)}`,
+    `${insertWithoutWaiting} ${issueToken(`${inSchema}\`${table}\``, `SELECT ${tokenRow} FROM DUAL WHERE ${isAcquired(0)}`)}`,
+  waitWithToken: (table, dialect) => (dialect === "mariadb" ? mariadbWaitWithToken(table) : undefined),
   held: `SELECT 1 AS held FROM DUAL WHERE IS_USED_LOCK(${lockName}) IS NOT NULL`,
 };
