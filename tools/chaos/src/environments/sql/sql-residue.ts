@@ -1,4 +1,5 @@
 import type { StartedDatabase } from "@dlock/testbed";
+import { type BackendEntry, openLocks } from "../../workers/backend-entry.js";
 import type { Census } from "../environment.js";
 
 type Query = (sql: string) => Promise<readonly Readonly<Record<string, unknown>>[]>;
@@ -7,14 +8,6 @@ type Query = (sql: string) => Promise<readonly Readonly<Record<string, unknown>>
  * Excludes the rows in which `advisory` and `for-update` count tokens. They name the last claim, but have no expiry.
  */
 const isHeld = "claim <> '' and expires > 0";
-
-/** Twice the lifetime of a queue entry, in microseconds. */
-const maxQueueEntryUs = 20_000_000;
-
-/** A queue entry that was written while the clock was ahead counts as expired, because every client ignores it. */
-function isFromFastClock(row: Readonly<Record<string, unknown>>): boolean {
-  return String(row["holder_group"]) === "place" && Number(row["remaining"]) > maxQueueEntryUs;
-}
 
 /**
  * Lists the rows that still belong to a client. `now` is an SQL expression for the time as these tables store it.
@@ -28,12 +21,25 @@ export async function sqlResidue(query: Query, tables: string, now: string): Pro
   const results = names.map(async (name) => {
     const condition = name.endsWith("_leases") ? isHeld : name.endsWith("_holders") ? `expires > ${now}` : "";
     if (condition === "") return [];
-    const rows = await query(`select *, expires - ${now} as remaining from ${name} where ${condition}`);
-    return rows
-      .filter((row) => !isFromFastClock(row))
-      .map(({ claim, owner, remaining }) => `${name}: ${String(claim)} of ${String(owner)}, ${String(remaining)} left`);
+    const rows = await query(`select claim, owner, expires - ${now} as remaining from ${name} where ${condition}`);
+    return rows.map(
+      ({ claim, owner, remaining }) => `${name}: ${String(claim)} of ${String(owner)}, ${String(remaining)} left`,
+    );
   });
   return (await Promise.all(results)).flat();
+}
+
+/**
+ * Makes a client sweep the holders table, which it does at every 32nd shared release. Queue entries from a clock that
+ * was ahead stay until then. The further releases let the sweep finish before `close` would cancel it.
+ */
+export async function sweepHolders(entry: BackendEntry): Promise<void> {
+  const { locks, close } = await openLocks(entry);
+  try {
+    for (let releases = 0; releases < 48; releases++) await locks.withLock("sweep", { mode: "shared" }, async () => {});
+  } finally {
+    await close();
+  }
 }
 
 /** Counts the rows of all tables, except free leases and the rows that `for-update` locks, which remain by design. */
