@@ -13,6 +13,7 @@ import {
   unsupported,
   unsupportedCluster,
 } from "./deployment.js";
+import { IdleProbe } from "./idle-probe.js";
 import { isReplicationTimeout, lockError, replicationError } from "./lock-error.js";
 import { RequestLimiter, type Slot } from "./request-limiter.js";
 
@@ -51,6 +52,9 @@ export class Connection {
   readonly collection: string;
   readonly clock: ServerClock = new ServerClock();
   readonly #source: DatabaseSource;
+  readonly #idleProbe = new IdleProbe((options) =>
+    this.#send((database, { signal }) => database.command({ ping: 1 }, { signal }), undefined, options),
+  );
   #handshake: Promise<Hello> | undefined;
   #shardClockRead: Promise<void> | undefined;
   #checkClusterAt = Infinity;
@@ -175,6 +179,8 @@ export class Connection {
   }
 
   #ready(): Promise<Hello> {
+    const probing = this.#idleProbe.beforeRequest();
+    if (probing !== undefined) return probing.then(() => this.#ready());
     if (monotonicNow() >= this.#checkClusterAt) this.#checkClusterAgain();
     this.#handshake ??= this.hello().catch((error: unknown) => {
       this.#handshake = undefined;
