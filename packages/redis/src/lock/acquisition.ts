@@ -1,5 +1,5 @@
 import { type FencingToken, LockBackendError, type Signal } from "@dlock/core";
-import { type ClaimRequest, monotonicNow, onAbort } from "@dlock/core/adapter";
+import { type ClaimRequest, messageOf, monotonicNow, onAbort } from "@dlock/core/adapter";
 import { toLockError } from "../client/errors/lock-error.js";
 import type { Layout } from "../client/keys/layout.js";
 import { lockKeysOf } from "../client/keys/lock-keys.js";
@@ -55,7 +55,7 @@ export class Acquisition {
   /** The token that we last returned to the caller. */
   #grantedToken: string | undefined;
   /** The connection error of the previous attempt. */
-  #lastConnectError: string | undefined;
+  #lastConnectError: unknown;
 
   /** No request is sent after `released` has aborted. */
   constructor(deployment: Deployment, request: ClaimRequest, released: Signal) {
@@ -84,6 +84,17 @@ export class Acquisition {
     }
     this.#lastConnectError = undefined;
     return this.#send(deadline, resends, proposed);
+  }
+
+  /**
+   * Returns the error for an attempt that has reached its deadline. Core shows waiters only the latest error, so this
+   * one must repeat why the claim still has no connection.
+   */
+  timeoutError(): LockBackendError {
+    const { key } = this.#request;
+    const cause = this.#lastConnectError;
+    if (cause === undefined) return claimError(key, "did not answer in time");
+    return new LockBackendError(messageOf(cause), { key, cause, retryable: true });
   }
 
   /** Returns true if the claim uses this layout. A claim that has sent no request yet is switched to it. */
@@ -201,14 +212,15 @@ export class Acquisition {
    * After that it keeps waiting until the connection succeeds or fails with a different error.
    */
   async #waitForConnection(deadline: number): Promise<void> {
-    const previousError = this.#lastConnectError;
+    const previousError = String(this.#lastConnectError);
     const toleratesFailure = (error: unknown) => this.#request.join && String(error) === previousError;
     try {
       await this.#unlessReleased(this.#deployment.connections.ready(deadline, { toleratesFailure }));
       this.#lastConnectError = undefined;
     } catch (error) {
-      this.#lastConnectError = String(error);
-      throw error;
+      // A timeout says less than the error that preceded it.
+      if (this.#lastConnectError === undefined || monotonicNow() < deadline) this.#lastConnectError = error;
+      throw this.#lastConnectError;
     }
   }
 

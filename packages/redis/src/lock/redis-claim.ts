@@ -14,7 +14,7 @@ import { Acquisition } from "./acquisition.js";
 import type { Deployment } from "./deployment.js";
 import { Lease } from "./lease.js";
 import type { ClaimIdentity } from "./names/claim-name.js";
-import { claimError, isOtherType, scriptError } from "./script-error.js";
+import { isOtherType, scriptError } from "./script-error.js";
 import { downgradeScript } from "./scripts/downgrade.js";
 import { transferHold } from "./transfer.js";
 
@@ -38,7 +38,7 @@ export class RedisClaim implements LeaseClaim {
   readonly acquisition: Acquisition;
   readonly #deployment: Deployment;
   readonly #request: ClaimRequest;
-  readonly #timeoutError = (): Error => claimError(this.#request.key, "did not answer in time");
+  readonly #timeoutError = (): Error => this.acquisition.timeoutError();
   readonly #steps = new ClaimSteps(this.#timeoutError, pipelined);
   /** Created on the first renewal, because most locks are released before then. */
   #lease: Lease | undefined;

@@ -119,6 +119,17 @@ describe.each(Object.entries(libraries))("the first error has the reason, with %
   });
 });
 
+test("an attempt that reaches its deadline without a connection repeats why it cannot connect", async () => {
+  const provider = redisProvider({ url: "redis://127.0.0.1:1" });
+  onTestFinished(() => provider.close());
+  const request = { key: name(), id: "a", owner: "a", ttl: 1_000, mode: "exclusive", limit: 1, join: true } as const;
+  const claim = provider.claim(request);
+  // The short attempts end before the next connection attempt does.
+  for (const timeoutMs of [10_000, 1, 1, 1]) {
+    await expect(claim.tryAcquire(performance.now() + timeoutMs)).rejects.toThrow("ECONNREFUSED 127.0.0.1:1");
+  }
+});
+
 describe.each(["ioredis", "node-redis"])("behind Sentinel, with %s, the first error has the reason", (driver) => {
   test("no sentinel is reachable, or the primary is unreachable at the announced address", async () => {
     const all = await startRedisSentinel();
