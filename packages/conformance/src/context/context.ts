@@ -43,6 +43,14 @@ export class TestContext {
     this.deadWaiterMs = deadWaiterMs * pace;
   }
 
+  /**
+   * A short ttl for holds that renewal must keep alive. Core accepts a grant with half of its ttl left, and the next
+   * renewal may take the whole slack.
+   */
+  get renewedTtlMs(): number {
+    return Math.max(this.ttl, 2 * this.slackMs);
+  }
+
   /** Returns a new key that no other test uses. */
   key(): string {
     keyCount += 1;

@@ -40,6 +40,9 @@ export const brokenConnections: readonly ConformanceTest[] = [
       const key = context.key();
       const holder = context.claim(other, { key });
       await context.acquireWithin(holder);
+      // Core compares a silence with the latency that it has seen. If the only reply so far had included connecting,
+      // the silence of a driver that waits for its server could pass for an ordinary round trip.
+      await waiter.withLock(context.key(), () => {});
       const waits = untilContended(waiter);
       const next = handledLater(waiter.acquire(key, { waitTimeout: 4 * context.slackMs }));
       await settledWithin(2 * context.slackMs, waits, "waiting");

@@ -104,9 +104,11 @@ export const loss: readonly ConformanceTest[] = [
       const [peer, other] = [await context.peer(), await context.peer()];
       const locks = await context.locks(peer);
       const key = context.key();
-      const lock = await locks.acquire(key, { ttl: context.ttl });
+      // Connect first, because that work could delay the holder's renewal until there is no hold left to end.
+      await context.assertFree(other, context.key());
+      const lock = await locks.acquire(key, { ttl: context.renewedTtlMs });
       const notified = abortTime(lock.signal);
-      assert.equal(await other.provider.forceRelease?.(key), true);
+      assert.equal(await other.provider.forceRelease?.(key), true, "forceRelease found no hold");
       await settledWithin(
         lock.ttl + context.slackMs,
         notified,

@@ -15,7 +15,7 @@ export const renewal: readonly ConformanceTest[] = [
     async run(context) {
       const [holder, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
       const key = context.key();
-      const lock = await holder.acquire(key, { ttl: context.ttl });
+      const lock = await holder.acquire(key, { ttl: context.renewedTtlMs });
       for (const end = now() + 3 * lock.ttl; now() < end; await sleep(lock.ttl / 5)) await assertKeepsOut(lock, other);
       assert.equal(await lock.release(), true);
     },
