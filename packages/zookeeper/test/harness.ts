@@ -30,7 +30,7 @@ export const reaping = { "-Dznode.container.checkIntervalMs": "60000" };
 export const common: Pick<Harness, "guarantees" | "offers" | "timing"> = {
   guarantees,
   offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "downgrade"],
-  timing: { ttl: sessionTimeout, slack: 1_000, deadWaiter: sessionTimeout + 200 },
+  timing: { ttl: sessionTimeout, slack: 1_000, deadWaiter: sessionTimeout + 200, idle: 0 },
 };
 
 /** Different URLs for the same locks. */

@@ -8,6 +8,7 @@ type HarnessFeature =
   | "server.restart"
   | "server.failover"
   | "server.pause"
+  | "timing.idle"
   | "spawn"
   | "residue"
   | "queued"
@@ -58,6 +59,8 @@ function hasFeature(harness: Harness, feature: HarnessFeature): boolean {
       return harness.server?.failover !== undefined;
     case "server.pause":
       return harness.server?.pause !== undefined;
+    case "timing.idle":
+      return harness.timing?.idle !== undefined;
     case "openLinked":
     case "spawn":
     case "residue":

@@ -96,6 +96,11 @@ export interface Timing {
   readonly slack?: number | undefined;
   /** How long a crashed waiter may delay the waiters behind it. Default: `ttl`. */
   readonly deadWaiter?: number | undefined;
+  /**
+   * Enables the test of silently dropped connections, which needs a link with `forgetConnections`. The test leaves the
+   * provider idle for this long. Use 0 unless the provider checks or replaces only connections of a certain age.
+   */
+  readonly idle?: number | undefined;
 }
 
 /** A provider that stands in for one client process. */
@@ -125,6 +130,11 @@ export interface Link {
   dropReplies(): void;
   /** Delays data in each direction by `ms`. */
   delay(ms: number): void;
+  /**
+   * Discards all further traffic of the open connections without telling either side, as a NAT does after its idle
+   * timeout. New connections work. Only a harness that sets `timing.idle` needs this.
+   */
+  forgetConnections?(): void;
   /** Removes all faults. */
   heal(): void;
 }

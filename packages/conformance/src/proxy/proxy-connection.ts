@@ -14,6 +14,7 @@ export class ProxyConnection {
   #streams: readonly ProxyStream[] = [];
   #truncating = false;
   #hasLostReplies = false;
+  #isForgotten = false;
   #greeted = false;
   /** Called in place of forwarding the next reply. */
   #insteadOfReply: (() => void) | undefined;
@@ -29,9 +30,14 @@ export class ProxyConnection {
     this.applyConditions();
   }
 
-  /** True if a reply was dropped on this connection. */
-  get hasLostReplies(): boolean {
-    return this.#hasLostReplies;
+  /** True if data may be missing from this connection, so that it cannot continue. */
+  get hasGap(): boolean {
+    return this.#hasLostReplies || this.#isForgotten;
+  }
+
+  forget(): void {
+    this.#isForgotten = true;
+    for (const stream of this.#streams) stream.discard();
   }
 
   truncate(): void {
@@ -80,6 +86,7 @@ export class ProxyConnection {
       new ProxyStream("requests", this.#client, upstream, this.#conditions, (data) => this.#request(data, upstream)),
       new ProxyStream("replies", upstream, this.#client, this.#conditions, (data) => this.#reply(data)),
     ];
+    if (this.#isForgotten) this.forget();
     // Sockets are accepted paused and are not read until now.
     this.#client.resume();
   }

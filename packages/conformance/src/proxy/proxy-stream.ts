@@ -16,6 +16,7 @@ export class ProxyStream {
    */
   readonly #queue: { readonly event: Event; readonly due: number }[] = [];
   #timer: NodeJS.Timeout | undefined;
+  #isDiscarding = false;
 
   constructor(
     direction: Direction,
@@ -51,7 +52,17 @@ export class ProxyStream {
     }
   }
 
+  /** Drops all pending and later events, so that the receiver does not even learn that the sender has closed. */
+  discard(): void {
+    this.#isDiscarding = true;
+    this.#queue.length = 0;
+  }
+
   #enqueue(event: Event): void {
+    if (this.#isDiscarding) {
+      this.#conditions.touched += 1;
+      return;
+    }
     const delay = this.#conditions.delay[this.#direction];
     if (delay > 0 || this.#conditions.frozen[this.#direction]) this.#conditions.touched += 1;
     this.#queue.push({ event, due: performance.now() + delay });

@@ -80,6 +80,11 @@ export class TcpProxy implements Link {
     this.#conditions.dropping = true;
   }
 
+  /** Silently discards all further traffic of the open connections, until `heal` breaks them. New connections work. */
+  forgetConnections(): void {
+    for (const connection of this.#connections) connection.forget();
+  }
+
   /** On every open connection, sends only half of the next reply and then breaks the connection. */
   truncate(): void {
     for (const connection of this.#connections) connection.truncate();
@@ -98,7 +103,7 @@ export class TcpProxy implements Link {
       this.#conditions.delay[each] = 0;
     }
     this.#conditions.dropping = false;
-    for (const connection of this.#connections) if (connection.hasLostReplies) connection.break();
+    for (const connection of this.#connections) if (connection.hasGap) connection.break();
     this.#applyConditions();
     if (!this.#server) this.#listen();
   }

@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { modelHarness } from "../model/model-harness.js";
 import { causesUnhandledRejection } from "./client/broken-claims.js";
 import { clientDefects } from "./client/client-defects.js";
+import { recoveryDefects } from "./client/recovery-defects.js";
 import { compositionDefects } from "./compositions/composition-defects.js";
 import { correctProviders } from "./correct-providers.js";
 import { failingTests, undecidedTests } from "./defect.js";
@@ -32,6 +33,7 @@ const defects = Object.entries({
   ...forceDefects,
   ...quorumDefects,
   ...ticketDefects,
+  ...recoveryDefects,
 });
 /** This test sees every uncaught error in the process. */
 const unhandled = "faults/nothing-unhandled";

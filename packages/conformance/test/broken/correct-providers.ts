@@ -3,6 +3,7 @@ import type { Claim, LeaseClaim } from "@dlock/core/adapter";
 import { aliased, refused, wholeAndInParts } from "../model/aliases.js";
 import { modelHarness, orderedForShortWaits, type Client } from "../model/model-harness.js";
 import { family } from "../model/model-provider.js";
+import { behindNat } from "../model/nat.js";
 import { HeartbeatClaim } from "../model/session-claim.js";
 import { LetsNewcomersIn } from "./server/broken-queues.js";
 
@@ -30,6 +31,7 @@ export const correctProviders: Readonly<Record<string, () => Harness>> = {
     return { ...harness, aliases: [wholeAndInParts(harness.open)] };
   },
   "rejects an alias for the same locks": aliased("a prefix in the wrong place", refused),
+  "replaces its pool after a dead connection": () => behindNat({ replyTimeoutMs: 3_000, closes: "all" }),
   "keeps locks across a failover": () => modelHarness({ guarantees: { failover: "keeps" } }),
 };
 

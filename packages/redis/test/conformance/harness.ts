@@ -15,14 +15,14 @@ export const guarantees: Guarantees = {
 export const fifo: Pick<Harness, "guarantees" | "offers" | "timing"> = {
   guarantees,
   offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "downgrade", "transfer"],
-  timing: { ttl: 500, slack: 500, deadWaiter: 1_600 },
+  timing: { ttl: 500, slack: 500, deadWaiter: 1_600, idle: 0 },
 };
 
 /** For a quorum of servers: it has no queue. The first call to a server takes longer, because it has to connect. */
 export const quorumHarness: Pick<Harness, "guarantees" | "offers" | "timing"> = {
   guarantees: { ...guarantees, exclusion: "quorum", order: "none", waiting: "poll", modes: ["exclusive", "shared"] },
   offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "waitTurn"],
-  timing: { ttl: 600, slack: 600 },
+  timing: { ttl: 600, slack: 600, idle: 0 },
 };
 
 interface Side {

@@ -25,7 +25,7 @@ export function redissonHarness(
       modes: ["exclusive"],
     },
     offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise"],
-    timing: { ttl: 500, slack: 500 },
+    timing: { ttl: 500, slack: 500, idle: 0 },
     open: async () => {
       const provider = redisProvider({ url, driver }, { layout });
       // Connecting to three nodes takes longer than some conformance tests allow for a first call.

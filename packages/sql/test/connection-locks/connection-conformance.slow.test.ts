@@ -67,9 +67,14 @@ describe.each(portions)("strategy $strategy on $name", ({ name, strategy, isWant
         "waitTurn",
         ...(hasReaders && strategy === "advisory" ? (["downgrade"] as const) : []),
       ],
-      timing: timings[name],
+      // The provider trusts an unused session for ten seconds.
+      timing: { ...timings[name], idle: 11_000 },
       queued: name === "mysql" ? undefined : async () => (await database.query(waitingSessions[name])).length,
     };
-    conformance(test.concurrent, harness, (id) => id === "order/short-waits" || isWanted(id));
+    conformance(
+      test.concurrent,
+      harness,
+      (id) => ["order/short-waits", "faults/dropped-idle"].includes(id) || isWanted(id),
+    );
   });
 });

@@ -18,5 +18,5 @@ export const guarantees: Guarantees = {
 export const shared: Pick<Harness, "offers" | "timing"> = {
   offers: ["inspect", "list", "forceRelease", "revoke", "evict", "waitTurn", "raise", "downgrade", "transfer"],
   // The drivers and more than a hundred conformance tests share one process, on a machine of unknown speed.
-  timing: { ttl: 800, slack: 800 },
+  timing: { ttl: 800, slack: 800, idle: 0 },
 };

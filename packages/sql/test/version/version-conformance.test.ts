@@ -16,7 +16,7 @@ for (const [index, name] of selected.entries()) {
       const options = { strategy: "version", connections: size } as const;
       const harness = { name: `${name}-version-${size}`, database, guarantees, options, applicationPool: size };
       // One server runs every conformance test, and each other server runs a third of them.
-      const isWanted = index === 0 ? undefined : portion(index + 1, 3);
+      const isWanted = (id: string) => index === 0 || id === "faults/dropped-idle" || portion(index + 1, 3)(id);
       conformance(test.concurrent, { ...shared, ...serverHarness(harness) }, isWanted);
     },
   );

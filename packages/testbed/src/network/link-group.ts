@@ -28,6 +28,10 @@ export class LinkGroup implements Omit<Link, "port"> {
     for (const link of this.#links) link.dropReplies();
   }
 
+  forgetConnections(): void {
+    for (const link of this.#links) link.forgetConnections();
+  }
+
   truncate(): void {
     for (const link of this.#links) link.truncate();
   }

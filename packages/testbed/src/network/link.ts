@@ -21,6 +21,8 @@ export interface Link {
    * gaps.
    */
   dropReplies(): void;
+  /** Silently discards all further traffic of the open connections, until `heal` breaks them. New connections work. */
+  forgetConnections(): void;
   /** On every open connection, sends the first half of the next reply and then breaks the connection. */
   truncate(): void;
   /** Clears all faults and delivers the buffered data. */

@@ -72,6 +72,22 @@ describe("a proxy", () => {
     await expect.poll(() => [ended, one.closed]).toEqual([1, true]);
   });
 
+  it("passes nothing on a forgotten connection, not even its end, and serves new connections", async () => {
+    const old = await client();
+    old.socket.write("a");
+    await shows("<a>", old);
+    proxy.forgetConnections();
+    old.socket.write("b");
+    sockets[0]?.end("bye");
+    await expect.poll(() => proxy.touched).toBeGreaterThanOrEqual(3);
+    const fresh = await client();
+    fresh.socket.write("c");
+    await shows("<c>", fresh);
+    expect([serverReceived, old.received, old.closed]).toEqual(["ac", "<a>", false]);
+    proxy.heal();
+    await expect.poll(() => [old.closed, fresh.closed]).toEqual([true, false]);
+  });
+
   it("closes a connection if the upstream port is closed", async () => {
     const lost = await Proxy.start(1);
     const one = new Client(lost.port);
@@ -245,6 +261,7 @@ describe("a proxy", () => {
     ["cuts", () => proxy.cut()],
     ["delays", () => proxy.delay(1)],
     ["drops replies", () => proxy.dropReplies()],
+    ["forgets connections", () => proxy.forgetConnections()],
     ["truncates", () => proxy.truncate()],
   ])("counts only the affected traffic when it %s", async (_, disturb) => {
     const one = await client();

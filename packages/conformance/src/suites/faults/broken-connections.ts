@@ -6,7 +6,7 @@ import { sleep } from "../../time/clock.js";
 import { handledLater, settledWithin } from "../../time/deadlines.js";
 import { Stopwatch } from "../../time/stopwatch.js";
 
-/** Tests of connections that break or freeze while a client waits for a lock or holds it. */
+/** Tests of connections that break or freeze while a client is idle, waits for a lock or holds it. */
 export const brokenConnections: readonly ConformanceTest[] = [
   {
     id: "faults/ridden-out",
@@ -70,6 +70,27 @@ export const brokenConnections: readonly ConformanceTest[] = [
       await sleep(context.slackMs / 2);
       peer.link.heal();
       await settledWithin(2_000 + 2 * context.ttl + context.slackMs, next, "the waiter");
+    },
+  },
+  {
+    id: "faults/dropped-idle",
+    title: "a call succeeds soon after its idle connections were silently dropped",
+    needs: ["openLinked", "timing.idle"],
+    async run(context) {
+      const peer = await context.linkedPeer();
+      assert.ok(peer.link.forgetConnections !== undefined, "timing.idle needs a link with forgetConnections");
+      const locks = await context.locks(peer);
+      const useLock = async (): Promise<void> => {
+        const lock = await locks.acquire(context.key());
+        assert.equal(await lock.release(), true, "the release was not confirmed");
+      };
+      // Concurrent calls fill a pool, so that replacing one dead connection per timeout takes too long.
+      await Promise.all(Array.from({ length: 5 }, useLock));
+      // A provider may still be opening or resetting connections, and those are not idle.
+      await sleep(context.slackMs);
+      peer.link.forgetConnections();
+      await sleep(context.harness.timing?.idle ?? 0);
+      await settledWithin(5_000 + context.slackMs, useLock(), "the first call after the connections were dropped");
     },
   },
   {

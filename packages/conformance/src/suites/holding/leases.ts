@@ -3,6 +3,7 @@ import type { Claim } from "@dlock/core/adapter";
 import type { TestContext, Acquisition } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { now, sleep } from "../../time/clock.js";
+import { Stopwatch } from "../../time/stopwatch.js";
 
 /** Tests of how long a lease lasts. */
 export const leases: readonly ConformanceTest[] = [
@@ -55,6 +56,24 @@ export const leases: readonly ConformanceTest[] = [
         context.lifetimeMs(longClaim, context.ttl * 3) + context.slackMs,
       );
       assertNotBefore(grantedAt, end, context.ttl * 3);
+    },
+  },
+  {
+    id: "leases/new-client",
+    title: "a newly opened client gets an expired lock with a single attempt",
+    needsExpiry: true,
+    async run(context) {
+      const key = context.key();
+      const peer = await context.expiringPeer();
+      const claim = context.claim(peer, { key, ttl: context.ttl });
+      await context.acquireWithin(claim);
+      context.simulateCrash(peer);
+      // The test cannot poll for the expiry, because a request could remove the hold on behalf of the new client.
+      await sleep(context.lifetimeMs(claim));
+      const stopwatch = new Stopwatch();
+      while (!(await stopwatch.passed(context.slackMs))) await sleep(20);
+      const newcomer = context.claim(await context.peer(), { key, join: false });
+      assert.notEqual(await context.tryAcquire(newcomer), undefined, "an expired lock was reported as held");
     },
   },
   {

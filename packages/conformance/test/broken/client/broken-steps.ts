@@ -1,4 +1,5 @@
 import type { FencingToken } from "@dlock/core";
+import { monotonicNow, type ClaimRequest } from "@dlock/core/adapter";
 import { clientOf, Forwarding } from "../../model/forwarding.js";
 import type { Client } from "../../model/model-harness.js";
 import type { ModelStore } from "../../model/model-store.js";
@@ -53,6 +54,35 @@ export function trustsItsClock(store: ModelStore): () => Client {
       }
     },
   );
+}
+
+/** Cannot tell the age of a hold that is older than the client, and so watches it for a whole ttl. */
+export function watchesOlderHolds(store: ModelStore): () => Client {
+  const unreleased = new Set<ClaimRequest>();
+  return () => {
+    const older = [...unreleased];
+    const watchedUntil = new Map<string, number>();
+    class Watching extends Forwarding {
+      override async tryAcquire(deadline: number): Promise<FencingToken | undefined> {
+        const { key } = this.request;
+        const hold = older.find((request) => request.key === key && unreleased.has(request));
+        if (hold !== undefined) {
+          const until = watchedUntil.get(key) ?? monotonicNow() + hold.ttl;
+          watchedUntil.set(key, until);
+          if (store.hold(key) === undefined && monotonicNow() < until) return undefined;
+        }
+        const token = await super.tryAcquire(deadline);
+        if (token !== undefined) unreleased.add(this.request);
+        return token;
+      }
+
+      override release(): Promise<void> {
+        unreleased.delete(this.request);
+        return super.release();
+      }
+    }
+    return clientOf(Watching)();
+  };
 }
 
 /** Checks whether the row of a new key exists, then inserts it in a second step. */

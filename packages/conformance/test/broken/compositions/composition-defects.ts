@@ -97,6 +97,9 @@ export const compositionDefects: Readonly<Record<string, Defect>> = {
   "expires a crashed holder's lease only for queued claims": {
     harness: over(broken.ExpiresLeasesOnlyForWaiters),
     breaks: "once/dead-runner",
-    also: { "the holder may be gone after it has called expireIn": ["once/next-tick"] },
+    also: {
+      "the holder may be gone after it has called expireIn": ["once/next-tick"],
+      "a single attempt does not queue": ["leases/new-client"],
+    },
   },
 };
