@@ -180,8 +180,11 @@ export class Server {
   }
 
   #ticket(id: string, creator: Claimant, owner: string): Claimant {
-    const label = `ticket ${this.#tickets.size + 1}`;
-    const ticket = this.#tickets.get(id) ?? { ...creator, request: { ...creator.request, owner }, label };
+    const known = this.#tickets.get(id);
+    if (known !== undefined && this.#holdOf(known) !== undefined) return known;
+    // The request that gives an id the lock also decides its owner.
+    const label = known?.label ?? `ticket ${this.#tickets.size + 1}`;
+    const ticket = { ...creator, request: { ...creator.request, owner }, label };
     this.#tickets.set(id, ticket);
     return ticket;
   }

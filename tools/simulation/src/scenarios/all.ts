@@ -1,3 +1,11 @@
+import { electionScripts } from "../scripts/election.js";
+import { idScripts } from "../scripts/ids.js";
+import { jobScripts } from "../scripts/jobs.js";
+import { leaseScripts } from "../scripts/leases.js";
+import { sectionScripts } from "../scripts/sections.js";
+import { setScripts } from "../scripts/sets.js";
+import { ticketScripts } from "../scripts/tickets.js";
+import { waitingScripts } from "../scripts/waiting.js";
 import type { Scenario } from "../world/scenario.js";
 import { handoff, mutex, readers, semaphore } from "./contention.js";
 import { election } from "./election.js";
@@ -6,7 +14,9 @@ import { forceRelease } from "./force-release.js";
 import { jobs } from "./jobs.js";
 import { permits } from "./permits.js";
 import { quorumVotes } from "./quorum-votes.js";
+import { reruns } from "./reruns.js";
 import { ids, ticketRetries } from "./reused-ids.js";
+import { sets } from "./sets.js";
 import { slowLink } from "./slow-link.js";
 import { tickets } from "./tickets.js";
 
@@ -26,4 +36,14 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   ticketRetries,
   ids,
   permits,
+  sets,
+  reruns,
+  ...leaseScripts,
+  ...waitingScripts,
+  ...sectionScripts,
+  ...setScripts,
+  ...ticketScripts,
+  ...idScripts,
+  ...jobScripts,
+  ...electionScripts,
 };

@@ -3,8 +3,8 @@ import { Random } from "@dlock/testbed/random";
 import { sleep } from "../time/globals.js";
 import { allBackends, type BackendKind, startBackend } from "../world/backend.js";
 import { injectFaults } from "../world/faults.js";
-import { checkedRelease, ignore, type Scenario } from "../world/scenario.js";
-import type { Client } from "../world/simulation.js";
+import { checkedRelease, checkedWait, ignore, type Scenario } from "../world/scenario.js";
+import type { Client, Simulation } from "../world/simulation.js";
 
 const workMs = 5_000;
 const scaleMs = 1_000;
@@ -52,7 +52,7 @@ function contention(workload: Workload): Scenario {
         calls += 1;
         // Calls with the same owner share their claims, but then the monitor cannot tell their holds apart.
         const owner = options.handoff !== undefined || own.chance(0.5) ? client.name : `${client.name}/${calls}`;
-        const lock = await acquire(client, own, { ...options, owner });
+        const lock = await acquire(simulation, client, own, { ...options, owner });
         if (lock !== undefined) {
           const leave = simulation.monitor.enter({ holder: client, lock, owner, limit: options.limit ?? 1 });
           for (let left = own.pick([1, 1, 2, 4]); left > 0; left--) {
@@ -86,13 +86,19 @@ function contention(workload: Workload): Scenario {
   };
 }
 
-async function acquire({ locks }: Client, random: Random, options: AcquireOptions): Promise<Lock | undefined> {
+async function acquire(
+  simulation: Simulation,
+  client: Client,
+  random: Random,
+  options: AcquireOptions,
+): Promise<Lock | undefined> {
   const cancel = new AbortController();
   if (random.chance(0.15)) setTimeout(() => cancel.abort(), random.pick([2, 500]) * random.next());
   const waitTimeout = random.pick([0, 300, 3_000, Infinity]);
   const renewal = options.handoff === undefined && random.chance(0.1) ? { autoRenew: false } : {};
   try {
-    return await locks.acquire("key", { ...options, ...renewal, waitTimeout, signal: cancel.signal });
+    const call = client.locks.acquire("key", { ...options, ...renewal, waitTimeout, signal: cancel.signal });
+    return await checkedWait(simulation, client, waitTimeout, call);
   } catch (error) {
     return error === cancel.signal.reason ? undefined : ignore("LOCK_TIMEOUT", "LOCK_BACKEND")(error);
   }

@@ -41,6 +41,7 @@ export class Monitor {
   /** The holds that were evicted or forgotten, and whose owners need not know that yet. */
   readonly #exemptHolds = new Set<Hold>();
   readonly #releaseListeners = new Map<string, () => void>();
+  readonly #changeListeners = new Set<() => void>();
   /** Whether the scenario causes such losses. It then has to give each call an owner of its own. */
   #allowsForcedLosses = false;
   #sectionCount = 0;
@@ -63,6 +64,12 @@ export class Monitor {
   onRelease(owner: string, listener: () => void): () => void {
     this.#releaseListeners.set(owner, listener);
     return () => this.#releaseListeners.delete(owner);
+  }
+
+  /** Calls back whenever a server ends or downgrades a hold. Returns the function that stops that. */
+  onChange(listener: () => void): () => void {
+    this.#changeListeners.add(listener);
+    return () => this.#changeListeners.delete(listener);
   }
 
   /** Begins a section, and returns the function that ends it. Call that before the lock is given up. */
@@ -91,6 +98,7 @@ export class Monitor {
     const { key, owner } = hold.claimant.request;
     if (this.#allowsForcedLosses && (change === "evicted" || change === "forgotten")) this.#exempt(server, hold);
     if (change === "released") this.#releaseListeners.get(owner)?.();
+    for (const listener of this.#changeListeners) listener();
     this.#checkSectionsOf(key);
   }
 

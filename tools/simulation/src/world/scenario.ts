@@ -5,6 +5,8 @@ import type { Client, Simulation } from "./simulation.js";
 
 /** Longer than the longest ttl of any scenario, after which the lock of a crashed client is free. */
 const progressTimeoutMs = 60_000;
+/** Timers count whole milliseconds. */
+const timerErrorMs = 2;
 
 /** Starts a backend, runs clients and faults on it, and resolves when the clients are done and the faults are over. */
 export type Scenario = (simulation: Simulation) => Promise<void>;
@@ -15,6 +17,26 @@ export function ignore(...codes: readonly LockErrorCode[]): (error: unknown) => 
     if (isLockError(error) && codes.includes(error.code)) return undefined;
     throw error;
   };
+}
+
+/** Fails the run if a call that has just begun times out early, or outlasts its `waitTimeout` except in a pause. */
+export async function checkedWait<Result>(
+  simulation: Simulation,
+  { machine, name }: Client,
+  waitTimeout: number,
+  call: Promise<Result>,
+): Promise<Result> {
+  const deadline = machine.now + waitTimeout;
+  try {
+    return await call;
+  } catch (error) {
+    const isEarly = isLockError(error, "LOCK_TIMEOUT") && machine.now < deadline - timerErrorMs;
+    if (isEarly) simulation.fail("timing", `${name} times out before its waitTimeout of ${waitTimeout} ms`);
+    throw error;
+  } finally {
+    const isLate = waitTimeout > 0 && machine.now > deadline + timerErrorMs && !machine.isResuming;
+    if (isLate) simulation.fail("timing", `${name} waits beyond its waitTimeout of ${waitTimeout} ms`);
+  }
 }
 
 /**

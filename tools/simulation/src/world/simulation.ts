@@ -100,7 +100,7 @@ export class Simulation {
   ): Promise<void> {
     const supervise = async (): Promise<void> => {
       for (;;) {
-        const client = await this.#startClient(backend.route(), options);
+        const client = await this.startClient(backend.route(), options);
         if (await this.runOn(client, () => program(client))) return;
         await new Promise<void>((resolve) => this.scheduler.director.after(restartMs, resolve));
       }
@@ -140,7 +140,7 @@ export class Simulation {
     this.fail("error", error instanceof Error ? (error.stack ?? error.message) : String(error));
   }
 
-  async #startClient({ servers, needed, combine }: Route, options: LocksOptions): Promise<Client> {
+  async startClient({ servers, needed, combine }: Route, options: LocksOptions): Promise<Client> {
     this.#clientCount += 1;
     const name = `client${this.#clientCount}`;
     const machine = this.#machine(name);
