@@ -14,9 +14,9 @@ const succession = scripted(
   async (script, first, second, observer) => {
     const { random, wakeUpMs } = script;
     const options = random.pick([{ lease, renewDeadline, retry }, { ttl: lease }]);
-    const campaign = (client: Client) =>
+    const campaign = (client: Client, settings = options) =>
       script.call(client, async (locks) => {
-        const terms = leader(locks, key, options).terms();
+        const terms = leader(locks, key, settings).terms();
         const next = await terms.next();
         if (next.done) throw new Error("The campaign has ended without a term.");
         return { term: next.value, leaveLoop: () => script.call(client, () => terms.return?.()) };
@@ -59,9 +59,11 @@ const succession = scripted(
     await expectObserved(undefined);
     script.expect("resigning does not abort the signal", !successor.term.signal.aborted);
 
-    await campaign(second);
+    // Only the first renewal succeeds, and its reply is slow. The deadline falls between two later renewals.
+    await campaign(second, { lease, renewDeadline, retry: 1_400 });
+    await script.disturb(second, 1_450, { replyDelayMs: 300 }, "renew");
     const unrenewed = script.disturb(second, lease, refused, "renew");
-    await script.expectHeldFor("a term that has ended frees the lock", key, renewDeadline);
+    await script.expectHeldFor("renewDeadline counts from the request, and frees the lock", key, renewDeadline - 50);
     await unrenewed;
     const evicted = await campaign(second);
     script.evict(script.holds(key));

@@ -134,12 +134,28 @@ const manualRuns = scripted(["lease", "lease", "session"], async (script, first,
   // On a session, the process of the finished run learns of the request at its next heartbeat.
   const noticeMs = script.backend.kind === "session" ? defaultTtl / 3 + 250 : latencyMs;
   await script.expectAfter("runNow replaces a finished run", run(second), 500, 500 + noticeMs);
-  const rivals = [first, third].map((client) =>
-    sleep(script.random.next() * 15).then(() => run(client).catch(ignore("LOCK_TIMEOUT"))),
-  );
-  await Promise.all(rivals);
+  // A rival calls just when the finished run is gone, and the slow client has not taken its place yet.
+  void script.disturb(first, 3_000, { requestDelayMs: 100 }, "acquire");
+  const slow = run(first);
+  await script.expectHeldFor("runNow ends the finished run", key, 0, 200 + noticeMs);
+  await Promise.all([slow, run(third).catch(ignore("LOCK_TIMEOUT"))]);
   const restMs = tickUntil - script.now;
   await script.expectHeldFor("runNow keeps the end of the tick", key, restMs - skewMs, restMs + skewMs);
 });
 
-export const jobScripts: Readonly<Record<string, Scenario>> = { tickLengths, jobFaults, replacedRuns, manualRuns };
+/** After an outage at the tick, the second client comes back later than the first, by more than `atLeast`. */
+const stragglers = scripted(["lease"], async (script, first, second) => {
+  const outageMs = script.random.between(500, 5_000);
+  void script.disturb(first, outageMs, refused);
+  void script.disturb(second, outageMs + 1_400, refused);
+  const outcomes = await Promise.all([first, second].map((client) => tick(script, client, { every, atLeast: 300 })));
+  script.expect("a job runs once after an outage", outcomes.filter(Boolean).length === 1);
+});
+
+export const jobScripts: Readonly<Record<string, Scenario>> = {
+  tickLengths,
+  jobFaults,
+  replacedRuns,
+  manualRuns,
+  stragglers,
+};

@@ -1,6 +1,6 @@
 import { sleep } from "../time/globals.js";
 import { allBackends } from "../world/backend.js";
-import type { Scenario } from "../world/scenario.js";
+import { ignore, type Scenario } from "../world/scenario.js";
 import { defaultTtl, latencyMs, maxBackoffMs, refused, scripted, silent } from "../world/script.js";
 
 const key = "key";
@@ -100,10 +100,36 @@ const losses = scripted(leaseBackends, async (script, holder, waiter) => {
   await sleep(30_000);
 });
 
+const cooldowns = scripted(["lease"], async (script, holder) => {
+  const [shortMs, longMs] = script.durations();
+  await script.call(holder, (locks) =>
+    locks.withLock(key, async (outer) => {
+      const isInnerLonger = script.random.chance(0.5);
+      await locks.withLock(key, { reentrant: true }, (inner) => inner.expireIn(isInnerLonger ? longMs : shortMs));
+      await outer.expireIn(isInnerLonger ? shortMs : longMs);
+    }),
+  );
+  await script.expectHeldFor("the longest cooldown of nested calls counts", key, longMs);
+
+  const interrupted = await script.acquire(holder, key);
+  void script.disturb(holder, script.random.next() * 1_500, refused);
+  void script.call(holder, () => interrupted.expireIn(4_000));
+  await script.expectHeldFor("a cooldown counts from its call, also after retries", key, 4_000);
+
+  const lock = await script.acquire(holder, key);
+  void script.call(holder, () => lock.extend().catch(ignore("LOCK_LOST")));
+  await script.disturb(holder, latencyMs, { requestDelayMs: script.random.between(100, 1_500) });
+  const kept = script.expectHeldFor("a late renewal does not change a confirmed cooldown", key, longMs);
+  await script.call(holder, () => lock.expireIn(longMs));
+  script.simulation.crash(holder);
+  await kept;
+});
+
 export const leaseScripts: Readonly<Record<string, Scenario>> = {
   outages,
   rollingRestart,
   leaseLengths,
   holdLimits,
   losses,
+  cooldowns,
 };

@@ -105,4 +105,20 @@ const permitGate = scripted(["lease", "session"], async (script, first, second, 
   }
 });
 
-export const setScripts: Readonly<Record<string, Scenario>> = { setSignals, partialSets, permitGate };
+/** Taking all keys lasts longer than the ttl, and nothing renews them automatically. */
+const slowSets = scripted(["lease"], async (script, client) => {
+  const many = Array.from({ length: 12 }, (_, index) => `key${index}`);
+  const replyDelayMs = script.random.between(100, 200);
+  const slowLink = script.disturb(client, 10_000, { replyDelayMs }, "acquire");
+  const call = script.call(client, (locks) => locks.acquireAll(many, { ttl: 1_000, autoRenew: false }));
+  const set = await script.expectAfter(
+    "a slow set does not start over",
+    call,
+    0,
+    many.length * (replyDelayMs + latencyMs),
+  );
+  script.expect("a slow set has all its keys", await script.release(client, set));
+  await slowLink;
+});
+
+export const setScripts: Readonly<Record<string, Scenario>> = { setSignals, partialSets, permitGate, slowSets };

@@ -1,4 +1,5 @@
 import { wantedSignal } from "@dlock/core/recipes";
+import type { Operation } from "../backends/link.js";
 import { sleep } from "../time/globals.js";
 import { allBackends } from "../world/backend.js";
 import type { Scenario } from "../world/scenario.js";
@@ -183,6 +184,50 @@ const wanted = scripted(
   { hasQueue: true },
 );
 
+/** There are more locks than core polls at a time. */
+const manyWanted = scripted(
+  ["lease"],
+  async (script, holder, waiter) => {
+    const keys = Array.from({ length: 18 }, (_, index) => `key${index}`);
+    const set = await script.call(holder, (locks) => locks.acquireAll(keys));
+    const watched = await script.call(holder, () => set.locks.map((lock) => ({ lock, signal: wantedSignal(lock) })));
+    await sleep(script.random.between(600, 1_000));
+    const { lock, signal } = script.random.pick(watched.slice(-3));
+    const waiting = script.acquire(waiter, lock.key);
+    await script.expectAfter("each of many locks is polled in time", script.aborted(signal), 0, 500);
+    await script.release(holder, set);
+    await script.release(waiter, await waiting);
+  },
+  { hasQueue: true },
+);
+
+/** A request takes effect, but its connection breaks before the reply. */
+const brokenConnections = scripted(
+  ["lease"],
+  async (script, client) => {
+    const resetNext = (operation: Operation): void => {
+      const { linkFaults } = script.simulation;
+      linkFaults.add((_link, sent) => {
+        if (sent !== operation) return undefined;
+        linkFaults.clear();
+        return { isReset: true };
+      });
+    };
+    resetNext("acquire");
+    const tried = script.acquire(client, key, { waitTimeout: 0 });
+    await script.release(client, await script.expectAfter("a try is repeated on another connection", tried, 0));
+
+    await sleep(backendTimeout);
+    const lock = await script.acquire(client, key);
+    const waiting = script.acquire(client, key);
+    await sleep(script.random.between(100, 1_000));
+    resetNext("release");
+    script.expect("a failed hand-over still releases", await script.release(client, lock));
+    await script.release(client, await script.expectAfter("a failed hand-over is made up for", waiting, 0, latencyMs));
+  },
+  { hasQueue: true },
+);
+
 export const waitingScripts: Readonly<Record<string, Scenario>> = {
   wakeUps,
   queueOrder,
@@ -191,4 +236,6 @@ export const waitingScripts: Readonly<Record<string, Scenario>> = {
   failedCalls,
   retries,
   wanted,
+  manyWanted,
+  brokenConnections,
 };
