@@ -82,7 +82,9 @@ const closing = scripted(allBackends, async (script, ...clients) => {
     const closed = script.call(client, (locks) => locks.close({ grace }));
     const work = sleep(workMs).then(() => script.release(client, lock));
     await script.expectError("close rejects the waiters immediately", waiting, "LOCK_CLOSED", 0);
-    await script.expectAfter("close waits for the holder, up to the grace", closed, Math.min(grace, workMs));
+    const dueMs = Math.min(grace, workMs);
+    // On a quorum, close also waits for a waiter that is between two votes.
+    await script.expectAfter("close waits for the holder, up to the grace", closed, dueMs, dueMs + script.wakeUpMs);
     script.expect("only a holder that outlasts the grace loses its lock", lock.signal.aborted === grace < workMs);
     await script.expectNothingLeft("close releases everything", client);
     await work;
