@@ -152,10 +152,21 @@ const stragglers = scripted(["lease"], async (script, first, second) => {
   script.expect("a job runs once after an outage", outcomes.filter(Boolean).length === 1);
 });
 
+/** An operator frees the lock of a finished run, which leaves its mark behind. */
+const staleMarks = scripted(["lease"], async (script, first, second) => {
+  await tick(script, first, { every: 2 * every });
+  await sleep(script.random.next() * every);
+  script.evict(script.holds(key));
+  script.expect("a freed job runs", await tick(script, second, { every }));
+  await script.call(first, (locks) => runNow(locks, key, () => {}));
+  await script.expectHeldFor("the mark of the latest run counts", key, tickMs);
+});
+
 export const jobScripts: Readonly<Record<string, Scenario>> = {
   tickLengths,
   jobFaults,
   replacedRuns,
   manualRuns,
   stragglers,
+  staleMarks,
 };
