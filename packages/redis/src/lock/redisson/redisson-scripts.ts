@@ -131,9 +131,10 @@ local now, timeError = serverTime()
 if timeError then return timeError end
 if now > deadline then return {now} end
 
--- A request that is repeated after a lost reply finds its hold, and gets the same token.
-local heldToken = tokenOf(lockKey, claim)
-if heldToken then
+-- A request that is repeated after a lost reply finds its hold, and gets the same token. A token promises a full lease,
+-- which a revoked hold must not get, so its claim is refused like any other.
+local heldToken, isRevoked = tokenOf(lockKey, claim)
+if heldToken and not isRevoked then
   -- A delayed request must not shorten a lease that has been extended since.
   if redis.call('PTTL', lockKey) < tonumber(ttl) then redis.call('PEXPIRE', lockKey, ttl) end
   return heldToken

@@ -1,6 +1,7 @@
 import { Script } from "../../client/driver/script.js";
 import { confirmWithinMs } from "./lib/grants.js";
 import { handOverLua } from "./lib/hand-over.js";
+import { revokedSuffix } from "./lib/lock-string.js";
 
 export interface DowngradeArgs {
   readonly claimName: string;
@@ -8,7 +9,7 @@ export interface DowngradeArgs {
 
 /**
  * Turns an exclusive hold into a shared one with the same expiry, and grants the lock to the readers at the head of the
- * queue.
+ * queue. A revoked hold stays revoked.
  *
  * Reply 1 (decoded as true) if the hold is now shared, or 0 if it is gone
  */
@@ -26,12 +27,14 @@ value = removeExpiredHolds(lock, value, now)
 if groupOf(lock, value) == 's' then return redis.call('HEXISTS', lock.tokensKey, claim) end
 local token = exclusiveToken(value, claim)
 if not token then return 0 end
+local storedToken = token
+if hasSuffix(value, '${revokedSuffix}') then storedToken = token .. '${revokedSuffix}' end
 
 local remainingMs = redis.call('PTTL', lock.key)
 -- Delete first. Once a script has deleted something, Redis lets it write even when memory is full.
 redis.call('DEL', lock.holdersKey, lock.tokensKey)
 redis.call('SET', lock.key, lock.layoutPrefix .. '|s', 'PX', remainingMs)
-redis.call('HSET', lock.tokensKey, claim, token)
+redis.call('HSET', lock.tokensKey, claim, storedToken)
 setHoldExpiry(lock, claim, now + remainingMs * 1000, now)
 fillGroup(lock, now)
 notifyFirstWaiter(lock, ${confirmWithinMs.notified})

@@ -4,7 +4,7 @@ import { confirmWithinMs, grantsLua } from "./lib/grants.js";
 import { endlessHoldError, groupHoldsLua } from "./lib/group-holds.js";
 import { holderChecksLua } from "./lib/holder-checks.js";
 import { lockLayoutLua } from "./lib/lock-layout.js";
-import { lockStringLua, unconfirmedSuffix } from "./lib/lock-string.js";
+import { lockStringLua, revokedSuffix, unconfirmedSuffix } from "./lib/lock-string.js";
 import { neighbourRedirectLua } from "./lib/neighbour-layout.js";
 import { serverTimeLua } from "./lib/server-time.js";
 import { joinQueueLua, maxRetryDelayMs, pollingSuffix, queueTtlMs } from "./lib/waiters.js";
@@ -97,11 +97,19 @@ end
 -- 3. The claim may hold the lock already, because it got a grant while it waited or an earlier reply was lost. It gets
 -- that hold's token, so a repeated request neither creates a second hold nor waits behind its own.
 ${lockStringLua}
+-- A token promises a full lease, which a revoked hold must not get. Its claim stays out of the queue until the hold has
+-- ended, because a grant in a group would overwrite the hold.
+local function refuseRevoked()
+  local rank, flags = -1, 0
+  return {now, redis.call('PTTL', lockKey), rank, tonumber(knownArrival) or 0, flags, ''}
+end
+
 ttl = tonumber(ttl)
 local value, readError = readLock(lockKey)
 if readError then return readError end
 local heldToken = exclusiveToken(value, claim)
 if heldToken then
+  if hasSuffix(value, '${revokedSuffix}') then return refuseRevoked() end
   if hasSuffix(value, '${unconfirmedSuffix}') then
     redis.call('PEXPIRE', lockKey, ttl)
     redis.call('SET', lockKey, claim .. '|' .. heldToken, 'KEEPTTL')
@@ -120,6 +128,7 @@ if groupOf(lock, value) then
   local storedToken = redis.call('HGET', lock.tokensKey, claim) or ''
   local token, suffix = string.match(storedToken, '^(%d+)(.*)')
   if token then
+    if suffix == '${revokedSuffix}' then return refuseRevoked() end
     local expiry = now + ttl * 1000
     local previousExpiry, isPlausible = holdExpiry(lock, claim, now)
     if suffix == '' and isPlausible then expiry = math.max(expiry, previousExpiry) end
