@@ -91,11 +91,11 @@ export class RedisCluster extends RedisGroup {
     return all.filter((_, n) => roles[n]?.["role"] === "master");
   }
 
-  /** Kills a master, and resolves once the cluster has promoted its replica. */
-  async promote(master: StartedRedis): Promise<void> {
+  /** Kills or pauses a master, and resolves once the cluster has promoted its replica. */
+  async promote(master: StartedRedis, how: "kill" | "pause" = "kill"): Promise<void> {
     const replica = await this.#replicaOf(master);
     await replica.client.config("SET", "cluster-replica-no-failover", "no");
-    await master.server.kill();
+    await master.server[how]();
     const isPromoted = async (): Promise<boolean> => (await replica.info("replication"))["role"] === "master";
     await until(isPromoted, timeoutMs, () => `the cluster did not promote ${replica.url}`);
     await replica.client.config("SET", "cluster-replica-no-failover", "yes");

@@ -10,10 +10,15 @@ import type { RedisLink, StartedRedis } from "./redis.js";
 const name = "dlock";
 const timeoutMs = 90_000;
 
+interface SentinelOptions extends ServerOptions {
+  /** How long the primary must be unreachable before a failover. The default is 1,000, and Sentinel's own is 30,000. */
+  readonly downAfterMs?: number;
+}
+
 /** Starts a primary, a replica that replicates through a link, and a single sentinel that monitors them. */
 export async function startRedisSentinel(
   config: RedisConfig = {},
-  options: ServerOptions = {},
+  { downAfterMs = 1_000, ...options }: SentinelOptions = {},
 ): Promise<RedisSentinel> {
   const started: StartedRedis[] = [];
   const start = async (starting: Promise<StartedRedis>): Promise<StartedRedis> => {
@@ -22,7 +27,7 @@ export async function startRedisSentinel(
   };
   try {
     const [primary, replica] = [await start(startRedis(config, options)), await start(startRedis(config, options))];
-    const deployment = new RedisSentinel(primary, replica, await start(startSentinel(config, options)));
+    const deployment = new RedisSentinel(primary, replica, await start(startSentinel(config, options)), downAfterMs);
     await deployment.watch();
     return deployment;
   } catch (error) {
@@ -44,11 +49,13 @@ export class RedisSentinel {
   readonly secureUrl: string;
   readonly name: string = name;
   readonly sentinel: StartedRedis;
+  readonly #downAfterMs: number;
   #primary: StartedRedis;
   #replica: StartedRedis;
   #replication: RedisLink | undefined;
 
-  constructor(primary: StartedRedis, replica: StartedRedis, sentinel: StartedRedis) {
+  constructor(primary: StartedRedis, replica: StartedRedis, sentinel: StartedRedis, downAfterMs: number) {
+    this.#downAfterMs = downAfterMs;
     this.#primary = primary;
     this.#replica = replica;
     this.sentinel = sentinel;
@@ -75,7 +82,7 @@ export class RedisSentinel {
     await this.#startReplication();
     const { client } = this.sentinel;
     await client.call("SENTINEL", "MONITOR", name, this.#primary.host, this.#primary.peerPort, 1);
-    await client.call("SENTINEL", "SET", name, "down-after-milliseconds", 1_000);
+    await client.call("SENTINEL", "SET", name, "down-after-milliseconds", this.#downAfterMs);
     // The replica connects to the link's address, which the sentinel does not recognize as the primary. The sentinel
     // tolerates that only until this timeout expires.
     await client.call("SENTINEL", "SET", name, "failover-timeout", 600_000);
