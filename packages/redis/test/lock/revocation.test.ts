@@ -29,7 +29,7 @@ describe.each([
   test("is not granted, extended or made renewable by a repeated attempt", async () => {
     const { provider, key, holder, token } = await revokedHold(60_000);
     expect.soft(await holder.tryAcquire(soon())).toBeUndefined();
-    const { holders, waiters = [] } = await provider.inspect(key);
+    const { holders, waiters } = await provider.inspect(key);
     expect(holders).toMatchObject([{ fencingToken: token }]);
     expect.soft(holders[0]?.expiresIn).toBeLessThanOrEqual(60_000);
     expect(waiters).toEqual([]);
