@@ -19,6 +19,23 @@ const idleTimeoutMs = 30_000;
 const probeAfterIdleMs = 20_000;
 /** How long a call waits for that probe before it opens another connection. */
 const slowProbeMs = 500;
+/** How long a call with `stepTimeoutMs` stays in the queue. */
+const maxQueuedMs = 30_000;
+const maxReplyMarginMs = 500;
+
+/** Returns the deadline for a connection attempt or statement that begins now. */
+export function stepDeadline({ deadline, stepTimeoutMs }: CallLimits): number {
+  return stepTimeoutMs === undefined ? deadline : monotonicNow() + stepTimeoutMs;
+}
+
+/**
+ * Returns when a call leaves the queue. Under overload, the first call in the queue is always about to leave it. Without
+ * time for a reply, every statement would time out and destroy its connection. Renewals skip the backlog.
+ */
+function queueDeadline({ deadline, stepTimeoutMs, slowAt }: CallLimits, since: number): number {
+  if (stepTimeoutMs !== undefined) return since + maxQueuedMs;
+  return slowAt === undefined ? deadline - Math.min(maxReplyMarginMs, (deadline - since) / 4) : deadline;
+}
 
 /**
  * A pool of at most `size` connections, plus one that is reserved for renewals, because a late renewal loses a lock.
@@ -59,7 +76,9 @@ export class ConnectionPool {
   }
 
   /** Resolves with a connection that the caller must release. Rejects with a dlock error that has `noEffect`. */
-  async acquire({ deadline, signal, failFast = false, slowAt }: CallLimits): Promise<OpenConnection> {
+  async acquire(limits: CallLimits): Promise<OpenConnection> {
+    const { signal, failFast = false, slowAt } = limits;
+    let deadline = stepDeadline(limits);
     const urgent = slowAt !== undefined;
     const since = monotonicNow();
     const reserveFrom = urgent ? Math.min(slowAt, since + (failFast ? 0 : reserveAfterMs)) : Number.POSITIVE_INFINITY;
@@ -89,11 +108,13 @@ export class ConnectionPool {
         if (urgent || !this.#isOnlyReserveLeft) return this.#checkOut(opened, slowAt);
         this.release(opened);
       } else {
-        if (monotonicNow() >= deadline) {
+        const giveUpAt = queueDeadline(limits, since);
+        if (monotonicNow() >= giveUpAt) {
           throw noConnectionError(`all ${this.#size} connections stayed in use until the deadline`);
         }
-        const until = mayUseReserve ? deadline : Math.min(deadline, reserveFrom);
+        const until = mayUseReserve ? giveUpAt : Math.min(giveUpAt, reserveFrom);
         await this.#queue.wait({ urgent, since, deadline: until, signal, background: true });
+        deadline = stepDeadline(limits);
       }
     }
   }

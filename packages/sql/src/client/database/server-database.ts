@@ -3,7 +3,7 @@ import { isRetryable, monotonicNow, delay, withDeadline } from "@dlock/core/adap
 import type { Bindings, BoundStatement, CallLimits, Database, Reply } from "../../families/contract/database.js";
 import type { Codes } from "../../families/contract/failure-codes.js";
 import type { ServerFamily } from "../../families/contract/server-family.js";
-import { ConnectionPool } from "../connection-pool.js";
+import { ConnectionPool, stepDeadline } from "../connection-pool.js";
 import type { Connector, OpenConnection } from "../connector.js";
 import { hasCode } from "../../families/transport/error-code.js";
 import { StallWarnings } from "./stall-warnings.js";
@@ -46,10 +46,10 @@ export class ServerDatabase implements Database {
 
   query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply> {
     return this.#withRetry(limits, this.#family.codes.collided, async (opened) => {
-      const now = monotonicNow();
+      const [now, latest] = [monotonicNow(), stepDeadline(limits)];
       // A connection cannot tell that the server's host has vanished, so keep half of the time for a retry on another
       // one.
-      const deadline = Math.min(limits.deadline, now + Math.max(minStatementTimeoutMs, (limits.deadline - now) / 2));
+      const deadline = Math.min(latest, now + Math.max(minStatementTimeoutMs, (latest - now) / 2));
       const schema = await this.#location.find(opened, deadline);
       const statements = sql.split(";\n").map((statement) => this.#bind(opened, statement, bindings, schema));
       // Do not pass the abort signal: cancelling a statement that was already sent would destroy the connection.

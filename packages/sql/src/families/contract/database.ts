@@ -43,6 +43,11 @@ export interface CallLimits {
   /** The monotonic time after which the statement must no longer take effect. */
   readonly deadline: number;
   /**
+   * Set only for releases, which are harmless when they are late. On a server it replaces `deadline`: connecting and
+   * each statement may take this long, and the time in the queue for a connection does not count.
+   */
+  readonly stepTimeoutMs?: number | undefined;
+  /**
    * Set only for renewals, which have priority over all other calls. If the renewal is still running at this monotonic
    * time, its connection stops counting toward the pool size, so that it does not block other calls.
    */

@@ -71,7 +71,7 @@ export class KeyBatch<Item, Result> {
     try {
       const results = await this.#runBatch(
         calls.map(({ item }) => item),
-        limits ?? { deadline },
+        limits ?? { deadline, stepTimeoutMs: calls[0]?.limits.stepTimeoutMs },
       );
       calls.forEach((call, index) => call.resolve(results[index] as Result));
     } catch (error) {

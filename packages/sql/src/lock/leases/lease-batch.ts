@@ -89,9 +89,9 @@ export class LeaseBatch<Item, Result> {
     const { runAll } = this.#operation;
     if (calls.length === 1 || runAll === undefined) return calls.forEach((call) => call.resolve(runAlone(call)));
     const deadline = Math.min(...calls.map(({ limits }) => limits.deadline));
-    const { slowAt, failFast } = first.limits;
+    const { slowAt, failFast, stepTimeoutMs } = first.limits;
     const items = calls.map(({ item }) => item);
-    await runAll(items, { deadline, slowAt, failFast }).then(
+    await runAll(items, { deadline, slowAt, failFast, stepTimeoutMs }).then(
       (results) => calls.forEach((call, index) => call.resolve(results[index] ?? runAlone(call))),
       // After a permanent error, run each item separately, so that one bad lease does not fail the others. After a
       // retryable error, core retries all of them together.

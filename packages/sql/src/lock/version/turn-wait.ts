@@ -1,5 +1,6 @@
 import type { Signal } from "@dlock/core";
 import { backoff, type ClaimRequest, type ClaimSteps, monotonicNow, delay, withAnySignal } from "@dlock/core/adapter";
+import type { CallLimits } from "../../families/contract/database.js";
 import { writerPriorityMs } from "../../families/contract/statements/holders.js";
 import { type Turn, turns } from "../../families/contract/statements/leases.js";
 import { timeUntilAdmission } from "../leases/admission.js";
@@ -104,9 +105,9 @@ export class TurnWait {
   }
 
   /** Removes the claim's queue entry and its waiting-writer row. */
-  async withdraw(deadline: number): Promise<void> {
+  async withdraw(limits: CallLimits): Promise<void> {
     if (this.#entry) await this.#queues?.leave(this.#entry);
-    if (this.#mayHaveWriterRow) await this.#context.holders.rows.leave([this.#request], { deadline });
+    if (this.#mayHaveWriterRow) await this.#context.holders.rows.leave([this.#request], limits);
     this.#mayHaveWriterRow = false;
   }
 

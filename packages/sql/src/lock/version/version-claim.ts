@@ -28,6 +28,11 @@ const slowRenewalMs = 2_000;
  */
 const changeTimeoutMs = 5_000;
 
+/** A release that timed out in the queue for a connection would rejoin it at the back, and might never get its turn. */
+function releaseLimits(): CallLimits {
+  return { deadline: monotonicNow() + callTimeoutMs, stepTimeoutMs: callTimeoutMs };
+}
+
 /**
  * A claim for the `version` strategy. The lease is a row, and one statement both checks it and increments its version.
  */
@@ -69,7 +74,7 @@ export class VersionClaim implements LeaseClaim {
     return this.#steps.tryAcquire(
       deadline,
       () => this.#attempt(deadline),
-      () => this.#releaseLease(monotonicNow() + callTimeoutMs),
+      () => this.#releaseLease(releaseLimits()),
     );
   }
 
@@ -143,9 +148,9 @@ export class VersionClaim implements LeaseClaim {
 
   release(): Promise<void> {
     return this.#steps.release(async () => {
-      const deadline = monotonicNow() + callTimeoutMs;
-      if (this.#mayHold || this.#isOutcomeUnknown) await this.#releaseLease(deadline);
-      await this.#turnWait.withdraw(deadline);
+      const limits = releaseLimits();
+      if (this.#mayHold || this.#isOutcomeUnknown) await this.#releaseLease(limits);
+      await this.#turnWait.withdraw(limits);
     });
   }
 
@@ -181,8 +186,8 @@ export class VersionClaim implements LeaseClaim {
     return undefined;
   }
 
-  async #releaseLease(deadline: number): Promise<void> {
-    for (const { table, request } of this.#locations) await table.release(request, { deadline });
+  async #releaseLease(limits: CallLimits): Promise<void> {
+    for (const { table, request } of this.#locations) await table.release(request, limits);
     this.#mayHold = false;
     this.#context.queues?.onLocalRelease(this.#context.leases.storedKey(this.#request.key));
   }

@@ -1,0 +1,52 @@
+import { now, sleep, soon } from "@dlock/testbed/kit";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { ConnectionPool } from "../../src/client/connection-pool.js";
+import { ConnectionQueue } from "../../src/client/connection-queue.js";
+import { Connector } from "../../src/client/connector.js";
+import { urlSource } from "../../src/client/server-source.js";
+import { callTimeoutMs } from "../../src/lock/version/turn-wait.js";
+import { newKey, newTable, openServers, provide } from "../helpers/server.js";
+import { ask, claim } from "../helpers/store.js";
+
+describe.each(await openServers("postgres", "mariadb"))("a busy pool on $name", ({ database }) => {
+  test("keeps releases queued beyond their timeout, and then sends them", async () => {
+    const link = await database.link();
+    onTestFinished(() => link.close());
+    const provider = provide(link.url, { table: newTable(), connections: 1 });
+    // Of each three, one is released alone and two in a batch.
+    const holders = [
+      ...["a", "b", "c"].map((key) => claim(provider, key)),
+      ...["d", "d", "d"].map((key) => claim(provider, key, 60_000, { mode: "shared" })),
+    ];
+    for (const holder of holders) await ask(holder, 20_000);
+
+    link.freeze("replies");
+    const { touched } = link;
+    const blocker = ask(claim(provider, newKey()), 60_000);
+    await expect.poll(() => link.touched, { timeout: 20_000 }).toBeGreaterThan(touched);
+    const releases = Promise.allSettled(holders.map((holder) => holder.release()));
+    await sleep(callTimeoutMs + 100);
+    link.heal();
+    await blocker;
+
+    // On a stalled machine a reply can be late, but every release must have been sent.
+    const errors = (await releases).flatMap((result) => (result.status === "rejected" ? [result.reason as Error] : []));
+    expect(errors.map(({ message }) => message).filter((message) => /in use|not sent/.test(message))).toEqual([]);
+    await Promise.all(holders.map((holder) => holder.release()));
+    for (const key of "abcd") expect((await provider.inspect?.(key))?.holders).toEqual([]);
+  });
+
+  test("stops queueing a call while there would still be time for its reply", async () => {
+    const connector = new Connector(urlSource({ url: database.url }));
+    onTestFinished(() => connector.close());
+    const pool = new ConnectionPool(connector, 1);
+    const taken = await pool.acquire({ deadline: soon(20_000) });
+    const wait = vi.spyOn(ConnectionQueue.prototype, "wait");
+    onTestFinished(() => wait.mockRestore());
+    const deadline = now() + 60_000;
+    const queued = pool.acquire({ deadline });
+    pool.release(taken);
+    await queued;
+    expect(wait.mock.calls[0]?.[0].deadline).toBeCloseTo(deadline - 500);
+  });
+});
