@@ -140,7 +140,7 @@ test("an empty list of keys gives an empty set, but the options, the signal and 
   await expect(locks.acquireAll([])).rejects.toMatchObject({ code: "LOCK_CLOSED" });
 });
 
-test.each([["a"], [[1]], [undefined]] as const)("%j is rejected as an array of keys", async (keys) => {
+test.each([["a"], [[1]], [["a", 1]], [undefined]] as const)("%j is rejected as an array of keys", async (keys) => {
   const locks = await createLocks("memory:");
   await expect(locks.acquireAll(keys as never)).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "keys" });
   await expect(locks.acquireAll(["a", ""])).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "key" });
@@ -206,4 +206,45 @@ test("the release of a set resolves with false when one of its locks was lost", 
   const set = await locks.acquireAll(["a", "b"]);
   await locks.forceRelease("a", { any: true, grace: 0 });
   expect(await set.release()).toBe(false);
+});
+
+test("more than 100,000 keys are refused", async () => {
+  const locks = await createLocks("memory:");
+  // The holes keep the list cheap.
+  const keys = Object.assign(["a"], { length: 100_001 });
+  await expect(locks.acquireAll(keys)).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "keys" });
+});
+
+test("with a waitTimeout of 0, every key gets one attempt, however slow the backend is", async () => {
+  const locks = await createLocks(slow(500));
+  expect((await locks.acquireAll(["a", "b"], { waitTimeout: 0 })).locks).toHaveLength(2);
+});
+
+test("a timeout names the busy key with its prefix, and its holder", async () => {
+  const locks = await createLocks("memory:", { prefix: "eu:" });
+  await locks.acquire("b", { owner: "batch" });
+  const call = locks.acquireAll(["a", "b"], { waitTimeout: 100 });
+  await expect(call).rejects.toMatchObject({ key: "eu:b", holder: "batch" });
+});
+
+test("locks that are not renewed are extended only when half of their ttl has passed", async () => {
+  const locks = await createLocks(slow(300));
+  const set = await locks.acquireAll(["a", "b", "c", "d"], { ttl: 1_600, autoRenew: false });
+  const statuses = await Promise.all(set.locks.map(({ key }) => locks.inspect(key)));
+  expect(statuses.map(({ holders }) => holders[0]?.expiresIn)).toEqual([1_300, 1_600, 1_300, 1_600]);
+});
+
+test.for(["a", "b"])("the loss of %s during the wait for the last key makes it start again", async (key) => {
+  const provider = memoryProvider();
+  const locks = await createLocks(provider);
+  void locks.withLock("c", () => sleep(15_000));
+  setTimeout(() => void provider.forceRelease!(key), 100);
+  const set = await locks.acquireAll(["a", "b", "c"], { waitTimeout: 20_000 });
+  expect(set.signal.aborted).toBe(false);
+});
+
+test("two sets of shared locks can hold the same keys", async () => {
+  const locks = await createLocks("memory:");
+  await Promise.all([1, 2].map(() => locks.acquireAll(["a", "b"], { mode: "shared", waitTimeout: 100 })));
+  for (const key of ["a", "b"]) expect((await locks.inspect(key)).holders).toHaveLength(2);
 });

@@ -1,13 +1,16 @@
 import { LockBackendError, type Locks } from "@dlock/core";
 import type { Claim } from "@dlock/core/adapter";
+import { memoryProvider } from "@dlock/core/memory";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { type Faults, faulty, never, sleep, useOwnTime } from "../support.js";
+import { FaultyTransfers } from "../recipes/faulty-transfers.js";
+import { type Faults, faulty, never, sessionProvider, sleep, useOwnTime } from "../support.js";
 
 useOwnTime();
 
 /** Says whether the one timer by which core keeps a process alive does that now. */
 let keepsAlive = false;
 let createLocks: typeof import("@dlock/core").createLocks;
+let recipes: typeof import("@dlock/core/recipes");
 
 // A copy of core of its own, because other tests leave calls behind that never end.
 beforeAll(async () => {
@@ -15,6 +18,7 @@ beforeAll(async () => {
   vi.resetModules();
   vi.doMock("node:timers", async (original) => ({ ...(await original<object>()), setInterval: () => timer }));
   ({ createLocks } = (await import("../../src/client/create-locks.js")) as never);
+  recipes = (await import("../../src/recipes.js")) as never;
 }, 300_000);
 afterAll(() => {
   vi.doUnmock("node:timers");
@@ -105,5 +109,49 @@ test("a hold that was revoked does not keep it alive while its section hangs", a
 test("a wait inside a section leaves nothing that keeps it alive, where the number of locks is limited", async () => {
   const locks = await createLocks({ ...faulty({}), capacityFor: () => ({ most: 2 }) });
   await locks.withLock("outer", () => locks.withLock("inner", () => {}));
+  expect(keepsAlive).toBe(false);
+});
+
+test("a job keeps it alive while it retries, but not through the renewals of its task", async () => {
+  const refused = new LockBackendError("connection refused", { retryable: true, noEffect: true });
+  const down = await locksWith({ tryAcquire: () => Promise.reject(refused) });
+  await expectAliveDuring(recipes.once(down, "job", { every: 1_000 }, () => {}));
+  const task = () => sleep(50).then(() => keepsAlive);
+  expect(await recipes.once(await locksWith({}), "job", { every: 60_000 }, task)).toEqual({ result: false });
+});
+
+test("a finished job without a lease keeps it alive until its tick ends or its locks are closed", async () => {
+  const locks = await createLocks(sessionProvider(), { on: { warning() {} } });
+  await recipes.once(locks, "job", { every: 1_000 }, () => {});
+  await expectAliveDuring(sleep(900));
+  await recipes.once(locks, "job", { every: 60_000 }, () => {});
+  await expectAliveDuring(sleep(100).then(() => locks.close()));
+});
+
+test("a finished job does not keep it alive between the attempts to write its mark", async () => {
+  const locks = await createLocks(memoryProvider(), { on: { warning() {} } });
+  await locks.acquire("job#dlock:finished");
+  await recipes.once(locks, "job", { every: 60_000 }, () => {});
+  expect(keepsAlive).toBe(false);
+});
+
+test("releaseById keeps it alive until a request without a reply can no longer take effect", async () => {
+  const backend = new FaultyTransfers();
+  const locks = await createLocks(backend.provider);
+  await recipes.acquireById(locks, "k", "id", { ttl: 60_000 });
+  await sleep(50);
+  expect(keepsAlive).toBe(false);
+  backend.next = ["lost reply"];
+  await expectAliveDuring(recipes.releaseById(locks, "k", "id"));
+});
+
+test("an aborted withTicket does not keep it alive until it can return the ticket", async () => {
+  const backend = new FaultyTransfers();
+  const locks = await createLocks(backend.provider);
+  const ticket = await recipes.createTicket(await locks.acquire("k"), { ttl: 60_000 });
+  backend.next = ["lost reply"];
+  const options = { retryTtl: 60_000, signal: AbortSignal.timeout(1) };
+  await expect(recipes.withTicket(locks, ticket, options, () => {})).rejects.toThrow("aborted");
+  await sleep(1_500);
   expect(keepsAlive).toBe(false);
 });

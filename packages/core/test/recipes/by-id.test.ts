@@ -1,9 +1,9 @@
-import { createLocks } from "@dlock/core";
+import { createLocks, type Locks } from "@dlock/core";
 import { migrate, quorum } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
-import { acquireById, extendById, inspectById, releaseById } from "@dlock/core/recipes";
-import { expect, onTestFinished, test } from "vitest";
-import { useOwnTime } from "../support.js";
+import { acquireById, extendById, inspectById, releaseById, type RequestOptions } from "@dlock/core/recipes";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { never, useOwnTime } from "../support.js";
 import { FaultyTransfers, sleep } from "./faulty-transfers.js";
 
 useOwnTime();
@@ -40,7 +40,9 @@ test("acquiring again under the same id keeps the token, and only ever lengthens
   const { locks } = await setUp();
   const first = await acquireById(locks, "k", "id", { ttl: 1_000 });
   expect(JSON.stringify(first)).toBe(`{"fencingToken":"${first.fencingToken}","isNew":true}`);
+  const startedAt = performance.now();
   expect(await acquireById(locks, "k", "id", minute)).toEqual({ ...first, isNew: false });
+  expect(performance.now()).toBe(startedAt);
   await acquireById(locks, "k", "id", { ttl: 10, waitTimeout: 0 });
   expect(await inspectById(locks, "k", "id")).toMatchObject({ expiresIn: 60_000 });
 });
@@ -151,4 +153,134 @@ test("a migration can release a lock under an id, but not acquire one", async ()
   await expect(acquireById(moving, "k", "id", minute)).rejects.toMatchObject({ code: "LOCK_CONFIG" });
   expect(await releaseById(moving, "k", "id")).toBe(true);
   expect(await moving.tryAcquire("k")).toBeDefined();
+});
+
+test("only the id that holds the lock can see, extend or release it", async () => {
+  const { locks } = await setUp();
+  await acquireById(locks, "k", "id", { ttl: 1_000, owner: "cart" });
+  expect(await inspectById(locks, "k", "other")).toBeUndefined();
+  expect([await extendById(locks, "k", "other", minute), await releaseById(locks, "k", "other")]).toEqual([
+    false,
+    false,
+  ]);
+  expect(await inspectById(locks, "k", "id")).toMatchObject({
+    expiresIn: 1_000,
+    owner: expect.stringMatching(/cart$/),
+  });
+  expect(await extendById(locks, "k", "id", { ttl: 3_600_000, backendTimeout: 100 })).toBe(true);
+  expect(await inspectById(locks, "k", "id")).toMatchObject({ expiresIn: 3_600_000 });
+  expect(await releaseById(locks, "k", "id")).toBe(true);
+  expect((await locks.inspect("k")).holders).toEqual([]);
+});
+
+test("inspectById asks only for holders, and is refused by a backend that cannot inspect", async () => {
+  const inspect = vi.fn(memoryProvider().inspect);
+  await inspectById(await createLocks({ ...memoryProvider(), inspect }), "k", "id");
+  expect(inspect).toHaveBeenCalledWith("k", { holdersOnly: true });
+  const blind = await createLocks({ ...memoryProvider(), inspect: undefined });
+  await expect(inspectById(blind, "k", "id")).rejects.toMatchObject({ field: "backend" });
+});
+
+test.for([
+  [2_000, 3],
+  [2_001, 2],
+] as const)("a lock for %i ms whose reply takes a second is extended only if half is used up", async ([ttl, count]) => {
+  const { backend, locks } = await setUp();
+  await sleep(5_000);
+  let requests = 0;
+  backend.always = () => (++requests === 2 ? "slow" : undefined);
+  expect(await acquireById(locks, "k", "id", { ttl })).toMatchObject({ isNew: true });
+  expect(requests).toBe(count);
+});
+
+test("a process that crashes before the lock has moved to the id blocks the key only for the default ttl", async () => {
+  const { backend, locks } = await setUp();
+  backend.next = [undefined, "down"];
+  const call = acquireById(locks, "k", "id", { ttl: 3_600_000 });
+  await sleep(1);
+  expect((await locks.inspect("k")).holders).toMatchObject([{ expiresIn: 29_999 }]);
+  await call;
+});
+
+test("an outage ends a call at its waitTimeout, if that comes before backendTimeout", async () => {
+  const { backend, locks } = await setUp();
+  backend.goDown(2_000);
+  await expect(acquireById(locks, "k", "id", { ...minute, waitTimeout: 500 })).rejects.toThrow("down");
+});
+
+test("a waiter polls for its id less and less often, and survives a poll that fails", async () => {
+  const { backend, locks } = await setUp();
+  await acquireById(locks, "k", "other", { ttl: 20_000 });
+  backend.next = [undefined, "denied"];
+  const onRequest = vi.fn(() => undefined);
+  backend.always = onRequest;
+  expect(await acquireById(locks, "k", "id", minute)).toMatchObject({ isNew: true });
+  expect(onRequest.mock.calls.length).toBeLessThan(15);
+});
+
+test.for([
+  ["no time after a request that had no effect", "down", 0],
+  ["two seconds for a request without a reply", "lost reply", 2_000],
+] as const)("a release waits %s", async ([, fault, tookMs]) => {
+  const { backend, locks } = await setUp();
+  await acquireById(locks, "k", "id", minute);
+  await sleep(5_000);
+  backend.next = [fault, fault];
+  const startedAt = performance.now();
+  expect(await releaseById(locks, "k", "id")).toBe(true);
+  expect(performance.now() - startedAt).toBeCloseTo(tookMs, -2);
+});
+
+test("a release succeeds on a backend that takes three seconds for each reply", async () => {
+  const { backend, locks } = await setUp();
+  await acquireById(locks, "k", "id", minute);
+  backend.slowMs = 3_000;
+  backend.always = () => "slow";
+  await expect(releaseById(locks, "k", "other", { backendTimeout: 500 })).rejects.toMatchObject({
+    key: "k",
+    retryable: true,
+  });
+  expect(await releaseById(locks, "k", "id")).toBe(true);
+});
+
+test("a release whose late request takes a lock that the id got meanwhile does not leave it blocked", async () => {
+  const { backend, locks } = await setUp();
+  backend.next = ["late"];
+  const releasing = releaseById(locks, "k", "id");
+  await sleep(500);
+  await acquireById(locks, "k", "id", minute);
+  expect(await releasing).toBe(true);
+  expect((await locks.inspect("k")).holders).toEqual([]);
+});
+
+test("a migration can release a lock under an id although its other backend has no such locks", async () => {
+  const { backend, locks } = await setUp();
+  const to = quorum([memoryProvider(), memoryProvider(), memoryProvider()]);
+  await using moving = await createLocks(migrate({ from: backend.direct, to, names: { from: "a", to: "b" } }));
+  await acquireById(locks, "k", "id", minute);
+  expect(await releaseById(moving, "k", "id")).toBe(true);
+});
+
+test("a call whose lock expired before the reply shares the lock that the id has got since", async () => {
+  const { backend, locks } = await setUp();
+  backend.next = [undefined, "slow"];
+  const slow = acquireById(locks, "k", "id", { ttl: 500 });
+  await sleep(600);
+  const { fencingToken } = await acquireById(locks, "k", "id", minute);
+  expect(await slow).toEqual({ fencingToken, isNew: false });
+});
+
+test.for<[string, (locks: Locks, options: RequestOptions) => Promise<unknown>]>([
+  ["acquireById", (locks, options) => acquireById(locks, "k", "id", { ...minute, ...options })],
+  ["extendById", (locks, options) => extendById(locks, "k", "id", { ...minute, ...options })],
+  ["inspectById", (locks, options) => inspectById(locks, "k", "id", options)],
+  ["releaseById", (locks, options) => releaseById(locks, "k", "id", options)],
+])("in an outage, %s ends with its own signal or backendTimeout", async ([, call]) => {
+  const backend = new FaultyTransfers();
+  backend.always = () => "down";
+  await using locks = await createLocks({ ...backend.provider, inspect: never });
+  const startedAt = performance.now();
+  await expect(call(locks, { signal: AbortSignal.timeout(100) })).rejects.toMatchObject({ name: "TimeoutError" });
+  await expect(call(locks, { backendTimeout: 100 })).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+  expect(performance.now() - startedAt).toBeLessThanOrEqual(200);
 });

@@ -4,12 +4,13 @@ import { memoryProvider } from "@dlock/core/memory";
 
 export const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** `late`: the connection is reset, and the request arrives a second later. `slow`: the reply takes a second. */
-type Fault = "down" | "lost reply" | "late" | "slow" | undefined;
+/** `late`: the connection is reset, and the request arrives a second later. `slow`: the reply takes `slowMs`. */
+type Fault = "down" | "lost reply" | "late" | "slow" | "denied" | undefined;
 
 /** A memory backend whose transfers suffer the faults in `next` one by one, and then those that `always` returns. */
 export class FaultyTransfers {
   next: Fault[] = [];
+  slowMs = 1_000;
   always: (transfer: Transfer) => Fault = () => undefined;
   readonly direct = memoryProvider();
   readonly provider: LockProvider = {
@@ -21,10 +22,13 @@ export class FaultyTransfers {
         const send = () => this.direct.claim(request).transfer!(transfer, deadline);
         const fault = this.next.shift() ?? this.always(transfer);
         if (fault === undefined) return send();
-        if (fault === "slow") return (await Promise.all([send(), sleep(1_000)]))[0];
+        if (fault === "slow") return (await Promise.all([send(), sleep(this.slowMs)]))[0];
         if (fault === "lost reply") await send();
         if (fault === "late") setTimeout(() => void send().catch(() => "refused after its deadline"), 1_000);
-        throw new LockBackendError(fault, { retryable: true, noEffect: fault === "down" });
+        throw new LockBackendError(fault, {
+          retryable: fault !== "denied",
+          noEffect: fault === "down" || fault === "denied",
+        });
       };
       return Object.defineProperty(claim, "transfer", { value });
     },

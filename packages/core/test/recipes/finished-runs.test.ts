@@ -11,7 +11,7 @@ import {
   withTicket,
 } from "@dlock/core/recipes";
 import { describe, expect, test, vi } from "vitest";
-import { deferred, runProgram, sleep, useOwnTime } from "../support.js";
+import { deferred, faulty, runProgram, sleep, useOwnTime } from "../support.js";
 
 useOwnTime();
 
@@ -227,8 +227,38 @@ describe("runNow", () => {
   test("holds the rest of the tick from the start of its task, in case it crashes", async () => {
     const { locks, tick } = await service();
     await tick({ every: day });
+    await sleep(hour);
     const { holders } = await runNow(locks, "job", () => locks.inspect("job"));
-    expect(holders[0]?.expiresIn).toBeGreaterThan(21 * hour);
+    expect(holders[0]?.expiresIn).toBeCloseTo(20.6 * hour, -1);
+  });
+
+  test("keeps a ttl that is longer than the rest of the tick", async () => {
+    const { locks, tick } = await service();
+    await tick({ every: minute });
+    const { holders } = await runNow(locks, "job", { ttl: hour }, () => sleep(minute).then(() => locks.inspect("job")));
+    expect(holders).toMatchObject([{ expiresIn: 59 * minute }]);
+  });
+
+  test("waits while another call has the job's gate", async () => {
+    const { locks, other } = await service();
+    await other.acquire("job#dlock:gate", { ttl: 1_000, autoRenew: false });
+    expect(await runNow(locks, "job", () => "ran")).toBe("ran");
+  });
+
+  test("keeps the tick's lock if its task fails", async () => {
+    const { locks, tick } = await service();
+    await tick({ every: day });
+    await expect(runNow(locks, "job", () => Promise.reject(new Error("boom")))).rejects.toThrow("boom");
+    expect(await tick({ every: day })).toBe(0);
+  });
+
+  test("does not start its task if the lock is lost while it takes over the tick", async () => {
+    const backend = memoryProvider();
+    await (await service(backend)).tick({ every: day });
+    const { locks } = await service({ ...backend, ...faulty({ renew: async () => false }, backend) });
+    const task = vi.fn();
+    await expect(runNow(locks, "job", task)).rejects.toMatchObject({ code: "LOCK_LOST" });
+    expect(task).not.toHaveBeenCalled();
   });
 
   test("refuses on a quorum, where a later tick only warns, because no run leaves a mark", async () => {

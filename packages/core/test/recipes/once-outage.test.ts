@@ -1,7 +1,7 @@
 import { createLocks, type Guarantees, LockBackendError } from "@dlock/core";
 import { prefix, route } from "@dlock/core/combinators";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
-import { once, type OnceOptions } from "@dlock/core/recipes";
+import { once, type OnceOptions, runNow } from "@dlock/core/recipes";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type Faults, faulty, never, sleep, useOwnTime } from "../support.js";
 
@@ -129,4 +129,28 @@ test.for<[number, Partial<Guarantees>, number, OnceOptions]>([
     await expect(once(locks, "job", options, () => {})).rejects.toBe(broken);
     expect(performance.now() - since).toBeCloseTo(windowMs, -2);
   }
+});
+
+test.for([
+  [10_000, "may-forget"],
+  [30_000, "keeps"],
+] as const)("runNow retries for %i ms on a backend whose failover is %j", async ([windowMs, failover]) => {
+  const down = faulty({ tryAcquire: () => Promise.reject(refused) });
+  const backend = { ...down, guarantees: { ...down.guarantees, failover } };
+  const locks = await createLocks(backend, { backendTimeout: 30_000, on: { warning() {} } });
+  const since = performance.now();
+  await expect(runNow(locks, "job", () => {})).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+  expect(performance.now() - since).toBeCloseTo(windowMs, -2);
+});
+
+test.for([
+  [2_000, "refuses connections", refused],
+  [0, "denies access", new LockBackendError("permission denied", { retryable: false, noEffect: true })],
+] as const)("a tick of four seconds backs off for %i ms if the backend %s", async ([tookMs, , error]) => {
+  const provider = faulty({ tryAcquire: () => Promise.reject(error) });
+  const locks = await createLocks(provider, { on: { warning() {} } });
+  const since = performance.now();
+  await expect(once(locks, "job", { every: 4_000 }, () => {})).rejects.toBe(error);
+  expect(performance.now() - since).toBe(tookMs);
+  expect(provider.claims.length).toBeLessThan(15);
 });

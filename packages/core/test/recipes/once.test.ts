@@ -1,6 +1,6 @@
 import { createLocks, type Lock, LockBackendError, LockLostError, type Locks } from "@dlock/core";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
-import { once } from "@dlock/core/recipes";
+import { checkOnceOptions, once, runNow } from "@dlock/core/recipes";
 import { describe, expect, test, vi } from "vitest";
 import { deferred, faulty, never, runProgram, sleep, until, useOwnTime } from "../support.js";
 import { fleet } from "./fleet.js";
@@ -157,23 +157,20 @@ describe("once", () => {
     expect(store.size).toBe(0);
   });
 
-  test("the default ttl is 30 seconds, or the tick if that is shorter", async () => {
-    vi.setTimerTickMode("manual");
-    const store = memoryStore();
-    const locks = await createLocks(memoryProvider({ store }));
-    for (const [every, ttl] of [
-      [86_400_000, 30_000],
-      [3_000, 3_000],
-    ] as const) {
-      const task = deferred();
-      const running = once(locks, "job", { every, atLeast: 1_000 }, () => task.promise);
-      await vi.advanceTimersByTimeAsync(every * 1.5);
-      const left = store.inspect("job").holders[0]!.expiresIn!;
-      expect(left).toBeGreaterThan(ttl / 2);
-      expect(left).toBeLessThanOrEqual(ttl);
-      task.resolve();
-      await running;
-    }
+  test.for([
+    [30_000, "a long period", () => ({ every: 86_400_000 })],
+    [3_000, "a period of that length", () => ({ every: 3_000 })],
+    [2_000, "twice that time until the next tick", () => ({ next: new Date(Date.now() + 4_000) })],
+    [500, "a next tick that is very near", () => ({ next: new Date(Date.now() + 100) })],
+    [3_600_000, "that ttl", () => ({ every: 3_000, ttl: 3_600_000 })],
+  ] as const)("a crash blocks the job for %i ms with %s", async ([ttl, , options]) => {
+    await using locks = await createLocks("memory:");
+    await once(locks, "job", { ...options(), atLeast: 50, owner: "cron" }, async (lock) => {
+      expect((await locks.inspect("job")).holders).toMatchObject([{ expiresIn: ttl, owner: "cron" }]);
+      await sleep(1.5 * ttl);
+      expect(lock.certainFor()).toSatisfy((ms: number) => ms > ttl / 2 && ms <= ttl);
+    });
+    expect.assertions(2);
   });
 
   test("maxHold: a hung task is notified, and blocks others for at most maxHold plus a ttl", async () => {
@@ -265,6 +262,7 @@ describe("once", () => {
   test.each([
     [{}, "every"],
     [{ every: 0 }, "every"],
+    [{ every: "1000" }, "every"],
     [{ every: 1_000, atLeast: 1_000 }, "atLeast"],
     [{ ttl: 5 }, "ttl"],
     [{ ttl: 100, atLeast: -1 }, "atLeast"],
@@ -323,13 +321,14 @@ test("tickEnded reports which instance ran a job, which skipped it, and why it f
   const on = { tickEnded: (event: unknown) => void events.push(event) };
   await using locks = await createLocks(memoryProvider(), { owner: "copy 1", prefix: "shop:", on });
   const boom = new Error("boom");
+  await sleep(100);
   await once(locks, "job", { every: 60_000 }, () => sleep(30));
   await once(locks, "job", { every: 60_000, owner: "copy 2" }, () => {});
   await once(locks, "other", { every: 60_000 }, () => Promise.reject(boom)).catch(() => {});
   expect(events).toEqual([
-    { key: "shop:job", owner: "copy 1", outcome: "ran", took: expect.toSatisfy((took: number) => took >= 29) },
-    { key: "shop:job", owner: "copy 2", outcome: "skipped", took: expect.any(Number) },
-    { key: "shop:other", owner: "copy 1", outcome: "failed", took: expect.any(Number), error: boom },
+    { key: "shop:job", owner: "copy 1", outcome: "ran", took: 30 },
+    { key: "shop:job", owner: "copy 2", outcome: "skipped", took: 0 },
+    { key: "shop:other", owner: "copy 1", outcome: "failed", took: 0, error: boom },
   ]);
 });
 
@@ -367,4 +366,52 @@ describe("once, when close() falls on the tick", () => {
     answer.resolve();
     await Promise.all(closed);
   });
+});
+
+test("checkOnceOptions refuses what once refuses, and accepts the shortest period", () => {
+  expect(() => checkOnceOptions({ every: 19 })).toThrow("every");
+  expect(() => checkOnceOptions({ every: 20, owner: "" })).toThrow("owner");
+  for (const owner of [undefined, null as never, "cron"]) checkOnceOptions({ every: 20, owner });
+});
+
+test("a task that is no function is refused, and does not use up the tick", async () => {
+  await using locks = await createLocks("memory:");
+  await expect(once(locks, "job", { every: 5_000 }, "run" as never)).rejects.toMatchObject({ field: "task" });
+  expect((await locks.inspect("job")).holders).toEqual([]);
+});
+
+test("a task that throws the error of a backend without leases is not run again", async () => {
+  await using locks = await createLocks("memory:");
+  const task = vi.fn(() => locks.acquire("other", { alive: "forever" as never }));
+  await expect(once(locks, "job", { ttl: 5_000 }, task)).rejects.toMatchObject({ field: "alive" });
+  expect(task).toHaveBeenCalledOnce();
+});
+
+test.for([
+  [250, 1_000, 750],
+  [300, 1_000, 2_500],
+  [300, 4_000, 4_000],
+  [300, 8_900, 8_700],
+  [300, 9_500, 9_200],
+] as const)(
+  "a grant after %i ms, with an atLeast of %i in a tick of 10,000, keeps the lock for %i ms more",
+  async ([latencyMs, atLeast, expiresIn]) => {
+    await using locks = await createLocks(faulty({ tryAcquire: (send) => sleep(latencyMs).then(send) }));
+    await once(locks, "job", { every: 10_000, atLeast }, () => {});
+    expect((await locks.inspect("job")).holders).toMatchObject([{ expiresIn }]);
+  },
+);
+
+test.for([
+  [undefined, 30_000],
+  [3_600_000, 3_600_000],
+] as const)("runNow with a ttl of %s leases a free lock for %i ms, and renews it until maxHold", async ([ttl, ms]) => {
+  await using locks = await createLocks("memory:", { ttl: 5_000 });
+  const run = runNow(locks, "job", { ttl, maxHold: 2 * ms }, async ({ signal }) => {
+    expect((await locks.inspect("job")).holders).toMatchObject([{ expiresIn: ms }]);
+    await sleep(2 * ms);
+    expect(signal.aborted).toBe(false);
+    await sleep(ms);
+  });
+  await expect(run).rejects.toMatchObject({ code: "LOCK_LOST" });
 });

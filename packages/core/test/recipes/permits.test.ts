@@ -1,9 +1,11 @@
-import { createLocks, type Locks } from "@dlock/core";
+import { getEventListeners } from "node:events";
+import { createLocks, LockLostError, type Locks } from "@dlock/core";
+import { monotonicNow } from "@dlock/core/adapter";
 import { route } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { acquirePermits, withPermits } from "@dlock/core/recipes";
 import { expect, test } from "vitest";
-import { useOwnTime } from "../support.js";
+import { faulty, stall, useOwnTime } from "../support.js";
 
 useOwnTime();
 
@@ -59,7 +61,7 @@ test.for([0, 500])("with a waitTimeout of %i ms, a caller that gets only a part 
   const waits = [1, 2].map(() =>
     acquirePermits(locks, "gpu", { permits: 3, limit: 4 }).catch((error: unknown) => error),
   );
-  expect(await Promise.all(waits)).toMatchObject([1, 2].map(() => ({ code: "LOCK_TIMEOUT", key: "gpu" })));
+  expect(await Promise.all(waits)).toMatchObject([1, 2].map(() => ({ code: "LOCK_TIMEOUT", key: "gpu", waitTimeout })));
   expect(performance.now() - startedAt).toBeLessThan(waitTimeout + 10);
   expect(await holdersByKey(locks)).toEqual({ gpu: 2 });
 });
@@ -90,16 +92,20 @@ test("a caller that loses the gate returns its part and starts again", async () 
 
 test("a permit that expires during the wait, with autoRenew: false, fails the call", async () => {
   await using locks = await createLocks("memory:", { on: { warning() {} } });
-  await locks.acquire("gpu", { limit: 2 });
-  const waiting = acquirePermits(locks, "gpu", { permits: 2, limit: 2, ttl: 1_000, autoRenew: false });
+  await acquirePermits(locks, "gpu", { permits: 2, limit: 3 });
+  const startedAt = performance.now();
+  const waiting = acquirePermits(locks, "gpu", { permits: 3, limit: 3, ttl: 1_000, autoRenew: false });
   await expect(waiting).rejects.toMatchObject({ code: "LOCK_LOST" });
+  expect(performance.now() - startedAt).toBeLessThanOrEqual(1_000);
 });
 
 test.for([
   [{ permits: 5, limit: 4 }, "permits"],
   [{ permits: 0, limit: 4 }, "permits"],
   [{ permits: 1.5, limit: 4 }, "permits"],
+  [{ permits: 1_001, limit: 2_000 }, "permits"],
   [{ permits: 2 }, "limit"],
+  [{ permits: 1, limit: 0 }, "limit"],
   [{ permits: 2, limit: 3 }, "limit"],
   [{ permits: 2, limit: 4, mode: "shared" }, "options"],
   [undefined, "options"],
@@ -111,9 +117,9 @@ test.for([
 });
 
 test("calls that do not wait all succeed while enough permits are free", async () => {
-  await using locks = await createLocks("memory:");
+  await using locks = await createLocks(faulty({ tryAcquire: (send) => sleep(100).then(send) }));
   await Promise.all([1, 2, 3, 4].map(() => acquirePermits(locks, "gpu", { permits: 2, limit: 8, waitTimeout: 0 })));
-  expect(await holdersByKey(locks)).toEqual({ gpu: 8 });
+  expect((await locks.inspect("gpu")).holders).toHaveLength(8);
 });
 
 test.for([100, 6_000])("a maxHold of %i ms counts from when the caller has all permits", async (maxHold) => {
@@ -150,4 +156,64 @@ test("the key and its prefix may have 1,013 bytes", async () => {
   const take = (bytes: number) => acquirePermits(locks, "k".repeat(bytes), { permits: 2, limit: 2 });
   await take(1_010);
   await expect(take(1_011)).rejects.toThrow("at most 1010 bytes");
+});
+
+test("the gate and the permits share one waitTimeout", async () => {
+  await using locks = await createLocks("memory:");
+  await acquirePermits(locks, "gpu", { permits: 1, limit: 1 });
+  const startedAt = performance.now();
+  const waits = [300, 500, 100].map(async (waitTimeout) => {
+    const call = acquirePermits(locks, "gpu", { permits: 1, limit: 1, waitTimeout });
+    await expect(call).rejects.toMatchObject({ code: "LOCK_TIMEOUT", key: "gpu", waitTimeout });
+    return performance.now() - startedAt;
+  });
+  expect(await Promise.all(waits)).toEqual([300, 500, 100]);
+});
+
+test("the gate has the caller's ttl and owner, and a signal ends the wait for it", async () => {
+  await using locks = await createLocks("memory:", { prefix: "eu:" });
+  const all = { permits: 2, limit: 2, waitTimeout: 500 };
+  await acquirePermits(locks, "gpu", all);
+  const first = acquirePermits(locks, "gpu", { ...all, ttl: 60_000, owner: "batch" });
+  await expect(acquirePermits(locks, "gpu", { ...all, signal: AbortSignal.timeout(100) })).rejects.toThrow("aborted");
+  expect((await locks.inspect("gpu#dlock:gate")).holders).toMatchObject([{ owner: "batch", expiresIn: 59_900 }]);
+  await expect(first).rejects.toMatchObject({ key: "eu:gpu" });
+});
+
+test("the signal of a lost lock ends the wait like any other, and no listener stays on it", async () => {
+  await using locks = await createLocks("memory:");
+  const controller = new AbortController();
+  const options = { permits: 2, limit: 2, signal: controller.signal };
+  await acquirePermits(locks, "gpu", options);
+  expect(getEventListeners(controller.signal, "abort")).toEqual([]);
+  const lost = new LockLostError("outer", "expired");
+  setTimeout(() => controller.abort(lost), 100);
+  await expect(acquirePermits(locks, "gpu", options)).rejects.toBe(lost);
+});
+
+test.for([0, 5_000])("with a waitTimeout of %i ms, a permit that expired in a pause fails the call", async (ms) => {
+  const locks = await createLocks("memory:");
+  let permits = 0;
+  locks.on("acquired", ({ key }) => key === "gpu" && ++permits === 2 && stall(60_000));
+  const call = acquirePermits(locks, "gpu", { permits: 2, limit: 2, waitTimeout: ms });
+  await expect(call).rejects.toMatchObject({ code: "LOCK_LOST" });
+});
+
+test.for([0, 1])("a call does not return permit %i after its session became uncertain", async (index) => {
+  let [claims, grants] = [0, 0];
+  const provider = faulty({
+    claim({ key }, make) {
+      if (key !== "gpu" || claims++ !== index) return make();
+      const certainUntil = () => monotonicNow() + (grants === 2 ? -1 : 60_000);
+      return Object.assign(make(), { lost: new AbortController().signal, certainUntil });
+    },
+  });
+  await using locks = await createLocks(provider, { on: { acquired: ({ key }) => key === "gpu" && grants++ } });
+  const gpus = await acquirePermits(locks, "gpu", { permits: 2, limit: 2 });
+  expect(() => gpus.throwIfLost()).not.toThrow();
+});
+
+test("a call without options is told which ones it needs", async () => {
+  await using locks = await createLocks("memory:");
+  await expect(acquirePermits(locks, "gpu", undefined as never)).rejects.toThrow("{ permits, limit }");
 });

@@ -1,10 +1,18 @@
 import { inspect } from "node:util";
-import { createLocks, type Locks } from "@dlock/core";
+import { createLocks, type Lock, type Locks } from "@dlock/core";
 import { migrate, observe, prefix } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
-import { createTicket, extendTicket, releaseTicket, resumeTicket, withTicket } from "@dlock/core/recipes";
-import { describe, expect, onTestFinished, test } from "vitest";
-import { useOwnTime } from "../support.js";
+import {
+  createTicket,
+  extendTicket,
+  once,
+  releaseTicket,
+  type ResumeOptions,
+  resumeTicket,
+  withTicket,
+} from "@dlock/core/recipes";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { faulty, never, request, useOwnTime } from "../support.js";
 import { FaultyTransfers, sleep } from "./faulty-transfers.js";
 
 useOwnTime();
@@ -58,7 +66,7 @@ describe("withTicket", () => {
       await locks.acquire("k", { reentrant: true });
       throw failure;
     };
-    await expect(withTicket(locks, ticket, { ...retry, maxHold: 1_000 }, task)).rejects.toBe(failure);
+    await expect(withTicket(locks, ticket, { ...retry, ttl: 1_000, autoRenew: false }, task)).rejects.toBe(failure);
     await sleep(2_000);
     expect(await resumeTicket(locks, ticket)).toBeUndefined();
   });
@@ -110,17 +118,102 @@ describe("withTicket", () => {
     expect(await resumeTicket(locks, ticket)).toBeDefined();
   });
 
+  test.for([10, 2 ** 31 - 1])("accepts a retryTtl of %i ms", async (retryTtl) => {
+    const { locks, ticket, holders } = await setUp();
+    await expect(withTicket(locks, ticket, { retryTtl }, fail)).rejects.toBe(failure);
+    expect(await holders()).toMatchObject([{ expiresIn: retryTtl }]);
+  });
+
+  test("releases the lock if the backend refuses its return for good", async () => {
+    const { backend, locks, ticket, holders } = await setUp();
+    backend.next = [undefined, "denied"];
+    await expect(withTicket(locks, ticket, retry, fail)).rejects.toBe(failure);
+    expect(await holders()).toEqual([]);
+  });
+
+  test("returns the lock after an outage in which its own request took it unnoticed", async () => {
+    const { backend, locks, ticket } = await setUp();
+    backend.next = ["lost reply"];
+    backend.goDown(1_500);
+    await expect(withTicket(locks, ticket, { ...retry, backendTimeout: 1_000 }, fail)).rejects.toThrow("lost reply");
+    await sleep(5_000);
+    expect(await resumeTicket(locks, ticket)).toBeDefined();
+  });
+
+  test("does not return the lock if the task released its own hold, and left a nested one running", async () => {
+    const { locks, ticket, holders } = await setUp();
+    const task = async (lock: Lock) => {
+      void locks.withLock("k", { reentrant: true }, () => sleep(1_000));
+      await lock.release().then(fail);
+    };
+    await expect(withTicket(locks, ticket, retry, task)).rejects.toBe(failure);
+    await sleep(1_001);
+    expect(await holders()).toEqual([]);
+  });
+
+  test("hands the lock over to a waiter in its process after a success, but not after a failure", async () => {
+    const backend = memoryProvider();
+    let handOvers = 0;
+    await using locks = await createLocks({
+      ...backend,
+      claim(request) {
+        const claim = backend.claim(request);
+        const handOver: typeof claim.handOver = async (next, deadline) => {
+          handOvers += 1;
+          await claim.release();
+          return next.tryAcquire(deadline);
+        };
+        return Object.assign(claim, { handOver });
+      },
+    });
+    const ticket = await createTicket(await locks.acquire("k"), minute);
+    const waiting = locks.acquire("k");
+    await sleep(10);
+    await expect(withTicket(locks, ticket, retry, fail)).rejects.toBe(failure);
+    expect(await withTicket(locks, ticket, retry, () => handOvers)).toEqual({ result: 0 });
+    await waiting;
+    expect(handOvers).toBe(1);
+  });
+
+  test("starts its task right after the retry of a lost reply, and sends no further transfer", async () => {
+    const { backend, locks, ticket } = await setUp();
+    backend.next = ["lost reply", undefined, "down"];
+    const startedAt = performance.now();
+    expect(await withTicket(locks, ticket, retry, () => "ran")).toEqual({ result: "ran" });
+    expect(performance.now() - startedAt).toBeLessThan(100);
+    expect(backend.next).toEqual(["down"]);
+  });
+
+  test("waits only a second for the release after a success", async () => {
+    const { backend, ticket } = await setUp();
+    const silent = faulty({ claim: (_, make) => Object.assign(make(), { release: never }) }, backend.direct);
+    const startedAt = performance.now();
+    await withTicket(await createLocks(silent), ticket, retry, () => {});
+    expect(performance.now() - startedAt).toBe(1_000);
+  });
+
   test("rejects bad arguments without using the ticket", async () => {
     const { locks, ticket } = await setUp();
     const call = withTicket as (...args: unknown[]) => Promise<unknown>;
-    for (const args of [[fail], [fail, retry], [{}, fail], [{ retryTtl: 10.5 }, fail], [undefined, fail]]) {
+    for (const args of [
+      [fail],
+      [fail, retry],
+      [{}, fail],
+      [retry],
+      ...[9, 10.5, 2 ** 31].map((retryTtl) => [{ retryTtl }, fail]),
+      [undefined, fail],
+    ]) {
       await expect(call(locks, ticket, ...args)).rejects.toMatchObject({ code: "LOCK_CONFIG" });
     }
     expect(await resumeTicket(locks, ticket)).toBeDefined();
   });
 });
 
-type Call = (locks: Locks, ticket: string, options?: { signal?: AbortSignal }) => Promise<unknown>;
+type Call = (
+  locks: Locks,
+  ticket: string,
+  options?: { signal?: AbortSignal; backendTimeout?: number },
+) => Promise<unknown>;
 
 describe.for<[string, Call]>([
   ["resumeTicket", resumeTicket],
@@ -133,6 +226,15 @@ describe.for<[string, Call]>([
     backend.next = ["lost reply"];
     backend.goDown(8_000);
     expect(await call(locks, ticket)).toBeTruthy();
+  });
+
+  test("retries for its own backendTimeout, and reports each failure", async () => {
+    const { backend, locks, ticket } = await setUp();
+    const onFailure = vi.fn();
+    locks.on("backendFailed", onFailure);
+    backend.goDown(12_000);
+    expect(await call(locks, ticket, { backendTimeout: 15_000 })).toBeTruthy();
+    expect(onFailure.mock.lastCall).toMatchObject([{ key: "k", error: { message: "down" } }]);
   });
 
   test.for([
@@ -210,4 +312,55 @@ test("no error shows a ticket that was passed in the wrong place", async () => {
   ]);
   expect(results.filter(({ status }) => status === "fulfilled")).toEqual([]);
   expect(inspect(results, { depth: 5 })).not.toContain(ticket.slice(-32, -24));
+});
+
+type Resume = (locks: Locks, ticket: string, options: ResumeOptions, task: (lock: Lock) => Promise<void>) => unknown;
+
+describe.for<[string, Resume]>([
+  ["resumeTicket", async (locks, ticket, options, task) => task((await resumeTicket(locks, ticket, options))!)],
+  ["withTicket", (locks, ticket, options, task) => withTicket(locks, ticket, { ...retry, ...options }, task)],
+])("the lock of %s", ([, resume]) => {
+  test.for([{ autoRenew: false }, { maxHold: 1_000 }])("has its owner, and lasts one ttl with %j", async (options) => {
+    const { locks, ticket, holders } = await setUp();
+    await resume(locks, ticket, { ...options, ttl: 3_600_000, owner: "worker" }, async (lock) => {
+      await sleep(3_000_000);
+      expect(await holders()).toMatchObject([{ owner: "worker", expiresIn: 600_000 }]);
+      lock.throwIfLost();
+    });
+    expect.assertions(1);
+  });
+});
+
+test("a ticket is released without delay after a lost reply, because its id is never used again", async () => {
+  const { backend, locks, ticket } = await setUp();
+  const startedAt = performance.now();
+  for (const expected of [true, false]) {
+    backend.next = ["lost reply"];
+    expect(await releaseTicket(locks, ticket)).toBe(expected);
+  }
+  expect(performance.now() - startedAt).toBeLessThan(100);
+});
+
+test("a job's ticket keeps the lock for exactly the rest of the tick, unless it is downgraded", async () => {
+  const { locks } = await setUp();
+  await sleep(1_000);
+  const holdersAfter = async (key: string, task: (lock: Lock) => unknown) => {
+    const ran = await once(locks, key, { every: 100_000 }, (lock) => createTicket(lock, { ttl: 1_000 }));
+    await sleep(10_000);
+    await withTicket(locks, ran!.result, retry, task);
+    expect(await resumeTicket(locks, ran!.result)).toBeUndefined();
+    return (await locks.inspect(key)).holders;
+  };
+  expect(await holdersAfter("quick", () => {})).toMatchObject([{ expiresIn: 80_000 }]);
+  expect(await holdersAfter("slow", () => sleep(79_995))).toEqual([]);
+  expect(await holdersAfter("downgraded", (lock) => lock.downgrade())).toEqual([]);
+});
+
+test("an ordinary ticket is not taken for that of a job, whatever its random digits are", async () => {
+  const { backend, locks, ticket, holders } = await setUp();
+  const [fromTicket, toTicket] = [ticket.slice(-32), "ffffffffffff4fffbfffffffffffffff"];
+  await backend.direct.claim(request).transfer!({ fromTicket, toTicket, owner: "web", ...minute }, Infinity);
+  expect(fromTicket[12]).toBe("4");
+  expect(await releaseTicket(locks, ticket.replace(fromTicket, toTicket))).toBe(true);
+  expect(await holders()).toEqual([]);
 });

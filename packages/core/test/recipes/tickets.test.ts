@@ -69,7 +69,10 @@ test("a ticket works through prefixes, routes and observers, and does not lead o
   const provider = observe(route({ routes: { "app:*": prefix(memoryProvider(), "deep:") } }), () => {});
   await using locks = await createLocks(provider, { prefix: "app:" });
   const ticket = await createTicket(await locks.prefixed("a:").acquire("k"), minute);
-  await expect(resumeTicket(locks.prefixed("b:"), ticket)).rejects.toMatchObject({ code: "LOCK_CONFIG" });
+  await expect(resumeTicket(locks.prefixed("b:"), ticket)).rejects.toMatchObject({
+    code: "LOCK_CONFIG",
+    field: "ticket",
+  });
   expect(await extendTicket(locks.prefixed("a:"), ticket, minute)).toBe(true);
   expect(await resumeTicket(locks, ticket)).toMatchObject({ key: "app:a:k" });
 });
@@ -87,9 +90,20 @@ test("a malformed ticket is a LockConfigError that does not show the ticket", as
   await using locks = await createLocks("memory:");
   const ticket = await createTicket(await locks.acquire("key"), minute);
   const id = ticket.slice(-32);
-  for (const bad of [undefined, 7, "", { ticket }, ticket.slice(0, -1), `${ticket}\n`, `dlock-ticket1._w.${id}`]) {
+  for (const bad of [
+    undefined,
+    7,
+    "",
+    { ticket },
+    [ticket],
+    ` ${ticket}`,
+    ticket.slice(0, -1),
+    `${ticket}\n`,
+    `dlock-ticket1._w.${id}`,
+  ]) {
     const error: unknown = await resumeTicket(locks, bad as string).catch((error: unknown) => error);
     expect(error).toMatchObject({ code: "LOCK_CONFIG", field: "ticket" });
+    expect(String(error)).toContain("malformed");
     expect(JSON.stringify(error) + String(error)).not.toContain(id.slice(0, 16));
   }
 });
@@ -204,4 +218,12 @@ test("1,000 tickets, each resumed by two competing clients, have one winner each
     expect(winners[0]!.fencingToken).toBeGreaterThan(lock.fencingToken);
     lock = winners[0]!;
   }
+});
+
+test("an object that dlock did not return is refused in place of the lock or the locks", async () => {
+  await using locks = await createLocks("memory:");
+  const ticket = await createTicket(await locks.acquire("k"), minute);
+  await expect(createTicket({ key: "k" } as never, minute)).rejects.toMatchObject({ field: "lock" });
+  await expect(resumeTicket({} as never, ticket)).rejects.toMatchObject({ field: "locks" });
+  await expect(extendTicket(locks, ticket, undefined as never)).rejects.toThrow("{ ttl }, in milliseconds");
 });
