@@ -1,5 +1,5 @@
-// Which tests have to notice a mutant in the claims, holds and waiting of core.
-import { readdirSync } from "node:fs";
+// Which tests have to notice a mutant in the claims, holds, waiting and recipes of core.
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../scripts/run.mjs";
 
@@ -18,37 +18,57 @@ const slow = [
   ".*starts its successor",
   ".*keeps none of those",
   "whose adapter is missing",
-  "the default ttl is 30 seconds",
   "has one holder at a time",
   "the tenth createLocks",
   "the number of lock checks in acquireAll",
+  "without a listener, a blocked job",
 ];
 /** Titles of tests in real time, which a busy machine can fail: that would count as a kill. */
 const timed = ["callers whose reply arrived while", "a caller that timed out before"];
 
-/** `tests`: folders and files. */
-const part = (folder, tests) => ({
-  sources: filesIn(`src/${folder}`, ".ts"),
+/** A name is that of a folder, or that of a file without its ending. */
+const filesOf = (names, parent, ending) =>
+  names.flatMap((name) => {
+    const file = `packages/core/${parent}/${name}${ending}`;
+    return existsSync(join(root, file)) ? file : filesIn(`${parent}/${name}`, ending);
+  });
+
+const part = (sources, tests) => ({
+  sources: filesOf(sources, "src", ".ts"),
   tests: Object.fromEntries(
-    tests
-      .flatMap((name) =>
-        name.includes("/") ? `packages/core/test/${name}.test.ts` : filesIn(`test/${name}`, ".test.ts"),
-      )
-      .map((file) => [file, `^(?!${[...slow, ...timed].join("|")})`]),
+    filesOf(tests, "test", ".test.ts").map((file) => [file, `^(?!${[...slow, ...timed].join("|")})`]),
   ),
 });
 const common = ["api", "waiting", "warnings", "client/close", "client/force-release"];
 const holding = [...common, "claims", "client", "holds", "recipes"];
+/** The first failure ends a mutant's run, so the tests that kill the most come first. */
+const recipe = (sources, tests) => ({ ...part(sources, tests), inOrder: true });
+const aroundRecipes = ["recipes/wrapped-locks", "holds/process-life"];
 
 export const coreParts = [
-  part("claims", [...holding, "combinators/proposal"]),
-  part("holds", holding),
-  part("waiting", [
-    ...common,
-    "claims/tracked-claim",
-    "client/growth",
-    "client/late-task",
-    "combinators/capacity",
-    "holds/process-life",
-  ]),
+  part(["claims"], [...holding, "combinators/proposal"]),
+  part(["holds"], holding),
+  part(
+    ["waiting"],
+    [
+      ...common,
+      "claims/tracked-claim",
+      "client/growth",
+      "client/late-task",
+      "combinators/capacity",
+      "holds/process-life",
+    ],
+  ),
+  recipe(
+    ["recipes/tickets"],
+    ["recipes/by-id", "recipes/ticket-retries", "recipes/tickets", "recipes/finished-runs", ...aroundRecipes],
+  ),
+  recipe(
+    ["recipes/jobs"],
+    ["recipes/job-marks", "recipes/once", "recipes/once-outage", "recipes/finished-runs", ...aroundRecipes],
+  ),
+  recipe(
+    ["recipes/permits", "recipes/with-set", "client/acquire-all"],
+    ["recipes/permits", "recipes/with-set", "client/acquire-all", "recipes/wrapped-locks", "client/growth"],
+  ),
 ];
