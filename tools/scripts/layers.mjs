@@ -24,7 +24,7 @@ const layers = {
   "packages/cli": "terminal processes checks commands",
   "packages/testbed": "kit processes machine network engine servers fuzz model verdict",
   "tools/chaos": "history workers checkers faults environments run report soak",
-  "tools/simulation": "time backends world scenarios run",
+  "tools/simulation": "time backends world scripts scenarios run",
 };
 const planted = "tools/scripts/planted-cycle";
 

@@ -29,7 +29,7 @@ export interface FirstLock {
 }
 
 /** The round trips until a lock is held, for a new client and for a connected one. */
-export interface RoundTrips {
+interface RoundTrips {
   readonly task: "round-trips";
 }
 
