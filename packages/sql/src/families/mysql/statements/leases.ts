@@ -72,7 +72,7 @@ SELECT :key, :claim, :owner, LAST_INSERT_ID(${now}), ${now} + ${ttl}, ${today} F
     `${column} = IF(LAST_INSERT_ID() <> 0, ${value}, ${column})`;
   const updateIfFree = `ON DUPLICATE KEY UPDATE version = CASE
     WHEN claim = :claim AND expires > ${now} THEN LAST_INSERT_ID(version)
-    WHEN ${isFree} THEN LAST_INSERT_ID(GREATEST(version + 1, ${now}))
+    WHEN ${isFree} AND ${beforeDeadline} THEN LAST_INSERT_ID(GREATEST(version + 1, ${now}))
     ELSE IF(LAST_INSERT_ID(0) = 0, version, NULL) END,
   ${ifGranted("claim", ":claim")}, ${ifGranted("owner", ":owner")},
   ${ifGranted("expires", `${now} + ${ttl}`)}, ${ifGranted("day", day)}`;
