@@ -4,6 +4,8 @@ import { ConnectionPool } from "../../src/client/connection-pool.js";
 import { ConnectionQueue } from "../../src/client/connection-queue.js";
 import { Connector } from "../../src/client/connector.js";
 import { urlSource } from "../../src/client/server-source.js";
+import { createProvider } from "../../src/index.js";
+import { PreparedTable } from "../../src/lock/leases/prepared-table.js";
 import { callTimeoutMs } from "../../src/lock/version/turn-wait.js";
 import { newKey, newTable, openServers, provide } from "../helpers/server.js";
 import { ask, claim } from "../helpers/store.js";
@@ -34,6 +36,18 @@ describe.each(await openServers("postgres", "mariadb"))("a busy pool on $name", 
     expect(errors.map(({ message }) => message).filter((message) => /in use|not sent/.test(message))).toEqual([]);
     await Promise.all(holders.map((holder) => holder.release()));
     for (const key of "abcd") expect((await provider.inspect?.(key))?.holders).toEqual([]);
+  });
+
+  test("checks the table once for a burst of first calls", async () => {
+    const table = newTable();
+    await ask(claim(provide(database.url, { table }), newKey()), 20_000);
+    const create = vi.spyOn(PreparedTable.prototype, "create");
+    onTestFinished(() => create.mockRestore());
+    const provider = createProvider({ url: database.url, table }, { emit() {} });
+    onTestFinished(() => provider.close?.());
+    const tokens = await Promise.all(Array.from({ length: 20 }, () => ask(claim(provider, newKey()), 60_000)));
+    expect(tokens).not.toContain(undefined);
+    expect(create).toHaveBeenCalledTimes(1);
   });
 
   test("stops queueing a call while there would still be time for its reply", async () => {

@@ -25,6 +25,8 @@ export class PreparedTable {
   #hasSeenLayout = false;
   #resetReportedAt = Number.NEGATIVE_INFINITY;
   #resetCheck: Promise<void> | undefined;
+  /** The first call that is still preparing the table. Never rejects. */
+  #preparing: Promise<void> | undefined;
   #isReady = false;
   #mayHaveOldRows = false;
   #existsRow: Row | undefined;
@@ -78,7 +80,22 @@ export class PreparedTable {
 
   /** Makes sure that the table exists. It queries the database only if that is not already known. */
   async prepare(limits: CallLimits): Promise<void> {
+    const { deadline, signal, slowAt } = limits;
+    // A burst of first calls would fill the pool with the same statements. The first call may be stuck, so the others
+    // keep half of their time for an attempt of their own, and renewals do not wait at all.
+    if (!this.#isReady && this.#preparing !== undefined && slowAt === undefined) {
+      await Promise.race([this.#preparing, delay((deadline - monotonicNow()) / 2, { signal, background: true })]);
+    }
     if (this.#isReady) return;
+    const preparing = this.#prepareNow(limits);
+    const forget = (): void => {
+      this.#preparing = undefined;
+    };
+    this.#preparing ??= preparing.then(forget, forget);
+    await preparing;
+  }
+
+  async #prepareNow(limits: CallLimits): Promise<void> {
     await this.create(limits);
     await this.#database.finishSetup?.(limits);
     this.#isReady = true;
