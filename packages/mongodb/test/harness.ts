@@ -38,8 +38,8 @@ export function harnessOf(name: string, deployment: Deployment, guarantees: Guar
     guarantees,
     offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "downgrade", "transfer", "waitTurn"],
     // Every renewal waits for the journal, and the driver waits 500 ms before it checks a lost server again.
-    // The provider probes its connections after 20 idle seconds.
-    timing: { ttl: 2_000, slack: 1_000, deadWaiter: 1_000, idle: 21_000 },
+    // The provider probes its connections after 25 idle seconds.
+    timing: { ttl: 2_000, slack: 1_000, deadWaiter: 1_000, idle: 26_000 },
     open: async () => peerOf(deployment.url),
     async openLinked() {
       const link = await deployment.link();

@@ -27,7 +27,7 @@ test("a call succeeds after a NAT has forgotten the large pool of the applicatio
 
   link.forgetConnections();
   const now = performance.now.bind(performance);
-  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + 25_000);
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + 30_000);
   onTestFinished(() => clock.mockRestore());
   await Promise.all([1, 2, 3].map(() => expect(locks.withLock(name(), () => "ran")).resolves.toBe("ran")));
 });

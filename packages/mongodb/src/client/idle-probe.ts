@@ -1,9 +1,12 @@
 import { delay, monotonicNow } from "@dlock/core/adapter";
 
-/** After this much idle time, a NAT or firewall may have silently dropped the connections of the pool. */
-const probeAfterIdleMs = 20_000;
+/**
+ * After this much idle time, a NAT or firewall may have silently dropped the connections of the pool. It is longer than
+ * the interval between renewals at a ttl of 60 seconds, so that those never wait for a probe.
+ */
+const probeAfterIdleMs = 25_000;
 const roundMs = 500;
-/** The driver does not tell how many connections it has. The sum leaves room for the caller in a default pool. */
+/** The driver does not tell how many connections it has. The sum leaves room for the caller in dlock's own pool. */
 const pingsPerRound = [1, 4, 16, 48];
 
 type Ping = (options: { readonly deadline: number; readonly isAbandoned: () => boolean }) => Promise<unknown>;
