@@ -21,7 +21,8 @@ export interface BaseClaim {
   /**
    * Tries to acquire the lock. Resolves with a fencing token if the claim holds the lock, and with `undefined` if the
    * lock is not free. A token proves that the hold existed on the server at some point during this call, and that its
-   * leases restarted with the full ttl. A claim that already holds the lock gets the same token again.
+   * leases restarted with the full ttl. A claim that already holds the lock gets the same token again, but may be
+   * refused if its hold was revoked.
    *
    * A rejection means that the outcome is unknown, unless the error has `noEffect: true`. Waiters retry after an error
    * with `retryable: true`.

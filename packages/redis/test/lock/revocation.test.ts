@@ -38,7 +38,7 @@ describe.each([
   });
 
   test("expires while its claim retries, which then gets a new hold", async () => {
-    const { holder, token } = await revokedHold(300);
+    const { holder, token } = await revokedHold(1_500);
     expect(await win(holder)).toBeGreaterThan(token);
     expect(await holder.renew(600_000)).toBe(true);
   });

@@ -33,24 +33,6 @@ describe.concurrent("with the servers' default timings", () => {
     },
   );
 
-  test.runIf(isSelected("zookeeper")).for([
-    ["crashes", "kill", ""],
-    ["goes silent, with tickTime", "pause", "?tickTime=2000"],
-  ] as const)("a ZooKeeper lock and its waiter survive a leader that %s", async ([, how, query], context) => {
-    const ensemble = await own(context, startZooKeeperEnsemble(3, zooKeeperTimings));
-    const leader = await ensemble.leader();
-    const holder = await connect(context, ensemble.url + query);
-    const waiter = await connect(context, ensemble.url + query);
-    const lock = await holder.acquire("leader");
-    const next = waiter.acquire(lock.key, { waitTimeout: 120_000 });
-    next.catch(() => {});
-    await until(async () => (await holder.inspect(lock.key)).waiters.length === 1);
-    await untilHeartbeatIsDue(lock);
-    await leader.server[how]();
-    await expectSurvival(context, lock);
-    context.expect((await next).fencingToken).toBeGreaterThan(lock.fencingToken);
-  });
-
   test.runIf(isSelected("mongodb"))(
     "a ttl and backendTimeout of 60 seconds let locks, calls and jobs outlast a silent MongoDB primary",
     async (context) => {
@@ -96,4 +78,25 @@ describe.concurrent("with the servers' default timings", () => {
       context.expect(runs.filter(Boolean)).toHaveLength(1);
     },
   );
+});
+
+// Six more JVMs that start beside the tests above would use up their margins.
+describe.concurrent("with an ensemble's default timings", () => {
+  test.runIf(isSelected("zookeeper")).for([
+    ["crashes", "kill", ""],
+    ["goes silent, with tickTime", "pause", "?tickTime=2000"],
+  ] as const)("a ZooKeeper lock and its waiter survive a leader that %s", async ([, how, query], context) => {
+    const ensemble = await own(context, startZooKeeperEnsemble(3, zooKeeperTimings));
+    const leader = await ensemble.leader();
+    const holder = await connect(context, ensemble.url + query);
+    const waiter = await connect(context, ensemble.url + query);
+    const lock = await holder.acquire("leader");
+    const next = waiter.acquire(lock.key, { waitTimeout: 120_000 });
+    next.catch(() => {});
+    await until(async () => (await holder.inspect(lock.key)).waiters.length === 1);
+    await untilHeartbeatIsDue(lock);
+    await leader.server[how]();
+    await expectSurvival(context, lock);
+    context.expect((await next).fencingToken).toBeGreaterThan(lock.fencingToken);
+  });
 });
