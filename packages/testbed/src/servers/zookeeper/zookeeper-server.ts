@@ -35,7 +35,9 @@ const defaults: ZooKeeperConfig = {
 // These flags halve the startup time to half a second, and keep a killed server from leaving a file in the system's
 // temporary folder.
 const jvm = [
-  "-Xmx64m",
+  "-Xms64m",
+  // The benchmarks create so many nodes that a heap which cannot grow would be collected all the time.
+  "-Xmx1g",
   "-XX:+UseSerialGC",
   "-XX:TieredStopAtLevel=1",
   // The classes are the same on every start, so skip bytecode verification.
