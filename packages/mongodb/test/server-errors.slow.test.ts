@@ -33,6 +33,20 @@ test("a write whose write concern fails is neither a grant nor a renewal", async
   expect(await Promise.allSettled([first.renew(20_000), second.renew(20_000)])).toMatchObject([unknown, unknown]);
 });
 
+test("a write that exceeds its time limit blames replication only while that is stalled", async () => {
+  const provider = providerFor({ url });
+  const tryAcquire = () => provider.claim(requestFor(name())).tryAcquire(soon(10_000));
+  const timeLimit = { writeConcernError: { code: 50, errmsg: "operation exceeded time limit" } };
+  await failWrites(timeLimit);
+  await expect(tryAcquire()).rejects.toThrow("operation exceeded time limit");
+
+  await failWrites({ writeConcernError: { code: 64, errmsg: "waiting for replication timed out" } });
+  await expect(tryAcquire()).rejects.toThrow("replication is stalled");
+  await failWrites(timeLimit);
+  const message = expect.stringContaining("replication is stalled");
+  await expect(tryAcquire()).rejects.toMatchObject({ message, retryable: true, noEffect: false });
+});
+
 test("a batch of renewals that a later renewal overtakes does not shorten the lease", async () => {
   const provider = providerFor({ url });
   const admin = mongodb.client.db("admin");

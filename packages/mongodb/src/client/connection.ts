@@ -14,7 +14,7 @@ import {
   unsupportedCluster,
 } from "./deployment.js";
 import { IdleProbe } from "./idle-probe.js";
-import { isReplicationTimeout, lockError, replicationError } from "./lock-error.js";
+import { isReplicationTimeout, lockError, maxTimeExpired, replicationError, serverCode } from "./lock-error.js";
 import { RequestLimiter, type Slot } from "./request-limiter.js";
 
 export interface RequestOptions {
@@ -233,7 +233,9 @@ export class Connection {
         // Drivers before 6.13 ignore the signal, and their dead connections would use up the slots.
         slot?.free();
       });
-      throw lockError(error, namespace, wasSent);
+      // The last attempt of a call can be too short for the server to name the cause.
+      const isStalled = serverCode(error) === maxTimeExpired && monotonicNow() < this.#stalledUntil;
+      throw isStalled ? replicationError(!wasSent, error) : lockError(error, namespace, wasSent);
     }
   }
 

@@ -20,6 +20,7 @@ const atlasError = 8000;
 const unsupported = new Set([59, 115, 168, 303, 40_324]);
 /** `InvalidNamespace`, `DocumentValidationFailure`, `CommandNotSupportedOnView` and `OptionNotSupportedOnView`. */
 const unusableCollection = new Set([73, 121, 166, 167]);
+export const maxTimeExpired = 50;
 const writeConcernTimeout = 64;
 const noServerSelected = new Set<unknown>([
   "MongoServerSelectionError",
