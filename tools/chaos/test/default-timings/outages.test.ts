@@ -83,13 +83,13 @@ describe.concurrent("with the servers' default timings", () => {
 // Six more JVMs that start beside the tests above would use up their margins.
 describe.concurrent("with an ensemble's default timings", () => {
   test.runIf(isSelected("zookeeper")).for([
-    ["crashes", "kill", ""],
-    ["goes silent, with tickTime", "pause", "?tickTime=2000"],
-  ] as const)("a ZooKeeper lock and its waiter survive a leader that %s", async ([, how, query], context) => {
+    ["crashes", "kill", "", {}],
+    ["goes silent, with tickTime and backendTimeout", "pause", "?tickTime=2000", { backendTimeout: 30_000 }],
+  ] as const)("a ZooKeeper lock and its waiter survive a leader that %s", async ([, how, query, options], context) => {
     const ensemble = await own(context, startZooKeeperEnsemble(3, zooKeeperTimings));
     const leader = await ensemble.leader();
     const holder = await connect(context, ensemble.url + query);
-    const waiter = await connect(context, ensemble.url + query);
+    const waiter = await connect(context, ensemble.url + query, options);
     const lock = await holder.acquire("leader");
     const next = waiter.acquire(lock.key, { waitTimeout: 120_000 });
     next.catch(() => {});
