@@ -308,6 +308,16 @@ describe("on locks that end with their process", () => {
     expect(recording.claims.map(({ key }) => key)).not.toContain(markKey);
   });
 
+  test("runNow on a free lock writes no mark", async () => {
+    const backend = withoutLeases();
+    const recording = faulty({ claim: (_, make) => make() }, backend);
+    const { locks } = await open({ ...backend, ...recording });
+    await runNow(locks, "job", () => {});
+    const keys = recording.claims.map(({ key }) => key);
+    expect(keys).toContain("job");
+    expect(keys).not.toContain(markKey);
+  });
+
   test("an instance whose clock is past the end of a finished run does not replace that run", async () => {
     const { tick } = await open(withoutLeases());
     await tick({ every: minute });

@@ -374,7 +374,16 @@ test("checkOnceOptions refuses what once refuses, and accepts the shortest perio
   for (const owner of [undefined, null as never, "cron"]) checkOnceOptions({ every: 20, owner });
 });
 
-test("a task that is no function is refused, and does not use up the tick", async () => {
+test("a hung job is not renewed after maxHold", async () => {
+  const locks = await createLocks("memory:");
+  void once(locks, "job", { ttl: 3_000, atLeast: 0, maxHold: 100 }, never).catch(() => {});
+  await sleep(2_800);
+  expect((await locks.inspect("job")).holders).toHaveLength(1);
+  await sleep(400);
+  expect((await locks.inspect("job")).holders).toEqual([]);
+});
+
+test("a task that is not a function is refused, and does not use up the tick", async () => {
   await using locks = await createLocks("memory:");
   await expect(once(locks, "job", { every: 5_000 }, "run" as never)).rejects.toMatchObject({ field: "task" });
   expect((await locks.inspect("job")).holders).toEqual([]);

@@ -124,7 +124,7 @@ describe("withTicket", () => {
     expect(await holders()).toMatchObject([{ expiresIn: retryTtl }]);
   });
 
-  test("releases the lock if the backend refuses its return for good", async () => {
+  test("releases the lock if returning it fails with a permanent error", async () => {
     const { backend, locks, ticket, holders } = await setUp();
     backend.next = [undefined, "denied"];
     await expect(withTicket(locks, ticket, retry, fail)).rejects.toBe(failure);
