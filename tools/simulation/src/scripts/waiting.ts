@@ -56,7 +56,7 @@ const queueOrder = scripted(
       if (script.now - releasedAt > latencyMs) slowTurns += 1;
       [idle, holder] = [holder, client];
     }
-    // A waiter has to poll if the member with the queue is no part of the holder's majority.
+    // A waiter has to poll if the member with the queue is not part of the holder's majority.
     script.expect("most waiters are woken without a poll", slowTurns < queue.length / 2);
     await script.release(holder, lock);
   },
@@ -223,7 +223,10 @@ const brokenConnections = scripted(
     await sleep(script.random.between(100, 1_000));
     resetNext("release");
     script.expect("a failed hand-over still releases", await script.release(client, lock));
-    await script.release(client, await script.expectAfter("a failed hand-over is made up for", waiting, 0, latencyMs));
+    await script.release(
+      client,
+      await script.expectAfter("the waiter gets the lock after a failed hand-off", waiting, 0, latencyMs),
+    );
   },
   { hasQueue: true },
 );
