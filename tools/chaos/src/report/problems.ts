@@ -1,4 +1,5 @@
 import { isRecent, maxCommitsBehind } from "../run/build.js";
+import { lacksStaleWrite } from "../run/cell-minimum.js";
 import type { CellSummary } from "../run/cell-summary.js";
 import type { Control } from "../run/controls.js";
 
@@ -20,7 +21,7 @@ export const checkerNames = [
 /** Returns the reasons why a run proves nothing: checkers or defects that failed the controls, and harmless pauses. */
 export function reportProblems(summaries: readonly CellSummary[], controls: readonly Control[]): readonly string[] {
   const blindCheckers = checkerNames.filter((name) => !controls.some(({ caughtBy }) => caughtBy.includes(name)));
-  const harmlessPauses = summaries.filter(({ fault, unfenced }) => fault === "holder-paused" && unfenced === 0);
+  const harmlessPauses = summaries.filter(lacksStaleWrite);
   return [
     ...blindCheckers.map((name) => `the ${name} checker caught none of the deliberate defects`),
     ...controls

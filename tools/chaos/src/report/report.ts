@@ -21,7 +21,7 @@ export interface ReportData extends CellMinimum {
 
 const simulationSection = `## Deterministic simulation
 
-Fault injection cannot replay a run, because the timing of real servers varies. The [simulator](../tools/simulation/README.md) can: it runs the unchanged \`@dlock/core\` for several clients on a virtual clock, against simulated servers and a simulated network. A seed determines every delay and fault, so a failure repeats exactly. A 30-minute run on a busy two-core machine passed 378 seeds, each in every scenario.
+Fault injection cannot replay a run, because the timing of real servers varies. The [simulator](../tools/simulation/README.md) can: it runs the unchanged \`@dlock/core\` for several clients on a virtual clock, against simulated servers and a simulated network. A seed determines every delay and fault, so a failure repeats exactly.
 
 The simulation does not cover the real adapters: their Lua scripts, their SQL, the ZooKeeper protocol and the drivers. Fault injection and the conformance tests cover those on real servers. The simulator's page lists [its other limits](../tools/simulation/README.md#what-is-not-covered).`;
 
@@ -64,7 +64,7 @@ ${missingSetupsNote(missing)}
 [cells.csv](../tools/chaos/results/cells.csv) has one row per cell, and the [known gaps](../tools/chaos/README.md#known-gaps) list what is not tested. This command repeats the run, and rewrites both this page and that file:
 
 \`\`\`sh
-pnpm --filter chaos start --backend all --nemesis each \\
+pnpm --filter chaos start --backend all --nemesis each --parallel 3 \\
   --sections ${sections} --faults ${faults} --seed ${seed} --report docs/fault-injection.md
 \`\`\`
 

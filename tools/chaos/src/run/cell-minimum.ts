@@ -17,6 +17,11 @@ export function longHoldFractionFor(reached: CellMinimum, minimum: CellMinimum):
     : longHoldFractions.many;
 }
 
+/** True if a cell paused holders, but none of them wrote late, so that it shows nothing about fencing. */
+export function lacksStaleWrite({ fault, unfenced }: CellSummary): boolean {
+  return fault === "holder-paused" && unfenced === 0;
+}
+
 /** Returns a message for each cell that has too few sections or effective faults to prove anything. */
 export function minimumProblems(
   summaries: readonly CellSummary[],

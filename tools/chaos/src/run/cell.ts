@@ -7,7 +7,7 @@ import { together } from "../faults/together.js";
 import type { Outcome } from "../history/observed-run.js";
 import type { DefectName } from "../workers/defect.js";
 import { runCampaign } from "./campaign.js";
-import { minimumProblems } from "./cell-minimum.js";
+import { lacksStaleWrite, minimumProblems } from "./cell-minimum.js";
 import type { CellMinimum } from "./cell-minimum.js";
 import { sumOf, summaryOf } from "./cell-summary.js";
 import type { CellSummary } from "./cell-summary.js";
@@ -58,7 +58,10 @@ export async function runCell(environment: Environment, cell: Cell, options: Cel
     writeFileSync(join(folder, "violations.json"), JSON.stringify(outcome.violations, null, 1));
     for (const line of formatViolations(outcome, folder)) options.log(line);
     campaigns.push(summaryOf(outcome, identity));
-    if (minimumProblems([sumOf(campaigns)], options).length === 0) break;
+    const sum = sumOf(campaigns);
+    // Only about one pause in three causes a stale write, so a small cell may need more than its minimum.
+    if (cell.stopsAtMinimum && lacksStaleWrite(sum)) target.faults = sum.effective + Math.max(options.faults, 1);
+    else if (minimumProblems([sum], options).length === 0) break;
   }
   const summary = sumOf(campaigns);
   writeSummary(cellFolder, summary);
