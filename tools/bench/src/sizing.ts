@@ -65,7 +65,7 @@ async function simulate(server: BenchServer, [processes, held]: Fleet): Promise<
     all.push(locks);
   }
   const empty = (await server.size?.()) ?? Number.NaN;
-  const bytesPerKey = async (): Promise<number> => (((await server.size?.()) ?? Number.NaN) - empty) / held;
+  const bytesPerKey = async (): Promise<number> => Math.round((((await server.size?.()) ?? Number.NaN) - empty) / held);
   const [holds, taking] = await costOf(() =>
     Promise.all(all.map((locks, at) => acquireSpread(locks, at, [processes, held]))),
   );

@@ -35,7 +35,7 @@ ${markdown(summaryTable(results), 1)}
 
 - **For an occasional lock, choose by [guarantees](guarantees.md), not by speed.** By default, a free key takes one or two round trips on every backend. In production, SQL and ZooKeeper also [wait for the disk](#disk-flushes), which only MongoDB does in this table.
 - **For many keys at once,** choose Redis or PostgreSQL, where dlock batches the concurrent calls of a process.
-- **For a hot key,** choose Redis, ZooKeeper or the \`advisory\` strategy of SQL. On MongoDB and with the default SQL strategy, waiters poll, so the key stays unused for longer between two holders.
+- **For a hot key,** choose Redis, ZooKeeper or the \`advisory\` strategy of SQL. On MongoDB and with the default SQL strategy, waiters poll, which takes more requests and is slow for [short holds](#short-holds).
 
 _Throughput_ is the number of locks acquired and released per second, and _latency_ is the time until a caller holds the lock. _Ratio_ is the throughput of the backend's first row divided by that of the row, so dlock is faster where it is above 1. A _bare driver_ sends only the minimal commands for a lock, such as an insert and a delete: it has no fencing tokens, no renewal and usually no way to wait.`;
 }
@@ -152,6 +152,7 @@ function method(results: readonly ComparisonResult[]): string {
 - Figures are medians of five 1-second rounds, or of three 4-second rounds under contention. Round trips, hand-offs in round trips and flushes come from one round. A row's fastest round was typically ${percent(medianOf(spreads))} faster than its slowest, and at most ${percent(Math.max(...spreads))}, so read ratios near 1 as ties.
 - Other libraries use their defaults, except that they wait without a timeout. A bare SQL driver has as many connections as dlock: 4 beside \`version\`, and otherwise 20. Unlike dlock, it does not prepare its statements. dlock's figures include deleting its empty ZooKeeper nodes; Curator leaves that to the server, where it is not measured.
 - Clients, servers and the relay that simulates the network share one machine (${machine}, ${node}), so trust the ratios more than the absolute figures. The relay's 1 ms round trip measured ${formatFigure({ pingP50 }, "pingP50")}. It does not delay the traffic among ZooKeeper's servers.
+- ZooKeeper runs without a chroot, and its JVM is tuned for a fast start instead of throughput.
 
 [medians.csv](../tools/bench/results/medians.csv) contains every figure, and [runs.csv](../tools/bench/results/runs.csv) the command, date, commit and versions. [Benchmarks](../tools/bench/README.md) explains how to repeat the run and regenerate this page.
 `;
