@@ -104,7 +104,8 @@ export async function runCampaign(options: CampaignOptions): Promise<Outcome> {
     stalls.stop();
   }
   if (stuck > 0) record({ ts: now(), proc: "pool", op: "end", how: "stuck", why: `${stuck} workers` });
-  const finalViolations = [...(await probeKeys(environment, keys)), ...(await checkResidue(environment))];
+  const hadKills = readHistory(folder).some((event) => event.op === "end" && event.how === "killed");
+  const finalViolations = [...(await probeKeys(environment, keys)), ...(await checkResidue(environment, hadKills))];
   history.close();
   const { ttl, maxRecoveryMs, deadWaiterDelayMs } = environment;
   const faultsWith = (trait: Trait): readonly string[] =>

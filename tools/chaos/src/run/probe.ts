@@ -5,6 +5,8 @@ import type { Violation } from "../history/observed-run.js";
 import { openLocks } from "../workers/backend-entry.js";
 import { type Keys, limit } from "../workers/worker-config.js";
 
+const redisQueueTtlMs = 60_000;
+
 export async function guaranteesOf(environment: Environment): Promise<Guarantees> {
   const { locks, close } = await openLocks(environment.directEntry);
   const { guarantees } = locks;
@@ -47,7 +49,7 @@ export async function probeKeys(environment: Environment, keys: Keys): Promise<r
  * Waits for the backend to become empty after all workers have exited. Resolves with a violation for each item that
  * remains.
  */
-export async function checkResidue(environment: Environment): Promise<readonly Violation[]> {
+export async function checkResidue(environment: Environment, hadKills: boolean): Promise<readonly Violation[]> {
   const end = now() + (environment.queueEntryTtlMs ?? environment.ttl) + 3_000;
   for (;;) {
     // A failed read counts as residue, because it does not prove that the backend is empty.
@@ -55,9 +57,15 @@ export async function checkResidue(environment: Environment): Promise<readonly V
       .residue()
       .catch((error: unknown) => [`could not read the backend: ${String(error)}`]);
     if (residue.length === 0) return [];
-    if (now() > end) {
+    // Only the next waiter removes a killed one from a quorum's queue, and `probeKeys` never has to wait.
+    const expiryMs = hadKills && residue.every(isQuorumQueue) ? redisQueueTtlMs : 0;
+    if (now() > end + expiryMs) {
       return residue.map((what) => ({ checker: "residue", key: "", at: now(), what, holds: [], announced: false }));
     }
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
+}
+
+function isQuorumQueue(key: string): boolean {
+  return key.includes("\0dlock:queue:") && key.endsWith("#dlock:queue");
 }
