@@ -60,6 +60,33 @@ test("waiters queue on one server whatever the order of their URLs, and no list 
   await until(async () => (await host.client.exists(lock, queue)) === 0);
 });
 
+test("the entry of a waiter that could not leave the queue has an expiry, and the next waiter removes it", async () => {
+  const link = await group.link();
+  onTestFinished(() => link.close());
+  const linkedUrl = `redis+quorum://${link.addresses.map((address) => `${address.host}:${address.port}`).join()}`;
+  const [holder, first, second] = [
+    await open(),
+    await open(createLocks, linkedUrl),
+    await open(createLocks, linkedUrl),
+  ];
+  const key = name();
+  const { queue } = lockKeysOf(`dlock:${key}#dlock:queue`);
+  const queueTtl = async () => Math.max(...(await Promise.all(group.nodes.map(({ client }) => client.pttl(queue)))));
+  const held = await holder.acquire(key);
+  const abandoned = Promise.allSettled([first, second].map((locks) => locks.acquire(key, { backendTimeout: 1_000 })));
+  await until(async () => (await queueTtl()) > 0);
+  link.cut();
+  await Promise.all([first.close(), second.close(), abandoned]);
+  expect(await queueTtl()).toBeGreaterThan(0);
+  expect(await queueTtl()).toBeLessThanOrEqual(60_000);
+
+  link.heal();
+  const next = (await open(createLocks, linkedUrl)).acquire(key);
+  await until(async () => (await queueTtl()) === -2);
+  await held.release();
+  expect(await (await next).release()).toBe(true);
+});
+
 test("all waiters are served after the queue's server is paused", async () => {
   onTestFinished(() => host.server.resume());
   await takeTurns(await Promise.all([open(), open(), open(), open()]), 15, async (holds) => {

@@ -104,8 +104,10 @@ export async function runCampaign(options: CampaignOptions): Promise<Outcome> {
     stalls.stop();
   }
   if (stuck > 0) record({ ts: now(), proc: "pool", op: "end", how: "stuck", why: `${stuck} workers` });
-  const hadKills = readHistory(folder).some((event) => event.op === "end" && event.how === "killed");
-  const finalViolations = [...(await probeKeys(environment, keys)), ...(await checkResidue(environment, hadKills))];
+  const finalViolations = [
+    ...(await probeKeys(environment, keys)),
+    ...(await checkResidue(environment, faults.length > 0)),
+  ];
   history.close();
   const { ttl, maxRecoveryMs, deadWaiterDelayMs } = environment;
   const faultsWith = (trait: Trait): readonly string[] =>

@@ -49,7 +49,7 @@ export async function probeKeys(environment: Environment, keys: Keys): Promise<r
  * Waits for the backend to become empty after all workers have exited. Resolves with a violation for each item that
  * remains.
  */
-export async function checkResidue(environment: Environment, hadKills: boolean): Promise<readonly Violation[]> {
+export async function checkResidue(environment: Environment, hadFaults: boolean): Promise<readonly Violation[]> {
   const end = now() + (environment.queueEntryTtlMs ?? environment.ttl) + 3_000;
   for (;;) {
     // A failed read counts as residue, because it does not prove that the backend is empty.
@@ -57,8 +57,9 @@ export async function checkResidue(environment: Environment, hadKills: boolean):
       .residue()
       .catch((error: unknown) => [`could not read the backend: ${String(error)}`]);
     if (residue.length === 0) return [];
-    // Only the next waiter removes a killed one from a quorum's queue, and `probeKeys` never has to wait.
-    const expiryMs = hadKills && residue.every(isQuorumQueue) ? redisQueueTtlMs : 0;
+    // A waiter that was killed or disconnected stays in a quorum's queue until that expires or another waiter comes, and
+    // `probeKeys` never has to wait.
+    const expiryMs = hadFaults && residue.every(isQuorumQueue) ? redisQueueTtlMs : 0;
     if (now() > end + expiryMs) {
       return residue.map((what) => ({ checker: "residue", key: "", at: now(), what, holds: [], announced: false }));
     }
