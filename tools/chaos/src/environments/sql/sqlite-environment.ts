@@ -74,7 +74,8 @@ function diskFull(disk: SmallDisk, open: () => Connection): Fault {
         // Truncate the write-ahead log, or SQLite could reuse the space that it already occupies.
         connection.exec("pragma wal_checkpoint(truncate)");
         disk.fill();
-        connection.exec("create table room (is_left)");
+        // The table remains from an earlier fault if the space ran out between these two statements.
+        connection.exec("create table if not exists room (is_left)");
         connection.exec("drop table room");
       } catch (error) {
         if (/full/.test(String(error))) return async () => disk.clear();
