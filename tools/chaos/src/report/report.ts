@@ -61,7 +61,7 @@ ${rows.join("\n")}
 
 The figures were measured on ${day}, with dlock ${version} at commit \`${commit}\`.${earlierNote}
 ${missingSetupsNote(missing)}
-[cells.csv](../tools/chaos/results/cells.csv) has one row per cell, and the [known gaps](../tools/chaos/README.md#known-gaps) list what is not tested. This command repeats the run, and rewrites both this page and that file:
+[cells.csv](../tools/chaos/results/cells.csv) has one row per cell, and the [known gaps](../tools/chaos/README.md#known-gaps) list what is not tested. This command repeats the run with the minimum size of a cell, and rewrites both this page and that file:
 
 \`\`\`sh
 pnpm --filter chaos start --backend all --nemesis each --parallel 3 \\

@@ -53,8 +53,10 @@ export async function runCampaign(options: CampaignOptions): Promise<Outcome> {
   // Hand-offs need contention within a process, so those setups use only two keys.
   const keys = localHandoffs === undefined ? keysFor(guarantees.modes) : keysFor([], 2);
   let workerCount = 0;
-  const workers = await WorkerPool.of(environment.entries.length, (index) => {
-    const entry = environment.entries[index];
+  const mustKeepAllHolds = faults.length > 0 && faults.every(({ mustKeepHolds }) => mustKeepHolds);
+  const entries = (mustKeepAllHolds && environment.slowLinkEntries) || environment.entries;
+  const workers = await WorkerPool.of(entries.length, (index) => {
+    const entry = entries[index];
     if (!entry) throw new Error(`The setup has no backend entry for worker ${index}.`);
     const proc = `w${++workerCount}`;
     const config = {
