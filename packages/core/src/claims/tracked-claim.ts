@@ -159,7 +159,10 @@ export class TrackedClaim {
       // Time out slightly early, so that there is still time to fall back to the first grant.
       return await this.tryAcquire(now + (deadline - now) * 0.9);
     } catch (error) {
-      if (certainUntil(this.claim, first.asked, this.#claimOptions.ttl) <= monotonicNow()) throw error;
+      const failedAt = monotonicNow();
+      const remainingMs = certainUntil(this.claim, first.asked, this.#claimOptions.ttl) - failedAt;
+      // The first renewal is unlikely to be faster than this attempt, so the caller would lose the lock immediately.
+      if (remainingMs <= failedAt - now) throw error;
       return { ...first, doubtfulUntil: this.#attempts.uncertainUntil };
     }
   }

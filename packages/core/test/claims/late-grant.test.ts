@@ -101,6 +101,18 @@ describe("a grant whose lease is half over when its reply arrives", () => {
     await lock.release();
   });
 
+  test.each([
+    ["acquire", { waitTimeout: 900 }],
+    ["tryAcquire", { backendTimeout: 900 }],
+  ] as const)("is released if less of it remains than the retry waited in vain: %s", async (call, options) => {
+    const { inner, provider } = slow([600, "yes"], [0, "never"], [0, "never"]);
+    const locks = await createLocks(provider);
+    const failure = locks[call]("k", { ttl: 1_000, ...options }).catch((error: unknown) => error);
+    await vi.advanceTimersByTimeAsync(950);
+    expect(await failure).toMatchObject({ code: "LOCK_BACKEND" });
+    expect((await inner.inspect!("k")).holders).toEqual([]);
+  });
+
   test("goes to no waiter whose deadline has passed, and is released", async () => {
     const { asked, inner, provider, released } = slow([600, "yes"], [500, "yes"]);
     const acquiring = (await createLocks(provider)).acquire("k", { ttl: 2_000, waitTimeout: 550 });
