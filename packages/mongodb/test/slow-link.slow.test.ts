@@ -12,26 +12,32 @@ afterAll(() => mongodb.stop());
 const ttl = 9_000;
 
 test.each([
-  { renewal: "has to open a connection", minPoolSize: 2, roundTrip: 0.25 },
-  { renewal: "finds an open connection", minPoolSize: 6, roundTrip: 0.4 },
-])("a lock survives round trips of $roundTrip ttl if its renewal $renewal", async ({ minPoolSize, roundTrip }) => {
-  const link = await mongodb.link();
-  const client = new MongoClient(link.url, { minPoolSize });
-  onTestFinished(async () => {
-    await client.close();
-    await link.close();
-  });
-  let connections = 0;
-  client.on("connectionReady", () => (connections += 1));
-  await using locks = await createLocks(mongodbProvider(await client.connect()));
-  await expect.poll(() => connections).toBeGreaterThanOrEqual(minPoolSize);
-  const lock = await locks.acquire(name(), { ttl });
+  { renewal: "has to open a connection", minPoolSize: 2, roundTrip: 0.25, opens: true },
+  { renewal: "finds an open connection", minPoolSize: 6, roundTrip: 0.4, opens: false },
+])(
+  "a lock survives round trips of $roundTrip ttl if its renewal $renewal",
+  async ({ minPoolSize, roundTrip, opens }) => {
+    const link = await mongodb.link();
+    const client = new MongoClient(link.url, { minPoolSize });
+    onTestFinished(async () => {
+      await client.close();
+      await link.close();
+    });
+    let connections = 0;
+    client.on("connectionReady", () => (connections += 1));
+    await using locks = await createLocks(mongodbProvider(await client.connect()));
+    await expect.poll(() => connections).toBeGreaterThanOrEqual(minPoolSize);
+    const lock = await locks.acquire(name(), { ttl });
+    const connectionsBefore = connections;
 
-  link.delay(roundTrip * ttl, "replies");
-  // These requests occupy two connections when the first renewal is due.
-  await sleep(ttl / 6);
-  await Promise.all([client.db().command({ ping: 1 }), client.db().command({ ping: 1 }), sleep(ttl)]);
-  link.heal();
-  expect(lock.signal.aborted).toBe(false);
-  expect(await lock.release()).toBe(true);
-});
+    link.delay(roundTrip * ttl, "replies");
+    // These requests occupy their connections when the first renewal is due.
+    await sleep(ttl / 5);
+    const pings = Array.from({ length: opens ? connectionsBefore : 2 }, () => client.db().command({ ping: 1 }));
+    await Promise.all([...pings, sleep(ttl)]);
+    link.heal();
+    expect(connections > connectionsBefore).toBe(opens);
+    expect(lock.signal.aborted).toBe(false);
+    expect(await lock.release()).toBe(true);
+  },
+);

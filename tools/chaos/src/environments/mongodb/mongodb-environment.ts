@@ -14,7 +14,7 @@ export async function mongodbEnvironment(workers: number): Promise<Environment> 
   return {
     name: "mongodb",
     entries: clientLinks.map(({ url }) => ({ url })),
-    slowLinkEntries: clientLinks.map(({ url }) => ({ url: `${url}&minPoolSize=16` })),
+    forSlowLink: (entry) => ({ ...entry, url: `${entry.url}&minPoolSize=16` }),
     clientLinks,
     directEntry: { url: mongodb.url },
     ttl: standaloneTtlMs,
