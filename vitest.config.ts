@@ -11,7 +11,7 @@ if (!packages.every((name) => existsSync(`${root}/packages/${name}/dist/index.js
   process.exit(1);
 }
 // A static import would fail before the check above.
-const { planRun, Verdict } = (await import(
+const { planRun, Progress, Verdict } = (await import(
   `${testbed}/vitest-config.js`
 )) as typeof import("./packages/testbed/dist/vitest-config.js");
 
@@ -23,10 +23,12 @@ const shared = {
   // process. With a name pattern most files run no test, and thus no hook that stops their servers: the process exit does.
   isolate: process.argv.some((argument) => /^(?:-t|--testNamePattern)/.test(argument)),
   // Built code is what users get: Node loads it by itself, once for a process. The hooks of `setupFiles` are needed for each file.
-  server: { deps: { external: [/\/packages\/\w+\/dist\//], inline: [/\/testbed\/dist\/vitest-\w+\.js$/] } },
+  server: { deps: { external: [/\/packages\/\w+\/dist\//], inline: [/\/testbed\/dist\/vitest-[\w-]+\.js$/] } },
   execArgv: [
     // Tests that look for leaks force a collection.
     "--expose-gc",
+    // Tests provoke these warnings on purpose. Listeners still receive them.
+    "--disable-warning=DlockWarning",
     // With a larger heap, the other collections take less time. Helper threads would find no free CPU.
     "--min-semi-space-size=32",
     "--max-semi-space-size=32",
@@ -37,8 +39,8 @@ const shared = {
     "--no-flush-bytecode",
   ],
   // An uncaught error in a child process fails the test that started it.
-  setupFiles: [`${testbed}/vitest-uncaught.js`, `${testbed}/vitest-rejections.js`],
-  // `Verdict` repeats failed tests, alone and at the end. This is not a number, so that it can tell which tests set `retry: 0`.
+  setupFiles: ["uncaught", "rejections", "virtual-time"].map((name) => `${testbed}/vitest-${name}.js`),
+  // `Verdict` repeats tests that took too long. This is not a number, so that it can tell which tests set `retry: 0`.
   retry: { count: 0 },
   // `judge` of @dlock/conformance leaves repeats to `Verdict`. `DLOCK_PACE=3` shows whether a test passes at the pace of a busy machine.
   env: { DLOCK_PACE: process.env["DLOCK_PACE"] ?? "1" },
@@ -96,7 +98,12 @@ export default defineConfig({
     sequence: { sequencer: ConformanceFirst },
     // Prepares the servers, and says at the end which were tested.
     globalSetup: [`${testbed}/vitest.js`],
-    reporters: ["default", "json", new Verdict(runsOnlyQuickTests ? "npm run test:all also runs the slow tests" : "")],
+    reporters: [
+      "minimal",
+      "json",
+      new Progress(),
+      new Verdict(runsOnlyQuickTests ? "npm run test:all also runs the slow tests" : ""),
+    ],
     outputFile: { json: ".vitest-results.json" },
     coverage: { include: ["packages/*/src/**"] },
   },

@@ -214,10 +214,10 @@ test.runIf(isSelected("redis")).for(["0.2.0", "0.3.0"])(
   },
 );
 
-test.runIf(isSelected("redis"))(
-  "0.4.0 and this version skip and rerun each other's finished runs",
-  async ({ skip }) => {
-    const old = released("0.4.0") ?? skip();
+test.runIf(isSelected("redis")).for(["0.4.0", "0.5.0"])(
+  "%s and this version skip and rerun each other's finished runs",
+  async (release, { skip }) => {
+    const old = released(release) ?? skip();
     const redis = await startRedis();
     onTestFinished(() => redis.stop());
     const current = new Instance(redis.url);

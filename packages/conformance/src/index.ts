@@ -7,6 +7,7 @@ export { portion } from "./harness/portion.js";
 export type { HolderCommands, SectionSpan, HoldReport } from "./harness/holder-commands.js";
 export { laws, type LawTest } from "./runner/runnable-tests.js";
 export { judge } from "./time/judge.js";
+export { isTimingFailure, TimingError } from "./time/timing-error.js";
 export { Stopwatch } from "./time/stopwatch.js";
 export { StallMonitor } from "./time/stall-monitor.js";
 export { longestStall, type Stall } from "./time/stall.js";

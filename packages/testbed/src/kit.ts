@@ -1,2 +1,2 @@
-export { assertNoOverlap, name, requestFor, win } from "./kit/claims.js";
-export { now, paced, sleep, soon, staysPending, took, until } from "./kit/time.js";
+export { allowBackendError, assertNoOverlap, name, requestFor, win } from "./kit/claims.js";
+export { assertFasterThan, now, paced, sleep, soon, staysPending, took, until } from "./kit/time.js";

@@ -3,6 +3,7 @@ import { canProvide } from "./engine/choose-engine.js";
 import { externalUrl, isSelected, markMissing, markNeeded, selectedBackends } from "./engine/selected-backends.js";
 import { type Backend, software } from "./engine/software.js";
 
+export { Progress } from "./verdict/progress.js";
 export { Verdict } from "./verdict/verdict.js";
 
 /** What the Vitest configuration needs to know about a run. */

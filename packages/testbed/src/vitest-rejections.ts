@@ -1,10 +1,11 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate } from "node:timers/promises";
+import { isTimingFailure } from "@dlock/conformance";
 import { aroundEach } from "vitest";
 
 // A Vitest setup file that filters unhandled rejections. A failing test abandons promises, which reject when its locks
 // are closed or later, and those rejections are ignored. An unhandled rejection in a passing test still fails the run.
-// So does an overlap of holders, which may be the reason that the test fails.
+// So does a failed assertion that precedes the failure of its test, because the test may then merely time out.
 
 /** One execution of a test. */
 interface Attempt {
@@ -37,9 +38,9 @@ function watchRejections(): AsyncLocalStorage<Attempt> {
   process.on("unhandledRejection", (reason) => {
     const attempt = storage.getStore();
     if (attempt?.hasFailed()) return;
-    const isOverlap = reason instanceof Error && reason.name === "Overlap";
+    const isWrongResult = reason instanceof Error && reason.name === "AssertionError" && !isTimingFailure(reason);
     // Vitest does not report rejections while another listener exists, but it does report an error thrown here.
-    if (attempt === undefined || attempt.hasFinished || isOverlap) throw reason;
+    if (attempt === undefined || attempt.hasFinished || isWrongResult) throw reason;
     attempt.unhandled.push(reason);
   });
   return storage;

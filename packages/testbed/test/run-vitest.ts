@@ -25,7 +25,9 @@ export async function runVitest(
   );
   const project = {
     name: "quick",
-    setupFiles: ["vitest-uncaught.js", "vitest-rejections.js"].map((name) => join(dist, name)),
+    setupFiles: ["vitest-uncaught.js", "vitest-rejections.js", "vitest-virtual-time.js"].map((name) =>
+      join(dist, name),
+    ),
     pool: "forks",
     retry: { count: 0 },
     env: { DLOCK_PACE: "1" },

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import type { FencingToken, LockErrorCode } from "@dlock/core";
+import type { FencingToken, Lock, LockErrorCode } from "@dlock/core";
+import { isTimingFailure, TimingError } from "../time/timing-error.js";
 
 /**
  * Returns a validator for `assert.rejects` that checks the error's code. It avoids `instanceof`, because an adapter may
@@ -7,6 +8,7 @@ import type { FencingToken, LockErrorCode } from "@dlock/core";
  */
 export function hasCode(code: LockErrorCode): (error: unknown) => boolean {
   return (error) => {
+    if (error instanceof TimingError) throw error;
     assert.ok(error instanceof Error && "code" in error, `expected ${code}, got ${String(error)}`);
     assert.equal(error.code, code, error.message);
     return true;
@@ -19,6 +21,12 @@ export function assertTokenIncreased(token: FencingToken, last: FencingToken): v
   assert.ok(token > last, `token ${token} is not greater than the previous token ${last}`);
 }
 
+/** Asserts that the lock was held until its release. If it was lost, the rejection says why. */
+export async function assertReleases(lock: Lock): Promise<void> {
+  lock.throwIfLost();
+  assert.equal(await lock.release(), true, "the release was not confirmed");
+}
+
 /** Runs `work`, and prefixes the message of any failure with `name`, to show which of many inputs failed. */
 export async function nameInFailure(name: string, work: () => Promise<void>): Promise<void> {
   try {
@@ -26,6 +34,7 @@ export async function nameInFailure(name: string, work: () => Promise<void>): Pr
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     const shown = name.length > 100 ? `${name.slice(0, 50)} … ${name.slice(-20)}` : name;
-    throw new assert.AssertionError({ message: `${JSON.stringify(shown)}: ${reason}` });
+    const message = `${JSON.stringify(shown)}: ${reason}`;
+    throw isTimingFailure(error) ? new TimingError(message) : new assert.AssertionError({ message });
   }
 }

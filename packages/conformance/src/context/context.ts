@@ -6,6 +6,7 @@ import { now, sleep } from "../time/clock.js";
 import { settledWithin } from "../time/deadlines.js";
 import { Stopwatch } from "../time/stopwatch.js";
 import type { Holder } from "../harness/holder.js";
+import { assertInTime } from "../time/timing-error.js";
 
 const runId = crypto.randomUUID().slice(0, 8);
 let keyCount = 0;
@@ -140,7 +141,7 @@ export class TestContext {
     }
   }
 
-  /** Polls `tryAcquire` until the claim holds the lock. Rejects with an `AssertionError` after the timeout. */
+  /** Polls `tryAcquire` until the claim holds the lock. Rejects with a `TimingError` after the timeout. */
   async acquireWithin(claim: Claim, timeoutMs: number = this.slackMs, what = "the lock"): Promise<Acquisition> {
     const stopwatch = new Stopwatch();
     for (;;) {
@@ -148,9 +149,22 @@ export class TestContext {
       const token = await this.tryAcquire(claim);
       const grantedAt = now();
       if (token !== undefined) return { token, sentAt, grantedAt };
-      assert.ok(!(await stopwatch.passed(timeoutMs)), `${what} was not acquired within ${Math.round(timeoutMs)} ms`);
+      assertInTime(!(await stopwatch.passed(timeoutMs)), `${what} was not acquired within ${Math.round(timeoutMs)} ms`);
       await sleep(5);
     }
+  }
+
+  /**
+   * Renews a hold whose short ttl began at `since`, and resolves with the time at which the renewal was sent. A refusal
+   * is a `TimingError` only if the hold may have expired by then.
+   */
+  async renew(claim: Claim, since: number): Promise<number> {
+    const validUntil = this.certainUntil(claim, since);
+    const sentAt = now();
+    const isRenewed = claim.renew === undefined || (await claim.renew(this.ttl));
+    assertInTime(isRenewed || now() < validUntil, "the hold expired before its renewal");
+    assert.equal(isRenewed, true, "the renewal of a valid hold was refused");
+    return sentAt;
   }
 
   /** Resolves with true if the claim reports that it holds the lock. An error counts as false. */

@@ -11,13 +11,24 @@ export function abortTime(signal: Signal): Promise<number> {
   });
 }
 
-/** Resolves when a call on `locks` next finds a lock contended. */
-export function untilContended(locks: Locks): Promise<void> {
-  return new Promise((resolve) => {
-    const off = locks.on("contended", () => {
-      off();
-      resolve();
+/**
+ * Resolves when a call on `locks` next finds the held key contended. Rejects if the call gets the lock instead, which
+ * would otherwise look like a timeout. If the key's `holder` knows by then that it lost the lock, that is the error.
+ */
+export function untilContended(
+  locks: Locks,
+  holder: Pick<Lock, "key"> & Partial<Pick<Lock, "throwIfLost">>,
+): Promise<void> {
+  const isGranted = new Promise<boolean>((resolve) => {
+    locks.on("contended", () => resolve(false));
+    locks.on("acquired", ({ key }) => {
+      if (key === holder.key) resolve(true);
     });
+  });
+  return isGranted.then((wasGranted) => {
+    if (!wasGranted) return;
+    holder.throwIfLost?.();
+    assert.fail("a held lock was granted to another call");
   });
 }
 

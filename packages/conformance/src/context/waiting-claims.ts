@@ -5,6 +5,7 @@ import { now, sleep } from "../time/clock.js";
 import { handledLater, settledWithin } from "../time/deadlines.js";
 import { Stopwatch } from "../time/stopwatch.js";
 import type { TestContext } from "./context.js";
+import { assertInTime } from "../time/timing-error.js";
 
 /**
  * Starts `waitTurn` on each claim that has it. Returns a function that waits until all of those calls have returned.
@@ -22,8 +23,8 @@ export function listenForTurn(
 }
 
 /**
- * Alternates `tryAcquire` and `waitTurn`, as core does, until the claim holds the lock. Rejects with an
- * `AssertionError` after the timeout.
+ * Alternates `tryAcquire` and `waitTurn`, as core does, until the claim holds the lock. Rejects with a
+ * `TimingError` after the timeout.
  */
 export async function acquireInTurn(
   context: TestContext,
@@ -36,7 +37,7 @@ export async function acquireInTurn(
     const token = await context.tryAcquire(claim);
     if (token !== undefined) return token;
     const remainingMs = timeoutMs - (await stopwatch.elapsed());
-    assert.ok(remainingMs > 0, `${what} was not acquired within ${Math.round(timeoutMs)} ms`);
+    assertInTime(remainingMs > 0, `${what} was not acquired within ${Math.round(timeoutMs)} ms`);
     // Allow `waitTurn` at least `slackMs`, even if less time remains: a claim that is woken just before the timeout is
     // still in time, and gets one more attempt.
     if (claim.waitTurn) await listenForTurn(context, claim)(Math.max(remainingMs, context.slackMs));

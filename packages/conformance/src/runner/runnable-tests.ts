@@ -17,8 +17,8 @@ export interface LawTest {
   /** The timeout in milliseconds for one attempt on an idle machine. */
   readonly limit: number;
   /**
-   * Runs the test, and retries it if it failed during a machine stall. Rejects with an `AssertionError` if the provider
-   * does not conform, or with the backend's error. It is safe to run several tests concurrently.
+   * Runs the test, and retries it if it timed out during a machine stall. Rejects with an `AssertionError` if the
+   * provider does not conform, or with the backend's error. It is safe to run several tests concurrently.
    */
   readonly run: () => Promise<void>;
   /**

@@ -1,9 +1,9 @@
-import assert from "node:assert/strict";
 import { sleep } from "./clock.js";
 import { Stopwatch } from "./stopwatch.js";
+import { assertInTime, TimingError } from "./timing-error.js";
 
 /**
- * Settles like `promise`, or rejects with an `AssertionError` after `ms`. Machine stalls do not count towards the
+ * Settles like `promise`, or rejects with a `TimingError` after `ms`. Machine stalls do not count towards the
  * timeout.
  */
 export async function settledWithin<Value>(ms: number, promise: PromiseLike<Value>, what: string): Promise<Value> {
@@ -15,7 +15,7 @@ export async function settledWithin<Value>(ms: number, promise: PromiseLike<Valu
       const remainingMs = ms - (await stopwatch.elapsed());
       if (isSettled) return;
       if (remainingMs > 0) wait(remainingMs);
-      else reject(new assert.AssertionError({ message: `${what}: not within ${Math.round(ms)} ms` }));
+      else reject(new TimingError(`${what}: not within ${Math.round(ms)} ms`));
     };
     const wait = (remainingMs: number): void => {
       timer = setTimeout(() => {
@@ -42,13 +42,13 @@ export function handledLater<Value>(promise: Promise<Value>): Promise<Value> {
 }
 
 /**
- * Polls `condition` until it is true, or rejects with an `AssertionError` after `ms`. Machine stalls do not count
+ * Polls `condition` until it is true, or rejects with a `TimingError` after `ms`. Machine stalls do not count
  * towards the timeout.
  */
 export async function until(condition: () => boolean | Promise<boolean>, ms: number, what: string): Promise<void> {
   const stopwatch = new Stopwatch();
   while (!(await condition())) {
-    assert.ok(!(await stopwatch.passed(ms)), `${what}: not within ${Math.round(ms)} ms`);
+    assertInTime(!(await stopwatch.passed(ms)), `${what}: not within ${Math.round(ms)} ms`);
     await sleep(5);
   }
 }

@@ -1,21 +1,7 @@
 import { now } from "./clock.js";
 import { StallMonitor } from "./stall-monitor.js";
 import { longestStall } from "./stall.js";
-import { AssertionError } from "node:assert/strict";
-
-/** A violation of mutual exclusion. With long leases, no machine stall can explain it, so the test is not retried. */
-class Overlap extends AssertionError {
-  override readonly name = "Overlap";
-
-  constructor(message: string) {
-    super({ message });
-  }
-}
-
-/** Throws an `Overlap` with the message unless `isAlone` is true. */
-export function assertExclusive(isAlone: boolean, message: string): void {
-  if (!isAlone) throw new Overlap(message);
-}
+import { isTimingFailure } from "./timing-error.js";
 
 /** The last attempt counts even after a stall, or a machine that stalls constantly would never produce a result. */
 const maxAttempts = 5;
@@ -28,9 +14,9 @@ const paceVariable = "DLOCK_PACE";
 const tolerableSlowness = 3;
 
 /**
- * Runs a timing-sensitive test, and retries it if it fails while the machine stalls for more than `bound` milliseconds.
- * `bound` is the shortest duration that the test depends on. A failure without such a stall is final, and so is a
- * violation of mutual exclusion (an `Overlap` error). Each retry is logged to standard error.
+ * Runs a timing-sensitive test, and retries it if something took too long (see `isTimingFailure`) while the machine
+ * stalled for more than `bound` milliseconds. `bound` is the shortest duration that the test depends on. Every other
+ * failure is final, and so is any failure under fake timers. Each retry is logged to standard error.
  *
  * `run` receives the pace, an integer by which it must multiply its durations. The pace is 1 on an idle machine, and it
  * also multiplies `bound`.
@@ -44,7 +30,7 @@ export async function judge<Value>(bound: number, what: string, run: (pace: numb
     try {
       return await run(pace);
     } catch (error) {
-      if (error instanceof Overlap || configuredPace > 0) throw error;
+      if (!isTimingFailure(error) || hasFakeTimers() || configuredPace > 0) throw error;
       const stall = longestStall(await monitor.stalls(from, now()));
       if (stall <= bound * pace || attempt === maxAttempts) throw error;
       const [firstLine = ""] = String(error).split("\n");
@@ -54,4 +40,9 @@ export async function judge<Value>(bound: number, what: string, run: (pace: numb
       );
     }
   }
+}
+
+/** The fake timers of Vitest, Jest and Sinon all attach their clock to the functions that they replace. */
+function hasFakeTimers(): boolean {
+  return "clock" in setTimeout;
 }

@@ -2,7 +2,8 @@ import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { StallMonitor, judge, Stopwatch } from "@dlock/conformance";
+import { judge, StallMonitor, Stopwatch, TimingError } from "@dlock/conformance";
+import { LockBackendError, LockLostError } from "@dlock/core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { blockEventLoop, sleep } from "../../src/time/clock.js";
 import { settledWithin, until } from "../../src/time/deadlines.js";
@@ -104,12 +105,25 @@ describe("judge", () => {
     const verdict = judge(250, "one that was disturbed", async (pace) => {
       runs += 1;
       if (runs === 1) await stallMachine(400 * pace);
-      if (runs === 1) throw new Error("disturbed");
+      if (runs === 1) throw new TimingError("disturbed");
       return "correct";
     });
     expect(await verdict).toBe("correct");
     expect(runs).toBe(2);
-    expect(monitor.noted()).toContain("one that was disturbed (Error: disturbed)");
+    expect(monitor.noted()).toContain("one that was disturbed (AssertionError [ERR_ASSERTION]: disturbed)");
+  });
+
+  test.for([
+    new Error("two claims hold the lock"),
+    new LockLostError("key", "was ended by the backend"),
+    new LockBackendError("the row is corrupt", { retryable: true }),
+  ])("does not retry after a stall if $message", async (error) => {
+    const run = vi.fn(async (pace: number) => {
+      await stallMachine(300 * pace);
+      throw error;
+    });
+    await expect(judge(100, "one that is wrong", run)).rejects.toBe(error);
+    expect(run).toHaveBeenCalledOnce();
   });
 
   test("keeps the failure when the stall was shorter", async () => {
@@ -117,7 +131,7 @@ describe("judge", () => {
     const verdict = judge(60_000, "one that is correct", async () => {
       runs += 1;
       await stallMachine(400);
-      throw new Error("broken");
+      throw new TimingError("broken");
     });
     await expect(verdict).rejects.toThrow("broken");
     expect(runs).toBe(1);
@@ -129,7 +143,7 @@ describe("judge", () => {
     const verdict = judge(100, "one that is disturbed", async (pace) => {
       paces.push(pace);
       await stallMachine(300 * pace);
-      throw new Error("broken");
+      throw new TimingError("broken");
     });
     await expect(verdict).rejects.toThrow("broken");
     expect(paces).toHaveLength(1);
@@ -141,7 +155,7 @@ describe("judge", () => {
     const verdict = judge(100, "one that is always disturbed", async (pace) => {
       runs += 1;
       await stallMachine(300 * pace);
-      throw new Error("broken");
+      throw new TimingError("broken");
     });
     await expect(verdict).rejects.toThrow("broken");
     expect(runs).toBe(5);

@@ -1,6 +1,6 @@
 import { redisProvider } from "@dlock/redis";
 import { startRedisCluster } from "@dlock/testbed";
-import { name, sleep, took, until } from "@dlock/testbed/kit";
+import { assertFasterThan, name, sleep, took, until } from "@dlock/testbed/kit";
 import { Cluster as OldestCluster } from "ioredis-5.4";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { hashSlotOf } from "../../src/client/keys/hash-slot.js";
@@ -85,7 +85,7 @@ test("a node that hangs up is not hammered, even by close() or by a driver that 
   await sleep(2_000);
   // The last call also reloaded the slot map.
   expect(seen.count - before).toBeLessThan(4);
-  expect(await took(locks.close())).toBeLessThan(1_000);
+  assertFasterThan(await took(locks.close()), 1_000);
 });
 
 test("many waiters for a node that is down cause few new connections, to that node or to the others", async () => {
@@ -110,7 +110,6 @@ test("many waiters for a node that is down cause few new connections, to that no
   await sleep(4_000);
   const seconds = (performance.now() - since) / 1_000;
   const others = (await newcomers()) - before;
-  console.log(`${seen.count} attempts, ${others} at another node`);
   expect(seen.count).toBeGreaterThan(0);
   // Two connections for each library. Pauses double from 10 ms up to a second.
   expect(seen.count).toBeLessThan(4 * (10 + 3 * seconds));

@@ -2,7 +2,7 @@ import { createLocks, LockBackendError } from "@dlock/core";
 import { type LeaseClaim } from "@dlock/core/adapter";
 import { createTicket, resumeTicket } from "@dlock/core/recipes";
 import { startRedisSentinel } from "@dlock/testbed";
-import { name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { allowBackendError, assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 
@@ -106,8 +106,8 @@ describe("a hold that replicas have to acknowledge", () => {
     const attempt = claim(name()).tryAcquire(soon());
     const settled = attempt.catch(() => "undone");
     await sleep(50);
-    expect(await took(held.renew(20_000))).toBeLessThan(200);
-    expect(await took(other.release())).toBeLessThan(200);
+    assertFasterThan(await took(held.renew(20_000)), 200);
+    assertFasterThan(await took(other.release()), 200);
     expect(await settled).toBe("undone");
   });
 
@@ -126,7 +126,7 @@ describe("a hold that replicas have to acknowledge", () => {
     const released = late.release();
     await sleep(100);
     redis.replication.heal();
-    expect(await attempt.catch(() => undefined)).toBeUndefined();
+    expect(await attempt.catch(allowBackendError)).toBeUndefined();
     await released;
     expect(await redis.primary.client.exists(`dlock:${second}`)).toBe(0);
     await early.catch(() => {});

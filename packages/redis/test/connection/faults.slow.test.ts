@@ -2,7 +2,7 @@ import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockBackendError } from "@dlock/core";
 import { type ClaimRequest, isRetryable, type LeaseClaim } from "@dlock/core/adapter";
 import { type RedisLink, startRedis } from "@dlock/testbed";
-import { name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 
@@ -75,7 +75,7 @@ describe.each(Object.keys(faults) as (keyof typeof faults)[])("a link that break
       const attempt = outcomeOf(ours.tryAcquire(soon(400)));
       if (moment !== "before") faults[fault](link);
       const outcome = await attempt;
-      expect(performance.now() - since).toBeLessThan(650);
+      assertFasterThan(performance.now() - since, 650);
       expect(broken).toContain(outcome);
       if (outcome === "held") expect(await valueOf(key)).toMatch(/^dlock2\./);
       const releasing = ours.release().catch(() => {});
@@ -105,7 +105,7 @@ describe.each(Object.keys(faults) as (keyof typeof faults)[])("a link that break
     await held.release();
     await sleep(200);
     link.heal();
-    expect(await took(turns)).toBeLessThan(4_000);
+    assertFasterThan(await took(turns), 4_000);
     expect(await queuesOf(key)).toEqual([]);
   });
 
@@ -148,7 +148,7 @@ describe.each(Object.keys(faults) as (keyof typeof faults)[])("a link that break
     const next = open(redis.url).claim(key);
     const watch = new Stopwatch();
     await win(next);
-    expect(await watch.elapsed()).toBeLessThan(900);
+    assertFasterThan(await watch.elapsed(), 900);
     const value = await valueOf(key);
     link.heal();
     await releasing;
@@ -356,7 +356,6 @@ test("tokens keep increasing after FLUSHALL, and beyond 2^53 if the counter is a
 const partitions = Number(process.env["DLOCK_REDIS_PARTITIONS"] ?? 5);
 
 test(`a holder behind a frozen link is notified before the second holder's acquire returns (${partitions} runs)`, async () => {
-  let [min, max] = [Number.POSITIVE_INFINITY, 0];
   const run = async () => {
     const { link, provider } = await linked();
     const [here, there] = [await createLocks(provider), await createLocks(open(redis.url).provider)];
@@ -370,7 +369,6 @@ test(`a holder behind a frozen link is notified before the second holder's acqui
     const enteredAt = performance.now();
     expect(notifiedAt).toBeLessThanOrEqual(enteredAt);
     expect(second.fencingToken).toBeGreaterThan(lock.fencingToken);
-    [min, max] = [Math.min(min, enteredAt - notifiedAt), Math.max(max, enteredAt - notifiedAt)];
     link.heal();
     await second.release();
     await Promise.all([here.close(), there.close()]);
@@ -378,5 +376,4 @@ test(`a holder behind a frozen link is notified before the second holder's acqui
   for (let done = 0; done < partitions; done += 5) {
     await Promise.all(Array.from({ length: Math.min(5, partitions - done) }, run));
   }
-  console.log(`told ${min.toFixed(1)} to ${max.toFixed(1)} ms before the second holder`);
 });

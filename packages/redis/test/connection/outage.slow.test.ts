@@ -1,5 +1,5 @@
 import { Stopwatch } from "@dlock/conformance";
-import { name, sleep, until } from "@dlock/testbed/kit";
+import { assertFasterThan, name, sleep, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { countConnectionAttempts, waitedFor, locksAt, start } from "../own-server.js";
 
@@ -34,7 +34,7 @@ describe("a server that is down", () => {
     await Promise.race(served);
     const watch = new Stopwatch();
     await Promise.all(served);
-    expect(await watch.elapsed()).toBeLessThan(500);
+    assertFasterThan(await watch.elapsed(), 500);
   });
 
   test("still serves waiters with the right password when others reconnect with a wrong one", async () => {

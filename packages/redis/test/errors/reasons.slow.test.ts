@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { createLocks } from "@dlock/core";
 import { type RedisClient, redisProvider } from "@dlock/redis";
 import { startRedisSentinel } from "@dlock/testbed";
-import { name, took } from "@dlock/testbed/kit";
+import { assertFasterThan, name, took } from "@dlock/testbed/kit";
 import { Cluster, Redis } from "ioredis";
 import { Cluster as Cluster5, Redis as Redis5 } from "ioredis-5";
 import { Cluster as ValkeyCluster, Redis as Valkey } from "iovalkey";
@@ -67,7 +67,7 @@ async function firstError(entry: Entry): Promise<{ readonly message: string; rea
       (error: unknown) => void ({ message } = error as Error),
     ),
   );
-  expect(await took(locks.close())).toBeLessThan(1_000);
+  assertFasterThan(await took(locks.close()), 1_000);
   return { message, ms };
 }
 
@@ -89,7 +89,7 @@ describe.each(Object.entries(libraries))("the first error has the reason, with %
     for (const entry of [server(at), cluster(at)]) {
       const { message, ms } = await firstError(entry);
       expect(message).toMatch(/^redis cannot be reached: .*DENIED Redis is running in protected mode/);
-      expect(ms).toBeLessThan(1_000);
+      assertFasterThan(ms, 1_000);
     }
   });
 

@@ -1,5 +1,5 @@
 import { createLocks } from "@dlock/core";
-import { name, sleep, took } from "@dlock/testbed/kit";
+import { assertFasterThan, name, sleep, took } from "@dlock/testbed/kit";
 import { expect, test } from "vitest";
 import { start } from "../own-server.js";
 
@@ -23,7 +23,7 @@ test.each(ways)("%s that was never reached, with %s: close() has nothing to wait
   await sleep(50);
   abort.abort();
   await aborted;
-  expect(await took(locks.close())).toBeLessThan(1_000);
+  assertFasterThan(await took(locks.close()), 1_000);
   await waiting;
 });
 

@@ -1,6 +1,6 @@
 import { createLocks, type Lock, type LockBackendError } from "@dlock/core";
 import { type Redis, startRedis, startRedisCluster } from "@dlock/testbed";
-import { name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { Cluster } from "ioredis";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { hashSlotOf } from "../../src/client/keys/hash-slot.js";
@@ -47,7 +47,7 @@ test("a release notifies a waiter, on whichever primary its lock is: it does not
     expect(await waiter.tryAcquire(soon())).toBeUndefined();
     const turn = win(waiter);
     await holder.release();
-    expect(await took(turn)).toBeLessThan(500);
+    assertFasterThan(await took(turn), 500);
     await waiter.release();
   }
   for (const [index, node] of redis.nodes.entries()) {
@@ -68,7 +68,7 @@ test("a slot that moves takes its lock along: the holder renews, the waiter is s
   await lock.extend();
   expect(await lock.release()).toBe(true);
   const waited = await took(next);
-  expect(waited).toBeLessThan(6_000);
+  assertFasterThan(waited, 6_000);
   expect(await (await next).release()).toBe(true);
 });
 
@@ -184,7 +184,7 @@ test("a primary that joins later is subscribed to as well", async () => {
     if (error !== undefined && !error.retryable) throw error;
     return error === undefined;
   });
-  expect(await took(turn)).toBeLessThan(500);
+  assertFasterThan(await took(turn), 500);
   await next.release();
   await win(here.claim(key));
   await move(hashSlotOf(`dlock:${key}`), first, [joining]);

@@ -2,7 +2,7 @@ import { createLocks } from "@dlock/core";
 import { observe, type ProviderCall } from "@dlock/core/combinators";
 import type { Claim, LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
-import { name, soon, took, until, win } from "@dlock/testbed/kit";
+import { assertFasterThan, name, soon, took, until, win } from "@dlock/testbed/kit";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
 import { releaseScript } from "../../src/lock/scripts/release.js";
@@ -100,7 +100,7 @@ test("a claim with a short lease that dies does not keep the next waiter longer 
   const turn = waiter.waitTurn?.(new AbortController().signal) ?? Promise.reject(new Error("it polls"));
   expect(await handOver(holder, next)).toBeTypeOf("bigint");
   // Without a notification, it would retry after 2.5 s at the earliest.
-  expect(await took(turn)).toBeLessThan(1_500);
+  assertFasterThan(await took(turn), 1_500);
   await win(waiter);
 });
 
@@ -151,7 +151,7 @@ test("an unresponsive server times out at the deadline, and a late effect is und
   link.freeze("replies");
   const since = performance.now();
   await expect(handOver(holder, next, soon(200))).rejects.toMatchObject({ retryable: true, noEffect: false });
-  expect(performance.now() - since).toBeLessThan(1_000);
+  assertFasterThan(performance.now() - since, 1_000);
   const released = [holder.release(), next.release()];
   link.heal();
   await Promise.all(released);

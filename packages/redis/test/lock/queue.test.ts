@@ -5,7 +5,7 @@ import { type Holder, spawnHolder } from "@dlock/conformance";
 import { createLocks } from "@dlock/core";
 import { type Claim, type LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
-import { assertNoOverlap, name, paced, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { assertFasterThan, assertNoOverlap, name, paced, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 
@@ -162,18 +162,17 @@ describe("the queue", () => {
     const turn = win(next);
     await sleep(20);
     const waited = await took(Promise.all([holder.release(), turn]));
-    console.log(`five killed: in after ${waited.toFixed(1)} ms`);
-    expect(waited).toBeLessThan(50);
+    assertFasterThan(waited, 50);
   });
 
   test("a stopped process that is granted the lock at ttl 20 s costs one claim window", async () => {
     const { waited } = await behindStopped(1);
-    expect(waited).toBeLessThan(1_500 + 250);
+    assertFasterThan(waited, 1_500 + 250);
   });
 
   test("eight stopped processes in a row cost less than ten seconds", async () => {
     const { waited } = await behindStopped(8);
-    expect(waited).toBeLessThan(10_000);
+    assertFasterThan(waited, 10_000);
   });
 
   async function behindStopped(count: number) {
@@ -185,7 +184,6 @@ describe("the queue", () => {
     await until(async () => (await queueLength(key)()) === count + 1);
     for (const one of stopped) one.stop();
     const waited = await took(Promise.all([holder.release(), turn]));
-    console.log(`${count} stopped: in after ${waited.toFixed(0)} ms`);
     return { waited };
   }
 
@@ -217,8 +215,7 @@ describe("the queue", () => {
         // The release is sent either together with the cut, before any subscriber can be back, or later.
         if (released === "when all are back") await allBack;
         await holder.release();
-        const waited = await took(Promise.all(all));
-        console.log(`cut, released ${released}: ${served.join(" ")} within ${waited.toFixed(0)} ms`);
+        await Promise.all(all);
         expect(served).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
       }
     }),
@@ -249,7 +246,7 @@ describe("the queue", () => {
     // A delayed request that comes after the release would do this.
     await redis.client.zadd(queue, 1, member);
     await holder.release();
-    expect(await took(win(open(redis.url).claim(key)))).toBeLessThan(200);
+    assertFasterThan(await took(win(open(redis.url).claim(key))), 200);
   });
 
   test("a grant that is confirmed is a hold like any other", async () => {
@@ -299,7 +296,7 @@ describe("the queue", () => {
       const turn = win(next);
       await until(async () => (await queueLength(key)()) === 2);
       await win(head);
-      expect(await took(turn)).toBeLessThan(pace * 1_000);
+      assertFasterThan(await took(turn), pace * 1_000);
     }),
   );
 
@@ -313,7 +310,7 @@ describe("the queue", () => {
       const turn = win(next);
       await until(async () => (await queueLength(key)()) === 2);
       await head.release();
-      expect(await took(turn)).toBeLessThan(pace * 700);
+      assertFasterThan(await took(turn), pace * 700);
     }),
   );
 
@@ -328,7 +325,7 @@ describe("the queue", () => {
       await until(async () => (await queueLength(key)()) === 3);
       await die(dead.provider);
       await head.release();
-      expect(await took(turn)).toBeLessThan(pace * 1_500);
+      assertFasterThan(await took(turn), pace * 1_500);
     }),
   );
 
@@ -342,7 +339,7 @@ describe("the queue", () => {
     await until(async () => (await queueLength(key)()) === 3);
     await die(dead.provider);
     await head.release();
-    expect(await took(turn)).toBeLessThan(1_000);
+    assertFasterThan(await took(turn), 1_000);
   });
 });
 
@@ -405,7 +402,7 @@ describe("a user without channel permissions", () => {
         turns.push(serve());
       }
       await held.release();
-      expect(await took(Promise.all(turns))).toBeLessThan(1_500);
+      assertFasterThan(await took(Promise.all(turns)), 1_500);
       expect(served).toEqual([0, 1, 2]);
       expect(waiter.notices.map(({ code }) => code)).toEqual(["NO_CHANNEL"]);
       expect(JSON.stringify(waiter.notices)).not.toContain("secret");
@@ -454,7 +451,7 @@ test("a holder that may not publish can still release, and the queue keeps movin
   await holder.release();
   expect(await redis.client.exists(`dlock:${key}`)).toBe(0);
   expect(await queueLength(key)()).toBe(1);
-  expect(await took(Promise.resolve(turn).then(() => win(waiter)))).toBeLessThan(5_500);
+  assertFasterThan(await took(Promise.resolve(turn).then(() => win(waiter))), 5_500);
 });
 
 test("a dead waiter does not block claims that may not publish, and a live waiter finds its grant", async () => {
@@ -470,7 +467,7 @@ test("a dead waiter does not block claims that may not publish, and a live waite
   const claim = mute.claim(key);
   // The claims before it come first, as long as they may be alive.
   expect(await claim.tryAcquire(soon())).toBeUndefined();
-  expect(await took(win(claim))).toBeLessThan(15_000);
+  assertFasterThan(await took(win(claim)), 15_000);
 });
 
 test("readers behind an expired writer enter together, whichever of them retries first", async () => {
@@ -482,7 +479,7 @@ test("readers behind an expired writer enter together, whichever of them retries
   const notified = second.waitTurn?.(AbortSignal.timeout(10_000));
   await sleep(250);
   expect(await first.tryAcquire(soon())).toBeTypeOf("bigint");
-  expect(await took(Promise.resolve(notified))).toBeLessThan(1_000);
+  assertFasterThan(await took(Promise.resolve(notified)), 1_000);
   expect(await second.tryAcquire(soon())).toBeTypeOf("bigint");
   await Promise.all([first.release(), second.release()]);
 });
@@ -541,7 +538,7 @@ test("a process that waited exits as soon as it has closed", async () => {
     process.on("exit", () => console.log(performance.now() - since));`;
   const args = ["--input-type=module", "-e", program, redis.url];
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: import.meta.dirname });
-  expect(Number(stdout)).toBeLessThan(1_000);
+  assertFasterThan(Number(stdout), 1_000);
 });
 
 test("new waiters join at the back, even after the server's clock was set back", async () => {
@@ -590,7 +587,7 @@ describe("a lock of another library on the same key", () => {
     const turn = win(ours);
     await sleep(50);
     await redis.client.del(key);
-    expect(await took(turn)).toBeLessThan(150);
+    assertFasterThan(await took(turn), 150);
     expect(await plain(key, "theirs")).toBeNull();
     await ours.release();
     expect(await plain(key, "theirs")).toBe("OK");

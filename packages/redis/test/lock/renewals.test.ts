@@ -1,6 +1,6 @@
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
-import { name, now, soon, staysPending, took, until, win } from "@dlock/testbed/kit";
+import { assertFasterThan, name, now, soon, staysPending, took, until, win } from "@dlock/testbed/kit";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { scriptsIn, start, timeSkipper } from "../own-server.js";
 import { opener } from "../side.js";
@@ -92,7 +92,7 @@ test.each(["exclusive", "shared"] as const)("a waiter is notified when a lease i
   const won = win(waiter);
   expect(await held.renew(300)).toBe(true);
   // Without a notification, it would retry after 2,500 ms at the earliest.
-  expect(await took(won)).toBeLessThan(2_000);
+  assertFasterThan(await took(won), 2_000);
 });
 
 test("a renewal of one lease, of readers, and to a shorter lease costs one script for each", async () => {

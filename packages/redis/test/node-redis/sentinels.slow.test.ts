@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { createLocks } from "@dlock/core";
 import { startRedisSentinel } from "@dlock/testbed";
-import { name, took, until } from "@dlock/testbed/kit";
+import { assertFasterThan, name, took, until } from "@dlock/testbed/kit";
 import { expect, onTestFinished, test } from "vitest";
 
 /** Resolves with the port of a server that accepts connections but never replies. */
@@ -51,5 +51,5 @@ test("an unresponsive sentinel is queried last afterwards", async () => {
   expect(await took(use())).toBeGreaterThan(2_000);
   await redis.primary.client.call("CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes");
   await until(async () => Number((await redis.primary.info("clients"))["connected_clients"]) < 4);
-  expect(await took(use())).toBeLessThan(1_500);
+  assertFasterThan(await took(use()), 1_500);
 });

@@ -2,7 +2,7 @@ import { connect, createServer, type Socket } from "node:net";
 import { portion, Stopwatch } from "@dlock/conformance";
 import type { RedisClient } from "@dlock/redis";
 import type { StartedRedis } from "@dlock/testbed";
-import { name, soon, until, win } from "@dlock/testbed/kit";
+import { assertFasterThan, name, soon, until, win } from "@dlock/testbed/kit";
 import { Redis as Redis5 } from "ioredis-5";
 import { Redis as Valkey } from "iovalkey";
 import { createClient as createClient5 } from "redis-client-5";
@@ -70,7 +70,7 @@ async function handOver(holder: Side, waiters: readonly [Side, Side]): Promise<v
     const watch = new Stopwatch();
     await held.release();
     await won;
-    expect(await watch.elapsed()).toBeLessThan(prompt);
+    assertFasterThan(await watch.elapsed(), prompt);
     held = claim;
   }
   await held.release();
@@ -132,5 +132,5 @@ withLibraries("a silently dropped subscription is detected and restored while cl
   const watch = new Stopwatch();
   await held.release();
   await won;
-  expect(await watch.elapsed()).toBeLessThan(prompt);
+  assertFasterThan(await watch.elapsed(), prompt);
 });

@@ -1,7 +1,7 @@
 import { Stopwatch } from "@dlock/conformance";
 import { createLocks } from "@dlock/core";
 import type { StartedRedis } from "@dlock/testbed";
-import { name, paced, sleep, soon, until, win } from "@dlock/testbed/kit";
+import { assertFasterThan, name, paced, sleep, soon, until, win } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { waitedFor, locksAt, start } from "../own-server.js";
 import { opener } from "../side.js";
@@ -74,7 +74,7 @@ describe("the release notification", () => {
     const watch = new Stopwatch();
     await Promise.all(held.map((lock) => lock.release()));
     await Promise.all([early, ...others]);
-    expect(await watch.elapsed()).toBeLessThan(1_000);
+    assertFasterThan(await watch.elapsed(), 1_000);
   });
 
   test("resumes when SUBSCRIBE is permitted, and until then claims poll within the process's rate limit", async () => {

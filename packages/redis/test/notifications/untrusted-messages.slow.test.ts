@@ -1,7 +1,7 @@
 import { createLocks } from "@dlock/core";
 import { type LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
-import { name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { Redis } from "ioredis";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
@@ -202,7 +202,7 @@ describe("junk costs little", () => {
       await stranger.publish(channel, Buffer.from([0x30, 0x20, 0xff, 0xfe, 0x20, 0xc3]));
     });
     expect(ran).toBe(0);
-    expect(await took(provider.forceRelease(key).then(() => served))).toBeLessThan(300);
+    assertFasterThan(await took(provider.forceRelease(key).then(() => served)), 300);
   });
 
   test("a flood of messages for a queued claim is rate limited, and the claim is still served promptly when the flood ends", async () => {
@@ -216,6 +216,6 @@ describe("junk costs little", () => {
     over = true;
     await flooding;
     await sleep(1_200);
-    expect(await took(provider.forceRelease(key).then(() => served))).toBeLessThan(80);
+    assertFasterThan(await took(provider.forceRelease(key).then(() => served)), 80);
   });
 });

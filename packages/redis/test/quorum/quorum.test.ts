@@ -3,7 +3,7 @@ import { createLocks, type LockBackendError } from "@dlock/core";
 import { type Claim, type ClaimRequest } from "@dlock/core/adapter";
 import { createProvider, redisQuorum, type RedisQuorumOptions } from "@dlock/redis";
 import { startRedisQuorum } from "@dlock/testbed";
-import { name, paced, sleep, soon, took, until } from "@dlock/testbed/kit";
+import { allowBackendError, assertFasterThan, name, paced, sleep, soon, took, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
 
@@ -58,7 +58,7 @@ describe("with two of five servers", () => {
       expect(await others.tryAcquire(key)).toBeUndefined();
       await sleep(pace * 2_000);
       lock.throwIfLost();
-      expect(await took(lock.release())).toBeLessThan(pace * 300);
+      assertFasterThan(await took(lock.release()), pace * 300);
       const next = await others.acquire(key, { waitTimeout: pace * 2_000 });
       expect(next.fencingToken).toBeGreaterThan(lock.fencingToken);
       expect(await next.release()).toBe(true);
@@ -72,7 +72,7 @@ describe("with two of five servers", () => {
     await pause(0, 4);
     const times: number[] = [];
     for (let round = 0; round < 5; round++) times.push(await took(locks.withLock(name(), async () => {})));
-    expect(Math.min(...times)).toBeLessThan(150);
+    assertFasterThan(Math.min(...times), 150);
   });
 });
 
@@ -86,7 +86,7 @@ describe("with three of five servers", () => {
       () => expect.unreachable(),
       (error: LockBackendError) => error,
     );
-    expect(await took(once)).toBeLessThan(1_200);
+    assertFasterThan(await took(once), 1_200);
     const error = await once;
     expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: true });
     expect(error.message).toContain(`2 of 5 members answered about "${key}", 3 are needed; no answer from`);
@@ -96,7 +96,7 @@ describe("with three of five servers", () => {
       () => expect.unreachable(),
       (reason: Error) => reason,
     );
-    expect(await took(waiting)).toBeLessThan(1_500 + 500);
+    assertFasterThan(await took(waiting), 1_500 + 500);
     expect((await waiting).cause).toMatchObject({ message: expect.stringContaining(address(2)) });
     await until(async () => (await holders(key)).every((held) => !held));
   });
@@ -106,7 +106,7 @@ describe("with three of five servers", () => {
     const lock = await locks.acquire(name(), { ttl: 900 });
     const notified = new Promise((resolve) => lock.signal.addEventListener("abort", resolve));
     await kill(0, 1, 2);
-    expect(await took(notified)).toBeLessThan(900 + 200);
+    assertFasterThan(await took(notified), 900 + 200);
     expect(await lock.release()).toBe(false);
   });
 
@@ -230,7 +230,7 @@ describe("when a server that forgets its locks restarts", () => {
       await kill(2);
       // An attempt may take its full 300 ms, and must finish before the hold expires.
       while (performance.now() < end - 400) {
-        expect(await rival.tryAcquire(soon(300)).catch(() => undefined)).toBeUndefined();
+        expect(await rival.tryAcquire(soon(300)).catch(allowBackendError)).toBeUndefined();
         await sleep(20);
       }
       await sleep(end - performance.now());

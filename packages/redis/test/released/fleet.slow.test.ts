@@ -1,7 +1,7 @@
 import { createLocks, type Lock, type Locks } from "@dlock/core";
 import { Stopwatch } from "@dlock/conformance";
 import { released, releases, startRedis, startRedisCluster, startRedisQuorum } from "@dlock/testbed";
-import { assertNoOverlap, name, sleep, until } from "@dlock/testbed/kit";
+import { assertFasterThan, assertNoOverlap, name, sleep, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 
@@ -64,7 +64,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
       over = true;
       await Promise.all(loops);
       assertNoOverlap(together, max);
-      expect(Math.max(...waits)).toBeLessThan(maxWaitMs);
+      assertFasterThan(Math.max(...waits), maxWaitMs);
       if (max === 1) expect(tokens).toEqual(tokens.toSorted((a, b) => Number(a - b)));
     });
   });

@@ -2,7 +2,7 @@ import { createLocks, type Locks, type LocksOptions, LockConfigError } from "@dl
 import { type LeaseClaim } from "@dlock/core/adapter";
 import { createProvider, redisProvider } from "@dlock/redis";
 import { startRedis, startRedisCluster, startRedisQuorum, startRedisSentinel, type StartedRedis } from "@dlock/testbed";
-import { name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { Cluster, Redis } from "ioredis";
 import { Cluster as OldestCluster } from "ioredis-5.4";
 import { createCluster } from "redis";
@@ -54,7 +54,7 @@ async function expectRefused(where: string, reason: Record<string, unknown>): Pr
   ]) {
     const result = call();
     result.catch(() => {});
-    expect(await took(result.catch(() => {}))).toBeLessThan(2_000);
+    assertFasterThan(await took(result.catch(() => {})), 2_000);
     await expect(result).rejects.toMatchObject(reason);
   }
 }
@@ -444,7 +444,7 @@ describe("the other steps of setting up a connection", () => {
     await until(() => notices.length > 0);
     expect(notices).toMatchObject([{ code: "NO_CHANNEL", message: expect.stringContaining("WRONGPASS") }]);
     await holder.release();
-    expect(await took(turn)).toBeLessThan(6_000);
+    assertFasterThan(await took(turn), 6_000);
   });
 });
 

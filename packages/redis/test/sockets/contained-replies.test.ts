@@ -37,7 +37,9 @@ for (const [by, open] of Object.entries(openers)) {
       const held = await createLocks(redisProvider({ url: redis.url }));
       const lock = await held.acquire("key");
       // This provider also waits for notifications, on a connection that gets the same replies.
-      await locks.acquire("key", { waitTimeout: 700 }).catch(() => {});
+      await expect(locks.acquire("key", { waitTimeout: 700 })).rejects.toMatchObject({
+        code: expect.stringMatching(/^LOCK_(?:TIMEOUT|BACKEND)$/),
+      });
       isCorrupting = false;
       await lock.release();
       for (const end = performance.now() + 8_000; ;) {

@@ -11,6 +11,7 @@ import {
   startRedisCluster,
   startRedisSentinel,
 } from "@dlock/testbed";
+import { assertFasterThan } from "@dlock/testbed/kit";
 import { Cluster, Redis } from "ioredis";
 import { Cluster as Cluster5 } from "ioredis-5";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
@@ -34,7 +35,7 @@ describe.each(Object.entries(topologies))("with %s", (topology, start) => {
     }
     // Providers in code have a listener of their own.
     if ("url" in entry) expect(warnings.join()).toContain(reasons[0]);
-    expect(ms).toBeLessThan(within);
+    assertFasterThan(ms, within);
   }
 
   describe("and a good certificate", () => {

@@ -3,7 +3,7 @@ import { spawnHolder, Stopwatch } from "@dlock/conformance";
 import { createLocks, type LockProvider, type Locks, type LocksOptions, type ProviderNotice } from "@dlock/core";
 import { lockInTransaction, type SqlOptions, sqlProvider, type SqlProvider } from "@dlock/sql";
 import { isSelected, startPgbouncer } from "@dlock/testbed";
-import { now, sleep, until } from "@dlock/testbed/kit";
+import { assertFasterThan, now, sleep, until } from "@dlock/testbed/kit";
 import createKnex from "knex";
 import { Pool } from "pg";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
@@ -45,7 +45,7 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
     const killedAtWatch = new Stopwatch();
     await doomed.kill();
     const lock = await next;
-    expect(await killedAtWatch.elapsed()).toBeLessThan(1_000);
+    assertFasterThan(await killedAtWatch.elapsed(), 1_000);
     expect(lock.fencingToken).toBeGreaterThan(token);
     await lock.release();
   });
@@ -74,7 +74,7 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
     const watch = new Stopwatch();
     for (const id of await ours()) await database.terminate(id);
     await until(() => lock.signal.aborted, 500);
-    expect(await watch.elapsed()).toBeLessThan(500);
+    assertFasterThan(await watch.elapsed(), 500);
     expect(await lock.release()).toBe(false);
     await (await locks.acquire(newKey())).release();
   });
@@ -126,7 +126,7 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
     await sleep(300);
     const watch = new Stopwatch();
     await expect(locks.acquire(three, { waitTimeout: 1_500 })).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
-    expect(await watch.elapsed()).toBeLessThan(2_000);
+    assertFasterThan(await watch.elapsed(), 2_000);
     const last = locks.acquire(three);
     await until(() => notices.length > 0);
     expect(notices).toEqual(["CONNECTIONS_TAKEN"]);
@@ -236,7 +236,7 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
     for (let queries = 0; queries < 50; queries++) {
       const watch = new Stopwatch();
       await knex.raw("SELECT 1");
-      expect(await watch.elapsed()).toBeLessThan(1_000);
+      assertFasterThan(await watch.elapsed(), 1_000);
     }
     for (const one of held) await one.release();
     for (const wait of waits) await (await wait).release();
@@ -385,11 +385,11 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
         await busy.raw(keep);
         const watch = new Stopwatch();
         expect(await others.tryAcquire(held)).toBeUndefined();
-        expect(await watch.elapsed()).toBeLessThan(1_000);
+        assertFasterThan(await watch.elapsed(), 1_000);
         await expect(others.acquire(held, { waitTimeout: 500 })).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
         const freeWatch = new Stopwatch();
         await expect(others.tryAcquire(free)).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
-        expect(await freeWatch.elapsed()).toBeLessThan(3_000);
+        assertFasterThan(await freeWatch.elapsed(), 3_000);
         await busy.rollback();
         await (await holder.acquire(free, { waitTimeout: 1_000 })).release();
       }

@@ -1,7 +1,7 @@
 import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockBackendError, type Locks, type ProviderNotice } from "@dlock/core";
 import { sqlProvider } from "@dlock/sql";
-import { sleep, until } from "@dlock/testbed/kit";
+import { assertFasterThan, sleep, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { newKey, openServers } from "../helpers/server.js";
 
@@ -28,7 +28,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))(
       );
       const watch = new Stopwatch();
       const outcomes = await Promise.allSettled(nested);
-      expect(await watch.elapsed()).toBeLessThan(10_000);
+      assertFasterThan(await watch.elapsed(), 10_000);
       const [refused, ...more] = outcomes.filter(({ status }) => status === "rejected");
       expect(more).toEqual([]);
       expect(refused).toMatchObject({ reason: expect.any(LockBackendError) });

@@ -1,7 +1,7 @@
 import { spawnHolder, Stopwatch } from "@dlock/conformance";
 import { createLocks, type LockProvider, type Locks } from "@dlock/core";
 import { lockInTransaction, type SqlOptions, sqlProvider, type SqlProvider } from "@dlock/sql";
-import { assertNoOverlap, sleep, until } from "@dlock/testbed/kit";
+import { assertFasterThan, assertNoOverlap, sleep, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { application, newKey, newTable, openServers } from "../helpers/server.js";
 import { ask, claim } from "../helpers/store.js";
@@ -96,7 +96,7 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
     const watch = new Stopwatch();
     await lock.release();
     const reader = await served;
-    expect(await watch.elapsed()).toBeLessThan(500);
+    assertFasterThan(await watch.elapsed(), 500);
     await reader.release();
   });
 
@@ -195,7 +195,7 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
       await until(async () => (await database.sessions()).some(({ waits }) => waits));
       const watch = new Stopwatch();
       expect(await holder.downgrade?.()).toBe(true);
-      expect(await watch.elapsed()).toBeLessThan(1_000);
+      assertFasterThan(await watch.elapsed(), 1_000);
       expect(await ask(holder)).toBe(token);
       expect(await there.inspect(key)).toMatchObject({ holders: [{ mode: "shared", fencingToken: token }] });
       await sleep(200);

@@ -13,7 +13,7 @@ import {
   StaleTokenError,
   type Strategy,
 } from "@dlock/sql";
-import { now, sleep } from "@dlock/testbed/kit";
+import { assertFasterThan, now, sleep } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { libraries, type Library } from "./libraries.js";
 
@@ -189,7 +189,7 @@ describe.each(all)("$title", (library) => {
     await expect(undo).rejects.toBe(undone);
     const since = now();
     await (await locks.acquire(key, { waitTimeout: 5_000 })).release();
-    expect(now() - since).toBeLessThan(1_000);
+    assertFasterThan(now() - since, 1_000);
   });
 
   test("a transaction that loses its connection while waiting gets no lock, even if the library reconnects", async () => {
@@ -301,7 +301,7 @@ describe.each(all)("$title", (library) => {
         await sleep(300);
         return { taken: () => waiting, end: now() };
       });
-      expect((await taken()) - end).toBeLessThan(700);
+      assertFasterThan((await taken()) - end, 700);
     }
   });
 

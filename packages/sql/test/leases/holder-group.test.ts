@@ -79,7 +79,12 @@ describe.each(await applications())("on $name", (place) => {
     await reader.release();
     await lockInTransaction(trx, "key", { table, waitTimeout: 5_000 });
     const late = claim(there, "key", 60_000, { ...shared, join: false });
-    expect(await ask(late, name === "sqlite" ? 300 : 5_000).catch(() => undefined)).toBeUndefined();
+    if (name === "sqlite") {
+      // The transaction has the file's only write lock, so the attempt cannot even be made.
+      await expect(ask(late, 300)).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
+    } else {
+      expect(await ask(late)).toBeUndefined();
+    }
     await trx.commit();
     expect(await ask(claim(there, "key", 60_000, shared))).toBeTypeOf("bigint");
   });

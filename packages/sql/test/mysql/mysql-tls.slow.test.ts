@@ -13,7 +13,7 @@ import {
   startMariadb,
   startMysql,
 } from "@dlock/testbed";
-import { until } from "@dlock/testbed/kit";
+import { assertFasterThan, until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { application, newKey } from "../helpers/server.js";
 
@@ -279,11 +279,11 @@ describe.each(families.filter(({ name }) => isSelected(name)))("a $name with TLS
         const error = await ask().catch((failure: unknown) => failure);
         expect(error).toBeInstanceOf(LockConfigError);
         for (const word of words) expect((error as LockError).message).toMatch(word);
-        expect(await beforeWatch.elapsed()).toBeLessThan(4_000);
+        assertFasterThan(await beforeWatch.elapsed(), 4_000);
       }
       const beforeWatch = new Stopwatch();
       await locks.close();
-      expect(await beforeWatch.elapsed()).toBeLessThan(2_000);
+      assertFasterThan(await beforeWatch.elapsed(), 2_000);
     };
     await Promise.all(strategies.map(refuse));
   }

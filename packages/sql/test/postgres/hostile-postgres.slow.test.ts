@@ -1,7 +1,7 @@
 import { connect, createServer, type Socket } from "node:net";
 import { createLocks, type Lock, type LockError, type Locks } from "@dlock/core";
 import { type Database, isSelected, openPostgres } from "@dlock/testbed";
-import { paced, sleep, until } from "@dlock/testbed/kit";
+import { allowBackendError, assertFasterThan, paced, sleep, until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { PostgresReplyGuard } from "../../src/families/postgres/driver/reply-guard.js";
 import { newKey, newTable } from "../helpers/server.js";
@@ -124,7 +124,7 @@ describe.each(ways)("a fake server, with %s", (query) => {
     for (const work of [() => locks.tryAcquire("k"), () => locks.acquire("k"), () => locks.inspect("k")]) {
       const { error, took } = await failureOf(work);
       expect(error.code).toMatch(code);
-      expect(took).toBeLessThan(6_000);
+      assertFasterThan(took, 6_000);
     }
     await locks.close();
     await until(() => listener.open() === 0, 10_000);
@@ -323,7 +323,7 @@ describe.runIf(isSelected("postgres"))("an established connection", () => {
         line.answerWith((client) => client.write(bytes));
         const { error, took } = await failureOf(() => locks.tryAcquire(key, { backendTimeout: pace * 1_500 }));
         expect(error.code).toBe("LOCK_BACKEND");
-        expect(took).toBeLessThan(pace * 2_500);
+        assertFasterThan(took, pace * 2_500);
         line.answerWith(undefined);
         await isExclusive(locks, key);
       });
@@ -340,7 +340,7 @@ describe.runIf(isSelected("postgres"))("an established connection", () => {
         line.say(answer);
         await sleep(20);
         // Either another client holds the lock or the outcome is unknown. It is never granted twice.
-        const second = await locks.tryAcquire(key).catch(() => undefined);
+        const second = await locks.tryAcquire(key).catch(allowBackendError);
         if (second !== undefined) expect(lock.signal.aborted).toBe(true);
         await second?.release().catch(() => {});
         await lock.release().catch(() => {});

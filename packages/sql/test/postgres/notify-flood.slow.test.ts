@@ -1,7 +1,7 @@
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { StallMonitor, longestStall } from "@dlock/conformance";
 import { createLocks, type Locks } from "@dlock/core";
-import { now, sleep, until } from "@dlock/testbed/kit";
+import { assertFasterThan, now, sleep, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { application, newTable, openServers, provide } from "../helpers/server.js";
 
@@ -74,7 +74,7 @@ describe.each(await openServers("postgres"))("with notify on $name, a flood of",
       // reads again. Notifications add ten, plus an initial burst of ten.
       const seconds = (now() - since) / 1_000;
       expect(polls).toBeLessThan(payload.includes("waited for") ? 40 + 30 * seconds : 20 + 14 * seconds);
-      expect(delays.max / 1e6).toBeLessThan(500 + stalled);
+      assertFasterThan(delays.max / 1e6, 500 + stalled);
 
       const again = flood(table, payload);
       await sleep(200);
@@ -82,7 +82,7 @@ describe.each(await openServers("postgres"))("with notify on $name, a flood of",
         const released = now();
         await lock.release();
         await until(() => got.has(lock.key), 20_000);
-        expect((got.get(lock.key) ?? Infinity) - released).toBeLessThan(1_500 + (await stall(released)));
+        assertFasterThan((got.get(lock.key) ?? Infinity) - released, 1_500 + (await stall(released)));
       }
       await Promise.all([...waits, again]);
     },

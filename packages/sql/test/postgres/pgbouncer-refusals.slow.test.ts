@@ -1,6 +1,7 @@
 import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockConfigError } from "@dlock/core";
 import { isSelected, type Pgbouncer, type StartedDatabase, startPgbouncer, startPostgres } from "@dlock/testbed";
+import { assertFasterThan } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 
 describe.runIf(isSelected("postgres"))("a pooler's rejection is reported immediately, with its reason", () => {
@@ -25,7 +26,7 @@ describe.runIf(isSelected("postgres"))("a pooler's rejection is reported immedia
     const error = await locks.acquire("k").catch((failure: unknown) => failure);
     expect(error).toBeInstanceOf(LockConfigError);
     expect((error as LockConfigError).message).toMatch(reason);
-    expect(await beforeWatch.elapsed()).toBeLessThan(3_000);
+    assertFasterThan(await beforeWatch.elapsed(), 3_000);
   }
 
   describe.each(["plain", "md5", "scram-sha-256"])("with %s", (auth) => {

@@ -15,7 +15,7 @@ import {
   type StartedDatabase,
   startPostgres,
 } from "@dlock/testbed";
-import { sleep, until } from "@dlock/testbed/kit";
+import { assertFasterThan, sleep, until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { application, newKey } from "../helpers/server.js";
 
@@ -311,11 +311,11 @@ describe.runIf(isSelected("postgres"))("a server with TLS", () => {
         const error = await ask().catch((failure: unknown) => failure);
         expect(error).toBeInstanceOf(LockConfigError);
         for (const word of words) expect((error as LockError).message).toMatch(word);
-        expect(await beforeWatch.elapsed()).toBeLessThan(4_000);
+        assertFasterThan(await beforeWatch.elapsed(), 4_000);
       }
       const beforeWatch = new Stopwatch();
       await locks.close();
-      expect(await beforeWatch.elapsed()).toBeLessThan(2_000);
+      assertFasterThan(await beforeWatch.elapsed(), 2_000);
     };
     await Promise.all(strategies.map(refuse));
   }

@@ -2,7 +2,7 @@ import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockConfigError } from "@dlock/core";
 import { sqlProvider } from "@dlock/sql";
 import { isSelected, startPgbouncer, startPostgres } from "@dlock/testbed";
-import { sleep, until } from "@dlock/testbed/kit";
+import { assertFasterThan, sleep, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { application, newKey, provide } from "../helpers/server.js";
 import { ask, claim } from "../helpers/store.js";
@@ -32,7 +32,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
     onTestFinished(() => setStandby(""));
     const watch = new Stopwatch();
     await released.release();
-    expect(await watch.elapsed()).toBeLessThan(1_000);
+    assertFasterThan(await watch.elapsed(), 1_000);
     await expect(ask(claim(provider, newKey()), 500)).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
     await expect(held.renew(1_200)).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
   });
@@ -73,7 +73,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
       const watch = new Stopwatch();
       await holder.release();
       await turn;
-      expect(await watch.elapsed()).toBeLessThan(250);
+      assertFasterThan(await watch.elapsed(), 250);
       expect(await ask(waiter)).toBeTypeOf("bigint");
       await waiter.release();
     }
@@ -116,7 +116,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
     await holder.release();
     await (await next).release();
     // Waiters poll every two seconds.
-    expect(await watch.elapsed()).toBeLessThan(500);
+    assertFasterThan(await watch.elapsed(), 500);
   });
 
   test("with notify, a forced release also notifies waiters", async () => {
@@ -128,7 +128,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
     const watch = new Stopwatch();
     expect(await provider.forceRelease(key)).toBe(true);
     await turn;
-    expect(await watch.elapsed()).toBeLessThan(250);
+    assertFasterThan(await watch.elapsed(), 250);
     expect(await provider.forceRelease(key)).toBe(false);
   });
 

@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockBackendError } from "@dlock/core";
 import { sqlProvider } from "@dlock/sql";
-import { now, sleep, until } from "@dlock/testbed/kit";
+import { assertFasterThan, now, sleep, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { LockSession } from "../../src/lock/connection-locks/lock-session.js";
 import { RowLock } from "../../src/lock/connection-locks/row-lock.js";
@@ -41,7 +41,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
       const outcome = connection.run(slow, [], how === "deadline" ? soon(200) : soon(), aborter.signal);
       if (how === "abort") setTimeout(() => aborter.abort(), 200);
       await expect(outcome).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true, noEffect: false });
-      expect(await watch.elapsed()).toBeLessThan(1_000);
+      assertFasterThan(await watch.elapsed(), 1_000);
       expect(connection.lost.aborted).toBe(true);
       await until(async () => !(await isBusy()), 2_000);
       pool.release(opened);
@@ -162,7 +162,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     link.freeze();
     const watch = new Stopwatch();
     await expect(connectorOf(link.url).open(soon(200))).rejects.toMatchObject({ retryable: true, noEffect: true });
-    expect(await watch.elapsed()).toBeLessThan(1_000);
+    assertFasterThan(await watch.elapsed(), 1_000);
     link.heal();
     await until(async () => (await database.sessions()).length <= before);
   });
@@ -191,7 +191,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     await connection.run("SELECT 1", [], soon());
     await until(() => connection.lost.aborted);
     expect(now() - since).toBeGreaterThanOrEqual(1_000);
-    expect(now() - since).toBeLessThan(1_500);
+    assertFasterThan(now() - since, 1_500);
   });
 
   test.runIf(postgres)("the kernel times out a dead link only after the holder considers its lock lost", async () => {

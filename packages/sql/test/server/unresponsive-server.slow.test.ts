@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { Stopwatch } from "@dlock/conformance";
 import { createLocks } from "@dlock/core";
+import { assertFasterThan } from "@dlock/testbed/kit";
 import { expect, onTestFinished, test } from "vitest";
 import { newKey, openServers } from "../helpers/server.js";
 
@@ -26,7 +27,7 @@ test.concurrent.each(["postgres", "mysql"].flatMap((scheme) => ["version", "advi
     expect(stdout).toBe("LOCK_BACKEND\n");
     // No request was sent, so there is nothing to undo. The second connection probes what is listening.
     expect(sockets.size).toBeLessThanOrEqual(2);
-    expect(await watch.elapsed()).toBeLessThan(15_000);
+    assertFasterThan(await watch.elapsed(), 15_000);
   },
 );
 

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { Stopwatch } from "@dlock/conformance";
 import { createLocks } from "@dlock/core";
-import { now, paced, sleep } from "@dlock/testbed/kit";
+import { assertFasterThan, now, paced, sleep } from "@dlock/testbed/kit";
 import { expect, test } from "vitest";
 import { ask, claim, directory, foreign, open } from "../helpers/store.js";
 
@@ -40,8 +40,8 @@ test(
       for (const token of await Promise.all(claims)) expect(token).toBeTypeOf("bigint");
     });
     expect(now() - since).toBeGreaterThan(pace * 880);
-    expect(now() - since).toBeLessThan(pace * 4_600);
-    expect(stall).toBeLessThan(pace * 840);
+    assertFasterThan(now() - since, pace * 4_600);
+    assertFasterThan(stall, pace * 840);
   }),
 );
 
@@ -59,7 +59,7 @@ test("a database that stays locked is a retryable LockBackendError at the deadli
     message: `SQLite failed on ${file}: another connection kept it locked`,
     cause: { code: "SQLITE_BUSY" },
   });
-  expect(now() - since).toBeLessThan(3_000);
+  assertFasterThan(now() - since, 3_000);
   expect(now() - since).toBeGreaterThan(90);
   writer.exec("ROLLBACK");
   expect((await provider.inspect("key")).holders).toEqual([]);
@@ -91,7 +91,7 @@ test("a release immediately ends an attempt that is waiting for a locked databas
   const released = early.release();
   const watch = new Stopwatch();
   expect(await attempt).toBeUndefined();
-  expect(await watch.elapsed()).toBeLessThan(3_000);
+  assertFasterThan(await watch.elapsed(), 3_000);
   writer.exec("ROLLBACK");
   await released;
   expect((await provider.inspect("key")).holders).toEqual([]);
@@ -104,7 +104,7 @@ test("a waiter that cannot even read reports an abort, or that the database is l
   setTimeout(() => aborter.abort(), 50);
   const watch = new Stopwatch();
   await claim(open(file), "key").waitTurn?.(aborter.signal);
-  expect(await watch.elapsed()).toBeLessThan(3_000);
+  assertFasterThan(await watch.elapsed(), 3_000);
   const turn = claim(open(file), "key").waitTurn?.(new AbortController().signal);
   await expect(turn).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
 });

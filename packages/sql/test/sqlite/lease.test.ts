@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { Stopwatch } from "@dlock/conformance";
 import { LockBackendError, LockClosedError } from "@dlock/core";
-import { now, sleep } from "@dlock/testbed/kit";
+import { assertFasterThan, now, sleep } from "@dlock/testbed/kit";
 import { expect, test } from "vitest";
 import { ask, claim, directory, foreign, open } from "../helpers/store.js";
 
@@ -49,7 +49,7 @@ test("a claim that only waited writes nothing when it is released", async () => 
   writer.exec("BEGIN IMMEDIATE");
   const watch = new Stopwatch();
   await waiter.release();
-  expect(await watch.elapsed()).toBeLessThan(3_000);
+  assertFasterThan(await watch.elapsed(), 3_000);
 });
 
 test("a released claim acquires nothing, and a release during an attempt undoes that attempt", async () => {
@@ -161,7 +161,7 @@ test("waitTurn returns when the lease is released or expires, or when the wait i
     await claim(there, "key").waitTurn?.(aborter.signal);
     return now() - since;
   };
-  expect(await turn()).toBeLessThan(3_000);
+  assertFasterThan(await turn(), 3_000);
   const dead = claim(here, "key", 600);
   await ask(dead);
   expect(await turn()).toBeGreaterThan(150);
@@ -169,10 +169,10 @@ test("waitTurn returns when the lease is released or expires, or when the wait i
   await ask(holder);
   const aborter = new AbortController();
   setTimeout(() => aborter.abort(), 30);
-  expect(await turn(aborter)).toBeLessThan(3_000);
-  expect(await turn(aborter)).toBeLessThan(3_000);
+  assertFasterThan(await turn(aborter), 3_000);
+  assertFasterThan(await turn(aborter), 3_000);
   setTimeout(() => void holder.release(), 100);
-  expect(await turn()).toBeLessThan(3_000);
+  assertFasterThan(await turn(), 3_000);
 });
 
 test("an attempt that comes after its deadline has no effect", async () => {

@@ -1,7 +1,7 @@
 import { createLocks } from "@dlock/core";
 import { lockInTransaction, mysql2Executor, sqlProvider } from "@dlock/sql";
 import { galeraConfig, isSelected, startMariadb } from "@dlock/testbed";
-import { now, sleep, until } from "@dlock/testbed/kit";
+import { assertFasterThan, now, sleep, until } from "@dlock/testbed/kit";
 import { createPool } from "mysql2/promise";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { newKey } from "../helpers/server.js";
@@ -36,6 +36,6 @@ test.skipIf(node === undefined)(
     connection.release();
     const since = now();
     await (await locks.acquire(key, { waitTimeout: 5_000 })).release();
-    expect(now() - since).toBeLessThan(1_000);
+    assertFasterThan(now() - since, 1_000);
   },
 );

@@ -1,7 +1,7 @@
 import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockBackendError, LockConfigError, LockLostError, type Locks } from "@dlock/core";
 import { lockedTransaction, lockInTransaction } from "@dlock/sql";
-import { sleep } from "@dlock/testbed/kit";
+import { assertFasterThan, sleep } from "@dlock/testbed/kit";
 import type { Knex } from "knex";
 import Libsql from "libsql";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -221,7 +221,7 @@ describe.each(servers)("on $name", (application) => {
         ? "during a COMMIT that got no reply: whether it took effect is not known"
         : "before its COMMIT: nothing was committed";
     expect(String(error)).toContain(`was lost ${known}`);
-    expect(await watch.elapsed()).toBeLessThan(4_000);
+    assertFasterThan(await watch.elapsed(), 4_000);
   });
 
   test("the transaction's own settings are passed on", async () => {

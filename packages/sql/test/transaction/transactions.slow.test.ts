@@ -2,7 +2,7 @@ import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockBackendError, LockConfigError, type Locks, LockTimeoutError } from "@dlock/core";
 import { lockInTransaction, pgExecutor, sqlProvider, type Strategy } from "@dlock/sql";
 import { isSelected, startPgbouncer } from "@dlock/testbed";
-import { assertNoOverlap, now, sleep } from "@dlock/testbed/kit";
+import { assertFasterThan, assertNoOverlap, now, sleep } from "@dlock/testbed/kit";
 import type { Knex } from "knex";
 import pg from "pg";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
@@ -105,7 +105,7 @@ describe.each(variants)("$title", (variant) => {
     });
     const watch = new Stopwatch();
     await (await locks.acquire(key, { waitTimeout: 5_000 })).release();
-    expect(await watch.elapsed()).toBeLessThan(400);
+    assertFasterThan(await watch.elapsed(), 400);
   });
 
   test("takes the same key again, even if the server counts only changed rows", async () => {
@@ -129,7 +129,7 @@ describe.each(variants)("$title", (variant) => {
     await expect(failing).rejects.toBe(undone);
     const watch = new Stopwatch();
     await (await locks.acquire(key, { waitTimeout: 5_000 })).release();
-    expect(await watch.elapsed()).toBeLessThan(600);
+    assertFasterThan(await watch.elapsed(), 600);
   });
 
   test("a holder excludes transactions, which time out and stay usable, and the holder keeps its lock", async () => {
@@ -140,7 +140,7 @@ describe.each(variants)("$title", (variant) => {
         const [since, watch] = [now(), new Stopwatch()];
         await expect(lock(trx, key, { waitTimeout })).rejects.toBeInstanceOf(LockTimeoutError);
         expect(now() - since).toBeGreaterThanOrEqual(waitTimeout - 1);
-        expect(await watch.elapsed()).toBeLessThan(waitTimeout + 300);
+        assertFasterThan(await watch.elapsed(), waitTimeout + 300);
       }
       await trx(table).where({ id: 1 }).update({ value: 7 });
     });
@@ -160,7 +160,7 @@ describe.each(variants)("$title", (variant) => {
       }),
       knex.transaction(async (trx) => lock(trx, key)),
     ]);
-    expect(now() - freed).toBeLessThan(500);
+    assertFasterThan(now() - freed, 500);
   });
 
   test("holders and transactions never have the lock at the same time", async () => {
@@ -248,7 +248,7 @@ describe.each(variants)("$title", (variant) => {
       setTimeout(() => aborter.abort(reason), 100);
       const watch = new Stopwatch();
       await expect(lock(trx, key, { signal: aborter.signal })).rejects.toBe(reason);
-      expect(await watch.elapsed()).toBeLessThan(300);
+      assertFasterThan(await watch.elapsed(), 300);
       await expect(lock(trx, key, { signal: aborter.signal })).rejects.toBe(reason);
     });
   });
@@ -314,7 +314,7 @@ describe.each(servers)("$title", (variant) => {
     const watch = new Stopwatch();
     await variant.database?.terminate((found as { id: number }).id);
     await (await locks.acquire(key, { waitTimeout: 5_000 })).release();
-    expect(await watch.elapsed()).toBeLessThan(2_700);
+    assertFasterThan(await watch.elapsed(), 2_700);
     await trx.rollback().catch(() => {});
     await trx.executionPromise.catch(() => {});
   });

@@ -1,5 +1,5 @@
 import { Stopwatch } from "@dlock/conformance";
-import { now, sleep } from "@dlock/testbed/kit";
+import { assertFasterThan, now, sleep } from "@dlock/testbed/kit";
 import { expect, test, vi } from "vitest";
 import { LeasePoller, type Poll } from "../../src/lock/leases/lease-poller.js";
 
@@ -46,7 +46,7 @@ test("a lease that is about to expire is polled when it does", async () => {
   setTimeout(() => remaining.delete("key"), 50);
   const since = now();
   expect(await watch.wait("key", never())).toBe(true);
-  expect(now() - since).toBeLessThan(1_000);
+  assertFasterThan(now() - since, 1_000);
 });
 
 test("a wake-up polls immediately, even if it arrives during a poll", async () => {
@@ -115,7 +115,7 @@ test("notifications for keys without waiters cause no poll, and those for awaite
   const sinceNotification = new Stopwatch();
   watch.wake("key");
   expect(await waits[0]).toBe(true);
-  expect(await sinceNotification.elapsed()).toBeLessThan(500);
+  assertFasterThan(await sinceNotification.elapsed(), 500);
   remaining.delete("other");
   watch.wake("other");
   expect(await Promise.race([waits[1], sleep(50)])).toBe(true);
@@ -134,7 +134,7 @@ test("genuine notifications are never delayed, however many there are", async ()
     watch.wake("key");
     expect(await wait).toBe(true);
   }
-  expect(now() - since).toBeLessThan(3_000);
+  assertFasterThan(now() - since, 3_000);
 });
 
 test("the tokens that useless polls have spent are refilled over time", async () => {

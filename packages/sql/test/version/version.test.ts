@@ -3,7 +3,7 @@ import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockConfigError } from "@dlock/core";
 import { sqlProvider } from "@dlock/sql";
 import { isSelected, startPgbouncer } from "@dlock/testbed";
-import { paced, sleep, soon, staysPending, until } from "@dlock/testbed/kit";
+import { assertFasterThan, paced, sleep, soon, staysPending, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import {
   application,
@@ -87,7 +87,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     await lockRow(server, key);
     const watch = new Stopwatch();
     await waiter.release();
-    expect(await watch.elapsed()).toBeLessThan(800);
+    assertFasterThan(await watch.elapsed(), 800);
   });
 
   test("keys are told apart byte by byte, however long they are", async () => {
@@ -168,7 +168,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     await sleep(150);
     const watch = new Stopwatch();
     expect(await ask(claim(provider, key))).toBeUndefined();
-    expect(await watch.elapsed()).toBeLessThan(800);
+    assertFasterThan(await watch.elapsed(), 800);
     const waiter = claim(provider, key);
     const aborter = new AbortController();
     let turns = 0;
@@ -193,7 +193,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     await trx.raw(`INSERT INTO dlock_leases (${columns}) VALUES (?, '', '', 1, 0, 0)`, [key]);
     const watch = new Stopwatch();
     expect(await ask(claim(provider, key))).toBeUndefined();
-    expect(await watch.elapsed()).toBeLessThan(2_500);
+    assertFasterThan(await watch.elapsed(), 2_500);
   });
 
   test(
@@ -238,7 +238,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     await lockRow(server, key);
     const watch = new Stopwatch();
     await expect(holder.renew(900)).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
-    expect(await watch.elapsed()).toBeLessThan(1_000);
+    assertFasterThan(await watch.elapsed(), 1_000);
     await until(async () => (await database.sessions()).every(({ waits }) => !waits), 2_000);
   });
 
@@ -300,7 +300,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     for (let queries = 0; queries < 50; queries++) {
       const watch = new Stopwatch();
       await knex.raw("SELECT 1");
-      expect(await watch.elapsed()).toBeLessThan(1_000);
+      assertFasterThan(await watch.elapsed(), 1_000);
     }
     expect((await database.sessions()).length - before).toBeLessThanOrEqual(2 + 4);
     for (const lock of held) await lock.release();
@@ -406,7 +406,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     await other.release();
     expect(await ask(other)).toBeUndefined();
     expect(await ask(claim(provider, "other"))).toBeTypeOf("bigint");
-    expect(await watch.elapsed()).toBeLessThan(800);
+    assertFasterThan(await watch.elapsed(), 800);
   });
 
   test("a dropped table is recreated, and its holders learn that they lost their locks", async () => {

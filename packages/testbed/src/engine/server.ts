@@ -5,6 +5,11 @@ import { recordServer } from "./run-record.js";
 
 const timeoutMs = 90_000;
 
+/** The verdict recognizes this error by its name, and reruns the tests that needed the server. */
+class ServerStartError extends Error {
+  override readonly name = "ServerStartError";
+}
+
 /** A server that the testbed started, with methods for injecting process faults. */
 export class Server {
   readonly #instance: ServerInstance;
@@ -91,7 +96,7 @@ export class Server {
     try {
       await until(checkReady, timeoutMs, () => `${this.#name} did not become ready`);
     } catch (error) {
-      throw new Error(`${(error as Error).message}; the end of its log:\n${await this.#instance.log()}`, {
+      throw new ServerStartError(`${(error as Error).message}; the end of its log:\n${await this.#instance.log()}`, {
         cause: error,
       });
     }

@@ -1,4 +1,7 @@
+import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
+import { TimingError } from "@dlock/conformance";
+import { isLockError } from "@dlock/core";
 import type { Claim, ClaimRequest } from "@dlock/core/adapter";
 import { sleep, soon } from "./time.js";
 
@@ -23,17 +26,19 @@ export async function win(claim: Pick<Claim, "tryAcquire" | "waitTurn">, timeout
       if (token !== undefined) return token;
       await (claim.waitTurn ? claim.waitTurn(aborter.signal) : sleep(20));
     }
-    throw new Error(`The claim did not acquire the lock within ${timeoutMs} ms.`);
+    throw new TimingError(`The claim did not acquire the lock within ${timeoutMs} ms.`);
   } finally {
     clearTimeout(timer);
   }
 }
 
-/**
- * Throws if a lock has more than `maxHolders` holders at the same time. A test that fails this way is never retried, so
- * use it only with leases that are too long to expire on a busy machine.
- */
+/** Throws if a lock has more than `maxHolders` holders at the same time. */
 export function assertNoOverlap(holders: number, maxHolders = 1): void {
-  if (holders <= maxHolders) return;
-  throw Object.assign(new Error(`${holders} hold a lock that admits ${maxHolders}`), { name: "Overlap" });
+  assert.ok(holders <= maxHolders, `${holders} hold a lock that admits ${maxHolders}`);
+}
+
+/** A `catch` handler for a call that an injected fault may fail. Any error but `LOCK_BACKEND` still fails the test. */
+export function allowBackendError(error: unknown): undefined {
+  if (!isLockError(error, "LOCK_BACKEND")) throw error;
+  return undefined;
 }

@@ -1,4 +1,4 @@
-import { judge, Stopwatch } from "@dlock/conformance";
+import { judge, Stopwatch, TimingError } from "@dlock/conformance";
 
 /** How far a timing in a paced test may be off on an idle machine. */
 const toleranceMs = 100;
@@ -34,7 +34,7 @@ export async function until(condition: () => boolean | Promise<boolean>, timeout
   // Conditions often query a server, so back off during a long wait to leave CPU time for other tests.
   const pollDelayMs = (): number => Math.min(25, Math.max(5, (now() - since) / 50));
   for (const stopwatch = new Stopwatch(); !(await condition()); await sleep(pollDelayMs())) {
-    if (await stopwatch.passed(timeoutMs)) throw new Error(`not within ${timeoutMs} ms: ${condition.toString()}`);
+    if (await stopwatch.passed(timeoutMs)) throw new TimingError(`not within ${timeoutMs} ms: ${condition.toString()}`);
   }
 }
 
@@ -43,6 +43,14 @@ export async function took(promise: Promise<unknown>): Promise<number> {
   const stopwatch = new Stopwatch();
   await promise;
   return await stopwatch.elapsed();
+}
+
+/**
+ * Throws a `TimingError` unless a duration is below its limit. Unlike a failed `expect`, that allows a rerun, so use it
+ * only for how long something took in real time, and never for a lease or the order of events.
+ */
+export function assertFasterThan(elapsedMs: number, limitMs: number): void {
+  if (!(elapsedMs < limitMs)) throw new TimingError(`took ${Math.round(elapsedMs)} ms, and the limit is ${limitMs} ms`);
 }
 
 /** Resolves with true if the promise has not settled after `ms`. */

@@ -1,3 +1,5 @@
+import { TimingError } from "@dlock/conformance";
+
 /** Polls `probe` until it returns true. After `timeoutMs`, rejects with the message that `describe` returns. */
 export async function until(
   probe: () => boolean | Promise<boolean>,
@@ -6,7 +8,7 @@ export async function until(
 ): Promise<void> {
   const deadline = performance.now() + timeoutMs;
   while (!(await probe())) {
-    if (performance.now() > deadline) throw new Error(`${describe()} (waited ${timeoutMs} ms)`);
+    if (performance.now() > deadline) throw new TimingError(`${describe()} (waited ${timeoutMs} ms)`);
     await new Promise((resolve) => setTimeout(resolve, 15));
   }
 }
@@ -19,7 +21,7 @@ export async function settledWithin<Value>(
 ): Promise<Value> {
   let timer: NodeJS.Timeout | undefined;
   const timedOut = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`${operation} took longer than ${timeoutMs} ms`)), timeoutMs);
+    timer = setTimeout(() => reject(new TimingError(`${operation} took longer than ${timeoutMs} ms`)), timeoutMs);
   });
   try {
     return await Promise.race([promise, timedOut]);

@@ -1,4 +1,5 @@
 import { relative } from "node:path";
+import { isTimingFailure } from "@dlock/conformance";
 import type { SerializedError } from "vitest";
 import type { TestCase, TestModule, TestSuite } from "vitest/node";
 
@@ -24,19 +25,20 @@ export function failuresOf(module: TestModule): readonly Failure[] {
     if (!errors?.length) return [];
     const title = part.type === "module" ? file : `${file} > ${part.fullName}`;
     const tests = part.type === "test" ? [part.id] : [...part.children.allTests()].map(({ id }) => id);
-    const isFinal = (part.type === "test" && part.options.retry === 0) || provesDefect(errors);
+    const isFinal = (part.type === "test" && isIndependentOfLoad(part)) || !errors.every(tookTooLong);
     return [{ id: part.id, title, module, errors, tests, isFinal }];
   });
 }
 
-/**
- * Returns true for errors that a busy machine cannot explain. Two holders of one lock are always a bug.
- *
- * So is an uncaught error in a child process when the test otherwise passes: the error may come from another test, so a
- * rerun would prove nothing. If the test itself failed too, machine load may have caused both errors.
- */
-function provesDefect(errors: readonly SerializedError[]): boolean {
-  return errors.some(({ name }) => name === "Overlap") || errors[0]?.name === "Uncaught";
+/** `vitest-virtual-time.ts` marks the tests that use fake timers. */
+function isIndependentOfLoad(test: TestCase): boolean {
+  return test.options.retry === 0 || "usesVirtualTime" in test.meta();
+}
+
+/** Races are intermittent, so a rerun would hide them. Only the errors that a busy machine explains may get one. */
+function tookTooLong(error: SerializedError): boolean {
+  const isRunnerTimeout = /^(?:Test|Hook) timed out in \d+ms/.test(error.message);
+  return isRunnerTimeout || error.name === "ServerStartError" || isTimingFailure(error);
 }
 
 /** Returns the file, its suites and its tests. */

@@ -19,7 +19,7 @@ interface Outcome {
  * Reruns failed tests in isolation until each fails again or has passed `repeats` times. Resolves with the failures.
  */
 export async function repeatAlone(vitest: Vitest, suspects: readonly Failure[]): Promise<Outcome> {
-  console.log(`dlock: ${suspects.length} failed beside others; each runs again alone, ${repeats} times …`);
+  console.log(`dlock: ${suspects.length} took too long beside others; each runs again alone, ${repeats} times …`);
   const rounds: Outcome[] = [];
   for (let remaining = suspects; remaining.length > 0 && rounds.length < repeats;) {
     const round = await runOnce(vitest, remaining);

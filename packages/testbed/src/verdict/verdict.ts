@@ -10,9 +10,10 @@ const maxRerunFailures = 20;
 const excerptLines = 12;
 
 /**
- * A Vitest reporter that decides whether the run passed. It reruns each failed test in isolation at the end: a test
- * that machine load disturbed then passes, while a real bug shows up again. The last lines of output list the failures
- * and the totals.
+ * A Vitest reporter that decides whether the run passed. A failure is final unless it says that something took too
+ * long. Such a test is rerun in isolation at the end. Vitest's own `retry` would repeat it under the same load, accept
+ * a single success, and not cover a server that fails to start in a file's setup. The last lines of output list the
+ * failures, the reruns and the totals.
  */
 export class Verdict implements Reporter {
   readonly #leftOut: string | undefined;
@@ -40,7 +41,9 @@ export class Verdict implements Reporter {
     const rerun = suspects.length > 0 ? await repeatAlone(this.#vitest, suspects) : { failures: [], unhandled: [] };
     const flaky = suspects.filter((suspect) => !includesId(rerun.failures, suspect));
     const defects = [
-      ...failures.filter((failure) => !flaky.includes(failure)),
+      ...failures.filter((failure) => !suspects.includes(failure)),
+      // The error of the rerun may be graver than the timeout that led to it.
+      ...suspects.flatMap((suspect) => rerun.failures.find(({ id }) => id === suspect.id) ?? []),
       // If a file's or suite's setup failed, the rerun was the first run of its tests and may reveal new failures.
       ...rerun.failures.filter((failure) => !includesId(failures, failure)),
       ...[...unhandled, ...rerun.unhandled].map((error) => ({
@@ -59,8 +62,9 @@ export class Verdict implements Reporter {
     // Print on exit, after the teardown has stopped the servers and reported uncaught errors of child processes.
     process.once("exit", (status) => {
       for (const { title, errors } of defects) console.log(`FAILED ${title}\n${excerpt(errors)}`);
-      for (const { title, errors } of flaky) {
-        console.log(`dlock: failed once, and passed ${repeats} times alone: ${title} (${firstLine(errors)})`);
+      for (const suspect of suspects) {
+        const outcome = flaky.includes(suspect) ? `passed ${repeats} times alone` : "failed again";
+        console.log(`REPEATED, and ${outcome}: ${suspect.title} (${firstLine(suspect.errors)})`);
       }
       const failed = Math.max(defects.length, status === 0 ? 0 : 1);
       console.log(`${passed + flaky.length} passed, ${failed} failed${this.#leftOut ? `; ${this.#leftOut}` : ""}`);

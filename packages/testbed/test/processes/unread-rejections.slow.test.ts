@@ -1,10 +1,12 @@
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runVitest } from "../run-vitest.js";
 
 const imports = `import { existsSync, writeFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { setTimeout as sleep } from "node:timers/promises";
-const reject = async (ms) => { await sleep(ms); throw new Error("oh after " + ms); };
+import { TimingError } from ${JSON.stringify(join(import.meta.dirname, "../../../conformance/dist/index.js"))};
+const reject = async (ms) => { await sleep(ms); throw new TimingError("oh after " + ms); };
 `;
 
 test("rejections that a failed test leaves behind do not fail the run", async () => {

@@ -1,6 +1,6 @@
 import { createServer, type AddressInfo, type Socket } from "node:net";
 import { isSelected, startZooKeeper } from "@dlock/testbed";
-import { name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { zookeeperProvider } from "@dlock/zookeeper";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { ZooKeeperError } from "../../src/client/protocol/zookeeper-error.js";
@@ -79,7 +79,7 @@ test("close does not wait for an unresponsive server", async () => {
   const provider = zookeeperProvider({ url: `zookeeper://127.0.0.1:${port}` });
   const connecting = expect(provider.connect()).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: false });
   await until(() => sockets.length > 0);
-  expect(await took(provider.close())).toBeLessThan(1_000);
+  assertFasterThan(await took(provider.close()), 1_000);
   await connecting;
   await sleep(50);
   expect(sockets.every(({ destroyed }) => destroyed)).toBe(true);

@@ -7,7 +7,7 @@ import { migrate } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { leader } from "@dlock/core/recipes";
 import { isSelected, Proxy, startZooKeeper } from "@dlock/testbed";
-import { name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { zookeeperProvider } from "@dlock/zookeeper";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { listening } from "../forwarder.js";
@@ -203,7 +203,7 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
     const watch = new Stopwatch();
     await zookeeper.server.kill();
     await until(() => lock.signal.aborted, 4_000);
-    expect(await watch.elapsed()).toBeLessThan(2_100);
+    assertFasterThan(await watch.elapsed(), 2_100);
     expect(() => lock.throwIfLost()).toThrow(expect.objectContaining({ code: "LOCK_LOST" }));
     expect(await lock.release()).toBe(false);
     await sleep(4_000);
@@ -281,7 +281,7 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
     await until(async () => (await zookeeper.watches()).size > 0);
     const ended = took(expect(waiting).rejects.toMatchObject({ code: "LOCK_BACKEND" }));
     way.cut();
-    expect(await ended).toBeLessThan(3_000);
+    assertFasterThan(await ended, 3_000);
     await holder.release();
   });
 
@@ -293,7 +293,7 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
       term.throwIfOver();
       way.freeze();
       const over = took(until(() => term.signal.aborted));
-      expect(await over).toBeLessThan(3_000);
+      assertFasterThan(await over, 3_000);
       way.heal();
       break;
     }
@@ -400,7 +400,7 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
       console.log(performance.now() - since);
       await locks.close();`;
     const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", program]);
-    expect(Number(stdout)).toBeLessThan(2_500);
+    assertFasterThan(Number(stdout), 2_500);
   });
 
   test("order: none keeps and releases its node even if another client changed its data", async () => {

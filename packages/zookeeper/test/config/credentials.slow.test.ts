@@ -1,6 +1,6 @@
 import { createLocks, type Locks } from "@dlock/core";
 import { isSelected, startZooKeeper, type StartedZooKeeper } from "@dlock/testbed";
-import { name, sleep, took, until } from "@dlock/testbed/kit";
+import { assertFasterThan, name, sleep, took, until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { forwardTo } from "../forwarder.js";
 
@@ -41,7 +41,7 @@ describe.runIf(isSelected("zookeeper")).each([
     ];
     for (const call of calls) {
       const outcome = call(locks);
-      expect(await took(outcome.catch(() => {}))).toBeLessThan(2_000);
+      assertFasterThan(await took(outcome.catch(() => {})), 2_000);
       await expect(outcome).rejects.toMatchObject(error);
     }
     await Promise.all(Array.from({ length: 50 }, () => expect(locks.acquire(name())).rejects.toMatchObject(error)));

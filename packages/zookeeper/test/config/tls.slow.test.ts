@@ -10,7 +10,7 @@ import {
   type TlsPort,
   zookeeperTls,
 } from "@dlock/testbed";
-import { name, paced, sleep, took, until } from "@dlock/testbed/kit";
+import { assertFasterThan, name, paced, sleep, took, until } from "@dlock/testbed/kit";
 import { zookeeperProvider, type ZooKeeperServer } from "@dlock/zookeeper";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { forwardTo, listening } from "../forwarder.js";
@@ -246,7 +246,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
       ];
       for (const call of calls) {
         const outcome = call();
-        expect(await took(outcome.catch(() => {}))).toBeLessThan(2_500);
+        assertFasterThan(await took(outcome.catch(() => {})), 2_500);
         await expect(outcome).rejects.toMatchObject(error);
       }
     });
@@ -339,7 +339,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
     const port = await listening(createServer(() => {}));
     const locks = await locksAt({ url: `zookeeper://127.0.0.1:${port}`, tls: { ca: authority.ca } });
     const outcome = locks.tryAcquire("key");
-    expect(await took(outcome.catch(() => {}))).toBeLessThan(6_000);
+    assertFasterThan(await took(outcome.catch(() => {})), 6_000);
     await expect(outcome).rejects.toMatchObject({ message: expect.stringContaining("no answer for 3000 ms") });
   });
 
@@ -349,7 +349,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
         const locks = await createLocks({ url: `zookeeper://127.0.0.1:${port}`, tls: { ca: authority.ca } });
         const outcome = locks.tryAcquire("key").catch((error: unknown) => error);
         await sleep(ms);
-        expect(await took(locks.close())).toBeLessThan(2_000);
+        assertFasterThan(await took(locks.close()), 2_000);
         await outcome;
       }
     }

@@ -1,6 +1,7 @@
 import { Stopwatch } from "@dlock/conformance";
 import { createLocks, type Locks } from "@dlock/core";
 import { startZooKeeper } from "@dlock/testbed";
+import { assertFasterThan } from "@dlock/testbed/kit";
 import { expect, onTestFinished, test } from "vitest";
 
 test("after a server lost its data, an existing client can lock again as soon as new clients can", async () => {
@@ -21,6 +22,6 @@ test("after a server lost its data, an existing client can lock again as soon as
   await other.withLock("key", () => {});
   const others = await watch.elapsed();
   await locks.withLock("key", () => {});
-  expect(await watch.elapsed()).toBeLessThan(others + 3_000);
+  assertFasterThan(await watch.elapsed(), others + 3_000);
   expect(held.signal.aborted).toBe(true);
 });

@@ -1,7 +1,7 @@
 import { Stopwatch } from "@dlock/conformance";
 import { createLocks, type Lock, type LockProvider } from "@dlock/core";
 import { isSelected, startZooKeeperEnsemble } from "@dlock/testbed";
-import { name, sleep, soon, until, win } from "@dlock/testbed/kit";
+import { assertFasterThan, name, sleep, soon, until, win } from "@dlock/testbed/kit";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { forwardTo } from "../forwarder.js";
 import { opener } from "../open-provider.js";
@@ -105,7 +105,7 @@ describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
     onTestFinished(async () => void (await restartFollowers()));
     await Promise.all(followers.map(({ server }) => server.kill()));
     await until(() => loss.at !== undefined);
-    expect(await watch.elapsed()).toBeLessThan(sessionTimeout + 100);
+    assertFasterThan(await watch.elapsed(), sessionTimeout + 100);
     await sleep(2_000);
     expect(seen.lock).toBeUndefined();
     expect(await lock.release()).toBe(false);

@@ -1,6 +1,6 @@
 import { createLocks, type Locks } from "@dlock/core";
 import { isSelected, startZooKeeper, type StartedZooKeeper } from "@dlock/testbed";
-import { name, took } from "@dlock/testbed/kit";
+import { assertFasterThan, name, took } from "@dlock/testbed/kit";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 
 describe.runIf(isSelected("zookeeper"))("after a restore from a backup", () => {
@@ -45,7 +45,7 @@ describe.runIf(isSelected("zookeeper"))("after a restore from a backup", () => {
     // Other clients add transactions, so that the returning process cannot see that some are missing.
     await restore();
     for (let turn = 0; turn < 20; turn++) await other.withLock(name(), () => {});
-    expect(await took(other.withLock(key, () => {}))).toBeLessThan(5_000);
+    assertFasterThan(await took(other.withLock(key, () => {})), 5_000);
     await old.withLock(key, () => {});
     // The lock that the process held throughout stays held.
     kept.throwIfLost();

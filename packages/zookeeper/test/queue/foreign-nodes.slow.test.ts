@@ -1,5 +1,5 @@
 import { isSelected, startZooKeeper, type StartedZooKeeper } from "@dlock/testbed";
-import { name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { Session } from "../../src/client/session.js";
 import { reaping } from "../harness.js";
@@ -157,7 +157,7 @@ describe.runIf(isSelected("zookeeper"))("foreign nodes in an open chroot", () =>
     for (let n = 0; n < 5; n++) await other.create(`/${key}/huge-${n}`, Buffer.alloc(900_000), { kind: "persistent" });
     // The test's own observer is a session too.
     expect(Math.abs((await packets()) - alone)).toBeLessThan(6);
-    expect(await took(once())).toBeLessThan(1_500);
+    assertFasterThan(await took(once()), 1_500);
     expect(await provider.inspect(key)).toMatchObject({ holders: [], waiters: [] });
     expect(await provider.forceRelease(key)).toBe(false);
     expect((await nodesOf(key)).length).toBe(names.length + 5);

@@ -1,5 +1,5 @@
 import { isSelected, startZooKeeper } from "@dlock/testbed";
-import { assertNoOverlap, name, requestFor, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { assertFasterThan, assertNoOverlap, name, requestFor, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { Session } from "../../src/client/session.js";
 import { zookeeperProvider } from "../../src/zookeeper-provider.js";
@@ -27,7 +27,7 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
       for (const ask of [() => win(second), () => second.release()]) {
         const from = performance.now();
         // Two round trips would take 1,200 ms.
-        expect(await took(ask())).toBeLessThan(1_150);
+        assertFasterThan(await took(ask()), 1_150);
         expect(performance.now() - from).toBeGreaterThan(595);
       }
     },

@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { LockConfigError } from "@dlock/core";
 import { isSelected, startZooKeeper } from "@dlock/testbed";
-import { name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { reaping } from "../harness.js";
 import { opener } from "../open-provider.js";
@@ -153,7 +153,7 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     await until(async () => (await nodesOf(key)).length === 4);
     way.freeze();
     for (const holder of holders) await holder.release();
-    expect(await took(next)).toBeLessThan(5_000);
+    assertFasterThan(await took(next), 5_000);
   });
 
   test.each([5, 200])("a released permit wakes one of %i waiters", async (size) => {
@@ -199,7 +199,7 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     const wakeUp = took(second.waitTurn(AbortSignal.timeout(20_000)));
     for (const holder of holders) await holder.release();
     await win(first);
-    expect(await wakeUp).toBeLessThan(2_500);
+    assertFasterThan(await wakeUp, 2_500);
     await win(second);
   });
 
@@ -224,7 +224,7 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     expect(await attempt).toBeUndefined();
     const wakeUp = took(late.waitTurn(AbortSignal.timeout(3_000)));
     await second.release();
-    expect(await wakeUp).toBeLessThan(2_000);
+    assertFasterThan(await wakeUp, 2_000);
     await win(late, 3_000);
   });
 

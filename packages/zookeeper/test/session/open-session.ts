@@ -1,9 +1,5 @@
 import { monotonicNow } from "@dlock/core/adapter";
-import { took as timeOf } from "@dlock/testbed/kit";
 import { Session, type SessionOptions } from "../../src/client/session.js";
-
-/** Resolves with the milliseconds until the promise resolves or rejects, excluding machine stalls. */
-export const took = (promise: Promise<unknown>): Promise<number> => timeOf(promise.catch(() => {}));
 
 export const name = (): string => `/session-${crypto.randomUUID().slice(0, 8)}`;
 

@@ -3,10 +3,10 @@ import { type AddressInfo, connect, createServer } from "node:net";
 import { promisify } from "node:util";
 import { Stopwatch } from "@dlock/conformance";
 import { isSelected, Proxy, startZooKeeper, type StartedZooKeeper } from "@dlock/testbed";
-import { sleep, until } from "@dlock/testbed/kit";
+import { assertFasterThan, sleep, took, until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { Session } from "../../src/client/session.js";
-import { bytes, name, opener, took } from "./open-session.js";
+import { bytes, name, opener } from "./open-session.js";
 
 const open = opener((close) => onTestFinished(close));
 const unsent = { name: "ZooKeeperError", reason: "CONNECTION_LOSS", noEffect: true };
@@ -26,7 +26,7 @@ describe.runIf(isSelected("zookeeper"))("a session under faults", () => {
 
   test("opening fails immediately with the socket's error if there is no server", async () => {
     const opening = open([1, 2], {}, 20_000);
-    await expect(took(opening)).resolves.toBeLessThan(500);
+    assertFasterThan(await took(Promise.allSettled([opening])), 500);
     await expect(opening).rejects.toMatchObject({ ...unsent, cause: { code: "ECONNREFUSED" } });
   });
 
@@ -34,7 +34,7 @@ describe.runIf(isSelected("zookeeper"))("a session under faults", () => {
     const link = await linked();
     link.freeze();
     const opening = open(link.port, {}, 300);
-    expect(await took(opening)).toBeLessThan(450);
+    assertFasterThan(await took(Promise.allSettled([opening])), 450);
     await expect(opening).rejects.toMatchObject(unsent);
     link.heal();
     await sleep(100);
@@ -65,7 +65,7 @@ describe.runIf(isSelected("zookeeper"))("a session under faults", () => {
       await session.ready(performance.now() + 3_000);
       await session.checkNode("/");
     };
-    expect(await took(again())).toBeLessThan(7_000);
+    assertFasterThan(await took(again()), 7_000);
     expect(session.id).toBe(id);
   });
 
@@ -81,7 +81,7 @@ describe.runIf(isSelected("zookeeper"))("a session under faults", () => {
       session.checkNode(path),
       session.exists(path),
     ];
-    expect(await took(Promise.allSettled(asked))).toBeLessThan(50);
+    assertFasterThan(await took(Promise.allSettled(asked)), 50);
     for (const each of asked) await expect(each).rejects.toMatchObject(unsent);
     link.heal();
     await session.ready(performance.now() + 2_000);
@@ -109,7 +109,7 @@ describe.runIf(isSelected("zookeeper"))("a session under faults", () => {
     link.freeze();
     await expect(session.exists("/")).rejects.toMatchObject(unknown);
     expect(performance.now() - since).toBeGreaterThan(timeout / 3);
-    expect(performance.now() - since).toBeLessThan(timeout);
+    assertFasterThan(performance.now() - since, timeout);
     expect(session.isConnected).toBe(false);
     expect(session.lost.aborted).toBe(false);
   });
@@ -309,7 +309,7 @@ describe.runIf(isSelected("zookeeper"))("a session under faults", () => {
         const session = await reach(link);
         // Only a server that could reply gets a second to do so.
         const limit = state === "whose server stands still" ? 2_000 : 1_000;
-        expect(await took(Promise.all([session.close(), session.close()]))).toBeLessThan(limit);
+        assertFasterThan(await took(Promise.all([session.close(), session.close()])), limit);
         expect(session.lost.aborted).toBe(true);
         link.heal();
         await sleep(100);
@@ -457,6 +457,6 @@ describe.runIf(isSelected("zookeeper"))("a session under faults", () => {
     const child = promisify(execFile)(process.execPath, ["--input-type=module", "-e", program], { timeout: 10_000 });
     const watch = new Stopwatch();
     expect((await child).stdout).toContain("done");
-    expect(await watch.elapsed()).toBeLessThan(5_000);
+    assertFasterThan(await watch.elapsed(), 5_000);
   });
 });

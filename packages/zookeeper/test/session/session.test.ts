@@ -1,7 +1,7 @@
 import { type AddressInfo, connect, createServer } from "node:net";
 import { Stopwatch } from "@dlock/conformance";
 import { isSelected, startZooKeeper, type StartedZooKeeper } from "@dlock/testbed";
-import { paced, sleep, until } from "@dlock/testbed/kit";
+import { assertFasterThan, paced, sleep, until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { PendingCalls } from "../../src/client/connection/pending-calls.js";
 import { exists } from "../../src/client/protocol/operation.js";
@@ -189,7 +189,7 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
     expect((await listed).children).toEqual([(await made).path.slice(path.length + 1)]);
     expect(order).toEqual(["made", "listed"]);
     // One round trip, not two.
-    expect(await watch.elapsed()).toBeLessThan(190);
+    assertFasterThan(await watch.elapsed(), 190);
   });
 
   describe("its watches", () => {

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
-import { hasCode } from "../../context/assertions.js";
+import { assertReleases, hasCode } from "../../context/assertions.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { untilContended } from "../../context/observations.js";
 import { sleep } from "../../time/clock.js";
 import { handledLater, settledWithin } from "../../time/deadlines.js";
 import { Stopwatch } from "../../time/stopwatch.js";
+import { assertInTime } from "../../time/timing-error.js";
 
 /** Tests of connections that break or freeze while a client is idle, waits for a lock or holds it. */
 export const brokenConnections: readonly ConformanceTest[] = [
@@ -17,7 +18,7 @@ export const brokenConnections: readonly ConformanceTest[] = [
       const [waiter, holder] = [await context.locks(peer), await context.locks(other)];
       const key = context.key();
       const lock = await holder.acquire(key);
-      const waits = untilContended(waiter);
+      const waits = untilContended(waiter, lock);
       const next = handledLater(waiter.acquire(key));
       await settledWithin(2 * context.slackMs, waits, "waiting");
       peer.link.cut();
@@ -27,7 +28,7 @@ export const brokenConnections: readonly ConformanceTest[] = [
       await sleep(context.slackMs);
       await lock.release();
       const served = await settledWithin(2_000 + context.ttl + context.slackMs, next, "the waiter");
-      assert.equal(await served.release(), true);
+      await assertReleases(served);
     },
   },
   {
@@ -43,7 +44,7 @@ export const brokenConnections: readonly ConformanceTest[] = [
       // Core compares a silence with the latency that it has seen. If the only reply so far had included connecting,
       // the silence of a driver that waits for its server could pass for an ordinary round trip.
       await waiter.withLock(context.key(), () => {});
-      const waits = untilContended(waiter);
+      const waits = untilContended(waiter, { key });
       const next = handledLater(waiter.acquire(key, { waitTimeout: 4 * context.slackMs }));
       await settledWithin(2 * context.slackMs, waits, "waiting");
       peer.link.cut();
@@ -62,7 +63,7 @@ export const brokenConnections: readonly ConformanceTest[] = [
       const [waiter, holder] = [await context.locks(peer), await context.locks(other)];
       const key = context.key();
       const lock = await holder.acquire(key);
-      const waits = untilContended(waiter);
+      const waits = untilContended(waiter, lock);
       const next = handledLater(waiter.acquire(key, { ttl: context.ttl }));
       await settledWithin(2 * context.slackMs, waits, "waiting");
       peer.link.cut();
@@ -122,7 +123,7 @@ export const brokenConnections: readonly ConformanceTest[] = [
         // core's.
         second = sleep(1_000).then(() => new Stopwatch());
       });
-      assert.ok((await (await second).elapsed()) <= context.slackMs, "the result waited for the release");
+      assertInTime((await (await second).elapsed()) <= context.slackMs, "the result waited for the release");
     },
   },
   {
@@ -142,7 +143,7 @@ export const brokenConnections: readonly ConformanceTest[] = [
       await holder.release();
       const bound = Math.max(context.deadWaiterMs, context.lifetimeMs(dead));
       const lock = await settledWithin(bound + context.slackMs, waiting, "the waiter behind a dead one");
-      assert.equal(await lock.release(), true);
+      await assertReleases(lock);
     },
   },
 ];

@@ -91,9 +91,9 @@ export const cleanup: readonly ConformanceTest[] = [
         // Use a long ttl. If the hold expired during a stall, one of the calls below would get the lock and never
         // release it.
         const lock = await locks.acquire(key, { ttl: context.longTtlMs });
-        await other.tryAcquire(key);
-        await other.acquire(key, { waitTimeout: 1 }).catch(() => {});
-        await other.acquire(key, { signal: AbortSignal.timeout(1) }).catch(() => {});
+        assert.equal(await other.tryAcquire(key), undefined);
+        await assert.rejects(other.acquire(key, { waitTimeout: 1 }), "a held lock was granted");
+        await assert.rejects(other.acquire(key, { signal: AbortSignal.timeout(1) }), "a held lock was granted");
         const next = handledLater(other.withLock(key, async () => {}));
         await lock.release();
         await settledWithin(10_000 + context.slackMs, next, "the waiter behind two cancelled waiters");
@@ -104,8 +104,7 @@ export const cleanup: readonly ConformanceTest[] = [
         const key = context.key();
         const holding = [locks, other].map((client) => client.acquire(key, { ...options, ttl: context.longTtlMs }));
         const held = await settledWithin(10_000 + context.slackMs, Promise.all(holding), "two concurrent holders");
-        const extra = await other.acquire(key, { limit: options.limit, waitTimeout: 1 }).catch(() => undefined);
-        await extra?.release();
+        await assert.rejects(other.acquire(key, { limit: options.limit, waitTimeout: 1 }), "a full lock was granted");
         await Promise.all(held.map((lock) => lock.release()));
       }
       await until(

@@ -26,7 +26,7 @@ export const clientProcesses: readonly ConformanceTest[] = [
         const [peer, other] = [await context.linkedPeer(), await context.peer()];
         const locks = await context.locks(peer, { backendTimeout: context.ttl });
         const [held, contendedKey] = [context.key(), context.key()];
-        await locks.acquire(held, { ttl: context.ttl });
+        await locks.acquire(held, { ttl: context.ttl, backendTimeout: 10_000 });
         const blocker = context.claim(other, { key: contendedKey });
         await context.acquireWithin(blocker);
         const waits = [

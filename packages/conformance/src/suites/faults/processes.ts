@@ -3,7 +3,7 @@ import { spawn, type TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { now, sleep } from "../../time/clock.js";
 import { handledLater, until, settledWithin } from "../../time/deadlines.js";
-import { assertExclusive } from "../../time/judge.js";
+import { assertReleases } from "../../context/assertions.js";
 
 /** Tests with real processes that contend, crash and pause. */
 export const processes: readonly ConformanceTest[] = [
@@ -20,8 +20,8 @@ export const processes: readonly ConformanceTest[] = [
       for (const [index, span] of spans.entries()) {
         const before = spans[index - 1];
         if (before === undefined) continue;
-        assertExclusive(before.to <= span.from, "two processes were in the critical section at the same time");
-        assertExclusive(before.token < span.token, "the later section has the smaller token");
+        assert.ok(before.to <= span.from, "two processes were in the critical section at the same time");
+        assert.ok(before.token < span.token, "the later section has the smaller token");
       }
       assert.equal(spans.length, 45);
     },
@@ -43,7 +43,7 @@ export const processes: readonly ConformanceTest[] = [
         "the next holder",
       );
       assert.ok(lock.fencingToken > token);
-      assert.equal(await lock.release(), true);
+      await assertReleases(lock);
     },
   },
   {
@@ -65,7 +65,7 @@ export const processes: readonly ConformanceTest[] = [
         next,
         "the waiter behind a dead one",
       );
-      assert.equal(await served.release(), true);
+      await assertReleases(served);
     },
   },
   {
@@ -93,7 +93,7 @@ export const processes: readonly ConformanceTest[] = [
       assert.equal(await holder.release(), false);
       lock.throwIfLost();
       await context.assertTaken(await context.peer(), key);
-      assert.equal(await lock.release(), true);
+      await assertReleases(lock);
     },
   },
   {

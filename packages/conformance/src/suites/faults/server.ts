@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { assertTokenIncreased, hasCode } from "../../context/assertions.js";
+import { assertReleases, assertTokenIncreased, hasCode } from "../../context/assertions.js";
 import { withBestEffortTokens } from "../../context/exemptions.js";
 import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
@@ -64,7 +64,7 @@ export const server: readonly ConformanceTest[] = [
       const [holder, waiter] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
       const key = context.key();
       const lock = await holder.acquire(key, { ttl: context.ttl });
-      const waits = untilContended(waiter);
+      const waits = untilContended(waiter, lock);
       const next = handledLater(waiter.acquire(key, { ttl: context.ttl }));
       await settledWithin(2 * context.slackMs, waits, "waiting");
       await context.harness.server?.restart?.({ keepData: true });
@@ -81,7 +81,7 @@ export const server: readonly ConformanceTest[] = [
       const [holder, waiter] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
       const key = context.key();
       const lock = await holder.acquire(key, { ttl: context.ttl });
-      const waits = untilContended(waiter);
+      const waits = untilContended(waiter, lock);
       const next = handledLater(waiter.acquire(key, { ttl: context.ttl }));
       await settledWithin(2 * context.slackMs, waits, "waiting");
       await context.harness.server?.restart?.({ keepData: false });
@@ -118,7 +118,7 @@ export const server: readonly ConformanceTest[] = [
         locks.acquire(key),
         "acquire, after the server resumed",
       );
-      assert.equal(await lock.release(), true);
+      await assertReleases(lock);
     },
   },
 ];

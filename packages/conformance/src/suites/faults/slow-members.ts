@@ -5,6 +5,7 @@ import type { ConformanceTest } from "../../context/conformance-test.js";
 import type { Link, Peer } from "../../harness/harness.js";
 import { now, sleep } from "../../time/clock.js";
 import { Stopwatch } from "../../time/stopwatch.js";
+import { assertInTime } from "../../time/timing-error.js";
 
 const ofQuorum = {
   exempt: ({ exclusion }) => (exclusion === "quorum" ? undefined : `exclusion: ${exclusion}`),
@@ -116,6 +117,6 @@ async function holdWithoutSlow(context: TestContext, { claim, slow }: OpenQuorum
 
 async function until(context: TestContext, holds: () => Promise<boolean>, failure: string): Promise<void> {
   for (const stopwatch = new Stopwatch(); !(await holds()); await sleep(5)) {
-    assert.ok(!(await stopwatch.passed(2 * context.slackMs)), failure);
+    assertInTime(!(await stopwatch.passed(2 * context.slackMs)), failure);
   }
 }

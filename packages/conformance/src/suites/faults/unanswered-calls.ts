@@ -4,6 +4,7 @@ import type { ConformanceTest } from "../../context/conformance-test.js";
 import { now, sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
 import { Stopwatch } from "../../time/stopwatch.js";
+import { assertInTime } from "../../time/timing-error.js";
 
 /** Tests of requests that get no reply in time. */
 export const unansweredCalls: readonly ConformanceTest[] = [
@@ -43,7 +44,7 @@ export const unansweredCalls: readonly ConformanceTest[] = [
       const stopwatch = new Stopwatch();
       const waitTimeout = context.slackMs;
       await assert.rejects(locks.acquire(key, { waitTimeout }), hasCode("LOCK_BACKEND"));
-      assert.ok(
+      assertInTime(
         (await stopwatch.elapsed()) <= waitTimeout + context.slackMs,
         "waitTimeout was exceeded while the backend was unresponsive",
       );

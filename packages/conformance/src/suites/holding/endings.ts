@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import type { AcquireOptions } from "@dlock/core";
-import { hasCode } from "../../context/assertions.js";
+import { assertReleases, hasCode } from "../../context/assertions.js";
 import { withLease, withoutSemaphore, withoutLease, withoutShared } from "../../context/exemptions.js";
 import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { now } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
+import { assertInTime } from "../../time/timing-error.js";
 
 /** Tests of `expireIn`, with which a holder leaves its lock to expire. */
 export const endings: readonly ConformanceTest[] = [
@@ -62,7 +63,7 @@ export const endings: readonly ConformanceTest[] = [
       await assert.rejects(lock.expireIn(context.ttl), hasCode("LOCK_CONFIG"));
       lock.throwIfLost();
       await context.assertTaken(other, key);
-      assert.equal(await lock.release(), true);
+      await assertReleases(lock);
       await assert.rejects(locks.acquire(key, { alive: "lease" }), hasCode("LOCK_CONFIG"));
       await context.assertFree(other, key);
     },
@@ -83,7 +84,10 @@ async function assertExpiresIn(
   const [holder, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
   const lock = await holder.acquire(key, { ttl, ...options });
   const since = now();
-  assert.equal(await lock.expireIn(ms), true, "the backend did not confirm expireIn");
+  const validUntil = since + Math.min(ms, lock.certainFor());
+  const isConfirmed = await lock.expireIn(ms);
+  assertInTime(isConfirmed || now() < validUntil, "the lease ran out before expireIn was confirmed");
+  assert.equal(isConfirmed, true, "the backend did not confirm expireIn");
   await settledWithin(2_000 + context.slackMs, holder.close({ grace: 60_000 }), "close, which has nothing to wait for");
   const next = other.acquire(key).then(() => now() - since);
   assertNotEarly(await settledWithin(ms + context.slackMs, next, "the next holder"), ms);

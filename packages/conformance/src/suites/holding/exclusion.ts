@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
-import { assertExclusive } from "../../time/judge.js";
 
 /** Tests of mutual exclusion. */
 export const exclusion: readonly ConformanceTest[] = [
@@ -50,7 +49,7 @@ export const exclusion: readonly ConformanceTest[] = [
           const claim = context.claim(peer, { key });
           await context.acquireWithin(claim, 10_000 + 100 * context.slackMs);
           inside += 1;
-          assertExclusive(inside === 1, "two claims held the key at the same time");
+          assert.ok(inside === 1, "two claims held the key at the same time");
           const read = stock;
           await sleep(1);
           stock = read - 1;

@@ -18,11 +18,9 @@ export const leases: readonly ConformanceTest[] = [
     title: "a renewed hold lasts for a full ttl from the renewal",
     needsExpiry: true,
     run: (context) =>
-      assertLastsFullTtl(context, async (claim) => {
+      assertLastsFullTtl(context, async (claim, { sentAt }) => {
         await sleep(context.ttl * 0.5);
-        const sentAt = now();
-        if (claim.renew) assert.equal(await claim.renew(context.ttl), true, "the renewal of a valid hold was refused");
-        return sentAt;
+        return context.renew(claim, sentAt);
       }),
   },
   {

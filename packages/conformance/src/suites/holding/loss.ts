@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { hasCode } from "../../context/assertions.js";
+import { assertReleases, hasCode } from "../../context/assertions.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { abortTime, assertLossReportedFirst, EventLoopMonitor } from "../../context/observations.js";
 import { now, sleep, blockEventLoop } from "../../time/clock.js";
@@ -157,7 +157,7 @@ export const loss: readonly ConformanceTest[] = [
       const lost: unknown[] = [];
       const locks = await context.locks(peer, { on: { lost: (event) => lost.push(event) } });
       const lock = await locks.acquire(context.key(), { ttl: context.ttl });
-      assert.equal(await lock.release(), true);
+      await assertReleases(lock);
       await locks.withLock(context.key(), { ttl: context.ttl }, async () => {});
       await locks.close();
       await peer.close();

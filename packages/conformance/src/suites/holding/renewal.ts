@@ -6,6 +6,7 @@ import type { ConformanceTest } from "../../context/conformance-test.js";
 import { abortTime, assertKeepsOut } from "../../context/observations.js";
 import { now, sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
+import { assertReleases } from "../../context/assertions.js";
 
 /** Tests of automatic renewal. */
 export const renewal: readonly ConformanceTest[] = [
@@ -17,7 +18,7 @@ export const renewal: readonly ConformanceTest[] = [
       const key = context.key();
       const lock = await holder.acquire(key, { ttl: context.renewedTtlMs });
       for (const end = now() + 3 * lock.ttl; now() < end; await sleep(lock.ttl / 5)) await assertKeepsOut(lock, other);
-      assert.equal(await lock.release(), true);
+      await assertReleases(lock);
     },
   },
   {
@@ -35,7 +36,7 @@ export const renewal: readonly ConformanceTest[] = [
         await sleep(lock.ttl);
         lock.throwIfLost();
       }
-      assert.equal(await lock.release(), true);
+      await assertReleases(lock);
     },
   },
   {
@@ -51,8 +52,7 @@ export const renewal: readonly ConformanceTest[] = [
         return;
       }
       await sleep(lock.ttl);
-      lock.throwIfLost();
-      assert.equal(await lock.release(), true);
+      await assertReleases(lock);
     },
   },
   {
@@ -65,8 +65,8 @@ export const renewal: readonly ConformanceTest[] = [
         await settledWithin(lock.ttl + context.slackMs, notified, "the signal");
       } else {
         await sleep(lock.ttl);
+        lock.throwIfLost();
       }
-      assert.equal(lock.signal.aborted, context.harness.guarantees.alive === "connection");
     },
   },
   {
@@ -86,7 +86,7 @@ export const renewal: readonly ConformanceTest[] = [
       peer.link.delay((lock.ttl * share) / 2);
       for (const end = now() + 2 * lock.ttl; now() < end; await sleep(lock.ttl / 5)) await assertKeepsOut(lock, others);
       peer.link.heal();
-      assert.equal(await lock.release(), true);
+      await assertReleases(lock);
     },
   },
   {
@@ -115,7 +115,7 @@ export const renewal: readonly ConformanceTest[] = [
       assert.equal(await other.provider.forceRelease?.(ended.key), true);
       await settledWithin(ended.ttl + context.slackMs, notified, "the signal of the hold that ended");
       await sleep(ended.ttl);
-      for (const lock of kept) assert.equal(await lock.release(), true, "losing one hold also ended another");
+      for (const lock of kept) await assertReleases(lock);
     },
   },
   {

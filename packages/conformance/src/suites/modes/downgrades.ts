@@ -3,6 +3,7 @@ import { withoutShared } from "../../context/exemptions.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { listenForTurn } from "../../context/waiting-claims.js";
 import { Stopwatch } from "../../time/stopwatch.js";
+import { assertInTime } from "../../time/timing-error.js";
 
 const shared = { mode: "shared" } as const;
 
@@ -118,7 +119,7 @@ export const downgrades: readonly ConformanceTest[] = [
       });
       const stopwatch = new Stopwatch();
       const lock = await remote.acquire(key, { waitTimeout: 30_000 });
-      assert.ok(
+      assertInTime(
         (await stopwatch.elapsed()) <= context.slackMs,
         "a downgraded hold was not released when its critical section ended",
       );

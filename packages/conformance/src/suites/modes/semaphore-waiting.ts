@@ -6,7 +6,7 @@ import type { ConformanceTest } from "../../context/conformance-test.js";
 import { acquireInTurn } from "../../context/waiting-claims.js";
 import { sleep } from "../../time/clock.js";
 import { handledLater, until, settledWithin } from "../../time/deadlines.js";
-import { assertExclusive } from "../../time/judge.js";
+import { assertReleases } from "../../context/assertions.js";
 
 const limit = 3;
 
@@ -73,13 +73,13 @@ export const semaphoreWaiting: readonly ConformanceTest[] = [
       const counted = countCalls(remote.provider);
       const [holder, waiter] = [await context.locks(local), await context.locks(counted)];
       const key = context.key();
-      const options = { limit: 2, ttl: context.ttl };
+      const options = { limit: 2, ttl: context.renewedTtlMs };
       const locks = [await holder.acquire(key, options), await holder.acquire(key, options)] as const;
       const next = handledLater(waiter.acquire(key, options));
       await sleep(3 * locks[0].ttl);
       const attempts = counted.calls("tryAcquire");
       assert.ok(attempts <= 8, `${attempts} attempts while the holders renewed for three times their ttl`);
-      assert.equal(await locks[0].release(), true, "a permit was lost although it was renewed");
+      await assertReleases(locks[0]);
       await settledWithin(context.slackMs, next, "the waiter, after the release");
     },
   },
@@ -98,7 +98,7 @@ export const semaphoreWaiting: readonly ConformanceTest[] = [
           locks.withLock(key, { limit }, async () => {
             inside += 1;
             maxConcurrent = Math.max(maxConcurrent, inside);
-            assertExclusive(inside <= limit, `${inside} critical sections are running, but the limit is ${limit}`);
+            assert.ok(inside <= limit, `${inside} critical sections are running, but the limit is ${limit}`);
             // The first holders stay until the limit is reached, which must happen because there are more callers than
             // permits.
             await until(() => maxConcurrent === limit, timeout, "reaching the limit");

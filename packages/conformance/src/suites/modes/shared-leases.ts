@@ -84,8 +84,7 @@ export const sharedLeases: readonly ConformanceTest[] = [
       let { sentAt } = await context.acquireWithin(reader);
       for (let round = 0; round < 3; round++) {
         await sleep(context.ttl / 2);
-        sentAt = now();
-        if (reader.renew) assert.equal(await reader.renew(context.ttl), true, "the renewal of a reader was refused");
+        sentAt = await context.renew(reader, sentAt);
       }
       context.simulateCrash(expiring);
       const end = context.certainUntil(reader, sentAt);

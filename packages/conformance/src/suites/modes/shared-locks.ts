@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { countCalls } from "../../context/call-counter.js";
-import { hasCode } from "../../context/assertions.js";
+import { assertReleases, hasCode } from "../../context/assertions.js";
 import { withPolling, withoutShared } from "../../context/exemptions.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { untilContended } from "../../context/observations.js";
 import { sleep } from "../../time/clock.js";
 import { handledLater, settledWithin } from "../../time/deadlines.js";
-import { assertExclusive } from "../../time/judge.js";
 import { Stopwatch } from "../../time/stopwatch.js";
+import { assertInTime } from "../../time/timing-error.js";
 
 const shared = { mode: "shared" } as const;
 
@@ -22,7 +22,7 @@ export const sharedLocks: readonly ConformanceTest[] = [
       const counted = countCalls(remote.provider);
       const [holder, waiter] = [await context.locks(local), await context.locks(counted)];
       const [read, written] = [context.key(), context.key()];
-      const { ttl } = context;
+      const ttl = context.renewedTtlMs;
       const readers = [await holder.acquire(read, { ...shared, ttl }), await holder.acquire(read, { ...shared, ttl })];
       const writer = await holder.acquire(written, { ttl });
       const [toWrite, toRead] = [handledLater(waiter.acquire(read)), handledLater(waiter.acquire(written, shared))];
@@ -32,9 +32,7 @@ export const sharedLocks: readonly ConformanceTest[] = [
         attempts <= 16,
         `${attempts} attempts of two waiters while the holders renewed for three times their ttl`,
       );
-      for (const lock of [...readers, writer]) {
-        assert.equal(await lock.release(), true, "a hold was lost although it was renewed");
-      }
+      for (const lock of [...readers, writer]) await assertReleases(lock);
       await settledWithin(context.slackMs, Promise.all([toWrite, toRead]), "the waiters, after the release");
     },
   },
@@ -52,14 +50,14 @@ export const sharedLocks: readonly ConformanceTest[] = [
           if ((round + index) % 4 === 0) {
             await locks.withLock(key, async () => {
               writers += 1;
-              assertExclusive(readers === 0 && writers === 1, "a writer's critical section overlapped another");
+              assert.ok(readers === 0 && writers === 1, "a writer's critical section overlapped another");
               await sleep(1);
               writers -= 1;
             });
           } else {
             await locks.withLock(key, shared, async () => {
               readers += 1;
-              assertExclusive(writers === 0, "a reader got the lock while a writer held it");
+              assert.ok(writers === 0, "a reader got the lock while a writer held it");
               await sleep(2);
               readers -= 1;
             });
@@ -84,9 +82,9 @@ export const sharedLocks: readonly ConformanceTest[] = [
         }
         lock.throwIfLost();
       });
-      assert.ok((await stopwatch.elapsed()) < 5_000 + context.slackMs, "the upgrade was not rejected immediately");
-      const joined = untilContended(locks);
+      assertInTime((await stopwatch.elapsed()) < 5_000 + context.slackMs, "the upgrade was not rejected immediately");
       const reader = await locks.acquire(key, shared);
+      const joined = untilContended(locks, reader);
       const writer = handledLater(locks.acquire(key));
       await settledWithin(2_000 + context.slackMs, joined, "the contended event");
       assert.equal(await reader.release(), true);

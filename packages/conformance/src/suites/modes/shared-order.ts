@@ -8,6 +8,7 @@ import { listenForTurn } from "../../context/waiting-claims.js";
 import { now } from "../../time/clock.js";
 import { handledLater, settledWithin, until } from "../../time/deadlines.js";
 import { ReaderStream } from "./reader-stream.js";
+import { assertReleases } from "../../context/assertions.js";
 
 const shared = { mode: "shared" } as const;
 const exempt = (guarantees: Guarantees) => withoutShared(guarantees) ?? withoutOrder(guarantees);
@@ -155,7 +156,7 @@ export const sharedOrder: readonly ConformanceTest[] = [
           `a writer behind a stream of readers`,
         );
         assert.equal(stream.inside, 0, `a writer got the lock while a reader held it, after ${now() - since} ms`);
-        assert.equal(await lock.release(), true);
+        await assertReleases(lock);
       }
     },
   },

@@ -14,7 +14,8 @@ export const leaders: readonly ConformanceTest[] = [
     title: "a leader stays the only leader beyond its lease by renewing, and its successor gets a larger token",
     async run(context) {
       const key = context.key();
-      const [first, second] = [await candidate(context, key), await candidate(context, key)];
+      const options = { lease: context.renewedTtlMs, renewDeadline: 0.97 * context.renewedTtlMs };
+      const [first, second] = [await candidate(context, key, options), await candidate(context, key, options)];
       const term = await termOf(first);
       let followed = false;
       const next = handledLater(
@@ -22,7 +23,7 @@ export const leaders: readonly ConformanceTest[] = [
           followed = true;
         }),
       );
-      await sleep(1.3 * context.ttl);
+      await sleep(1.3 * context.renewedTtlMs);
       term.throwIfOver();
       assert.equal(followed, false, "there are two leaders at the same time");
       await term.resign();

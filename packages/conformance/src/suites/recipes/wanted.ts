@@ -4,7 +4,8 @@ import { wantedSignal } from "@dlock/core/recipes";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import type { TestContext } from "../../context/context.js";
 import { sleep } from "../../time/clock.js";
-import { handledLater, until } from "../../time/deadlines.js";
+import { handledLater, settledWithin, until } from "../../time/deadlines.js";
+import { untilContended } from "../../context/observations.js";
 
 const intervalMs = 20;
 
@@ -50,8 +51,10 @@ async function assertSignalled(
   const signal = wantedSignal(lock, { interval: intervalMs });
   await sleep(3 * intervalMs);
   assert.ok(!signal.aborted, "the signal aborted although nobody was waiting");
+  const refused = untilContended(waiter, lock);
   // The wait ends when the test closes its locks. Other tests cover the hand-off.
   void handledLater(waiter.acquire(key, { limit }));
+  await settledWithin(2_000 + context.slackMs, refused, "the contended event");
   await until(() => signal.aborted, 1_000 + context.slackMs, `the signal of a hold with ${JSON.stringify(held)}`);
   lock.throwIfLost();
 }

@@ -4,7 +4,6 @@ import type { ConformanceTest } from "../../context/conformance-test.js";
 import { untilContended } from "../../context/observations.js";
 import { now, sleep } from "../../time/clock.js";
 import { handledLater, settledWithin } from "../../time/deadlines.js";
-import { assertExclusive } from "../../time/judge.js";
 
 /** Tests of `acquireAll`, which acquires several keys. */
 export const manyKeys: readonly ConformanceTest[] = [
@@ -20,7 +19,7 @@ export const manyKeys: readonly ConformanceTest[] = [
         for (let round = 0; round < 3; round++) {
           const set = await locks.acquireAll(order);
           inside += 1;
-          assertExclusive(inside === 1, "two clients hold the same keys");
+          assert.ok(inside === 1, "two clients hold the same keys");
           await sleep(1);
           set.throwIfLost();
           inside -= 1;
@@ -37,10 +36,10 @@ export const manyKeys: readonly ConformanceTest[] = [
       const [locks, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
       const [first, second] = keysOf(context);
       const busy = await other.acquire(second);
-      const refused = untilContended(locks);
-      const contendedKey = handledLater(locks.acquireAll([second, first], { ttl: context.ttl }));
+      const refused = untilContended(locks, busy);
+      const contendedKey = handledLater(locks.acquireAll([second, first], { ttl: context.renewedTtlMs }));
       await settledWithin(2_000 + context.slackMs, refused, "the contended event");
-      for (const end = now() + 1.3 * context.ttl; now() < end; await sleep(context.ttl / 10)) {
+      for (const end = now() + 1.3 * context.renewedTtlMs; now() < end; await sleep(context.renewedTtlMs / 10)) {
         assert.equal(await other.tryAcquire(first), undefined, "a held key was granted to another client");
       }
       await busy.release();
@@ -57,7 +56,7 @@ export const manyKeys: readonly ConformanceTest[] = [
       const [locks, other] = [await context.locks(local), await context.locks(remote)];
       const [first, second, last] = keysOf(context);
       const busy = await other.acquire(last);
-      const refused = untilContended(locks);
+      const refused = untilContended(locks, busy);
       const controller = new AbortController();
       const contendedKey = handledLater(locks.acquireAll([first, second, last], { signal: controller.signal }));
       await settledWithin(2_000 + context.slackMs, refused, "the contended event");
@@ -77,12 +76,12 @@ export const manyKeys: readonly ConformanceTest[] = [
       const [locks, other] = [await context.locks(local), await context.locks(remote)];
       const [first, second] = keysOf(context);
       const busy = await other.acquire(second);
-      const refused = untilContended(locks);
+      const refused = untilContended(locks, busy);
       const lost = new Promise<bigint>((resolve) => locks.on("lost", ({ fencingToken }) => resolve(fencingToken)));
-      const contendedKey = handledLater(locks.acquireAll([first, second], { ttl: context.ttl }));
+      const contendedKey = handledLater(locks.acquireAll([first, second], { ttl: context.renewedTtlMs }));
       await settledWithin(2_000 + context.slackMs, refused, "the contended event");
       assert.equal(await remote.provider.forceRelease?.(first), true);
-      const token = await settledWithin(context.ttl + context.slackMs, lost, "the lost event");
+      const token = await settledWithin(context.renewedTtlMs + context.slackMs, lost, "the lost event");
       await busy.release();
       const set = await settledWithin(2 * context.slackMs, contendedKey, "all of the keys");
       set.throwIfLost();

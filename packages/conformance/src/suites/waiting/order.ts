@@ -74,7 +74,7 @@ export const order: readonly ConformanceTest[] = [
       const waits: Promise<void>[] = [];
       for (let index = 0; index < 5; index++) {
         const locks = await context.locks(await context.peer());
-        const joined = untilContended(locks);
+        const joined = untilContended(locks, lock);
         const section = async (): Promise<void> => {
           served.push(index);
         };

@@ -16,13 +16,13 @@ export const reentry: readonly ConformanceTest[] = [
       const [local, remote] = [await context.peer(), await context.peer()];
       const locks = await context.locks(local);
       const key = context.key();
-      await locks.withLock(key, { ttl: context.ttl, autoRenew: false }, async (outer) => {
+      await locks.withLock(key, { ttl: context.renewedTtlMs, autoRenew: false }, async (outer) => {
         await locks.withLock(key, again, async (inner) => {
           assert.equal(inner.fencingToken, outer.fencingToken);
           await inner.extend(context.longTtlMs);
         });
         await context.assertTaken(remote, key);
-        await sleep(1.2 * context.ttl);
+        await sleep(1.2 * context.renewedTtlMs);
         outer.throwIfLost();
         await context.assertTaken(remote, key);
       });
@@ -44,7 +44,7 @@ export const reentry: readonly ConformanceTest[] = [
         child = handledLater(released.then(() => locks.withLock(key, again, (lock) => lock.fencingToken)));
       });
       const outsider = await other.acquire(key);
-      const refused = untilContended(locks);
+      const refused = untilContended(locks, outsider);
       go();
       await settledWithin(2_000 + context.slackMs, refused, "the contended event");
       outsider.throwIfLost();

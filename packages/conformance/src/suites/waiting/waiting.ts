@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
-import { hasCode } from "../../context/assertions.js";
+import { assertReleases, hasCode } from "../../context/assertions.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { now, sleep } from "../../time/clock.js";
 import { handledLater, settledWithin } from "../../time/deadlines.js";
 import { Stopwatch } from "../../time/stopwatch.js";
+import { assertInTime } from "../../time/timing-error.js";
 
 /** Tests of waiting for a lock, including timeouts and aborts. */
 export const waiting: readonly ConformanceTest[] = [
@@ -77,7 +78,7 @@ export const waiting: readonly ConformanceTest[] = [
         stop();
         const waited = now() - since;
         assert.ok(waited >= waitTimeout - 1, `timed out after ${waited} of ${waitTimeout} ms`);
-        assert.ok(
+        assertInTime(
           (await stopwatch.elapsed()) <= waitTimeout + Math.min(context.slackMs, 200),
           `timed out after ${waited} of ${waitTimeout} ms`,
         );
@@ -145,7 +146,7 @@ export const waiting: readonly ConformanceTest[] = [
       await sleep(5);
       lock.throwIfLost();
       await context.assertTaken(remote, key);
-      assert.equal(await lock.release(), true);
+      await assertReleases(lock);
       await context.assertFree(remote, key);
     },
   },

@@ -5,6 +5,7 @@ import { withPolling } from "../../context/exemptions.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { now, sleep } from "../../time/clock.js";
 import { handledLater, settledWithin } from "../../time/deadlines.js";
+import { assertReleases } from "../../context/assertions.js";
 
 /** Tests of `waitTurn`. */
 export const wakeUps: readonly ConformanceTest[] = [
@@ -109,13 +110,12 @@ export const wakeUps: readonly ConformanceTest[] = [
       const counted = countCalls(remote.provider);
       const [holder, waiter] = [await context.locks(local), await context.locks(counted)];
       const key = context.key();
-      const lock = await holder.acquire(key, { ttl: context.ttl });
+      const lock = await holder.acquire(key, { ttl: context.renewedTtlMs });
       const next = handledLater(waiter.acquire(key));
       await sleep(3 * lock.ttl);
       const attempts = counted.calls("tryAcquire");
       assert.ok(attempts <= 8, `${attempts} attempts while the holder renewed for three times its ttl`);
-      lock.throwIfLost();
-      assert.equal(await lock.release(), true);
+      await assertReleases(lock);
       await settledWithin(context.slackMs, next, "the waiter, after the release");
     },
   },
