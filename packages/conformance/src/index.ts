@@ -1,5 +1,16 @@
 export { conformance, type TestFunction } from "./runner/conformance.js";
-export type { Alias, Harness, Link, LinkedPeer, Offer, Peer, Quorum, Server, Timing } from "./harness/harness.js";
+export type {
+  Alias,
+  Harness,
+  LateRequests,
+  Link,
+  LinkedPeer,
+  Offer,
+  Peer,
+  Quorum,
+  Server,
+  Timing,
+} from "./harness/harness.js";
 export { spawnHolder, type Holder } from "./harness/holder.js";
 export type { Direction, TcpProxyOptions } from "./proxy/link-conditions.js";
 export { TcpProxy } from "./proxy/tcp-proxy.js";

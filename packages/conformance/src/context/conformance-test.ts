@@ -13,6 +13,7 @@ type HarnessFeature =
   | "residue"
   | "queued"
   | "aliases"
+  | "lateRequests"
   | "quorum";
 
 /** A property that every provider must have, with the code that checks it. */
@@ -32,6 +33,8 @@ export interface ConformanceTest {
   readonly exempt?: ((guarantees: Guarantees) => string | undefined) | undefined;
   /** True if the test would disturb concurrent tests, or they would disturb its measurements. */
   readonly runsAlone?: boolean | undefined;
+  /** Lengthens the timeout of a test that consists of many runs. */
+  readonly extraTimeMs?: number | undefined;
   readonly run: (context: TestContext) => Promise<void>;
 }
 
@@ -66,6 +69,7 @@ function hasFeature(harness: Harness, feature: HarnessFeature): boolean {
     case "residue":
     case "queued":
     case "aliases":
+    case "lateRequests":
     case "quorum":
       return harness[feature] !== undefined;
   }

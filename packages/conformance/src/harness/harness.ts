@@ -42,6 +42,17 @@ export interface Harness {
   readonly aliases?: readonly Alias[] | undefined;
   /** Provide this if a lock is held on a majority of several backends. */
   readonly quorum?: Quorum | undefined;
+  /** Enables the `late/` tests, which take several minutes and need a link with `intercept`. */
+  readonly lateRequests?: LateRequests | undefined;
+}
+
+/** The settings of the tests that deliver a request after its client has given up on it. */
+export interface LateRequests {
+  /**
+   * Matches the requests with which the adapter cancels an unanswered one, such as `/KILL \d+/`. The tests lose them,
+   * as a network may. The data is decoded as Latin-1.
+   */
+  readonly cancellation?: RegExp | undefined;
 }
 
 /** Gives the suite access to the individual members of a quorum. */
@@ -135,6 +146,12 @@ export interface Link {
    * timeout. New connections work. Only a harness that sets `timing.idle` needs this.
    */
   forgetConnections?(): void;
+  /**
+   * Calls `onRequest` before it forwards data to the server. If that returns a promise, the data and all that follows
+   * on its connection wait until the promise settles, and arrive even if the client has closed the connection. Only a
+   * harness that sets `lateRequests` needs this.
+   */
+  intercept?(onRequest: (data: Uint8Array) => Promise<unknown> | undefined): void;
   /** Removes all faults. */
   heal(): void;
 }

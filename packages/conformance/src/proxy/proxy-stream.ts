@@ -4,6 +4,9 @@ import type { Direction, LinkConditions } from "./link-conditions.js";
 /** Something that one side did: it sent data, it closed its half of the connection, or its socket is closed. */
 type Event = { readonly data: Buffer } | "end" | "close";
 
+/** A server may abort a request when its connection closes, so a late request arrives this long before the close. */
+const closeDelayMs = 200;
+
 /** One direction of one connection. */
 export class ProxyStream {
   readonly #direction: Direction;
@@ -14,9 +17,10 @@ export class ProxyStream {
    * The pending events, in order. They are read immediately and buffered here like packets in transit, so they arrive
    * even if their sender has since died.
    */
-  readonly #queue: { readonly event: Event; readonly due: number }[] = [];
+  readonly #queue: { readonly event: Event; due: number }[] = [];
   #timer: NodeJS.Timeout | undefined;
   #isDiscarding = false;
+  #isHoldingBack = false;
 
   constructor(
     direction: Direction,
@@ -37,7 +41,7 @@ export class ProxyStream {
   /** Delivers all events that are due, unless this direction is frozen. */
   deliverDue(): void {
     clearTimeout(this.#timer);
-    while (!this.#conditions.frozen[this.#direction]) {
+    while (!this.#conditions.frozen[this.#direction] && !this.#isHoldingBack) {
       const [first] = this.#queue;
       if (!first) return;
       const early = first.due - performance.now();
@@ -48,7 +52,7 @@ export class ProxyStream {
       this.#queue.shift();
       if (first.event === "end") this.#to.end();
       else if (first.event === "close") this.#to.destroySoon();
-      else this.#deliver(first.event.data);
+      else this.#deliverOrHoldBack(first.event.data);
     }
   }
 
@@ -56,6 +60,23 @@ export class ProxyStream {
   discard(): void {
     this.#isDiscarding = true;
     this.#queue.length = 0;
+  }
+
+  #deliverOrHoldBack(data: Buffer): void {
+    const hold = this.#direction === "requests" ? this.#conditions.onRequest?.(data) : undefined;
+    if (hold === undefined) return this.#deliver(data);
+    this.#conditions.touched += 1;
+    this.#isHoldingBack = true;
+    const resume = (): void => {
+      this.#isHoldingBack = false;
+      if (this.#isDiscarding) return;
+      for (const entry of this.#queue) {
+        if (typeof entry.event === "string") entry.due = performance.now() + closeDelayMs;
+      }
+      this.#deliver(data);
+      this.deliverDue();
+    };
+    hold.then(resume, resume);
   }
 
   #enqueue(event: Event): void {

@@ -23,6 +23,7 @@ export class TcpProxy implements Link {
     delay: { requests: 0, replies: 0 },
     dropping: false,
     touched: 0,
+    onRequest: undefined,
     answerToCut: undefined,
   };
   #server: Server | undefined;
@@ -97,7 +98,12 @@ export class TcpProxy implements Link {
     });
   }
 
+  intercept(onRequest: (data: Uint8Array) => Promise<unknown> | undefined): void {
+    this.#conditions.onRequest = onRequest;
+  }
+
   heal(): void {
+    this.#conditions.onRequest = undefined;
     for (const each of directions()) {
       this.#conditions.frozen[each] = false;
       this.#conditions.delay[each] = 0;

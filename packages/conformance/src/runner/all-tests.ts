@@ -19,6 +19,7 @@ import { input } from "../suites/input/input.js";
 import { listing } from "../suites/input/listing.js";
 import { names } from "../suites/input/names.js";
 import { text } from "../suites/input/text.js";
+import { lateRequests } from "../suites/late-requests/stories.js";
 import { downgrades } from "../suites/modes/downgrades.js";
 import { semaphoreWaiting } from "../suites/modes/semaphore-waiting.js";
 import { semaphores } from "../suites/modes/semaphores.js";
@@ -72,6 +73,7 @@ const testsByArea: readonly ConformanceTest[] = [
   ...unansweredCalls,
   ...brokenConnections,
   ...slowMembers,
+  ...lateRequests,
   ...clientProcesses,
   ...server,
   ...processes,

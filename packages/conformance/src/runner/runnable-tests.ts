@@ -50,7 +50,7 @@ const scheduler = new TestScheduler();
 export function laws(harness: Harness): readonly LawTest[] {
   return allTests.map((test) => {
     const { ttl = 400, slack = 300, idle = 0 } = harness.timing ?? {};
-    const limit = 30_000 + 100 * (ttl + slack) + idle;
+    const limit = 30_000 + 100 * (ttl + slack) + idle + (test.extraTimeMs ?? 0);
     const attempt = (pace = 1): Promise<void> =>
       scheduler.run(test.runsAlone ?? false, () =>
         settledWithin(limit * pace, runTest(test, harness, pace), test.title),

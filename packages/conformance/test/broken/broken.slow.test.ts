@@ -87,7 +87,8 @@ describe("the broken providers together", () => {
 
   test("fail every other single-process test", () => {
     const broken = new Set([unhandled, ...defects.flatMap(([, defect]) => failingTests(defect))]);
-    const unbroken = laws(modelHarness()).filter(({ id }) => !broken.has(id) && !id.startsWith("processes/"));
+    // The broken provider of the `late/` tests is the SQL adapter of 0.5.0, in that package's tests.
+    const unbroken = laws(modelHarness()).filter(({ id }) => !broken.has(id) && !/^(?:processes|late)\//.test(id));
     expect(unbroken.map(({ id }) => id).toSorted()).toEqual(aboutCore);
   });
 });

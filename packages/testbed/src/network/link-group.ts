@@ -36,6 +36,10 @@ export class LinkGroup implements Omit<Link, "port"> {
     for (const link of this.#links) link.truncate();
   }
 
+  intercept(onRequest: (data: Uint8Array) => Promise<unknown> | undefined): void {
+    for (const link of this.#links) link.intercept(onRequest);
+  }
+
   heal(): void {
     for (const link of this.#links) link.heal();
   }

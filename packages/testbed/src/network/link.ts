@@ -25,6 +25,8 @@ export interface Link {
   forgetConnections(): void;
   /** On every open connection, sends the first half of the next reply and then breaks the connection. */
   truncate(): void;
+  /** Holds back a request, and the rest of its connection, until the promise that `onRequest` returns has settled. */
+  intercept(onRequest: (data: Uint8Array) => Promise<unknown> | undefined): void;
   /** Clears all faults and delivers the buffered data. */
   heal(): void;
 }

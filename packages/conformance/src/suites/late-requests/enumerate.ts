@@ -1,0 +1,47 @@
+import { nameInFailure } from "../../context/assertions.js";
+import type { TestContext } from "../../context/context.js";
+import { assertInTime, isTimingFailure } from "../../time/timing-error.js";
+import { type Delay, play, type Story } from "./play.js";
+import { longTtlMs } from "./steps.js";
+
+/** A run mostly waits, but each has its own connections. */
+const maxConcurrentRuns = 10;
+/** A waiter may poll hundreds of times. Of a longer step, only this many requests at each end are held back. */
+const maxRequestsPerEnd = 8;
+
+/** Runs the story once to count its requests, and then once for each request that could arrive late. */
+export async function holdBackEachRequest(context: TestContext, story: Story): Promise<void> {
+  const rival = await context.locks(await context.peer(), { ttl: longTtlMs });
+  const { requestCounts } = await play(context.harness, rival, story);
+  const delays = delaysOf(requestCounts);
+  let conclusiveRuns = 0;
+  // The workers share one iterator, which also stops the others when one fails.
+  const work = async (): Promise<void> => {
+    for (const delay of delays) {
+      await nameInFailure(describe(story, delay), async () => {
+        const { isConclusive } = await play(context.harness, rival, story, delay);
+        if (isConclusive) conclusiveRuns += 1;
+      });
+    }
+  };
+  const results = await Promise.allSettled(Array.from({ length: maxConcurrentRuns }, work));
+  const errors = results.flatMap((result): unknown[] => (result.status === "rejected" ? [result.reason] : []));
+  if (errors.length > 0) throw errors.find((error) => !isTimingFailure(error)) ?? errors[0];
+  assertInTime(conclusiveRuns > 0, "in no run did the client recover in time to hold the lock at the end");
+}
+
+/** A request arrives after the last step. With `DLOCK_TEST_ALL`, further runs deliver it after each earlier step. */
+function* delaysOf(requestCounts: readonly number[]): Generator<Delay> {
+  const lastStep = requestCounts.length - 1;
+  for (const [step, count] of requestCounts.entries()) {
+    const firstArrival = process.env["DLOCK_TEST_ALL"] ? step : lastStep;
+    for (let request = 0; request < count; request++) {
+      if (request >= maxRequestsPerEnd && request < count - maxRequestsPerEnd) continue;
+      for (let untilStep = firstArrival; untilStep <= lastStep; untilStep++) yield { step, request, untilStep };
+    }
+  }
+}
+
+function describe({ steps }: Story, { step, request, untilStep }: Delay): string {
+  return `request ${request + 1} of step ${step + 1} (${steps[step]?.name}) arrived after step ${untilStep + 1}`;
+}
