@@ -39,7 +39,10 @@ export async function spawnHolder(
   const specifier = typeof module === "string" ? module : module.href;
   // In strict mode, an unhandled rejection first becomes an uncaught error, so it is reported even if the module
   // installs a handler that swallows it.
-  const execArgv = ["--unhandled-rejections=strict"];
+  const execArgv = [
+    "--unhandled-rejections=strict",
+    ...process.execArgv.filter((flag) => flag.startsWith("--disable-warning=")),
+  ];
   const child = fork(program, [specifier, ...args], { serialization: "advanced", execArgv });
   let ready = (): void => {};
   const started = new Promise<void>((resolve) => {

@@ -1,6 +1,7 @@
+import assert from "node:assert/strict";
 import { nameInFailure } from "../../context/assertions.js";
 import type { TestContext } from "../../context/context.js";
-import { assertInTime, isTimingFailure } from "../../time/timing-error.js";
+import { isTimingFailure } from "../../time/timing-error.js";
 import { type Delay, play, type Story } from "./play.js";
 import { longTtlMs } from "./steps.js";
 
@@ -14,20 +15,20 @@ export async function holdBackEachRequest(context: TestContext, story: Story): P
   const rival = await context.locks(await context.peer(), { ttl: longTtlMs });
   const { requestCounts } = await play(context.harness, rival, story);
   const delays = delaysOf(requestCounts);
-  let conclusiveRuns = 0;
+  let lateRequests = 0;
   // The workers share one iterator, which also stops the others when one fails.
   const work = async (): Promise<void> => {
     for (const delay of delays) {
       await nameInFailure(describe(story, delay), async () => {
-        const { isConclusive } = await play(context.harness, rival, story, delay);
-        if (isConclusive) conclusiveRuns += 1;
+        const { wasHeldBack } = await play(context.harness, rival, story, delay);
+        if (wasHeldBack) lateRequests += 1;
       });
     }
   };
   const results = await Promise.allSettled(Array.from({ length: maxConcurrentRuns }, work));
   const errors = results.flatMap((result): unknown[] => (result.status === "rejected" ? [result.reason] : []));
   if (errors.length > 0) throw errors.find((error) => !isTimingFailure(error)) ?? errors[0];
-  assertInTime(conclusiveRuns > 0, "in no run did the client recover in time to hold the lock at the end");
+  assert.ok(lateRequests > 0, "no request was held back, so the client does not use the link");
 }
 
 /** A request arrives after the last step. With `DLOCK_TEST_ALL`, further runs deliver it after each earlier step. */

@@ -5,6 +5,7 @@ import type { Harness } from "../../harness/harness.js";
 import { sleep } from "../../time/clock.js";
 import { type Access, Scene } from "./scene.js";
 import { allowGivingUp, longTtlMs, shortTtlMs, type Step } from "./steps.js";
+import { assertInTime } from "../../time/timing-error.js";
 
 /** A sequence of calls that ends with a held lock. */
 export interface Story {
@@ -23,8 +24,8 @@ export interface Delay {
 export interface Outcome {
   /** The number of requests in each step. */
   readonly requestCounts: readonly number[];
-  /** True if a request was held back, and the rival then had to be refused. */
-  readonly isConclusive: boolean;
+  /** False if this run sent fewer requests than the one that was counted. */
+  readonly wasHeldBack: boolean;
 }
 
 /** Leaves a client the time to notice a stalled connection and to retry over another. */
@@ -69,6 +70,9 @@ async function playSteps(context: TestContext, rival: Locks, story: Story, delay
     requestCounts.push(scene.requestCount - earlierRequests);
     earlierRequests = scene.requestCount;
     if (index === delay?.untilStep) {
+      // If the client has given up for good, its request must not harm the next holder either.
+      const isLastStep = index === story.steps.length - 1;
+      if (isLastStep && !scene.isFull) await scene.tryRival(story.access);
       delivery.open();
       // The client no longer waits for the reply, so nothing reports that the server has run the request.
       await sleep(context.slackMs / 2);
@@ -80,7 +84,8 @@ async function playSteps(context: TestContext, rival: Locks, story: Story, delay
     await sleep(shortTtlMs);
     await scene.probe();
   }
-  return { requestCounts, isConclusive: wasHeldBack && scene.isFull };
+  if (delay === undefined) assertInTime(scene.isFull, "without any fault, the story did not end with a held lock");
+  return { requestCounts, wasHeldBack };
 }
 
 /** Returns a promise that resolves on `open`, or when the run ends. */
