@@ -45,8 +45,7 @@ STRAIGHT_JOIN ${holders} AS mine FORCE INDEX (PRIMARY) ON mine.\`key\` = lease.\
   const overwriteIfExpired = ["owner", "token", group, "expires"].map(
     (column) => `${column} = IF(expires <= ${now}, VALUES(${column}), ${column})`,
   );
-  // Until a claim joins, its `token` column holds its index in the batch. An unexpired row is left unchanged, because
-  // another attempt of the same claim may have joined already.
+  // An unexpired row is left unchanged, because another attempt of the same claim may have joined already.
   const insertPendingRows = `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
 SELECT :key, id, '${pendingGroup}', CONVERT(UNHEX(label) USING utf8mb4), place, ${now} FROM JSON_TABLE(:entering, '$[*]' COLUMNS (
   id VARCHAR(100) CHARACTER SET utf8mb4 PATH '$.claim', ${hexColumn("label", "owner")}, place INT PATH '$.place'
@@ -56,6 +55,9 @@ SELECT :key, id, '${pendingGroup}', CONVERT(UNHEX(label) USING utf8mb4), place, 
   const insertPendingRow = `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires) VALUES (:key, :claim, '${pendingGroup}', '', 0, ${now})
 ON DUPLICATE KEY UPDATE expires = IF(${group} = '${queued}', ${now}, expires),
   ${group} = IF(${group} = '${queued}', '${pendingGroup}', ${group})`;
+  // The join does not trust the index in a pending row's `token`. A late insert from an earlier batch can overwrite it,
+  // and two claims with the same index would share one permit and one token.
+  const place = "(FIELD(mine.claim, :claims) - 1)";
   // It is safe to wait for a group's lease, because only dlock's own statements lock that row. A free lease must be
   // skipped if it is locked, because an application transaction may keep it locked for a long time.
   const joinStatement = (locked: "" | "SKIP LOCKED") => `UPDATE (
@@ -63,10 +65,10 @@ ON DUPLICATE KEY UPDATE expires = IF(${group} = '${queued}', ${now}, expires),
     CAST(:room AS SIGNED) - (SELECT COUNT(*) FROM ${holders} AS other
       WHERE other.\`key\` = :key AND other.${group} = :group AND other.expires > ${now}) AS room
   FROM ${leases} WHERE \`key\` = :key AND (${isUnchanged} OR claim = :group AND expires > ${now}) AND ${beforeDeadline} LIMIT 1 FOR UPDATE ${locked}
-) AS free ${joinLeaseAndHolder("free.`key`", ":claims")} AND mine.${group} = '${pendingGroup}' AND mine.token < free.room
+) AS free ${joinLeaseAndHolder("free.`key`", ":claims")} AND mine.${group} = '${pendingGroup}' AND ${place} < free.room
 SET lease.version = free.next + CAST(:count AS SIGNED) - 1, lease.claim = :group, lease.owner = :owner,
   lease.expires = GREATEST(lease.expires + 1, free.ends), lease.day = ${today},
-  mine.token = LAST_INSERT_ID(free.next + mine.token), mine.${group} = :group, mine.expires = free.ends`;
+  mine.token = LAST_INSERT_ID(free.next + ${place}), mine.${group} = :group, mine.expires = free.ends`;
   const [joinGroup, beginGroup] = [joinStatement(""), joinStatement("SKIP LOCKED")];
   const tokens = `SELECT mine.claim, CAST(mine.token AS CHAR) AS token FROM ${leases} AS lease JOIN ${holders} AS mine ON mine.\`key\` = lease.\`key\`
 WHERE lease.\`key\` = :key AND mine.claim IN (:claims) AND mine.${group} = lease.claim AND mine.expires > ${now}`;
