@@ -20,7 +20,7 @@ export interface LeaseStatements {
    * find nothing.
    */
   readonly readLayout: string;
-  /** Acquires the lease if it is free or already belongs to the claim. */
+  /** Acquires the lease if it is free or already belongs to the claim. It never shortens the claim's lease. */
   take(run: RunStatement, bindings: TakeBindings & Bindings): Promise<TakeResult>;
   /**
    * Acquires each lease that is free or has no row yet, skipping rows that another session has locked. Resolves with

@@ -75,7 +75,7 @@ SELECT :key, :claim, :owner, LAST_INSERT_ID(${now}), ${now} + ${ttl}, ${today} F
     WHEN ${isFree} AND ${beforeDeadline} THEN LAST_INSERT_ID(GREATEST(version + 1, ${now}))
     ELSE IF(LAST_INSERT_ID(0) = 0, version, NULL) END,
   ${ifGranted("claim", ":claim")}, ${ifGranted("owner", ":owner")},
-  ${ifGranted("expires", `${now} + ${ttl}`)}, ${ifGranted("day", day)}`;
+  ${ifGranted("expires", `GREATEST(expires, ${now} + ${ttl})`)}, ${ifGranted("day", day)}`;
   const mariadbUpsert = `SET STATEMENT innodb_lock_wait_timeout = 0 FOR ${insert} ${updateIfFree}`;
   // MySQL cannot disable lock waits, so it writes only if it has locked the row or finds none. Above READ COMMITTED, as
   // behind a pooler, that second lookup would wait for a locked row, so a new key is left to the separate insert.

@@ -40,6 +40,7 @@ export function postgresHolders(
   const lockIf = (condition: string) => `WITH ${setLocal("lock_timeout", "1s")}
 SELECT 1 FROM ${leases} AS lease, setting WHERE key = :key AND ${condition} FOR UPDATE OF lease;
 `;
+  // A claim that is a member already is skipped, or a late join would replace the token and expiry of its hold.
   const join = `${lockIf("claim = :group")}WITH free AS (
   SELECT greatest(version + 1, ${now}) AS next, ${now} + ${ttl} AS ends FROM ${leases}
   WHERE key = :key AND (${isUnchanged} OR claim = :group AND expires > ${now}) AND ${beforeDeadline} FOR UPDATE SKIP LOCKED
@@ -49,6 +50,8 @@ SELECT 1 FROM ${leases} AS lease, setting WHERE key = :key AND ${condition} FOR 
   WHERE wanted.place < CAST(:room AS bigint) - (SELECT pg_catalog.count(*)
     FROM (SELECT ${now} AS clock LIMIT 1) AS moment, ${holders} AS other
     WHERE other.key = :key AND other.${group} = :group AND other.expires > moment.clock)
+    AND (SELECT 1 FROM ${holders} AS mine WHERE mine.key = :key AND mine.claim = wanted.claim
+      AND mine.${group} = :group AND mine.expires > ${now}) IS NULL
 ), lease AS (
   UPDATE ${leases} AS lease SET claim = :group, owner = :owner, version = entered.version,
     expires = greatest(lease.expires + 1, entered.ends), day = ${today}

@@ -95,7 +95,8 @@ export function postgresLeases(
   FOR UPDATE SKIP LOCKED
 ), updated AS (
   UPDATE ${table} AS lease
-  SET claim = :claim, owner = :owner, version = free.next, expires = ${now} + ${ttl}, day = ${dayAfter("CAST(:turn AS integer)")}
+  SET claim = :claim, owner = :owner, version = free.next, expires = greatest(lease.expires, ${now} + ${ttl}),
+    day = ${dayAfter("CAST(:turn AS integer)")}
   FROM free WHERE lease.key = free.key RETURNING lease.version
 ), inserted AS (
   INSERT INTO ${table} (key, claim, owner, version, expires, day)
@@ -125,7 +126,8 @@ FROM setting LEFT JOIN taken ON true LEFT JOIN LATERAL (
   ) AS lease
 ), updated AS (
   UPDATE ${table} AS lease
-  SET claim = free.claim, owner = free.owner, version = free.next, expires = ${now} + free.ttl * 1000, day = ${dayAfter("free.turn")}
+  SET claim = free.claim, owner = free.owner, version = free.next,
+    expires = greatest(lease.expires, ${now} + free.ttl * 1000), day = ${dayAfter("free.turn")}
   FROM free WHERE lease.key = free.key RETURNING lease.claim, lease.version
 ), inserted AS (
   INSERT INTO ${table} (key, claim, owner, version, expires, day)

@@ -31,7 +31,7 @@ ON CONFLICT (key) DO UPDATE SET
   owner = excluded.owner,
   version = CASE WHEN lease.claim = excluded.claim AND lease.expires > ${now} THEN lease.version
     ELSE max(lease.version + 1, excluded.version) END,
-  expires = excluded.expires
+  expires = max(lease.expires, excluded.expires)
 WHERE lease.claim = excluded.claim AND lease.expires > ${now} OR lease.expires <= ${now} AND ${canIncrement("lease.version")}
 RETURNING CAST(version AS TEXT) AS token`;
   const insertLayout = `INSERT INTO ${table} (key, claim, owner, version, expires)
