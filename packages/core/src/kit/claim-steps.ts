@@ -34,6 +34,8 @@ export class ClaimSteps {
   #pending: Promise<unknown> | undefined;
   /** The token of the last hold that was acquired before its deadline. */
   #token: FencingToken | undefined;
+  /** The token of a late grant whose undo has not been confirmed. */
+  #tokenToUndo: FencingToken | undefined;
 
   /** `backend` is the name to use in timeout errors, such as "the database", or a function that creates the error. */
   constructor(backend: string | (() => Error), options: StepOptions = {}) {
@@ -57,7 +59,8 @@ export class ClaimSteps {
   /**
    * Runs `take` as the next step and resolves with its result, or with `undefined` if the claim has been released.
    * Rejects with `LockBackendError` at `deadline`, a time on the monotonic clock. If `take` returns a new token after
-   * the deadline, `undo` ends that hold before the next step starts.
+   * the deadline, `undo` ends that hold before the next step starts. It may arrive late itself, so it must end only
+   * the hold with that token.
    */
   tryAcquire(
     deadline: number,
@@ -111,6 +114,8 @@ export class ClaimSteps {
     take: () => Promise<FencingToken | undefined>,
     undo: (token: FencingToken) => Promise<void>,
   ): Promise<FencingToken | undefined> {
+    // Otherwise this attempt would find the late grant and return it, and the delayed undo could still end that hold.
+    if (this.#tokenToUndo !== undefined) await this.#undoGrant(this.#tokenToUndo, undo);
     const token = await take();
     // Never undo a hold that the claim already had before this attempt.
     if (token === undefined || token === this.#token) return token;
@@ -118,7 +123,13 @@ export class ClaimSteps {
       this.#token = token;
       return token;
     }
-    await undo(token);
+    await this.#undoGrant(token, undo);
     throw this.#createTimeoutError();
+  }
+
+  async #undoGrant(token: FencingToken, undo: (token: FencingToken) => Promise<void>): Promise<void> {
+    this.#tokenToUndo = token;
+    await undo(token);
+    this.#tokenToUndo = undefined;
   }
 }

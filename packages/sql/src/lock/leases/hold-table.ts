@@ -32,6 +32,8 @@ export interface HoldTable {
   /** Makes every later token for the key exceed `floor`. Resolves with false if the claim does not hold the lock. */
   raise(request: ClaimRequest, floor: FencingToken, limits: CallLimits): Promise<boolean>;
   release(request: ClaimRequest, limits: CallLimits): Promise<void>;
+  /** Ends only the hold with this token, because the claim goes on trying and may hold the lock again. */
+  undo(request: ClaimRequest, token: FencingToken, limits: CallLimits): Promise<void>;
 }
 
 /** The result of an attempt to acquire a lease. */

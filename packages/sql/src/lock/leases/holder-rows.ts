@@ -193,12 +193,17 @@ export class HolderRows {
     if (row === undefined) return;
     const claim = textOf(row["claim"]);
     if (action === "evict") {
-      await this.leave([{ key, id: claim }], limits);
-      await this.syncLeaseExpiry(key, limits);
+      await this.evict({ key, id: claim }, token, limits);
     } else if (!isRevokedId(claim)) {
       const bindings = { key: stored, claim, revoked: revokedId(claim), token: String(token) };
       await this.#query(this.#statements.revoke, bindings, limits);
     }
+  }
+
+  /** Ends the claim's hold only if it has this token. */
+  async evict(claim: ClaimKey, token: FencingToken, limits: CallLimits): Promise<void> {
+    await this.#query(this.#statements.evict, { ...this.#bindings(claim), token: String(token) }, limits);
+    await this.syncLeaseExpiry(claim.key, limits);
   }
 
   get #name(): string {

@@ -81,6 +81,10 @@ export class HolderTable implements HoldTable {
     return this.#releases.add(request.key, request, limits);
   }
 
+  undo(request: ClaimRequest, token: FencingToken, limits: CallLimits): Promise<void> {
+    return this.rows.evict(request, token, limits);
+  }
+
   /** Revokes or evicts the hold with this token, whether it is exclusive or shared. */
   async end(action: "revoke" | "evict", key: string, token: FencingToken, limits: CallLimits): Promise<void> {
     const group = await this.#leases.end(action, key, token, limits);

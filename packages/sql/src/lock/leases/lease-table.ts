@@ -100,6 +100,11 @@ export class LeaseTable implements HoldTable {
     this.recordRelease();
   }
 
+  async undo({ key, id }: ClaimRequest, token: FencingToken, limits: CallLimits): Promise<void> {
+    const bindings = { key: this.storedKey(key), claim: id, version: String(token) };
+    await this.table.query(this.#statements.evict, bindings, limits);
+  }
+
   /** Counts a release of any lock that gets its tokens from this table, and periodically starts a sweep. */
   recordRelease(): void {
     this.#releaseCount += 1;

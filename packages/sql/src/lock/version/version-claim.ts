@@ -74,7 +74,7 @@ export class VersionClaim implements LeaseClaim {
     return this.#steps.tryAcquire(
       deadline,
       () => this.#attempt(deadline),
-      () => this.#releaseLease(releaseLimits()),
+      (token) => this.#undo(token),
     );
   }
 
@@ -184,6 +184,10 @@ export class VersionClaim implements LeaseClaim {
       return result.token;
     }
     return undefined;
+  }
+
+  async #undo(token: FencingToken): Promise<void> {
+    for (const { table, request } of this.#locations) await table.undo(request, token, releaseLimits());
   }
 
   async #releaseLease(limits: CallLimits): Promise<void> {

@@ -62,6 +62,8 @@ export interface HolderStatements {
   readonly holders: string;
   /** Changes the row's claim from `:claim` to `:revoked`, provided that its token is still `:token`. */
   readonly revoke: string;
+  /** Deletes the row of `:claim`, provided that its token is still `:token`. */
+  readonly evict: string;
   /** Deletes the `stale` rows of the `:keys`. */
   readonly deleteStale: string;
   /** Deletes a batch of long-expired and stale rows, including stale queue entries. */

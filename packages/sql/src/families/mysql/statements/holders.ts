@@ -141,6 +141,7 @@ ON DUPLICATE KEY UPDATE ${group} = '${writerGroup}', expires = ${now} + ${ttl}`,
     revoke: `UPDATE ${holders} SET claim = :revoked WHERE \`key\` = :key AND claim = :claim AND token = CAST(:token AS SIGNED)`,
     holders: `SELECT claim, owner, CAST(token AS CHAR) AS token, (expires - ${now}) / 1000 AS remaining FROM ${holders}
 WHERE \`key\` = :key AND ${group} = :group AND expires > ${now} ORDER BY ${holders}.token`,
+    evict: `DELETE FROM ${holders} WHERE \`key\` = :key AND claim = :claim AND token = CAST(:token AS SIGNED)`,
     deleteStale: `DELETE FROM ${holders} WHERE \`key\` IN (:keys) AND ${stale}`,
     sweep: `DELETE old FROM (
   SELECT \`key\`, claim FROM ${holders} WHERE expires < ${dayAgo} OR (${stale}) OR (${isStaleQueueEntry(now)})

@@ -131,6 +131,8 @@ VALUES (:key, :claim, '${writerGroup}', '', 0, ${now} + ${ttl}) ${upsert}`,
     revoke: `UPDATE ${holders} SET claim = :revoked WHERE key = :key AND claim = :claim AND token = CAST(:token AS bigint)`,
     holders: `SELECT claim, owner, CAST(token AS text) AS token, (expires - ${now}) / 1000.0 AS remaining FROM ${holders}
 WHERE key = :key AND ${group} = :group AND expires > ${now} ORDER BY token`,
+    evict: `WITH ${setLocal("lock_timeout", "1s")}${withNotify(`
+DELETE FROM ${holders} USING setting WHERE key = :key AND claim = :claim AND token = CAST(:token AS bigint)`)}`,
     deleteStale: `DELETE FROM ${holders} WHERE key IN (:keys) AND ${stale}`,
     sweep: `DELETE FROM ${holders} AS old USING (SELECT key, claim FROM ${holders}
 WHERE expires < ${dayAgo} OR (${stale}) OR (${isStaleQueueEntry(now)})

@@ -102,6 +102,7 @@ VALUES (:key, :claim, '${writerGroup}', '', 0, ${newExpiry}) ${upsert}`,
     revoke: `UPDATE ${holders} SET claim = :revoked WHERE key = :key AND claim = :claim AND token = CAST(:token AS INTEGER)`,
     holders: `SELECT claim, owner, CAST(token AS TEXT) AS token, expires - ${now} AS remaining FROM ${holders}
 WHERE key = :key AND ${group} = :group AND expires > ${now} ORDER BY ${holders}.token`,
+    evict: `DELETE FROM ${holders} WHERE key = :key AND claim = :claim AND token = CAST(:token AS INTEGER)`,
     deleteStale: `DELETE FROM ${holders} WHERE key IN (SELECT value FROM json_each(:keys)) AND ${stale}`,
     sweep: `DELETE FROM ${holders} WHERE expires < ${now} - ${dayMs} OR (${stale})`,
   };
