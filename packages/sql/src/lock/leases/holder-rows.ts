@@ -155,6 +155,12 @@ export class HolderRows {
     return (await this.#query(this.#statements.leave, this.#bindingsOf(claims), limits)).affected;
   }
 
+  /** Cleans up after a failed join or downgrade. Unlike `leave`, it is safe for claims that go on trying. */
+  async deletePending(claims: readonly ClaimKey[], limits: CallLimits): Promise<void> {
+    const { deletePending } = this.#statements;
+    if (deletePending !== undefined) await this.#query(deletePending, this.#bindingsOf(claims), limits);
+  }
+
   /** Sets the lease to expire when the last member of its group expires. */
   async syncLeaseExpiry(key: string, limits: CallLimits): Promise<void> {
     await this.#query(this.#statements.syncLease, { key: this.#leases.storedKey(key) }, limits);

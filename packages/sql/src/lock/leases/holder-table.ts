@@ -73,7 +73,7 @@ export class HolderTable implements HoldTable {
   async downgrade(request: ClaimRequest, limits: CallLimits): Promise<boolean> {
     if (await this.rows.downgrade(request, newGroupName({ ...request, mode: "shared" }), limits)) return true;
     if ((await this.rows.read([request], limits)).presentCount > 0) return true;
-    await this.rows.leave([request], limits);
+    await this.rows.deletePending([request], limits);
     return false;
   }
 
@@ -120,7 +120,7 @@ export class HolderTable implements HoldTable {
       failedJoins = state === previousState ? failedJoins + 1 : 0;
       previousState = state;
       if (join === undefined || failedJoins === maxFailedJoins || monotonicNow() >= limits.deadline) {
-        if (hasTried) await this.rows.leave(waiting, limits);
+        if (hasTried) await this.rows.deletePending(waiting, limits);
         break;
       }
       hasTried = true;

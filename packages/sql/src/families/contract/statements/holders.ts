@@ -54,6 +54,11 @@ export interface HolderStatements {
   downgrade(run: RunStatement, bindings: Bindings): Promise<boolean>;
   /** Deletes the rows of the `:claims`, whether they are holders or waiting writers. */
   readonly leave: string;
+  /**
+   * Deletes the inert rows that a failed join or downgrade of the `:claims` has left. It spares holds, because a claim
+   * may have joined by the time it arrives. Omitted if the dialect leaves no such rows.
+   */
+  readonly deletePending?: string;
   /** Sets a group's lease to expire with its last remaining holder, or frees the lease if no holders remain. */
   readonly syncLease: string;
   /** Records the claim as a waiting writer for `:ttl` ms. */

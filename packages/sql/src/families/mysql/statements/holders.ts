@@ -129,6 +129,7 @@ WHERE lease.claim = mine.${group} AND mine.expires > ${now}`,
       return (await run(downgrade, bindings)).affected > 0;
     },
     leave: `DELETE FROM ${holders} WHERE \`key\` = :key AND claim IN (:claims)`,
+    deletePending: `DELETE FROM ${holders} WHERE \`key\` = :key AND claim IN (:claims) AND ${group} = '${pendingGroup}'`,
     syncLease: `UPDATE (
   SELECT \`key\`, claim, (SELECT MAX(other.expires) FROM ${holders} AS other
     WHERE other.\`key\` = lease.\`key\` AND other.${group} = lease.claim HAVING MAX(other.expires) > ${now}) AS last
