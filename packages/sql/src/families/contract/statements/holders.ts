@@ -61,7 +61,10 @@ export interface HolderStatements {
   readonly deletePending?: string;
   /** Sets a group's lease to expire with its last remaining holder, or frees the lease if no holders remain. */
   readonly syncLease: string;
-  /** Records the claim as a waiting writer for `:ttl` ms. */
+  /**
+   * Records the claim as a waiting writer for `:ttl` ms. It overwrites only the row of a waiter, because the claim may
+   * have acquired and downgraded the lock by the time it arrives.
+   */
   readonly addWaitingWriter: string;
   /** Selects `claim`, `owner`, `token` and `remaining` for every holder in the group. */
   readonly holders: string;

@@ -138,7 +138,8 @@ WHERE lease.claim = mine.${group} AND mine.expires > ${now}`,
 SET lease.claim = IF(seen.last IS NULL, '', seen.claim), lease.expires = COALESCE(seen.last, ${emptyGroupExpiry})`,
     addWaitingWriter: `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
 VALUES (:key, :claim, '${writerGroup}', '', 0, ${now} + ${ttl})
-ON DUPLICATE KEY UPDATE ${group} = '${writerGroup}', expires = ${now} + ${ttl}`,
+ON DUPLICATE KEY UPDATE expires = IF(${group} IN ('${writerGroup}', '${queued}'), ${now} + ${ttl}, expires),
+  ${group} = IF(${group} = '${queued}', '${writerGroup}', ${group})`,
     revoke: `UPDATE ${holders} SET claim = :revoked WHERE \`key\` = :key AND claim = :claim AND token = CAST(:token AS SIGNED)`,
     holders: `SELECT claim, owner, CAST(token AS CHAR) AS token, (expires - ${now}) / 1000 AS remaining FROM ${holders}
 WHERE \`key\` = :key AND ${group} = :group AND expires > ${now} ORDER BY ${holders}.token`,

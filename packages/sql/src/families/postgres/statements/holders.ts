@@ -8,7 +8,7 @@ import {
   legacyGroupColumn,
   writerGroup,
 } from "../../contract/statements/holders.js";
-import { isStaleQueueEntry } from "../../contract/statements/queue.js";
+import { isStaleQueueEntry, queueGroup } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { dayAgo, notifying, beforeDeadline, now, setLocal, tableExists, today, ttl } from "./leases.js";
 
@@ -126,8 +126,9 @@ DELETE FROM ${holders} AS mine USING setting WHERE key = :key AND claim IN (:cla
 UPDATE ${leases} AS lease SET claim = CASE WHEN seen.last IS NULL THEN '' ELSE seen.claim END, expires = coalesce(seen.last, ${emptyGroupExpiry})
 FROM setting, seen WHERE lease.key = :key AND lease.claim = seen.claim AND lease.version = seen.version
   AND lease.expires = seen.expires AND lease.expires <> coalesce(seen.last, ${emptyGroupExpiry})`)}`,
-    addWaitingWriter: `INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
-VALUES (:key, :claim, '${writerGroup}', '', 0, ${now} + ${ttl}) ${upsert}`,
+    addWaitingWriter: `INSERT INTO ${holders} AS mine (key, claim, ${group}, owner, token, expires)
+VALUES (:key, :claim, '${writerGroup}', '', 0, ${now} + ${ttl}) ${upsert}
+WHERE mine.${group} IN ('${writerGroup}', '${queueGroup}')`,
     revoke: `UPDATE ${holders} SET claim = :revoked WHERE key = :key AND claim = :claim AND token = CAST(:token AS bigint)`,
     holders: `SELECT claim, owner, CAST(token AS text) AS token, (expires - ${now}) / 1000.0 AS remaining FROM ${holders}
 WHERE key = :key AND ${group} = :group AND expires > ${now} ORDER BY token`,

@@ -98,7 +98,7 @@ WHERE lease.key = :key AND ${alive} AND mine.claim IN ${boundClaims} AND changes
 FROM (SELECT ${ofGroup("max(expires)", "lease.claim", `> ${now}`)} AS last FROM ${leases} AS lease WHERE key = :key)
 WHERE key = :key AND ${isGroupClaim("claim")}`,
     addWaitingWriter: `INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
-VALUES (:key, :claim, '${writerGroup}', '', 0, ${newExpiry}) ${upsert}`,
+VALUES (:key, :claim, '${writerGroup}', '', 0, ${newExpiry}) ${upsert} WHERE ${group} = '${writerGroup}'`,
     revoke: `UPDATE ${holders} SET claim = :revoked WHERE key = :key AND claim = :claim AND token = CAST(:token AS INTEGER)`,
     holders: `SELECT claim, owner, CAST(token AS TEXT) AS token, expires - ${now} AS remaining FROM ${holders}
 WHERE key = :key AND ${group} = :group AND expires > ${now} ORDER BY ${holders}.token`,
