@@ -3,10 +3,11 @@ import { driftMargin, monotonicNow } from "../time/clock.js";
 import { Instant } from "../time/instant.js";
 
 /**
- * A request without a reply is assumed to have been dropped after this time, because no adapter keeps an unresponsive
- * connection open that long.
+ * How long a request without a reply limits what later renewals prove. The request can arrive later still, even on a
+ * closed connection, so safety rests on the rule of `LeaseClaim.renew`. This is only a second line of defence, for
+ * adapters that do not follow that rule.
  */
-const maxInFlightMs = 10_000;
+const minCautionMs = 10_000;
 
 /** The record that `LeaseValidity` keeps for one renewal request. */
 export interface LeaseRestart {
@@ -56,7 +57,7 @@ export class LeaseValidity {
   #inFlightMap: Map<LeaseRestart, number> | undefined;
   /**
    * Requests that can no longer prove anything but may still take effect. Maps each ttl to the time until which such a
-   * request may take effect.
+   * request limits later ones.
    */
   #uncertainMap: Map<number, number> | undefined;
 
@@ -134,7 +135,7 @@ export class LeaseValidity {
     if (!this.#inFlight.has(restart)) return;
     this.#inFlight.delete(restart);
     const { asked, ttl } = restart;
-    const until = asked.at + Math.max(ttl, maxInFlightMs);
+    const until = asked.at + Math.max(ttl, minCautionMs);
     this.#uncertain.set(ttl, Math.max(this.#uncertain.get(ttl) ?? until, until));
   }
 
@@ -155,7 +156,7 @@ export class LeaseValidity {
 
   /**
    * Keeps the maps small. A request whose reply could no longer prove anything becomes uncertain, and an uncertain
-   * request is dropped once it can no longer take effect.
+   * request is dropped once its time of caution is over.
    */
   #prune(now: number): void {
     for (const [restart, end] of this.#inFlight) {

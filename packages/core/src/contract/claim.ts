@@ -10,6 +10,11 @@ import type { Signal } from "./signal.js";
  * claim must settle each attempt by its deadline, leave no hold behind after a late attempt, and never let a release
  * overtake an attempt. `ClaimSteps` implements these rules for a claim that runs one operation at a time.
  *
+ * **A request may arrive at any later time, or twice, and must then be harmless.** A timeout, a closed connection or a
+ * cancellation does not stop it. Every write therefore needs one of three guards: the server checks a deadline, the
+ * write names the token or the state that it meant, or it only lengthens a lease or increases a counter. The claim's id
+ * is enough only for a release, because until then the same claim can acquire, extend or downgrade the lock.
+ *
  * Deadlines and other points in time are values of `monotonicNow()`.
  */
 export interface BaseClaim {
@@ -119,6 +124,9 @@ export interface LeaseClaim extends BaseClaim {
   /**
    * Restarts the lease with `ttl` milliseconds. Resolves with false if the hold is certainly lost, and rejects if the
    * outcome is unknown.
+   *
+   * Once it has resolved with true, no earlier request may make the lease end sooner, however late that request
+   * arrives. `ClaimSteps.renew` implements this.
    */
   renew(ttl: number): Promise<boolean>;
   /** Aborts when the hold is certainly lost, if the backend can report that. */

@@ -4,6 +4,7 @@ import { LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { PlainSignal } from "../time/plain-signal.js";
 import { invoke, withDeadline } from "../time/with-deadline.js";
+import { RenewalOrder, type RenewalSender } from "./renewal-order.js";
 
 /** Options for backends that need more than sequential steps. */
 interface StepOptions {
@@ -24,7 +25,8 @@ const inForeground = { background: false };
 
 /**
  * Runs the operations of one claim in sequence, and so implements the timing rules of `Claim` for an adapter: an
- * attempt settles by its deadline, a late attempt leaves no hold behind, and a release never overtakes an attempt.
+ * attempt settles by its deadline, a late attempt leaves no hold behind, a release never overtakes an attempt, and a
+ * late renewal does not undo a later one.
  */
 export class ClaimSteps {
   readonly #createTimeoutError: () => Error;
@@ -36,6 +38,10 @@ export class ClaimSteps {
   #token: FencingToken | undefined;
   /** The token of a late grant whose undo has not been confirmed. */
   #tokenToUndo: FencingToken | undefined;
+  /** When the latest attempt began. It is a whole number, which V8 stores without an allocation. */
+  #attemptedAt = 0;
+  /** Created at the first renewal, because most locks are released before then. */
+  #renewals: RenewalOrder | undefined;
 
   /** `backend` is the name to use in timeout errors, such as "the database", or a function that creates the error. */
   constructor(backend: string | (() => Error), options: StepOptions = {}) {
@@ -67,6 +73,7 @@ export class ClaimSteps {
     take: () => Promise<FencingToken | undefined>,
     undo?: (token: FencingToken) => Promise<void>,
   ): Promise<FencingToken | undefined> {
+    this.#attemptedAt = Math.floor(monotonicNow());
     const attempt = () => {
       if (this.#released.aborted) return Promise.resolve(undefined);
       return undo === undefined ? take() : this.#takeInTime(deadline, take, undo);
@@ -79,6 +86,15 @@ export class ClaimSteps {
     // If the cleanup fails, the release removes whatever is left.
     if (withdraw !== undefined) this.run(() => reply.catch(withdraw)).catch(() => {});
     return reply;
+  }
+
+  /**
+   * Implements `LeaseClaim.renew` for a server that checks the guards that `sender` receives. Renewals overlap each
+   * other and all steps, except that a longer one waits while an unanswered shorter one can still take effect.
+   */
+  renew(ttl: number, sender: RenewalSender): Promise<boolean> {
+    this.#renewals ??= new RenewalOrder(this.#attemptedAt, sender.firstTtl);
+    return this.#renewals.renew(ttl, sender);
   }
 
   /**
