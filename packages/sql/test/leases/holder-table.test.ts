@@ -43,6 +43,7 @@ const request = (id: string, terms: Partial<ClaimRequest> = {}): ClaimRequest =>
   const reader = { key: "key", id, owner: "test", ttl: 60_000, mode: "shared", limit: 1, join: true } as const;
   return { ...reader, ...terms };
 };
+const renewal = (ttl: number) => ({ ttl, deadline: Number.MAX_SAFE_INTEGER, held: 0, shorten: 0, until: "0" });
 const soon = () => ({ deadline: now() + 5_000 });
 
 test("a reader that comes between the exit of the last one and the end of the lease keeps the lease", async () => {
@@ -53,7 +54,7 @@ test("a reader that comes between the exit of the last one and the end of the le
   await holders.acquire(request("first"), soon());
   await holders.release(request("first"), soon());
   expect((await leases.acquire(request("writer", { mode: "exclusive" }), soon())).token).toBeUndefined();
-  expect(await other.renew(request("second"), 60_000, soon())).toBe(true);
+  expect(await other.renew(request("second"), renewal(60_000), soon())).toBe(true);
 });
 
 test("a permit that is renewed just as it is counted as expired is not given away", async () => {
@@ -68,7 +69,7 @@ test("a permit that is renewed just as it is counted as expired is not given awa
   const renews = async () => {
     // The renewal statement read the clock in time. The lease lasts longer anyway.
     await end(Date.now() + 1_000);
-    expect(await other.renew(permit("slow"), 10_000, soon())).toBe(true);
+    expect(await other.renew(permit("slow"), renewal(10_000), soon())).toBe(true);
   };
   const { holders } = tables({ before: "SET claim = :group, owner = :owner, version", does: renews }, filename);
   expect((await holders.acquire(permit("new"), soon())).token).toBeUndefined();

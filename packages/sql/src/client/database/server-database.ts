@@ -11,6 +11,14 @@ import type { TableLocation } from "./table-location.js";
 
 const minStatementTimeoutMs = 3_000;
 
+/**
+ * Returns how long a statement waits for its reply if its call has `remainingMs` left. A connection cannot tell that
+ * the server's host has vanished, so half of the time is kept for a retry on another one.
+ */
+export function statementTimeoutMs(remainingMs: number): number {
+  return Math.min(remainingMs, Math.max(minStatementTimeoutMs, remainingMs / 2));
+}
+
 /** Runs statements on a database server, using a small pool of dlock's own connections. */
 export class ServerDatabase implements Database {
   readonly #connector: Connector;
@@ -46,10 +54,8 @@ export class ServerDatabase implements Database {
 
   query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply> {
     return this.#withRetry(limits, this.#family.codes.collided, async (opened) => {
-      const [now, latest] = [monotonicNow(), stepDeadline(limits)];
-      // A connection cannot tell that the server's host has vanished, so keep half of the time for a retry on another
-      // one.
-      const deadline = Math.min(latest, now + Math.max(minStatementTimeoutMs, (latest - now) / 2));
+      const now = monotonicNow();
+      const deadline = now + statementTimeoutMs(stepDeadline(limits) - now);
       const schema = await this.#location.find(opened, deadline);
       const statements = sql.split(";\n").map((statement) => this.#bind(opened, statement, bindings, schema));
       // Do not pass the abort signal: cancelling a statement that was already sent would destroy the connection.

@@ -1,7 +1,7 @@
 import type { FencingToken } from "@dlock/core";
 import type { ClaimRequest } from "@dlock/core/adapter";
-import type { CallLimits } from "../../families/contract/database.js";
-import type { Turn } from "../../families/contract/statements/leases.js";
+import type { CallLimits, Row } from "../../families/contract/database.js";
+import type { RenewalBindings, Turn } from "../../families/contract/statements/leases.js";
 
 const revokedPrefix = "revoked/";
 
@@ -24,11 +24,10 @@ export interface HoldTable {
    * holders use a different limit.
    */
   acquire(request: ClaimRequest, limits: CallLimits, turn: Turn): Promise<AcquireResult>;
-  /**
-   * Resolves with false if the hold is definitely gone. `isShorter` means that the new expiry may be earlier than the
-   * old one.
-   */
-  renew(request: ClaimRequest, ttl: number, limits: CallLimits, how: { readonly isShorter: boolean }): Promise<boolean>;
+  /** Resolves with false if the hold is gone or a guard stopped the statement. `readHold` tells which. */
+  renew(request: ClaimRequest, renewal: RenewalBindings, limits: CallLimits): Promise<boolean>;
+  /** Resolves with the row of `LeaseStatements.readHold` if the claim has a hold, even a revoked one. */
+  readHold(request: ClaimRequest, limits: CallLimits): Promise<Row | undefined>;
   /** Makes every later token for the key exceed `floor`. Resolves with false if the claim does not hold the lock. */
   raise(request: ClaimRequest, floor: FencingToken, limits: CallLimits): Promise<boolean>;
   release(request: ClaimRequest, limits: CallLimits): Promise<void>;

@@ -8,7 +8,7 @@ import {
   holderTable,
   putGroupColumn,
 } from "../../families/contract/statements/holders.js";
-import type { RunStatement } from "../../families/contract/statements/leases.js";
+import { emptyRenewal, type RenewalBindings, type RunStatement } from "../../families/contract/statements/leases.js";
 import { parseToken } from "../../families/tables/corrupt-row.js";
 import { textOf } from "../../families/tables/stored-key.js";
 import { isReaderGroup } from "./holder-group.js";
@@ -52,7 +52,7 @@ export class HolderRows {
     // Warm up the renewal statement now. It could not be prepared when the connection was opened, and the first real
     // renewal cannot afford an extra round trip.
     const renew = putGroupColumn(this.#statements.renew, this.#groupColumn);
-    await this.#leases.table.query(renew, { key: "", claims: ["nobody"], ttl: 1 }, limits);
+    await this.#leases.table.query(renew, emptyRenewal, limits);
   }
 
   /** Reads the state of the claims' key, and inserts its lease row if there is none. */
@@ -122,11 +122,20 @@ export class HolderRows {
     return this.#tokensIn(rows, claims[0]?.key ?? "");
   }
 
-  /** Renews the claims for `ttl` milliseconds. Resolves with true only if all of them still hold the lock. */
-  async renew(claims: readonly ClaimKey[], ttl: number, limits: CallLimits): Promise<boolean> {
-    const { renew, extraRenewedRows } = this.#statements;
-    const { affected } = await this.#query(renew, { ...this.#bindingsOf(claims), ttl: Math.ceil(ttl) }, limits);
-    return affected === claims.length + extraRenewedRows;
+  /** Resolves with true only if all of the claims were renewed. */
+  renew(claims: readonly ClaimKey[], renewal: RenewalBindings, limits: CallLimits): Promise<boolean> {
+    return this.#updateAll(this.#statements.renew, claims, renewal, limits);
+  }
+
+  /** Makes the holds last for at least `ttl` milliseconds. Resolves with true only if it did so for all of them. */
+  lengthen(claims: readonly ClaimKey[], ttl: number, { version }: Occupancy, limits: CallLimits): Promise<boolean> {
+    const bindings = { ttl: Math.ceil(ttl), version: String(version), deadline: this.#clock.at(limits.deadline) };
+    return this.#updateAll(this.#statements.lengthen, claims, bindings, limits);
+  }
+
+  async readHold(claim: ClaimKey, limits: CallLimits): Promise<Row | undefined> {
+    const bindings = { ...this.#bindings(claim), revoked: revokedId(claim.id) };
+    return (await this.#query(this.#statements.readHold, bindings, limits)).rows[0];
   }
 
   async raise(claim: ClaimKey, floor: FencingToken, limits: CallLimits): Promise<boolean> {
@@ -214,6 +223,11 @@ export class HolderRows {
 
   get #name(): string {
     return holderTable(this.#leases.table.name);
+  }
+
+  async #updateAll(sql: string, claims: readonly ClaimKey[], bindings: Bindings, limits: CallLimits): Promise<boolean> {
+    const { affected } = await this.#query(sql, { ...this.#bindingsOf(claims), ...bindings }, limits);
+    return affected === claims.length + this.#statements.extraRenewedRows;
   }
 
   async #readRows(keys: readonly string[], claims: readonly string[], limits: CallLimits): Promise<readonly Row[]> {

@@ -1,7 +1,8 @@
 import type { FencingToken } from "@dlock/core";
 import { type ClaimRequest, delay, monotonicNow } from "@dlock/core/adapter";
-import type { CallLimits } from "../../families/contract/database.js";
+import type { CallLimits, Row } from "../../families/contract/database.js";
 import type { HolderStatements } from "../../families/contract/statements/holders.js";
+import type { RenewalBindings } from "../../families/contract/statements/leases.js";
 import { decideAdmission } from "./admission.js";
 import { newGroupName } from "./holder-group.js";
 import { type ClaimKey, HolderRows } from "./holder-rows.js";
@@ -9,6 +10,7 @@ import { KeyBatch } from "./key-batch.js";
 import { LeaseBatch } from "./lease-batch.js";
 import type { LeaseTable } from "./lease-table.js";
 import { type AcquireResult, type HoldTable, revokedId } from "./hold-table.js";
+import { mergeRenewals, renewalGroup } from "./renewal-batch.js";
 
 /** If this many joins fail while the lease stays unchanged, a transaction must have locked its row. */
 const maxFailedJoins = 4;
@@ -16,7 +18,7 @@ const maxFailedJoins = 4;
 const sweepEvery = 32;
 
 interface HolderRenewal extends ClaimKey {
-  readonly ttl: number;
+  readonly renewal: RenewalBindings;
 }
 
 /**
@@ -31,10 +33,12 @@ export class HolderTable implements HoldTable {
   readonly #joins = new KeyBatch<ClaimRequest, AcquireResult>((requests, limits) => this.#joinAll(requests, limits));
   readonly #releases = new KeyBatch<ClaimKey, void>((claims, limits) => this.#releaseAll(claims, limits));
   readonly #renewals = new LeaseBatch<HolderRenewal, boolean>({
-    runOne: (renewal, limits) => this.rows.renew([renewal], renewal.ttl, limits),
-    runAll: async (renewals, limits) =>
-      (await this.rows.renew(renewals, renewals[0]?.ttl ?? 0, limits)) ? renewals.map(() => true) : [],
-    groupKey: ({ key, ttl }) => `${ttl} ${key}`,
+    runOne: (hold, limits) => this.rows.renew([hold], hold.renewal, limits),
+    runAll: async (holds, limits) => {
+      const merged = mergeRenewals(holds.map(({ renewal }) => renewal));
+      return (await this.rows.renew(holds, merged, limits)) ? holds.map(() => true) : [];
+    },
+    groupKey: ({ key, renewal }) => `${renewalGroup(renewal)} ${key}`,
   });
   readonly #attempted = new WeakSet<ClaimRequest>();
   #releaseCount = 0;
@@ -54,15 +58,14 @@ export class HolderTable implements HoldTable {
     return this.#attempted.has(request);
   }
 
-  async renew(
-    { key, id }: ClaimRequest,
-    ttl: number,
-    limits: CallLimits,
-    options = { isShorter: false },
-  ): Promise<boolean> {
-    if (!(await this.#renewals.add({ key, id, ttl }, limits))) return false;
-    if (options.isShorter) await this.rows.syncLeaseExpiry(key, limits);
+  async renew({ key, id }: ClaimRequest, renewal: RenewalBindings, limits: CallLimits): Promise<boolean> {
+    if (!(await this.#renewals.add({ key, id, renewal }, limits))) return false;
+    if (renewal.shorten === 1) await this.rows.syncLeaseExpiry(key, limits);
     return true;
+  }
+
+  readHold(request: ClaimRequest, limits: CallLimits): Promise<Row | undefined> {
+    return this.rows.readHold(request, limits);
   }
 
   raise(request: ClaimRequest, floor: FencingToken, limits: CallLimits): Promise<boolean> {
@@ -109,7 +112,7 @@ export class HolderTable implements HoldTable {
         // An earlier attempt took effect although its reply was lost.
         const found = await this.rows.tokens(waiting, limits);
         const present = waiting.filter(({ id }) => found.has(id));
-        const renewed = present.length > 0 && (await this.rows.renew(present, first.ttl, limits));
+        const renewed = present.length > 0 && (await this.rows.lengthen(present, first.ttl, snapshot, limits));
         if (renewed) {
           for (const [id, token] of found) tokens.set(id, token);
         }

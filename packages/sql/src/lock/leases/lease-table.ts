@@ -7,8 +7,13 @@ import {
   type ProviderContext,
   tokenTime,
 } from "@dlock/core/adapter";
-import type { Bindings, CallLimits, Database } from "../../families/contract/database.js";
-import { type LeaseStatements, type Turn, turns } from "../../families/contract/statements/leases.js";
+import type { Bindings, CallLimits, Database, Row } from "../../families/contract/database.js";
+import {
+  type LeaseStatements,
+  type RenewalBindings,
+  type Turn,
+  turns,
+} from "../../families/contract/statements/leases.js";
 import { corruptRow, remainingOf, parseToken } from "../../families/tables/corrupt-row.js";
 import { nameOfTruncated, textOf } from "../../families/tables/stored-key.js";
 import { isGroup } from "./holder-group.js";
@@ -73,8 +78,13 @@ export class LeaseTable implements HoldTable {
     return result;
   }
 
-  renew({ key, id }: ClaimRequest, ttl: number, limits: CallLimits): Promise<boolean> {
-    return this.#renewals.add({ key: this.storedKey(key), claim: id, ttl: Math.ceil(ttl) }, limits);
+  renew({ key, id }: ClaimRequest, renewal: RenewalBindings, limits: CallLimits): Promise<boolean> {
+    return this.#renewals.add({ key: this.storedKey(key), claim: id, renewal }, limits);
+  }
+
+  async readHold({ key, id }: ClaimRequest, limits: CallLimits): Promise<Row | undefined> {
+    const bindings = { key: this.storedKey(key), claim: id, revoked: revokedId(id) };
+    return (await this.table.query(this.#statements.readHold, bindings, limits)).rows[0];
   }
 
   raise({ key, id }: ClaimRequest, floor: FencingToken, limits: CallLimits): Promise<boolean> {

@@ -9,9 +9,11 @@ import {
   monotonicNow,
   type Transfer,
 } from "@dlock/core/adapter";
-import type { CallLimits } from "../../families/contract/database.js";
+import { statementTimeoutMs } from "../../client/database/server-database.js";
+import type { CallLimits, Row } from "../../families/contract/database.js";
+import { textOf } from "../../families/tables/stored-key.js";
 import { transferLease } from "../leases/lease-transfer.js";
-import { type HoldTable, revokedId } from "../leases/hold-table.js";
+import { type HoldTable, isRevokedId } from "../leases/hold-table.js";
 import { callTimeoutMs, type LeaseContext, TurnWait } from "./turn-wait.js";
 
 /** The table that stores a claim's hold, and the request as that table knows it. */
@@ -51,8 +53,6 @@ export class VersionClaim implements LeaseClaim {
    * calls `release` once more when such an attempt can no longer take effect.
    */
   #isOutcomeUnknown = false;
-  /** The latest expiry time that any request has set for the lease. */
-  #latestExpiryAt = 0;
   #renewalsInFlight = 0;
   /** The token of the most recent hold. */
   #token: FencingToken | undefined;
@@ -85,29 +85,37 @@ export class VersionClaim implements LeaseClaim {
   async renew(ttl: number): Promise<boolean> {
     if (this.#steps.released.aborted) return false;
     const now = monotonicNow();
-    const expiresAt = now + ttl;
-    const isShorter = expiresAt < this.#latestExpiryAt;
-    this.#latestExpiryAt = Math.max(this.#latestExpiryAt, expiresAt);
     // A reply is useful for as long as the renewed lease would last, so wait that long. Core sends further renewals
     // meanwhile.
-    const deadline = now + Math.min(ttl, maxRenewalTimeoutMs);
+    const timeoutMs = Math.min(ttl, maxRenewalTimeoutMs);
+    const deadline = now + timeoutMs;
     const slowAt = now + Math.min(Math.max(ttl / 3, 5), slowRenewalMs);
     // Do not queue for a connection behind an earlier renewal. The ttl counts from now, so a fresh renewal later gains
     // more time.
     const limits = { deadline, slowAt, failFast: this.#renewalsInFlight > 0, signal: this.#steps.released };
+    const { clock } = this.#context.leases.table;
+    let until = "0";
     this.#renewalsInFlight += 1;
     try {
-      const renewed = await this.#inAnyLocation(({ table, request }) =>
-        table.renew(request, ttl, limits, { isShorter }),
-      );
-      // If another renewal is in flight, it may still set a later expiry.
-      if (renewed && this.#renewalsInFlight === 1) this.#latestExpiryAt = expiresAt;
-      if (!renewed) {
-        this.revoked ||= await this.#isRevoked();
-        // The holder must learn of its loss without waiting for this check.
-        if (!this.#steps.released.aborted) void this.#context.leases.table.checkForReset();
-      }
-      return renewed;
+      return await this.#steps.renew(ttl, {
+        firstTtl: this.#request.ttl,
+        // The server refuses the statement from the moment at which this process stops waiting for it.
+        timeoutMs: () => statementTimeoutMs(timeoutMs),
+        send: async (guards) => {
+          const renewal = {
+            ttl: Math.ceil(ttl),
+            deadline: clock.at(guards.deadline),
+            held: clock.at(guards.heldUntil),
+            shorten: Number(guards.mayShorten),
+            until,
+          };
+          if (await this.#inAnyLocation(({ table, request }) => table.renew(request, renewal, limits))) return true;
+          const hold = await this.#findRenewableHold(limits);
+          if (hold === undefined) return false;
+          until = textOf(hold["expires"]);
+          return Number(until) > Number(hold["clock"]) + renewal.ttl * 1_000 ? "longer" : "skipped";
+        },
+      });
     } finally {
       this.#renewalsInFlight -= 1;
     }
@@ -155,7 +163,6 @@ export class VersionClaim implements LeaseClaim {
   }
 
   async #attempt(deadline: number): Promise<FencingToken | undefined> {
-    this.#latestExpiryAt = Math.max(this.#latestExpiryAt, monotonicNow() + this.#request.ttl);
     try {
       let token = await this.#take(deadline);
       while (token === undefined && (await this.#turnWait.shouldTryAgain(deadline))) token = await this.#take(deadline);
@@ -201,23 +208,31 @@ export class VersionClaim implements LeaseClaim {
    * new, old, new. It is most likely in the new table, and it is certainly gone only if it is missing from the old
    * table and then still missing from the new one.
    */
-  async #inAnyLocation(work: (location: HoldLocation) => Promise<boolean>): Promise<boolean> {
+  async #inAnyLocation<Result>(work: (location: HoldLocation) => Promise<Result>): Promise<Result | false> {
     const locations = this.#locations;
     for (const location of [...locations, ...locations.toReversed().slice(1)]) {
-      if (await work(location)) return true;
+      const result = await work(location);
+      if (result) return result;
     }
     return false;
   }
 
-  /**
-   * Probes for the revoked id with a raise to 0, which changes nothing. The hold is over either way, so an error counts
-   * as not revoked.
-   */
-  #isRevoked(): Promise<boolean> {
-    const id = revokedId(this.#request.id);
-    return this.#inAnyLocation(({ table, request }) => table.raise({ ...request, id }, 0n, this.#limits())).catch(
-      () => false,
-    );
+  /** Finds out why a renewal changed nothing. Resolves with `undefined` if the hold is gone or was revoked. */
+  async #findRenewableHold({ slowAt }: CallLimits): Promise<Row | undefined> {
+    if (this.#steps.released.aborted) return undefined;
+    const leaseTable = this.#context.leases.table;
+    const sentAt = monotonicNow();
+    const limits = { ...this.#limits(), slowAt };
+    const hold = await this.#inAnyLocation(({ table, request }) => table.readHold(request, limits));
+    if (!hold) {
+      // The holder must learn of its loss without waiting for this check.
+      if (!this.#steps.released.aborted) void leaseTable.checkForReset();
+      return undefined;
+    }
+    leaseTable.clock.learn(Number(hold["clock"]), sentAt);
+    const isRevoked = isRevokedId(textOf(hold["claim"]));
+    this.revoked ||= isRevoked;
+    return isRevoked ? undefined : hold;
   }
 
   #limits(): CallLimits {

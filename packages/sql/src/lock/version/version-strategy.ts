@@ -1,5 +1,6 @@
 import { LockConfigError } from "@dlock/core";
 import { putGroupColumn, withHolders } from "../../families/contract/statements/holders.js";
+import { emptyRenewal } from "../../families/contract/statements/leases.js";
 import { ServerDatabase } from "../../client/database/server-database.js";
 import type { StrategyParts } from "../strategy/sql-provider.js";
 import { HolderTable } from "../leases/holder-table.js";
@@ -11,8 +12,6 @@ import { ReleaseListener } from "./release-listener.js";
 const settings = { exclusion: "server", failover: "may-forget", pollInterval: { minMs: 10, maxMs: 100 } } as const;
 /** Statements are short, so more connections help only an application that acquires hundreds of locks concurrently. */
 const defaultConnections = 4;
-/** The bindings for a no-op renewal. The row with the empty key has no claim, so nothing matches. */
-const emptyRenewal = { key: "", claim: "nobody", claims: ["nobody"], ttl: 1 };
 
 /**
  * Creates the provider for the `version` strategy on a server. Throws `LockConfigError` if `notify` is set and the

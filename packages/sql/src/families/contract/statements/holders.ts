@@ -44,9 +44,16 @@ export interface HolderStatements {
   join(run: RunStatement, bindings: JoinBindings): Promise<readonly Row[]>;
   /** Selects `claim` and `token` for each of the `:claims` that belongs to the group holding the lease. */
   readonly tokens: string;
-  /** Renews each of the `:claims` that is in the group and has not expired. */
+  /** Renews each of the `:claims` that is in the group and has not expired, if the `RenewalBindings` allow it. */
   readonly renew: string;
-  /** How many rows `renew` reports as affected in addition to the claims' own rows. */
+  /**
+   * For a repeated attempt, makes the holds of the `:claims` last for at least `:ttl`, unless `:deadline` has passed.
+   * `:version` is the version of the lease that the attempt has read.
+   */
+  readonly lengthen: string;
+  /** Like `LeaseStatements.readHold`, for a member of the group. */
+  readonly readHold: string;
+  /** How many rows `renew` and `lengthen` report as affected in addition to the claims' own rows. */
   readonly extraRenewedRows: number;
   /** Makes every later version exceed `:floor`, provided that the claim is in the group and has not expired. */
   readonly raise: string;

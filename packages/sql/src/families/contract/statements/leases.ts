@@ -16,8 +16,8 @@ export interface LeaseStatements {
   /** Returns a row if the table exists. */
   readonly exists: string;
   /**
-   * Selects the table's `layout` version. A server also selects its `clock`, and `has_old`, which is 0 if `sweep` would
-   * find nothing.
+   * Selects the table's `layout` version and the `clock` in Unix µs. A server also selects `has_old`, which is 0 if
+   * `sweep` would find nothing.
    */
   readonly readLayout: string;
   /** Acquires the lease if it is free or already belongs to the claim. It never shortens the claim's lease. */
@@ -27,10 +27,12 @@ export interface LeaseStatements {
    * the tokens of the successful claims, by claim ID. If omitted, leases are acquired one at a time.
    */
   takeAll?(run: RunStatement, leases: readonly TakeBindings[]): Promise<ReadonlyMap<string, bigint>>;
-  /** Renews the lease if it belongs to the claim and has not expired. */
+  /** Renews the lease if it belongs to the claim and has not expired, and the `RenewalBindings` allow it. */
   readonly renew: string;
+  /** Selects `claim`, `expires` and `clock`, both in Unix µs, if `:claim` or `:revoked` has an unexpired lease. */
+  readonly readHold: string;
   /**
-   * Renews the unexpired leases of the `:keys` that belong to one of the `:claims`, all with the same `:ttl`. It skips
+   * Renews the unexpired leases of the `:keys` that belong to one of the `:claims`, all with the same bindings. It skips
    * rows that another session has locked instead of waiting for them.
    */
   readonly renewAll: string;
@@ -125,6 +127,31 @@ export interface TakeBindings {
    */
   readonly deadline: number;
 }
+
+/** The new ttl of a hold, and the guards that make a late renewal harmless. Times are Unix µs on the database's clock. */
+export type RenewalBindings = {
+  readonly ttl: number;
+  /** The statement has no effect from this time on. */
+  readonly deadline: number;
+  /** The statement skips a hold that ends before this time. */
+  readonly held: number;
+  /** Unless this is 1, the statement skips a hold that it would shorten. */
+  readonly shorten: number;
+  /** The hold's `expires` as `readHold` selected it, or "0" if it has not been read. */
+  readonly until: string;
+};
+
+/** The bindings for a no-op renewal. The row with the empty key has no claim, so nothing matches. */
+export const emptyRenewal: Bindings = {
+  key: "",
+  claim: "nobody",
+  claims: ["nobody"],
+  ttl: 1,
+  deadline: 0,
+  held: 0,
+  shorten: 0,
+  until: "0",
+};
 
 interface TakeResult {
   /** The fencing token, or `undefined` if the lease was not acquired. */

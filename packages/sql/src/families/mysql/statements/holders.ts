@@ -11,7 +11,18 @@ import {
 import { isStaleQueueEntry, queueGroup as queued } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKeyLength } from "../../tables/stored-key.js";
-import { beforeDeadline, dayAgo, encodeForJson, hexColumn, now, tableExists, today, ttl } from "./leases.js";
+import {
+  beforeDeadline,
+  dayAgo,
+  encodeForJson,
+  hexColumn,
+  isClockRunning,
+  mayRenew,
+  now,
+  tableExists,
+  today,
+  ttl,
+} from "./leases.js";
 
 /**
  * The group name in the row of a claim that has not joined a group yet. It never equals a lease's `claim`, not even the
@@ -119,8 +130,17 @@ GROUP BY lease.\`key\`, lease.claim, lease.version, lease.expires, lease.clock, 
     },
     tokens,
     renew: `UPDATE ${moment} SET lease.expires = GREATEST(lease.expires + 1, moment.ends), mine.expires = moment.ends
-WHERE lease.claim = mine.${group} AND mine.expires > ${now}`,
+WHERE lease.claim = mine.${group} AND mine.expires > ${now} AND ${mayRenew("mine.expires", "moment.ends")}`,
+    // Without a running clock, a stalled statement could revive a permit that has expired and gone to another claim.
+    // That claim's join has changed the version.
+    lengthen: `UPDATE ${moment}
+SET lease.expires = GREATEST(lease.expires + 1, moment.ends), mine.expires = GREATEST(mine.expires + 1, moment.ends)
+WHERE lease.claim = mine.${group} AND mine.expires > ${now} AND ${beforeDeadline}
+  AND (${isClockRunning} OR lease.version = CAST(:version AS SIGNED))`,
     extraRenewedRows: 1,
+    readHold: `SELECT mine.claim, mine.expires, ${now} AS clock FROM ${leases} AS lease, ${holders} AS mine
+WHERE lease.\`key\` = :key AND mine.\`key\` = :key AND mine.claim IN (:claim, :revoked)
+  AND mine.${group} = lease.claim AND mine.expires > ${now}`,
     raise: `UPDATE (SELECT CAST(:floor AS SIGNED) AS floor LIMIT 1) AS moment ${joinLeaseAndHolder(":key")}
 SET lease.version = GREATEST(lease.version, moment.floor)
 WHERE lease.claim = mine.${group} AND mine.expires > ${now}`,

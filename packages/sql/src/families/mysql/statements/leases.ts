@@ -16,7 +16,7 @@ const lockWaitTimeout = 1205;
  */
 export const now: string = `TIMESTAMPDIFF(MICROSECOND, '1970-01-01', IF(@@time_zone = '${utc}', SYSDATE(6), UTC_TIMESTAMP(6)))`;
 /** An SQL condition that is false if `now` is the statement's start time, as on a server with `sysdate-is-now`. */
-const isClockRunning = `${now} <> TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6))`;
+export const isClockRunning: string = `${now} <> TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6))`;
 /** The current day, in days since 1970. */
 export const today: string = `(${now} DIV 86400000000)`;
 // This uses the statement's start time, because an index cannot be used with a clock that advances. `SET timestamp` can
@@ -28,6 +28,16 @@ export const dayAgo: string = `${now} - 86400000000`;
 export const ttl: string = "CAST(:ttl AS SIGNED) * 1000";
 /** An SQL condition that is true until the statement's deadline. */
 export const beforeDeadline: string = `${now} < CAST(:deadline AS SIGNED)`;
+
+/**
+ * Returns an SQL condition that is true if the `RenewalBindings` allow a hold's expiry to become `ends`. Without a
+ * running clock, a stalled statement cannot tell that its deadline has passed, so it shortens only the expiry it names.
+ * `ends` may date from before a wait for the row, so only the current time tells whether the hold needs shortening.
+ */
+export const mayRenew = (expires = "expires", ends = `${now} + ${ttl}`): string =>
+  `${beforeDeadline} AND ${expires} >= CAST(:held AS SIGNED) AND (${expires} <= ${ends}
+  OR CAST(:shorten AS SIGNED) = 1 AND ${expires} > ${now} + ${ttl}
+    AND (${isClockRunning} OR ${expires} = CAST(:until AS SIGNED)))`;
 
 /** Builds a statement that returns one row with the given columns if the table exists. */
 export const tableExists = (name: string, columns = "1"): string =>
@@ -145,10 +155,14 @@ FROM ${table} WHERE \`key\` = ''`,
     },
     raiseAny: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS SIGNED)), day = ${today} WHERE \`key\` = :key`,
     last: `SELECT claim, owner, version AS token FROM ${table} WHERE \`key\` = :key`,
-    renew: `UPDATE ${table} SET expires = ${now} + ${ttl} WHERE \`key\` = :key AND claim = :claim AND expires > ${now}`,
+    renew: `UPDATE ${table} SET expires = ${now} + ${ttl} WHERE \`key\` = :key AND claim = :claim AND expires > ${now}
+  AND ${mayRenew()}`,
     renewAll: `UPDATE (
-  SELECT \`key\` FROM ${table} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) AND claim IN (:claims) AND expires > ${now} LIMIT 1000 FOR UPDATE SKIP LOCKED
+  SELECT \`key\` FROM ${table} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) AND claim IN (:claims) AND expires > ${now}
+    AND ${mayRenew()} LIMIT 1000 FOR UPDATE SKIP LOCKED
 ) AS own ${joined} ON lease.\`key\` = own.\`key\` SET lease.expires = ${now} + ${ttl}`,
+    readHold: `SELECT claim, expires, ${now} AS clock FROM ${table}
+WHERE \`key\` = :key AND claim IN (:claim, :revoked) AND expires > ${now}`,
     raise: `UPDATE ${table} SET version = GREATEST(version, CAST(:floor AS SIGNED))
 WHERE \`key\` = :key AND claim = :claim AND expires > ${now}`,
     // MySQL assigns columns from left to right, so `claim` has to come last. The `+ 1` makes every matched row count as

@@ -10,7 +10,7 @@ import {
 } from "../../contract/statements/holders.js";
 import { isStaleQueueEntry, queueGroup } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
-import { dayAgo, notifying, beforeDeadline, now, setLocal, tableExists, today, ttl } from "./leases.js";
+import { dayAgo, notifying, beforeDeadline, mayRenew, now, setLocal, tableExists, today, ttl } from "./leases.js";
 
 /**
  * The statements for shared leases on PostgreSQL. Statements separated by a semicolon and a newline run in one
@@ -66,6 +66,14 @@ SELECT :key, claim, :group, owner, token, ends FROM entering ${upsert} RETURNING
 )${withNotify(`
 INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
 SELECT key, :claim, :group, owner, version, expires FROM lease ${upsert}`)}`;
+  // Both updates check the guard, because only the second sees a holder's row that changed while the first one waited.
+  const setExpiry = (expires: string, guard: (ends: string) => string) =>
+    `WITH ${setLocal("lock_timeout", "1s")}, moment AS (SELECT ${now} + ${ttl} AS ends FROM setting), lease AS (
+  UPDATE ${leases} AS lease SET expires = greatest(lease.expires + 1, moment.ends)
+  FROM ${holders} AS mine, moment WHERE lease.key = :key AND ${isLiveHolder(":claims")} AND ${guard("moment.ends")}
+  RETURNING lease.key, lease.claim, moment.ends
+)
+UPDATE ${holders} AS mine SET expires = ${expires} FROM lease WHERE ${isLiveHolder(":claims")} AND ${guard("lease.ends")}`;
   return {
     schema: [
       `CREATE TABLE IF NOT EXISTS ${holders} (
@@ -103,12 +111,11 @@ GROUP BY lease.key, lease.claim, lease.version, lease.expires, lease.clock, leas
     },
     tokens: `SELECT mine.claim, CAST(mine.token AS text) AS token FROM ${leases} AS lease, ${holders} AS mine
 WHERE lease.key = :key AND ${isLiveHolder(":claims")}`,
-    renew: `WITH ${setLocal("lock_timeout", "1s")}, moment AS (SELECT ${now} + ${ttl} AS ends FROM setting), lease AS (
-  UPDATE ${leases} AS lease SET expires = greatest(lease.expires + 1, moment.ends)
-  FROM ${holders} AS mine, moment WHERE lease.key = :key AND ${isLiveHolder(":claims")} RETURNING lease.key, lease.claim, moment.ends
-)
-UPDATE ${holders} AS mine SET expires = lease.ends FROM lease WHERE ${isLiveHolder(":claims")}`,
+    renew: setExpiry("lease.ends", (ends) => mayRenew("mine.expires", ends)),
+    lengthen: setExpiry("greatest(mine.expires, lease.ends)", () => beforeDeadline),
     extraRenewedRows: 0,
+    readHold: `SELECT mine.claim, mine.expires, ${now} AS clock FROM ${leases} AS lease, ${holders} AS mine
+WHERE lease.key = :key AND ${isLiveHolder(":claim, :revoked")}`,
     raise: `UPDATE ${leases} AS lease SET version = greatest(lease.version, CAST(:floor AS bigint))
 FROM ${holders} AS mine WHERE lease.key = :key AND ${isLiveHolder(":claim")}`,
     async downgrade(run, bindings) {

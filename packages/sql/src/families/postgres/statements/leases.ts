@@ -37,6 +37,14 @@ export const notifying = (channel: string, notify: boolean, statement: string): 
     ? `, ended AS (${statement} RETURNING key) SELECT pg_catalog.pg_notify('${channel}', key) FROM ended`
     : statement;
 
+/**
+ * Returns an SQL condition that is true if the `RenewalBindings` allow a hold's expiry to become `ends`.
+ * `ends` may date from before a wait for the row, so only the current time tells whether the hold needs shortening.
+ */
+export const mayRenew = (expires = "expires", ends = `${now} + ${ttl}`): string =>
+  `${beforeDeadline} AND ${expires} >= CAST(:held AS bigint) AND (${expires} <= ${ends}
+  OR CAST(:shorten AS integer) = 1 AND ${expires} > ${now} + ${ttl})`;
+
 /** Returns an SQL condition that is true if a claim with this `Turn` may acquire the lease. */
 const isFree = (turn: string): string =>
   `expires <= ${now} AND ${canIncrement("version")} AND (day >= 0 OR ${turn} <> 0)`;
@@ -195,10 +203,13 @@ FROM ${table} WHERE key = ''`,
     last: `SELECT claim, owner, version AS token FROM ${table} WHERE key = :key`,
     renew: `WITH ${setLocal("lock_timeout", "1s")}
 UPDATE ${table} AS lease SET expires = ${now} + ${ttl} FROM setting
-WHERE key = :key AND claim = :claim AND expires > ${now}`,
+WHERE key = :key AND claim = :claim AND expires > ${now} AND ${mayRenew()}`,
     renewAll: `WITH ${setLocal("lock_timeout", "1s")}, own AS (
-  SELECT key FROM ${table} WHERE key IN (:keys) AND claim IN (:claims) AND expires > ${now} FOR UPDATE SKIP LOCKED
+  SELECT key FROM ${table} WHERE key IN (:keys) AND claim IN (:claims) AND expires > ${now} AND ${mayRenew()}
+  FOR UPDATE SKIP LOCKED
 ) UPDATE ${table} AS lease SET expires = ${now} + ${ttl} FROM setting, own WHERE lease.key = own.key`,
+    readHold: `SELECT claim, expires, ${now} AS clock FROM ${table}
+WHERE key = :key AND claim IN (:claim, :revoked) AND expires > ${now}`,
     raise: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS bigint))
 WHERE key = :key AND claim = :claim AND expires > ${now}`,
     transfer: `WITH ${setLocal("lock_timeout", "1s")}

@@ -9,7 +9,7 @@ import {
   writerGroup,
 } from "../../contract/statements/holders.js";
 import { inSchema } from "../../tables/schema-prefix.js";
-import { dayMs, now, tableExists } from "./leases.js";
+import { dayMs, mayRenew, now, tableExists } from "./leases.js";
 
 /**
  * The statements for shared leases on SQLite. Statements separated by a semicolon and a newline run in one transaction.
@@ -20,8 +20,8 @@ export function sqliteHolders(name: string): HolderStatements {
   // The unary plus stops SQLite from scanning the whole group through its index when the claims are already known.
   const alive = `mine.key = lease.key AND +mine.${group} = lease.claim AND mine.expires > ${now}`;
   const boundClaims = "(SELECT value FROM json_each(:claims))";
-  const hasLiveHolder = (claims: string) => `lease.key = :key
-  AND EXISTS (SELECT 1 FROM ${holders} AS mine WHERE ${alive} AND mine.claim IN ${claims})`;
+  const hasLiveHolder = (claims: string, guard = "1") => `lease.key = :key
+  AND EXISTS (SELECT 1 FROM ${holders} AS mine WHERE ${alive} AND mine.claim IN ${claims} AND ${guard})`;
   // Only rows of waiting writers can be stale, because a live waiter keeps rewriting its row. A hold that was granted
   // while the clock was ahead is still valid.
   const stale = `${group} = '${writerGroup}' AND expires > ${now} + ${maxWriterTtlMs}`;
@@ -56,6 +56,10 @@ ${tokens}`;
 INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
 SELECT key, :claim, claim, owner, version, expires FROM ${leases} WHERE key = :key AND changes() > 0
 ${upsert}`;
+  const setExpiry = (expires: string, guard = "1") =>
+    `UPDATE ${leases} AS lease SET expires = max(expires + 1, ${newExpiry}) WHERE ${hasLiveHolder(boundClaims, guard)};
+UPDATE ${holders} AS mine SET expires = min(${expires}, lease.expires) FROM ${leases} AS lease
+WHERE lease.key = :key AND ${alive} AND mine.claim IN ${boundClaims} AND ${guard} AND changes() > 0`;
   return {
     schema: [
       `CREATE TABLE IF NOT EXISTS ${holders} (
@@ -85,10 +89,11 @@ FROM (SELECT *, ${now} AS clock FROM ${leases} WHERE key IN (SELECT value FROM j
       return (await run(join, bindings)).rows;
     },
     tokens,
-    renew: `UPDATE ${leases} AS lease SET expires = max(expires + 1, ${newExpiry}) WHERE ${hasLiveHolder(boundClaims)};
-UPDATE ${holders} AS mine SET expires = min(${newExpiry}, lease.expires) FROM ${leases} AS lease
-WHERE lease.key = :key AND ${alive} AND mine.claim IN ${boundClaims} AND changes() > 0`,
+    renew: setExpiry(newExpiry, mayRenew("mine.expires")),
+    lengthen: setExpiry(`max(mine.expires, ${newExpiry})`),
     extraRenewedRows: 0,
+    readHold: `SELECT mine.claim, mine.expires * 1000.0 AS expires, ${now} * 1000 AS clock FROM ${leases} AS lease, ${holders} AS mine
+WHERE lease.key = :key AND ${alive} AND mine.claim IN (:claim, :revoked)`,
     raise: `UPDATE ${leases} AS lease SET version = max(version, CAST(:floor AS INTEGER)) WHERE ${hasLiveHolder("(:claim)")}`,
     async downgrade(run, bindings) {
       return (await run(downgrade, bindings)).affected > 0;

@@ -8,6 +8,14 @@ const layout = 1;
 export const now: string = "CAST(round(unixepoch('subsec') * 1000) AS INTEGER)";
 export const dayMs: number = 24 * 60 * 60 * 1000;
 
+/**
+ * Returns an SQL condition that is true if the `RenewalBindings` allow a hold's expiry to change. Renewals that wait for
+ * a busy file can overtake each other.
+ */
+export const mayRenew = (expires = "expires"): string =>
+  `${now} * 1000 < CAST(:deadline AS INTEGER) AND ${expires} * 1000 >= CAST(:held AS INTEGER)
+  AND (${expires} <= ${now} + CAST(:ttl AS INTEGER) OR CAST(:shorten AS INTEGER) = 1)`;
+
 /** Builds a statement that returns one row with the given columns if the table exists. */
 export const tableExists = (name: string, columns = "1"): string =>
   `SELECT ${columns} FROM ${inSchema}sqlite_schema WHERE type = 'table' AND name = '${name}' COLLATE NOCASE`;
@@ -54,7 +62,7 @@ FROM ${table} WHERE key = :key`;
     ],
     insertLayout,
     exists: tableExists(name),
-    readLayout: `SELECT version AS layout FROM ${table} WHERE key = ''`,
+    readLayout: `SELECT version AS layout, ${now} * 1000 AS clock FROM ${table} WHERE key = ''`,
     // No deadline is bound, because SQLite runs statements synchronously and they cannot arrive late.
     async take(run, { key, claim, owner, ttl }) {
       const [lease] = (await run(take, { key, claim, owner, ttl })).rows;
@@ -64,9 +72,12 @@ FROM ${table} WHERE key = :key`;
       return { holder: typeof holder === "string" ? holder : undefined, corrupt: column ?? undefined };
     },
     renew: `UPDATE ${table} SET expires = ${now} + CAST(:ttl AS INTEGER)
-WHERE key = :key AND claim = :claim AND expires > ${now}`,
+WHERE key = :key AND claim = :claim AND expires > ${now} AND ${mayRenew()}`,
     renewAll: `UPDATE ${table} SET expires = ${now} + CAST(:ttl AS INTEGER)
-WHERE key IN (SELECT value FROM json_each(:keys)) AND claim IN (SELECT value FROM json_each(:claims)) AND expires > ${now}`,
+WHERE key IN (SELECT value FROM json_each(:keys)) AND claim IN (SELECT value FROM json_each(:claims)) AND expires > ${now}
+  AND ${mayRenew()}`,
+    readHold: `SELECT claim, expires * 1000.0 AS expires, ${now} * 1000 AS clock FROM ${table}
+WHERE key = :key AND claim IN (:claim, :revoked) AND expires > ${now}`,
     raise: `UPDATE ${table} SET version = max(version, CAST(:floor AS INTEGER))
 WHERE key = :key AND claim = :claim AND expires > ${now}`,
     transfer: `UPDATE ${table} SET
