@@ -4,7 +4,6 @@ import {
   type Claim,
   type ClaimRequest,
   ClaimSteps,
-  delay,
   type LeaseClaim,
   monotonicNow,
   withDeadline,
@@ -34,7 +33,6 @@ const pipelined = { pipelined: true };
 export class RedisClaim implements LeaseClaim {
   readonly waitTurn?: (signal: Signal) => Promise<void>;
   readonly handOver?: (next: Claim, deadline: number) => Promise<FencingToken | undefined>;
-  revoked = false;
   readonly acquisition: Acquisition;
   readonly #deployment: Deployment;
   readonly #request: ClaimRequest;
@@ -63,6 +61,10 @@ export class RedisClaim implements LeaseClaim {
     if (this.#isSoleHolder && replicas === 0) this.handOver = this.#handOver.bind(this);
   }
 
+  get revoked(): boolean {
+    return this.#lease?.isRevoked ?? false;
+  }
+
   get tokenClock(): number | undefined {
     return this.#deployment.connections.clockOf(this.acquisition.identity.keys.slot).reached;
   }
@@ -71,18 +73,10 @@ export class RedisClaim implements LeaseClaim {
     return this.#steps.tryAcquire(deadline, () => this.acquisition.attempt(deadline, 0, proposed).catch(this.#fail));
   }
 
-  async renew(ttl: number): Promise<boolean> {
-    this.#lease ??= new Lease(this.#deployment, this.#request);
+  renew(ttl: number): Promise<boolean> {
+    this.#lease ??= new Lease(this.#deployment, this.#request, this.#steps);
     const lease = this.#lease;
-    const waitMs = lease.pendingShorteningMs(ttl);
-    if (waitMs > 0) await delay(waitMs, { background: true });
-    return this.#whileHeld(async () => {
-      const { outcome, remainingMs } = await lease.renew(this.acquisition.identity, ttl, this.#isSoleHolder);
-      this.revoked ||= outcome === "revoked";
-      // If the server's clock was set back, renew again to shorten the lease. Otherwise a crash of this holder would
-      // block others for too long.
-      return lease.detectClockSetBack(remainingMs) ? this.renew(ttl) : outcome === "held";
-    });
+    return this.#whileHeld(() => lease.renew(this.acquisition.identity, ttl, () => this.#isSoleHolder));
   }
 
   downgrade(): Promise<boolean> {

@@ -36,7 +36,7 @@ export class Renewals {
   /** Resolves with the same reply as the `renew` script. Rejects with the driver's error. */
   renew(keys: LockKeys, args: RenewArgs, deadline: number): Promise<RenewReply> {
     // A cluster rejects a script with keys in several slots, and the batch script can only extend exclusive locks.
-    if (this.#connections.isSharded || !args.isSoleHolder || args.shortenUntil !== "") {
+    if (this.#connections.isSharded || !args.isSoleHolder || args.mayShorten) {
       return this.#renewOne(keys, args, deadline);
     }
     return new Promise((resolve, reject) => this.#batch.add({ keys, args, deadline, resolve, reject }));
@@ -61,7 +61,7 @@ export class Renewals {
   async #sendBatch(renewals: readonly Renewal[]): Promise<readonly boolean[] | Error> {
     const [first] = renewals;
     if (first === undefined || renewals.length === 1) return [];
-    const leases = renewals.map(({ keys, args }) => ({ lock: keys.lock, claimName: args.claimName, ttl: args.ttl }));
+    const leases = renewals.map(({ keys, args }) => ({ lock: keys.lock, ...args }));
     try {
       return await this.#connections.run(this.#scripts.renewAll, first.keys, leases, first.deadline);
     } catch (error) {

@@ -278,7 +278,8 @@ describe("a repeat", () => {
       const renewed = (ttl: number, by: string) => {
         const all = lockKeysOf(`dlock:${key}`);
         const keys = several || by !== "" ? all.allKeys.names : [all.lock];
-        return redis.client.eval(renewScript.lua, keys.length, ...keys, owner, String(ttl), by);
+        const [mayShorten, deadline] = by === "" ? [0, Number.MAX_SAFE_INTEGER] : [1, by];
+        return redis.client.eval(renewScript.lua, keys.length, ...keys, owner, ttl, mayShorten, deadline, 0);
       };
       const [seconds] = await redis.client.time();
       expect(await holder.renew(30_000)).toBe(true);

@@ -4,9 +4,10 @@ import type { LockKeys } from "../../client/keys/lock-keys.js";
 import type { ClaimScripts } from "../scripts/claim-scripts.js";
 import { clockTokenLua, fencingTokenLua } from "../scripts/lib/fencing-token.js";
 import { maxLeaseMs } from "../scripts/lib/group-holds.js";
+import { lateRenewalLua } from "../scripts/lib/late-renewal.js";
 import { otherTypeError, revokedSuffix } from "../scripts/lib/lock-string.js";
 import { serverTimeLua } from "../scripts/lib/server-time.js";
-import { decodeRenew } from "../scripts/renew.js";
+import { decodeRenew, encodeRenew } from "../scripts/renew.js";
 import { decodeTry } from "../scripts/try-reply.js";
 import { channelOf } from "./redisson-names.js";
 
@@ -167,18 +168,18 @@ return token`,
       reply: decodeTry,
     }),
     renew: new Script({
-      lua: `${serverTimeLua}${hashLua}${notifyLua(options)}
+      lua: `${serverTimeLua}${lateRenewalLua}${hashLua}${notifyLua(options)}
 local lockKey, channel = KEYS[1], KEYS[2]
-local claim, ttl, shortenUntil = ARGV[1], ARGV[2], tonumber(ARGV[3])
-local mayShorten = shortenUntil ~= nil
+local claim, ttl, mayShorten = ARGV[1], ARGV[2], ARGV[3] == '1'
+local deadline, heldUntil = ARGV[4], ARGV[5]
 
 local now, timeError = serverTime()
 if timeError then return timeError end
-if mayShorten and now > shortenUntil then return now end
 local token, isRevoked = tokenOf(lockKey, claim)
 if not token then return 0 end
 if isRevoked then return 'revoked' end
 local remainingMs = redis.call('PTTL', lockKey)
+if isLate(now, remainingMs, deadline, heldUntil) then return now end
 local isPlausible = remainingMs <= ${maxLeaseMs}
 if remainingMs > tonumber(ttl) and isPlausible and not mayShorten then return -remainingMs end
 redis.call('PEXPIRE', lockKey, ttl)
@@ -187,27 +188,32 @@ if mayShorten then notify(channel) end
 return 1`,
       // Pass only the keys that we need. During slot migration, a cluster rejects a script if some of its keys do not
       // exist.
-      keys: (keys, { shortenUntil }) => (shortenUntil === "" ? new KeyList([keys.lock]) : lockAndChannel(keys)),
-      argv: ({ claimName, ttl, shortenUntil }) => [claimName, ttl, shortenUntil],
+      keys: (keys, { mayShorten }) => (mayShorten ? lockAndChannel(keys) : new KeyList([keys.lock])),
+      argv: encodeRenew,
       reply: decodeRenew,
     }),
     renewAll: new Script({
-      lua: `${hashLua}
-local function renew(lockKey, claim, ttl)
+      lua: `${serverTimeLua}${lateRenewalLua}${hashLua}
+local now, timeError = serverTime()
+if timeError then return timeError end
+
+local function renew(lockKey, claim, ttl, deadline, heldUntil)
   local token, isRevoked = tokenOf(lockKey, claim)
   if not token or isRevoked then return 0 end
-  if redis.call('PTTL', lockKey) > tonumber(ttl) then return 0 end
+  local remainingMs = redis.call('PTTL', lockKey)
+  if remainingMs > ttl or isLate(now, remainingMs, deadline, heldUntil) then return 0 end
   return redis.call('PEXPIRE', lockKey, ttl)
 end
 
 local renewed = {}
 for index, lockKey in ipairs(KEYS) do
-  local claim, ttl = ARGV[2 * index - 1], ARGV[2 * index]
-  renewed[index] = renew(lockKey, claim, ttl)
+  local claim, ttl, deadline, heldUntil = unpack(ARGV, 4 * index - 3, 4 * index)
+  renewed[index] = renew(lockKey, claim, tonumber(ttl), deadline, heldUntil)
 end
 return renewed`,
       keys: (_, renewals) => new KeyList(renewals.map(({ lock }) => lock)),
-      argv: (renewals) => renewals.flatMap(({ claimName, ttl }) => [claimName, ttl]),
+      argv: (renewals) =>
+        renewals.flatMap(({ claimName, ttl, deadline, heldUntil }) => [claimName, ttl, deadline, heldUntil]),
       reply: (raw) => (raw as readonly unknown[]).map(isOne),
     }),
     raise: new Script({

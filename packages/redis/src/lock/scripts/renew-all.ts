@@ -1,10 +1,12 @@
 import { Script } from "../../client/driver/script.js";
 import { maxLeaseMs } from "./lib/group-holds.js";
+import { lateRenewalLua, type RenewalGuards } from "./lib/late-renewal.js";
 import { lockStringLua, revokedSuffix } from "./lib/lock-string.js";
+import { serverTimeLua } from "./lib/server-time.js";
 import { KeyList } from "../../client/keys/key-list.js";
 
 /** The renewal of one exclusive hold. */
-export interface LeaseRenewal {
+export interface LeaseRenewal extends RenewalGuards {
   /** The Redis key of the lock. */
   readonly lock: string;
   readonly claimName: string;
@@ -18,12 +20,16 @@ export interface LeaseRenewal {
  * Reply a string with one digit per claim: 1 if it was renewed, or 0 if the caller must run `renew` to find out more
  */
 export const renewAllScript: Script<readonly LeaseRenewal[], readonly boolean[]> = new Script({
-  lua: `${lockStringLua}
-local function renew(lockKey, claim, ttl)
+  lua: `${serverTimeLua}${lockStringLua}${lateRenewalLua}
+local now, timeError = serverTime()
+if timeError then return timeError end
+
+local function renew(lockKey, claim, ttl, deadline, heldUntil)
   local value = redis.pcall('GET', lockKey)
   if type(value) ~= 'string' or not exclusiveToken(value, claim) then return '0' end
   if hasSuffix(value, '${revokedSuffix}') then return '0' end
   local remainingMs = redis.call('PTTL', lockKey)
+  if isLate(now, remainingMs, deadline, heldUntil) then return '0' end
   if remainingMs <= ttl then
     redis.call('PEXPIRE', lockKey, ttl)
     return '1'
@@ -35,12 +41,13 @@ end
 
 local digits = {}
 for index, lockKey in ipairs(KEYS) do
-  local claim, ttl = ARGV[2 * index - 1], tonumber(ARGV[2 * index])
-  digits[index] = renew(lockKey, claim, ttl)
+  local claim, ttl, deadline, heldUntil = unpack(ARGV, 4 * index - 3, 4 * index)
+  digits[index] = renew(lockKey, claim, tonumber(ttl), deadline, heldUntil)
 end
 return table.concat(digits)
 `,
   keys: (_, renewals) => new KeyList(renewals.map(({ lock }) => lock)),
-  argv: (renewals) => renewals.flatMap(({ claimName, ttl }) => [claimName, ttl]),
+  argv: (renewals) =>
+    renewals.flatMap(({ claimName, ttl, deadline, heldUntil }) => [claimName, ttl, deadline, heldUntil]),
   reply: (raw) => Array.from(String(raw), (digit) => digit === "1"),
 });

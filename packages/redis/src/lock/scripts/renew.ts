@@ -1,23 +1,24 @@
 import { KeyList } from "../../client/keys/key-list.js";
 import { Script } from "../../client/driver/script.js";
 import { groupHoldsLua, maxLeaseMs } from "./lib/group-holds.js";
+import { lateRenewalLua, type RenewalGuards } from "./lib/late-renewal.js";
 import { lockLayoutLua } from "./lib/lock-layout.js";
 import { lockStringLua, revokedSuffix } from "./lib/lock-string.js";
 import { serverTimeLua } from "./lib/server-time.js";
 import { maxRetryDelayMs, waitersLua } from "./lib/waiters.js";
 
-export interface RenewArgs {
+export interface RenewArgs extends RenewalGuards {
   readonly claimName: string;
   /** In milliseconds. */
   readonly ttl: number;
-  /** The server time in µs until which this request may shorten the lease. With `""` it can only lengthen it. */
-  readonly shortenUntil: string;
+  /** If false, the request can only lengthen the lease. */
+  readonly mayShorten: boolean;
   /** True if no other claim can hold the lock at the same time. */
   readonly isSoleHolder: boolean;
 }
 
 export interface RenewReply {
-  /** `late` means that a shortening request arrived after `shortenUntil` and had no effect. */
+  /** `late` means that a guard stopped the request, which had no effect. */
   readonly outcome: "held" | "gone" | "revoked" | "late";
   /** The server time in µs if the outcome is `late`, and otherwise 0. */
   readonly serverMicros: number;
@@ -26,9 +27,8 @@ export interface RenewReply {
 }
 
 /**
- * Renews a lease, but never recreates a lost hold. It shortens a lease only before a deadline, because a delayed
- * request could otherwise undo a later, longer renewal. Lengthening needs no deadline: at worst, a late request keeps
- * an abandoned hold for one more ttl.
+ * Renews a lease, but never recreates a lost hold. It shortens a lease only if it is told to, because a delayed
+ * request could otherwise undo a later, longer renewal.
  *
  * KEYS  to shorten a lease: see `allKeys`
  *       otherwise, for an exclusive hold: the lock only
@@ -37,26 +37,26 @@ export interface RenewReply {
  *       0                  the hold is gone
  *       "revoked"          still held, but revoked and therefore not renewed
  *       a negative number  still held for that many ms, which is longer than requested
- *       the time in µs     too late to shorten the lease, so nothing was changed
+ *       the time in µs     the request was late, so nothing was changed
  */
 export const renewScript: Script<RenewArgs, RenewReply> = new Script({
-  lua: `${serverTimeLua}${lockStringLua}
+  lua: `${serverTimeLua}${lockStringLua}${lateRenewalLua}
 local lockKey = KEYS[1]
-local claim, ttl, shortenUntil = ARGV[1], tonumber(ARGV[2]), tonumber(ARGV[3])
-local mayShorten = shortenUntil ~= nil
+local claim, ttl, mayShorten = ARGV[1], tonumber(ARGV[2]), ARGV[3] == '1'
+local deadline, heldUntil = ARGV[4], ARGV[5]
 
 local value, readError = readLock(lockKey)
 if readError then return readError end
 local now, timeError = serverTime()
 if timeError then return timeError end
-if mayShorten and now > shortenUntil then return now end
 
 -- 1. The usual case: an exclusive hold is extended.
 local isSoleHolder = exclusiveToken(value, claim) ~= nil
 if isSoleHolder then
   if hasSuffix(value, '${revokedSuffix}') then return 'revoked' end
+  local remainingMs = redis.call('PTTL', lockKey)
+  if isLate(now, remainingMs, deadline, heldUntil) then return now end
   if not mayShorten then
-    local remainingMs = redis.call('PTTL', lockKey)
     local isPlausible = remainingMs <= ${maxLeaseMs}
     if remainingMs > ttl and isPlausible then return -remainingMs end
     if remainingMs ~= ttl then redis.call('PEXPIRE', lockKey, ttl) end
@@ -77,6 +77,7 @@ else
   if expiry <= now then return 0 end
   local storedToken = redis.call('HGET', lock.tokensKey, claim) or ''
   if hasSuffix(storedToken, '${revokedSuffix}') then return 'revoked' end
+  if isLate(now, (expiry - now) / 1000, deadline, heldUntil) then return now end
   local requestedExpiry = now + ttl * 1000
   if expiry >= requestedExpiry and isPlausible and not mayShorten then return -math.ceil((expiry - now) / 1000) end
   setHoldExpiry(lock, claim, requestedExpiry, now)
@@ -87,13 +88,17 @@ return 1
 `,
   // Where possible, pass only keys that exist. During slot migration, a cluster rejects a script if some of its keys
   // are missing.
-  keys(keys, { isSoleHolder, shortenUntil }) {
-    if (shortenUntil !== "") return keys.allKeys;
+  keys(keys, { isSoleHolder, mayShorten }) {
+    if (mayShorten) return keys.allKeys;
     return new KeyList(isSoleHolder ? [keys.lock] : [keys.lock, keys.lock, keys.lock, keys.holders, keys.tokens]);
   },
-  argv: ({ claimName, ttl, shortenUntil }) => [claimName, ttl, shortenUntil],
+  argv: encodeRenew,
   reply: decodeRenew,
 });
+
+export function encodeRenew({ claimName, ttl, mayShorten, deadline, heldUntil }: RenewArgs): (string | number)[] {
+  return [claimName, ttl, mayShorten ? "1" : "0", deadline, heldUntil];
+}
 
 export function decodeRenew(raw: unknown): RenewReply {
   if (raw === "revoked") return { outcome: raw, serverMicros: 0, remainingMs: 0 };
