@@ -8,6 +8,15 @@ import { type ClaimIds, idList, isEntryOf } from "./claim-ids.js";
 /** An expression that evaluates to the fields that change. It sees `$now`, and a `$queue` without expired entries. */
 export type Change = Document;
 
+/** The new ttl of a lease, and the guards that make a late renewal harmless. */
+export interface RenewalTerms<Time = Date> {
+  readonly ttlMs: number;
+  readonly mayShorten: boolean;
+  readonly deadline: Time;
+  /** A lease that does not outlast this time is skipped, because a later request has shortened it. */
+  readonly heldUntil: Time;
+}
+
 /** Every write processes the whole queue of its key, so a longer one would make renewals too slow. */
 export const maxQueueLength = 5_000;
 // A waiter's entry is a lease too. The upper bound limits how long crashed waiters, however many, block the queue.
@@ -15,6 +24,7 @@ const minWaiterTtlMs = 1_000;
 const maxWaiterTtlMs = 5_000;
 
 const nextToken = tokenAt("$now");
+const renewedAt = { $max: ["$now", "$$this.renewedAt"] };
 /** An update that changes nothing is not replicated, so even a deposed primary could acknowledge it. */
 const nextVersion = { $add: [{ $ifNull: ["$version", 0] }, 1] };
 /** A raised token may be ahead of the clock. The document has to stay until the clock has caught up. */
@@ -39,8 +49,8 @@ export function pipeline(changes: readonly Change[], now: Now): Document[] {
  * Returns the pipeline for documents that `areRenewable` has selected. It renews before it removes expired
  * entries, because a shard's clock moves on after the filter, and a lease that ended in between would count as renewed.
  */
-export function renewalPipeline(ids: ClaimIds, ttlMs: number, now: Now): Document[] {
-  return [{ $set: { now } }, { $set: renew(ids, ttlMs) }, { $set: { queue: liveQueue("$now") } }, finish];
+export function renewalPipeline(ids: ClaimIds, terms: RenewalTerms, now: Now): Document[] {
+  return [{ $set: { now } }, { $set: renew(ids, terms) }, { $set: { queue: liveQueue("$now") } }, finish];
 }
 
 /** A cheaper form of `pipeline` with `acquire`, which grants the lock only if the queue is empty. Not for routers. */
@@ -100,7 +110,7 @@ export function acquire(requests: readonly [ClaimRequest, ...ClaimRequest[]]): C
 
   const token = { $toLong: { $add: [nextToken, { $indexOfArray: [idList(ids), "$$this.id"] }] } };
   // The stored entry overrides the new fields, so a hold keeps its token and its start.
-  const hold = { $mergeObjects: [{ token, since: "$now" }, "$$this", restartedLease(ttl)] };
+  const hold = { $mergeObjects: [{ token, since: "$now" }, "$$this", lengthenedLease(ttl)] };
   const waiter = { id: "$$this.id", owner: "$$this.owner", mode, expiresAt: after(waiterTtl(requests[0])) };
   const replaceOwn = (input: Document, entry: Document): Document => ({
     $map: { input, in: { $cond: [isEntryOf(ids), entry, "$$this"] } },
@@ -119,8 +129,9 @@ export function release(ids: ClaimIds): Change {
 }
 
 /** Restarts the lease of each claim, unless its hold has ended or was revoked. */
-export function renew(ids: ClaimIds, ttlMs: number): Change {
-  return updateEntries(isRenewable(ids), restartedLease(ttlMs));
+export function renew(ids: ClaimIds, { ttlMs, mayShorten, deadline, heldUntil }: RenewalTerms): Change {
+  const isDue = { $and: [isRenewable(ids), { $gt: ["$$this.expiresAt", heldUntil] }] };
+  return updateEntries(isDue, mayShorten ? shortenedLease(ttlMs, deadline) : lengthenedLease(ttlMs));
 }
 
 /** True if `renew` would restart the leases of all these claims in `queue`. */
@@ -199,13 +210,18 @@ function bind(vars: Document, expression: Document): Document {
   return { $let: { vars, in: expression } };
 }
 
+/** Makes a hold last for at least `ttlMs`. The expiry of a waiter's entry does not count. */
+function lengthenedLease(ttlMs: number): Document {
+  return { renewedAt, expiresAt: { $max: [after(ttlMs), { $cond: ["$$this.token", "$$this.expiresAt", null] }] } };
+}
+
 /**
- * `$now` can be the time at which the operation began. A slow write can reach the document after a later renewal, and
- * counting from its own `$now` would then shorten a lease that the holder already relies on.
+ * `$now` can be the time at which the operation began, so a slow write can pass its deadline unnoticed and reach the
+ * document after a later renewal. That renewal has left its time in `renewedAt`, which takes the place of the clock.
  */
-function restartedLease(ttlMs: number): Document {
-  const renewedAt = { $max: ["$now", "$$this.renewedAt"] };
-  return { renewedAt, expiresAt: { $add: [renewedAt, ttlMs] } };
+function shortenedLease(ttlMs: number, deadline: Date): Document {
+  const shortened = { renewedAt, expiresAt: { $add: [renewedAt, ttlMs] } };
+  return { $cond: [{ $lt: [renewedAt, deadline] }, shortened, lengthenedLease(ttlMs)] };
 }
 
 /** Follows the clock in microseconds, so that tokens still grow after the TTL index has removed the document. */

@@ -11,7 +11,9 @@ import {
   liveQueue,
   pipeline,
   releasePipeline,
+  renew,
   renewalPipeline,
+  type RenewalTerms,
 } from "./changes.js";
 import { selectIds } from "./claim-ids.js";
 import { collation, documentId, filterByKeys, type QueueEntry } from "./lock-document.js";
@@ -27,6 +29,9 @@ export interface Step {
 
 /** Returns the view after the write. Throws if the step may have been skipped because of its deadline. */
 export type Outcome<View> = (step: Step) => View;
+
+/** `skipped` means that the claim holds the lock, but a guard stopped the renewal. */
+export type RenewalOutcome = "renewed" | "skipped" | "revoked" | "gone";
 
 interface UpdateOptions extends RequestOptions {
   /** Nothing is written, and no hold reported, unless this is true. The server refuses it in an upsert. */
@@ -94,12 +99,27 @@ export class LockStore {
     return isGranted ? { ...emptyQueue, length: 1, entries: [{ ...first, position: 0 }] } : undefined;
   }
 
+  /** Renews holds of one key. The result has no entry for a hold that is gone. */
+  async renew(key: string, ids: readonly string[], local: RenewalTerms<number>): Promise<Map<string, RenewalOutcome>> {
+    const terms = this.#onServerClock(local);
+    const holds = await this.update(key, renew(ids, terms), ids, { deadline: local.deadline, isRenewal: true });
+    return new Map(
+      holds.map(({ id, revoked, expiresAt }): [string, RenewalOutcome] => {
+        if (revoked) return [id, "revoked"];
+        return [id, expiresAt > terms.heldUntil ? "renewed" : "skipped"];
+      }),
+    );
+  }
+
   /** Renews holds of several keys. Resolves with true if all of them were renewed. */
-  async renewAll(idsByKey: ReadonlyMap<string, readonly string[]>, ttlMs: number, deadline: number): Promise<boolean> {
+  async renewAll(idsByKey: ReadonlyMap<string, readonly string[]>, local: RenewalTerms<number>): Promise<boolean> {
     const ids = selectIds(idsByKey);
+    const { deadline } = local;
     const build = (now: Now): Document => {
-      const $expr = { $and: [{ $lt: [now, this.#serverTime(deadline)] }, areRenewable(ids, liveQueue(now))] };
-      return this.#updateKeys([...idsByKey.keys()], renewalPipeline(ids, ttlMs, now), { $expr });
+      const terms = this.#onServerClock(local);
+      const queue = liveQueue({ $max: [now, terms.heldUntil] });
+      const $expr = { $and: [{ $lt: [now, terms.deadline] }, areRenewable(ids, queue)] };
+      return this.#updateKeys([...idsByKey.keys()], renewalPipeline(ids, terms, now), { $expr });
     };
     const { nModified } = await this.#connection.write<{ nModified: number }>(build, { deadline, isRenewal: true });
     return nModified === idsByKey.size;
@@ -161,6 +181,10 @@ export class LockStore {
   #updateKeys(keys: readonly string[], stages: readonly Document[], filter: Document = {}): Document {
     const update = { q: { ...filterByKeys(keys), ...filter }, u: stages, multi: keys.length > 1, collation };
     return { update: this.#connection.collection, updates: [update] };
+  }
+
+  #onServerClock(terms: RenewalTerms<number>): RenewalTerms {
+    return { ...terms, deadline: this.#serverTime(terms.deadline), heldUntil: this.#serverTime(terms.heldUntil) };
   }
 
   /** Converts monotonic ms to the server's clock. The estimate is never late. */

@@ -3,6 +3,7 @@ import {
   checkFloor,
   type ClaimRequest,
   ClaimSteps,
+  defaultBackendTimeout,
   delay,
   hadNoEffect,
   type LeaseClaim,
@@ -33,6 +34,8 @@ interface ClaimContext {
 
 /** Attempts of different keys cannot share a request as reads do, so only a waiter in a fast queue polls with them. */
 const maxAttemptPollDelayMs = 25;
+/** Leaves time for a replicated write, however short the new lease is. */
+const minShorteningTimeoutMs = 3_000;
 
 /** One contender for one key, from its first attempt to its release. */
 export class MongoDBClaim implements LeaseClaim {
@@ -93,10 +96,17 @@ export class MongoDBClaim implements LeaseClaim {
     this.#pollSentAt = undefined;
   }
 
-  async renew(ttl: number): Promise<boolean> {
-    const outcome = await this.#context.renewals.renew(this.#request.key, this.#request.id, ttl);
-    if (outcome === "revoked") this.#revoked = true;
-    return outcome === "renewed";
+  renew(ttl: number): Promise<boolean> {
+    const { key, id, ttl: firstTtl } = this.#request;
+    return this.#steps.renew(ttl, {
+      firstTtl,
+      timeoutMs: (mayShorten) => (mayShorten ? Math.max(ttl / 2, minShorteningTimeoutMs) : defaultBackendTimeout),
+      send: async (guards) => {
+        const outcome = await this.#context.renewals.renew(key, id, { ttlMs: ttl, ...guards });
+        if (outcome === "revoked") this.#revoked = true;
+        return outcome === "skipped" ? outcome : outcome === "renewed";
+      },
+    });
   }
 
   downgrade(): Promise<boolean> {

@@ -8,7 +8,7 @@ import type { QueueEntry } from "./lock-document.js";
 
 /** The unexpired entries of some claims. */
 export interface EntryView {
-  readonly entries: readonly Pick<QueueEntry, "id" | "token" | "revoked">[];
+  readonly entries: readonly Pick<QueueEntry, "id" | "token" | "revoked" | "expiresAt">[];
 }
 
 /** The unexpired entries of some claims, and a summary of the queue around them. */
@@ -28,7 +28,7 @@ export const emptyQueue: QueueView = { entries: [], length: 0, firstExclusive: -
 
 /** Returns the expression for an `EntryView`. */
 export function entryView(ids: readonly string[], now: Now): Document {
-  return { entries: entriesOf(ids, liveQueue(now), { revoked: "$$this.revoked" }) };
+  return { entries: entriesOf(ids, liveQueue(now), { revoked: "$$this.revoked", expiresAt: "$$this.expiresAt" }) };
 }
 
 /** Returns the expression for a `QueueView`. */

@@ -1,15 +1,12 @@
-import { Batch, defaultBackendTimeout, monotonicNow } from "@dlock/core/adapter";
-import { renew } from "./changes.js";
+import { Batch } from "@dlock/core/adapter";
+import type { RenewalTerms } from "./changes.js";
 import { groupForWrites, idsOf } from "./key-groups.js";
-import type { LockStore } from "./lock-store.js";
-
-type RenewalOutcome = "renewed" | "revoked" | "gone";
+import type { LockStore, RenewalOutcome } from "./lock-store.js";
 
 interface Renewal {
   readonly key: string;
   readonly id: string;
-  readonly ttlMs: number;
-  readonly deadline: number;
+  readonly terms: RenewalTerms<number>;
   readonly resolve: (outcome: Promise<RenewalOutcome>) => void;
 }
 
@@ -23,38 +20,29 @@ export class Renewals {
   }
 
   /** Restarts a lease. Rejects if the outcome is unknown. */
-  renew(key: string, id: string, ttlMs: number): Promise<RenewalOutcome> {
-    const deadline = monotonicNow() + defaultBackendTimeout;
-    return new Promise((resolve) => this.#batch.add({ key, id, ttlMs, deadline, resolve }));
+  renew(key: string, id: string, terms: RenewalTerms<number>): Promise<RenewalOutcome> {
+    return new Promise((resolve) => this.#batch.add({ key, id, terms, resolve }));
   }
 
   #send(renewals: readonly Renewal[]): void {
-    for (const [ttlMs, sameTtl] of groupBy(renewals, (renewal) => renewal.ttlMs)) {
-      const [{ deadline }] = sameTtl;
-      for (const write of groupForWrites(groupBy(sameTtl, ({ key }) => key))) this.#renewKeys(write, ttlMs, deadline);
+    for (const alike of groupBy(renewals, ({ terms }) => `${terms.ttlMs} ${terms.mayShorten}`).values()) {
+      // The first renewal has the earliest deadline.
+      const heldUntil = alike.reduce((earliest, { terms }) => Math.min(earliest, terms.heldUntil), Infinity);
+      const terms = { ...alike[0].terms, heldUntil };
+      for (const write of groupForWrites(groupBy(alike, ({ key }) => key))) this.#renewKeys(write, terms);
     }
   }
 
-  #renewKeys(write: ReadonlyMap<string, readonly Renewal[]>, ttlMs: number, deadline: number): void {
-    const areRenewed = write.size === 1 ? Promise.resolve(false) : this.#store.renewAll(idsOf(write), ttlMs, deadline);
+  #renewKeys(write: ReadonlyMap<string, readonly Renewal[]>, terms: RenewalTerms<number>): void {
+    const areRenewed = write.size === 1 ? Promise.resolve(false) : this.#store.renewAll(idsOf(write), terms);
     for (const [key, renewals] of write) {
       const ids = renewals.map(({ id }) => id);
       // The reply for several keys is only a count. If that falls short, a write per key finds the ended holds.
-      const outcomes = areRenewed.then((renewed) => (renewed ? undefined : this.#renewKey(key, ids, ttlMs, deadline)));
+      const outcomes = areRenewed.then((renewed) => (renewed ? undefined : this.#store.renew(key, ids, terms)));
       for (const { id, resolve } of renewals) {
         resolve(outcomes.then((byId) => (byId === undefined ? "renewed" : (byId.get(id) ?? "gone"))));
       }
     }
-  }
-
-  async #renewKey(
-    key: string,
-    ids: readonly string[],
-    ttlMs: number,
-    deadline: number,
-  ): Promise<Map<string, RenewalOutcome>> {
-    const holds = await this.#store.update(key, renew(ids, ttlMs), ids, { deadline, isRenewal: true });
-    return new Map(holds.map(({ id, revoked }) => [id, revoked ? "revoked" : "renewed"]));
   }
 }
 
