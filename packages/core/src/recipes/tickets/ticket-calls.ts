@@ -1,13 +1,16 @@
 import { callInfo } from "../../api/lock-request.js";
 import type { Locks } from "../../api/locks.js";
 import type { TryOptions } from "../../api/options.js";
+import { certainUntil, isFresh } from "../../claims/lease-validity.js";
 import { type Scope, ScopedLocks } from "../../client/scoped-locks.js";
 import { checkFields, checkTtl } from "../../contract/check.js";
 import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
-import { LockConfigError } from "../../errors/errors.js";
+import { isRetryable, LockBackendError, LockConfigError } from "../../errors/errors.js";
+import { messageOf } from "../../errors/masked.js";
 import { checkTicketSupport, claimForTicket } from "../../holds/ticket-transfer.js";
 import { monotonicNow } from "../../time/clock.js";
+import { Instant } from "../../time/instant.js";
 import { withRetries } from "../../time/with-retries.js";
 import { Takeover, type TicketCall } from "./takeover.js";
 
@@ -60,11 +63,30 @@ export async function sendHarmless<Reply>(
   return withRetries(attempt, { key, deadline, signal, onRetry });
 }
 
-/** Makes the ticket last for at least the request's ttl. Resolves with `undefined` if it does not hold the lock. */
+/**
+ * Makes the ticket last for at least the request's ttl. Resolves with `undefined` if it does not hold the lock. No
+ * signal would tell the caller that a slow reply has used up the lease, so it asks again after one, as a new lock does.
+ */
 export function extend(call: TicketCall): Promise<FencingToken | undefined> {
   const { ticketId, request } = call;
-  const transfer = { fromTicket: ticketId, toTicket: ticketId, owner: request.owner, ttl: request.ttl };
-  return sendHarmless(call, async (claim, deadline) => claim.transfer?.(transfer, deadline));
+  const { key, owner, ttl } = request;
+  const transfer = { fromTicket: ticketId, toTicket: ticketId, owner, ttl };
+  return sendHarmless(call, async (claim, deadline) => {
+    const firstSent = new Instant();
+    const first = await claim.transfer?.(transfer, deadline);
+    if (first === undefined || isFresh(claim, firstSent, ttl)) return first;
+    if (request.signal?.aborted) throw request.signal.reason;
+    call.coordinator.checkOpen(key);
+    const secondSent = new Instant();
+    const second = await claim.transfer?.(transfer, deadline).catch((cause: unknown) => {
+      // The error may claim that nothing took effect, but the first request did.
+      const message = `Cannot confirm the extension of "${key}": ${messageOf(cause)}`;
+      throw new LockBackendError(message, { key, cause, retryable: isRetryable(cause) });
+    });
+    if (second === undefined || certainUntil(claim, secondSent, ttl) > monotonicNow()) return second;
+    const message = `The reply that extended "${key}" came too late: its lease of ${ttl} ms may have expired. Use a longer ttl if the backend is often this slow.`;
+    throw new LockBackendError(message, { key, retryable: true });
+  });
 }
 
 /** Releases the lock if the ticket holds it. During a migration, the ticket may be on either backend. */
