@@ -43,7 +43,7 @@ export class Ledger {
     });
   }
 
-  /** The file system stamps the write when it happens, so a delayed renewal cannot undo a later one. */
+  /** The file system stamps the write when it happens, so a delayed renewal with the same ttl only lengthens. */
   async restart(token: bigint, ttl: number): Promise<void> {
     await writeFile(this.#path(token), padded(ttl), { flag: "r+" }).catch(missing);
   }

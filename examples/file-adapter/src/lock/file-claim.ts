@@ -9,6 +9,8 @@ export class FileClaim implements LeaseClaim {
   readonly #steps = new ClaimSteps("the file system");
   /** The token of a hold that may have expired before it was renewed. Another claim may be about to replace it. */
   #lapsedToken: FencingToken | undefined;
+  /** The ttl of the latest renewal, and a promise that resolves when no write with another ttl is in flight. */
+  #latest: { readonly ttl: number; readonly ready: Promise<void> } | undefined;
 
   constructor(folder: string, request: ClaimRequest) {
     this.#ledger = new Ledger(folder, request.key);
@@ -25,8 +27,10 @@ export class FileClaim implements LeaseClaim {
 
   async renew(ttl: number): Promise<boolean> {
     if (this.#steps.released.aborted) return false;
-    // It starts immediately: on a slow link, a renewal that waited for the previous one would come too late.
-    const renewal = this.#ledger.last().then((page) => this.#extend(page, ttl));
+    // A file system cannot refuse a late write, so a new ttl waits for the writes that would bring the old one back.
+    if (this.#latest?.ttl !== ttl) this.#latest = { ttl, ready: this.#steps.run(async () => {}) };
+    // Other renewals overlap: on a slow link, one that waited for the previous one would come too late.
+    const renewal = this.#latest.ready.then(() => this.#ledger.last()).then((page) => this.#extend(page, ttl));
     // A release still has to wait for it, or the renewal would bring the hold back.
     this.#steps.run(() => renewal).catch(() => {});
     return renewal;
