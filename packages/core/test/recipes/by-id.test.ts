@@ -284,3 +284,32 @@ test.for<[string, (locks: Locks, options: RequestOptions) => Promise<unknown>]>(
   await expect(call(locks, { backendTimeout: 100 })).rejects.toMatchObject({ code: "LOCK_BACKEND" });
   expect(performance.now() - startedAt).toBeLessThanOrEqual(200);
 });
+
+test("an extension whose reply outlasts the lease does not report that the id holds the lock", async () => {
+  const { backend, locks } = await setUp();
+  await acquireById(locks, "k", "id", { ttl: 500 });
+  backend.next = ["slow"];
+  const extended = extendById(locks, "k", "id", { ttl: 500 });
+  await using _ = await locks.acquire("k");
+  expect(await extended).toBe(false);
+});
+
+test("a repeated acquisition whose reply outlasts the lease waits for the next holder", async () => {
+  const { backend, locks } = await setUp();
+  await acquireById(locks, "k", "id", { ttl: 500 });
+  backend.next = ["slow"];
+  const repeated = acquireById(locks, "k", "id", { ttl: 500, waitTimeout: 3_000 });
+  await using _ = await locks.acquire("k");
+  await expect(repeated).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
+});
+
+test("an extension restarts a lease that a slow reply has mostly used, and rejects if no reply is in time", async () => {
+  const { backend, locks } = await setUp();
+  await acquireById(locks, "k", "id", { ttl: 1_500 });
+  backend.next = ["slow"];
+  expect(await extendById(locks, "k", "id", { ttl: 1_500 })).toBe(true);
+  expect(await inspectById(locks, "k", "id")).toMatchObject({ expiresIn: 1_500 });
+  await extendById(locks, "k", "id", minute);
+  backend.always = () => "slow";
+  await expect(extendById(locks, "k", "id", { ttl: 500 })).rejects.toThrow("came too late");
+});

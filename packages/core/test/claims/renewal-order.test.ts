@@ -1,0 +1,55 @@
+import { LockBackendError } from "@dlock/core";
+import { ClaimSteps, delay, monotonicNow } from "@dlock/core/adapter";
+import { expect, test } from "vitest";
+import { useOwnTime } from "../support.js";
+
+useOwnTime();
+
+function setUp() {
+  const steps = new ClaimSteps("the test");
+  const startedAt = monotonicNow();
+  const sent: { ttl: number; afterMs: number; mayShorten: boolean }[] = [];
+  /** The server's reply takes 100 ms. */
+  const renew = (ttl: number, reply: boolean | "longer" | "skipped" | Error = true) =>
+    steps.renew(ttl, {
+      firstTtl: 30_000,
+      timeoutMs: () => ttl,
+      async send({ mayShorten }) {
+        sent.push({ ttl, afterMs: Math.round(monotonicNow() - startedAt), mayShorten });
+        await delay(100, { background: false });
+        if (reply instanceof Error) throw reply;
+        return reply;
+      },
+    });
+  return { renew, sent };
+}
+
+test.each([
+  ["is confirmed", true, 100],
+  ["fails without effect", new LockBackendError("down", { noEffect: true }), 100],
+  ["has passed its deadline", new LockBackendError("cut"), 10_250],
+])("a longer renewal waits until a shortening %s", async (_, reply, afterMs) => {
+  const { renew, sent } = setUp();
+  await Promise.allSettled([renew(20_000, reply), renew(60_000)]);
+  expect(sent).toEqual([
+    { ttl: 20_000, afterMs: 0, mayShorten: true },
+    { ttl: 60_000, afterMs, mayShorten: false },
+  ]);
+});
+
+test("a renewal that an extension has overtaken does not go on to shorten the lease", async () => {
+  const { renew, sent } = setUp();
+  const results = await Promise.allSettled([renew(30_000, "longer"), renew(60_000)]);
+  expect(results).toMatchObject([{ reason: { noEffect: true } }, { value: true }]);
+  expect(sent).toMatchObject([{ afterMs: 0 }, { afterMs: 0 }]);
+});
+
+test("a renewal that is superseded while it waits is never sent", async () => {
+  const { renew, sent } = setUp();
+  await Promise.allSettled([renew(1_000), renew(60_000), renew(500)]);
+  expect(sent.map(({ ttl }) => ttl)).toEqual([1_000, 500]);
+});
+
+test("a renewal that the server keeps skipping rejects instead of reporting a loss", async () => {
+  await expect(setUp().renew(30_000, "skipped")).rejects.toMatchObject({ retryable: true, noEffect: true });
+});

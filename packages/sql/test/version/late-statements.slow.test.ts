@@ -1,0 +1,240 @@
+import { join } from "node:path";
+import { LockBackendError } from "@dlock/core";
+import { isSelected, startMariadb, startMysql } from "@dlock/testbed";
+import { sleep, soon } from "@dlock/testbed/kit";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { ServerDatabase } from "../../src/client/database/server-database.js";
+import type { Bindings, Database, Reply } from "../../src/families/contract/database.js";
+import { SqliteDatabase } from "../../src/families/sqlite/database.js";
+import { sqlProvider } from "../../src/index.js";
+import { newKey, openServers } from "../helpers/server.js";
+import { ask as tryAcquire, claim, directory } from "../helpers/store.js";
+
+const minute = 60_000;
+const modes = [{}, { mode: "shared" }, { limit: 2 }] as const;
+const servers = await openServers("postgres", "mariadb", "mysql");
+const backends: { name: string; url?: string; isFrozen?: boolean }[] = [
+  { name: "sqlite" },
+  ...servers.map(({ name, database }) => ({ name, url: database.url })),
+];
+for (const name of (["mariadb", "mysql"] as const).filter((one) => isSelected(one))) {
+  const database = await (name === "mariadb" ? startMariadb : startMysql)({ "sysdate-is-now": "ON" });
+  afterAll(() => database.stop());
+  backends.push({ name: `${name} with sysdate-is-now`, url: database.url, isFrozen: true });
+}
+
+interface Statement {
+  readonly sql: string;
+  readonly bindings: Bindings;
+  /** Runs the statement, however long ago its caller gave up. */
+  deliver(): Promise<Reply>;
+}
+
+const isJoin = ({ sql }: Statement) => sql.includes(":room");
+const timeOut = () => Promise.reject(new LockBackendError("no reply", { retryable: true }));
+
+async function deliverAll(statements: readonly Statement[]): Promise<void> {
+  expect(statements).not.toEqual([]);
+  for (const statement of statements) await statement.deliver();
+}
+
+describe.each(backends)("on $name", ({ name, url, isFrozen = false }) => {
+  async function setUp() {
+    const where = url === undefined ? { filename: join(directory(), "locks.db") } : { url };
+    const [provider, other] = [
+      sqlProvider(where, { strategy: "version" }),
+      sqlProvider(where, { strategy: "version" }),
+    ];
+    for (const each of [provider, other]) {
+      onTestFinished(() => each.close());
+      await tryAcquire(claim(each, newKey(), minute, { mode: "shared" }), minute);
+    }
+    const key = newKey();
+    const sent: Statement[] = [];
+    let trap: { matches(statement: Statement): boolean; handle(statement: Statement): Promise<Reply> } | undefined;
+    const prototype: Database = (url === undefined ? SqliteDatabase : ServerDatabase).prototype;
+    const query: Database["query"] = Reflect.get(prototype, "query");
+    const spy = vi.spyOn(prototype, "query").mockImplementation(function (this: Database, sql, bindings) {
+      const statement = { sql, bindings, deliver: () => query.call(this, sql, bindings, { deadline: soon(minute) }) };
+      sent.push(statement);
+      const due = trap;
+      if (!due?.matches(statement)) return statement.deliver();
+      trap = undefined;
+      return due.handle(statement);
+    });
+    onTestFinished(() => spy.mockRestore());
+    /** Lets `handle` answer the next statement that matches. */
+    const intercept = (
+      matches: (statement: Statement) => boolean,
+      handle: (statement: Statement) => Promise<Reply>,
+    ) => {
+      trap = { matches, handle };
+    };
+    const takeSent = () => sent.splice(0);
+    const remainingMs = async (of = key) => (await other.inspect(of)).holders[0]?.expiresIn;
+    return { provider, other, key, intercept, takeSent, remainingMs };
+  }
+
+  test("the late clean-up after a lost join spares the permit that the claim has won since", async () => {
+    const { provider, other, key, intercept, takeSent } = await setUp();
+    const permit = (from = other) => claim(from, key, minute, { limit: 2 });
+    const [loser, winner] = [permit(provider), permit()];
+    await tryAcquire(permit(), minute);
+    intercept(isJoin, async (statement) => {
+      await tryAcquire(winner, minute);
+      takeSent();
+      return statement.deliver();
+    });
+    expect(await tryAcquire(loser, minute)).toBeUndefined();
+    const late = takeSent();
+    await winner.release();
+    expect(await tryAcquire(loser, minute)).toBeTypeOf("bigint");
+    await deliverAll(late);
+    expect(await tryAcquire(permit(), minute)).toBeUndefined();
+  });
+
+  test("the late row of a waiting writer spares the hold that it has downgraded since", async () => {
+    const { provider, other, key, takeSent } = await setUp();
+    const [reader, writer] = [claim(other, key, minute, { mode: "shared" }), claim(provider, key)];
+    await tryAcquire(reader, minute);
+    await tryAcquire(writer, minute);
+    takeSent();
+    await writer.waitTurn?.(AbortSignal.abort());
+    const late = takeSent();
+    await reader.release();
+    expect(await tryAcquire(writer, minute)).toBeTypeOf("bigint");
+    expect(await writer.downgrade?.()).toBe(true);
+    await deliverAll(late);
+    expect((await other.inspect(key)).holders).toMatchObject([{ mode: "shared" }]);
+  });
+
+  test.runIf(/^(mariadb|mysql)/.test(name))("late pending rows do not admit two claims for one permit", async () => {
+    const { provider, key, intercept, takeSent } = await setUp();
+    const permit = () => claim(provider, key, minute, { limit: 2 });
+    const last = permit();
+    intercept(({ sql }) => sql.includes(":entering"), timeOut);
+    await expect(tryAcquire(last, minute)).rejects.toThrow("no reply");
+    const late = takeSent();
+    intercept(
+      (statement) => isJoin(statement) && statement.bindings["count"] === 2,
+      (statement) => deliverAll(late).then(() => statement.deliver()),
+    );
+    // The first claim joins alone, and the other two in one batch.
+    const tokens = await Promise.all([permit(), permit(), last].map((each) => tryAcquire(each, minute)));
+    expect(tokens.filter((token) => token !== undefined)).toHaveLength(2);
+  });
+
+  describe.each(modes)("with %j", (options) => {
+    test.each([
+      ["shortens an extended lease", 10 * minute, 1],
+      ["shortens an extended lease", 10 * minute, 2],
+      ["lengthens a cooldown", minute, 1],
+      ["lengthens a cooldown", minute, 2],
+    ])("no late renewal %s of %d ms, in a batch of %d", async (_, ttl, count) => {
+      const { provider, key, takeSent, remainingMs } = await setUp();
+      const keys = [key, Object.keys(options).length > 0 ? key : newKey()].slice(0, count);
+      const holders = keys.map((each) => claim(provider, each, 3 * minute, options));
+      for (const holder of holders) await tryAcquire(holder, minute);
+      takeSent();
+      await Promise.all(holders.map((holder) => holder.renew(3 * minute)));
+      const late = takeSent();
+      for (const holder of holders) expect(await holder.renew(ttl)).toBe(true);
+      await deliverAll(late);
+      expect(await remainingMs()).toBeGreaterThan(ttl - minute);
+      expect(await remainingMs()).toBeLessThanOrEqual(ttl);
+    });
+
+    test("a renewal after its deadline does not lengthen the lease", async () => {
+      const { provider, key, intercept, takeSent } = await setUp();
+      const holder = claim(provider, key, minute, options);
+      await tryAcquire(holder, minute);
+      intercept(({ bindings }) => "ttl" in bindings, timeOut);
+      await expect(holder.renew(2 * minute)).rejects.toThrow("no reply");
+      const late = takeSent().findLast(({ bindings }) => "ttl" in bindings)!;
+      // Moving the deadline back stands in for a minute on the network.
+      Object.assign(late.bindings, { deadline: Number(late.bindings["deadline"]) - 1_000 * minute });
+      expect(await late.deliver()).toMatchObject({ affected: 0 });
+    });
+
+    test("an unanswered shortening does not undo a later extension", async () => {
+      const { provider, key, intercept, takeSent, remainingMs } = await setUp();
+      const holder = claim(provider, key, minute, options);
+      await tryAcquire(holder, minute);
+      takeSent();
+      intercept(({ bindings }) => "ttl" in bindings, timeOut);
+      await expect(holder.renew(200)).rejects.toThrow("no reply");
+      const late = takeSent();
+      expect(await holder.renew(10 * minute)).toBe(true);
+      await deliverAll(late);
+      expect(await remainingMs()).toBeGreaterThan(9 * minute);
+    });
+
+    test.runIf(isFrozen)("a shortening that cannot see its deadline pass spares a later extension", async () => {
+      const { provider, key, takeSent, remainingMs } = await setUp();
+      const holder = claim(provider, key, 3 * minute, options);
+      await tryAcquire(holder, minute);
+      takeSent();
+      await holder.renew(minute);
+      const late = takeSent();
+      await holder.renew(10 * minute);
+      await deliverAll(late);
+      expect(await remainingMs()).toBeGreaterThan(9 * minute);
+    });
+
+    // On SQLite, the attempts of a claim run one after the other in its own process.
+    test.runIf(url)("late attempts change neither the token nor the extended lease of a hold", async () => {
+      const { provider, other, key, takeSent, remainingMs } = await setUp();
+      const holder = claim(provider, key, minute, options);
+      const fencingToken = await tryAcquire(holder, minute);
+      await tryAcquire(holder, minute);
+      const late = takeSent();
+      await holder.renew(10 * minute);
+      await deliverAll(late);
+      expect(await remainingMs()).toBeGreaterThan(9 * minute);
+      expect((await other.inspect(key)).holders).toMatchObject([{ fencingToken }]);
+    });
+
+    test("the late undo of a late grant spares the hold of the retry", async () => {
+      const { provider, other, key, intercept } = await setUp();
+      const holder = claim(provider, key, minute, options);
+      const late: Statement[] = [];
+      intercept(
+        ({ sql }) => sql.includes(":ttl"),
+        async (statement) => {
+          // The server grants the lock however slow the machine is, and only the reply is late.
+          if (url !== undefined) Object.assign(statement.bindings, { deadline: Number.MAX_SAFE_INTEGER });
+          const reply = await statement.deliver();
+          await sleep(1_100);
+          intercept(
+            ({ sql, bindings }) => /DELETE|claim = ''/.test(sql) && "key" in bindings,
+            (undo) => {
+              late.push(undo);
+              return timeOut();
+            },
+          );
+          return reply;
+        },
+      );
+      // On a stalled machine, an attempt can end before it has sent its statement.
+      for (let attempts = 0; attempts < 20 && late.length === 0; attempts++) {
+        await tryAcquire(holder, 1_000).catch(() => sleep(300));
+      }
+      const fencingToken = await tryAcquire(holder, minute);
+      await deliverAll(late);
+      expect((await other.inspect(key)).holders).toMatchObject([{ fencingToken }]);
+    });
+
+    test("a renewal cuts back a lease that is too long, as after the clock was set back", async () => {
+      const { provider, key, takeSent, remainingMs } = await setUp();
+      const holder = claim(provider, key, minute, options);
+      await tryAcquire(holder, minute);
+      await holder.renew(minute);
+      const renewal = takeSent().findLast(({ bindings }) => "ttl" in bindings)!;
+      Object.assign(renewal.bindings, { ttl: 60 * minute, deadline: Number.MAX_SAFE_INTEGER });
+      await renewal.deliver();
+      expect(await remainingMs()).toBeGreaterThan(minute);
+      expect(await holder.renew(minute)).toBe(true);
+      expect(await remainingMs()).toBeLessThanOrEqual(minute);
+    });
+  });
+});
