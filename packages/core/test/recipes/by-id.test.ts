@@ -303,13 +303,20 @@ test("a repeated acquisition whose reply outlasts the lease waits for the next h
   await expect(repeated).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
 });
 
-test("an extension restarts a lease that a slow reply has mostly used, and rejects if no reply is in time", async () => {
+test("an extension restarts a lease that a slow reply has mostly used", async () => {
   const { backend, locks } = await setUp();
   await acquireById(locks, "k", "id", { ttl: 1_500 });
   backend.next = ["slow"];
   expect(await extendById(locks, "k", "id", { ttl: 1_500 })).toBe(true);
   expect(await inspectById(locks, "k", "id")).toMatchObject({ expiresIn: 1_500 });
-  await extendById(locks, "k", "id", minute);
+});
+
+test.each([
+  [60_000, true],
+  [1_500, false],
+])("a short extension of a lease of %d ms resolves with %s if every reply is slow", async (ttl, isHeld) => {
+  const { backend, locks } = await setUp();
+  await acquireById(locks, "k", "id", { ttl });
   backend.always = () => "slow";
-  await expect(extendById(locks, "k", "id", { ttl: 500 })).rejects.toThrow("came too late");
+  expect(await extendById(locks, "k", "id", { ttl: 100 })).toBe(isHeld);
 });

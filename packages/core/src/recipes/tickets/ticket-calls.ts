@@ -1,7 +1,7 @@
 import { callInfo } from "../../api/lock-request.js";
 import type { Locks } from "../../api/locks.js";
 import type { TryOptions } from "../../api/options.js";
-import { certainUntil, isFresh } from "../../claims/lease-validity.js";
+import { certainUntil, isFresh, leaseEnd } from "../../claims/lease-validity.js";
 import { type Scope, ScopedLocks } from "../../client/scoped-locks.js";
 import { checkFields, checkTtl } from "../../contract/check.js";
 import type { Claim } from "../../contract/claim.js";
@@ -72,21 +72,39 @@ export function extend(call: TicketCall): Promise<FencingToken | undefined> {
   const { key, owner, ttl } = request;
   const transfer = { fromTicket: ticketId, toTicket: ticketId, owner, ttl };
   return sendHarmless(call, async (claim, deadline) => {
-    const firstSent = new Instant();
-    const first = await claim.transfer?.(transfer, deadline);
-    if (first === undefined || isFresh(claim, firstSent, ttl)) return first;
+    const send = async (): Promise<FencingToken | undefined> => claim.transfer?.(transfer, deadline);
+    const sent = new Instant();
+    const token = await send();
+    if (token === undefined || isFresh(claim, sent, ttl)) return token;
     if (request.signal?.aborted) throw request.signal.reason;
     call.coordinator.checkOpen(key);
-    const secondSent = new Instant();
-    const second = await claim.transfer?.(transfer, deadline).catch((cause: unknown) => {
+    return confirmExtension(call, claim, send).catch((cause: unknown) => {
       // The error may claim that nothing took effect, but the first request did.
       const message = `Cannot confirm the extension of "${key}": ${messageOf(cause)}`;
       throw new LockBackendError(message, { key, cause, retryable: isRetryable(cause) });
     });
-    if (second === undefined || certainUntil(claim, secondSent, ttl) > monotonicNow()) return second;
-    const message = `The reply that extended "${key}" came too late: its lease of ${ttl} ms may have expired. Use a longer ttl if the backend is often this slow.`;
-    throw new LockBackendError(message, { key, retryable: true });
   });
+}
+
+/** Repeats an extension, and resolves with a token only if the lease has certainly outlasted the reply. */
+async function confirmExtension(
+  { coordinator, request: { key, ttl } }: TicketCall,
+  claim: Claim,
+  send: () => Promise<FencingToken | undefined>,
+): Promise<FencingToken | undefined> {
+  const sent = new Instant();
+  const token = await send();
+  if (token === undefined || certainUntil(claim, sent, ttl) > monotonicNow()) return token;
+  // An extension never shortens a lease, so the lease may last much longer than this ttl.
+  coordinator.checkOpen(key);
+  const inspected = new Instant();
+  const status = await coordinator.provider.inspect?.(key, { holdersOnly: true });
+  const remainingMs = status?.holders.find(({ fencingToken }) => fencingToken === token)?.expiresIn;
+  if (remainingMs !== undefined && !inspected.suspendedSince && leaseEnd(inspected.at, remainingMs) > monotonicNow()) {
+    return token;
+  }
+  const message = `the reply came too late for a lease of ${ttl} ms. Use a longer ttl if the backend is often this slow.`;
+  throw new LockBackendError(message, { key, retryable: true });
 }
 
 /** Releases the lock if the ticket holds it. During a migration, the ticket may be on either backend. */
