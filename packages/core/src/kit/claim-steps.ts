@@ -4,6 +4,7 @@ import { LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { PlainSignal } from "../time/plain-signal.js";
 import { invoke, withDeadline } from "../time/with-deadline.js";
+import { RenewalOrder, type RenewalSender } from "./renewal-order.js";
 
 /** Options for backends that need more than sequential steps. */
 interface StepOptions {
@@ -24,7 +25,8 @@ const inForeground = { background: false };
 
 /**
  * Runs the operations of one claim in sequence, and so implements the timing rules of `Claim` for an adapter: an
- * attempt settles by its deadline, a late attempt leaves no hold behind, and a release never overtakes an attempt.
+ * attempt settles by its deadline, a late attempt leaves no hold behind, a release never overtakes an attempt, and a
+ * late renewal does not undo a later one.
  */
 export class ClaimSteps {
   readonly #createTimeoutError: () => Error;
@@ -34,6 +36,12 @@ export class ClaimSteps {
   #pending: Promise<unknown> | undefined;
   /** The token of the last hold that was acquired before its deadline. */
   #token: FencingToken | undefined;
+  /** The token of a late grant whose undo has not been confirmed. */
+  #tokenToUndo: FencingToken | undefined;
+  /** When the latest attempt began. It is a whole number, which V8 stores without an allocation. */
+  #attemptedAt = 0;
+  /** Created at the first renewal, because most locks are released before then. */
+  #renewals: RenewalOrder | undefined;
 
   /** `backend` is the name to use in timeout errors, such as "the database", or a function that creates the error. */
   constructor(backend: string | (() => Error), options: StepOptions = {}) {
@@ -57,13 +65,15 @@ export class ClaimSteps {
   /**
    * Runs `take` as the next step and resolves with its result, or with `undefined` if the claim has been released.
    * Rejects with `LockBackendError` at `deadline`, a time on the monotonic clock. If `take` returns a new token after
-   * the deadline, `undo` ends that hold before the next step starts.
+   * the deadline, `undo` ends that hold before the next step starts. It may arrive late itself, so it must end only
+   * the hold with that token.
    */
   tryAcquire(
     deadline: number,
     take: () => Promise<FencingToken | undefined>,
     undo?: (token: FencingToken) => Promise<void>,
   ): Promise<FencingToken | undefined> {
+    this.#attemptedAt = Math.floor(monotonicNow());
     const attempt = () => {
       if (this.#released.aborted) return Promise.resolve(undefined);
       return undo === undefined ? take() : this.#takeInTime(deadline, take, undo);
@@ -76,6 +86,15 @@ export class ClaimSteps {
     // If the cleanup fails, the release removes whatever is left.
     if (withdraw !== undefined) this.run(() => reply.catch(withdraw)).catch(() => {});
     return reply;
+  }
+
+  /**
+   * Implements `LeaseClaim.renew` for a server that checks the guards that `sender` receives. Renewals overlap each
+   * other and all steps, except that a longer one waits while an unanswered shorter one can still take effect.
+   */
+  renew(ttl: number, sender: RenewalSender): Promise<boolean> {
+    this.#renewals ??= new RenewalOrder(this.#attemptedAt, sender.firstTtl);
+    return this.#renewals.renew(ttl, sender);
   }
 
   /**
@@ -111,6 +130,8 @@ export class ClaimSteps {
     take: () => Promise<FencingToken | undefined>,
     undo: (token: FencingToken) => Promise<void>,
   ): Promise<FencingToken | undefined> {
+    // Otherwise this attempt would find the late grant and return it, and the delayed undo could still end that hold.
+    if (this.#tokenToUndo !== undefined) await this.#undoGrant(this.#tokenToUndo, undo);
     const token = await take();
     // Never undo a hold that the claim already had before this attempt.
     if (token === undefined || token === this.#token) return token;
@@ -118,7 +139,13 @@ export class ClaimSteps {
       this.#token = token;
       return token;
     }
-    await undo(token);
+    await this.#undoGrant(token, undo);
     throw this.#createTimeoutError();
+  }
+
+  async #undoGrant(token: FencingToken, undo: (token: FencingToken) => Promise<void>): Promise<void> {
+    this.#tokenToUndo = token;
+    await undo(token);
+    this.#tokenToUndo = undefined;
   }
 }

@@ -1,13 +1,16 @@
 import { callInfo } from "../../api/lock-request.js";
 import type { Locks } from "../../api/locks.js";
 import type { TryOptions } from "../../api/options.js";
+import { certainUntil, isFresh, leaseEnd } from "../../claims/lease-validity.js";
 import { type Scope, ScopedLocks } from "../../client/scoped-locks.js";
 import { checkFields, checkTtl } from "../../contract/check.js";
 import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
-import { LockConfigError } from "../../errors/errors.js";
+import { isRetryable, LockBackendError, LockConfigError } from "../../errors/errors.js";
+import { messageOf } from "../../errors/masked.js";
 import { checkTicketSupport, claimForTicket } from "../../holds/ticket-transfer.js";
 import { monotonicNow } from "../../time/clock.js";
+import { Instant } from "../../time/instant.js";
 import { withRetries } from "../../time/with-retries.js";
 import { Takeover, type TicketCall } from "./takeover.js";
 
@@ -60,11 +63,48 @@ export async function sendHarmless<Reply>(
   return withRetries(attempt, { key, deadline, signal, onRetry });
 }
 
-/** Makes the ticket last for at least the request's ttl. Resolves with `undefined` if it does not hold the lock. */
+/**
+ * Makes the ticket last for at least the request's ttl. Resolves with `undefined` if it does not hold the lock. No
+ * signal would tell the caller that a slow reply has used up the lease, so it asks again after one, as a new lock does.
+ */
 export function extend(call: TicketCall): Promise<FencingToken | undefined> {
   const { ticketId, request } = call;
-  const transfer = { fromTicket: ticketId, toTicket: ticketId, owner: request.owner, ttl: request.ttl };
-  return sendHarmless(call, async (claim, deadline) => claim.transfer?.(transfer, deadline));
+  const { key, owner, ttl } = request;
+  const transfer = { fromTicket: ticketId, toTicket: ticketId, owner, ttl };
+  return sendHarmless(call, async (claim, deadline) => {
+    const send = async (): Promise<FencingToken | undefined> => claim.transfer?.(transfer, deadline);
+    const sent = new Instant();
+    const token = await send();
+    if (token === undefined || isFresh(claim, sent, ttl)) return token;
+    if (request.signal?.aborted) throw request.signal.reason;
+    call.coordinator.checkOpen(key);
+    return confirmExtension(call, claim, send).catch((cause: unknown) => {
+      // The error may claim that nothing took effect, but the first request did.
+      const message = `Cannot confirm the extension of "${key}": ${messageOf(cause)}`;
+      throw new LockBackendError(message, { key, cause, retryable: isRetryable(cause) });
+    });
+  });
+}
+
+/** Repeats an extension, and resolves with a token only if the lease has certainly outlasted the reply. */
+async function confirmExtension(
+  { coordinator, request: { key, ttl } }: TicketCall,
+  claim: Claim,
+  send: () => Promise<FencingToken | undefined>,
+): Promise<FencingToken | undefined> {
+  const sent = new Instant();
+  const token = await send();
+  if (token === undefined || certainUntil(claim, sent, ttl) > monotonicNow()) return token;
+  // An extension never shortens a lease, so the lease may last much longer than this ttl.
+  coordinator.checkOpen(key);
+  const inspected = new Instant();
+  const status = await coordinator.provider.inspect?.(key, { holdersOnly: true });
+  const remainingMs = status?.holders.find(({ fencingToken }) => fencingToken === token)?.expiresIn;
+  if (remainingMs !== undefined && !inspected.suspendedSince && leaseEnd(inspected.at, remainingMs) > monotonicNow()) {
+    return token;
+  }
+  const message = `the reply came too late for a lease of ${ttl} ms. Use a longer ttl if the backend is often this slow.`;
+  throw new LockBackendError(message, { key, retryable: true });
 }
 
 /** Releases the lock if the ticket holds it. During a migration, the ticket may be on either backend. */

@@ -8,7 +8,7 @@ import {
   holderTable,
   putGroupColumn,
 } from "../../families/contract/statements/holders.js";
-import type { RunStatement } from "../../families/contract/statements/leases.js";
+import { emptyRenewal, type RenewalBindings, type RunStatement } from "../../families/contract/statements/leases.js";
 import { parseToken } from "../../families/tables/corrupt-row.js";
 import { textOf } from "../../families/tables/stored-key.js";
 import { isReaderGroup } from "./holder-group.js";
@@ -52,7 +52,7 @@ export class HolderRows {
     // Warm up the renewal statement now. It could not be prepared when the connection was opened, and the first real
     // renewal cannot afford an extra round trip.
     const renew = putGroupColumn(this.#statements.renew, this.#groupColumn);
-    await this.#leases.table.query(renew, { key: "", claims: ["nobody"], ttl: 1 }, limits);
+    await this.#leases.table.query(renew, emptyRenewal, limits);
   }
 
   /** Reads the state of the claims' key, and inserts its lease row if there is none. */
@@ -122,11 +122,20 @@ export class HolderRows {
     return this.#tokensIn(rows, claims[0]?.key ?? "");
   }
 
-  /** Renews the claims for `ttl` milliseconds. Resolves with true only if all of them still hold the lock. */
-  async renew(claims: readonly ClaimKey[], ttl: number, limits: CallLimits): Promise<boolean> {
-    const { renew, extraRenewedRows } = this.#statements;
-    const { affected } = await this.#query(renew, { ...this.#bindingsOf(claims), ttl: Math.ceil(ttl) }, limits);
-    return affected === claims.length + extraRenewedRows;
+  /** Resolves with true only if all of the claims were renewed. */
+  renew(claims: readonly ClaimKey[], renewal: RenewalBindings, limits: CallLimits): Promise<boolean> {
+    return this.#updateAll(this.#statements.renew, claims, renewal, limits);
+  }
+
+  /** Makes the holds last for at least `ttl` milliseconds. Resolves with true only if it did so for all of them. */
+  lengthen(claims: readonly ClaimKey[], ttl: number, { version }: Occupancy, limits: CallLimits): Promise<boolean> {
+    const bindings = { ttl: Math.ceil(ttl), version: String(version), deadline: this.#clock.at(limits.deadline) };
+    return this.#updateAll(this.#statements.lengthen, claims, bindings, limits);
+  }
+
+  async readHold(claim: ClaimKey, limits: CallLimits): Promise<Row | undefined> {
+    const bindings = { ...this.#bindings(claim), revoked: revokedId(claim.id) };
+    return (await this.#query(this.#statements.readHold, bindings, limits)).rows[0];
   }
 
   async raise(claim: ClaimKey, floor: FencingToken, limits: CallLimits): Promise<boolean> {
@@ -153,6 +162,12 @@ export class HolderRows {
   /** Deletes the claims' rows without changing the lease. Resolves with the number of deleted rows. */
   async leave(claims: readonly ClaimKey[], limits: CallLimits): Promise<number> {
     return (await this.#query(this.#statements.leave, this.#bindingsOf(claims), limits)).affected;
+  }
+
+  /** Cleans up after a failed join or downgrade. Unlike `leave`, it is safe for claims that go on trying. */
+  async deletePending(claims: readonly ClaimKey[], limits: CallLimits): Promise<void> {
+    const { deletePending } = this.#statements;
+    if (deletePending !== undefined) await this.#query(deletePending, this.#bindingsOf(claims), limits);
   }
 
   /** Sets the lease to expire when the last member of its group expires. */
@@ -193,16 +208,26 @@ export class HolderRows {
     if (row === undefined) return;
     const claim = textOf(row["claim"]);
     if (action === "evict") {
-      await this.leave([{ key, id: claim }], limits);
-      await this.syncLeaseExpiry(key, limits);
+      await this.evict({ key, id: claim }, token, limits);
     } else if (!isRevokedId(claim)) {
       const bindings = { key: stored, claim, revoked: revokedId(claim), token: String(token) };
       await this.#query(this.#statements.revoke, bindings, limits);
     }
   }
 
+  /** Ends the claim's hold only if it has this token. */
+  async evict(claim: ClaimKey, token: FencingToken, limits: CallLimits): Promise<void> {
+    await this.#query(this.#statements.evict, { ...this.#bindings(claim), token: String(token) }, limits);
+    await this.syncLeaseExpiry(claim.key, limits);
+  }
+
   get #name(): string {
     return holderTable(this.#leases.table.name);
+  }
+
+  async #updateAll(sql: string, claims: readonly ClaimKey[], bindings: Bindings, limits: CallLimits): Promise<boolean> {
+    const { affected } = await this.#query(sql, { ...this.#bindingsOf(claims), ...bindings }, limits);
+    return affected === claims.length + this.#statements.extraRenewedRows;
   }
 
   async #readRows(keys: readonly string[], claims: readonly string[], limits: CallLimits): Promise<readonly Row[]> {

@@ -44,9 +44,16 @@ export interface HolderStatements {
   join(run: RunStatement, bindings: JoinBindings): Promise<readonly Row[]>;
   /** Selects `claim` and `token` for each of the `:claims` that belongs to the group holding the lease. */
   readonly tokens: string;
-  /** Renews each of the `:claims` that is in the group and has not expired. */
+  /** Renews each of the `:claims` that is in the group and has not expired, if the `RenewalBindings` allow it. */
   readonly renew: string;
-  /** How many rows `renew` reports as affected in addition to the claims' own rows. */
+  /**
+   * For a repeated attempt, makes the holds of the `:claims` last for at least `:ttl`, unless `:deadline` has passed.
+   * `:version` is the version of the lease that the attempt has read.
+   */
+  readonly lengthen: string;
+  /** Like `LeaseStatements.readHold`, for a member of the group. */
+  readonly readHold: string;
+  /** How many rows `renew` and `lengthen` report as affected in addition to the claims' own rows. */
   readonly extraRenewedRows: number;
   /** Makes every later version exceed `:floor`, provided that the claim is in the group and has not expired. */
   readonly raise: string;
@@ -54,14 +61,24 @@ export interface HolderStatements {
   downgrade(run: RunStatement, bindings: Bindings): Promise<boolean>;
   /** Deletes the rows of the `:claims`, whether they are holders or waiting writers. */
   readonly leave: string;
+  /**
+   * Deletes the inert rows that a failed join or downgrade of the `:claims` has left. It spares holds, because a claim
+   * may have joined by the time it arrives. Omitted if the dialect leaves no such rows.
+   */
+  readonly deletePending?: string;
   /** Sets a group's lease to expire with its last remaining holder, or frees the lease if no holders remain. */
   readonly syncLease: string;
-  /** Records the claim as a waiting writer for `:ttl` ms. */
+  /**
+   * Records the claim as a waiting writer for `:ttl` ms. It overwrites only the row of a waiter, because the claim may
+   * have acquired and downgraded the lock by the time it arrives.
+   */
   readonly addWaitingWriter: string;
   /** Selects `claim`, `owner`, `token` and `remaining` for every holder in the group. */
   readonly holders: string;
   /** Changes the row's claim from `:claim` to `:revoked`, provided that its token is still `:token`. */
   readonly revoke: string;
+  /** Deletes the row of `:claim`, provided that its token is still `:token`. */
+  readonly evict: string;
   /** Deletes the `stale` rows of the `:keys`. */
   readonly deleteStale: string;
   /** Deletes a batch of long-expired and stale rows, including stale queue entries. */

@@ -11,7 +11,18 @@ import {
 import { isStaleQueueEntry, queueGroup as queued } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKeyLength } from "../../tables/stored-key.js";
-import { beforeDeadline, dayAgo, encodeForJson, hexColumn, now, tableExists, today, ttl } from "./leases.js";
+import {
+  beforeDeadline,
+  dayAgo,
+  encodeForJson,
+  hexColumn,
+  isClockRunning,
+  mayRenew,
+  now,
+  tableExists,
+  today,
+  ttl,
+} from "./leases.js";
 
 /**
  * The group name in the row of a claim that has not joined a group yet. It never equals a lease's `claim`, not even the
@@ -45,8 +56,7 @@ STRAIGHT_JOIN ${holders} AS mine FORCE INDEX (PRIMARY) ON mine.\`key\` = lease.\
   const overwriteIfExpired = ["owner", "token", group, "expires"].map(
     (column) => `${column} = IF(expires <= ${now}, VALUES(${column}), ${column})`,
   );
-  // Until a claim joins, its `token` column holds its index in the batch. An unexpired row is left unchanged, because
-  // another attempt of the same claim may have joined already.
+  // An unexpired row is left unchanged, because another attempt of the same claim may have joined already.
   const insertPendingRows = `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
 SELECT :key, id, '${pendingGroup}', CONVERT(UNHEX(label) USING utf8mb4), place, ${now} FROM JSON_TABLE(:entering, '$[*]' COLUMNS (
   id VARCHAR(100) CHARACTER SET utf8mb4 PATH '$.claim', ${hexColumn("label", "owner")}, place INT PATH '$.place'
@@ -56,6 +66,9 @@ SELECT :key, id, '${pendingGroup}', CONVERT(UNHEX(label) USING utf8mb4), place, 
   const insertPendingRow = `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires) VALUES (:key, :claim, '${pendingGroup}', '', 0, ${now})
 ON DUPLICATE KEY UPDATE expires = IF(${group} = '${queued}', ${now}, expires),
   ${group} = IF(${group} = '${queued}', '${pendingGroup}', ${group})`;
+  // The join does not trust the index in a pending row's `token`. A late insert from an earlier batch can overwrite it,
+  // and two claims with the same index would share one permit and one token.
+  const place = "(FIELD(mine.claim, :claims) - 1)";
   // It is safe to wait for a group's lease, because only dlock's own statements lock that row. A free lease must be
   // skipped if it is locked, because an application transaction may keep it locked for a long time.
   const joinStatement = (locked: "" | "SKIP LOCKED") => `UPDATE (
@@ -63,10 +76,10 @@ ON DUPLICATE KEY UPDATE expires = IF(${group} = '${queued}', ${now}, expires),
     CAST(:room AS SIGNED) - (SELECT COUNT(*) FROM ${holders} AS other
       WHERE other.\`key\` = :key AND other.${group} = :group AND other.expires > ${now}) AS room
   FROM ${leases} WHERE \`key\` = :key AND (${isUnchanged} OR claim = :group AND expires > ${now}) AND ${beforeDeadline} LIMIT 1 FOR UPDATE ${locked}
-) AS free ${joinLeaseAndHolder("free.`key`", ":claims")} AND mine.${group} = '${pendingGroup}' AND mine.token < free.room
+) AS free ${joinLeaseAndHolder("free.`key`", ":claims")} AND mine.${group} = '${pendingGroup}' AND ${place} < free.room
 SET lease.version = free.next + CAST(:count AS SIGNED) - 1, lease.claim = :group, lease.owner = :owner,
   lease.expires = GREATEST(lease.expires + 1, free.ends), lease.day = ${today},
-  mine.token = LAST_INSERT_ID(free.next + mine.token), mine.${group} = :group, mine.expires = free.ends`;
+  mine.token = LAST_INSERT_ID(free.next + ${place}), mine.${group} = :group, mine.expires = free.ends`;
   const [joinGroup, beginGroup] = [joinStatement(""), joinStatement("SKIP LOCKED")];
   const tokens = `SELECT mine.claim, CAST(mine.token AS CHAR) AS token FROM ${leases} AS lease JOIN ${holders} AS mine ON mine.\`key\` = lease.\`key\`
 WHERE lease.\`key\` = :key AND mine.claim IN (:claims) AND mine.${group} = lease.claim AND mine.expires > ${now}`;
@@ -117,8 +130,17 @@ GROUP BY lease.\`key\`, lease.claim, lease.version, lease.expires, lease.clock, 
     },
     tokens,
     renew: `UPDATE ${moment} SET lease.expires = GREATEST(lease.expires + 1, moment.ends), mine.expires = moment.ends
-WHERE lease.claim = mine.${group} AND mine.expires > ${now}`,
+WHERE lease.claim = mine.${group} AND mine.expires > ${now} AND ${mayRenew("mine.expires", "moment.ends")}`,
+    // Without a running clock, a stalled statement could revive a permit that has expired and gone to another claim.
+    // That claim's join has changed the version.
+    lengthen: `UPDATE ${moment}
+SET lease.expires = GREATEST(lease.expires + 1, moment.ends), mine.expires = GREATEST(mine.expires + 1, moment.ends)
+WHERE lease.claim = mine.${group} AND mine.expires > ${now} AND ${beforeDeadline}
+  AND (${isClockRunning} OR lease.version = CAST(:version AS SIGNED))`,
     extraRenewedRows: 1,
+    readHold: `SELECT mine.claim, mine.expires, ${now} AS clock FROM ${leases} AS lease, ${holders} AS mine
+WHERE lease.\`key\` = :key AND mine.\`key\` = :key AND mine.claim IN (:claim, :revoked)
+  AND mine.${group} = lease.claim AND mine.expires > ${now}`,
     raise: `UPDATE (SELECT CAST(:floor AS SIGNED) AS floor LIMIT 1) AS moment ${joinLeaseAndHolder(":key")}
 SET lease.version = GREATEST(lease.version, moment.floor)
 WHERE lease.claim = mine.${group} AND mine.expires > ${now}`,
@@ -127,6 +149,7 @@ WHERE lease.claim = mine.${group} AND mine.expires > ${now}`,
       return (await run(downgrade, bindings)).affected > 0;
     },
     leave: `DELETE FROM ${holders} WHERE \`key\` = :key AND claim IN (:claims)`,
+    deletePending: `DELETE FROM ${holders} WHERE \`key\` = :key AND claim IN (:claims) AND ${group} = '${pendingGroup}'`,
     syncLease: `UPDATE (
   SELECT \`key\`, claim, (SELECT MAX(other.expires) FROM ${holders} AS other
     WHERE other.\`key\` = lease.\`key\` AND other.${group} = lease.claim HAVING MAX(other.expires) > ${now}) AS last
@@ -135,10 +158,12 @@ WHERE lease.claim = mine.${group} AND mine.expires > ${now}`,
 SET lease.claim = IF(seen.last IS NULL, '', seen.claim), lease.expires = COALESCE(seen.last, ${emptyGroupExpiry})`,
     addWaitingWriter: `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
 VALUES (:key, :claim, '${writerGroup}', '', 0, ${now} + ${ttl})
-ON DUPLICATE KEY UPDATE ${group} = '${writerGroup}', expires = ${now} + ${ttl}`,
+ON DUPLICATE KEY UPDATE expires = IF(${group} IN ('${writerGroup}', '${queued}'), ${now} + ${ttl}, expires),
+  ${group} = IF(${group} = '${queued}', '${writerGroup}', ${group})`,
     revoke: `UPDATE ${holders} SET claim = :revoked WHERE \`key\` = :key AND claim = :claim AND token = CAST(:token AS SIGNED)`,
     holders: `SELECT claim, owner, CAST(token AS CHAR) AS token, (expires - ${now}) / 1000 AS remaining FROM ${holders}
 WHERE \`key\` = :key AND ${group} = :group AND expires > ${now} ORDER BY ${holders}.token`,
+    evict: `DELETE FROM ${holders} WHERE \`key\` = :key AND claim = :claim AND token = CAST(:token AS SIGNED)`,
     deleteStale: `DELETE FROM ${holders} WHERE \`key\` IN (:keys) AND ${stale}`,
     sweep: `DELETE old FROM (
   SELECT \`key\`, claim FROM ${holders} WHERE expires < ${dayAgo} OR (${stale}) OR (${isStaleQueueEntry(now)})

@@ -8,9 +8,9 @@ import {
   legacyGroupColumn,
   writerGroup,
 } from "../../contract/statements/holders.js";
-import { isStaleQueueEntry } from "../../contract/statements/queue.js";
+import { isStaleQueueEntry, queueGroup } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
-import { dayAgo, notifying, beforeDeadline, now, setLocal, tableExists, today, ttl } from "./leases.js";
+import { dayAgo, notifying, beforeDeadline, mayRenew, now, setLocal, tableExists, today, ttl } from "./leases.js";
 
 /**
  * The statements for shared leases on PostgreSQL. Statements separated by a semicolon and a newline run in one
@@ -40,6 +40,7 @@ export function postgresHolders(
   const lockIf = (condition: string) => `WITH ${setLocal("lock_timeout", "1s")}
 SELECT 1 FROM ${leases} AS lease, setting WHERE key = :key AND ${condition} FOR UPDATE OF lease;
 `;
+  // A claim that is a member already is skipped, or a late join would replace the token and expiry of its hold.
   const join = `${lockIf("claim = :group")}WITH free AS (
   SELECT greatest(version + 1, ${now}) AS next, ${now} + ${ttl} AS ends FROM ${leases}
   WHERE key = :key AND (${isUnchanged} OR claim = :group AND expires > ${now}) AND ${beforeDeadline} FOR UPDATE SKIP LOCKED
@@ -49,6 +50,8 @@ SELECT 1 FROM ${leases} AS lease, setting WHERE key = :key AND ${condition} FOR 
   WHERE wanted.place < CAST(:room AS bigint) - (SELECT pg_catalog.count(*)
     FROM (SELECT ${now} AS clock LIMIT 1) AS moment, ${holders} AS other
     WHERE other.key = :key AND other.${group} = :group AND other.expires > moment.clock)
+    AND (SELECT 1 FROM ${holders} AS mine WHERE mine.key = :key AND mine.claim = wanted.claim
+      AND mine.${group} = :group AND mine.expires > ${now}) IS NULL
 ), lease AS (
   UPDATE ${leases} AS lease SET claim = :group, owner = :owner, version = entered.version,
     expires = greatest(lease.expires + 1, entered.ends), day = ${today}
@@ -63,6 +66,14 @@ SELECT :key, claim, :group, owner, token, ends FROM entering ${upsert} RETURNING
 )${withNotify(`
 INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
 SELECT key, :claim, :group, owner, version, expires FROM lease ${upsert}`)}`;
+  // Both updates check the guard, because only the second sees a holder's row that changed while the first one waited.
+  const setExpiry = (expires: string, guard: (ends: string) => string) =>
+    `WITH ${setLocal("lock_timeout", "1s")}, moment AS (SELECT ${now} + ${ttl} AS ends FROM setting), lease AS (
+  UPDATE ${leases} AS lease SET expires = greatest(lease.expires + 1, moment.ends)
+  FROM ${holders} AS mine, moment WHERE lease.key = :key AND ${isLiveHolder(":claims")} AND ${guard("moment.ends")}
+  RETURNING lease.key, lease.claim, moment.ends
+)
+UPDATE ${holders} AS mine SET expires = ${expires} FROM lease WHERE ${isLiveHolder(":claims")} AND ${guard("lease.ends")}`;
   return {
     schema: [
       `CREATE TABLE IF NOT EXISTS ${holders} (
@@ -100,12 +111,11 @@ GROUP BY lease.key, lease.claim, lease.version, lease.expires, lease.clock, leas
     },
     tokens: `SELECT mine.claim, CAST(mine.token AS text) AS token FROM ${leases} AS lease, ${holders} AS mine
 WHERE lease.key = :key AND ${isLiveHolder(":claims")}`,
-    renew: `WITH ${setLocal("lock_timeout", "1s")}, moment AS (SELECT ${now} + ${ttl} AS ends FROM setting), lease AS (
-  UPDATE ${leases} AS lease SET expires = greatest(lease.expires + 1, moment.ends)
-  FROM ${holders} AS mine, moment WHERE lease.key = :key AND ${isLiveHolder(":claims")} RETURNING lease.key, lease.claim, moment.ends
-)
-UPDATE ${holders} AS mine SET expires = lease.ends FROM lease WHERE ${isLiveHolder(":claims")}`,
+    renew: setExpiry("lease.ends", (ends) => mayRenew("mine.expires", ends)),
+    lengthen: setExpiry("greatest(mine.expires, lease.ends)", () => beforeDeadline),
     extraRenewedRows: 0,
+    readHold: `SELECT mine.claim, mine.expires, ${now} AS clock FROM ${leases} AS lease, ${holders} AS mine
+WHERE lease.key = :key AND ${isLiveHolder(":claim, :revoked")}`,
     raise: `UPDATE ${leases} AS lease SET version = greatest(lease.version, CAST(:floor AS bigint))
 FROM ${holders} AS mine WHERE lease.key = :key AND ${isLiveHolder(":claim")}`,
     async downgrade(run, bindings) {
@@ -123,11 +133,14 @@ DELETE FROM ${holders} AS mine USING setting WHERE key = :key AND claim IN (:cla
 UPDATE ${leases} AS lease SET claim = CASE WHEN seen.last IS NULL THEN '' ELSE seen.claim END, expires = coalesce(seen.last, ${emptyGroupExpiry})
 FROM setting, seen WHERE lease.key = :key AND lease.claim = seen.claim AND lease.version = seen.version
   AND lease.expires = seen.expires AND lease.expires <> coalesce(seen.last, ${emptyGroupExpiry})`)}`,
-    addWaitingWriter: `INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
-VALUES (:key, :claim, '${writerGroup}', '', 0, ${now} + ${ttl}) ${upsert}`,
+    addWaitingWriter: `INSERT INTO ${holders} AS mine (key, claim, ${group}, owner, token, expires)
+VALUES (:key, :claim, '${writerGroup}', '', 0, ${now} + ${ttl}) ${upsert}
+WHERE mine.${group} IN ('${writerGroup}', '${queueGroup}')`,
     revoke: `UPDATE ${holders} SET claim = :revoked WHERE key = :key AND claim = :claim AND token = CAST(:token AS bigint)`,
     holders: `SELECT claim, owner, CAST(token AS text) AS token, (expires - ${now}) / 1000.0 AS remaining FROM ${holders}
 WHERE key = :key AND ${group} = :group AND expires > ${now} ORDER BY token`,
+    evict: `WITH ${setLocal("lock_timeout", "1s")}${withNotify(`
+DELETE FROM ${holders} USING setting WHERE key = :key AND claim = :claim AND token = CAST(:token AS bigint)`)}`,
     deleteStale: `DELETE FROM ${holders} WHERE key IN (:keys) AND ${stale}`,
     sweep: `DELETE FROM ${holders} AS old USING (SELECT key, claim FROM ${holders}
 WHERE expires < ${dayAgo} OR (${stale}) OR (${isStaleQueueEntry(now)})
