@@ -129,9 +129,10 @@ export class ConnectionPool {
     const isSurplus = this.#count - this.#openingCount - this.#slow.size > this.#size + 1;
     if (opened.connection.lost.aborted) {
       // If the server's host has vanished, the idle connections are dead too, and each would make another call time
-      // out.
+      // out. Only a recent reply speaks against that, because an early one may have been sent before the host vanished.
+      const suspectSince = now - suspectAfterMs;
       const isHostGone =
-        now - since > suspectAfterMs && this.#idle.every((idle) => idle.opened.connection.lastReplyAt <= since);
+        since < suspectSince && this.#idle.every((idle) => idle.opened.connection.lastReplyAt < suspectSince);
       if (isHostGone) this.#closeIdle(this.#idle.length);
     } else if (isSurplus && this.#idle.length > 0 && this.#queue.isEmpty) {
       void opened.connection.close();
