@@ -111,7 +111,8 @@ export class OutageDetector {
    * request that has been pending for no longer than usual does not count as a failure.
    */
   errorFor(waiter: Waiter): LockBackendError | undefined {
-    const outageMs = waiter.deadline - Math.max(this.#outageSince ?? this.#oldestTurnRequestAt(), waiter.since);
+    const silentSince = Math.min(this.#outageSince ?? never, this.#oldestTurnRequestAt());
+    const outageMs = waiter.deadline - Math.max(silentSince, waiter.since);
     // Either no reply is outstanding, or this process was slow and only sent the request after the waiter's deadline.
     if (!(outageMs > 0)) return undefined;
     return this.#lastFailure !== undefined || this.#latency.isOverdue(outageMs)

@@ -53,6 +53,7 @@ export class MongoDBClaim implements LeaseClaim {
   /** True if `waitTurn` has ended so that the next attempt serves as a poll. */
   #isPollDue = false;
   #schedule: PollSchedule | undefined;
+  /** Outlasts `waitTurn`, or an outage would seem to begin only with the attempt that follows an unanswered poll. */
   #pollSentAt: number | undefined;
   #holder: string | undefined;
   #revoked = false;
@@ -93,7 +94,6 @@ export class MongoDBClaim implements LeaseClaim {
     this.#pollUntilAdmitted(stop.signal).then(wake, wake);
     await this.#wakeUp.wait(signal);
     stop.abort("the wait is over");
-    this.#pollSentAt = undefined;
   }
 
   renew(ttl: number): Promise<boolean> {
@@ -158,6 +158,7 @@ export class MongoDBClaim implements LeaseClaim {
         if (hadNoEffect(error)) this.#attemptsToUndo -= 1;
         throw error;
       });
+    this.#pollSentAt = undefined;
     const { entries, limit = request.limit } = view;
     const entry = entries.find(({ id }) => id === request.id);
     if (entry === undefined) this.#attemptsToUndo -= 1;
@@ -193,10 +194,11 @@ export class MongoDBClaim implements LeaseClaim {
       if (signal.aborted) return;
       this.#isPollDue = this.#blockers === 1 && this.#request.mode === "exclusive" && delayMs < maxAttemptPollDelayMs;
       if (this.#isPollDue) return;
-      this.#pollSentAt = monotonicNow();
+      const sentAt = monotonicNow();
+      this.#pollSentAt = sentAt;
       const view = await this.#context.reader.poll(this.#request.key, this.#request.id);
+      if (this.#pollSentAt === sentAt) this.#pollSentAt = undefined;
       if (signal.aborted) return;
-      this.#pollSentAt = undefined;
       this.#blockers = countBlockers(view, this.#request);
     }
   }
