@@ -11,6 +11,9 @@ export interface SendTime {
   readonly suspendedSince: boolean;
 }
 
+/** A fifth of the time between two heartbeats, as a part of the session timeout. */
+const freshFraction = 1 / 60;
+
 interface CompletedRequest {
   readonly sentAt: SendTime;
   readonly repliedAt: number;
@@ -29,6 +32,8 @@ interface CompletedRequest {
 export class SessionValidity {
   #renewedAt: SendTime | undefined;
   #timeoutMs = 0;
+  /** When the last successful request through the leader was sent. */
+  #leaderAskedAt = Number.NEGATIVE_INFINITY;
   readonly #completed: CompletedRequest[] = [];
   readonly #tickTimeMs: number | undefined;
 
@@ -53,6 +58,11 @@ export class SessionValidity {
     return this.#renewedAt.at + this.#timeoutMs - driftMargin(this.#timeoutMs);
   }
 
+  /** True if the leader has only just replied, so that another request through it would add little to `until`. */
+  isFresh(now: number): boolean {
+    return now - this.#leaderAskedAt <= this.#timeoutMs * freshFraction;
+  }
+
   /** Records that the leader restarted the session's timeout after `sentAt`, as it does on every connect. */
   recordRenewal(sentAt: SendTime, timeoutMs: number): void {
     if (this.#renewedAt !== undefined && !this.isSuspended && this.#renewedAt.at >= sentAt.at) return;
@@ -72,6 +82,7 @@ export class SessionValidity {
 
   /** Records a successful request through the leader (request B), which may prove an earlier renewal. */
   recordLeaderReply(sentAt: SendTime, timeoutMs: number): void {
+    this.#leaderAskedAt = sentAt.at;
     // Half a tick is enough in theory, but the leader may be late. Allow a whole tick unless that would use up too much
     // of the timeout.
     const gapMs = Math.min(

@@ -161,6 +161,12 @@ export class Session extends NodeClient {
     return this.#lost.signal.aborted ? Number.NEGATIVE_INFINITY : this.#validity.until;
   }
 
+  /** True if a check through the leader would hardly extend `certainUntil`, and half of the timeout is left. */
+  get isFreshlyProven(): boolean {
+    const now = monotonicNow();
+    return this.#validity.isFresh(now) && this.certainUntil() >= now + this.timeoutMs / 2;
+  }
+
   /**
    * Resolves when the leader confirms that the node exists, and rejects with `NO_NODE` otherwise. Checks from the same
    * tick are batched into one request.

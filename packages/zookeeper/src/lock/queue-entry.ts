@@ -1,4 +1,4 @@
-import { type ClaimRequest, limitConflict, monotonicNow, type WakeUp } from "@dlock/core/adapter";
+import { type ClaimRequest, limitConflict, type WakeUp } from "@dlock/core/adapter";
 import type { Deployment } from "./namespace/deployment.js";
 import type { Namespace } from "./namespace/namespace.js";
 import { otherLibraryOf } from "./queue/markers.js";
@@ -163,15 +163,15 @@ export class QueueEntry {
    * Rereads the queue and verifies the claim's node. The server that answers the reads may lag behind the leader and
    * still show the node of an expired session, so a check through the leader follows them.
    *
-   * That check costs as much as a write. It is left out if the session is proven for half of its timeout, which is long
-   * enough for the hold's heartbeats to extend the proof. They also find a node that was deleted by force.
+   * That check costs as much as a write. It is left out right after a reply from the leader, as on a busy key. A
+   * waiter's heartbeats do not reach the leader, so after a longer wait, the hold would begin with too little time to
+   * survive an outage.
    */
   async #read(session: Session): Promise<QueueSnapshot> {
-    const isSessionProven = session.certainUntil() >= monotonicNow() + session.timeoutMs / 2;
     const [acl, snapshot] = await Promise.all([
       this.#readAcl(session),
       readQueue(session, this.#lockPath, this.#namespace.tokenOffset.node),
-      this.#node.verify(session, isSessionProven ? "connected server" : "leader"),
+      this.#node.verify(session, session.isFreshlyProven ? "connected server" : "leader"),
     ]);
     await this.#checkAcl(session, acl);
     return snapshot;

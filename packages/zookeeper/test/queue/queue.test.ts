@@ -2,6 +2,7 @@ import { isSelected, startZooKeeper } from "@dlock/testbed";
 import { assertFasterThan, assertNoOverlap, name, requestFor, sleep, soon, took, until, win } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { Session } from "../../src/client/session.js";
+import { SessionValidity } from "../../src/client/session-validity.js";
 import { zookeeperProvider } from "../../src/zookeeper-provider.js";
 import { reaping } from "../harness.js";
 import { opener } from "../open-provider.js";
@@ -61,11 +62,12 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
   });
 
   test.each([
-    { provenShare: 0.9, checks: 0 },
-    { provenShare: 0.4, checks: 1 },
+    { provenShare: 0.9, ageMs: 0, checks: 0 },
+    { provenShare: 0.9, ageMs: 600, checks: 1 },
+    { provenShare: 0.4, ageMs: 0, checks: 1 },
   ])(
-    "a woken waiter sends $checks checks to the leader if its session is proven for $provenShare of its timeout",
-    async ({ provenShare, checks }) => {
+    "a woken waiter sends $checks checks to the leader if its session is proven for $provenShare of its timeout, $ageMs ms after a write",
+    async ({ provenShare, ageMs, checks }) => {
       // The provider comes from the sources, because the build has a `Session` class of its own.
       const provider = zookeeperProvider({ url: zookeeper.url }, { sessionTimeout: 30_000 });
       onTestFinished(() => provider.close());
@@ -74,8 +76,13 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
       const [holder, waiter] = [claim(key), claim(key)];
       const token = await win(holder);
       expect(await waiter.tryAcquire(soon())).toBeUndefined();
-      await holder.release();
       onTestFinished(() => void vi.restoreAllMocks());
+      const { isFresh } = SessionValidity.prototype;
+      const writes = vi.spyOn(SessionValidity.prototype, "recordLeaderReply");
+      await holder.release();
+      vi.spyOn(SessionValidity.prototype, "isFresh").mockImplementation(function (this: SessionValidity) {
+        return isFresh.call(this, writes.mock.calls[writes.mock.contexts.lastIndexOf(this)]![0].at + ageMs);
+      });
       vi.spyOn(Session.prototype, "certainUntil").mockImplementation(function (this: Session) {
         return performance.now() + this.timeoutMs * provenShare;
       });
