@@ -42,11 +42,11 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
 
 /**
  * Reports that no hold matches, and lists the holders whose real token may be the requested one although the backend
- * shows a larger token. Resolves with the exit status.
+ * shows another token. Resolves with the exit status.
  */
 async function reportNoMatch({ key, holders }: LockStatus, { token, json }: ReleaseOptions): Promise<number> {
   const candidates = holders
-    .filter(({ tokenMayDiffer, fencingToken }) => tokenMayDiffer && token !== undefined && token < fencingToken)
+    .filter(({ tokenMayDiffer }) => tokenMayDiffer && token !== undefined)
     .map(({ owner, fencingToken }) => `the hold of ${owner}, which shows token ${fencingToken} now`);
   if (json) {
     await print(toJson({ key, ended: [], certain: candidates.length === 0 }));

@@ -1,5 +1,6 @@
 import type { ForceReleaseOptions, ForceReleaseResult } from "../api/force-release.js";
 import { withJson } from "../api/with-json.js";
+import type { ForcedInspectOptions } from "../combinators/forced-release.js";
 import { checkDuration, checkFields } from "../contract/check.js";
 import type { HolderStatus } from "../contract/lock-status.js";
 import { LockBackendError, LockConfigError } from "../errors/errors.js";
@@ -40,17 +41,19 @@ export async function forceRelease(
     coordinator.checkOpen(key);
     return callBackend(call, backendTimeout, key);
   };
+  const knownTokens = fencingToken === undefined ? [] : [fencingToken];
+  const inspectOptions: ForcedInspectOptions = { holdersOnly: true, keepTokens: true, knownTokens };
   const readHolders = (): Promise<readonly HolderStatus[]> =>
-    send(async () => (await provider.inspect?.(key, { holdersOnly: true, keepTokens: true }))?.holders ?? []);
+    send(async () => (await provider.inspect?.(key, inspectOptions))?.holders ?? []);
   const evict = (holders: readonly HolderStatus[]): Promise<unknown> =>
     send(() => Promise.all(holders.map(async (holder) => provider.evict?.(key, holder.fencingToken))));
 
   const currentHolders = await readHolders();
   const targets = currentHolders.filter((holder) => any ?? holder.fencingToken === fencingToken);
   if (targets.length === 0 && fencingToken !== undefined) {
-    const mayStillBeHeld = currentHolders.some((holder) => holder.tokenMayDiffer && holder.fencingToken > fencingToken);
-    return { ended: [], certain: !mayStillBeHeld };
+    return { ended: [], certain: !currentHolders.some((holder) => holder.tokenMayDiffer) };
   }
+  for (const target of targets) knownTokens.push(target.fencingToken);
   const ended = targets.map(withJson);
   const holds = targets.map((holder): ForcedHold => ({ ...holder, receipt: new Receipt(backendTimeout) }));
   let remaining = holds;
@@ -72,10 +75,16 @@ export async function forceRelease(
     const [survivor] = remaining;
     if (survivor === undefined) {
       const areAware = await allHoldersAware(holds);
-      if (!areAware || !any || holds.length === 0) return { ended, certain: areAware };
+      // When a member of a quorum fails or returns, a hold can reappear under another token.
+      const unproven = holds.filter(({ receipt }) => !receipt.isSigned);
+      const mayBeTarget = (holder: HolderStatus): boolean =>
+        holder.tokenMayDiffer === true && unproven.some(({ owner }) => owner === holder.owner);
       // A quorum shows two holds of one owner as one if they are on different majorities. The older appears only now.
+      const hiding = any ? targets : [];
+      if (!areAware || unproven.length + hiding.length === 0) return { ended, certain: areAware };
       const later = await readHolders().catch(() => undefined);
-      return { ended, certain: later !== undefined && !later.some((holder) => wasHiddenBy(targets, holder)) };
+      const mayRemain = later?.some((holder) => mayBeTarget(holder) || wasHiddenBy(hiding, holder)) ?? true;
+      return { ended, certain: !mayRemain };
     }
     if (provider.evict) {
       await evict(remaining);

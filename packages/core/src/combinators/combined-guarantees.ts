@@ -66,6 +66,18 @@ export function guaranteesOfKey(provider: LockProvider, key: string): Guarantees
   return delegate !== undefined && others.length === 0 ? guaranteesOfKey(delegate, key) : provider.guarantees;
 }
 
+/** The guarantees of migrations from or to a quorum. Their `exclusion` is that of the weaker side. */
+const withQuorumSide = new WeakSet<Guarantees>();
+
+export function registerQuorumSide(guarantees: Guarantees): void {
+  withQuorumSide.add(guarantees);
+}
+
+/** True if a quorum takes part in granting a lock, so that rivals can split its votes and all be refused. */
+export function isDecidedByVote(guarantees: Guarantees): boolean {
+  return guarantees.exclusion === "quorum" || withQuorumSide.has(guarantees);
+}
+
 /** Returns the providers recorded by `registerDelegates`. */
 export function delegatesOf(provider: LockProvider): readonly LockProvider[] {
   return delegates.get(provider) ?? [];

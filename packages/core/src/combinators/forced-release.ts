@@ -1,7 +1,7 @@
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { HolderStatus, LockStatus } from "../contract/lock-status.js";
 import { queueTag } from "../contract/mark-key.js";
-import type { LockProvider } from "../contract/provider.js";
+import type { InspectOptions, LockProvider } from "../contract/provider.js";
 
 /** The status of a lock on one member. */
 export interface MemberStatus {
@@ -9,18 +9,29 @@ export interface MemberStatus {
   readonly status: LockStatus | undefined;
 }
 
+/** A member, and its own token for its part of a composite hold. */
+export type HoldPart = readonly [LockProvider, FencingToken];
+
+/** The options with which a forced release inspects a lock. */
+export interface ForcedInspectOptions extends InspectOptions {
+  /** A quorum cannot always tell which member's token a holder has. It prefers these, if they are possible. */
+  readonly knownTokens?: readonly FencingToken[];
+}
+
 /**
  * Builds `revoke` and `evict` for a composite lock, which consists of one hold on each member. A method is included
- * only if every member supports it, and it rejects if more than `maxFailures` members fail.
+ * only if every member supports it, and it rejects if more than `maxFailures` members fail. `findParts` is for a
+ * hold that can have parts with larger tokens than its own.
  */
 export function forcedReleaseMethods(
   members: readonly LockProvider[],
   inspect: (key: string) => Promise<readonly MemberStatus[]>,
   maxFailures = 0,
+  findParts?: (statuses: readonly MemberStatus[], token: FencingToken) => readonly HoldPart[] | undefined,
 ): Pick<LockProvider, "revoke" | "evict"> {
   const method = (name: "revoke" | "evict") => async (key: string, fencingToken: FencingToken) => {
     const statuses = await inspect(key);
-    const parts = memberTokensOf(statuses, fencingToken);
+    const parts = findParts?.(statuses, fencingToken) ?? memberTokensOf(statuses, fencingToken);
     const calls = await Promise.allSettled(parts.map(async ([provider, token]) => provider[name]?.(key, token)));
     const failures = calls.filter((call) => call.status === "rejected");
     if (failures.length + members.length - statuses.length > maxFailures) throw failures[0]?.reason;
@@ -33,14 +44,11 @@ export function forcedReleaseMethods(
 }
 
 /**
- * Finds each member's own token for the composite hold with `token`. The composite token is the largest of the members'
+ * Finds each member's own token for the composite hold with `token`. The composite token is one of the members'
  * tokens, so it identifies the owner. On each member, the matching hold is that owner's hold with the largest token not
  * above `token`, because one owner's holds have the same order on all members.
  */
-function memberTokensOf(
-  statuses: readonly MemberStatus[],
-  token: FencingToken,
-): readonly [LockProvider, FencingToken][] {
+function memberTokensOf(statuses: readonly MemberStatus[], token: FencingToken): readonly HoldPart[] {
   // A quorum's waiter can briefly hold the lock on one member, with any token.
   const holders = ({ status }: MemberStatus): readonly HolderStatus[] =>
     status?.holders.filter((holder) => holder.owner !== queueTag) ?? [];

@@ -106,6 +106,12 @@ export class MemberClaim {
     return this.checkCertain() ? (this.#keepAlive?.deadline ?? Number.NEGATIVE_INFINITY) : Number.NEGATIVE_INFINITY;
   }
 
+  /** Like `checkDeadline`, but also covers a lease that the caller renews through `renew`. */
+  checkProvenUntil(): number {
+    if (this.#keepAlive !== undefined || !this.checkCertain()) return this.checkDeadline();
+    return this.#validity?.suspended === false ? this.#validity.end : Number.NEGATIVE_INFINITY;
+  }
+
   /**
    * Attempts to acquire the lock on the member. If the claim already holds it, this confirms the hold and restarts the
    * lease. With `keepAlive`, this object renews the lease from then on.
@@ -197,10 +203,12 @@ export class MemberClaim {
    * Makes the member issue only tokens above `floor`, if it supports that. Resolves with false if the lock is not held
    * there.
    */
-  async raise(floor: FencingToken): Promise<boolean> {
+  async raise(floor: FencingToken, deadline: number = Number.POSITIVE_INFINITY): Promise<boolean> {
     if (floor <= this.#floor || !this.claim.raise) return true;
-    const raised = await this.#withTimeout(async () => (await this.claim.raise?.(floor)) ?? true);
-    if (raised) this.#floor = floor;
+    const callTimeout = Math.min(this.#options.callTimeoutMs, Math.max(0, Math.ceil(deadline - monotonicNow())));
+    const raise = async () => (await this.claim.raise?.(floor)) ?? true;
+    const raised = await this.#withTimeout(raise, { callTimeout, background: false });
+    if (raised && floor > this.#floor) this.#floor = floor;
     return raised;
   }
 
@@ -220,7 +228,7 @@ export class MemberClaim {
 
   #withTimeout<Value>(
     call: () => Promise<Value>,
-    { callTimeout, background } = { callTimeout: this.#options.callTimeoutMs, background: false },
+    { callTimeout, background }: { readonly callTimeout: number; readonly background: boolean },
   ): Promise<Value> {
     const { key } = this.#request;
     const timeoutError = () =>

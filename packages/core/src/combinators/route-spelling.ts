@@ -1,19 +1,16 @@
-import { warnProcess } from "../api/process-warning.js";
 import { matchesPattern } from "../contract/key-pattern.js";
-import type { LockProvider, ProviderContext } from "../contract/provider.js";
-import { helpUrl } from "../errors/help-url.js";
-import { delegatesOf } from "./combined-guarantees.js";
+import type { LockProvider } from "../contract/provider.js";
+import { Notices } from "./notices.js";
 import { PatternIndex } from "./pattern-index.js";
 
 const nonAscii = /[^\0-\x7f]/;
-const spellings = new WeakMap<LockProvider, RouteSpelling>();
 
 /**
  * Warns when a key misses its route only because of Unicode normalization: `é` can be one code point or two, for
  * example.
  */
 export class RouteSpelling {
-  readonly contexts: Set<ProviderContext> = new Set();
+  readonly notices: Notices = new Notices();
   readonly #table: ReadonlyMap<string, LockProvider>;
   readonly #byNormalForm = new Map<string, string[]>();
   /** `undefined` if all patterns are ASCII, so that those routes pay nothing for the check. */
@@ -30,11 +27,6 @@ export class RouteSpelling {
     this.#index = new PatternIndex([...this.#byNormalForm.keys()]);
   }
 
-  /** Registers this checker under the routing provider, so that `listenToRoutes` can find it. */
-  attachTo(provider: LockProvider): void {
-    spellings.set(provider, this);
-  }
-
   /** Checks a key that was routed to `chosen`. Warns at most once per route. */
   check(key: string, chosen: LockProvider | undefined): void {
     const normal = this.#index?.mostSpecific(key.normalize());
@@ -45,26 +37,12 @@ export class RouteSpelling {
     if (missed === undefined) return;
     this.#reported.add(normal);
     const found = `The key "${key}" misses the route "${missed}" only because of Unicode normalisation, and is not sent to its backend.`;
-    const notice = {
+    this.notices.emit({
       code: "ROUTE_SPELLING",
       key,
       message: `${found} Call normalize() on keys and routes in all processes.`,
-    };
-    for (const context of this.contexts) context.emit(notice);
-    if (this.contexts.size === 0) warnProcess({ ...notice, helpUrl: helpUrl(notice.code) });
+    });
   }
 }
 
-/**
- * Forwards the warnings of a routing provider, and of any nested in it, to `context`. Returns a function that
- * unsubscribes.
- */
-export function listenToRoutes(provider: LockProvider, context: ProviderContext): () => void {
-  const contexts = spellings.get(provider)?.contexts;
-  contexts?.add(context);
-  const stops = delegatesOf(provider).map((member) => listenToRoutes(member, context));
-  return () => {
-    contexts?.delete(context);
-    for (const stop of stops) stop();
-  };
-}
+export { listenToNotices as listenToRoutes } from "./notices.js";

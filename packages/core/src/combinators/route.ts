@@ -88,7 +88,7 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
       await Promise.all(all.map(async (provider) => provider.connect?.()));
     },
   };
-  spelling.attachTo(provider);
+  spelling.notices.attachTo(provider);
   registerKeyGuarantees(provider, (key) => {
     const target = table.get(index.mostSpecific(key) ?? "") ?? fallback;
     return target === undefined ? provider.guarantees : guaranteesOfKey(target, key);

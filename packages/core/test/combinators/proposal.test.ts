@@ -78,14 +78,14 @@ describe("a quorum whose members accept a proposed token", () => {
     expect(await heldBy(members)).toBe("-----");
   });
 
-  test("keeps a member that replies within twice the time plus 5 ms, and immediately undoes a later grant", async () => {
+  test("keeps a member that replies within its timeout, and undoes a later grant", async () => {
     const members = five();
-    for (const [place, lag] of [10, 10, 10, 24, 500].entries()) members[place]!.lag = lag;
+    for (const [place, lag] of [10, 10, 10, 900, 1_500].entries()) members[place]!.lag = lag;
     const claim = claimOf(quorum(members), long) as LeaseClaim;
     const since = performance.now();
     await claim.tryAcquire(soon());
     expect(performance.now() - since).toBe(10);
-    await until(async () => (await heldBy(members)) === "abcd-", 100);
+    await until(async () => (await heldBy(members)) === "abcd-", 1_100);
     // The one that has joined counts for the majority.
     await members[0].inner.forceRelease!("k");
     expect(await claim.renew(60_000)).toBe(true);
@@ -106,7 +106,7 @@ describe("a quorum whose members accept a proposed token", () => {
   test("does not count a member whose grant was undone and that another client now holds", async () => {
     const members = five();
     members[3].lag = members[4].lag = 200;
-    const claim = claimOf(quorum(members), long) as LeaseClaim;
+    const claim = claimOf(quorum(members, { memberTimeout: 50 }), long) as LeaseClaim;
     await claim.tryAcquire(soon());
     await until(async () => (await heldBy(members)) === "abc--", 100);
     for (const { inner } of members.slice(3)) expect(await claimOf(inner, long).tryAcquire(soon())).toBeDefined();
@@ -178,14 +178,26 @@ describe("a quorum whose members accept a proposed token", () => {
     expect(await claimOf(quorum(members), long).tryAcquire(soon())).toBeGreaterThan(token!);
   });
 
-  test("raises a member that joins with a smaller token, and undoes one with a larger token", async () => {
+  test("raises a member that joins with a smaller token, and keeps one with a larger token", async () => {
     const members = five();
     Object.assign(members[3], { lag: 2, offset: -1n });
     Object.assign(members[4], { lag: 2, offset: 1n });
     await claimOf(quorum(members), long).tryAcquire(soon());
     await sleep(20);
-    expect(await heldBy(members)).toBe("abcd-");
+    expect(await heldBy(members)).toBe("abcde");
     expect(calls(members, "raise")).toEqual(["d.raise"]);
+  });
+
+  test.each([
+    { offsets: [9n, 5n, 1n], lag: 1, picked: 5n, raised: [] },
+    { offsets: [9_000n, 5_000n, 1n], lag: 1, picked: 5_000n, raised: ["c.raise"] },
+    { offsets: [9n, 5n, 1n, 2n], lag: 1, picked: 5n, raised: ["c.raise", "d.raise"] },
+    { offsets: [2_000_000n, 5n, 1n], lag: 1, picked: 2_000_000n, raised: ["b.raise", "c.raise"] },
+  ])("of the tokens $offsets, picks $picked and sends $raised", async ({ offsets, lag, picked, raised }) => {
+    const members = offsets.map((offset, place) => Object.assign(taker(names[place]!), { offset, lag }));
+    const proposed = BigInt(Date.now() * 1_000);
+    expect(await claimOf(quorum(members), long).tryAcquire(soon())).toBe(proposed + picked);
+    expect(calls(members, "raise")).toEqual(raised);
   });
 
   test("counts a hold that would end soon as refused", async () => {

@@ -94,7 +94,7 @@ describe("quorum", () => {
     await claim.release();
   });
 
-  test("undoes what a member grants too late", async () => {
+  test("undoes what a member grants after its timeout, and keeps what it grants after the majority", async () => {
     const members = five();
     for (const one of members.slice(2)) one.delay = 150;
     const claim = claimOf(quorum(members, { memberTimeout: 50 }), { ttl: 60_000 });
@@ -106,7 +106,7 @@ describe("quorum", () => {
     const other = claimOf(quorum(members), { ttl: 60_000 });
     expect(await other.tryAcquire(soon())).toBeDefined();
     await sleep(200);
-    await until(async () => (await heldBy(members)) === "abc--");
+    await until(async () => (await heldBy(members)) === "abcde");
     await other.release();
   });
 
@@ -157,6 +157,20 @@ describe("quorum", () => {
     await Promise.race([waiting, sleep(10_000)]);
     await Promise.all(parts.map((part) => part.release()));
     expect((await waiting).key).toBe("k");
+  });
+
+  test("a call that shares a waiter's claim times out without blaming the members for split votes", async () => {
+    const members = five().slice(0, 3);
+    for (const { inner } of members.slice(0, 2)) await claimOf(inner, { ttl: 20_000 }).tryAcquire(soon());
+    await using locks = await createLocks(quorum(members));
+    await locks.withLock("warm-up", () => {});
+    const waiting = locks.acquire("k");
+    await sleep(1_000);
+    for (let calls = 0; calls < 10; calls++) {
+      await expect(locks.acquire("k", { waitTimeout: 300 })).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
+      await locks.withLock("warm-up", () => {});
+    }
+    await waiting;
   });
 
   test("is renewed by a majority, lost when a majority reports that, and otherwise unknown", async () => {

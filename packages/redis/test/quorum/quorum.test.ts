@@ -165,20 +165,21 @@ describe("servers that grant a lock long after the majority", () => {
     await pause(3, 4);
     const since = performance.now();
     const lock = await locks.acquire(key);
-    const timeToJoin = performance.now() - since + 5;
+    const graceMs = performance.now() - since + 5;
     const granted = async () => {
       // In steps: after a blocked event loop, the timers of the quorum still come first.
-      for (const ms of [timeToJoin, 10, 10, 10, 10]) await sleep(ms);
+      for (const ms of [graceMs, 10, 10, 10, 10]) await sleep(ms);
       await resume(3, 4);
       await until(async () => (await tokensAt(key)).every((token, at) => token !== before[at]));
     };
     return { provider, locks, key, lock, granted };
   }
 
-  test("do not join the hold", async () => {
+  test("join the hold", async () => {
     const { key, lock, granted } = await heldByThree();
     await granted();
-    await until(async () => (await holders(key)).join() === "true,true,true,false,false");
+    for (const { client } of group.nodes.slice(0, 2)) await client.del(`dlock:${key}`);
+    await lock.extend();
     expect(await lock.release()).toBe(true);
   });
 
@@ -199,15 +200,11 @@ describe("when a server that forgets its locks restarts", () => {
     const key = name();
     const [first, second] = [open(), open()];
     for (const provider of [first, second]) await claimOf(provider, name()).tryAcquire(soon());
-    onTestFinished(() => resume(3, 4));
-    await pause(3, 4);
     const holder = claimOf(first, key, { ttl: pace * ttl });
     const sentAt = performance.now();
     expect(await holder.tryAcquire(soon())).toBeTypeOf("bigint");
-    // The others may join for as long again as the call took, and 5 ms.
-    await sleep(performance.now() - sentAt + 20);
-    await resume(3, 4);
-    await until(async () => (await holders(key)).join() === "true,true,true,false,false");
+    await until(async () => (await holders(key)).every(Boolean));
+    for (const { client } of group.nodes.slice(3)) await client.del(`dlock:${key}`);
     const rival = claimOf(second, key, { ttl: pace * ttl });
     expect(await rival.tryAcquire(soon())).toBeUndefined();
     return { key, holder, rival, end: sentAt + pace * ttl };

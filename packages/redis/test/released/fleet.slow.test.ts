@@ -163,6 +163,33 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
     expect(tokens).toEqual([...new Set(tokens)].toSorted((a, b) => Number(a - b)));
   });
 
+  test.runIf(old)("holds on a quorum keep their order with a distant member, and after a near one dies", async () => {
+    const group = await startRedisQuorum(3);
+    onTestFinished(() => group.stop());
+    const links = await group.link();
+    onTestFinished(() => links.close());
+    links.each[2]!.delay(15);
+    const url = `redis+quorum://${links.addresses.map(({ host, port }) => `${host}:${port}`).join(",")}`;
+    const fleet = await Promise.all([versions.old, versions.new, versions.new].map((create) => opened(create, url)));
+    const key = name();
+    const tokens: bigint[] = [];
+    let holding = 0;
+    const takeTurns = async (locks: Locks) => {
+      for (let turn = 0; turn < 5; turn++) {
+        await locks.withLock(key, async ({ fencingToken }) => {
+          tokens.push(fencingToken);
+          assertNoOverlap(++holding);
+          await sleep(turn * 15);
+          holding--;
+        });
+      }
+    };
+    await Promise.all(fleet.map(takeTurns));
+    await group.nodes[0]!.server.kill();
+    await Promise.all(fleet.map(takeTurns));
+    expect(tokens).toEqual([...new Set(tokens)].toSorted((a, b) => Number(a - b)));
+  });
+
   test.runIf(old)("a hold of either version is shown, and can be ended by force", async () => {
     const before = await opened(versions.old);
     const { provider } = open(redis.url);

@@ -4,7 +4,15 @@ import type { HolderStatus, LockStatus } from "../../contract/lock-status.js";
 import { type LockProvider, reportsWaiters } from "../../contract/provider.js";
 import { checkText } from "../../contract/text.js";
 import { LockConfigError } from "../../errors/errors.js";
-import { canRaise, checkProvider, combinedGuarantees, smallestCapacity } from "../combined-guarantees.js";
+import {
+  canRaise,
+  checkProvider,
+  combinedGuarantees,
+  isDecidedByVote,
+  registerDelegates,
+  registerQuorumSide,
+  smallestCapacity,
+} from "../combined-guarantees.js";
 import { forcedReleaseMethods } from "../forced-release.js";
 import { listMembers } from "../list-members.js";
 import type { LeaseClaim, SessionClaim } from "../../contract/claim.js";
@@ -94,12 +102,13 @@ export function migrate({ from, to, names }: Migration): LockProvider {
   };
   const raisesTokens = sides.every(canRaise);
   const effectiveGuarantees: Guarantees = raisesTokens ? guarantees : { ...guarantees, fencing: "best-effort" };
+  if (sides.some((side) => isDecidedByVote(side.guarantees))) registerQuorumSide(effectiveGuarantees);
   const state = { sides, isSecondDown: false, raisesTokens };
   const inspect: LockProvider["inspect"] = async (key, options) =>
     mergeStatuses(key, await Promise.all(sides.map(async (side) => side.inspect?.(key, options))));
   const forceRelease = async (key: string) =>
     (await Promise.all(sides.map(async (side) => side.forceRelease?.(key)))).includes(true);
-  return {
+  const combined: LockProvider = {
     guarantees: effectiveGuarantees,
     capacityFor: (key) => smallestCapacity(sides, key),
     reportsWaiters: (key, limit) => sides.every((side) => reportsWaiters(side, key, limit)),
@@ -120,6 +129,7 @@ export function migrate({ from, to, names }: Migration): LockProvider {
       await Promise.all(sides.map(async (side) => side.connect?.()));
     },
   };
+  return registerDelegates(combined, sides);
 }
 
 /**
@@ -133,7 +143,8 @@ function mergeStatuses(key: string, statuses: readonly (LockStatus | undefined)[
   const holders = second.map((holder) => {
     const index = others.findIndex(({ owner }) => owner === holder.owner);
     const [same = holder] = index < 0 ? [] : others.splice(index, 1);
-    return same.fencingToken > holder.fencingToken ? same : holder;
+    const larger = same.fencingToken > holder.fencingToken ? same : holder;
+    return same.tokenMayDiffer || holder.tokenMayDiffer ? { ...larger, tokenMayDiffer: true as const } : larger;
   });
   return { key, holders: [...holders, ...others], waiters: statuses.flatMap((status) => status?.waiters ?? []) };
 }

@@ -2,12 +2,14 @@ import type { ClaimRequest } from "../../contract/claim-request.js";
 import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { Signal } from "../../contract/signal.js";
-import { asLockError, isRetryable, LockBackendError } from "../../errors/errors.js";
+import { isRetryable, LockBackendError } from "../../errors/errors.js";
+import { ClaimSteps } from "../../kit/claim-steps.js";
 import { monotonicNow } from "../../time/clock.js";
 import { settledWithin } from "../../time/delay.js";
 import { onAbort } from "../../time/on-abort.js";
 import { withDeadline } from "../../time/with-deadline.js";
 import { MemberClaim, newClaim } from "../member-claim.js";
+import { PendingReleases } from "../pending-releases.js";
 import type { LockProvider } from "../../contract/provider.js";
 
 /** One value for each of the two backends. */
@@ -37,8 +39,8 @@ export abstract class MigrationClaim {
   readonly lost: Signal = this.#lost.signal;
   readonly #state: MigrationState;
   readonly #renewsLeases: boolean;
-  /** The pending releases of claims that were replaced. */
-  readonly #pendingReleases = new Set<Promise<unknown>>();
+  readonly #releases = new PendingReleases();
+  readonly #attempts = new ClaimSteps("the migration");
   #claims: Pair<MemberClaim>;
   /** True while the lock is held on both backends and the caller has received the token. */
   #isComplete = false;
@@ -87,7 +89,16 @@ export abstract class MigrationClaim {
     return this.#claims;
   }
 
-  async tryAcquire(deadline: number): Promise<FencingToken | undefined> {
+  /**
+   * A waiter keeps its member claims from one attempt to the next, because they are its places in the queues. Attempts
+   * therefore run one after the other, so that one that has timed out cannot release what the next has won. Each step
+   * of an attempt ends by its deadline, so the next is not held up.
+   */
+  tryAcquire(deadline: number): Promise<FencingToken | undefined> {
+    return this.#attempts.run(() => this.#attempt(deadline));
+  }
+
+  async #attempt(deadline: number): Promise<FencingToken | undefined> {
     if (this.#isReleased) return undefined;
     this.#replace((claim) => claim.isSessionOver);
     const claims = this.#claims;
@@ -97,7 +108,7 @@ export abstract class MigrationClaim {
     const token = first.token > second.token ? first.token : second.token;
     // Raise both backends before returning the token: the next holder may use only one of them, and must get a larger
     // token.
-    const raised = await Promise.all(claims.map((claim) => claim.raise(token)));
+    const raised = await Promise.all(claims.map((claim) => claim.raise(token, deadline)));
     if (this.#isReleased) return undefined;
     if (raised.includes(false)) {
       this.#replace(() => true);
@@ -132,9 +143,8 @@ export abstract class MigrationClaim {
   async release(): Promise<void> {
     this.#isReleased = true;
     this.#wake();
-    const failures = await Promise.all([...this.#claims.map((claim) => claim.release()), ...this.#pendingReleases]);
-    const failure = failures.find((reason) => reason !== undefined);
-    if (failure !== undefined) throw asLockError(failure, this.request.key);
+    for (const claim of this.#claims) this.#releases.release(claim);
+    await this.#releases.confirmed(this.request.key);
   }
 
   protected renewAll(ttl: number): Promise<boolean> {
@@ -207,7 +217,7 @@ export abstract class MigrationClaim {
     this.#holder = claims.find(({ token }) => token === undefined)?.claim.holder;
     if (this.request.join || this.#isReleased) return undefined;
     this.#replace((claim) => claims.includes(claim));
-    await settledWithin(Math.max(1, deadline - monotonicNow()), [...this.#pendingReleases]);
+    await settledWithin(Math.max(1, deadline - monotonicNow()), [this.#releases.confirmed(this.request.key)]);
     return undefined;
   }
 
@@ -217,11 +227,7 @@ export abstract class MigrationClaim {
     const replaced = this.#claims.map((claim, side) => {
       if (!claim.isUsed || !predicate(claim)) return claim;
       this.#isComplete = false;
-      const pendingRelease: Promise<unknown> = claim.release().then((failure) => {
-        this.#pendingReleases.delete(pendingRelease);
-        return failure;
-      });
-      this.#pendingReleases.add(pendingRelease);
+      this.#releases.release(claim);
       return this.#createClaim(side as 0 | 1);
     });
     this.#claims = replaced as unknown as Pair<MemberClaim>; // `map` preserves the length.

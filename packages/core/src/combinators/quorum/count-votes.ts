@@ -16,7 +16,7 @@ const graceMarginMs = 5;
  * Call this when a majority has just responded to requests sent at `since`. Returns the monotonic time until which to
  * wait for the slower members: as long again as the majority took, plus a small margin.
  */
-export function graceDeadline(since: number): number {
+function graceDeadline(since: number): number {
   return monotonicNow() * 2 - since + graceMarginMs;
 }
 
@@ -25,13 +25,14 @@ export function graceDeadline(since: number): number {
  * whether `needed` of them vote yes. The grace period lets slightly slower members take part, without letting an
  * unresponsive member hold up the result. `since` is the monotonic time at which the requests were sent. Never rejects.
  *
- * With `stopsAtSplit`, the grace period also begins once `needed` members have voted, even if they disagree.
+ * The grace period also begins once `needed` members have voted, even if they disagree, if `isDispensable` is true at
+ * the index of every missing vote.
  */
 export function countVotes(
   votes: readonly Promise<boolean>[],
   needed: number,
   since: number = monotonicNow(),
-  { stopsAtSplit = false }: { readonly stopsAtSplit?: boolean } = {},
+  isDispensable: readonly boolean[] = [],
 ): Promise<VoteCount> {
   return new Promise((resolve) => {
     const counts = { yes: 0, no: 0 };
@@ -46,10 +47,12 @@ export function countVotes(
     };
     const timer = new DeadlineTimer(end, { background: false });
     const check = (): void => {
-      const counted = stopsAtSplit ? counts.yes + counts.no : counts.yes;
+      const isCertain = counts.yes >= needed || counts.no > votes.length - needed;
+      const isSplit = !isCertain && counts.yes + counts.no >= needed;
+      const canStop = isCertain || (isSplit && [...pending].every((index) => isDispensable[index]));
       if (pending.size === 0) {
         end();
-      } else if (!isDecided && (counted >= needed || counts.no > votes.length - needed)) {
+      } else if (!isDecided && canStop) {
         isDecided = true;
         timer.set(graceDeadline(since));
       }

@@ -1,10 +1,12 @@
+import type { SentAttempt } from "../../claims/tracked-claim.js";
 import type { ClaimRequest } from "../../contract/claim-request.js";
 import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
-import { asLockError, LockBackendError } from "../../errors/errors.js";
+import { LockBackendError } from "../../errors/errors.js";
 import { messageOf } from "../../errors/masked.js";
-import { withDeadline } from "../../time/with-deadline.js";
+import { monotonicNow } from "../../time/clock.js";
 import { MemberClaim, type MemberClaimOptions, newClaim } from "../member-claim.js";
+import type { PendingReleases } from "../pending-releases.js";
 import type { QuorumMember } from "./quorum-members.js";
 
 /**
@@ -12,62 +14,85 @@ import type { QuorumMember } from "./quorum-members.js";
  * seconds.
  */
 const maxPendingReleases = 3;
-/** Caught in `join`, so it never reaches a caller. */
-const tooLate = new Error("too late");
 
-/**
- * A quorum claim's state on one member: the current claim, and earlier claims whose release the member has not
- * confirmed yet.
- */
+/** One round's claim on one member. Once the slot is closed, it never holds the lock again. */
 export class MemberSlot {
   readonly name: string;
-  readonly #createClaim: (claim?: Claim) => MemberClaim;
+  readonly #member: QuorumMember;
   readonly #key: string;
-  /** Earlier claims that are still being released, keyed by the promise of that release. */
-  readonly #pendingReleases = new Map<Promise<unknown>, MemberClaim>();
-  #claim: MemberClaim;
+  readonly #options: MemberClaimOptions;
+  readonly #releases: PendingReleases;
+  #claim: MemberClaim | undefined;
+  /** Set while the member's vote is outstanding, although the round already has its majority. */
+  #joining: Promise<void> | undefined;
   #isClosed = false;
 
+  /** All rounds of a quorum claim share the member's `releases`. */
+  constructor(member: QuorumMember, key: string, options: MemberClaimOptions, releases: PendingReleases) {
+    this.name = member.name;
+    this.#member = member;
+    this.#key = key;
+    this.#options = options;
+    this.#releases = releases;
+  }
+
+  /** The claim, if the member has granted it the lock and counts towards the majority. */
+  get held(): MemberClaim | undefined {
+    return this.#joining === undefined && this.#claim?.token !== undefined ? this.#claim : undefined;
+  }
+
+  get isJoining(): boolean {
+    return this.#joining !== undefined;
+  }
+
+  get isFailing(): boolean {
+    return this.#member.health.isFailing;
+  }
+
+  /** True if the slot is open, and has neither a claim nor a pending release. */
+  get canRejoin(): boolean {
+    return !this.#isClosed && this.#claim === undefined && this.#releases.size === 0;
+  }
+
+  /** The holder that the member named in its refusal. */
+  get holder(): string | undefined {
+    return this.#claim?.claim.holder;
+  }
+
+  /** Attempts to acquire the lock, with a new claim or an `unused` one. Resolves with true if the member grants it. */
+  async tryAcquire(request: ClaimRequest, deadline: number, unused?: Claim): Promise<boolean> {
+    if (this.#releases.size >= maxPendingReleases) throw this.#pendingReleaseError();
+    const claim = new MemberClaim(unused ?? newClaim(this.#member.provider, request), request, this.#options);
+    this.#claim = claim;
+    const isGranted = (await this.#send(() => claim.tryAcquire(deadline), deadline)) !== undefined;
+    // An earlier round's claim may be what blocks the lock, so report a failure instead of contention.
+    if (!isGranted && this.#claim === claim && this.#releases.size > 0) throw this.#pendingReleaseError();
+    return isGranted;
+  }
+
+  /** Like `tryAcquire`, for an attempt that a `Proposal` has sent. */
+  async adopt(request: ClaimRequest, sent: SentAttempt, keepAlive: boolean): Promise<boolean> {
+    this.#claim = new MemberClaim(sent.claim, request, this.#options);
+    const reply = this.#claim.adopt(sent, keepAlive);
+    const isAnswered = sent.token !== undefined;
+    return isAnswered || (await this.#recordOutcome(reply, sent.asked.at, sent.deadline)) !== undefined;
+  }
+
   /**
-   * `request` returns the request with its current ttl. `first` is an existing claim to start with, instead of a new
-   * one.
+   * Adds the member to a hold that already has a majority, if `vote` is a grant and `mayJoin` accepts its token.
+   * Otherwise it releases the claim. Rejects if `vote` does.
    */
-  constructor(
-    { name, provider }: QuorumMember,
-    request: () => ClaimRequest,
-    options: MemberClaimOptions,
-    first?: Claim,
-  ) {
-    this.name = name;
-    this.#key = request().key;
-    this.#createClaim = (claim = newClaim(provider, request())) => new MemberClaim(claim, request(), options);
-    this.#claim = this.#createClaim(first);
-  }
-
-  get claim(): MemberClaim {
-    return this.#claim;
-  }
-
-  /** True if the member has granted the lock to the current claim. */
-  get isHeld(): boolean {
-    return this.#claim.token !== undefined;
-  }
-
-  /** True if the current claim is unused and no release is pending. */
-  get isEmpty(): boolean {
-    return !this.#claim.isUsed && this.#pendingReleases.size === 0;
-  }
-
-  /** Attempts to acquire the lock on the member. Resolves with true if the member grants it. */
-  async tryAcquire(deadline: number): Promise<boolean> {
-    const granted =
-      this.#pendingReleases.size < maxPendingReleases && (await this.#claim.tryAcquire(deadline)) !== undefined;
-    if (granted || this.#pendingReleases.size === 0) return granted;
-    // One of this slot's own earlier claims may be what blocks the lock, so report a failure instead of contention.
-    const [failure] = [...this.#pendingReleases.values()].flatMap((claim) => claim.releaseFailure ?? []);
-    const reason = failure === undefined ? "" : `: ${messageOf(failure)}`;
-    const message = `has not confirmed yet that an earlier claim to "${this.#key}" is gone${reason}`;
-    throw new LockBackendError(message, { key: this.#key, retryable: true });
+  join(vote: Promise<boolean>, mayJoin: (token: FencingToken) => boolean): Promise<void> {
+    const decide = (): void => {
+      const token = this.#claim?.token;
+      if (token === undefined || !mayJoin(token)) this.#drop();
+      this.#joining = undefined;
+    };
+    this.#joining = vote.then(decide, (error: unknown) => {
+      decide();
+      throw error;
+    });
+    return this.#joining;
   }
 
   /**
@@ -75,83 +100,75 @@ export class MemberSlot {
    * client may have held the lock in between.
    */
   confirm(deadline: number, keepAlive: boolean): Promise<boolean> {
-    const claim = this.#claim;
-    const before = claim.token;
-    return this.#sendOrReplace(claim, async () => (await claim.tryAcquire(deadline, { keepAlive })) === before);
+    return this.#whileHeld(async (claim) => {
+      const before = claim.token;
+      return (await this.#send(() => claim.tryAcquire(deadline, { keepAlive }), deadline)) === before;
+    });
   }
 
   renew(ttl: number): Promise<boolean> {
-    const claim = this.#claim;
-    return this.#sendOrReplace(claim, () => claim.renew(ttl));
+    return this.#whileHeld((claim) => this.#send(() => claim.renew(ttl)));
   }
 
-  raise(floor: FencingToken): Promise<boolean> {
-    const claim = this.#claim;
-    return this.#sendOrReplace(claim, () => claim.raise(floor));
+  raise(floor: FencingToken, deadline?: number): Promise<boolean> {
+    return this.#whileHeld((claim) => claim.raise(floor, deadline));
   }
 
-  /**
-   * Adds a slow member to a hold that already has a majority, if its pending attempt is granted by `deadline`.
-   * Otherwise it releases the attempt. It also releases a grant whose token is larger than the hold's, because
-   * `inspect` would report that token instead. Never rejects.
-   */
-  async join(response: Promise<FencingToken | undefined>, token: FencingToken, deadline: number): Promise<void> {
-    const claim = this.#claim;
-    const joined = async (): Promise<boolean> => {
-      const grantedToken = await withDeadline(
-        () => response,
-        deadline,
-        () => tooLate,
-        { background: true },
-      );
-      return grantedToken !== undefined && grantedToken <= token && (await claim.raise(token));
-    };
-    await this.#sendOrReplace(claim, joined).catch(() => this.replace(claim));
-  }
-
-  /** Makes a new attempt to add the member to a hold that already has a majority. Never rejects. */
-  async rejoin(token: FencingToken, deadline: number, keepAlive: boolean): Promise<void> {
-    // The unused claim was created when its predecessor was released, and the ttl may have changed since then.
-    void this.#claim.release();
-    const claim = this.#createClaim();
-    this.#claim = claim;
-    const joined = async () =>
-      (await claim.tryAcquire(deadline, { keepAlive })) !== undefined && (await claim.raise(token));
-    await this.#sendOrReplace(claim, joined).catch(() => this.replace(claim));
-  }
-
-  /** Releases the claim and replaces it with a new one. Does nothing if the claim is unused or was already replaced. */
-  replace(claim: MemberClaim = this.#claim): void {
-    if (this.#isClosed || this.#claim !== claim || !claim.isUsed) return;
-    const pendingRelease: Promise<unknown> = claim.release().then((failure) => {
-      this.#pendingReleases.delete(pendingRelease);
-      return failure;
-    });
-    this.#pendingReleases.set(pendingRelease, claim);
-    this.#claim = this.#createClaim();
-  }
-
-  /** Returns a promise for each earlier claim, which resolves when its release has finished or timed out. */
-  pendingReleases(): readonly Promise<unknown>[] {
-    return [...this.#pendingReleases.keys()];
-  }
-
-  /**
-   * Releases all claims and stops creating new ones. If a release fails, rejects with its error and keeps retrying in
-   * the background.
-   */
-  async close(): Promise<void> {
+  /** Releases the claim in the background. */
+  close(): void {
     this.#isClosed = true;
-    const failures = await Promise.all([this.#claim.release(), ...this.#pendingReleases.keys()]);
-    const failure = failures.find((reason) => reason !== undefined);
-    if (failure !== undefined) throw asLockError(failure, this.#key);
+    this.#drop();
   }
 
-  async #sendOrReplace(claim: MemberClaim, send: () => Promise<boolean>): Promise<boolean> {
-    const granted = await send();
+  /** Resolves when the member has confirmed the releases of this round and the earlier ones. Rejects if one fails. */
+  released(): Promise<void> {
+    return this.#releases.confirmed(this.#key);
+  }
+
+  #drop(): void {
+    if (this.#claim !== undefined) this.#releases.release(this.#claim);
+    this.#claim = undefined;
+  }
+
+  async #whileHeld(send: (claim: MemberClaim) => Promise<boolean>): Promise<boolean> {
+    // A member that is about to join needs the request too, or its lease would not follow an early `extend`.
+    if (this.#joining !== undefined) await this.#joining;
+    const claim = this.held;
+    if (claim === undefined) return false;
+    const isHeld = await send(claim);
+    // Responses can arrive out of order: a later request may already have found the claim gone.
+    if (this.#claim !== claim) return false;
     // A revoked claim is kept, so that it excludes other clients until the holder has learned of the revocation.
-    if (!granted && !claim.claim.revoked) this.replace(claim);
-    // Responses can arrive out of order: a later request may already have found the claim gone and replaced it.
-    return granted && this.#claim === claim;
+    if (!isHeld && !claim.claim.revoked) this.#drop();
+    return isHeld;
+  }
+
+  #send<Reply>(call: () => Promise<Reply>, deadline: number = Number.POSITIVE_INFINITY): Promise<Reply> {
+    const sentAt = monotonicNow();
+    this.#member.health.recordRequest(this.#key, sentAt);
+    return this.#recordOutcome(call(), sentAt, deadline);
+  }
+
+  async #recordOutcome<Reply>(pending: Promise<Reply>, sentAt: number, deadline: number): Promise<Reply> {
+    const { health } = this.#member;
+    try {
+      const reply = await pending;
+      // A released claim may resolve without having reached its server.
+      if (!this.#isClosed) health.recordReply();
+      return reply;
+    } catch (error) {
+      // Running into a caller's short deadline says nothing about the member.
+      const allowedMs = deadline - sentAt;
+      const wasCutShort = allowedMs < 0.9 * this.#options.callTimeoutMs && monotonicNow() - sentAt > allowedMs / 2;
+      if (!wasCutShort) health.recordFailure(sentAt, error);
+      throw error;
+    }
+  }
+
+  #pendingReleaseError(): LockBackendError {
+    const { failure } = this.#releases;
+    const reason = failure === undefined ? "" : `: ${messageOf(failure)}`;
+    const message = `has not confirmed yet that an earlier claim to "${this.#key}" is gone${reason}`;
+    return new LockBackendError(message, { key: this.#key, retryable: true });
   }
 }

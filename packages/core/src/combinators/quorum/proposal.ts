@@ -1,11 +1,12 @@
 import { SentAttempt } from "../../claims/tracked-claim.js";
+import type { ClaimRequest } from "../../contract/claim-request.js";
 import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import { DeadlineTimer } from "../../time/deadline-timer.js";
 import { Instant } from "../../time/instant.js";
 import { afterPendingReplies, invoke } from "../../time/with-deadline.js";
-import { graceDeadline } from "./count-votes.js";
 import type { MemberSlot } from "./member-slot.js";
+import type { QuorumMember } from "./quorum-members.js";
 
 /**
  * Picks the token to propose: the latest time on any member's clock. That is no further ahead than the largest token
@@ -33,9 +34,7 @@ export function tokenToPropose(claims: readonly Claim[], needed: number): Fencin
  */
 export class Proposal {
   readonly attempts: SentAttempt[] = [];
-  readonly sent: Instant = new Instant();
-  /** The monotonic time until which slower members may still join the majority's hold. */
-  #joinUntil = 0;
+  readonly #members: readonly QuorumMember[];
   readonly #needed: number;
   readonly #onFallback: () => void;
   // The holder may have blocked the event loop briefly, so process responses that have already arrived before timing
@@ -51,7 +50,8 @@ export class Proposal {
   #hasEnded = false;
 
   /** `onFallback` is called when the fast path cannot continue. It must call `transferTo`. */
-  constructor(needed: number, onFallback: () => void) {
+  constructor(members: readonly QuorumMember[], needed: number, onFallback: () => void) {
+    this.#members = members;
     this.#needed = needed;
     this.#onFallback = onFallback;
   }
@@ -60,24 +60,26 @@ export class Proposal {
    * Resolves with true once a majority has granted the lock with `token`, or with false if the proposal ends first.
    * `deadline` is a monotonic time.
    */
-  acquire(claims: readonly Claim[], token: FencingToken, deadline: number): Promise<boolean> {
+  acquire(key: string, claims: readonly Claim[], token: FencingToken, deadline: number): Promise<boolean> {
     const outcome = this.#begin(claims.length, deadline);
     let granted = 0;
+    const sent = new Instant();
     for (const claim of claims) {
+      const { health } = this.#members[this.attempts.length] as QuorumMember; // There is one claim per member.
+      health.recordRequest(key, sent.at);
       const answer = invoke(() => claim.tryAcquire(deadline, token));
-      const attempt = new SentAttempt(claim, answer, this.sent, deadline);
+      const attempt = new SentAttempt(claim, answer, sent, deadline);
       this.attempts.push(attempt);
       answer.then((grantedToken) => {
         if (this.#hasEnded) return;
-        attempt.token = grantedToken;
+        if (grantedToken !== undefined) health.recordReply();
+        // Any other reply is left to the member's slot, which decides whether it may join.
+        if (grantedToken === token) attempt.token = token;
         // After a release, the token no longer matters: a released claim undoes a late grant on its own.
         if (grantedToken !== token && !this.#isReleased) return this.#onFallback();
         this.#recordResponse();
         granted += 1;
-        if (granted !== this.#needed) return;
-        this.#joinUntil = Math.min(graceDeadline(this.sent.at), deadline);
-        if (this.#inFlight > 0) this.#timer.set(this.#joinUntil);
-        this.#settle(true);
+        if (granted === this.#needed) this.#settle(true);
       }, this.#onFailure);
     }
     return outcome;
@@ -98,19 +100,17 @@ export class Proposal {
   }
 
   /**
-   * Ends the proposal, hands each attempt to its member's slot, and returns the attempts' votes. `token` is the hold's
-   * token, or `undefined` if the lock is not held.
+   * Ends the proposal, hands each attempt to its member's slot, and returns the attempts' votes. With `keepAlive`, the
+   * slots renew their grants.
    */
-  transferTo(slots: readonly MemberSlot[], token: FencingToken | undefined): readonly Promise<boolean>[] {
+  transferTo(slots: readonly MemberSlot[], request: ClaimRequest, keepAlive: boolean): readonly Promise<boolean>[] {
     this.#hasEnded = true;
     this.#timer.clear();
     this.#settle(false);
     return this.attempts.map((attempt, index) => {
       const slot = slots[index] as MemberSlot; // There is one slot per member.
-      const response = slot.claim.adopt(attempt, token === undefined);
-      if (token !== undefined) void slot.join(response, token, this.#joinUntil);
-      const vote = response.then((grantedToken) => grantedToken !== undefined);
-      // Once a majority has decided, nothing awaits the votes. Prevent an unhandled rejection.
+      const vote = slot.adopt(request, attempt, keepAlive);
+      // After a release, nothing awaits the votes. Prevent an unhandled rejection.
       vote.catch(() => {});
       return vote;
     });

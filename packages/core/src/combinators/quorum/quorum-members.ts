@@ -2,12 +2,14 @@ import type { LockProvider } from "../../contract/provider.js";
 import { hadNoEffect, isRetryable, LockBackendError } from "../../errors/errors.js";
 import { messageOf } from "../../errors/masked.js";
 import { monotonicNow } from "../../time/clock.js";
+import type { MemberHealth } from "./member-health.js";
 
 /** One member of a quorum. */
 export interface QuorumMember {
   /** Identifies the member in error messages. */
   readonly name: string;
   readonly provider: LockProvider;
+  readonly health: MemberHealth;
 }
 
 /** The members of a quorum, and the settings that all its claims share. */

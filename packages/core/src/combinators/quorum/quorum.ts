@@ -1,22 +1,31 @@
+import { callListener } from "../../api/emitter.js";
 import { checkCount, checkDuration, checkFields } from "../../contract/check.js";
 import { checkRequest, type ClaimRequest } from "../../contract/claim-request.js";
 import type { Guarantees } from "../../contract/guarantees.js";
-import type { HolderStatus, LockStatus } from "../../contract/lock-status.js";
-import { markTag, queueTag } from "../../contract/mark-key.js";
-import type { LockProvider } from "../../contract/provider.js";
+import { markTag } from "../../contract/mark-key.js";
+import type { InspectOptions, LockProvider, ProviderNotice } from "../../contract/provider.js";
 import { checkKey, checkText } from "../../contract/text.js";
 import { LockBackendError, LockConfigError } from "../../errors/errors.js";
 import { monotonicNow } from "../../time/clock.js";
 import { withDeadline } from "../../time/with-deadline.js";
-import { canRaise, checkProvider, combinedGuarantees, smallestCapacity } from "../combined-guarantees.js";
+import {
+  canRaise,
+  checkProvider,
+  combinedGuarantees,
+  registerDelegates,
+  smallestCapacity,
+} from "../combined-guarantees.js";
 import { forcedReleaseMethods } from "../forced-release.js";
 import { listMembers } from "../list-members.js";
+import { Notices } from "../notices.js";
 import { countVotes } from "./count-votes.js";
+import { MemberHealth } from "./member-health.js";
 import { canHostQueues, QueueDirectory } from "./queue-directory.js";
 import { noMajorityError, type QuorumMember, type QuorumMembers } from "./quorum-members.js";
 import type { LeaseClaim, SessionClaim } from "../../contract/claim.js";
 import { commonTtl } from "../member-claim.js";
 import { QuorumClaim } from "./quorum-claim.js";
+import { mergeHolders, partsOfHold } from "./quorum-status.js";
 import type { Signal } from "../../contract/signal.js";
 
 /** A quorum claim in which at least one member uses sessions. It renews the leases of the other members itself. */
@@ -28,11 +37,13 @@ class SessionQuorumClaim extends QuorumClaim implements SessionClaim {
   }
 
   get ttl(): number {
-    return Math.max(this.request.ttl, ...this.heldClaims.map(({ claim }) => claim.ttl ?? this.request.ttl));
+    // A member that joins later must not change the ttl.
+    const winners = this.round?.winners ?? [];
+    return Math.max(this.request.ttl, ...winners.map(({ claim }) => claim.ttl ?? this.request.ttl));
   }
 
   certainUntil(): number {
-    return this.checkMajorityDeadline();
+    return this.round?.checkMajorityDeadline() ?? Number.NEGATIVE_INFINITY;
   }
 }
 
@@ -43,11 +54,11 @@ class LeaseQuorumClaim extends QuorumClaim implements LeaseClaim {
   }
 
   get ttl(): number | undefined {
-    return commonTtl(this.holding, this.request);
+    return commonTtl(this.round?.holding ?? [], this.request);
   }
 
   renew(ttl: number): Promise<boolean> {
-    return this.renewMajority(ttl);
+    return this.round?.renew(ttl) ?? Promise.resolve(false);
   }
 }
 
@@ -62,6 +73,8 @@ export interface QuorumOptions {
    * The timeout in milliseconds for one request to one member. Default: three quarters of the ttl, but at most 1,000.
    */
   readonly memberTimeout?: number | undefined;
+  /** Receives the warning `MEMBER_DOWN`. Default: each `Locks` that uses the quorum emits it as a `warning` event. */
+  readonly emit?: ((notice: ProviderNotice) => void) | undefined;
 }
 
 /** Every lock sends a request to every member, so their number is limited. */
@@ -69,7 +82,7 @@ export const maxMembers = 100;
 /** The timeout for the initial connection to one member, unless `memberTimeout` is longer. */
 const connectTimeoutMs = 5_000;
 const timeoutError = () => new LockBackendError("no answer", { retryable: true });
-const fields = ["names", "memberTimeout"];
+const fields = ["names", "memberTimeout", "emit"];
 
 /**
  * Returns a provider that runs the Redlock algorithm over independent providers: a lock is held while a majority of
@@ -88,35 +101,48 @@ const fields = ["names", "memberTimeout"];
  * ```
  */
 export function quorum(providers: readonly LockProvider[], options: QuorumOptions = {}): LockProvider {
-  const quorumMembers = quorumMembersOf(providers, options);
+  const notices = new Notices();
+  const quorumMembers = quorumMembersOf(providers, options, notices);
   const { members, needed } = quorumMembers;
   const guarantees = guaranteesOf(providers);
   const queueHosts = members.filter(canHostQueues);
   const queues = queueHosts.length > 0 ? new QueueDirectory(queueHosts) : undefined;
   /**
-   * Sends a request to all members, and resolves with the responses that arrive in time. Rejects if they are not a
-   * majority.
+   * Sends a request to all members, and waits for `awaited` responses or the timeout. Rejects if fewer than a majority
+   * have responded.
    */
-  const sendToAll = async <Reply>(key: string, send: (provider: LockProvider) => Promise<Reply>) => {
+  const sendToAll = async <Reply>(key: string, awaited: number, send: (provider: LockProvider) => Promise<Reply>) => {
     const replies: Reply[] = [];
-    const votes = members.map(async ({ provider }) => {
-      const deadline = monotonicNow() + quorumMembers.callTimeout(undefined);
-      replies.push(await withDeadline(() => send(provider), deadline, timeoutError, { background: false }));
+    const sentAt = monotonicNow();
+    const deadline = sentAt + quorumMembers.callTimeout(undefined);
+    const votes = members.map(async ({ provider, health }) => {
+      try {
+        replies.push(await withDeadline(() => send(provider), deadline, timeoutError, { background: false }));
+      } catch (error) {
+        health.recordFailure(sentAt, error);
+        throw error;
+      }
+      health.recordReply();
       return true;
     });
-    const { yes, failed } = await countVotes(votes, members.length);
+    const { yes, failed } = await countVotes(votes, awaited);
     if (yes < needed) throw noMajorityError(members, needed, failed, key);
-    return replies;
+    return [...replies];
   };
+  // The slowest member may have issued the hold's token, so `inspect` waits for all that are not known to be failing.
+  const responsiveCount = (): number => Math.max(needed, members.filter(({ health }) => !health.isFailing).length);
+  const inspectMembers = (key: string, options?: InspectOptions) =>
+    sendToAll(checkKey(key), responsiveCount(), async (provider) => ({
+      provider,
+      status: await provider.inspect?.(key, options),
+    }));
   const inspect: LockProvider["inspect"] = async (key, options) => {
-    const statuses = await sendToAll(checkKey(key), async (provider) => provider.inspect?.(key, options));
-    // A forced release passes both options. It must not overlook a hold whose majority includes a silent member.
-    const silentCount = options?.holdersOnly && options.keepTokens ? members.length - statuses.length : 0;
-    return mergeStatuses(key, needed - silentCount, statuses);
+    const statuses = await inspectMembers(key, options);
+    return { key, holders: mergeHolders(quorumMembers, statuses, options), waiters: [] };
   };
   const supports = (method: "inspect" | "list" | "forceRelease"): boolean =>
     providers.every((provider) => provider[method] !== undefined);
-  return {
+  const combined: LockProvider = {
     guarantees,
     ...(providers.some((provider) => provider.capacityFor) && {
       capacityFor: (key) => smallestCapacity(providers, key, needed),
@@ -135,11 +161,7 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
       const Claim = guarantees.alive === "lease" ? LeaseQuorumClaim : SessionQuorumClaim;
       return new Claim(quorumMembers, queues, request);
     },
-    ...(supports("inspect") && {
-      // Waits for all members: the hold's token is the largest that any member issued, and that member may be the
-      // slowest.
-      inspect,
-    }),
+    ...(supports("inspect") && { inspect }),
     ...(supports("list") &&
       supports("inspect") && {
         // Any two majorities overlap, so listing a majority of the members finds every held lock.
@@ -148,12 +170,12 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
     ...(supports("forceRelease") && {
       // Waits for all members: a request that arrived after this call resolved could end the next holder's hold.
       forceRelease: async (key: string) =>
-        (await sendToAll(checkKey(key), async (provider) => provider.forceRelease?.(key))).includes(true),
+        (await sendToAll(checkKey(key), members.length, async (provider) => provider.forceRelease?.(key))).includes(
+          true,
+        ),
     }),
-    ...forcedReleaseMethods(
-      providers,
-      (key) => sendToAll(checkKey(key), async (provider) => ({ provider, status: await provider.inspect?.(key) })),
-      members.length - needed,
+    ...forcedReleaseMethods(providers, inspectMembers, members.length - needed, (statuses, token) =>
+      partsOfHold(needed, statuses, token),
     ),
     async connect() {
       const { yes, failed } = await countVotes(
@@ -168,23 +190,28 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
       if (yes < needed) throw noMajorityError(members, needed, failed);
     },
   };
+  notices.attachTo(combined);
+  return registerDelegates(combined, [...providers]);
 }
 
-function quorumMembersOf(providers: readonly LockProvider[], options: QuorumOptions): QuorumMembers {
+function quorumMembersOf(providers: readonly LockProvider[], options: QuorumOptions, notices: Notices): QuorumMembers {
   checkFields("quorum", options, fields);
   if (!Array.isArray(providers) || providers.length < 3 || new Set(providers).size < providers.length) {
     throw new LockConfigError("quorum", providers, "three or more different providers, preferably an odd number");
   }
-  const { names, memberTimeout } = options;
+  const { names, memberTimeout, emit = notices.emit } = options;
   if (names !== undefined && names.length !== providers.length) {
     throw new LockConfigError("names", names, "as many names as there are members");
   }
   checkCount("quorum", providers.length, maxMembers);
   if (memberTimeout !== undefined) checkDuration("memberTimeout", memberTimeout, 1);
-  const members: readonly QuorumMember[] = providers.map((provider, index) => ({
-    name: checkText("names", names?.[index] ?? `member ${index + 1}`),
-    provider: checkProvider("quorum", provider),
-  }));
+  if (typeof emit !== "function") throw new LockConfigError("emit", emit, "a function");
+  const members = providers.map((provider, index): QuorumMember => {
+    const name = checkText("names", names?.[index] ?? `member ${index + 1}`);
+    checkProvider("quorum", provider);
+    const health = new MemberHealth(name, provider, memberTimeout ?? 0, (notice) => callListener(emit, notice));
+    return { name, provider, health };
+  });
   return {
     members,
     needed: Math.floor(members.length / 2) + 1,
@@ -204,50 +231,5 @@ function guaranteesOf(providers: readonly LockProvider[]): Guarantees {
     waiting: "poll",
     // If each member admitted k holders, more than k clients could each win a majority.
     modes: weakest.modes.filter((mode) => mode !== "semaphore"),
-  };
-}
-
-/**
- * Reports only the holders that a majority knows. A claim on a minority of the members is still being acquired or
- * released.
- */
-function mergeStatuses(key: string, needed: number, statuses: readonly (LockStatus | undefined)[]): LockStatus {
-  // Members do not report claim ids, so the holds of one owner are matched by the order of their tokens.
-  const byOwnerAndRank = new Map<string, HolderStatus[]>();
-  for (const status of statuses) {
-    const counts = new Map<string, number>();
-    const newestFirst = status?.holders.toSorted((a, b) => Number(b.fencingToken - a.fencingToken)) ?? [];
-    for (const holder of newestFirst) {
-      if (holder.owner === queueTag) continue;
-      const rank = counts.get(holder.owner) ?? 0;
-      counts.set(holder.owner, rank + 1);
-      const id = `${rank} ${holder.owner}`;
-      byOwnerAndRank.set(id, [...(byOwnerAndRank.get(id) ?? []), holder]);
-    }
-  }
-  const holders = [...byOwnerAndRank.values()]
-    .toReversed()
-    .filter((reports) => reports.length >= needed)
-    .map((reports) => mergeHolder(reports, needed));
-  return { key, holders, waiters: [] };
-}
-
-function mergeHolder(reports: readonly HolderStatus[], needed: number): HolderStatus {
-  const [first] = reports as [HolderStatus];
-  // This is either the holder's token or the token of a member that joined the hold later. The two cannot be
-  // distinguished.
-  const fencingToken = reports.reduce((max, holder) => (holder.fencingToken > max ? holder.fencingToken : max), 0n);
-  const ends = reports.map(({ expiresIn }) => expiresIn ?? Number.POSITIVE_INFINITY).sort((a, b) => b - a);
-  const expiresIn = ends[needed - 1] ?? Number.POSITIVE_INFINITY;
-  const { owner, mode, since } = first;
-  return {
-    owner,
-    mode,
-    fencingToken,
-    ...(reports.some((holder) => holder.tokenMayDiffer || holder.fencingToken < fencingToken) && {
-      tokenMayDiffer: true,
-    }),
-    ...(since !== undefined && { since }),
-    ...(Number.isFinite(expiresIn) && { expiresIn }),
   };
 }

@@ -1,8 +1,10 @@
 import type { Refusal, TryPlan } from "../../api/try-plan.js";
+import { guaranteesOfKey, isDecidedByVote } from "../../combinators/combined-guarantees.js";
 import type { HolderStatus } from "../../contract/lock-status.js";
-import { isRetryable } from "../../errors/errors.js";
+import { isRetryable, LockBackendError } from "../../errors/errors.js";
 import { messageOf } from "../../errors/masked.js";
 import { monotonicNow } from "../../time/clock.js";
+import { backoff, delay } from "../../time/delay.js";
 import { endFinishedRun, type FinishedMark, maxReleaseWaitMs, readMark, soleHolder } from "./finished-mark.js";
 import type { OnceSettings } from "./once-options.js";
 
@@ -37,6 +39,7 @@ export class TickPlan implements TryPlan {
   readonly #settings: OnceSettings;
   readonly #calledAt: number;
   #hasEndedRun = false;
+  #splitVotes = 0;
 
   constructor(settings: OnceSettings, calledAt: number) {
     this.retryUntil = calledAt + settings.retryWindowMs;
@@ -48,6 +51,28 @@ export class TickPlan implements TryPlan {
   }
 
   async onRefusal(refusal: Refusal): Promise<boolean> {
+    const { provider, key } = refusal;
+    if (provider.inspect && isDecidedByVote(guaranteesOfKey(provider, key))) {
+      const status = await refusal.send(async () => provider.inspect?.(key, { holdersOnly: true }));
+      if (status?.holders.length === 0) return this.#retrySplitVote(key);
+    }
+    return this.#replaceOrWarn(refusal);
+  }
+
+  /** A quorum can refuse every process. If they all skipped the tick, the job would be missed without an error. */
+  async #retrySplitVote(key: string): Promise<true> {
+    const until = this.#settings.atLeast > 0 ? Math.min(this.retryUntil, this.recheckUntil) : this.retryUntil;
+    const delayMs = backoff(this.#splitVotes);
+    this.#splitVotes += 1;
+    if (monotonicNow() + delayMs >= until) {
+      const message = `Cannot tell whether the job "${key}" runs: the quorum refused its lock, but no process is known to hold it on a majority. Check that all members are up.`;
+      throw new LockBackendError(message, { key, retryable: true });
+    }
+    await delay(delayMs, { background: true });
+    return true;
+  }
+
+  async #replaceOrWarn(refusal: Refusal): Promise<boolean> {
     const { periodMs } = this.#settings;
     const { provider, key } = refusal;
     if (periodMs === undefined) return false;

@@ -24,7 +24,7 @@ export function openQuorum(servers: readonly NamedSource[], options: RedisQuorum
   });
   return {
     driver: servers[0]?.source.driver ?? "ioredis",
-    ...quorum(providers, { names: servers.map(({ name }) => name), memberTimeout }),
+    ...quorum(providers, { names: servers.map(({ name }) => name), memberTimeout, emit: options.emit }),
     async diagnose() {
       // An unreachable server is only a warning, because locks keep working while a minority is down.
       const unreachable = (error: unknown): Finding[] => [

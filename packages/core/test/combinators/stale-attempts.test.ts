@@ -1,0 +1,73 @@
+import { createLocks, LockBackendError, type LockProvider } from "@dlock/core";
+import { migrate, quorum } from "@dlock/core/combinators";
+import { expect, test } from "vitest";
+import { sleep, useOwnTime } from "../support.js";
+import { claimOf, member, soon } from "./member.js";
+
+useOwnTime();
+
+const ahead = (name: string) => member(name, { now: () => Date.now() + 3_600_000 });
+
+/** The first `raise` takes 900 ms, and the attempt after it meets a reset connection. */
+function stallingOnce(provider: LockProvider): LockProvider {
+  let next: "stall" | "reset" | undefined = "stall";
+  return {
+    ...provider,
+    claim(request) {
+      const claim = provider.claim(request);
+      return {
+        ...claim,
+        async raise(floor) {
+          if (next === "stall") {
+            next = "reset";
+            await sleep(900);
+          }
+          return claim.raise!(floor);
+        },
+        async tryAcquire(deadline) {
+          if (next !== "reset") return claim.tryAcquire(deadline);
+          next = undefined;
+          throw new LockBackendError("connection reset", { retryable: true });
+        },
+      };
+    },
+  };
+}
+
+const backends = {
+  async quorum() {
+    const [a, b, c] = [ahead("a"), member("b"), member("c")];
+    await claimOf(c, { ttl: 100 }).tryAcquire(soon());
+    return { provider: quorum([a, stallingOnce(b), c]), rival: quorum([a, b, c]) };
+  },
+  async migration() {
+    const to = member("b");
+    return { provider: migrate({ from: ahead("a"), to: stallingOnce(to), names: { from: "a", to: "b" } }), rival: to };
+  },
+};
+
+test.each(Object.entries(backends))(
+  "%s: a call that has timed out does not release the next one's lock",
+  async (_, open) => {
+    const { provider, rival } = await open();
+    await using locks = await createLocks(provider);
+    const first = locks.acquire("k", { waitTimeout: 300 }).catch(() => "gave up");
+    await sleep(100);
+    const lock = await locks.acquire("k");
+    await sleep(2_000);
+    expect([await first, lock.signal.aborted]).toEqual(["gave up", false]);
+    expect(await claimOf(rival, { join: false }).tryAcquire(soon())).toBeUndefined();
+  },
+);
+
+test.each(Object.entries(backends))("%s: an attempt that is still running cannot undo a later one", async (_, open) => {
+  const { provider, rival } = await open();
+  const claim = claimOf(provider, { ttl: 60_000 });
+  const first = claim.tryAcquire(soon());
+  await sleep(200);
+  expect(await claim.tryAcquire(soon()).catch(() => claim.tryAcquire(soon()))).toBeDefined();
+  await first;
+  await sleep(2_000);
+  expect(await claimOf(rival, { join: false }).tryAcquire(soon())).toBeUndefined();
+  await claim.release();
+});
