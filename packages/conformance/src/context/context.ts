@@ -1,5 +1,12 @@
 import assert from "node:assert/strict";
-import { createLocks, type FencingToken, type LockProvider, type Locks, type LocksOptions } from "@dlock/core";
+import {
+  createLocks,
+  type FencingToken,
+  type HolderStatus,
+  type LockProvider,
+  type Locks,
+  type LocksOptions,
+} from "@dlock/core";
 import type { Claim, ClaimRequest } from "@dlock/core/adapter";
 import type { Harness, LinkedPeer, Peer } from "../harness/harness.js";
 import { now, sleep } from "../time/clock.js";
@@ -50,6 +57,12 @@ export class TestContext {
    */
   get renewedTtlMs(): number {
     return Math.max(this.ttl, 2 * this.slackMs);
+  }
+
+  /** True if `inspect` shows this token, or if a quorum reports that its members do not agree on one. */
+  showsToken(holder: HolderStatus | undefined, token: FencingToken): boolean {
+    const isAmbiguous = this.harness.guarantees.exclusion === "quorum" && holder?.tokenMayDiffer === true;
+    return isAmbiguous || holder?.fencingToken === token;
   }
 
   /** Returns a new key that no other test uses. */

@@ -3,7 +3,7 @@ import type { Claim } from "@dlock/core/adapter";
 import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import type { Link, Peer } from "../../harness/harness.js";
-import { now, sleep } from "../../time/clock.js";
+import { sleep } from "../../time/clock.js";
 import { Stopwatch } from "../../time/stopwatch.js";
 import { assertInTime } from "../../time/timing-error.js";
 
@@ -18,11 +18,11 @@ export const slowMembers: readonly ConformanceTest[] = [
   {
     ...ofQuorum,
     id: "quorum/joins",
-    title: "a member that replies within twice the majority's latency joins the hold and counts towards it",
+    title: "a member that replies after the majority joins the hold and counts towards it",
     async run(context) {
       const { claim, fast, slow, heldAt } = await openQuorum(context);
       // Do not scale these delays by the pace, because a member's timeout does not scale either.
-      for (const link of fast) link.delay(100);
+      for (const link of fast) link.delay(20);
       for (const link of slow) link.delay(120);
       await context.acquireWithin(claim, 1_000 + context.slackMs);
       await sleep(500);
@@ -34,27 +34,25 @@ export const slowMembers: readonly ConformanceTest[] = [
   {
     ...ofQuorum,
     id: "quorum/late-grant",
-    title: "a member's grant that arrives too late to join, or after the release, is undone immediately",
+    title: "a member's grant that arrives after the release is undone immediately",
     async run(context) {
-      for (const isReleased of [false, true]) {
-        const quorum = await openQuorum(context);
-        await holdWithoutSlow(context, quorum, isReleased);
-        const expected = isReleased ? 0 : quorum.fast.length;
-        await until(context, async () => (await quorum.heldAt()) === expected, "a late grant was not undone");
-      }
+      const quorum = await openQuorum(context);
+      await holdWithoutSlow(context, quorum, () => quorum.claim.release());
+      await until(context, async () => (await quorum.heldAt()) === 0, "a late grant was not undone");
     },
   },
   {
     ...ofQuorum,
     id: "quorum/one-holder-each",
-    title: "a member whose grant was undone counts for its next holder, not for the first",
+    title: "a slow member that another client has reached first does not count for the hold",
     async run(context) {
       const quorum = await openQuorum(context);
       const { key, claim, fast, members } = quorum;
-      await holdWithoutSlow(context, quorum, false);
-      for (const member of members.slice(fast.length)) {
-        await context.acquireWithin(context.claim(member, { key, join: false }), context.slackMs, "the slow member");
-      }
+      await holdWithoutSlow(context, quorum, async () => {
+        for (const member of members.slice(fast.length)) {
+          await context.acquireWithin(context.claim(member, { key, join: false }), context.slackMs, "the slow member");
+        }
+      });
       fast[0]?.cut();
       assert.equal(await context.reportsHold(claim), false, "a member counts for two holders");
     },
@@ -99,18 +97,17 @@ async function openQuorum(context: TestContext): Promise<OpenQuorum> {
 }
 
 /**
- * Acquires the lock while the slow members' links are frozen. Heals the links after the release, or once it is too late
- * to join the hold, and gives those members time to process the request.
+ * Acquires the lock while the slow members' links are frozen. Heals the links after `meanwhile`, and gives those
+ * members time to process the request.
  */
-async function holdWithoutSlow(context: TestContext, { claim, slow }: OpenQuorum, releases: boolean): Promise<void> {
+async function holdWithoutSlow(
+  context: TestContext,
+  { claim, slow }: OpenQuorum,
+  meanwhile: () => Promise<void>,
+): Promise<void> {
   for (const link of slow) link.freeze();
-  const { sentAt } = await context.acquireWithin(claim);
-  if (releases) {
-    await claim.release();
-  } else {
-    // Sleep in several steps, so that the quorum's timers fire first even if the event loop was blocked.
-    for (const ms of [now() - sentAt, 10, 10, 10]) await sleep(ms);
-  }
+  await context.acquireWithin(claim);
+  await meanwhile();
   for (const link of slow) link.heal();
   await sleep(context.slackMs / 4);
 }

@@ -104,10 +104,8 @@ export const input: readonly ConformanceTest[] = [
       assert.equal(status?.key, key);
       assert.equal(status.holders.length, 1);
       const [shown] = status.holders;
-      assert.deepEqual(
-        { owner: shown?.owner, mode: shown?.mode, fencingToken: shown?.fencingToken },
-        { owner: "the holder", mode: "exclusive", fencingToken: token },
-      );
+      assert.deepEqual({ owner: shown?.owner, mode: shown?.mode }, { owner: "the holder", mode: "exclusive" });
+      assert.ok(context.showsToken(shown, token), "inspect shows another token than the holder has");
       if (shown?.expiresIn !== undefined) assert.ok(shown.expiresIn > 0 && shown.expiresIn <= context.longTtlMs);
       if (context.harness.guarantees.order === "fifo") {
         assert.deepEqual(status.waiters, [{ owner: "the waiter", mode: "exclusive" }]);

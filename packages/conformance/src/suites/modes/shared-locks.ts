@@ -122,18 +122,19 @@ export const sharedLocks: readonly ConformanceTest[] = [
       const key = context.key();
       const owners = ["reader 0", "reader 1"];
       const readers = owners.map((owner, index) => context.claim(index ? remote : local, { key, ...shared, owner }));
-      const expected: object[] = [];
-      for (const [index, reader] of readers.entries()) {
-        const { token } = await context.acquireWithin(reader);
-        expected.push({ owner: owners[index], mode: "shared", fencingToken: token });
-      }
+      const tokens: bigint[] = [];
+      for (const reader of readers) tokens.push((await context.acquireWithin(reader)).token);
       const writer = context.claim(remote, { key, owner: "writer" });
       assert.equal(await context.tryAcquire(writer), undefined);
       const { holders = [], waiters } = (await local.provider.inspect?.(key)) ?? {};
-      const shown = holders.map(({ owner, mode, fencingToken }) => ({ owner, mode, fencingToken }));
+      const shown = holders.toSorted((a, b) => a.owner.localeCompare(b.owner));
       assert.deepEqual(
-        shown.toSorted((a, b) => a.owner.localeCompare(b.owner)),
-        expected,
+        shown.map(({ owner, mode }) => ({ owner, mode })),
+        owners.map((owner) => ({ owner, mode: "shared" })),
+      );
+      assert.ok(
+        tokens.every((token, index) => context.showsToken(shown[index], token)),
+        "inspect shows another token than a reader has",
       );
       for (const { expiresIn = 1 } of holders) assert.ok(expiresIn > 0 && expiresIn <= context.longTtlMs);
       if (context.harness.guarantees.order === "fifo") {

@@ -78,7 +78,7 @@ export const leaders: readonly ConformanceTest[] = [
       for (const owner of ["one", "another"]) {
         const term = await termOf(await candidate(context, key, { owner, retry: context.ttl / 2 }));
         const leads = (holder: HolderStatus | undefined): boolean =>
-          holder?.owner === owner && holder.fencingToken === term.fencingToken;
+          holder?.owner === owner && context.showsToken(holder, term.fencingToken);
         await until(async () => leads(await watcher.current()), 2 * context.slackMs, `current() returning "${owner}"`);
         await until(() => leads(seen), 2 * context.slackMs, `observe() yielding "${owner}"`);
         await term.resign();

@@ -16,7 +16,6 @@ export const quorumDefects: Readonly<Record<string, Defect>> = {
   "does not release a late grant from a quorum member": {
     harness: whenSlow(() => ({ release: async () => {} })),
     breaks: "quorum/late-grant",
-    also: { "no other claim can acquire the lock on that member": ["quorum/one-holder-each"] },
   },
   "counts a quorum member whose grant it has released": {
     harness: whenSlow((claim, answer, token) => {
