@@ -1,4 +1,4 @@
-# Runs the checks that can fail because of somebody else's release, and so must not block a change.
+# Runs the checks that can fail because of somebody else's release or a new seed, and so must not block a change.
 name: Weekly
 on:
   schedule:
@@ -19,6 +19,18 @@ jobs:
         with:
           node-version: 20
       - run: sudo env "PATH=$PATH" npm run pnpm -- --filter scripts test:drivers
+  # The default seeds only guard against known bugs. A failure prints the command that repeats it.
+  simulation:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version: 20
+      - run: npm run pnpm -- --filter simulation start --seed "$(date +%s)" --seeds 500
   audit:
     runs-on: ubuntu-latest
     timeout-minutes: 10

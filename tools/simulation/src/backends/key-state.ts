@@ -12,6 +12,8 @@ export interface Claimant {
   readonly session: object | undefined;
   /** Aborts when core calls the claim's `release`. Only the checks read this: a server cannot know it. */
   readonly released: Signal;
+  /** True if a duplicate attempt has added the claim to the server. Core cannot know that, so it has to expire. */
+  isRestored?: boolean;
   /** Sends a notification that the lock may be free. */
   notify(): void;
 }

@@ -4,7 +4,7 @@ import type { Machine } from "../time/scheduler.js";
 import type { Server } from "./server.js";
 
 /** The time after which a request without a deadline of its own is given up. */
-const requestTimeoutMs = 4_000;
+export const requestTimeoutMs = 4_000;
 
 export type Operation = "acquire" | "renew" | "release" | "raise" | "downgrade" | "heartbeat" | "admin" | "notify";
 
@@ -16,6 +16,8 @@ export interface Disturbance {
   readonly isReset?: boolean;
   readonly requestDelayMs?: number;
   readonly replyDelayMs?: number;
+  /** The server executes the request again this much later. Nobody reads that reply. */
+  readonly copyDelayMs?: number;
 }
 
 export type LinkFault = (link: Link, operation: Operation) => Disturbance | undefined;
@@ -42,10 +44,10 @@ export class Link {
    */
   request<Reply>(
     operation: Operation,
-    execute: () => Reply,
+    execute: (isCopy: boolean) => Reply,
     deadline: number = this.client.now + requestTimeoutMs,
   ): Promise<Reply> {
-    const { isRefused, isReset, requestDelayMs = 0, replyDelayMs = 0 } = this.#disturbance(operation);
+    const { isRefused, isReset, requestDelayMs = 0, replyDelayMs = 0, copyDelayMs } = this.#disturbance(operation);
     const [outMs, backMs] = [this.#latencyMs() + requestDelayMs, this.#latencyMs() + replyDelayMs];
     const timeoutMs = Math.max(0, deadline - this.client.now);
     return new Promise((resolve, reject) => {
@@ -59,7 +61,8 @@ export class Link {
       else if (!isInTime) fail(timeoutMs, "no reply");
       if (outMs === Infinity) return;
       this.server.machine.after(outMs, () => {
-        const reply = execute();
+        const reply = execute(false);
+        if (copyDelayMs !== undefined) this.server.machine.after(copyDelayMs, () => execute(true));
         if (isInTime && !isReset) this.client.after(backMs, () => resolve(reply));
       });
     });
@@ -72,7 +75,7 @@ export class Link {
     this.client.after(this.#latencyMs() + replyDelayMs, receive);
   }
 
-  /** Faults do not add up: core takes a request for lost after ten seconds, so no delay may be that long. */
+  /** The first fault that hits the message decides. */
   #disturbance(operation: Operation): Disturbance {
     for (const fault of this.#faults) {
       const disturbance = fault(this, operation);

@@ -1,7 +1,7 @@
 import type { FencingToken, Guarantees, LockProvider, Signal } from "@dlock/core";
 import { type Claim, type ClaimRequest, ClaimSteps, type LeaseClaim, type Transfer, WakeUp } from "@dlock/core/adapter";
 import type { Claimant } from "./key-state.js";
-import type { Link, Operation } from "./link.js";
+import { type Link, type Operation, requestTimeoutMs } from "./link.js";
 import { Session } from "./session.js";
 
 /** Notifications get lost, and a queue entry expires, so a waiter also polls. */
@@ -10,7 +10,7 @@ const pollMs = 500;
 /** The adapter for a simulated server. */
 export function simulatedProvider(link: Link): LockProvider {
   const { server } = link;
-  const { alive, hasQueue, tokens, sessionTimeoutMs } = server.options;
+  const { alive, hasQueue, sessionTimeoutMs } = server.options;
   const guarantees: Guarantees = {
     exclusion: "server",
     failover: "none",
@@ -27,11 +27,7 @@ export function simulatedProvider(link: Link): LockProvider {
     claim(request): Claim {
       claims += 1;
       const label = `${request.owner} (claim ${claims})`;
-      if (alive === "lease") {
-        // An adapter knows the server's clock to within a round trip.
-        const tokenClock = tokens === "clock" ? Math.floor((server.machine.wallNow - 2) * 1_000) : undefined;
-        return Object.assign(new SimulatedClaim(link, request, label, undefined), { tokenClock });
-      }
+      if (alive === "lease") return new SimulatedClaim(link, request, label, undefined);
       if (session.lost.aborted) session = new Session(link);
       const own = session;
       const claim = new SimulatedClaim(link, request, label, own);
@@ -69,11 +65,17 @@ class SimulatedClaim implements LeaseClaim {
     if (session === undefined) this.handOver = (next, deadline) => this.#handOver(next as SimulatedClaim, deadline);
   }
 
+  get tokenClock(): number | undefined {
+    const { options, machine } = this.#link.server;
+    // An adapter knows the server's clock to within a round trip.
+    return options.tokens === "clock" && !this.#session ? Math.floor((machine.wallNow - 2) * 1_000) : undefined;
+  }
+
   tryAcquire(deadline: number, proposed?: FencingToken): Promise<FencingToken | undefined> {
     return this.#steps.tryAcquire(deadline, async () => {
       this.#wakeUp.asking();
       this.#session?.add(this.#claimant);
-      const token = await this.#send("acquire", () => this.#acquireInTime(deadline, proposed), deadline);
+      const token = await this.#send("acquire", (isCopy) => this.#acquireInTime(deadline, isCopy, proposed), deadline);
       // Core need not release a claim that was refused and did not join the queue.
       if (token === undefined && !this.#claimant.request.join) this.#session?.delete(this.#claimant);
       return token;
@@ -81,7 +83,10 @@ class SimulatedClaim implements LeaseClaim {
   }
 
   async renew(ttl: number): Promise<boolean> {
-    const outcome = await this.#send("renew", () => this.#link.server.renew(this.#claimant, ttl));
+    const { client, server } = this.#link;
+    const deadline = client.now + requestTimeoutMs;
+    const execute = (isCopy: boolean) => server.renew(this.#claimant, ttl, !isCopy && client.now < deadline);
+    const outcome = await this.#send("renew", execute, deadline);
     if (outcome === "revoked") this.revoked = true;
     return outcome === "renewed";
   }
@@ -101,7 +106,9 @@ class SimulatedClaim implements LeaseClaim {
 
   #transfer(transfer: Transfer, deadline: number): Promise<FencingToken | undefined> {
     const { client, server } = this.#link;
-    const execute = () => (client.now < deadline ? server.transfer(this.#claimant, transfer) : undefined);
+    // An id can hold a key again, so a copy within the deadline could move a later hold. Adapters never resend this.
+    const execute = (isCopy: boolean) =>
+      !isCopy && client.now < deadline ? server.transfer(this.#claimant, transfer) : undefined;
     return this.#steps.tryAcquire(deadline, () => this.#send("acquire", execute, deadline));
   }
 
@@ -110,24 +117,26 @@ class SimulatedClaim implements LeaseClaim {
       await this.release();
       return undefined;
     }
-    const execute = (): FencingToken | undefined => {
+    const execute = (isCopy: boolean): FencingToken | undefined => {
       this.#remove();
-      return next.#acquireInTime(deadline);
+      return next.#acquireInTime(deadline, isCopy);
     };
     return next.#steps.tryAcquire(deadline, () => this.#send("release", execute, deadline));
   }
 
   /** Runs on the server, which refuses an attempt after its deadline. The client has stopped waiting for it by then. */
-  #acquireInTime(deadline: number, proposed?: FencingToken): FencingToken | undefined {
+  #acquireInTime(deadline: number, isCopy: boolean, proposed?: FencingToken): FencingToken | undefined {
     const { client, server } = this.#link;
-    return client.now < deadline ? server.tryAcquire(this.#claimant, proposed) : undefined;
+    if (client.now >= deadline) return undefined;
+    if (isCopy && !server.claimants.includes(this.#claimant)) this.#claimant.isRestored = true;
+    return server.tryAcquire(this.#claimant, !isCopy, proposed);
   }
 
   #remove(): void {
     this.#link.server.remove(this.#claimant, "released");
   }
 
-  #send<Reply>(operation: Operation, execute: () => Reply, deadline?: number): Promise<Reply> {
+  #send<Reply>(operation: Operation, execute: (isCopy: boolean) => Reply, deadline?: number): Promise<Reply> {
     return (this.#session ?? this.#link).request(operation, execute, deadline);
   }
 }

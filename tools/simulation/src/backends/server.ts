@@ -18,8 +18,8 @@ export interface ServerOptions {
 }
 
 /**
- * A lock server whose methods are atomic steps. It keeps the provider contract and no more: for example, the renewal
- * that arrives last decides the lease, even if it was sent first.
+ * A lock server whose methods are atomic steps. It guards against late requests as little as core allows: until its
+ * deadline, the renewal that arrives last decides the lease, even if it was sent first.
  */
 export class Server {
   readonly machine: Machine;
@@ -58,23 +58,23 @@ export class Server {
     return [...this.#keys.values()].flatMap(({ holds, queue }) => [...holds.keys(), ...queue.keys()]);
   }
 
-  tryAcquire(claimant: Claimant, proposed?: FencingToken): FencingToken | undefined {
+  tryAcquire(claimant: Claimant, mayShorten: boolean, proposed?: FencingToken): FencingToken | undefined {
     const { key, ttl, join } = claimant.request;
     const state = this.#state(key);
     if (state.holds.has(claimant) || mayEnter(state, claimant)) {
       const hold = state.holds.get(claimant) ?? this.#grant(state, claimant, proposed);
-      this.#restartLease(hold, ttl);
+      this.#restartLease(hold, ttl, mayShorten);
       return hold.token;
     }
     if (join && this.options.hasQueue) this.#enqueue(state, claimant);
     return undefined;
   }
 
-  renew(claimant: Claimant, ttl: number): "renewed" | "revoked" | "gone" {
+  renew(claimant: Claimant, ttl: number, mayShorten: boolean): "renewed" | "revoked" | "gone" {
     const hold = this.#holdOf(claimant);
     if (hold === undefined) return "gone";
     if (hold.isRevoked) return "revoked";
-    this.#restartLease(hold, ttl);
+    this.#restartLease(hold, ttl, mayShorten);
     return "renewed";
   }
 
@@ -100,11 +100,11 @@ export class Server {
     const current = this.#holdOf(target) ?? this.#holdOf(source);
     if (current === undefined || current.isRevoked) return undefined;
     if (current.claimant === target) {
-      if (this.machine.now + ttl > (current.expiresAt ?? 0)) this.#restartLease(current, ttl);
+      this.#restartLease(current, ttl, false);
       return current.token;
     }
     const hold = this.#grant(this.#state(claimant.request.key), target, undefined);
-    this.#restartLease(hold, ttl);
+    this.#restartLease(hold, ttl, true);
     this.remove(source, "transferred");
     return hold.token;
   }
@@ -197,8 +197,9 @@ export class Server {
     return clock > last ? clock : last + 1n;
   }
 
-  #restartLease(hold: Hold, ttl: number): void {
+  #restartLease(hold: Hold, ttl: number, mayShorten: boolean): void {
     if (hold.claimant.session !== undefined) return;
+    if (!mayShorten && this.machine.now + ttl <= (hold.expiresAt ?? 0)) return;
     hold.expiry?.cancel();
     hold.expiresAt = this.machine.now + ttl;
     hold.expiry = this.machine.after(ttl, () => this.remove(hold.claimant, "expired"));

@@ -38,10 +38,11 @@ export class Session {
   }
 
   /** Sends a request as `Link.request` does. Rejects if the session has expired. */
-  async request<Reply>(operation: Operation, execute: () => Reply, deadline?: number): Promise<Reply> {
+  async request<Reply>(operation: Operation, execute: (isCopy: boolean) => Reply, deadline?: number): Promise<Reply> {
     const { client, server } = this.#link;
     const sentAt = client.now;
-    const inSession = () => (server.touch(this) ? { value: execute() } : undefined);
+    // A session numbers its requests, so the server executes none of them twice.
+    const inSession = (isCopy: boolean) => (!isCopy && server.touch(this) ? { value: execute(false) } : undefined);
     const reply = await this.#link.request(operation, inSession, deadline);
     if (reply === undefined) {
       const error = new LockBackendError("session expired", { retryable: true });

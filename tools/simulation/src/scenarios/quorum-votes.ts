@@ -4,12 +4,12 @@ import { holdsOfOwner } from "../world/monitor.js";
 import { checkedRelease, type Scenario } from "../world/scenario.js";
 
 const ttl = 1_000;
-/** Slower members have joined or were undone by then, and no renewal has added any. */
-const settleMs = 150;
+/** Slower members have joined by then, and no renewal has added any. */
+const settleMs = 30;
 
 /**
- * Members reply one after the other, with the proposed token or their own. Those that stay in the hold agree on its
- * token.
+ * Members reply one after the other, with the proposed token or their own. All of them join the hold, and issue
+ * only larger tokens from then on.
  */
 export const quorumVotes: Scenario = async (simulation) => {
   const { random, linkFaults, monitor } = simulation;
@@ -22,13 +22,14 @@ export const quorumVotes: Scenario = async (simulation) => {
       const lock = await locks.acquire("key");
       const { key, fencingToken } = lock;
       const leave = monitor.enter({ holder: client, lock, owner, limit: 1 });
+      const storing = backend.servers.filter((server) => server.lastTokenOf(key) >= fencingToken);
+      if (storing.length < client.needed) simulation.fail("tokens", "no majority has stored the token", key);
       await sleep(settleMs);
       for (const server of backend.servers) {
-        const [hold] = holdsOfOwner(server, key, owner);
-        if (hold === undefined) continue;
-        const { name } = server.machine;
-        if (hold.token > fencingToken) simulation.fail("tokens", `${name} stays with a larger token`, key);
-        if (server.lastTokenOf(key) < fencingToken) simulation.fail("tokens", `${name} stays without a raise`, key);
+        const { name, wallNow } = server.machine;
+        if (holdsOfOwner(server, key, owner).length === 0) simulation.fail("outcome", `${name} has not joined`, key);
+        const isBehind = server.lastTokenOf(key) < fencingToken && wallNow * 1_000 <= fencingToken;
+        if (isBehind) simulation.fail("tokens", `${name} stays without a raise`, key);
       }
       leave();
       await checkedRelease(simulation, client, lock, owner);

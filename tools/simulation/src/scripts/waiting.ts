@@ -74,6 +74,8 @@ const stuckQueue = scripted(
     const waiting = script.acquire(second, key);
     await sleep(random.between(100, 500));
     simulation.crash(first);
+    // A vote that is still on its way would win the released lock, and rightly keep it for a whole ttl.
+    await sleep(latencyMs);
     if (random.chance(0.5)) {
       const [failed, fault] = [random.pick(backend.servers.slice(0, 2)), random.pick([refused, silent])];
       simulation.linkFaults.add(({ server }) => (server === failed ? fault : undefined));

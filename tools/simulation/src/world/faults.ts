@@ -4,8 +4,10 @@ import type { Simulation } from "./simulation.js";
 
 /** The length of a fault, as a part of the scale. Rare states lie where a renewal is due, and where a lease ends. */
 const lengths = [0.05, 0.2, 0.33, 0.5, 0.66, 0.9, 1, 1, 1.3, 2];
-/** Core takes a request for lost after ten seconds. */
+/** Keeps runs short. It does not limit how long a single request is delayed. */
 const maxLengthMs = 8_000;
+/** All clients have closed by then, so a longer delay would show nothing more. */
+const afterAnyRunMs = 300_000;
 
 /** When faults begin, and how long they are. */
 export interface FaultPlan {
@@ -35,7 +37,17 @@ const effects: Readonly<Record<string, Effect>> = {
     replyDelayMs: random.next() ** 2 * lengthMs,
   }),
   "resets connections": (random, lengthMs) => ({ isReset: true, requestDelayMs: random.next() * lengthMs }),
+  "strands requests": (random, lengthMs) => ({
+    isReset: random.chance(0.5),
+    requestDelayMs: anyDelay(random, lengthMs),
+  }),
+  "duplicates requests": (random, lengthMs) => ({ copyDelayMs: anyDelay(random, lengthMs / 4) }),
 };
+
+/** Returns a delay that can outlast the run: one in ten is more than nine times the median. */
+function anyDelay(random: Random, medianMs: number): number {
+  return Math.min(afterAnyRunMs, medianMs * (1 / (1 - random.next()) - 1));
+}
 
 const targets: readonly Operation[] = ["acquire", "acquire", "renew", "renew", "release", "raise", "admin"];
 
@@ -53,7 +65,7 @@ const faults: readonly ((context: FaultContext) => void)[] = [
   },
 ];
 
-/** Plans faults, and resolves when the last of them is over, and its messages have arrived. */
+/** Plans faults, and resolves when the last of them is over. Stranded requests and copies may still arrive. */
 export function injectFaults(simulation: Simulation, { from, until, scaleMs }: FaultPlan): Promise<void> {
   const { random, plannedFaults, chosenFaults, scheduler } = simulation;
   // Swarm testing: a run with few kinds of faults reaches states that the other kinds would prevent.

@@ -89,7 +89,8 @@ async function checkNothingIsLeft(simulation: Simulation): Promise<void> {
   await sleep(10_000);
   for (const server of simulation.servers) {
     const left = server.claimants.find(
-      ({ client, request }) => !client.hasCrashed && !simulation.leftToExpire.has(request.owner),
+      ({ client, request, isRestored }) =>
+        !client.hasCrashed && !isRestored && !simulation.leftToExpire.has(request.owner),
     );
     if (left === undefined) continue;
     simulation.fail("cleanup", `${left.label} is left on ${server.machine.name}`, left.request.key);
