@@ -86,7 +86,8 @@ const unconfirmedTickets = scripted(["lease"], async (script, producer, worker) 
       "a ticket that no caller received is discarded",
       key,
       0,
-      outageMs === 0 ? 0 : maxBackoffMs,
+      // The last retry of a series may have too little time to reach the server, and the next series waits first.
+      outageMs === 0 ? 0 : 2 * maxBackoffMs,
     );
   }
 
