@@ -34,10 +34,15 @@ export const forcedRelease: readonly ConformanceTest[] = [
       const { key, remote, holder, operator, lock: earlier, shown } = await setUpHold(context, {});
       await earlier.release();
       const lock = await holder.acquire(key, { ttl: 2 * context.ttl });
+      const isAmbiguous = async (): Promise<boolean> => {
+        const status = await remote.provider.inspect?.(key, { keepTokens: true });
+        return status?.holders.some(({ tokenMayDiffer }) => tokenMayDiffer) === true;
+      };
+      // A quorum's token is ambiguous until its slowest member has joined the hold.
+      const wasAmbiguous = await isAmbiguous();
       const { ended, certain } = await operator.forceRelease(key, { fencingToken: shown });
       assert.deepEqual(ended, []);
-      const present = await remote.provider.inspect?.(key, { keepTokens: true });
-      assert.ok(certain || present?.holders.some(({ tokenMayDiffer }) => tokenMayDiffer), "the result is not certain");
+      assert.ok(certain || wasAmbiguous || (await isAmbiguous()), "the result is not certain");
       // Simulate requests that arrive late.
       await remote.provider.revoke?.(key, shown);
       await remote.provider.evict?.(key, shown);
