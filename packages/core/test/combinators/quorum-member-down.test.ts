@@ -64,14 +64,16 @@ describe("a distant member", () => {
 
   test("does not revive a hold after another client has had the lock", async () => {
     const [a, b, c] = threeMembers();
-    const claim = claimOf(quorum([a, distant(b, 400), distant(c, 1_200)], { memberTimeout: 2_000 }), { ttl: 1_000 });
+    [b.delay, c.delay] = [100, 1_020];
+    const lateGrant = sleep(1_040);
+    const claim = claimOf(quorum([a, b, c], { memberTimeout: 2_000 }), { ttl: 1_000 });
     expect(await claim.tryAcquire(soon())).toBeDefined();
-    await sleep(100);
+    b.delay = c.delay = 0;
     await a.forceRelease!("k");
     const rival = claimOf(quorum([a, b, c]));
     expect(await rival.tryAcquire(soon())).toBeDefined();
     await rival.release();
-    await sleep(750);
+    await lateGrant;
     expect(await claim.tryAcquire(soon())).toBeUndefined();
   });
 

@@ -19,7 +19,8 @@ describe.each([
   });
   if (fault === "dead") await group.nodes[2]!.server.kill();
   const live = fault === "dead" ? group.nodes.slice(0, 2) : group.nodes;
-  const url = fault === "dead" ? group.url : urlOf([...group.nodes.slice(0, 2), distant]);
+  const url =
+    fault === "dead" ? group.url : urlOf([...group.nodes.slice(0, 2), { host: "127.0.0.1", port: distant.port }]);
 
   conformance(
     test.concurrent,

@@ -77,12 +77,12 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
       const token = await win(holder);
       expect(await waiter.tryAcquire(soon())).toBeUndefined();
       onTestFinished(() => void vi.restoreAllMocks());
-      const { isFresh } = SessionValidity.prototype;
       const writes = vi.spyOn(SessionValidity.prototype, "recordLeaderReply");
       await holder.release();
-      vi.spyOn(SessionValidity.prototype, "isFresh").mockImplementation(function (this: SessionValidity) {
-        return isFresh.call(this, writes.mock.calls[writes.mock.contexts.lastIndexOf(this)]![0].at + ageMs);
-      });
+      // Fix the age of the release, so that a busy machine cannot change it.
+      const validity = writes.mock.contexts.at(-1) as SessionValidity;
+      const isFresh = validity.isFresh(writes.mock.lastCall![0].at + ageMs);
+      vi.spyOn(validity, "isFresh").mockReturnValue(isFresh);
       vi.spyOn(Session.prototype, "certainUntil").mockImplementation(function (this: Session) {
         return performance.now() + this.timeoutMs * provenShare;
       });

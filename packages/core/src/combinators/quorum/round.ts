@@ -202,8 +202,9 @@ export class Round {
     // The first condition is not enough: with an even number of members, denials from half of them are fewer than a
     // majority, but they already rule out a win.
     const isUnknown = votes.yes + votes.failed.size >= needed;
-    if (isUnknown && votes.yes + votes.no < needed)
+    if (isUnknown && votes.yes + votes.no < needed) {
       throw noMajorityError(this.#slots, needed, votes.failed, request.key);
+    }
     // If no member granted the lock, another client holds it or is about to, so an immediate retry is pointless.
     if (votes.yes === 0) return undefined;
     return isUnknown ? "undecided" : "split";
