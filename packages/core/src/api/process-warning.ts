@@ -1,8 +1,8 @@
 import type { ProviderNotice } from "../contract/provider.js";
 
 /**
- * Notices with these codes mean that mutual exclusion may be violated, a wait may never end, a job does not run, or
- * locks were left behind.
+ * Notices with these codes mean that mutual exclusion may be violated, a wait may never end, a job does not run, a
+ * quorum has lost a member, or locks were left behind.
  */
 const criticalCodes: ReadonlySet<string> = new Set([
   "CONFIG_BEYOND",
@@ -15,6 +15,7 @@ const criticalCodes: ReadonlySet<string> = new Set([
   "GROUP_REPLICATION",
   "JOB_BLOCKED",
   "MANY_LOCKS",
+  "MEMBER_DOWN",
   "MIXED_NODE_NAMES",
   "NEXT_IN_PAST",
   "NOT_RELEASED",

@@ -3,7 +3,7 @@ import { checkDefaults } from "../api/lock-request.js";
 import type { Locks } from "../api/locks.js";
 import type { LocksOptions } from "../api/options.js";
 import { type BackendSource, openBackend } from "../backends/backend.js";
-import { listenToRoutes } from "../combinators/route-spelling.js";
+import { listenToNotices } from "../combinators/notices.js";
 import { checkFields, checkOneOf } from "../contract/check.js";
 import { locksOptionNames } from "../contract/misplaced-option.js";
 import type { ProviderContext } from "../contract/provider.js";
@@ -54,7 +54,7 @@ export async function createLocks(where?: BackendSource, options: LocksOptions =
   }
   replyToPings();
   const onClosed = trackOpenLocks(where, emitter);
-  const unsubscribe = listenToRoutes(provider, context);
+  const unsubscribe = listenToNotices(provider, context);
   return new ScopedLocks(new LockCoordinator(provider, emitter), defaults, prefix, () => {
     onClosed();
     unsubscribe();

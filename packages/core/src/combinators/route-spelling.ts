@@ -44,5 +44,3 @@ export class RouteSpelling {
     });
   }
 }
-
-export { listenToNotices as listenToRoutes } from "./notices.js";

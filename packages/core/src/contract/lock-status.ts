@@ -10,7 +10,7 @@ export interface HolderStatus {
   /** Identifies the hold. Pass it to `forceRelease` to end this hold and no other. */
   readonly fencingToken: FencingToken;
   /**
-   * True if the token that the holder itself received may be smaller than `fencingToken`, as on ZooKeeper and in a
+   * True if the token that the holder itself received may differ from `fencingToken`, as on ZooKeeper and in a
    * quorum. A provider only needs to set this when it is called with `keepTokens`.
    */
   readonly tokenMayDiffer?: true | undefined;
