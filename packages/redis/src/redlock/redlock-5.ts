@@ -8,7 +8,7 @@ import { ExecutionError } from "./errors.js";
 import { AutoExtendedLock, type RedlockAbortSignal } from "./auto-extended-lock.js";
 import { type Callback, Lock } from "./lock.js";
 import { type Scripts, type ScriptSettings, scriptsOf } from "./scripts.js";
-import { type Settings, settingsFrom } from "./settings.js";
+import { type Settings, settingsFrom, validityMsOf } from "./settings.js";
 import type { Client, ExecutionResult, AnyClient } from "./stats.js";
 import { checkClient } from "./vote.js";
 
@@ -82,12 +82,10 @@ export abstract class Redlock5 extends Emitter {
     if (this.#superseded.has(lock)) this.#warnOfSuperseded(lock);
     if (lock.expiration < Date.now()) throw new ExecutionError("Cannot extend an already-expired lock.", []);
     const { resources, value } = lock;
-    const { attempts, validUntil } = await this.#ballots.extend(
-      resources,
-      value,
-      duration,
-      this.#settingsWith(settings),
-    );
+    const allSettings = this.#settingsWith(settings);
+    // A shorter duration may take effect even if the call fails. Redis refuses one that is not positive.
+    if (duration > 0) lock.expiration = Math.min(lock.expiration, Date.now() + validityMsOf(duration, allSettings));
+    const { attempts, validUntil } = await this.#ballots.extend(resources, value, duration, allSettings);
     if (this.#renewedInPlace.has(lock)) {
       // Do not revive a lock that was released during the extension.
       return lock.expiration === 0 ? lock : Object.assign(lock, { attempts, expiration: toEpochMs(validUntil) });

@@ -136,7 +136,10 @@ export class Redlock extends Redlock5 {
     }
     // Extend a copy, because redlock 5 invalidates the object that it extends.
     const copy = new Lock(this, resources, value, [], expiration);
-    const extended = await super.extend(copy, ttl, options).catch(this.#asLockError(resources, options));
+    const extension = super.extend(copy, ttl, options);
+    // A shorter ttl lowers the expiration as soon as it is sent.
+    lock.expiration = copy.expiration;
+    const extended = await extension.catch(this.#asLockError(resources, options));
     // Do not revive a lock that was released during the extension.
     if (lock.expiration !== 0) lock.expiration = extended.expiration;
     return lock;

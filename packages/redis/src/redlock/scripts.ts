@@ -36,15 +36,19 @@ export interface Scripts {
 const lockValue = "ARGV[1]";
 const durationMs = "ARGV[2]";
 
-const acquireUnless = (isTaken: string): string => `
+const setKey = `redis.call("set", key, ${lockValue}, "PX", ${durationMs})`;
+const isNotOurs = `redis.pcall("get", key) ~= ${lockValue}`;
+
+const acquireUnless = (isTaken: string, write: string = setKey): string => `
 for _, key in ipairs(KEYS) do
   if ${isTaken} then return 0 end
 end
-for _, key in ipairs(KEYS) do redis.call("set", key, ${lockValue}, "PX", ${durationMs}) end
+for _, key in ipairs(KEYS) do ${write} end
 return #KEYS`;
 
-// ioredis sends a command again if its reply was lost, so the key may already have the value of this attempt.
-const acquire = acquireUnless(`redis.call("exists", key) == 1 and redis.pcall("get", key) ~= ${lockValue}`);
+// ioredis sends a command again if its reply was lost, so the key may already have the value of this attempt. Such a
+// key keeps its expiry, because the first copy can also arrive last, after an extension.
+const acquire = acquireUnless(`redis.call("exists", key) == 1 and ${isNotOurs}`, `if ${isNotOurs} then ${setKey} end`);
 
 // A program for redlock 4 may override `_random`, so an equal value does not prove that the lock is the caller's.
 const lock = acquireUnless(`redis.call("exists", key) == 1`);
@@ -53,7 +57,7 @@ const extend = `
 for _, key in ipairs(KEYS) do
   if redis.call("get", key) ~= ${lockValue} then return 0 end
 end
-for _, key in ipairs(KEYS) do redis.call("set", key, ${lockValue}, "PX", ${durationMs}) end
+for _, key in ipairs(KEYS) do ${setKey} end
 return #KEYS`;
 
 const release = `
