@@ -76,6 +76,26 @@ test("a renewal does not wait for a delayed one, and the delayed one does not sh
   await claim.release();
 });
 
+test("a delayed renewal does not undo an extension", async () => {
+  const request = { key: "extended", owner: "test", ttl: 60_000, mode: "exclusive", limit: 1, join: false } as const;
+  const claim = new FileClaim(folder, { ...request, id: "holder" });
+  const ledger = new Ledger(folder, request.key);
+  await claim.tryAcquire(performance.now() + 60_000);
+
+  let extension: Promise<boolean> | undefined;
+  const restart = vi.spyOn(Ledger.prototype, "restart");
+  onTestFinished(() => restart.mockRestore());
+  restart.mockImplementationOnce(async (token, ttl) => {
+    extension = claim.renew(600_000);
+    await Promise.race([extension, sleep(500)]);
+    await ledger.restart(token, ttl);
+  });
+  await claim.renew(request.ttl);
+  expect(await extension).toBe(true);
+  expect((await ledger.last())?.expires).toBeGreaterThan((await ledger.now()) + 500_000);
+  await claim.release();
+});
+
 test("a configuration selects the adapter by its package name", async () => {
   await using locks = await createLocks({
     backends: { files: { url: `file:${folder}`, adapter: "dlock-file", require: { exclusion: "host" } } },

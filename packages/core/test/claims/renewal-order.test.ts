@@ -37,6 +37,13 @@ test.each([
   ]);
 });
 
+test("the reply to one shortening does not end the wait for another with the same ttl", async () => {
+  const { renew, sent } = setUp();
+  await Promise.allSettled([renew(20_000, new LockBackendError("cut")), renew(20_000)]);
+  await renew(60_000);
+  expect(sent.map(({ afterMs }) => afterMs)).toEqual([0, 0, 10_250]);
+});
+
 test("a renewal that an extension has overtaken does not go on to shorten the lease", async () => {
   const { renew, sent } = setUp();
   const results = await Promise.allSettled([renew(30_000, "longer"), renew(60_000)]);

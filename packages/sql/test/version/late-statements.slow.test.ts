@@ -124,6 +124,17 @@ describe.each(backends)("on $name", ({ name, url, isFrozen = false }) => {
     expect(tokens.filter((token) => token !== undefined)).toHaveLength(2);
   });
 
+  test.runIf(isFrozen)("a repeated attempt that cannot see time pass has no effect after another join", async () => {
+    const { provider, other, key, takeSent } = await setUp();
+    const holder = claim(provider, key, minute, { limit: 2 });
+    await tryAcquire(holder, minute);
+    await tryAcquire(holder, minute);
+    const late = takeSent().findLast(({ bindings }) => "ttl" in bindings)!;
+    expect(await late.deliver()).toMatchObject({ affected: 2 });
+    await tryAcquire(claim(other, key, minute, { limit: 2 }), minute);
+    expect(await late.deliver()).toMatchObject({ affected: 0 });
+  });
+
   describe.each(modes)("with %j", (options) => {
     test.each([
       ["shortens an extended lease", 10 * minute, 1],
@@ -220,6 +231,19 @@ describe.each(backends)("on $name", ({ name, url, isFrozen = false }) => {
         await tryAcquire(holder, 1_000).catch(() => sleep(300));
       }
       const fencingToken = await tryAcquire(holder, minute);
+      await deliverAll(late);
+      expect((await other.inspect(key)).holders).toMatchObject([{ fencingToken }]);
+    });
+
+    test("a late eviction spares the next hold of the same claim", async () => {
+      const { provider, other, key, takeSent } = await setUp();
+      const holder = claim(provider, key, minute, options);
+      const evicted = await tryAcquire(holder, minute);
+      takeSent();
+      await other.evict?.(key, evicted!);
+      const late = takeSent();
+      const fencingToken = await tryAcquire(holder, minute);
+      expect(fencingToken).toBeGreaterThan(evicted!);
       await deliverAll(late);
       expect((await other.inspect(key)).holders).toMatchObject([{ fencingToken }]);
     });
