@@ -23,7 +23,8 @@ export interface RenewalSender {
   timeoutMs(mayShorten: boolean): number;
   /**
    * Sends one request, and resolves as `LeaseClaim.renew` does. If a guard stopped the request, it resolves with
-   * `"longer"` for a lease that lasts longer than requested, and otherwise with `"skipped"`.
+   * `"longer"` for a lease that lasts longer than requested, and otherwise with `"skipped"`. It must not repeat a
+   * request that got no reply, because the first copy could then shorten the lease after the call has resolved.
    */
   send(guards: RenewalGuards): Promise<RenewalOutcome>;
 }
