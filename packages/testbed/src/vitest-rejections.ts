@@ -5,7 +5,7 @@ import { aroundEach } from "vitest";
 
 // A Vitest setup file that filters unhandled rejections. A failing test abandons promises, which reject when its locks
 // are closed or later, and those rejections are ignored. An unhandled rejection in a passing test still fails the run.
-// So does a failed assertion that precedes the failure of its test, because the test may then merely time out.
+// So does one that precedes the failure of its test and is not about time, because the test may then merely time out.
 
 /** One execution of a test. */
 interface Attempt {
@@ -38,9 +38,8 @@ function watchRejections(): AsyncLocalStorage<Attempt> {
   process.on("unhandledRejection", (reason) => {
     const attempt = storage.getStore();
     if (attempt?.hasFailed()) return;
-    const isWrongResult = reason instanceof Error && reason.name === "AssertionError" && !isTimingFailure(reason);
     // Vitest does not report rejections while another listener exists, but it does report an error thrown here.
-    if (attempt === undefined || attempt.hasFinished || isWrongResult) throw reason;
+    if (attempt === undefined || attempt.hasFinished || !isTimingFailure(reason)) throw reason;
     attempt.unhandled.push(reason);
   });
   return storage;
