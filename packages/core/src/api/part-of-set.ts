@@ -8,6 +8,8 @@ export const partOfSet: unique symbol = Symbol("partOfSet");
 export interface SetProgress {
   /** The gate of a semaphore is never handed to the caller, so its set never completes. */
   readonly kind: "keys" | "permits" | "gate";
+  /** The full keys of `acquireAll`, in the order in which it takes them. */
+  readonly keys?: readonly string[];
   /** The monotonic time at which the call had all its locks. */
   completedAt?: number;
 }

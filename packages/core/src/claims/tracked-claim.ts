@@ -71,6 +71,7 @@ export class TrackedClaim {
   readonly #latency: LatencyEstimate;
   readonly #attempts = new UnansweredAttempts();
   #releaseFailure: unknown;
+  #hasAttempted = false;
   #wasGranted = false;
   #isGivenUp = false;
   #isReleased = false;
@@ -81,6 +82,11 @@ export class TrackedClaim {
     this.claim = claim;
     this.#claimOptions = claimOptions;
     this.#latency = latency;
+  }
+
+  /** False as long as the backend cannot know of this claim. */
+  get hasAttempted(): boolean {
+    return this.#hasAttempted;
   }
 
   /** The error of the last release request, or `undefined` if none was sent or the last one succeeded. */
@@ -121,6 +127,7 @@ export class TrackedClaim {
     deadline: number,
     asked = new Instant(),
   ): Promise<Grant | undefined> {
+    this.#hasAttempted = true;
     this.#attempts.begin(asked.at, deadline);
     const createTimeoutError = () => noReplyError(this.#claimOptions.key, asked.at);
     return withDeadline(call, deadline, createTimeoutError, inForeground, {

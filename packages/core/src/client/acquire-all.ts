@@ -21,20 +21,19 @@ type Acquire = (key: string, options: AcquireOptions, held: readonly LockHandle[
 /**
  * Acquires the locks for all keys, or none. It takes them one by one in sorted order, so that two calls cannot
  * deadlock, and renews the locks that it already holds. If it loses one, it starts over, unless `maxHold` was too short
- * to acquire them all. `checkKeys` throws if the keys cannot be held at the same time.
+ * to acquire them all. `checkKeys` returns the full keys, and throws if they cannot be held at the same time.
  */
 export async function acquireAll(
   keys: readonly string[],
   acquire: Acquire,
   options: AcquireOptions,
-  checkKeys: (keys: readonly string[]) => void,
+  checkKeys: (keys: readonly string[]) => readonly string[],
 ): Promise<LockSet> {
   const { waitTimeout = Number.POSITIVE_INFINITY, maxHold = Number.POSITIVE_INFINITY, autoRenew = true } = options;
   const deadline = monotonicNow() + checkDuration("waitTimeout", waitTimeout, 0);
   const held: LockHandle[] = [];
   const sorted = sortedUniqueKeys(keys);
-  checkKeys(sorted);
-  const progress: SetProgress = { kind: "keys" };
+  const progress: SetProgress = { kind: "keys", keys: checkKeys(sorted) };
   const setOptions = { ...options, [partOfSet]: progress };
   let nextCheckAt = 0;
   try {

@@ -180,11 +180,11 @@ export class ScopedLocks implements Locks {
       }
     }
     const withTimeout = { ...options, waitTimeout };
-    const checkKeys = (sortedKeys: readonly string[]) =>
-      checkCapacity(
-        this.#coordinator.provider,
-        sortedKeys.map((key) => this.#fullKey(key)),
-      );
+    const checkKeys = (sortedKeys: readonly string[]): readonly string[] => {
+      const fullKeys = sortedKeys.map((key) => this.#fullKey(key));
+      checkCapacity(this.#coordinator.provider, fullKeys);
+      return fullKeys;
+    };
     return acquireAll(keys, (key, rest, held) => this.#acquire(key, rest, held), withTimeout, checkKeys);
   }
 

@@ -27,6 +27,11 @@ export interface LockProvider {
    */
   readonly capacityFor?: ((key: string) => HoldCapacity | undefined) | undefined;
   /**
+   * For a provider that spreads keys over independent backends: returns an object that identifies the key's backend.
+   * Core limits the requests in flight for each one separately, so that a dead backend does not block the others.
+   */
+  readonly backendFor?: ((key: string) => object) | undefined;
+  /**
    * Creates a claim. This must be synchronous and have no side effects; only the claim's methods contact the backend.
    * Throws `LockConfigError` for an unsupported mode, limit or ttl.
    */

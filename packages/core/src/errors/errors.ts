@@ -154,7 +154,7 @@ export class LockBackendError extends LockError {
   readonly noEffect: boolean;
 
   constructor(message: string, options: LockBackendErrorOptions = {}) {
-    super("LOCK_BACKEND", maskedText(message, options.key), options.key, options.cause);
+    super("LOCK_BACKEND", message && maskedText(message, options.key), options.key, options.cause);
     this.retryable = options.retryable ?? false;
     this.noEffect = options.noEffect ?? false;
   }

@@ -1,3 +1,4 @@
+import type { Admission } from "../admission/admission.js";
 import type { Emitter } from "../api/emitter.js";
 import type { BackgroundReleases } from "../claims/background-releases.js";
 import type { LockProvider } from "../contract/provider.js";
@@ -14,4 +15,6 @@ export interface HoldContext {
   readonly successors: Successors;
   /** Returns true if a call of the same `Locks` is waiting for the key. */
   readonly hasWaiters: (key: string) => boolean;
+  /** Returns the admission control of the backend that stores the key. */
+  admissionFor(key: string): Admission;
 }

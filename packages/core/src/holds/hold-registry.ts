@@ -1,3 +1,4 @@
+import { Admission } from "../admission/admission.js";
 import type { Emitter } from "../api/emitter.js";
 import type { LockRequest } from "../api/lock-request.js";
 import { BackgroundReleases } from "../claims/background-releases.js";
@@ -25,6 +26,7 @@ export class HoldRegistry implements HoldContext {
   readonly successors: Successors = new Successors();
   readonly hasWaiters: HoldContext["hasWaiters"];
   readonly #holds = new TransientMap<string, Set<Hold>>();
+  readonly #admissions = new WeakMap<object, Admission>();
 
   constructor(provider: LockProvider, emitter: Emitter, hasWaiters: HoldContext["hasWaiters"]) {
     this.provider = provider;
@@ -32,6 +34,16 @@ export class HoldRegistry implements HoldContext {
     this.hasWaiters = hasWaiters;
     this.claims = new ClaimFactory(provider, emitter);
     addHoldsOfProcess(this);
+  }
+
+  admissionFor(key: string): Admission {
+    const backend = this.provider.backendFor?.(key) ?? this.provider;
+    let admission = this.#admissions.get(backend);
+    if (admission === undefined) {
+      admission = new Admission();
+      this.#admissions.set(backend, admission);
+    }
+    return admission;
   }
 
   /** Turns a grant into a hold, and returns its first handle. */

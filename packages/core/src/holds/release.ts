@@ -1,3 +1,6 @@
+import type { Admission } from "../admission/admission.js";
+import type { Slot } from "../admission/request-window.js";
+import type { LockRequest } from "../api/lock-request.js";
 import type { LocalHandoff } from "../claims/local-handoff.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import { LockLostError } from "../errors/errors.js";
@@ -71,20 +74,59 @@ async function handOffLocally(hold: Hold, handoff: LocalHandoff): Promise<boolea
   return isAccepted ? hold.finishRelease(undefined) : release(hold);
 }
 
+function release(hold: Hold): Promise<boolean> {
+  const admission = hold.context.admissionFor(hold.key);
+  const slot = admission.tryAdmitRelease(hold.request);
+  if (slot === undefined) return releaseInTurn(hold, admission).finally(hold.context.releases.begin());
+  return sendRelease(hold, hold.stopRenewing(), admission, slot);
+}
+
+/** The hold is renewed while it waits, because releasing a large set can take longer than a lease. */
+async function releaseInTurn(hold: Hold, admission: Admission): Promise<boolean> {
+  const since = monotonicNow();
+  const slot = await waitForReleaseSlot(admission, hold.request);
+  if (hold.keepAlive.checkLoss() !== undefined) {
+    if (slot !== undefined) admission.free(slot);
+    return false;
+  }
+  // In an outage no time is left, so the caller gets its result now and the retries continue in the background.
+  const until = Math.min(hold.stopRenewing(), admission.silentSince(since) + hold.request.backendTimeout);
+  return sendRelease(hold, until, admission, slot);
+}
+
+/** Queues a release. Resolves with `undefined` if the backend has been unresponsive for `backendTimeout`. */
+function waitForReleaseSlot(admission: Admission, request: LockRequest): Promise<Slot | undefined> {
+  return new Promise((resolve) => {
+    const turn = admission.enqueue(request, "release", {
+      deadline: Number.POSITIVE_INFINITY,
+      send(slot) {
+        admission.leave(turn);
+        resolve(slot);
+      },
+      fail: () => resolve(undefined),
+    });
+    admission.watch(turn);
+  });
+}
+
 /**
  * Releases the claim. If a claim in this process is waiting and the backend supports it, the same request hands the
  * lock over.
  */
-function release(hold: Hold): Promise<boolean> {
+function sendRelease(hold: Hold, until: number, admission: Admission, slot: Slot | undefined): Promise<boolean> {
   const onDone = hold.context.releases.begin();
-  const until = hold.stopRenewing();
+  const finish = (error: unknown): boolean => {
+    if (slot !== undefined && error === undefined) admission.answered(slot);
+    else if (slot !== undefined) admission.failed(slot, error);
+    return hold.finishRelease(error);
+  };
   const successor = hold.mode === "exclusive" ? hold.context.successors.get(hold.key) : undefined;
-  if (successor === undefined || hold.tracked.claim.handOver === undefined) {
-    return hold.tracked.release(until, { background: false }, onDone).then((error) => hold.finishRelease(error));
+  if (!successor?.tracked.hasAttempted || hold.tracked.claim.handOver === undefined) {
+    return hold.tracked.release(until, { background: false }, onDone).then(finish);
   }
   const { confirmed, reply } = hold.tracked.handOver(successor.tracked, until, onDone);
   successor.receiveReply(reply);
-  return confirmed.then((error) => hold.finishRelease(error));
+  return confirmed.then(finish);
 }
 
 /** Leaves the lease on the backend until the monotonic time `end`. */

@@ -1,3 +1,4 @@
+import { backlogOfProcess } from "../admission/backlog.js";
 import type { LockListeners } from "../api/events.js";
 import { type Attributes, errorType, type MeterLike } from "./open-telemetry.js";
 import type { KeyPatterns } from "./key-patterns.js";
@@ -22,6 +23,9 @@ export function metricListeners(meter: MeterLike, patterns: KeyPatterns): LockLi
     description: "Unix time at which this process last ran a job to its end",
     unit: "s",
   });
+  meter
+    .createObservableGauge?.("dlock.backlog", { description: "Requests of this process that wait to be sent" })
+    .addCallback((result) => result.observe(backlogOfProcess()));
   const attributesOf = (key: string): Attributes => ({ "dlock.pattern": patterns.of(key) });
 
   // Initialize the counters to 0, because Prometheus does not see the first increase of a series that did not exist

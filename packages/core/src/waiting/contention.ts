@@ -9,6 +9,7 @@ export class Contention {
   readonly #lookup: StatusLookup;
   #warning: LongWaitWarning | undefined;
   #isContended = false;
+  #wasTaken = false;
   #holder: string | undefined;
 
   constructor(holds: HoldRegistry, lookup: StatusLookup) {
@@ -21,9 +22,15 @@ export class Contention {
     return this.#holder;
   }
 
+  /** True if an attempt has found the lock held, or has taken it ahead of the remaining waiters. */
+  get wasTaken(): boolean {
+    return this.#wasTaken;
+  }
+
   /** Records that an attempt found the lock held. The first refusal after a grant starts the warning's timers. */
   recordRefusal(request: LockRequest, holder: string | undefined): void {
     this.#holder = holder;
+    this.#wasTaken = true;
     if (this.#isContended) return;
     this.#isContended = true;
     this.#warning ??= new LongWaitWarning(this.#holds, this.#lookup, request);
@@ -32,6 +39,10 @@ export class Contention {
 
   recordGrant(): void {
     this.#isContended = false;
+  }
+
+  recordLocalHolder(): void {
+    this.#wasTaken = true;
   }
 
   stop(): void {

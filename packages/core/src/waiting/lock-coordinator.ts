@@ -1,4 +1,7 @@
 import { AsyncResource } from "node:async_hooks";
+import type { Admission } from "../admission/admission.js";
+import type { Priority, Turn } from "../admission/backlog.js";
+import type { Slot } from "../admission/request-window.js";
 import type { Emitter } from "../api/emitter.js";
 import { callInfo, type LockRequest } from "../api/lock-request.js";
 import type { FencingToken } from "../contract/fencing-token.js";
@@ -11,8 +14,9 @@ import { monotonicNow } from "../time/clock.js";
 import { settledWithin } from "../time/delay.js";
 import { beginCall, endCall } from "../time/keep-process-alive.js";
 import { onAbort } from "../time/on-abort.js";
+import { BackloggedCall } from "./backlogged-call.js";
 import { watchCapacity } from "./capacity.js";
-import { enclosingHolds, enclosingSection, type Section } from "./section.js";
+import { enclosingHolds, enclosingSection, isInAnySection, type Section } from "./section.js";
 import { hasReservedKey, reservedKeyWarning } from "../warnings/reserved-key.js";
 import { minSafeTtlMs, shortTtlWarning } from "../warnings/short-ttl.js";
 import { warnIfNotReleased } from "../warnings/not-released.js";
@@ -172,13 +176,9 @@ export class LockCoordinator {
 
   /** Picks the path for a call: re-entry, a job's attempt, a non-blocking attempt, the fast path, or the queue. */
   #start(waiter: Waiter, section: Section | undefined, held: readonly LockHandle[]): void {
-    const { key, waitTimeout, plan } = waiter.request;
+    const { key, waitTimeout } = waiter.request;
     if (section !== undefined) return section.join(waiter);
-    if (plan !== undefined) return new PlannedTry(this.#holds, waiter, plan).start();
-    if (waitTimeout === 0) {
-      void tryOnce(this.#holds, waiter);
-      return;
-    }
+    if (waitTimeout === 0) return this.#startTry(waiter, held);
     const capacity = this.provider.capacityFor?.(key);
     if (capacity !== undefined) {
       waiter.outerHolds = [...enclosingHolds(this.#holds), ...held.map(({ hold }) => hold)];
@@ -187,12 +187,48 @@ export class LockCoordinator {
       // has just been aborted.
       if (!waiter.isWaiting) return;
     }
-    if (this.#queues.get(key) === undefined && !this.#holds.has(key)) {
-      return this.#queueContext.runInAsyncScope(() => this.#acquireUncontended(waiter));
-    }
+    if (this.#queues.get(key) === undefined && !this.#holds.has(key)) return this.#startUncontended(waiter, held);
+    this.#holds.admissionFor(key).checkRoom(waiter.request);
+    // Adopting a call can fail it, which ends the new queue.
+    this.#queueOf(key);
     const queue = this.#queueOf(key);
-    queue.join(waiter);
+    queue.join(waiter, priorityOf(waiter.request, held) === "holder");
     this.#queueContext.runInAsyncScope(() => queue.openClaims());
+  }
+
+  #startTry(waiter: Waiter, held: readonly LockHandle[]): void {
+    const { key, plan } = waiter.request;
+    const admission = this.#holds.admissionFor(key);
+    const planned = plan && new PlannedTry(this.#holds, waiter, plan);
+    const send = (slot: Slot): void => {
+      if (planned === undefined) void tryOnce(this.#holds, waiter, slot);
+      else planned.start(slot);
+    };
+    const slot = admission.tryAdmit(waiter.request, waiter.since);
+    if (slot === undefined) enqueue(admission, waiter, held, send);
+    else send(slot);
+  }
+
+  #startUncontended(waiter: Waiter, held: readonly LockHandle[]): void {
+    const { key } = waiter.request;
+    const admission = this.#holds.admissionFor(key);
+    const attempt: FastPathAttempt = { waiter };
+    const send = (slot: Slot): void => {
+      try {
+        this.#queueContext.runInAsyncScope(() => this.#acquireUncontended(attempt, admission, slot));
+      } finally {
+        if (attempt.reply === undefined) admission.free(slot);
+      }
+    };
+    const slot = admission.tryAdmit(waiter.request, waiter.since);
+    if (slot !== undefined) return send(slot);
+    attempt.turn = enqueue(admission, waiter, held, send);
+    // A later call for this key must find this one, or it could overtake it.
+    this.#queues.set(key, attempt);
+    waiter.setCallbacks(
+      () => admission.unsentError(waiter),
+      () => this.#queues.delete(key),
+    );
   }
 
   /**
@@ -200,10 +236,10 @@ export class LockCoordinator {
    * creating a `WaitQueue`, and handles only a timely, valid grant itself. On any other result, and as soon as a second
    * call arrives, a queue adopts the attempt.
    */
-  #acquireUncontended(waiter: Waiter): void {
+  #acquireUncontended(attempt: FastPathAttempt, admission: Admission, slot: Slot): void {
+    const { waiter, turn } = attempt;
     const { request } = waiter;
     const { key, backendTimeout } = request;
-    const attempt: FastPathAttempt = { waiter };
     const isOnFastPath = (): boolean => this.#queues.get(key) === attempt;
     const fallBackToQueue = (): void => {
       if (isOnFastPath()) this.#queueOf(key);
@@ -227,17 +263,24 @@ export class LockCoordinator {
     const { lost } = tracked.claim;
     if (lost) attempt.unsubscribe = onAbort(lost, fallBackToQueue);
     if (!isOnFastPath()) return;
-    attempt.sentAt = monotonicNow();
-    attempt.reply = tracked.tryAcquireFresh(Math.min(waiter.deadline, attempt.sentAt + backendTimeout));
+    const sentAt = monotonicNow();
+    attempt.unansweredSince = turn === undefined ? sentAt : admission.silentSince(turn.since);
+    attempt.reply = tracked.tryAcquireFresh(Math.min(waiter.deadline, sentAt + backendTimeout));
+    const onFailure = (error: unknown): void => {
+      admission.failed(slot, error);
+      fallBackToQueue();
+    };
     attempt.reply.then((grant) => {
-      if (grant === undefined || !isOnFastPath() || monotonicNow() >= waiter.deadline) return fallBackToQueue();
+      const now = monotonicNow();
+      admission.answered(slot, now);
+      if (grant === undefined || !isOnFastPath() || now >= waiter.deadline) return fallBackToQueue();
       try {
         tracked.checkCertain(grant);
         waiter.take(() => this.#holds.grant(request, tracked, grant));
       } catch {
         fallBackToQueue();
       }
-    }, fallBackToQueue);
+    }, onFailure);
   }
 
   /** Returns the key's queue, creating it if necessary. A new queue adopts the attempt on the fast path, if any. */
@@ -249,4 +292,18 @@ export class LockCoordinator {
     if (existing !== undefined) this.#queueContext.runInAsyncScope(() => queue.adopt(existing));
     return queue;
   }
+}
+
+function enqueue(admission: Admission, waiter: Waiter, held: readonly LockHandle[], send: (slot: Slot) => void): Turn {
+  const call = new BackloggedCall(admission, waiter, priorityOf(waiter.request, held), send);
+  waiter.backlogged = call;
+  return call.turn;
+}
+
+/** Call this in the caller's async context. */
+function priorityOf({ plan, claim, set, waitTimeout }: LockRequest, held: readonly LockHandle[]): Priority {
+  if (plan !== undefined) return "due";
+  const hasTicket = claim !== undefined;
+  const hasGate = set?.kind === "permits" && waitTimeout > 0;
+  return held.length > 0 || hasTicket || hasGate || isInAnySection() ? "holder" : "new";
 }

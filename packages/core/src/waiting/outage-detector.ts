@@ -1,10 +1,12 @@
+import { outageError } from "../admission/admission-errors.js";
 import { removeItem } from "../collections/remove-item.js";
-import { asLockError, LockBackendError } from "../errors/errors.js";
+import type { LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import type { LatencyEstimate } from "../time/latency-estimate.js";
 import { afterPendingReplies } from "../time/with-deadline.js";
-import type { QueuedClaim } from "./queued-claim.js";
+import type { KeyAdmission } from "./key-admission.js";
+import { QueuedClaim } from "./queued-claim.js";
 import type { Waiter } from "./waiter.js";
 import type { WaiterGroup } from "./waiter-group.js";
 
@@ -23,6 +25,7 @@ export class OutageDetector {
   readonly #key: string;
   readonly #latency: LatencyEstimate;
   readonly #groups: ReadonlyMap<string, WaiterGroup>;
+  readonly #turns: KeyAdmission;
   /** The claims that are waiting for a reply, oldest first. If a claim's session ends, its group replaces it. */
   readonly #outstanding: (QueuedClaim | WaiterGroup)[] = [];
   /** The most recent error. It is cleared when no reply is outstanding any more. */
@@ -33,15 +36,18 @@ export class OutageDetector {
   /** The shortest `backendTimeout` of any waiter so far. */
   #minTimeoutMs = never;
 
-  constructor(key: string, latency: LatencyEstimate, groups: ReadonlyMap<string, WaiterGroup>) {
+  constructor(key: string, latency: LatencyEstimate, groups: ReadonlyMap<string, WaiterGroup>, turns: KeyAdmission) {
     this.#key = key;
     this.#latency = latency;
     this.#groups = groups;
+    this.#turns = turns;
   }
 
   /** The start of the oldest request without a reply, or `undefined` if no reply is outstanding. */
   get #outageSince(): number | undefined {
-    return this.#outstanding[0]?.unansweredSince;
+    const [oldest] = this.#outstanding;
+    if (oldest?.unansweredSince === undefined) return undefined;
+    return oldest.unansweredSince + (oldest instanceof QueuedClaim ? this.#turns.excusedMs(oldest) : 0);
   }
 
   /** Records that the claim sends a request at `now`. */
@@ -158,11 +164,6 @@ export class OutageDetector {
   }
 
   #outageError(outageMs: number): LockBackendError {
-    const durationMs = Math.round(outageMs);
-    const message =
-      this.#lastFailure === undefined
-        ? `Cannot acquire "${this.#key}": the backend did not answer for ${durationMs} ms. Check the server and the network.`
-        : `Cannot acquire "${this.#key}" after trying for ${durationMs} ms: ${asLockError(this.#lastFailure, this.#key).message}`;
-    return new LockBackendError(message, { key: this.#key, cause: this.#lastFailure, retryable: true });
+    return outageError(this.#key, outageMs, this.#lastFailure);
   }
 }

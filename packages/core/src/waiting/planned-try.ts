@@ -1,3 +1,4 @@
+import type { Slot } from "../admission/request-window.js";
 import type { Refusal, TryPlan } from "../api/try-plan.js";
 import type { Grant, TrackedClaim } from "../claims/tracked-claim.js";
 import { asLockError, hadNoEffect, isRetryable, LockClosedError } from "../errors/errors.js";
@@ -28,6 +29,8 @@ export class PlannedTry {
   readonly #plan: TryPlan;
   readonly #gate: JobGate;
   #claim: TrackedClaim;
+  /** The slot for the first request. The later ones follow its reply, so they come at the backend's own pace. */
+  #slot: Slot | undefined;
   /** The error of the first request whose outcome is unknown. */
   #uncertainError: unknown;
 
@@ -40,7 +43,8 @@ export class PlannedTry {
   }
 
   /** Sends the first request. The result is delivered through the waiter. */
-  start(): void {
+  start(slot: Slot): void {
+    this.#slot = slot;
     void this.#run();
   }
 
@@ -67,7 +71,14 @@ export class PlannedTry {
       waiter.refuse();
     } catch (error) {
       waiter.fail(asLockError(error, request.key));
+      if (this.#slot !== undefined) holds.admissionFor(request.key).free(this.#slot);
     }
+  }
+
+  #track<Reply>(reply: Promise<Reply>): Promise<Reply> {
+    if (this.#slot !== undefined) this.#holds.admissionFor(this.#waiter.request.key).track(this.#slot, reply);
+    this.#slot = undefined;
+    return reply;
   }
 
   async #acquire(): Promise<Grant | undefined> {
@@ -124,7 +135,7 @@ export class PlannedTry {
       const limit = failures === 0 && hasTimeToRetry ? since + firstAttemptMs : giveUpAt;
       const deadline = Math.min(monotonicNow() + request.backendTimeout, limit);
       try {
-        return await this.#attempt(deadline);
+        return await this.#track(this.#attempt(deadline));
       } catch (error) {
         if (!hadNoEffect(error)) this.#uncertainError ??= error;
         // No request has had any effect, so the caller can safely retry from scratch.
@@ -158,7 +169,7 @@ export class PlannedTry {
       const sentAt = monotonicNow();
       const createTimeoutError = (): Error => noReplyError(key, sentAt);
       try {
-        return await withDeadline(call, sentAt + backendTimeout, createTimeoutError, { background: true });
+        return await this.#track(withDeadline(call, sentAt + backendTimeout, createTimeoutError, { background: true }));
       } catch (error) {
         const shouldRetry = await this.#backOff(error, failures, this.#plan.retryUntil);
         if (!shouldRetry) throw asLockError(error, key);

@@ -1,3 +1,4 @@
+import type { Turn } from "../admission/backlog.js";
 import type { Grant, TrackedClaim } from "../claims/tracked-claim.js";
 import { backoff, delay } from "../time/delay.js";
 import { monotonicNow } from "../time/clock.js";
@@ -35,8 +36,11 @@ const maxPollDelayMs = 200;
  */
 export interface FastPathAttempt {
   readonly waiter: Waiter;
+  /** Set if the call had to wait in the backlog. */
+  turn?: Turn;
   tracked?: TrackedClaim;
-  sentAt?: number;
+  /** When the attempt was sent, or earlier if the backend fell silent while the call was in the backlog. */
+  unansweredSince?: number;
   unsubscribe?: () => void;
   reply?: Promise<Grant | undefined>;
 }

@@ -172,6 +172,11 @@ export function runOutside<Result>(task: () => Result): Result {
   return sections.run(undefined, task);
 }
 
+/** True if the caller runs inside a section that has not been released, on any backend. */
+export function isInAnySection(): boolean {
+  return (sections.getStore()?.hold.handleCount ?? 0) > 0;
+}
+
 /** Returns the holds of all enclosing sections that belong to `context`. */
 export function enclosingHolds(context: HoldContext): readonly Hold[] {
   const holds: Hold[] = [];

@@ -1,3 +1,4 @@
+import type { Slot } from "../admission/request-window.js";
 import { asLockError, hadNoEffect, isRetryable } from "../errors/errors.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import { monotonicNow } from "../time/clock.js";
@@ -7,9 +8,10 @@ import type { Waiter } from "./waiter.js";
  * Makes a single attempt for a waiter without joining a queue. It retries once if the outcome of the request is
  * unknown. The result is delivered through the waiter, so this never rejects.
  */
-export async function tryOnce(holds: HoldRegistry, waiter: Waiter): Promise<void> {
+export async function tryOnce(holds: HoldRegistry, waiter: Waiter, slot: Slot): Promise<void> {
   const { request } = waiter;
   const deadline = monotonicNow() + request.backendTimeout;
+  const admission = holds.admissionFor(request.key);
   let isUncertain = false;
   try {
     const claim = holds.claims.open(request, { join: false });
@@ -29,6 +31,7 @@ export async function tryOnce(holds: HoldRegistry, waiter: Waiter): Promise<void
         throw error;
       });
     });
+    admission.answered(slot);
     if (grant === undefined) {
       waiter.reportContended(holds.emitter);
       // After a clear refusal, the claim has no hold and no queue entry, so it needs no release.
@@ -40,5 +43,6 @@ export async function tryOnce(holds: HoldRegistry, waiter: Waiter): Promise<void
     }
   } catch (error) {
     waiter.fail(asLockError(error, request.key));
+    admission.failed(slot, error);
   }
 }

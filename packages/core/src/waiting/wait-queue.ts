@@ -1,5 +1,8 @@
+import { AsyncResource } from "node:async_hooks";
+import type { Admission } from "../admission/admission.js";
+import type { Slot } from "../admission/request-window.js";
 import type { Grant, TrackedClaim } from "../claims/tracked-claim.js";
-import { asLockError, isRetryable, LockBackendError } from "../errors/errors.js";
+import { asLockError, isRetryable, LockBackendError, type LockError } from "../errors/errors.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import { monotonicNow } from "../time/clock.js";
 import { onAbort } from "../time/on-abort.js";
@@ -7,6 +10,7 @@ import type { StatusLookup } from "../warnings/status-lookup.js";
 import { ArrivalOrder } from "./arrival-order.js";
 import { OutageDetector } from "./outage-detector.js";
 import { Contention } from "./contention.js";
+import { KeyAdmission } from "./key-admission.js";
 import { type FastPathAttempt, QueuedClaim } from "./queued-claim.js";
 import type { Waiter } from "./waiter.js";
 import { groupKeyOf, WaiterGroup } from "./waiter-group.js";
@@ -26,6 +30,8 @@ export class WaitQueue {
   readonly #holds: HoldRegistry;
   readonly #contention: Contention;
   readonly #outage: OutageDetector;
+  readonly #admission: Admission;
+  readonly #turns: KeyAdmission;
   readonly #onEmpty: () => void;
   /** Keyed by `groupKeyOf`. */
   readonly #groups = new Map<string, WaiterGroup>();
@@ -38,34 +44,55 @@ export class WaitQueue {
     this.#key = key;
     this.#holds = holds;
     this.#contention = new Contention(holds, lookup);
-    this.#outage = new OutageDetector(key, holds.claims.latency, this.#groups);
+    this.#admission = holds.admissionFor(key);
+    this.#turns = new KeyAdmission(this.#admission);
+    this.#outage = new OutageDetector(key, holds.claims.latency, this.#groups, this.#turns);
     this.#onEmpty = onEmpty;
   }
 
   /** Adds a waiter. Call `openClaims` afterwards to give it a claim. */
-  join(waiter: Waiter): WaiterGroup {
+  join(waiter: Waiter, isHolder = false): WaiterGroup {
     const { request } = waiter;
     const groupKey = groupKeyOf(request);
     const group = this.#groups.get(groupKey) ?? new WaiterGroup(request, groupKey);
     this.#groups.set(groupKey, group);
-    const createTimeoutError = () =>
-      this.#outage.errorFor(waiter) ?? this.#holds.timeoutError(request, this.#contention.holder);
-    waiter.setCallbacks(createTimeoutError, () => this.#leave(group, waiter));
+    if (isHolder) this.#turns.recordHolder();
+    waiter.setCallbacks(
+      () => this.#timeoutError(group, waiter),
+      () => this.#leave(group, waiter),
+    );
     group.join(waiter, this.#holds.emitter);
     this.#arrivals.add(waiter, group);
     this.#outage.watch(group);
     return group;
   }
 
+  #timeoutError(group: WaiterGroup, waiter: Waiter): LockError {
+    const isBlockedLocally = group.maxClaims === 1 && this.#holds.has(this.#key);
+    const wasTaken = this.#contention.wasTaken || isBlockedLocally;
+    return (
+      this.#outage.errorFor(waiter) ??
+      (wasTaken ? undefined : this.#turns.errorFor(waiter, group)) ??
+      this.#holds.timeoutError(waiter.request, this.#contention.holder)
+    );
+  }
+
   /** Takes over an attempt from the fast path, as if this queue had sent it. */
   adopt(attempt: FastPathAttempt): void {
-    const { waiter, tracked, sentAt, unsubscribe } = attempt;
+    const { waiter, turn, tracked, unansweredSince, unsubscribe } = attempt;
     const group = this.join(waiter);
+    waiter.backlogged = undefined;
+    if (turn !== undefined) this.#turns.adopt(turn);
+    if (turn?.isSent === false) {
+      this.openClaims();
+      return this.#turns.dropAdopted();
+    }
     if (tracked === undefined) return;
     unsubscribe?.();
     const claim = new QueuedClaim(tracked);
-    if (sentAt === undefined) return this.#startClaim(group, claim);
-    this.#outage.recordRequest(claim, sentAt);
+    if (unansweredSince === undefined) return this.#startClaim(group, claim);
+    this.#outage.recordRequest(claim, unansweredSince);
+    if (turn !== undefined) this.#outage.watch(group);
     // If a second call for this key was made from inside the attempt, `attempt.reply` is not set yet. Wait a microtask
     // for it, because a claim must not have two attempts in flight.
     this.#startClaim(group, claim, attempt.reply ?? Promise.resolve().then(() => attempt.reply));
@@ -127,6 +154,7 @@ export class WaitQueue {
   async #runClaim(group: WaiterGroup, claim: QueuedClaim, pendingReply?: Promise<Grant | undefined>): Promise<void> {
     if (claim.isStopped) return;
     const round = claim.interrupt();
+    this.#turns.leave(claim);
     let adoptedReply = pendingReply;
     while (claim.round === round) {
       try {
@@ -148,12 +176,27 @@ export class WaitQueue {
     }
   }
 
-  #attempt({ lastDeadline, request }: WaiterGroup, claim: QueuedClaim): Promise<Grant | undefined> | undefined {
+  #attempt(group: WaiterGroup, claim: QueuedClaim): Promise<Grant | undefined> | undefined {
     const now = monotonicNow();
     this.#outage.recordRequest(claim, now);
     // `recordRequest` may have failed the last waiter, which stops the claim.
     if (claim.isStopped) return undefined;
-    return claim.tracked.tryAcquireFresh(Math.min(lastDeadline, now + request.backendTimeout));
+    const slot = this.#admission.tryAdmit(group.request, now);
+    if (slot !== undefined) return this.#send(group, claim, slot);
+    // If the claim leaves the backlog, this promise never settles, which ends a loop that is obsolete by then.
+    return new Promise((resolve) => {
+      const context = new AsyncResource("LOCK_QUEUE");
+      this.#turns.enqueue(group, claim, (given) =>
+        resolve(context.runInAsyncScope(() => this.#send(group, claim, given))),
+      );
+      this.#outage.watch(group);
+    });
+  }
+
+  #send({ lastDeadline, request }: WaiterGroup, claim: QueuedClaim, slot: Slot): Promise<Grant | undefined> {
+    const reply = claim.tracked.tryAcquireFresh(Math.min(lastDeadline, slot.sentAt + request.backendTimeout));
+    this.#admission.track(slot, reply);
+    return reply;
   }
 
   #onRefused(group: WaiterGroup, claim: QueuedClaim): void {
@@ -170,11 +213,13 @@ export class WaitQueue {
     this.#remove(group, claim);
     const isTaken = this.#giveToFirstWaiter(group, tracked, grant);
     if (!isTaken) this.#holds.releases.abandon(tracked, group.request.backendTimeout);
+    else if (group.request.mode === "exclusive") this.#contention.recordLocalHolder();
   }
 
   /** Treats the end of a claim's session as a retryable failure. A new claim replaces it after a backoff. */
   #onSessionLost(group: WaiterGroup, claim: QueuedClaim, cause: unknown): void {
     const key = this.#key;
+    this.#turns.leave(claim);
     this.#outage.transferToGroup(claim, group);
     this.#arrivals.invalidate();
     this.#abandon(group, claim);
@@ -186,6 +231,7 @@ export class WaitQueue {
 
   #recordReply(group: WaiterGroup, claim: QueuedClaim): void {
     group.sessionLosses = 0;
+    this.#turns.recordReply();
     this.#outage.clear(claim);
     this.#outage.clear(group);
   }
@@ -235,13 +281,15 @@ export class WaitQueue {
   }
 
   #abandon(group: WaiterGroup, claim: QueuedClaim): void {
+    const isUnsent = this.#turns.has(claim) && !claim.tracked.hasAttempted;
     this.#outage.clear(claim);
     this.#remove(group, claim);
-    this.#holds.releases.abandon(claim.tracked, group.request.backendTimeout);
+    if (!isUnsent) this.#holds.releases.abandon(claim.tracked, group.request.backendTimeout);
   }
 
   #remove(group: WaiterGroup, claim: QueuedClaim): void {
     claim.stop();
+    this.#turns.leave(claim);
     group.removeClaim(claim);
     if (group.claims.length === 0) this.#activeGroups -= 1;
     this.#holds.successors.remove(this.#key, claim.tracked);

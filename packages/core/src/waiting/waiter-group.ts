@@ -51,6 +51,11 @@ export class WaiterGroup {
     return this.#lastDeadline;
   }
 
+  /** True if one of the claims has sent a request. They are admitted in order, so the first one tells. */
+  get hasAttempted(): boolean {
+    return this.claims[0]?.tracked.hasAttempted === true;
+  }
+
   /** True if the group may open another claim. */
   get canOpenClaim(): boolean {
     return this.claims.length < this.maxClaims && this.#backoffTimer === undefined;

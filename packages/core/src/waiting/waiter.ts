@@ -29,6 +29,8 @@ export class Waiter {
   onSettled: ((didAcquire: boolean) => void) | undefined;
   /** The holds that are known not to be released until this wait ends. Used for deadlock detection. */
   outerHolds: readonly Hold[] = [];
+  /** The call's own place in the backlog, which it leaves when it settles. */
+  backlogged: { leave(): void } | undefined;
   #createTimeoutError: () => LockError;
   #timeoutError: LockError | undefined;
   #isWaiting = true;
@@ -83,6 +85,11 @@ export class Waiter {
     return this.#createTimeoutError();
   }
 
+  /** Runs the function in the caller's async context. */
+  runInContext(run: () => void): void {
+    this.#context.runInAsyncScope(run);
+  }
+
   /** Emits `contended`, at most once per waiter. */
   reportContended(emitter: Emitter): void {
     if (this.#hasReportedContended) return;
@@ -128,6 +135,7 @@ export class Waiter {
     this.#isWaiting = false;
     this.#timer?.clear();
     this.#unsubscribe?.();
+    this.backlogged?.leave();
     settle(value);
     this.onSettled?.(didAcquire);
     return true;

@@ -3,7 +3,7 @@ import { acquirePermits, once } from "@dlock/core/recipes";
 import { telemetry, type TelemetryOptions } from "@dlock/core/telemetry";
 import { MeterProvider, MetricReader } from "@opentelemetry/sdk-metrics";
 import { expect, onTestFinished, test } from "vitest";
-import { sleep, useOwnTime } from "../support.js";
+import { faulty, sleep, useOwnTime } from "../support.js";
 
 useOwnTime();
 
@@ -77,4 +77,15 @@ test("the gate of a semaphore is reported under the pattern of that semaphore", 
   const { locks, read } = await measured({ patterns: ["gpu"] });
   for (const key of ["ada@example.com", "gpu"]) await acquirePermits(locks, key, { permits: 2, limit: 2 });
   expect(Object.keys(await read("dlock.wait.duration"))).toEqual(["*", "gpu"]);
+});
+
+test("the backlog counts the requests that wait to be sent", async () => {
+  const { read } = await measured();
+  await using locks = await createLocks(faulty({ tryAcquire: (inner) => sleep(1_000).then(inner) }));
+  // Other tests in this process may have left calls behind.
+  const before = (await read("dlock.backlog"))[""] as number;
+  const calls = Array.from({ length: 100 }, (_, index) => locks.withLock(`stock:${index}`, () => {}));
+  expect(await read("dlock.backlog")).toEqual({ "": before + 36 });
+  await Promise.all(calls);
+  expect(await read("dlock.backlog")).toEqual({ "": before });
 });

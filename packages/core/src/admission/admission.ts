@@ -1,0 +1,179 @@
+import type { LockRequest } from "../api/lock-request.js";
+import type { LockBackendError } from "../errors/errors.js";
+import { monotonicNow } from "../time/clock.js";
+import { outageError, overloadError } from "./admission-errors.js";
+import { Backlog, type Priority, type Sender, Turn } from "./backlog.js";
+import { RequestWindow, type Slot, stepsOf } from "./request-window.js";
+import { SilenceWatch } from "./silence-watch.js";
+
+/** Further calls are refused, because the process would run out of memory and lose the locks that it holds. */
+const maxBacklog = 500_000;
+/** Covers a pause of the process or the server, which the latency of a fast backend does not show. */
+const minSpareMs = 250;
+
+/**
+ * The admission control for one backend. It limits the requests in flight and keeps the others in a backlog, where they
+ * cost the backend nothing. Renewals bypass it.
+ */
+export class Admission {
+  readonly #attempts = new RequestWindow();
+  /** Releases have their own window, because the attempts in flight may be waiting for the connections that they free. */
+  readonly #releases = new RequestWindow();
+  readonly #backlog = new Backlog();
+  readonly #silence = new SilenceWatch(
+    (since) => this.silentSince(since),
+    (turn) => this.#onOverdue(turn),
+  );
+  #lastReplyAt = Number.NEGATIVE_INFINITY;
+  /** The latest error since the last reply. */
+  #lastFailure: unknown;
+  #isSending = false;
+
+  /** True if the number of calls explains why one of them has had no reply. */
+  get isOverloaded(): boolean {
+    return this.#backlog.size > 0 || this.#attempts.isCongested;
+  }
+
+  /** Throws `LockBackendError` if the backlog is at its limit. */
+  checkRoom(request: LockRequest): void {
+    if (this.#backlog.size >= maxBacklog) throw this.overloadError(request, true);
+  }
+
+  /** Returns a slot if an attempt may be sent now. Return it with `answered`, `failed` or `free`. */
+  tryAdmit(request: LockRequest, now: number = monotonicNow()): Slot | undefined {
+    return this.#backlog.size === 0 && this.#attempts.hasRoom ? this.#attempts.take(request, now) : undefined;
+  }
+
+  /** Like `tryAdmit`, for a release. */
+  tryAdmitRelease(request: LockRequest): Slot | undefined {
+    return this.#releases.hasRoom ? this.#releases.take(request, monotonicNow()) : undefined;
+  }
+
+  /** Queues a request that was not admitted. The sender is never called before this returns. */
+  enqueue(request: LockRequest, priority: Priority, sender: Sender): Turn {
+    const turn = new Turn(request, priority, sender);
+    this.#backlog.add(turn);
+    return turn;
+  }
+
+  /** Moves a waiting request to the end of another priority. */
+  promote(turn: Turn, priority: Priority): void {
+    if (!this.#backlog.has(turn)) return;
+    this.#backlog.remove(turn);
+    turn.priority = priority;
+    this.#backlog.add(turn);
+  }
+
+  /** Ends all calls to the turn's sender. Idempotent. */
+  leave(turn: Turn): void {
+    this.#backlog.remove(turn);
+    this.unwatch(turn);
+  }
+
+  /**
+   * Fails the sender once the backend has answered nobody for `backendTimeout`. That continues after the request is
+   * sent, or a call that gets its turn during an outage would wait twice.
+   */
+  watch(turn: Turn): void {
+    this.#silence.add(turn);
+  }
+
+  unwatch(turn: Turn): void {
+    this.#silence.remove(turn);
+  }
+
+  /** Returns the time from which `backendTimeout` counts for a call that has been queued since `since`. */
+  silentSince(since: number): number {
+    return Math.max(since, this.#lastReplyAt);
+  }
+
+  answered(slot: Slot, now: number = monotonicNow()): void {
+    this.#lastReplyAt = now;
+    this.#lastFailure = undefined;
+    slot.window.recordReply(slot, now);
+    this.free(slot);
+  }
+
+  failed(slot: Slot, error: unknown): void {
+    this.#lastFailure = error;
+    slot.window.recordFailure(slot, monotonicNow());
+    this.free(slot);
+  }
+
+  /** Returns the slot when the reply settles. */
+  track(slot: Slot, reply: Promise<unknown>): void {
+    reply.then(
+      () => this.answered(slot),
+      (error: unknown) => this.failed(slot, error),
+    );
+  }
+
+  /** Returns a slot that was not used. Does nothing if it has already been returned. */
+  free(slot: Slot): void {
+    slot.window.free(slot);
+    if (this.#backlog.size > 0) return this.#sendNext();
+    if (this.#attempts.inFlight + this.#releases.inFlight > 0) return;
+    this.#attempts.restore();
+    this.#releases.restore();
+  }
+
+  overloadError(request: LockRequest, noEffect: boolean): LockBackendError {
+    return overloadError(request, Math.max(1, this.#backlog.size + this.#attempts.inFlight), noEffect);
+  }
+
+  /** Creates the error for a call that runs out of time before it is sent. It blames a backend that never answered. */
+  unsentError({ request, since }: Pick<Turn, "request" | "since">): LockBackendError {
+    const now = monotonicNow();
+    const isSilent = this.#lastReplyAt <= since && now - this.#lastReplyAt > this.#spareMs;
+    return isSilent
+      ? outageError(request.key, now - since, this.#lastFailure, true)
+      : this.overloadError(request, true);
+  }
+
+  /** How much longer than expected a reply may well take. */
+  get #spareMs(): number {
+    return 2 * this.#attempts.lastLatencyMs + minSpareMs;
+  }
+
+  #sendNext(): void {
+    // A sender may return its slot immediately, and a long backlog of those would overflow the stack.
+    if (this.#isSending) return;
+    this.#isSending = true;
+    try {
+      for (let turn = this.#backlog.next; turn !== undefined; turn = this.#backlog.next) {
+        const window = turn.priority === "release" ? this.#releases : this.#attempts;
+        if (!window.hasRoom) return;
+        const now = monotonicNow();
+        if (this.#isDoomed(turn, now)) {
+          this.#fail(turn, this.unsentError(turn));
+        } else {
+          this.#backlog.markSent(turn);
+          turn.sender.send(window.take(turn.request, now));
+        }
+      }
+    } finally {
+      this.#isSending = false;
+    }
+  }
+
+  /**
+   * Under a lasting overload, the oldest call is always about to time out. It therefore needs time to spare, but only to
+   * the extent that a newer call would make better use of the slot.
+   */
+  #isDoomed(turn: Turn, now: number): boolean {
+    const spareMs = Math.min(stepsOf(turn.request) * this.#spareMs, this.#backlog.leadMs(turn) / 2);
+    return now + this.#attempts.expectedLatencyMs + spareMs >= turn.sender.deadline;
+  }
+
+  #onOverdue(turn: Turn): void {
+    const { key, backendTimeout } = turn.request;
+    this.#fail(turn, outageError(key, backendTimeout, this.#lastFailure, !turn.isSent));
+    // The attempts may have been waiting only for this release.
+    if (turn.priority === "release") this.#sendNext();
+  }
+
+  #fail(turn: Turn, error: LockBackendError): void {
+    this.leave(turn);
+    turn.sender.fail(error);
+  }
+}

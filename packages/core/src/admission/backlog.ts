@@ -1,0 +1,98 @@
+import type { LockRequest } from "../api/lock-request.js";
+import { type Linked, LinkedList } from "../collections/linked-list.js";
+import type { LockBackendError } from "../errors/errors.js";
+import { monotonicNow } from "../time/clock.js";
+import type { Slot } from "./request-window.js";
+
+/**
+ * - `release`: gives up a lock.
+ * - `holder`: an attempt by a caller that already has a lock.
+ * - `due`: an attempt that loses something by waiting, such as its place in the backend's queue or a job's tick.
+ * - `new`: any other attempt.
+ */
+export type Priority = "release" | "holder" | "due" | "new";
+
+/** The code that waits in the backlog. Its methods must not throw. */
+export interface Sender {
+  /** The monotonic time after which a reply is of no use. */
+  readonly deadline: number;
+  /** Sends the request. The sender must return the slot to `Admission`. */
+  send(slot: Slot): void;
+  fail(error: LockBackendError): void;
+}
+
+/** One request's place in the backlog. */
+export class Turn implements Linked<Turn> {
+  previous: Turn | undefined;
+  next: Turn | undefined;
+  readonly request: LockRequest;
+  readonly since: number = monotonicNow();
+  priority: Priority;
+  /** A key's queue replaces the sender when it adopts a call, so that the call keeps its place. */
+  sender: Sender;
+  isSent = false;
+
+  constructor(request: LockRequest, priority: Priority, sender: Sender) {
+    this.request = request;
+    this.priority = priority;
+    this.sender = sender;
+  }
+}
+
+let sizeInProcess = 0;
+
+/** Returns the number of requests in all backlogs. */
+export function backlogOfProcess(): number {
+  return sizeInProcess;
+}
+
+/** The requests that wait to be sent to one backend, in FIFO order within each priority. */
+export class Backlog {
+  readonly #lists: Readonly<Record<Priority, LinkedList<Turn>>> = {
+    release: new LinkedList(),
+    holder: new LinkedList(),
+    due: new LinkedList(),
+    new: new LinkedList(),
+  };
+  #size = 0;
+  #wasDueLast = false;
+
+  get size(): number {
+    return this.#size;
+  }
+
+  /** Due attempts get every second turn. With more, the polls for many held keys would starve the free keys. */
+  get next(): Turn | undefined {
+    const { release, holder, due, new: fresh } = this.#lists;
+    const other = holder.first ?? fresh.first;
+    return release.first ?? (this.#wasDueLast ? (other ?? due.first) : (due.first ?? other));
+  }
+
+  /** Returns how much later than this request the newest one of its priority arrived. */
+  leadMs({ priority, since }: Turn): number {
+    return Math.max(0, (this.#lists[priority].last?.since ?? since) - since);
+  }
+
+  has(turn: Turn): boolean {
+    return this.#lists[turn.priority].has(turn);
+  }
+
+  add(turn: Turn): void {
+    this.#lists[turn.priority].push(turn);
+    this.#size += 1;
+    sizeInProcess += 1;
+  }
+
+  remove(turn: Turn): void {
+    if (!this.has(turn)) return;
+    this.#lists[turn.priority].remove(turn);
+    this.#size -= 1;
+    sizeInProcess -= 1;
+  }
+
+  markSent(turn: Turn): void {
+    this.remove(turn);
+    turn.isSent = true;
+    if (turn.priority !== "release") this.#wasDueLast = turn.priority === "due";
+  }
+}

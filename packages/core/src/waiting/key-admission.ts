@@ -1,0 +1,96 @@
+import type { Admission } from "../admission/admission.js";
+import type { Priority, Sender, Turn } from "../admission/backlog.js";
+import type { Slot } from "../admission/request-window.js";
+import type { LockBackendError } from "../errors/errors.js";
+import type { QueuedClaim } from "./queued-claim.js";
+import type { Waiter } from "./waiter.js";
+import type { WaiterGroup } from "./waiter-group.js";
+
+/** Queues the attempts for one key in the backlog. They all have the same priority, so they keep their order. */
+export class KeyAdmission {
+  readonly #admission: Admission;
+  readonly #turns = new Map<QueuedClaim, Turn>();
+  /** The place of an adopted call, which goes to the first claim. */
+  #adoptedTurn: Turn | undefined;
+  #priority: Priority = "new";
+  #wasBacklogged = false;
+
+  constructor(admission: Admission) {
+    this.#admission = admission;
+  }
+
+  adopt(turn: Turn): void {
+    this.#wasBacklogged = true;
+    this.#admission.unwatch(turn);
+    if (turn.isSent) return;
+    this.#adoptedTurn = turn;
+    this.#priority = turn.priority;
+  }
+
+  /** A caller that has a lock cannot overtake the earlier waiters for this key, so they inherit its priority. */
+  recordHolder(): void {
+    if (this.#priority === "new") this.#promote("holder");
+  }
+
+  /** From now on, the backend may keep the lock for one of these claims, and other processes then wait for it. */
+  recordReply(): void {
+    if (this.#priority !== "due") this.#promote("due");
+  }
+
+  /** Calls `send` when it is the claim's turn, unless the claim leaves first. */
+  enqueue(group: WaiterGroup, claim: QueuedClaim, send: (slot: Slot) => void): void {
+    // A claim that has asked before needs a release anyway, and its waiters should learn that the key was taken.
+    const mayBeShed = (): boolean => this.#priority !== "due" && !group.hasAttempted;
+    const sender: Sender = {
+      get deadline() {
+        return mayBeShed() ? group.lastDeadline : Number.POSITIVE_INFINITY;
+      },
+      send: (slot) => {
+        this.leave(claim);
+        send(slot);
+      },
+      fail: (error) => group.failAll(error),
+    };
+    const turn = this.#adoptedTurn ?? this.#admission.enqueue(group.request, this.#priority, sender);
+    turn.sender = sender;
+    this.#adoptedTurn = undefined;
+    this.#wasBacklogged = true;
+    this.#turns.set(claim, turn);
+    if (claim.unansweredSince !== undefined) claim.unansweredSince = Math.min(claim.unansweredSince, turn.since);
+  }
+
+  /** Returns how long the claim has been in the backlog while the backend answered. That time is not an outage. */
+  excusedMs(claim: QueuedClaim): number {
+    const turn = this.#turns.get(claim);
+    return turn === undefined ? 0 : this.#admission.silentSince(turn.since) - turn.since;
+  }
+
+  has(claim: QueuedClaim): boolean {
+    return this.#turns.has(claim);
+  }
+
+  leave(claim: QueuedClaim): void {
+    const turn = this.#turns.get(claim);
+    if (turn === undefined) return;
+    if (claim.unansweredSince !== undefined) claim.unansweredSince += this.excusedMs(claim);
+    this.#turns.delete(claim);
+    this.#admission.leave(turn);
+  }
+
+  /** Gives up the place of an adopted call if no claim has taken it. */
+  dropAdopted(): void {
+    if (this.#adoptedTurn !== undefined) this.#admission.leave(this.#adoptedTurn);
+    this.#adoptedTurn = undefined;
+  }
+
+  /** Returns the error for a waiter that timed out without finding the key taken, if other calls were the reason. */
+  errorFor({ request }: Waiter, group: WaiterGroup): LockBackendError | undefined {
+    const isOverload = this.#wasBacklogged || this.#admission.isOverloaded;
+    return isOverload ? this.#admission.overloadError(request, !group.hasAttempted) : undefined;
+  }
+
+  #promote(priority: Priority): void {
+    this.#priority = priority;
+    for (const turn of this.#turns.values()) this.#admission.promote(turn, priority);
+  }
+}
