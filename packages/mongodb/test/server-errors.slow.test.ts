@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { acquireById, releaseById } from "@dlock/core/recipes";
 import { startMongoDB } from "@dlock/testbed";
-import { name, requestFor, soon } from "@dlock/testbed/kit";
+import { name, requestFor, soon, until } from "@dlock/testbed/kit";
 import type { Document } from "mongodb";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { survivesStalledRelease } from "./stalled-release.js";
@@ -140,4 +140,26 @@ test("stalled attempts leave half of the pool to the application, and a connecti
   expect(await Promise.all(holders.map((holder) => holder.renew(60_000)))).toEqual([true, true]);
   await client.db().collection("products").findOne();
   expect(lockCommands(commands)).toEqual(["findAndModify", "findAndModify", "findAndModify", "update", "find"]);
+});
+
+test("a burst borrows the rest of a small pool, and returns it when the server stalls", async () => {
+  const { client } = clientFor(url, { maxPoolSize: 5, minPoolSize: 5 });
+  const provider = providerFor(client);
+  await provider.claim(requestFor(name())).tryAcquire(soon(10_000));
+  let inUse = 0;
+  client.on("connectionCheckedOut", () => (inUse += 1));
+  client.on("connectionCheckedIn", () => (inUse -= 1));
+  await failWrites({ blockConnection: true, blockTimeMS: 200 });
+  const errors: string[] = [];
+  for (let count = 0; count < 300; count++) {
+    provider
+      .claim(requestFor(name()))
+      .tryAcquire(soon(10_000))
+      .catch((error: Error) => errors.push(error.message));
+  }
+  await until(() => inUse >= 4);
+
+  await failWrites({ blockConnection: true, blockTimeMS: 10_000 });
+  const hasReturned = (): boolean => errors.some((message) => message.includes("returned the connection"));
+  await until(() => hasReturned() && inUse <= 2);
 });

@@ -207,16 +207,19 @@ export class Connection {
     const createTimeoutError = (): LockBackendError => this.timeoutError(!wasSent);
     const sendInSlot = async (database: Db): Promise<Reply> => {
       namespace = `${database.databaseName}.${this.collection}`;
-      slot = RequestLimiter.of(clientOf(database), this.#source.poolShare).request(options.isRenewal ?? false);
+      slot = RequestLimiter.of(clientOf(database), this.#source.poolShare).request(options.isRenewal ?? false, aborter);
+      let isAnswered = false;
       try {
         await slot.granted;
         this.#checkOpen();
         const maxTimeMS = Math.ceil(deadline - monotonicNow());
         if (maxTimeMS <= 0 || options.isAbandoned?.()) throw createTimeoutError();
         wasSent = true;
-        return await request(database, { maxTimeMS, signal: aborter.signal });
+        const reply = await request(database, { maxTimeMS, signal: aborter.signal });
+        isAnswered = true;
+        return reply;
       } finally {
-        slot.free();
+        slot.free(isAnswered);
       }
     };
     const call = async (): Promise<Reply> => {
