@@ -130,6 +130,13 @@ export class Admission {
       : this.overloadError(request, true);
   }
 
+  /** Returns an error if requests have only failed for the `backendTimeout` of a call that waits elsewhere. */
+  outageFor({ request, since }: Pick<Turn, "request" | "since">): LockBackendError | undefined {
+    const outageMs = monotonicNow() - this.silentSince(since);
+    if (this.#lastFailure === undefined || outageMs < request.backendTimeout) return undefined;
+    return outageError(request.key, outageMs, this.#lastFailure, true);
+  }
+
   /** How much longer than expected a reply may well take. */
   get #spareMs(): number {
     return 2 * this.#attempts.lastLatencyMs + minSpareMs;

@@ -12,4 +12,6 @@ export interface SetProgress {
   readonly keys?: readonly string[];
   /** The monotonic time at which the call had all its locks. */
   completedAt?: number;
+  /** `acquireAll` calls these when it has all its locks or has given up. */
+  endListeners?: (() => void)[];
 }

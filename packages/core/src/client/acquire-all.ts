@@ -56,6 +56,8 @@ export async function acquireAll(
   } catch (error) {
     await awaitConfirmation(releaseAll(held));
     throw error;
+  } finally {
+    for (const listener of progress.endListeners ?? []) listener();
   }
 
   async function acquireOne(key: string, keyOptions: AcquireOptions): Promise<LockHandle> {

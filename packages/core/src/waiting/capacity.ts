@@ -36,12 +36,11 @@ export function watchCapacity(
   const check = (): void => {
     if (!waiter.isWaiting) return;
     const held = holds.all().filter(({ keepAlive, key }) => !keepAlive.checkEnded() && usesCapacity(key));
-    // A wait with a deadline ends on its own, so it cannot cause a permanent deadlock.
-    const unbounded = allWaiters().filter(
-      ({ deadline, request }) => deadline === Number.POSITIVE_INFINITY && usesCapacity(request.key),
+    if (held.length < capacity.most) return;
+    const blockedHolds = new Set(
+      allWaiters().flatMap((other) => (other.capacity === capacity ? other.outerHolds : [])),
     );
-    const blockedHolds = new Set(unbounded.flatMap(({ outerHolds }) => outerHolds));
-    if (held.length < capacity.most || !held.every((hold) => blockedHolds.has(hold))) return;
+    if (!held.every((hold) => blockedHolds.has(hold))) return;
     const { key } = waiter.request;
     const message = `Cannot acquire "${key}": this process can hold ${capacity.most} locks at a time, and all of them belong to critical sections that are waiting for another lock. Nest fewer locks or, ${remedy}.`;
     waiter.fail(new LockBackendError(message, { key, noEffect: true }));

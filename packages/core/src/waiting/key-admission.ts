@@ -32,6 +32,11 @@ export class KeyAdmission {
     if (this.#priority === "new") this.#promote("holder");
   }
 
+  /** The attempt has only reached a queue in the adapter. */
+  recordLackOfSlot(): void {
+    this.#wasBacklogged = true;
+  }
+
   /** From now on, the backend may keep the lock for one of these claims, and other processes then wait for it. */
   recordReply(): void {
     if (this.#priority !== "due") this.#promote("due");
@@ -56,6 +61,7 @@ export class KeyAdmission {
     this.#adoptedTurn = undefined;
     this.#wasBacklogged = true;
     this.#turns.set(claim, turn);
+    // An adopted call has been waiting since before its claim was opened.
     if (claim.unansweredSince !== undefined) claim.unansweredSince = Math.min(claim.unansweredSince, turn.since);
   }
 

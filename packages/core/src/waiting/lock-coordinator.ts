@@ -5,7 +5,7 @@ import type { Slot } from "../admission/request-window.js";
 import type { Emitter } from "../api/emitter.js";
 import { callInfo, type LockRequest } from "../api/lock-request.js";
 import type { FencingToken } from "../contract/fencing-token.js";
-import type { LockProvider } from "../contract/provider.js";
+import type { HoldCapacity, LockProvider } from "../contract/provider.js";
 import { TransientMap } from "../collections/transient-map.js";
 import { asLockError, LockClosedError, type LockError } from "../errors/errors.js";
 import { HoldRegistry } from "../holds/hold-registry.js";
@@ -23,6 +23,7 @@ import { warnIfNotReleased } from "../warnings/not-released.js";
 import { StatusLookup } from "../warnings/status-lookup.js";
 import { PlannedTry } from "./planned-try.js";
 import type { FastPathAttempt } from "./queued-claim.js";
+import { SetReservations } from "./set-reservations.js";
 import { tryOnce } from "./try-once.js";
 import { WaitQueue } from "./wait-queue.js";
 import { Waiter } from "./waiter.js";
@@ -46,6 +47,7 @@ export class LockCoordinator {
    * created it and serves other calls.
    */
   readonly #queueContext = new AsyncResource("LOCK_QUEUE");
+  readonly #reservations = new WeakMap<HoldCapacity, SetReservations>();
   #isClosed = false;
   #hasWarnedOfShortTtl = false;
 
@@ -87,6 +89,7 @@ export class LockCoordinator {
         waiter.fail(asLockError(error, request.key));
       }
       const lock = await waiter.outcome;
+      if (lock && waiter.capacity) this.#reservationsOf(waiter.capacity).countHold(lock.hold);
       if (lock && this.emitter.hasListeners("acquired")) {
         const waited = monotonicNow() - waiter.since;
         this.emitter.emit("acquired", { ...callInfo(request), fencingToken: lock.fencingToken, waited });
@@ -176,17 +179,31 @@ export class LockCoordinator {
 
   /** Picks the path for a call: re-entry, a job's attempt, a non-blocking attempt, the fast path, or the queue. */
   #start(waiter: Waiter, section: Section | undefined, held: readonly LockHandle[]): void {
-    const { key, waitTimeout } = waiter.request;
+    const { key, waitTimeout, set } = waiter.request;
     if (section !== undefined) return section.join(waiter);
-    if (waitTimeout === 0) return this.#startTry(waiter, held);
     const capacity = this.provider.capacityFor?.(key);
+    waiter.capacity = capacity;
+    if (waitTimeout === 0) return this.#startTry(waiter, held);
     if (capacity !== undefined) {
       waiter.outerHolds = [...enclosingHolds(this.#holds), ...held.map(({ hold }) => hold)];
       if (waiter.outerHolds.length > 0) watchCapacity(capacity, waiter, this.#holds, () => this.#pendingWaiters());
       // Checking the enclosing locks may have revealed that one is lost. If this call uses that lock's signal, the call
       // has just been aborted.
       if (!waiter.isWaiting) return;
+      if (set?.keys)
+        return this.#reservationsOf(capacity).enter(set, waiter, held, () => this.#startWait(waiter, held));
     }
+    this.#startWait(waiter, held);
+  }
+
+  #reservationsOf(capacity: HoldCapacity): SetReservations {
+    const reservations = this.#reservations.get(capacity) ?? new SetReservations(capacity, this.#holds);
+    this.#reservations.set(capacity, reservations);
+    return reservations;
+  }
+
+  #startWait(waiter: Waiter, held: readonly LockHandle[]): void {
+    const { key } = waiter.request;
     if (this.#queues.get(key) === undefined && !this.#holds.has(key)) return this.#startUncontended(waiter, held);
     this.#holds.admissionFor(key).checkRoom(waiter.request);
     // Adopting a call can fail it, which ends the new queue.
@@ -220,7 +237,7 @@ export class LockCoordinator {
         if (attempt.reply === undefined) admission.free(slot);
       }
     };
-    const slot = admission.tryAdmit(waiter.request, waiter.since);
+    const slot = admission.tryAdmit(waiter.request);
     if (slot !== undefined) return send(slot);
     attempt.turn = enqueue(admission, waiter, held, send);
     // A later call for this key must find this one, or it could overtake it.

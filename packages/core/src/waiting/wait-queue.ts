@@ -2,6 +2,7 @@ import { AsyncResource } from "node:async_hooks";
 import type { Admission } from "../admission/admission.js";
 import type { Slot } from "../admission/request-window.js";
 import type { Grant, TrackedClaim } from "../claims/tracked-claim.js";
+import { lacksSlot } from "../contract/provider.js";
 import { asLockError, isRetryable, LockBackendError, type LockError } from "../errors/errors.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import { monotonicNow } from "../time/clock.js";
@@ -201,6 +202,7 @@ export class WaitQueue {
 
   #onRefused(group: WaiterGroup, claim: QueuedClaim): void {
     this.#recordReply(group, claim);
+    if (lacksSlot(claim.tracked.claim)) return this.#turns.recordLackOfSlot();
     this.#contention.recordRefusal(group.request, claim.tracked.claim.holder);
     group.reportContended(this.#holds.emitter);
   }

@@ -1,6 +1,7 @@
 import { AsyncResource } from "node:async_hooks";
 import type { Emitter } from "../api/emitter.js";
 import { callInfo, type LockRequest } from "../api/lock-request.js";
+import type { HoldCapacity } from "../contract/provider.js";
 import { asLockError, type LockError } from "../errors/errors.js";
 import type { Hold } from "../holds/hold.js";
 import type { LockHandle } from "../holds/lock-handle.js";
@@ -27,6 +28,10 @@ export class Waiter {
   readonly outcome: Promise<LockHandle | undefined>;
   /** Called once, synchronously, when the waiter settles. */
   onSettled: ((didAcquire: boolean) => void) | undefined;
+  /** Called once if the call finds its key taken. */
+  onContended: (() => void) | undefined;
+  /** The capacity that the lock counts against, if its backend has one. */
+  capacity: HoldCapacity | undefined;
   /** The holds that are known not to be released until this wait ends. Used for deadlock detection. */
   outerHolds: readonly Hold[] = [];
   /** The call's own place in the backlog, which it leaves when it settles. */
@@ -94,6 +99,7 @@ export class Waiter {
   reportContended(emitter: Emitter): void {
     if (this.#hasReportedContended) return;
     this.#hasReportedContended = true;
+    if (this.isWaiting) this.onContended?.();
     if (emitter.hasListeners("contended")) emitter.emit("contended", callInfo(this.request));
   }
 

@@ -29,17 +29,24 @@ test("when every lock that the process can hold waits for a further one, one wai
   expect(await second).toBe("done");
 });
 
+test("waits with a timeout count towards a deadlock", async () => {
+  const locks = await twoAtMost("x", "y");
+  const options = { waitTimeout: 9_000 };
+  const [first, second] = [nested(locks, "a", "x", options), nested(locks, "b", "y", options)];
+  await expect(first).rejects.toMatchObject({ code: "LOCK_BACKEND", key: "x" });
+  expect(await second).toBe("done");
+});
+
 test("the locks that acquireAll has so far wait for its next one", async () => {
   const locks = await twoAtMost("x", "y");
-  const [first, second] = [locks.acquireAll(["a", "x"]), locks.acquireAll(["b", "y"])];
+  const [first, second] = [locks.acquireAll(["a", "x"]), sleep(1).then(() => nested(locks, "b", "y"))];
   await expect(first).rejects.toMatchObject({ code: "LOCK_BACKEND", key: "x" });
-  await (await second).release();
+  expect(await second).toBe("done");
 });
 
 test.each<[string, (locks: Locks) => Promise<unknown>]>([
   ["there is room for a further lock", async () => {}],
   ["another section waits for nothing", (locks) => locks.withLock("b", () => sleep(2_000))],
-  ["another section waits with a deadline", (locks) => nested(locks, "b", "y", { waitTimeout: 9_000 })],
   ["another section waits for a lock that takes no place", (locks) => nested(locks, "b", "free")],
 ])("no wait fails while %s", async (_, other) => {
   const locks = await twoAtMost("x", "y", "free");

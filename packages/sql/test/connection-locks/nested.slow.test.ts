@@ -79,11 +79,23 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))(
       await (await locks.acquireAll(keys(3))).release();
     });
 
-    test("also fail if two of them occupy the connections that both need", async () => {
+    test("take turns if they are sets that each need all connections", async () => {
       const locks = await locksOf(2);
       const taking = [keys(2), keys(2)].map(async (some) => (await locks.acquireAll(some)).release());
       const outcomes = await Promise.allSettled(taking);
-      expect(outcomes.map(({ status }) => status).toSorted()).toEqual(["fulfilled", "rejected"]);
+      expect(outcomes.map(({ status }) => status).toSorted()).toEqual(["fulfilled", "fulfilled"]);
+    });
+
+    test("learn whether the key was taken or only the pool was full", async () => {
+      const locks = await locksOf(1);
+      const [taken, free] = [newKey(), newKey()];
+      const contended: string[] = [];
+      locks.on("contended", ({ key }) => contended.push(key));
+      await locks.acquire(taken);
+      await expect(locks.acquire(free, { waitTimeout: 1_000 })).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+      locks.acquire(taken).catch(() => {});
+      await until(() => contended.length > 0);
+      expect(contended).toEqual([taken]);
     });
   },
 );

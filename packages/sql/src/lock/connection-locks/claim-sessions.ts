@@ -10,15 +10,14 @@ import type { LockSession } from "./lock-session.js";
 import { waitInQueue } from "./queued-wait.js";
 import type { Revocations } from "./revocations.js";
 import type { SessionPool } from "./session-pool.js";
-import { defaultDeadline, type TokenTable } from "./token-table.js";
+import { bindingsOf, defaultDeadline, type TokenTable } from "./token-table.js";
 
 /** If a release gets no reply in this time, its session is terminated from another connection. */
 const releaseTimeoutMs = 1_000;
-/**
- * How long an attempt waits for a connection before it leaves the waiting to `waitTurn`. If locks are held only
- * briefly, a connection becomes free sooner.
- */
-const briefWaitMs = 200;
+/** How long an attempt waits for a shared session before it leaves the waiting to `waitTurn`. */
+const sharedWaitMs = 200;
+/** The same for a dedicated session. Core only sees the load on the pool as long as the attempts wait for it. */
+const dedicatedWaitMs = 2_000;
 /** How late the server may report a lock wait timeout. MySQL checks only once per second. */
 const serverTimeoutSlackMs = 1_500;
 
@@ -53,6 +52,7 @@ export class ClaimSessions {
   readonly #abandoned = new Set<LockSession>();
   /** When a healthy server must have replied to the current wait, at the latest with a timeout. */
   #replyDueAt = Number.POSITIVE_INFINITY;
+  #lacksSlot = false;
 
   constructor(context: ConnectionContext, target: LockTarget, willWait: boolean, ttl: number, released: Signal) {
     this.#context = context;
@@ -60,6 +60,11 @@ export class ClaimSessions {
     this.#willWait = willWait;
     this.#ttl = ttl;
     this.#released = released;
+  }
+
+  /** True if the last attempt got no connection, and the lock seemed to be free. */
+  get lacksSlot(): boolean {
+    return this.#lacksSlot;
   }
 
   /** Since when the server's reply has been overdue, or `undefined` if it is not. */
@@ -72,12 +77,25 @@ export class ClaimSessions {
    * not available.
    */
   async tryAcquire(deadline: number): Promise<SessionLock | undefined> {
-    const { pool, primitive, tokens } = this.#context;
-    await tokens.prepare({ deadline });
+    await this.#context.tokens.prepare({ deadline });
     const session = await this.#findSession(deadline);
-    if (session === undefined) return undefined;
+    if (session !== undefined) return this.#tryOn(session, deadline);
+    if (!this.#released.aborted) this.#lacksSlot = !(await this.#isHeld());
+    return undefined;
+  }
+
+  /** This needs no session, so a caller that times out on a full pool still learns whether its key was taken. */
+  async #isHeld(): Promise<boolean> {
+    const { primitive, tokens } = this.#context;
+    const { rows } = await tokens.query(primitive.heldQuery, bindingsOf(this.target), defaultDeadline());
+    return rows.length > 0;
+  }
+
+  async #tryOn(session: LockSession, deadline: number, signal?: Signal): Promise<SessionLock | undefined> {
+    const { pool, primitive, tokens } = this.#context;
+    this.#lacksSlot = false;
     try {
-      const acquired = await primitive.tryAcquire({ session, target: this.target, deadline });
+      const acquired = await primitive.tryAcquire({ session, target: this.target, deadline, signal });
       if (acquired !== undefined) {
         // Registering the lock starts the heartbeats, so the session survives however long issuing the token takes.
         session.register(this.target.id);
@@ -109,6 +127,8 @@ export class ClaimSessions {
       const sliceDeadline = primitive.sharesSessions ? monotonicNow() + waitSliceMs : Number.POSITIVE_INFINITY;
       const session = await pool.wait(find, sliceDeadline, signal, yieldToWaiters);
       if (session === undefined) return undefined;
+      // If the key is taken after all, core has to hear of it from another attempt.
+      if (this.#lacksSlot && !primitive.sharesSessions) return this.#tryOn(session, defaultDeadline(), signal);
       const acquired = await this.#waitOn(session, signal);
       if (acquired !== undefined) return { ...acquired, session };
       if (this.#abandoned.has(session)) return undefined;
@@ -167,7 +187,10 @@ export class ClaimSessions {
       primitive.sharesSessions ? pool.getShared(this.target.id, this.#ttl) : pool.getDedicated(this.#ttl);
     // Do not queue behind claims that need a dedicated session if this lock can share one.
     const yieldToWaiters = this.#willWait && !primitive.sharesSessions;
-    const waitDeadline = this.#willWait ? Math.min(deadline, monotonicNow() + briefWaitMs) : deadline;
+    const now = monotonicNow();
+    // A statement that starts just before the deadline would time out and destroy its connection.
+    const waitMs = Math.min(primitive.sharesSessions ? sharedWaitMs : dedicatedWaitMs, (deadline - now) * 0.75);
+    const waitDeadline = this.#willWait ? now + waitMs : deadline;
     const session = await pool.wait(find, waitDeadline, this.#released, yieldToWaiters);
     if (session !== undefined || this.#willWait) return session;
     if (this.#released.aborted) throw noConnectionError("the call was aborted");

@@ -63,6 +63,10 @@ export class ConnectionClaim implements SessionClaim {
     return this.#sessions.silentSince;
   }
 
+  get lacksSlot(): boolean {
+    return this.#sessions.lacksSlot;
+  }
+
   tryAcquire(deadline: number): Promise<FencingToken | undefined> {
     return this.#steps.tryAcquire(
       deadline,
