@@ -29,6 +29,8 @@ export interface BenchServer {
   readonly cleanUpDelayMs?: number;
   /** Injects a fault into a backend with several servers. A pause lasts until the next call. */
   injectFault?(fault: Load["fault"]): Promise<void>;
+  /** Pauses all servers, and resolves when they run again. */
+  freeze?(ms: number): Promise<void>;
   /** Resolves with the server's counters, which only grow. */
   usage?(): Promise<Figures>;
   /** Resolves with how often the server has flushed to disk. */
@@ -42,6 +44,8 @@ export interface BenchServer {
 
 interface StartedServer {
   readonly url: string;
+  readonly server?: Server;
+  readonly nodes?: readonly { readonly server: Server }[];
   stop(): Promise<void>;
 }
 
@@ -149,7 +153,13 @@ export function startServer(name: ServerName): Promise<BenchServer> {
 }
 
 function basicsOf(server: StartedServer): BenchServer {
-  return { url: server.url, stop: () => server.stop() };
+  const freeze = async (ms: number): Promise<void> => {
+    const processes = (server.nodes ?? [server]).flatMap((node) => node.server ?? []);
+    await Promise.all(processes.map((each) => each.pause()));
+    await delay(ms);
+    await Promise.all(processes.map((each) => each.resume()));
+  };
+  return { url: server.url, freeze, stop: () => server.stop() };
 }
 
 /** `findMinority` resolves with servers that can fail while a majority remains. */

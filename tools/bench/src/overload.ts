@@ -1,0 +1,87 @@
+// Prints how each backend copes with a burst, a surge and a freeze. See the README for the columns.
+import { fork } from "node:child_process";
+import { once } from "node:events";
+import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
+import { freezeMs, observedRecoveryMs, runStep, type Step, type StepResult } from "./overload/steps.js";
+import { type BenchServer, startServer } from "./servers/start-server.js";
+import { comparisons } from "./subjects/all-comparisons.js";
+
+const sql = ["postgres", "mariadb"].flatMap((server) =>
+  ["version", "for-update", "advisory"].map((strategy) => `${server}-${strategy}`),
+);
+const backends = ["redis", "redis-quorum", ...sql, "zookeeper", "mongodb"];
+const maxStepMs = 300_000;
+
+const { values } = parseArgs({
+  options: { only: { type: "string" }, large: { type: "boolean" }, step: { type: "string" } },
+});
+if (values.step === undefined) {
+  const names = values.only?.split(",") ?? (values.large ? ["redis", "postgres-version"] : backends);
+  const last = values.large ? ["acquireAll"] : ["surge", "after the surge", "after a freeze"];
+  const columns = ["backend", "capacity", "burst", "peer's burst", ...last, "held lock"];
+  printRow(columns);
+  printRow(columns.map(() => "---"));
+  for (const name of names) printRow(await measureBackend(name));
+} else {
+  process.on("disconnect", () => process.exit());
+  const result = await runStep(JSON.parse(values.step) as Step, () => process.send?.("ready"));
+  process.send?.(result, () => process.exit());
+}
+
+function printRow(cells: readonly string[]): void {
+  console.log(`| ${cells.join(" | ")} |`);
+}
+
+async function measureBackend(name: string): Promise<readonly string[]> {
+  const comparison = comparisons.find((each) => each.name === name);
+  if (comparison === undefined || !backends.includes(name)) throw new Error(`--only takes ${backends.join(", ")}.`);
+  const server = await startServer(comparison.server);
+  const url = sql.includes(name) ? `${server.url}?strategy=${name.slice(comparison.server.length + 1)}` : server.url;
+  let hasLostLock = false;
+  const run = async (kind: Step["kind"], size: number): Promise<StepResult> => {
+    const result = await runInChild(server, { kind, url, size });
+    hasLostLock ||= result.hasLostLock;
+    return result;
+  };
+  const cells = [name];
+  try {
+    const { rate: capacity } = await run("capacity", 0);
+    const share = ({ rate }: StepResult): string => (rate / capacity).toFixed(2);
+    const summary = (result: StepResult): string =>
+      `${share(result)}, ${result.failures} failed, ${result.megabytes} MB`;
+    const size = values.large ? 100_000 : 10_000;
+    cells.push(`${Math.round(capacity)}/s`, summary(await run("burst", size)));
+    cells.push(await runInChild(server, { kind: "burst", url: server.url, size, peerOf: name }).then(summary, String));
+    if (values.large) {
+      cells.push(summary(await run("set", size)));
+    } else {
+      const surge = await run("surge", capacity);
+      cells.push(share(surge), recovery(surge), recovery(await run("freeze", capacity)));
+    }
+    return [...cells, hasLostLock ? "LOST" : "kept"];
+  } catch (error) {
+    process.exitCode = 1;
+    return [...cells, String(error)];
+  } finally {
+    await server.stop();
+  }
+}
+
+function recovery({ recoveryMs }: StepResult): string {
+  return recoveryMs > observedRecoveryMs - 500 ? "not recovered" : `${(recoveryMs / 1_000).toFixed(1)} s`;
+}
+
+async function runInChild(server: BenchServer, step: Step): Promise<StepResult> {
+  const child = fork(fileURLToPath(import.meta.url), ["--step", JSON.stringify(step)], { timeout: maxStepMs });
+  let result: StepResult | undefined;
+  let frozen: Promise<void> | undefined;
+  child.on("message", (message: StepResult | "ready") => {
+    if (message !== "ready") result = message;
+    else if (step.kind === "freeze") frozen = server.freeze?.(freezeMs);
+  });
+  await once(child, "close");
+  await frozen;
+  if (result === undefined) throw new Error(`the ${step.kind} did not finish`);
+  return result;
+}
