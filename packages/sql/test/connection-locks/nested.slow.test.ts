@@ -91,7 +91,8 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))(
       const [taken, free] = [newKey(), newKey()];
       const contended: string[] = [];
       locks.on("contended", ({ key }) => contended.push(key));
-      await locks.acquire(taken);
+      await (await locksOf(1)).acquire(taken);
+      await locks.acquire(newKey());
       await expect(locks.acquire(free, { waitTimeout: 1_000 })).rejects.toMatchObject({ code: "LOCK_BACKEND" });
       locks.acquire(taken).catch(() => {});
       await until(() => contended.length > 0);

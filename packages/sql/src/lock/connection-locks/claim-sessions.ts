@@ -86,7 +86,8 @@ export class ClaimSessions {
 
   /** This needs no session, so a caller that times out on a full pool still learns whether its key was taken. */
   async #isHeld(): Promise<boolean> {
-    const { primitive, tokens } = this.#context;
+    const { pool, primitive, tokens } = this.#context;
+    if (pool.hasLock(this.target.id)) return true;
     const { rows } = await tokens.query(primitive.heldQuery, bindingsOf(this.target), defaultDeadline());
     return rows.length > 0;
   }
@@ -189,7 +190,7 @@ export class ClaimSessions {
     const yieldToWaiters = this.#willWait && !primitive.sharesSessions;
     const now = monotonicNow();
     // A statement that starts just before the deadline would time out and destroy its connection.
-    const waitMs = Math.min(primitive.sharesSessions ? sharedWaitMs : dedicatedWaitMs, (deadline - now) * 0.75);
+    const waitMs = Math.min(primitive.sharesSessions ? sharedWaitMs : dedicatedWaitMs, ((deadline - now) * 2) / 3);
     const waitDeadline = this.#willWait ? now + waitMs : deadline;
     const session = await pool.wait(find, waitDeadline, this.#released, yieldToWaiters);
     if (session !== undefined || this.#willWait) return session;

@@ -64,6 +64,10 @@ export class SessionPool {
     return found;
   }
 
+  hasLock(id: string): boolean {
+    return [...this.#sessions].some((session) => session.hasLock(id));
+  }
+
   get hasWaiters(): boolean {
     return !this.#queue.isEmpty;
   }
