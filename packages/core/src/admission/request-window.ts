@@ -18,7 +18,8 @@ const jitterMs = 50;
 const gain = 1 / 4;
 
 /** Returns how many replies in a row a call needs. The bound keeps one large set from slowing down all other calls. */
-export function stepsOf({ set }: LockRequest): number {
+export function stepsOf({ set, idStep }: LockRequest): number {
+  if (idStep !== undefined) return 3;
   return set === undefined ? 1 : Math.min(set.keys?.length ?? 2, 8);
 }
 

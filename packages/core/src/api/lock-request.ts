@@ -39,6 +39,8 @@ export interface LockRequest {
   readonly plan?: TryPlan | undefined;
   /** If set, a single attempt uses this claim instead of a new one. Resuming a ticket sets it. */
   readonly claim?: Claim | undefined;
+  /** Set for `acquireById`, which first looks for its id and then acquires. Only the first step queues as new work. */
+  readonly idStep?: "look-up" | "acquire" | undefined;
 }
 
 /** The values used for options that a call omits. */

@@ -121,6 +121,10 @@ export class LockCoordinator {
     return enclosingSection(this.#holds, key) !== undefined;
   }
 
+  admissionFor(key: string): Admission {
+    return this.#holds.admissionFor(key);
+  }
+
   /** Throws `LockClosedError` after `close`. */
   checkOpen(key?: string): void {
     if (this.#isClosed) throw new LockClosedError(key);
@@ -190,8 +194,9 @@ export class LockCoordinator {
       // Checking the enclosing locks may have revealed that one is lost. If this call uses that lock's signal, the call
       // has just been aborted.
       if (!waiter.isWaiting) return;
-      if (set?.keys)
+      if (set?.keys) {
         return this.#reservationsOf(capacity).enter(set, waiter, held, () => this.#startWait(waiter, held));
+      }
     }
     this.#startWait(waiter, held);
   }
@@ -318,8 +323,9 @@ function enqueue(admission: Admission, waiter: Waiter, held: readonly LockHandle
 }
 
 /** Call this in the caller's async context. */
-function priorityOf({ plan, claim, set, waitTimeout }: LockRequest, held: readonly LockHandle[]): Priority {
+function priorityOf({ plan, claim, idStep, set, waitTimeout }: LockRequest, held: readonly LockHandle[]): Priority {
   if (plan !== undefined) return "due";
+  if (idStep === "acquire") return "holder";
   const hasTicket = claim !== undefined;
   const hasGate = set?.kind === "permits" && waitTimeout > 0;
   return held.length > 0 || hasTicket || hasGate || isInAnySection() ? "holder" : "new";

@@ -107,11 +107,12 @@ async function openLoop(cycle: Cycle, firstRate: number, firstMs: number, laterR
   while (elapsedMs() < firstMs + observedRecoveryMs) {
     const ms = elapsedMs();
     const due = (firstRate * Math.min(ms, firstMs) + laterRate * Math.max(0, ms - firstMs)) / 1_000;
-    for (; totals.sent < due; totals.sent++)
+    for (; totals.sent < due; totals.sent++) {
       cycle().then(
         () => record(ms, true),
         () => record(ms, false),
       );
+    }
     await sleep(5);
   }
   while (totals.succeeded + totals.failures < totals.sent) await sleep(20);
