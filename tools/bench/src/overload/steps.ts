@@ -43,10 +43,10 @@ export async function runStep({ kind, url, size, peerOf }: Step, onReady: () => 
   const bystander = await locks?.acquire(newKey());
   const options = kind === "surge" || kind === "freeze" ? { waitTimeout: 2_000 } : {};
   const cycle = locks ? () => locks.withLock(newKey(), options, () => {}) : await openPeer(peerOf, url);
-  await burst(cycle, 200);
+  await capacity(cycle, 2_000);
   onReady();
   const measure: Record<Step["kind"], () => Promise<Figures>> = {
-    capacity: () => capacity(cycle, 2_000).then(() => capacity(cycle, 3_000)),
+    capacity: () => capacity(cycle, 3_000),
     burst: () => burst(cycle, size),
     async set() {
       const since = performance.now();
