@@ -1,10 +1,12 @@
 import type { LockRequest } from "../api/lock-request.js";
 import type { LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
+import { delay } from "../time/delay.js";
 import { outageError, overloadError } from "./admission-errors.js";
 import { Backlog, type Priority, type Sender, Turn } from "./backlog.js";
 import { RequestWindow, type Slot, stepsOf } from "./request-window.js";
 import { SilenceWatch } from "./silence-watch.js";
+import { WaitEstimate } from "./wait-estimate.js";
 
 /** Further calls are refused, because the process would run out of memory and lose the locks that it holds. */
 const maxBacklog = 500_000;
@@ -20,6 +22,7 @@ export class Admission {
   /** Releases have their own window, because the attempts in flight may be waiting for the connections that they free. */
   readonly #releases = new RequestWindow();
   readonly #backlog = new Backlog();
+  readonly #estimate = new WaitEstimate();
   readonly #silence = new SilenceWatch(
     (since) => this.silentSince(since),
     (turn) => this.#onOverdue(turn),
@@ -27,16 +30,33 @@ export class Admission {
   #lastReplyAt = Number.NEGATIVE_INFINITY;
   /** The latest error since the last reply. */
   #lastFailure: unknown;
+  #lastRefusalAt = Number.NEGATIVE_INFINITY;
   #isSending = false;
+  #refusalDelay: Promise<void> | undefined;
 
   /** True if the number of calls explains why one of them has had no reply. */
   get isOverloaded(): boolean {
     return this.#backlog.size > 0 || this.#attempts.isCongested;
   }
 
-  /** Throws `LockBackendError` if the backlog is at its limit. */
-  checkRoom(request: LockRequest): void {
-    if (this.#backlog.size >= maxBacklog) throw this.overloadError(request, true);
+  /** True if no further call may join the backlog. */
+  get isFull(): boolean {
+    return this.#backlog.size >= maxBacklog;
+  }
+
+  /** True if a new call would be dropped from the backlog anyway. */
+  isHopeless({ waitTimeout }: LockRequest): boolean {
+    return waitTimeout > 0 && this.#estimate.isHopeless(this.#backlog.newCount, waitTimeout);
+  }
+
+  /** Await this before refusing a call. Otherwise a caller that retries in a loop would keep Node from reading replies. */
+  beforeRefusal(): Promise<void> {
+    this.#estimate.recordRefusal();
+    this.#lastRefusalAt = monotonicNow();
+    this.#refusalDelay ??= delay(1, { background: false }).then(() => {
+      this.#refusalDelay = undefined;
+    });
+    return this.#refusalDelay;
   }
 
   /** Returns a slot if an attempt may be sent now. Return it with `answered`, `failed` or `free`. */
@@ -52,6 +72,7 @@ export class Admission {
   /** Queues a request that was not admitted. The sender is never called before this returns. */
   enqueue(request: LockRequest, priority: Priority, sender: Sender): Turn {
     const turn = new Turn(request, priority, sender);
+    this.#estimate.recordArrival(turn, this.#backlog.newCount);
     this.#backlog.add(turn);
     return turn;
   }
@@ -121,9 +142,10 @@ export class Admission {
     return overloadError(request, Math.max(1, this.#backlog.size + this.#attempts.inFlight), noEffect);
   }
 
-  /** Creates the error for a call that runs out of time before it is sent. It blames a backend that never answered. */
-  unsentError({ request, since }: Pick<Turn, "request" | "since">): LockBackendError {
+  /** Records that a call has run out of time unsent. Returns its error, which blames a backend that never answered. */
+  drop({ request, since }: Pick<Turn, "request" | "since">): LockBackendError {
     const now = monotonicNow();
+    this.#estimate.recordDrop();
     const isSilent = this.#lastReplyAt <= since && now - this.#lastReplyAt > this.#spareMs;
     return isSilent
       ? outageError(request.key, now - since, this.#lastFailure, true)
@@ -152,9 +174,10 @@ export class Admission {
         if (!window.hasRoom) return;
         const now = monotonicNow();
         if (this.#isDoomed(turn, now)) {
-          this.#fail(turn, this.unsentError(turn));
+          this.#fail(turn, this.drop(turn));
         } else {
           this.#backlog.markSent(turn);
+          if (turn.priority === "new") this.#estimate.recordSent(turn, window.inFlight, now);
           turn.sender.send(window.take(turn.request, now));
         }
       }
@@ -168,7 +191,9 @@ export class Admission {
    * the extent that a newer call would make better use of the slot.
    */
   #isDoomed(turn: Turn, now: number): boolean {
-    const spareMs = Math.min(stepsOf(turn.request) * this.#spareMs, this.#backlog.leadMs(turn) / 2);
+    const refusedLeadMs = turn.priority === "new" ? this.#lastRefusalAt - turn.since : 0;
+    const leadMs = Math.max(this.#backlog.leadMs(turn), refusedLeadMs);
+    const spareMs = Math.min(stepsOf(turn.request) * this.#spareMs, leadMs / 2);
     return now + this.#attempts.expectedLatencyMs + spareMs >= turn.sender.deadline;
   }
 

@@ -31,6 +31,9 @@ export class Turn implements Linked<Turn> {
   /** A key's queue replaces the sender when it adopts a call, so that the call keeps its place. */
   sender: Sender;
   isSent = false;
+  // The state of the `WaitEstimate` when this request arrived.
+  sentBefore = 0;
+  earlierMsPerTurn = 0;
 
   constructor(request: LockRequest, priority: Priority, sender: Sender) {
     this.request = request;
@@ -59,6 +62,10 @@ export class Backlog {
 
   get size(): number {
     return this.#size;
+  }
+
+  get newCount(): number {
+    return this.#lists.new.size;
   }
 
   /** Due attempts get every second turn. With more, the polls for many held keys would starve the free keys. */

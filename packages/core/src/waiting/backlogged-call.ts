@@ -12,11 +12,10 @@ export class BackloggedCall implements Sender {
   readonly #waiter: Waiter;
   readonly #start: (slot: Slot) => void;
 
-  /** `start` runs in the caller's async context. Throws `LockBackendError` if the backlog is full. */
+  /** `start` runs in the caller's async context. */
   constructor(admission: Admission, waiter: Waiter, priority: Priority, start: (slot: Slot) => void) {
     const { request, since } = waiter;
     const { plan, backendTimeout } = request;
-    admission.checkRoom(request);
     // A job that asks too late could find the lock free although another instance has already run this tick.
     this.deadline = plan ? Math.max(plan.retryUntil, plan.recheckUntil, since + backendTimeout) : waiter.deadline;
     this.#admission = admission;

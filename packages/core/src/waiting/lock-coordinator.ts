@@ -1,6 +1,6 @@
 import { AsyncResource } from "node:async_hooks";
 import type { Admission } from "../admission/admission.js";
-import type { Priority, Turn } from "../admission/backlog.js";
+import { backlogOfProcess, type Priority, type Turn } from "../admission/backlog.js";
 import type { Slot } from "../admission/request-window.js";
 import type { Emitter } from "../api/emitter.js";
 import { callInfo, type LockRequest } from "../api/lock-request.js";
@@ -71,6 +71,15 @@ export class LockCoordinator {
     const section = request.isTryCall && !request.reentrant ? undefined : enclosingSection(this.#holds, request.key);
     if (section?.admits(request) === false) return undefined;
     this.checkOpen(request.key);
+    if (section === undefined && this.#mustRefuse(request, held)) {
+      const admission = this.admissionFor(request.key);
+      await admission.beforeRefusal();
+      const reason = admission.overloadError(request, true);
+      if (this.emitter.hasListeners("abandoned")) {
+        this.emitter.emit("abandoned", { ...callInfo(request), waited: 0, reason });
+      }
+      throw reason;
+    }
     const waiter = new Waiter(request, () => this.#holds.timeoutError(request));
     this.#waiters.set(waiter.order, waiter);
     beginCall();
@@ -181,6 +190,16 @@ export class LockCoordinator {
     }
   }
 
+  #mustRefuse(request: LockRequest, held: readonly LockHandle[]): boolean {
+    const { key, signal } = request;
+    if (backlogOfProcess() === 0 || signal?.aborted) return false;
+    const admission = this.admissionFor(key);
+    if (admission.isFull) return true;
+    if (!admission.isHopeless(request) || priorityOf(request, held) !== "new") return false;
+    // A call for a key that is in use here may share a claim, or find the key taken.
+    return this.#queues.get(key) === undefined && !this.#holds.has(key);
+  }
+
   /** Picks the path for a call: re-entry, a job's attempt, a non-blocking attempt, the fast path, or the queue. */
   #start(waiter: Waiter, section: Section | undefined, held: readonly LockHandle[]): void {
     const { key, waitTimeout, set } = waiter.request;
@@ -210,7 +229,6 @@ export class LockCoordinator {
   #startWait(waiter: Waiter, held: readonly LockHandle[]): void {
     const { key } = waiter.request;
     if (this.#queues.get(key) === undefined && !this.#holds.has(key)) return this.#startUncontended(waiter, held);
-    this.#holds.admissionFor(key).checkRoom(waiter.request);
     // Adopting a call can fail it, which ends the new queue.
     this.#queueOf(key);
     const queue = this.#queueOf(key);
@@ -248,7 +266,7 @@ export class LockCoordinator {
     // A later call for this key must find this one, or it could overtake it.
     this.#queues.set(key, attempt);
     waiter.setCallbacks(
-      () => admission.unsentError(waiter),
+      () => admission.drop(waiter),
       () => this.#queues.delete(key),
     );
   }

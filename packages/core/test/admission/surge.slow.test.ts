@@ -78,3 +78,22 @@ test("a link that gets longer under a steady load is filled", async () => {
   const { successes } = await callAtRates(repeat(500, 3), (index) => locks.withLock(`${index}`, () => {}));
   expect(successes[2]).toBeGreaterThanOrEqual(450);
 });
+
+test("in a lasting surge, surplus calls are refused on arrival, after a turn of the event loop", async () => {
+  await using locks = await createLocks(new LimitedServer(100).provider, { waitTimeout: 2_000 });
+  const durations: number[] = [];
+  await callAtRates(repeat(150, 6), async (index) => {
+    const since = performance.now();
+    await locks.withLock(`${index}`, () => {}).catch(() => durations.push(performance.now() - since));
+  });
+  expect(Math.min(...durations)).toBe(1);
+  expect(durations.filter((ms) => ms === 1).length).toBeGreaterThan(durations.length / 2);
+});
+
+test("a stall that is shorter than waitTimeout fails no call", async () => {
+  const server = new LimitedServer(2_000);
+  await using locks = await createLocks(server.provider, { waitTimeout: 2_000 });
+  server.freeze(1_080);
+  const { errors } = await callAtRates(repeat(300, 2), (index) => locks.withLock(`${index}`, () => {}));
+  expect(errors).toEqual([]);
+});

@@ -1,0 +1,49 @@
+import { monotonicNow } from "../time/clock.js";
+import type { Turn } from "./backlog.js";
+
+/** A shorter wait says too little about the speed of the backlog to refuse a first call. */
+const minMeasuredWaitMs = 100;
+/** An overload counts as over after this long without a dropped or refused call. */
+const sheddingMs = 2_000;
+
+/**
+ * Predicts whether a new call would run out of time in the backlog. Keeping such calls until then takes so much CPU time
+ * that a surge would leave none for the others.
+ */
+export class WaitEstimate {
+  #sentCount = 0;
+  #lastMsPerTurn = 0;
+  /** One stall distorts a measurement, so this is the lower of two that do not overlap. */
+  #confirmedMsPerTurn = 0;
+  #sheddingUntil = Number.NEGATIVE_INFINITY;
+
+  /** `ahead` is the number of new attempts in the backlog. */
+  recordArrival(turn: Turn, ahead: number): void {
+    if (ahead === 0) this.#confirmedMsPerTurn = 0;
+    turn.sentBefore = this.#sentCount;
+    turn.earlierMsPerTurn = this.#lastMsPerTurn;
+  }
+
+  recordSent(turn: Turn, inFlight: number, now: number): void {
+    const waitedMs = now - turn.since;
+    this.#sentCount += 1;
+    // Replies come in batches, so even the first in line may wait as long as a whole window takes.
+    this.#lastMsPerTurn = waitedMs / Math.max(inFlight, this.#sentCount - turn.sentBefore);
+    this.#confirmedMsPerTurn = waitedMs < minMeasuredWaitMs ? 0 : Math.min(this.#lastMsPerTurn, turn.earlierMsPerTurn);
+  }
+
+  /** Records that a call has run out of time, which proves the overload. */
+  recordDrop(): void {
+    this.#sheddingUntil = monotonicNow() + sheddingMs;
+  }
+
+  /** A refusal proves nothing, but shows that a proven overload continues. */
+  recordRefusal(): void {
+    if (monotonicNow() < this.#sheddingUntil) this.recordDrop();
+  }
+
+  isHopeless(ahead: number, waitTimeout: number): boolean {
+    if (monotonicNow() < this.#sheddingUntil) return ahead * this.#lastMsPerTurn > waitTimeout / 3;
+    return ahead * this.#confirmedMsPerTurn > waitTimeout;
+  }
+}
