@@ -1,8 +1,11 @@
 import { AsyncResource } from "node:async_hooks";
+import type { Admission } from "../admission/admission.js";
+import { backlogOfProcess, type Priority, type Turn } from "../admission/backlog.js";
+import type { Slot } from "../admission/request-window.js";
 import type { Emitter } from "../api/emitter.js";
 import { callInfo, type LockRequest } from "../api/lock-request.js";
 import type { FencingToken } from "../contract/fencing-token.js";
-import type { LockProvider } from "../contract/provider.js";
+import type { HoldCapacity, LockProvider } from "../contract/provider.js";
 import { TransientMap } from "../collections/transient-map.js";
 import { asLockError, LockClosedError, type LockError } from "../errors/errors.js";
 import { HoldRegistry } from "../holds/hold-registry.js";
@@ -11,14 +14,16 @@ import { monotonicNow } from "../time/clock.js";
 import { settledWithin } from "../time/delay.js";
 import { beginCall, endCall } from "../time/keep-process-alive.js";
 import { onAbort } from "../time/on-abort.js";
+import { BackloggedCall } from "./backlogged-call.js";
 import { watchCapacity } from "./capacity.js";
-import { enclosingHolds, enclosingSection, type Section } from "./section.js";
+import { enclosingHolds, enclosingSection, isInAnySection, type Section } from "./section.js";
 import { hasReservedKey, reservedKeyWarning } from "../warnings/reserved-key.js";
 import { minSafeTtlMs, shortTtlWarning } from "../warnings/short-ttl.js";
 import { warnIfNotReleased } from "../warnings/not-released.js";
 import { StatusLookup } from "../warnings/status-lookup.js";
 import { PlannedTry } from "./planned-try.js";
 import type { FastPathAttempt } from "./queued-claim.js";
+import { SetReservations } from "./set-reservations.js";
 import { tryOnce } from "./try-once.js";
 import { WaitQueue } from "./wait-queue.js";
 import { Waiter } from "./waiter.js";
@@ -42,6 +47,7 @@ export class LockCoordinator {
    * created it and serves other calls.
    */
   readonly #queueContext = new AsyncResource("LOCK_QUEUE");
+  readonly #reservations = new WeakMap<HoldCapacity, SetReservations>();
   #isClosed = false;
   #hasWarnedOfShortTtl = false;
 
@@ -65,6 +71,15 @@ export class LockCoordinator {
     const section = request.isTryCall && !request.reentrant ? undefined : enclosingSection(this.#holds, request.key);
     if (section?.admits(request) === false) return undefined;
     this.checkOpen(request.key);
+    if (section === undefined && this.#mustRefuse(request, held)) {
+      const admission = this.admissionFor(request.key);
+      await admission.beforeRefusal();
+      const reason = admission.overloadError(request, true);
+      if (this.emitter.hasListeners("abandoned")) {
+        this.emitter.emit("abandoned", { ...callInfo(request), waited: 0, reason });
+      }
+      throw reason;
+    }
     const waiter = new Waiter(request, () => this.#holds.timeoutError(request));
     this.#waiters.set(waiter.order, waiter);
     beginCall();
@@ -83,6 +98,7 @@ export class LockCoordinator {
         waiter.fail(asLockError(error, request.key));
       }
       const lock = await waiter.outcome;
+      if (lock && waiter.capacity) this.#reservationsOf(waiter.capacity).countHold(lock.hold);
       if (lock && this.emitter.hasListeners("acquired")) {
         const waited = monotonicNow() - waiter.since;
         this.emitter.emit("acquired", { ...callInfo(request), fencingToken: lock.fencingToken, waited });
@@ -112,6 +128,10 @@ export class LockCoordinator {
   /** True if the caller runs inside a section that holds the key. */
   isInsideSection(key: string): boolean {
     return enclosingSection(this.#holds, key) !== undefined;
+  }
+
+  admissionFor(key: string): Admission {
+    return this.#holds.admissionFor(key);
   }
 
   /** Throws `LockClosedError` after `close`. */
@@ -170,29 +190,85 @@ export class LockCoordinator {
     }
   }
 
+  #mustRefuse(request: LockRequest, held: readonly LockHandle[]): boolean {
+    const { key, signal } = request;
+    if (backlogOfProcess() === 0 || signal?.aborted) return false;
+    const admission = this.admissionFor(key);
+    if (admission.isFull) return true;
+    if (!admission.isHopeless(request) || priorityOf(request, held) !== "new") return false;
+    // A call for a key that is in use here may share a claim, or find the key taken.
+    return this.#queues.get(key) === undefined && !this.#holds.has(key);
+  }
+
   /** Picks the path for a call: re-entry, a job's attempt, a non-blocking attempt, the fast path, or the queue. */
   #start(waiter: Waiter, section: Section | undefined, held: readonly LockHandle[]): void {
-    const { key, waitTimeout, plan } = waiter.request;
+    const { key, waitTimeout, set } = waiter.request;
     if (section !== undefined) return section.join(waiter);
-    if (plan !== undefined) return new PlannedTry(this.#holds, waiter, plan).start();
-    if (waitTimeout === 0) {
-      void tryOnce(this.#holds, waiter);
-      return;
-    }
     const capacity = this.provider.capacityFor?.(key);
+    waiter.capacity = capacity;
+    if (waitTimeout === 0) return this.#startTry(waiter, held);
     if (capacity !== undefined) {
       waiter.outerHolds = [...enclosingHolds(this.#holds), ...held.map(({ hold }) => hold)];
       if (waiter.outerHolds.length > 0) watchCapacity(capacity, waiter, this.#holds, () => this.#pendingWaiters());
       // Checking the enclosing locks may have revealed that one is lost. If this call uses that lock's signal, the call
       // has just been aborted.
       if (!waiter.isWaiting) return;
+      if (set?.keys) {
+        return this.#reservationsOf(capacity).enter(set, waiter, held, () => this.#startWait(waiter, held));
+      }
     }
-    if (this.#queues.get(key) === undefined && !this.#holds.has(key)) {
-      return this.#queueContext.runInAsyncScope(() => this.#acquireUncontended(waiter));
-    }
+    this.#startWait(waiter, held);
+  }
+
+  #reservationsOf(capacity: HoldCapacity): SetReservations {
+    const reservations = this.#reservations.get(capacity) ?? new SetReservations(capacity, this.#holds);
+    this.#reservations.set(capacity, reservations);
+    return reservations;
+  }
+
+  #startWait(waiter: Waiter, held: readonly LockHandle[]): void {
+    const { key } = waiter.request;
+    if (this.#queues.get(key) === undefined && !this.#holds.has(key)) return this.#startUncontended(waiter, held);
+    // Adopting a call can fail it, which ends the new queue.
+    this.#queueOf(key);
     const queue = this.#queueOf(key);
-    queue.join(waiter);
+    queue.join(waiter, priorityOf(waiter.request, held) === "holder");
     this.#queueContext.runInAsyncScope(() => queue.openClaims());
+  }
+
+  #startTry(waiter: Waiter, held: readonly LockHandle[]): void {
+    const { key, plan } = waiter.request;
+    const admission = this.#holds.admissionFor(key);
+    const planned = plan && new PlannedTry(this.#holds, waiter, plan);
+    const send = (slot: Slot): void => {
+      if (planned === undefined) void tryOnce(this.#holds, waiter, slot);
+      else planned.start(slot);
+    };
+    const slot = admission.tryAdmit(waiter.request, waiter.since);
+    if (slot === undefined) enqueue(admission, waiter, held, send);
+    else send(slot);
+  }
+
+  #startUncontended(waiter: Waiter, held: readonly LockHandle[]): void {
+    const { key } = waiter.request;
+    const admission = this.#holds.admissionFor(key);
+    const attempt: FastPathAttempt = { waiter };
+    const send = (slot: Slot): void => {
+      try {
+        this.#queueContext.runInAsyncScope(() => this.#acquireUncontended(attempt, admission, slot));
+      } finally {
+        if (attempt.reply === undefined) admission.free(slot);
+      }
+    };
+    const slot = admission.tryAdmit(waiter.request);
+    if (slot !== undefined) return send(slot);
+    attempt.turn = enqueue(admission, waiter, held, send);
+    // A later call for this key must find this one, or it could overtake it.
+    this.#queues.set(key, attempt);
+    waiter.setCallbacks(
+      () => admission.drop(waiter),
+      () => this.#queues.delete(key),
+    );
   }
 
   /**
@@ -200,10 +276,10 @@ export class LockCoordinator {
    * creating a `WaitQueue`, and handles only a timely, valid grant itself. On any other result, and as soon as a second
    * call arrives, a queue adopts the attempt.
    */
-  #acquireUncontended(waiter: Waiter): void {
+  #acquireUncontended(attempt: FastPathAttempt, admission: Admission, slot: Slot): void {
+    const { waiter, turn } = attempt;
     const { request } = waiter;
     const { key, backendTimeout } = request;
-    const attempt: FastPathAttempt = { waiter };
     const isOnFastPath = (): boolean => this.#queues.get(key) === attempt;
     const fallBackToQueue = (): void => {
       if (isOnFastPath()) this.#queueOf(key);
@@ -227,17 +303,24 @@ export class LockCoordinator {
     const { lost } = tracked.claim;
     if (lost) attempt.unsubscribe = onAbort(lost, fallBackToQueue);
     if (!isOnFastPath()) return;
-    attempt.sentAt = monotonicNow();
-    attempt.reply = tracked.tryAcquireFresh(Math.min(waiter.deadline, attempt.sentAt + backendTimeout));
+    const sentAt = monotonicNow();
+    attempt.unansweredSince = turn === undefined ? sentAt : admission.silentSince(turn.since);
+    attempt.reply = tracked.tryAcquireFresh(Math.min(waiter.deadline, sentAt + backendTimeout));
+    const onFailure = (error: unknown): void => {
+      admission.failed(slot, error);
+      fallBackToQueue();
+    };
     attempt.reply.then((grant) => {
-      if (grant === undefined || !isOnFastPath() || monotonicNow() >= waiter.deadline) return fallBackToQueue();
+      const now = monotonicNow();
+      admission.answered(slot, now);
+      if (grant === undefined || !isOnFastPath() || now >= waiter.deadline) return fallBackToQueue();
       try {
         tracked.checkCertain(grant);
         waiter.take(() => this.#holds.grant(request, tracked, grant));
       } catch {
         fallBackToQueue();
       }
-    }, fallBackToQueue);
+    }, onFailure);
   }
 
   /** Returns the key's queue, creating it if necessary. A new queue adopts the attempt on the fast path, if any. */
@@ -249,4 +332,19 @@ export class LockCoordinator {
     if (existing !== undefined) this.#queueContext.runInAsyncScope(() => queue.adopt(existing));
     return queue;
   }
+}
+
+function enqueue(admission: Admission, waiter: Waiter, held: readonly LockHandle[], send: (slot: Slot) => void): Turn {
+  const call = new BackloggedCall(admission, waiter, priorityOf(waiter.request, held), send);
+  waiter.backlogged = call;
+  return call.turn;
+}
+
+/** Call this in the caller's async context. */
+function priorityOf({ plan, claim, idStep, set, waitTimeout }: LockRequest, held: readonly LockHandle[]): Priority {
+  if (plan !== undefined) return "due";
+  if (idStep === "acquire") return "holder";
+  const hasTicket = claim !== undefined;
+  const hasGate = set?.kind === "permits" && waitTimeout > 0;
+  return held.length > 0 || hasTicket || hasGate || isInAnySection() ? "holder" : "new";
 }
