@@ -5,6 +5,7 @@ import type { LockHandle } from "../../holds/lock-handle.js";
 import { monotonicNow } from "../../time/clock.js";
 import { backoff, delay } from "../../time/delay.js";
 import { withAnySignal } from "../../time/on-abort.js";
+import { isInAnySection } from "../../waiting/section.js";
 import { withPollLimit } from "../poll-limit.js";
 import type { TicketCall } from "./takeover.js";
 import { extend } from "./ticket-calls.js";
@@ -38,10 +39,13 @@ export async function acquireForId(
 /** Resolves with the id's token if the id holds the lock or comes to hold it, and otherwise with a new lock. */
 async function findHoldOrWait(call: TicketCall, claimTtlMs: number): Promise<FencingToken | LockHandle> {
   const { coordinator, request } = call;
-  const { key, waitTimeout, backendTimeout } = request;
+  const { key, waitTimeout } = request;
   const deadline = monotonicNow() + waitTimeout;
-  const firstTimeoutMs = waitTimeout === 0 ? backendTimeout : Math.min(backendTimeout, waitTimeout);
-  let token = await extend({ ...call, request: { ...request, backendTimeout: firstTimeoutMs } });
+  const turn = {
+    priority: isInAnySection() ? "holder" : "new",
+    deadline: waitTimeout === 0 ? Number.POSITIVE_INFINITY : deadline,
+  } as const;
+  let token = await extend({ ...call, turn, request: { ...request, idStep: "look-up" } });
   if (token !== undefined) return token;
 
   const done = new AbortController();
@@ -53,7 +57,9 @@ async function findHoldOrWait(call: TicketCall, claimTtlMs: number): Promise<Fen
   const signals = request.signal === undefined ? [done.signal] : [done.signal, request.signal];
   try {
     // Only `tryAcquire` and `tryWithLock` can resolve with `undefined`.
-    return (await withAnySignal(signals, (signal) => coordinator.acquire({ ...claimRequest, signal }))) as LockHandle;
+    return (await withAnySignal(signals, (signal) =>
+      coordinator.acquire({ ...claimRequest, signal, idStep: "acquire" }),
+    )) as LockHandle;
   } catch (error) {
     if (token !== undefined) return token;
     if (error instanceof LockReentryError) {
@@ -73,7 +79,8 @@ async function findHoldOrWait(call: TicketCall, claimTtlMs: number): Promise<Fen
  * id's token in that case, and with `undefined` when the signal aborts.
  */
 async function pollForId(call: TicketCall, signal: Signal): Promise<FencingToken | undefined> {
-  const poll = (): Promise<FencingToken | undefined> => extend({ ...call, request: { ...call.request, signal } });
+  const turn = { priority: "due", deadline: Number.POSITIVE_INFINITY } as const;
+  const poll = (): Promise<FencingToken | undefined> => extend({ ...call, turn, request: { ...call.request, signal } });
   for (let step = firstPollStep; !signal.aborted; step++) {
     await delay(backoff(step, maxPollDelayMs), { background: true, signal });
     if (signal.aborted) break;

@@ -1,3 +1,4 @@
+import { sendInTurn } from "../../admission/send-in-turn.js";
 import { callInfo } from "../../api/lock-request.js";
 import type { Locks } from "../../api/locks.js";
 import type { TryOptions } from "../../api/options.js";
@@ -49,18 +50,19 @@ export async function sendHarmless<Reply>(
   call: TicketCall,
   send: (claim: Claim, deadline: number) => Promise<Reply>,
 ): Promise<Reply> {
-  const { coordinator, request } = call;
-  const { key, signal, backendTimeout } = request;
+  const { coordinator, request, turn = { priority: "holder", deadline: Number.POSITIVE_INFINITY } } = call;
+  const { key, signal } = request;
   const claim = openClaim(call);
   checkTicketSupport(claim, key);
-  const deadline = monotonicNow() + backendTimeout;
   const onRetry = (error: unknown): void => coordinator.emitter.emit("backendFailed", { ...callInfo(request), error });
-  const attempt = (): Promise<Reply> => {
+  const attempt = (deadline: number): Promise<Reply> => {
     // After `close`, another request would reopen a connection.
     coordinator.checkOpen(key);
     return send(claim, deadline);
   };
-  return withRetries(attempt, { key, deadline, signal, onRetry });
+  return sendInTurn(coordinator.admissionFor(key), request, turn, (deadline) =>
+    withRetries(() => attempt(deadline), { key, deadline, signal, onRetry }),
+  );
 }
 
 /**

@@ -1,0 +1,58 @@
+import type { LockRequest } from "../api/lock-request.js";
+import { monotonicNow } from "../time/clock.js";
+import { onAbort } from "../time/on-abort.js";
+import { DeadlineTimer } from "../time/deadline-timer.js";
+import { invoke } from "../time/with-deadline.js";
+import type { Admission } from "./admission.js";
+import type { Priority } from "./backlog.js";
+import type { Slot } from "./request-window.js";
+
+/** How a request that belongs to no `Waiter` waits in the backlog. */
+export interface TurnOptions {
+  readonly priority: Priority;
+  /** The monotonic time at which its caller gives up. */
+  readonly deadline: number;
+}
+
+/** Calls `send` when it is the request's turn, with the deadline for its reply. */
+export async function sendInTurn<Reply>(
+  admission: Admission,
+  request: LockRequest,
+  options: TurnOptions,
+  send: (deadline: number) => Promise<Reply>,
+): Promise<Reply> {
+  if (admission.isFull) {
+    await admission.beforeRefusal();
+    throw admission.overloadError(request, true);
+  }
+  const since = monotonicNow();
+  const slot = admission.tryAdmit(request, since) ?? (await waitForSlot(admission, request, options));
+  const reply = invoke(() => send(Math.min(options.deadline, admission.silentSince(since) + request.backendTimeout)));
+  admission.track(slot, reply);
+  return reply;
+}
+
+function waitForSlot(admission: Admission, request: LockRequest, { priority, deadline }: TurnOptions): Promise<Slot> {
+  const { signal } = request;
+  if (signal?.aborted) throw signal.reason;
+  return new Promise((resolve, reject) => {
+    const leave = (): void => {
+      admission.leave(turn);
+      timer.clear();
+      unsubscribe?.();
+    };
+    const send = (slot: Slot): void => {
+      leave();
+      resolve(slot);
+    };
+    const fail = (error: unknown): void => {
+      leave();
+      reject(error as Error);
+    };
+    const turn = admission.enqueue(request, priority, { deadline, send, fail });
+    const timer = new DeadlineTimer(() => fail(admission.drop(turn)), { background: false });
+    const unsubscribe = signal && onAbort(signal, () => fail(signal.reason));
+    timer.set(deadline);
+    admission.watch(turn);
+  });
+}
