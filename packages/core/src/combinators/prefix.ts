@@ -25,6 +25,7 @@ export function prefix(provider: LockProvider, start: string): LockProvider {
   const prefixed: LockProvider = {
     guarantees: provider.guarantees,
     capacityFor: (key) => provider.capacityFor?.(addPrefix(key)),
+    backendFor: (key) => provider.backendFor?.(addPrefix(key)) ?? provider,
     reportsWaiters: (key, limit) => reportsWaiters(provider, addPrefix(key), limit),
     claim: (request) => provider.claim({ ...request, key: addPrefix(request.key) }),
     ...(inspect && {

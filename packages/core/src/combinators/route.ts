@@ -67,6 +67,10 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
   const provider: LockProvider = {
     guarantees: combinedGuarantees(all.map(({ guarantees }) => guarantees)),
     capacityFor: (key) => find(key).capacityFor?.(key),
+    backendFor(key) {
+      const target = find(key);
+      return target.backendFor?.(key) ?? target;
+    },
     reportsWaiters: (key, limit) => reportsWaiters(find(key), key, limit),
     claim: (request) => find(request.key).claim(request),
     ...(supports("inspect") && { inspect: async (key, options) => methodFor("inspect", key)(key, options) }),

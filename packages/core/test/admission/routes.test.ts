@@ -1,0 +1,20 @@
+import { createLocks } from "@dlock/core";
+import { observe, prefix, route } from "@dlock/core/combinators";
+import { expect, test } from "vitest";
+import { useOwnTime } from "../support.js";
+import { errorsOf, keysOf, LimitedServer } from "./limited-server.js";
+
+useOwnTime();
+
+test("a dead route does not block a healthy one, also behind wrappers", async () => {
+  const [dead, healthy] = [new LimitedServer(1_000), new LimitedServer(1_000)];
+  dead.outage = "silent";
+  const routed = route({ routes: { "shop:dead:*": dead.provider }, default: healthy.provider });
+  const locks = await createLocks(
+    observe(prefix(routed, "shop:"), () => {}),
+    { waitTimeout: 500 },
+  );
+  const blocked = errorsOf(keysOf(100, "dead").map((key) => locks.acquire(key)));
+  expect(await errorsOf(keysOf(100).map((key) => locks.withLock(key, () => {})))).toEqual([]);
+  expect(await blocked).toHaveLength(100);
+});
