@@ -12,6 +12,7 @@ import { election } from "./election.js";
 import { extensions } from "./extensions.js";
 import { forceRelease } from "./force-release.js";
 import { jobs } from "./jobs.js";
+import { overload } from "./overload.js";
 import { permits } from "./permits.js";
 import { quorumVotes } from "./quorum-votes.js";
 import { reruns } from "./reruns.js";
@@ -28,6 +29,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   handoff,
   extensions,
   slowLink,
+  overload,
   quorumVotes,
   forceRelease,
   jobs,
