@@ -16,26 +16,26 @@ const all = "";
 
 export const redisParts = [
   part(["acquisition"], {
-    "lock/attempts": all,
+    "lock/attempts.slow": all,
     "lock/waiters": all,
     "released/permissions.slow": all,
     "lock/hand-over": "never asked",
     "lock/tokens": all,
   }),
   part(["redis-claim"], {
-    "lock/attempts": all,
+    "lock/attempts.slow": all,
     "lock/hand-over": all,
     "lock/waiters": "is idle|gives up|order none|its own layout|that release",
-    "lock/renewals": "set back|longer renewal|costs one",
+    "lock/renewals.slow": "set back|longer renewal|costs one",
     "lock/inspection": "by their token",
   }),
-  part(["lease", "renewals"], { "lock/renewals": "^(?!a waiter is notified)", "lock/notices": "by a renewal" }),
-  part(["queue-entry"], { "lock/waiters": all, "lock/attempts": "leaves its place|resubscribes" }),
+  part(["lease", "renewals"], { "lock/renewals.slow": "^(?!a waiter is notified)", "lock/notices": "by a renewal" }),
+  part(["queue-entry"], { "lock/waiters": all, "lock/attempts.slow": "leaves its place|resubscribes" }),
   part(["deployment"], {
     "lock/waiters": all,
     "released/permissions.slow": all,
     "lock/notices": all,
-    "lock/attempts": "free lock|rolled back|fails permanently|mistaken",
+    "lock/attempts.slow": "free lock|rolled back|fails permanently|mistaken",
     "redisson/layout": "a hash with one field",
   }),
   part(["lease-provider", "lock-names", "lock-status"], {
@@ -49,9 +49,9 @@ export const redisParts = [
   }),
   part(["retry-delay"], { "lock/retry-delay": all }),
   part(["script-error"], {
-    "lock/attempts": "another type|three times|gets no reply",
+    "lock/attempts.slow": "another type|three times|gets no reply",
     "released/permissions.slow": "not about the keys",
-    "lock/renewals": "refuses to renew|a transient error",
+    "lock/renewals.slow": "refuses to renew|a transient error",
     "redisson/layout": "a counter that is no number",
     "lock/poison.slow": '^"inf" rejects|^a list rejects|^alone, never, is|of another type',
   }),
