@@ -328,11 +328,11 @@ export const lines = [
     title: "a lock that was released long ago is free",
   },
   {
-    name: "quorum: the token is the largest of a majority",
-    file: "packages/core/src/combinators/quorum/hold-token.ts",
-    edits: [[".slice(Math.min(needed, tokens.length) - 1)", ""]],
+    name: "quorum: the token is the largest of its members",
+    file: "packages/core/src/combinators/quorum/round.ts",
+    edits: [["(issued > max ? issued : max)", "issued"]],
     test: "packages/core/test/combinators/proposal.test.ts",
-    title: "of the tokens",
+    title: "another member loses its counter",
   },
   {
     name: "quorum: a member that joins is raised",

@@ -59,10 +59,10 @@ export class TestContext {
     return Math.max(this.ttl, 2 * this.slackMs);
   }
 
-  /** True if `inspect` shows this token, or if a quorum reports that its members do not agree on one. */
+  /** True if `inspect` shows this token. A quorum may show the larger one of a member that joined late, if it says so. */
   showsToken(holder: HolderStatus | undefined, token: FencingToken): boolean {
-    const isAmbiguous = this.harness.guarantees.exclusion === "quorum" && holder?.tokenMayDiffer === true;
-    return isAmbiguous || holder?.fencingToken === token;
+    const mayBeLarger = this.harness.guarantees.exclusion === "quorum" && holder?.tokenMayDiffer === true;
+    return mayBeLarger ? holder.fencingToken >= token : holder?.fencingToken === token;
   }
 
   /** Returns a new key that no other test uses. */

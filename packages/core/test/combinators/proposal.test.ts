@@ -188,16 +188,15 @@ describe("a quorum whose members accept a proposed token", () => {
     expect(calls(members, "raise")).toEqual(["d.raise"]);
   });
 
-  test.each([
-    { offsets: [9n, 5n, 1n], lag: 1, picked: 5n, raised: [] },
-    { offsets: [9_000n, 5_000n, 1n], lag: 1, picked: 5_000n, raised: ["c.raise"] },
-    { offsets: [9n, 5n, 1n, 2n], lag: 1, picked: 5n, raised: ["c.raise", "d.raise"] },
-    { offsets: [2_000_000n, 5n, 1n], lag: 1, picked: 2_000_000n, raised: ["b.raise", "c.raise"] },
-  ])("of the tokens $offsets, picks $picked and sends $raised", async ({ offsets, lag, picked, raised }) => {
-    const members = offsets.map((offset, place) => Object.assign(taker(names[place]!), { offset, lag }));
-    const proposed = BigInt(Date.now() * 1_000);
-    expect(await claimOf(quorum(members), long).tryAcquire(soon())).toBe(proposed + picked);
-    expect(calls(members, "raise")).toEqual(raised);
+  test("keeps tokens in order if one clock is ahead and another member loses its counter", async () => {
+    const [ahead, forgetful, absent] = five();
+    ahead.offset = 500_000n;
+    absent.state = "down";
+    const first = claimOf(quorum([ahead, forgetful, absent]), long);
+    const token = await first.tryAcquire(soon());
+    await first.release();
+    absent.state = "up";
+    expect(await claimOf(quorum([ahead, taker("b"), absent]), long).tryAcquire(soon())).toBeGreaterThan(token!);
   });
 
   test("counts a hold that would end soon as refused", async () => {

@@ -28,6 +28,17 @@ function distant(provider: LockProvider, ms: number): LockProvider {
 
 const inMigration = (from: LockProvider) => migrate({ from, to: member("to"), names: { from: "from", to: "to" } });
 
+test.each(["exclusive", "shared"] as const)(
+  "a hold that is %s has its members' largest token, by which earlier releases inspect and end it",
+  async (mode) => {
+    const members = threeMembers(100);
+    await using locks = await createLocks(quorum(members));
+    const { fencingToken } = await locks.acquire("k", { mode });
+    expect((await members[2].inspect!("k")).holders).toMatchObject([{ fencingToken }]);
+    expect((await locks.inspect("k")).holders).toMatchObject([{ fencingToken }]);
+  },
+);
+
 describe("a distant member", () => {
   test.each([
     ["leases", {}],
@@ -83,7 +94,7 @@ describe("a distant member", () => {
     const { fencingToken } = await locks.acquire("k");
     await sleep(500);
     await using operator = await createLocks(quorum([a, b, c]));
-    if (skewMs === 0) expect((await operator.inspect("k")).holders).toMatchObject([{ fencingToken }]);
+    expect((await operator.inspect("k")).holders[0]?.fencingToken).toBeGreaterThanOrEqual(fencingToken);
     expect(await holdersOf(c)).toHaveLength(1);
     expect((await operator.forceRelease("k", { fencingToken, grace: 0 })).ended).toMatchObject([{ fencingToken }]);
     expect(await Promise.all([a, b, c].map((one) => holdersOf(one)))).toEqual([[], [], []]);

@@ -1,6 +1,5 @@
 import { createLocks } from "@dlock/core";
 import type { LeaseClaim } from "@dlock/core/adapter";
-import { observe, quorum } from "@dlock/core/combinators";
 import { redisProvider } from "@dlock/redis";
 import { startRedisQuorum } from "@dlock/testbed";
 import { name, soon, until } from "@dlock/testbed/kit";
@@ -105,24 +104,5 @@ test("a free lock of a quorum costs two scripts on each server, and its token is
     }
     await locks.inspect(key);
     return before > 0 && (await scripts()) - before === (3 * 2 + 1) * clients.length;
-  });
-});
-
-test("a lock whose counters are lost costs two scripts on each server too, and gets a larger token", async () => {
-  const calls: string[] = [];
-  const members = group.nodes.map(({ url }) => redisProvider({ url }));
-  for (const member of members) onTestFinished(() => member.close());
-  await using locks = await createLocks(quorum(members.map((one) => observe(one, ({ call }) => calls.push(call)))));
-  const key = name();
-  let last = 0n;
-  // On a busy machine a server may be too late for any one lock, which then needs a raise.
-  await until(async () => {
-    await locks.inspect(key);
-    await Promise.all(clients.map((one) => one.del(lockKeysOf(`dlock:${key}`).counter)));
-    calls.length = 0;
-    const [before, token] = [last, await locks.withLock(key, ({ fencingToken }) => fencingToken)];
-    expect(token).toBeGreaterThan(before);
-    last = token;
-    return before > 0n && !calls.includes("raise");
   });
 });

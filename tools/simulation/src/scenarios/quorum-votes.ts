@@ -26,10 +26,9 @@ export const quorumVotes: Scenario = async (simulation) => {
       if (storing.length < client.needed) simulation.fail("tokens", "no majority has stored the token", key);
       await sleep(settleMs);
       for (const server of backend.servers) {
-        const { name, wallNow } = server.machine;
+        const { name } = server.machine;
         if (holdsOfOwner(server, key, owner).length === 0) simulation.fail("outcome", `${name} has not joined`, key);
-        const isBehind = server.lastTokenOf(key) < fencingToken && wallNow * 1_000 <= fencingToken;
-        if (isBehind) simulation.fail("tokens", `${name} stays without a raise`, key);
+        if (server.lastTokenOf(key) < fencingToken) simulation.fail("tokens", `${name} stays without a raise`, key);
       }
       leave();
       await checkedRelease(simulation, client, lock, owner);

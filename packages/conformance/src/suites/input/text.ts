@@ -56,7 +56,7 @@ export const text: readonly ConformanceTest[] = [
         // Other clients may raise the store's tokens, so `inspect` may show a larger one. `input/inspect` checks the
         // exact token.
         assert.ok(
-          (shown?.holders[0]?.fencingToken ?? 0n) >= token || context.showsToken(shown?.holders[0], token),
+          (shown?.holders[0]?.fencingToken ?? 0n) >= token,
           "inspect shows a smaller token than the holder has",
         );
         await claim.release();

@@ -3,7 +3,6 @@ import type { HolderStatus } from "../../contract/lock-status.js";
 import { queueTag } from "../../contract/mark-key.js";
 import type { LockProvider } from "../../contract/provider.js";
 import type { ForcedInspectOptions, HoldPart, MemberStatus } from "../forced-release.js";
-import { candidateTokens, holdToken } from "./hold-token.js";
 import type { QuorumMembers } from "./quorum-members.js";
 
 /** One member's part of a hold. */
@@ -26,9 +25,8 @@ export function mergeHolders(
   const holds = groupByHold(statuses).filter((reports) => reports.length >= minReports);
   return holds.map((reports) => {
     const [{ owner, mode, since }] = reports as [Report]; // No group is empty.
-    const tokens = tokensOf(reports);
-    const known = candidateTokens(tokens, needed).find((token) => knownTokens.includes(token));
-    const fencingToken = known ?? holdToken(tokens, needed);
+    const candidates = candidateTokens(reports, needed);
+    const fencingToken = candidates.find((token) => knownTokens.includes(token)) ?? candidates.at(-1) ?? 0n;
     // The holder's token may have come from a member that is down or has lost the hold.
     const isIncomplete = keepTokens === true && reports.length < members.length;
     const isAmbiguous = reports.some((report) => report.tokenMayDiffer || report.fencingToken !== fencingToken);
@@ -52,7 +50,7 @@ export function partsOfHold(
   token: FencingToken,
 ): readonly HoldPart[] | undefined {
   return groupByHold(statuses)
-    .find((reports) => reports.length >= needed && candidateTokens(tokensOf(reports), needed).includes(token))
+    .find((reports) => reports.length >= needed && candidateTokens(reports, needed).includes(token))
     ?.map(({ provider, fencingToken }) => [provider, fencingToken]);
 }
 
@@ -73,6 +71,11 @@ function groupByHold(statuses: readonly MemberStatus[]): readonly (readonly Repo
   return [...byOwnerAndRank.values()].toReversed();
 }
 
-function tokensOf(reports: readonly Report[]): readonly FencingToken[] {
-  return reports.map(({ fencingToken }) => fencingToken);
+/**
+ * Returns the tokens that the holder can have, in ascending order. It has the largest of the majority that won its
+ * vote, and members that joined later may have larger ones.
+ */
+function candidateTokens(reports: readonly Report[], needed: number): readonly FencingToken[] {
+  const tokens = reports.map(({ fencingToken }) => fencingToken).sort((a, b) => (a < b ? -1 : 1));
+  return tokens.slice(Math.min(needed, tokens.length) - 1);
 }

@@ -6,7 +6,6 @@ import { settledWithin } from "../../time/delay.js";
 import type { MemberClaim } from "../member-claim.js";
 import { PendingReleases } from "../pending-releases.js";
 import { countVotes, type VoteCount } from "./count-votes.js";
-import { holdToken } from "./hold-token.js";
 import { MemberSlot } from "./member-slot.js";
 import { Proposal, tokenToPropose } from "./proposal.js";
 import { lastsLongEnough, majorityHolder, noMajorityError, type QuorumMember } from "./quorum-members.js";
@@ -211,22 +210,19 @@ export class Round {
   }
 
   /**
-   * Picks the hold's token, and makes a majority store it. This must happen before the caller gets the token: the next
-   * majority overlaps this one, but might not include the member that issued the token.
+   * Gives the hold the largest of its members' tokens, and raises the others to it. This must happen before the caller
+   * gets the token: the next majority overlaps this one, but might not include the member that issued the token.
+   *
+   * The median would need no raise. But if a member has lost its counter, only the largest may exceed the last hold's.
    */
   async #agreeOnToken(deadline: number): Promise<FencingToken | undefined> {
     const { request, needed, callTimeoutMs, renewsLeases } = this.#context;
     this.#winners = this.#heldClaims;
-    const tokens = this.#winners.map((claim) => claim.token ?? 0n);
-    const token = holdToken(tokens, needed);
+    const token = this.#winners.reduce((max, { token: issued = 0n }) => (issued > max ? issued : max), 0n);
     this.#token = token;
     this.#floor = token;
     this.#awaitLateVotes();
-    // The members beyond a majority matter only if another loses its data, and then a clock past the token is enough.
-    const isStored = tokens.filter((issued) => issued >= token).length >= needed;
-    const isSpared = ({ held }: MemberSlot): boolean =>
-      isStored && held?.token !== undefined && held.token < token && (held.claim.tokenClock ?? 0) > token;
-    const slots = this.#slots.filter((slot) => slot.held && !isSpared(slot));
+    const slots = this.#slots.filter((slot) => slot.held);
     const raises = slots.map((slot) => slot.raise(token, deadline));
     const votes = await countVotes(raises, needed);
     if (votes.yes < needed) {
