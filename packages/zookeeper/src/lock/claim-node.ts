@@ -113,13 +113,14 @@ export class ClaimNode implements RememberedNode {
   async remove(session: Session): Promise<void> {
     if (!this.mayExist) return;
     await retryOnConnectionLoss(session, async () => {
-      if (this.#isUncertain) await this.find(session);
+      // After a forced release or a lost reply, the sole node may be that of the next holder.
+      if (this.#isUncertain || this.isSole) await this.find(session);
       if (this.#location === undefined) return;
       try {
         await session.delete(this.path, -1);
       } catch (error) {
         if (!failedWith(error, "NO_NODE")) {
-          // Before the retry, another claim may create a sole node with the same name, so check the ownership again.
+          // If the claim tries again instead, it must not take the next holder's sole node for its own.
           this.#isUncertain = this.isSole;
           throw error;
         }

@@ -64,6 +64,23 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
       await win(claim(key));
     });
 
+    test("the release of a holder that has not heard of its eviction spares the next holder", async () => {
+      const way = await link();
+      const { claim } = open(way.url, { order, sessionTimeout: 20_000 });
+      const { claim: other, provider } = open(zookeeper.url, { order, sessionTimeout: 20_000 });
+      const key = name();
+      const mine = claim(key);
+      await win(mine);
+      way.freeze();
+      await provider.forceRelease(key);
+      const fencingToken = await win(other(key));
+      const released = mine.release();
+      await sleep(20);
+      way.heal();
+      await released;
+      expect((await provider.inspect(key)).holders).toMatchObject([{ fencingToken }]);
+    });
+
     test("a release whose reply was lost is retried until it is confirmed, and frees no other claim's lock", async () => {
       const way = await link();
       const { claim } = open(way.url, { order });

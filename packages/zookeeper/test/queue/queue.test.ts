@@ -12,9 +12,12 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
   const { tree } = zookeeper;
   afterAll(() => zookeeper.stop());
   const open = opener((close) => onTestFinished(close));
-  test.each(["fifo", "none"] as const)(
-    "an uncontended lock costs one round trip to acquire and one to release, order: %s",
-    async (order) => {
+  test.each([
+    ["fifo", 1],
+    ["none", 2],
+  ] as const)(
+    "with order: %s, an uncontended lock costs one round trip to acquire and %i to release",
+    async (order, releaseTrips) => {
       // If the lock node were reaped meanwhile, recreating it would cost a round trip.
       const calm = await startZooKeeper(reaping);
       onTestFinished(() => calm.stop());
@@ -25,11 +28,14 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
       await win(first);
       await first.release();
       way.delay(300);
-      for (const ask of [() => win(second), () => second.release()]) {
+      for (const [ask, trips] of [
+        [() => win(second), 1],
+        [() => second.release(), releaseTrips],
+      ] as const) {
         const from = performance.now();
-        // Two round trips would take 1,200 ms.
-        assertFasterThan(await took(ask()), 1_150);
-        expect(performance.now() - from).toBeGreaterThan(595);
+        // A round trip takes 600 ms.
+        assertFasterThan(await took(ask()), trips * 600 + 550);
+        expect(performance.now() - from).toBeGreaterThan(trips * 595);
       }
     },
   );
