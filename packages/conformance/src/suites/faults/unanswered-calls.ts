@@ -39,10 +39,12 @@ export const unansweredCalls: readonly ConformanceTest[] = [
       const key = context.key();
       // Connect first, because on a busy machine connecting may take longer than this `backendTimeout`.
       await context.assertFree(peer, key);
+      const warmUpAt = now();
       await locks.withLock(key, async () => {});
+      // Core blames the backend only after four times its recent latency, which is long on a busy machine.
+      const waitTimeout = context.slackMs + 4 * Math.ceil(now() - warmUpAt);
       peer.link.freeze();
       const stopwatch = new Stopwatch();
-      const waitTimeout = context.slackMs;
       await assert.rejects(locks.acquire(key, { waitTimeout }), hasCode("LOCK_BACKEND"));
       assertInTime(
         (await stopwatch.elapsed()) <= waitTimeout + context.slackMs,
