@@ -12,7 +12,7 @@ import { backoff, delay } from "../time/delay.js";
 import { monotonicNow } from "../time/clock.js";
 import { pollDelay } from "../time/poll-delay.js";
 import { onAbort } from "../time/on-abort.js";
-import { withDeadline } from "../time/with-deadline.js";
+import { noReplyError, withDeadline } from "../time/with-deadline.js";
 
 const maxPollDelayMs = 200;
 /** How long `release` retries before it settles and leaves further retries to the background. */
@@ -230,10 +230,8 @@ export class MemberClaim {
     call: () => Promise<Value>,
     { callTimeout, background }: { readonly callTimeout: number; readonly background: boolean },
   ): Promise<Value> {
-    const { key } = this.#request;
-    const timeoutError = () =>
-      new LockBackendError(`no answer about "${key}" for ${callTimeout} ms`, { key, retryable: true });
-    return withDeadline(call, monotonicNow() + callTimeout, timeoutError, { background });
+    const sentAt = monotonicNow();
+    return withDeadline(call, sentAt + callTimeout, () => noReplyError(this.#request.key, sentAt), { background });
   }
 }
 
