@@ -66,6 +66,11 @@ export interface BaseClaim {
    */
   readonly silentSince?: number | undefined;
   /**
+   * If `tryAcquire` retries by itself after a refusal, the time at which its latest retry begins. A caller that times
+   * out does not blame the backend for the time before that.
+   */
+  readonly retryAt?: number | undefined;
+  /**
    * Releases the hold or leaves the queue. It may be called at any time, even while another call is pending; if that
    * call succeeds later, the release must undo it. It must be idempotent and must never affect another holder.
    */

@@ -81,6 +81,10 @@ export abstract class MigrationClaim {
     return this.#claims.some(({ claim }) => claim.revoked);
   }
 
+  get retryAt(): number {
+    return Math.max(...this.#claims.map(({ claim }) => claim.retryAt ?? Number.NEGATIVE_INFINITY));
+  }
+
   get silentSince(): number | undefined {
     return this.#claims.map(({ claim }) => claim.silentSince).find((since) => since !== undefined);
   }

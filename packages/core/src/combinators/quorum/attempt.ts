@@ -23,6 +23,7 @@ export class Attempt {
   readonly #deadline: number;
   #round: Round | undefined;
   #hasEnded = false;
+  #retryAt: number | undefined;
 
   /** `round` is the last round of the previous attempt. */
   constructor(context: RoundContext, deadline: number, round: Round | undefined) {
@@ -33,6 +34,10 @@ export class Attempt {
 
   get round(): Round | undefined {
     return this.#round;
+  }
+
+  get retryAt(): number | undefined {
+    return this.#retryAt;
   }
 
   /** Ends the attempt and returns its round, for which the caller is responsible from now on. */
@@ -70,6 +75,7 @@ export class Attempt {
       if (outcome === "undecided" && (await giveWay?.(lastRoundAt))) break;
       const delayMs = initialBackoffMs * 2 ** retries * Math.random();
       if (retries === (isBrief ? 1 : maxRetries) || monotonicNow() + delayMs >= lastRoundAt) break;
+      this.#retryAt = monotonicNow() + delayMs;
       await delay(delayMs, { background: false });
     }
     return undefined;

@@ -64,6 +64,10 @@ export abstract class QuorumClaim {
     return this.#context.holder;
   }
 
+  get retryAt(): number | undefined {
+    return this.#attempt?.retryAt;
+  }
+
   get revoked(): boolean {
     return this.round?.isRevoked ?? false;
   }
@@ -115,7 +119,7 @@ export abstract class QuorumClaim {
 
   #vote(attempt: Attempt): Promise<FencingToken | undefined> {
     const queues = this.request.mode === "exclusive" ? this.#queues : undefined;
-    // Core repeats a waiter's attempts anyway, and would take a long series of rounds for an unresponsive backend.
+    // Core repeats a waiter's attempts anyway, so only its first needs a long series of rounds.
     const isBrief = this.#waits && attempt.round !== undefined;
     return attempt.vote(this.#initialClaims, isBrief, queues && ((deadline) => this.#giveWay(queues, deadline)));
   }
