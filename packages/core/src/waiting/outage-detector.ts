@@ -117,7 +117,10 @@ export class OutageDetector {
    * request that has been pending for no longer than usual does not count as a failure.
    */
   errorFor(waiter: Waiter): LockBackendError | undefined {
-    const silentSince = Math.min(this.#outageSince ?? never, this.#oldestTurnRequestAt());
+    const [oldest] = this.#outstanding;
+    const retryAt = oldest !== undefined && "tracked" in oldest ? oldest.tracked.claim.retryAt : undefined;
+    const requestedAt = Math.max(this.#outageSince ?? never, retryAt ?? Number.NEGATIVE_INFINITY);
+    const silentSince = Math.min(requestedAt, this.#oldestTurnRequestAt());
     const outageMs = waiter.deadline - Math.max(silentSince, waiter.since);
     // Either no reply is outstanding, or this process was slow and only sent the request after the waiter's deadline.
     if (!(outageMs > 0)) return undefined;
