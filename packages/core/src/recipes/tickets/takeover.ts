@@ -29,6 +29,8 @@ export interface TicketCall {
 
 /** A request without a reply has to be waited out, so it gets a short timeout, which doubles if the backend is slow. */
 const firstRequestTimeoutMs = 2_000;
+/** The retries end this long before the attempt does. Otherwise its timeout could hide the error that names the cause. */
+const reportMarginMs = 5;
 
 /**
  * Moves a lock from a ticket to a claim. It follows the path of any other single attempt, with its events and its
@@ -88,7 +90,7 @@ export class Takeover {
     const { coordinator, request, isIdReused } = this.#call;
     const onRetry = (error: unknown): void =>
       coordinator.emitter.emit("backendFailed", { ...callInfo(request), error });
-    const options = { key: request.key, deadline, signal: this.#released.signal, onRetry };
+    const options = { key: request.key, deadline: deadline - reportMarginMs, signal: this.#released.signal, onRetry };
     const token = await withRetries(() => this.#send(deadline), options).catch(async (error: unknown) => {
       if (!this.#released.aborted) throw error;
       await this.#lastRequest;
