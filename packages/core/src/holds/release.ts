@@ -1,6 +1,6 @@
+import { AsyncResource } from "node:async_hooks";
 import type { Admission } from "../admission/admission.js";
 import type { Slot } from "../admission/request-window.js";
-import type { LockRequest } from "../api/lock-request.js";
 import type { LocalHandoff } from "../claims/local-handoff.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import { LockLostError } from "../errors/errors.js";
@@ -82,9 +82,22 @@ function release(hold: Hold): Promise<boolean> {
 }
 
 /** The hold is renewed while it waits, because releasing a large set can take longer than a lease. */
-async function releaseInTurn(hold: Hold, admission: Admission): Promise<boolean> {
-  const since = monotonicNow();
-  const slot = await waitForReleaseSlot(admission, hold.request);
+function releaseInTurn(hold: Hold, admission: Admission): Promise<boolean> {
+  return new Promise((resolve) => {
+    const context = new AsyncResource("LOCK_RELEASE");
+    // This sends synchronously, or a later attempt for the same key would overtake the release.
+    const send = (slot?: Slot): void => {
+      admission.leave(turn);
+      resolve(context.runInAsyncScope(() => sendQueuedRelease(hold, turn.since, admission, slot)));
+    };
+    const sender = { deadline: Number.POSITIVE_INFINITY, send, fail: (): void => send() };
+    const turn = admission.enqueue(hold.request, "release", sender);
+    admission.watch(turn);
+  });
+}
+
+/** There is no slot if the backend has been unresponsive for `backendTimeout`. */
+async function sendQueuedRelease(hold: Hold, since: number, admission: Admission, slot?: Slot): Promise<boolean> {
   if (hold.keepAlive.checkLoss() !== undefined) {
     if (slot !== undefined) admission.free(slot);
     return false;
@@ -92,21 +105,6 @@ async function releaseInTurn(hold: Hold, admission: Admission): Promise<boolean>
   // In an outage no time is left, so the caller gets its result now and the retries continue in the background.
   const until = Math.min(hold.stopRenewing(), admission.silentSince(since) + hold.request.backendTimeout);
   return sendRelease(hold, until, admission, slot);
-}
-
-/** Queues a release. Resolves with `undefined` if the backend has been unresponsive for `backendTimeout`. */
-function waitForReleaseSlot(admission: Admission, request: LockRequest): Promise<Slot | undefined> {
-  return new Promise((resolve) => {
-    const turn = admission.enqueue(request, "release", {
-      deadline: Number.POSITIVE_INFINITY,
-      send(slot) {
-        admission.leave(turn);
-        resolve(slot);
-      },
-      fail: () => resolve(undefined),
-    });
-    admission.watch(turn);
-  });
 }
 
 /**

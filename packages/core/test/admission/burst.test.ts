@@ -162,3 +162,19 @@ test("the events of a queued call run in its caller's async context", async () =
   await Promise.all([burst(locks, 100), caller.run("mine", () => locks.tryAcquire("held"))]);
   expect(seen).toEqual(["mine"]);
 });
+
+test("an attempt does not overtake the queued release of its key", async () => {
+  await using locks = await createLocks("memory:");
+  const held = await Promise.all(keysOf(65).map((key) => locks.acquire(key)));
+  for (const lock of held) void lock.release();
+  expect(await locks.tryAcquire("key:64")).toBeDefined();
+});
+
+test("a queued release is sent in its caller's async context", async () => {
+  const caller = new AsyncLocalStorage<string>();
+  const seen: unknown[] = [];
+  await using locks = await createLocks("memory:", { on: { released: () => seen.push(caller.getStore()) } });
+  const held = await Promise.all(keysOf(70).map((key) => locks.acquire(key)));
+  await Promise.all(held.map((lock) => caller.run(lock.key, () => lock.release())));
+  expect(seen).toEqual(keysOf(70));
+});
