@@ -47,9 +47,12 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
   const index = new PatternIndex(patterns);
   const spelling = new RouteSpelling(table);
   const all = [...new Set([...table.values(), ...(fallback ? [checkProvider("default", fallback)] : [])])];
-  const find = (key: string): LockProvider => {
+  const lookUp = (key: string): LockProvider | undefined => {
     const pattern = index.mostSpecific(withoutMarkTag(withoutGateTag(key)));
-    const provider = pattern === undefined ? fallback : table.get(pattern);
+    return pattern === undefined ? fallback : table.get(pattern);
+  };
+  const find = (key: string): LockProvider => {
+    const provider = lookUp(key);
     spelling.check(key, provider);
     if (provider) return provider;
     throw new LockConfigError("key", key, `a key that fits one of the routes ${patterns.join(", ")}`, key);
@@ -68,8 +71,9 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
     guarantees: combinedGuarantees(all.map(({ guarantees }) => guarantees)),
     capacityFor: (key) => find(key).capacityFor?.(key),
     backendFor(key) {
-      const target = find(key);
-      return target.backendFor?.(key) ?? target;
+      // A wrapper that changes keys may forward this method as it is, so a key without a route is no error here.
+      const target = lookUp(key);
+      return target?.backendFor?.(key) ?? target ?? provider;
     },
     reportsWaiters: (key, limit) => reportsWaiters(find(key), key, limit),
     claim: (request) => find(request.key).claim(request),

@@ -18,3 +18,13 @@ test("a dead route does not block a healthy one, also behind wrappers", async ()
   expect(await errorsOf(keysOf(100).map((key) => locks.withLock(key, () => {})))).toEqual([]);
   expect(await blocked).toHaveLength(100);
 });
+
+test("a wrapper that changes the keys of a route does not have to know of backendFor", async () => {
+  const routed = route({ routes: { "shop:*": new LimitedServer(1_000).provider } });
+  await using locks = await createLocks({
+    ...routed,
+    capacityFor: (key) => routed.capacityFor?.(`shop:${key}`),
+    claim: (request) => routed.claim({ ...request, key: `shop:${request.key}` }),
+  });
+  expect(await locks.withLock("order", () => "done")).toBe("done");
+});
