@@ -37,9 +37,10 @@ export function watchCapacity(
     if (!waiter.isWaiting) return;
     const held = holds.all().filter(({ keepAlive, key }) => !keepAlive.checkEnded() && usesCapacity(key));
     if (held.length < capacity.most) return;
-    const blockedHolds = new Set(
-      allWaiters().flatMap((other) => (other.capacity === capacity ? other.outerHolds : [])),
+    const longWaits = allWaiters().filter(
+      (other) => other.capacity === capacity && other.request.waitTimeout > deadlockDelayMs,
     );
+    const blockedHolds = new Set(longWaits.flatMap(({ outerHolds }) => outerHolds));
     if (!held.every((hold) => blockedHolds.has(hold))) return;
     const { key } = waiter.request;
     const message = `Cannot acquire "${key}": this process can hold ${capacity.most} locks at a time, and all of them belong to critical sections that are waiting for another lock. Nest fewer locks or, ${remedy}.`;

@@ -47,6 +47,10 @@ test("the locks that acquireAll has so far wait for its next one", async () => {
 test.each<[string, (locks: Locks) => Promise<unknown>]>([
   ["there is room for a further lock", async () => {}],
   ["another section waits for nothing", (locks) => locks.withLock("b", () => sleep(2_000))],
+  [
+    "another section waits only briefly",
+    (locks) => sleep(900).then(() => nested(locks, "b", "y", { waitTimeout: 200 }).catch(() => {})),
+  ],
   ["another section waits for a lock that takes no place", (locks) => nested(locks, "b", "free")],
 ])("no wait fails while %s", async (_, other) => {
   const locks = await twoAtMost("x", "y", "free");
