@@ -1,5 +1,5 @@
 import type { LockRequest } from "../api/lock-request.js";
-import type { LockBackendError } from "../errors/errors.js";
+import { isRetryable, type LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { delay } from "../time/delay.js";
 import { outageError, overloadError } from "./admission-errors.js";
@@ -116,7 +116,8 @@ export class Admission {
   }
 
   failed(slot: Slot, error: unknown): void {
-    this.#lastFailure = error;
+    // Any other error, such as an abort reason or a bad option, concerns only its own call.
+    if (isRetryable(error)) this.#lastFailure = error;
     slot.window.recordFailure(slot, monotonicNow());
     this.free(slot);
   }
@@ -145,7 +146,7 @@ export class Admission {
   /** Records that a call has run out of time unsent. Returns its error, which blames a backend that never answered. */
   drop({ request, since }: Pick<Turn, "request" | "since">): LockBackendError {
     const now = monotonicNow();
-    this.#estimate.recordDrop();
+    this.#estimate.recordDrop(request.waitTimeout);
     const isSilent = this.#lastReplyAt <= since && now - this.#lastReplyAt > this.#spareMs;
     return isSilent
       ? outageError(request.key, now - since, this.#lastFailure, true)

@@ -100,6 +100,7 @@ export class RequestWindow {
   restore(): void {
     this.#size = Math.max(this.#size, usualSize);
     this.#baseLatencyMs = undefined;
+    this.#expectedLatencyMs = 0;
   }
 
   recordReply(slot: Slot, now: number): void {

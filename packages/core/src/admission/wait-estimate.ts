@@ -16,6 +16,8 @@ export class WaitEstimate {
   /** One stall distorts a measurement, so this is the lower of two that do not overlap. */
   #confirmedMsPerTurn = 0;
   #sheddingUntil = Number.NEGATIVE_INFINITY;
+  /** The longest `waitTimeout` that a call has missed in this overload. It proves nothing about a much longer one. */
+  #missedTimeoutMs = 0;
 
   /** `ahead` is the number of new attempts in the backlog. */
   recordArrival(turn: Turn, ahead: number): void {
@@ -33,17 +35,21 @@ export class WaitEstimate {
   }
 
   /** Records that a call has run out of time, which proves the overload. */
-  recordDrop(): void {
-    this.#sheddingUntil = monotonicNow() + sheddingMs;
+  recordDrop(waitTimeout: number): void {
+    const now = monotonicNow();
+    this.#missedTimeoutMs = now < this.#sheddingUntil ? Math.max(this.#missedTimeoutMs, waitTimeout) : waitTimeout;
+    this.#sheddingUntil = now + sheddingMs;
   }
 
   /** A refusal proves nothing, but shows that a proven overload continues. */
   recordRefusal(): void {
-    if (monotonicNow() < this.#sheddingUntil) this.recordDrop();
+    const now = monotonicNow();
+    if (now < this.#sheddingUntil) this.#sheddingUntil = now + sheddingMs;
   }
 
   isHopeless(ahead: number, waitTimeout: number): boolean {
-    if (monotonicNow() < this.#sheddingUntil) return ahead * this.#lastMsPerTurn > waitTimeout / 3;
+    const isOverloadProven = monotonicNow() < this.#sheddingUntil && waitTimeout < 2 * this.#missedTimeoutMs;
+    if (isOverloadProven) return ahead * this.#lastMsPerTurn > waitTimeout / 3;
     return ahead * this.#confirmedMsPerTurn > waitTimeout;
   }
 }

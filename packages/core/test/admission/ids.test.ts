@@ -1,4 +1,4 @@
-import { createLocks, type LockProvider } from "@dlock/core";
+import { createLocks, LockBackendError, type LockProvider } from "@dlock/core";
 import type { Claim } from "@dlock/core/adapter";
 import { acquireById, extendById, releaseById } from "@dlock/core/recipes";
 import { expect, test } from "vitest";
@@ -37,4 +37,26 @@ test("a surge of calls under an id keeps its throughput", async () => {
   await using locks = await createLocks(withTransfers(new LimitedServer(90)), { waitTimeout: 2_000 });
   const { successes } = await callAtRates(Array(10).fill(90), (index) => acquireById(locks, `${index}`, "id", { ttl }));
   expect(successes.slice(5).reduce((sum, count) => sum + count) / 5).toBeGreaterThanOrEqual(0.7 * 30);
+});
+
+test("the abort reason of one call does not become the cause of another call's error", async () => {
+  const server = new LimitedServer(100);
+  const locks = await createLocks(withTransfers(server), { on: { warning() {} } });
+  server.outage = "silent";
+  const aborter = new AbortController();
+  const aborted = errorsOf([extendById(locks, "mine", "id", { ttl, signal: aborter.signal })]);
+  const others = errorsOf(keysOf(70).map((key) => locks.acquire(key)));
+  const queued = locks.acquire("queued", { waitTimeout: 500 });
+  aborter.abort(new Error("the user has left"));
+  await expect(queued).rejects.toThrow("the backend did not answer");
+  await Promise.all([aborted, others]);
+});
+
+test("acquireById does not report noEffect once the id holds the lock", async () => {
+  const server = new LimitedServer(100, 600);
+  const locks = await createLocks(withTransfers(server), { on: { warning() {} } });
+  // The slow reply to the third request, which moves the lock to the id, makes a fourth one necessary.
+  setTimeout(() => (server.outage = new LockBackendError("refused", { noEffect: true })), 1_500);
+  await expect(acquireById(locks, "key", "id", { ttl: 1_000 })).rejects.toMatchObject({ noEffect: false });
+  expect((await server.direct.inspect!("key")).holders).toHaveLength(1);
 });

@@ -1,6 +1,6 @@
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { Signal } from "../../contract/signal.js";
-import { LockLostError, LockReentryError, LockTimeoutError } from "../../errors/errors.js";
+import { LockBackendError, LockLostError, LockReentryError, LockTimeoutError } from "../../errors/errors.js";
 import type { LockHandle } from "../../holds/lock-handle.js";
 import { monotonicNow } from "../../time/clock.js";
 import { backoff, delay } from "../../time/delay.js";
@@ -29,11 +29,19 @@ export async function acquireForId(
   const sentAt = monotonicNow();
   const token = await found.transferToTicket({ ticketId: call.ticketId, owner: label, ttlMs: ttl, isSecret: false });
   // The caller counts on most of the ttl, and no signal would tell it that a slow reply has used that up.
-  const fencingToken = monotonicNow() - sentAt < ttl / 2 ? token : await extend(call);
+  const fencingToken = monotonicNow() - sentAt < ttl / 2 ? token : await extendNewHold(call);
   if (fencingToken === undefined) {
     throw new LockLostError(key, `expired before the backend replied: its ttl is ${ttl} ms`);
   }
   return { fencingToken, isNew: fencingToken === token };
+}
+
+/** The id already holds the lock, so an error must not claim that the call had no effect. */
+function extendNewHold(call: TicketCall): Promise<FencingToken | undefined> {
+  return extend(call).catch((cause: unknown) => {
+    if (!(cause instanceof LockBackendError && cause.noEffect)) throw cause;
+    throw new LockBackendError(cause.message, { key: call.request.key, cause, retryable: cause.retryable });
+  });
 }
 
 /** Resolves with the id's token if the id holds the lock or comes to hold it, and otherwise with a new lock. */
