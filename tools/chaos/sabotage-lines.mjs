@@ -214,7 +214,7 @@ export const lines = [
   {
     name: "a late request to shorten does nothing",
     file: "packages/redis/src/lock/scripts/renew.ts",
-    edits: [["if isLate(now, remainingMs, deadline, heldUntil) then return now end", ""]],
+    edits: [["if isLate(now, remainingMs, deadline, heldUntil, gapFrom, gapTo) then return now end", ""]],
     test: "packages/redis/test/connection/resend.slow.test.ts",
     title: "a repeat of a try or a renewal that arrives late",
   },

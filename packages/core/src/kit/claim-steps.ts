@@ -40,6 +40,7 @@ export class ClaimSteps {
   #tokenToUndo: FencingToken | undefined;
   /** When the latest attempt began. It is a whole number, which V8 stores without an allocation. */
   #attemptedAt = 0;
+  #grantedAt: number | undefined;
   /** Created at the first renewal, because most locks are released before then. */
   #renewals: RenewalOrder | undefined;
 
@@ -79,7 +80,10 @@ export class ClaimSteps {
       return undo === undefined ? take() : this.#takeInTime(deadline, take, undo);
     };
     const reply = withDeadline(() => this.run(attempt), deadline, this.#createTimeoutError, inForeground, {
-      answered: (token) => (this.#released.aborted ? undefined : token),
+      answered: (token) => {
+        if (token !== undefined) this.#grantedAt = Math.ceil(monotonicNow());
+        return this.#released.aborted ? undefined : token;
+      },
       failed: () => {},
     });
     const { withdraw } = this.#options;
@@ -93,7 +97,7 @@ export class ClaimSteps {
    * other and all steps, except that a longer one waits while an unanswered shorter one can still take effect.
    */
   renew(ttl: number, sender: RenewalSender): Promise<boolean> {
-    this.#renewals ??= new RenewalOrder(this.#attemptedAt, sender.firstTtl);
+    this.#renewals ??= new RenewalOrder(this.#attemptedAt, this.#grantedAt ?? monotonicNow(), sender.firstTtl);
     return this.#renewals.renew(ttl, sender);
   }
 

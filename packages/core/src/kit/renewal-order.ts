@@ -2,6 +2,7 @@ import { hadNoEffect, LockBackendError } from "../errors/errors.js";
 import { driftMargin, monotonicNow } from "../time/clock.js";
 import { delay } from "../time/delay.js";
 import { PlainSignal } from "../time/plain-signal.js";
+import { type Gap, LeaseEnds } from "./lease-ends.js";
 
 /** What the server has to check, so that a renewal is harmless whenever it arrives. Times are monotonic. */
 export interface RenewalGuards {
@@ -11,6 +12,8 @@ export interface RenewalGuards {
   readonly deadline: number;
   /** The request must leave a lease alone that ends before this time, because a later call has shortened it. */
   readonly heldUntil: number;
+  /** The request should also leave a lease alone that ends within this span, because a later call has set that end. */
+  readonly gap: Gap;
 }
 
 type RenewalOutcome = boolean | "longer" | "skipped";
@@ -46,16 +49,19 @@ const maxRequests = 3;
 /** Keeps the renewals of one claim from undoing each other, in whatever order the server receives them. */
 export class RenewalOrder {
   readonly #shortenings = new Set<Shortening>();
+  readonly #ends: LeaseEnds;
   /** The longest ttl that may be in effect. */
   #maxTtl: number;
   /** The ttl of the latest call. A call with another ttl is superseded, and sends nothing more. */
   #latestTtl: number;
   #heldUntil: number;
 
-  constructor(acquiredAt: number, ttl: number) {
+  /** The lease began between `attemptedAt` and `grantedAt`. */
+  constructor(attemptedAt: number, grantedAt: number, ttl: number) {
+    this.#ends = new LeaseEnds(grantedAt + ttl);
     this.#maxTtl = ttl;
     this.#latestTtl = ttl;
-    this.#heldUntil = acquiredAt + ttl - driftMargin(ttl);
+    this.#heldUntil = attemptedAt + ttl - driftMargin(ttl);
   }
 
   async renew(ttl: number, sender: RenewalSender): Promise<boolean> {
@@ -79,11 +85,16 @@ export class RenewalOrder {
       const deadline = sentAt + Math.min(sender.timeoutMs(mayShorten), mayShorten ? maxShorteningTimeoutMs : Infinity);
       this.#maxTtl = Math.max(this.#maxTtl, ttl);
       this.#heldUntil = Math.min(this.#heldUntil, endsAt);
-      const guards: RenewalGuards = { mayShorten, deadline, heldUntil: this.#heldUntil };
+      const lease = { ttl, earliestEnd: endsAt, latestEnd: deadline + ttl };
+      const { from, to } = this.#ends.add(lease);
+      // A repeat has no gap, so that a wrong idea of the lease or the server's clock costs one request and not the hold.
+      const gap: Gap = { from: requests === 0 ? from + clockUncertaintyMs : to, to };
+      const guards: RenewalGuards = { mayShorten, deadline, heldUntil: this.#heldUntil, gap };
       const outcome: RenewalOutcome = await (mayShorten ? this.#shorten(ttl, guards, sender) : sender.send(guards));
 
       const isLatest = ttl === this.#latestTtl;
       if (outcome === true && isLatest) {
+        this.#ends.confirm(lease, monotonicNow());
         this.#maxTtl = ttl;
         this.#heldUntil = Math.max(this.#heldUntil, endsAt);
       }

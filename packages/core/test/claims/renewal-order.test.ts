@@ -9,19 +9,21 @@ function setUp() {
   const steps = new ClaimSteps("the test");
   const startedAt = monotonicNow();
   const sent: { ttl: number; afterMs: number; mayShorten: boolean }[] = [];
+  const gaps: number[][] = [];
   /** The server's reply takes 100 ms. */
   const renew = (ttl: number, reply: boolean | "longer" | "skipped" | Error = true) =>
     steps.renew(ttl, {
       firstTtl: 30_000,
       timeoutMs: () => ttl,
-      async send({ mayShorten }) {
+      async send({ mayShorten, gap }) {
+        gaps.push(gap.from < gap.to ? [gap.from, gap.to].map((time) => Math.round(time - startedAt)) : []);
         sent.push({ ttl, afterMs: Math.round(monotonicNow() - startedAt), mayShorten });
         await delay(100, { background: false });
         if (reply instanceof Error) throw reply;
         return reply;
       },
     });
-  return { renew, sent };
+  return { renew, sent, gaps };
 }
 
 test.each([
@@ -59,4 +61,18 @@ test("a renewal that is superseded while it waits is never sent", async () => {
 
 test("a renewal that the server keeps skipping rejects instead of reporting a loss", async () => {
   await expect(setUp().renew(30_000, "skipped")).rejects.toMatchObject({ retryable: true, noEffect: true });
+});
+
+test("the gap leaves out every expiry that an unanswered renewal can cause", async () => {
+  const { renew, gaps } = setUp();
+  for (const ttl of [30_000, 100_000, 100_000]) await renew(ttl, new LockBackendError("cut")).catch(() => {});
+  await renew(30_000);
+  await renew(100_000);
+  expect(gaps).toEqual([[], [60_250, 99_098], [60_250, 99_098], [], [30_650, 99_398]]);
+});
+
+test("a skipped renewal is repeated without a gap", async () => {
+  const { renew, gaps } = setUp();
+  await renew(100_000, "skipped").catch(() => {});
+  expect(gaps).toEqual([[30_250, 98_998], [], []]);
 });

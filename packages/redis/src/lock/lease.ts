@@ -48,6 +48,8 @@ export class Lease {
           mayShorten: guards.mayShorten,
           deadline,
           heldUntil,
+          gapFrom: connections.serverTime(keys.slot, guards.gap.from),
+          gapTo: connections.serverTime(keys.slot, guards.gap.to),
           isSoleHolder: isSoleHolder(),
         };
         const sentAt = monotonicNow();

@@ -279,7 +279,7 @@ describe("a repeat", () => {
         const all = lockKeysOf(`dlock:${key}`);
         const keys = several || by !== "" ? all.allKeys.names : [all.lock];
         const [mayShorten, deadline] = by === "" ? [0, Number.MAX_SAFE_INTEGER] : [1, by];
-        return redis.client.eval(renewScript.lua, keys.length, ...keys, owner, ttl, mayShorten, deadline, 0);
+        return redis.client.eval(renewScript.lua, keys.length, ...keys, owner, ttl, mayShorten, deadline, 0, 0, 0);
       };
       const [seconds] = await redis.client.time();
       expect(await holder.renew(30_000)).toBe(true);

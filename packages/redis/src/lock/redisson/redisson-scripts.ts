@@ -171,7 +171,7 @@ return token`,
       lua: `${serverTimeLua}${lateRenewalLua}${hashLua}${notifyLua(options)}
 local lockKey, channel = KEYS[1], KEYS[2]
 local claim, ttl, mayShorten = ARGV[1], ARGV[2], ARGV[3] == '1'
-local deadline, heldUntil = ARGV[4], ARGV[5]
+local deadline, heldUntil, gapFrom, gapTo = unpack(ARGV, 4, 7)
 
 local now, timeError = serverTime()
 if timeError then return timeError end
@@ -179,7 +179,7 @@ local token, isRevoked = tokenOf(lockKey, claim)
 if not token then return 0 end
 if isRevoked then return 'revoked' end
 local remainingMs = redis.call('PTTL', lockKey)
-if isLate(now, remainingMs, deadline, heldUntil) then return now end
+if isLate(now, remainingMs, deadline, heldUntil, gapFrom, gapTo) then return now end
 local isPlausible = remainingMs <= ${maxLeaseMs}
 if remainingMs > tonumber(ttl) and isPlausible and not mayShorten then return -remainingMs end
 redis.call('PEXPIRE', lockKey, ttl)
@@ -197,23 +197,30 @@ return 1`,
 local now, timeError = serverTime()
 if timeError then return timeError end
 
-local function renew(lockKey, claim, ttl, deadline, heldUntil)
+local function renew(lockKey, claim, ttl, deadline, heldUntil, gapFrom, gapTo)
   local token, isRevoked = tokenOf(lockKey, claim)
   if not token or isRevoked then return 0 end
   local remainingMs = redis.call('PTTL', lockKey)
-  if remainingMs > ttl or isLate(now, remainingMs, deadline, heldUntil) then return 0 end
+  if remainingMs > ttl or isLate(now, remainingMs, deadline, heldUntil, gapFrom, gapTo) then return 0 end
   return redis.call('PEXPIRE', lockKey, ttl)
 end
 
 local renewed = {}
 for index, lockKey in ipairs(KEYS) do
-  local claim, ttl, deadline, heldUntil = unpack(ARGV, 4 * index - 3, 4 * index)
-  renewed[index] = renew(lockKey, claim, tonumber(ttl), deadline, heldUntil)
+  local claim, ttl, deadline, heldUntil, gapFrom, gapTo = unpack(ARGV, 6 * index - 5, 6 * index)
+  renewed[index] = renew(lockKey, claim, tonumber(ttl), deadline, heldUntil, gapFrom, gapTo)
 end
 return renewed`,
       keys: (_, renewals) => new KeyList(renewals.map(({ lock }) => lock)),
       argv: (renewals) =>
-        renewals.flatMap(({ claimName, ttl, deadline, heldUntil }) => [claimName, ttl, deadline, heldUntil]),
+        renewals.flatMap(({ claimName, ttl, deadline, heldUntil, gapFrom, gapTo }) => [
+          claimName,
+          ttl,
+          deadline,
+          heldUntil,
+          gapFrom,
+          gapTo,
+        ]),
       reply: (raw) => (raw as readonly unknown[]).map(isOne),
     }),
     raise: new Script({

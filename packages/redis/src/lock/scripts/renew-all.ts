@@ -24,12 +24,12 @@ export const renewAllScript: Script<readonly LeaseRenewal[], readonly boolean[]>
 local now, timeError = serverTime()
 if timeError then return timeError end
 
-local function renew(lockKey, claim, ttl, deadline, heldUntil)
+local function renew(lockKey, claim, ttl, deadline, heldUntil, gapFrom, gapTo)
   local value = redis.pcall('GET', lockKey)
   if type(value) ~= 'string' or not exclusiveToken(value, claim) then return '0' end
   if hasSuffix(value, '${revokedSuffix}') then return '0' end
   local remainingMs = redis.call('PTTL', lockKey)
-  if isLate(now, remainingMs, deadline, heldUntil) then return '0' end
+  if isLate(now, remainingMs, deadline, heldUntil, gapFrom, gapTo) then return '0' end
   if remainingMs <= ttl then
     redis.call('PEXPIRE', lockKey, ttl)
     return '1'
@@ -41,13 +41,20 @@ end
 
 local digits = {}
 for index, lockKey in ipairs(KEYS) do
-  local claim, ttl, deadline, heldUntil = unpack(ARGV, 4 * index - 3, 4 * index)
-  digits[index] = renew(lockKey, claim, tonumber(ttl), deadline, heldUntil)
+  local claim, ttl, deadline, heldUntil, gapFrom, gapTo = unpack(ARGV, 6 * index - 5, 6 * index)
+  digits[index] = renew(lockKey, claim, tonumber(ttl), deadline, heldUntil, gapFrom, gapTo)
 end
 return table.concat(digits)
 `,
   keys: (_, renewals) => new KeyList(renewals.map(({ lock }) => lock)),
   argv: (renewals) =>
-    renewals.flatMap(({ claimName, ttl, deadline, heldUntil }) => [claimName, ttl, deadline, heldUntil]),
+    renewals.flatMap(({ claimName, ttl, deadline, heldUntil, gapFrom, gapTo }) => [
+      claimName,
+      ttl,
+      deadline,
+      heldUntil,
+      gapFrom,
+      gapTo,
+    ]),
   reply: (raw) => Array.from(String(raw), (digit) => digit === "1"),
 });

@@ -43,7 +43,7 @@ export const renewScript: Script<RenewArgs, RenewReply> = new Script({
   lua: `${serverTimeLua}${lockStringLua}${lateRenewalLua}
 local lockKey = KEYS[1]
 local claim, ttl, mayShorten = ARGV[1], tonumber(ARGV[2]), ARGV[3] == '1'
-local deadline, heldUntil = ARGV[4], ARGV[5]
+local deadline, heldUntil, gapFrom, gapTo = unpack(ARGV, 4, 7)
 
 local value, readError = readLock(lockKey)
 if readError then return readError end
@@ -55,7 +55,7 @@ local isSoleHolder = exclusiveToken(value, claim) ~= nil
 if isSoleHolder then
   if hasSuffix(value, '${revokedSuffix}') then return 'revoked' end
   local remainingMs = redis.call('PTTL', lockKey)
-  if isLate(now, remainingMs, deadline, heldUntil) then return now end
+  if isLate(now, remainingMs, deadline, heldUntil, gapFrom, gapTo) then return now end
   if not mayShorten then
     local isPlausible = remainingMs <= ${maxLeaseMs}
     if remainingMs > ttl and isPlausible then return -remainingMs end
@@ -77,7 +77,7 @@ else
   if expiry <= now then return 0 end
   local storedToken = redis.call('HGET', lock.tokensKey, claim) or ''
   if hasSuffix(storedToken, '${revokedSuffix}') then return 'revoked' end
-  if isLate(now, (expiry - now) / 1000, deadline, heldUntil) then return now end
+  if isLate(now, (expiry - now) / 1000, deadline, heldUntil, gapFrom, gapTo) then return now end
   local requestedExpiry = now + ttl * 1000
   if expiry >= requestedExpiry and isPlausible and not mayShorten then return -math.ceil((expiry - now) / 1000) end
   setHoldExpiry(lock, claim, requestedExpiry, now)
@@ -96,8 +96,9 @@ return 1
   reply: decodeRenew,
 });
 
-export function encodeRenew({ claimName, ttl, mayShorten, deadline, heldUntil }: RenewArgs): (string | number)[] {
-  return [claimName, ttl, mayShorten ? "1" : "0", deadline, heldUntil];
+export function encodeRenew(args: RenewArgs): (string | number)[] {
+  const { claimName, ttl, mayShorten, deadline, heldUntil, gapFrom, gapTo } = args;
+  return [claimName, ttl, mayShorten ? "1" : "0", deadline, heldUntil, gapFrom, gapTo];
 }
 
 export function decodeRenew(raw: unknown): RenewReply {
