@@ -10,7 +10,7 @@ afterAll(() => mongodb.stop());
 test("an unanswered poll counts as silence until the next attempt gets a reply", async () => {
   const link = await mongodb.link();
   const provider = mongodbProvider({ url: link.url });
-  onTestFinished(() => provider.close().finally(() => link.close()));
+  onTestFinished(() => provider.close().then(() => link.close()));
   await using other = await createLocks(mongodb.url);
   const { key } = await other.acquire(name());
   // A reader always polls with reads.

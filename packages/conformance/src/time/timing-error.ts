@@ -1,5 +1,8 @@
 import { AssertionError } from "node:assert/strict";
 
+/** The annotation keeps the declarations from needing `@types/node`. */
+const BaseError: new (options: { message: string }) => Error = AssertionError;
+
 /**
  * Says that something took too long, which a busy machine can explain. `judge` may repeat a test that fails with this
  * error, so never throw it for a wrong result.
@@ -13,7 +16,7 @@ import { AssertionError } from "node:assert/strict";
  * if (await stopwatch.passed(200)) throw new TimingError("a free lock took over 200 ms");
  * ```
  */
-export class TimingError extends AssertionError {
+export class TimingError extends BaseError {
   /** Identifies the error after a test runner has copied it to another process. */
   readonly tookTooLong = true;
 

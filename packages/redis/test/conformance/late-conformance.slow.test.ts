@@ -15,7 +15,7 @@ function peerOf(url: string) {
 
 function linkedPeerOf(url: string, link: Link & { close(): Promise<void> }) {
   const { provider, close } = peerOf(url);
-  return { provider, link, close: () => close().finally(() => link.close()) };
+  return { provider, link, close: () => close().then(() => link.close()) };
 }
 
 const harnesses: readonly Harness[] = [

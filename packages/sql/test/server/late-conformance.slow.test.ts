@@ -36,7 +36,7 @@ async function harnessOf(
     async openLinked() {
       const link = await database.link();
       const provider = open(link.url);
-      return { provider, link, close: () => provider.close().finally(() => link.close()) };
+      return { provider, link, close: () => provider.close().then(() => link.close()) };
     },
   };
 }
