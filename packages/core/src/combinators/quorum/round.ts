@@ -2,6 +2,7 @@ import type { ClaimRequest } from "../../contract/claim-request.js";
 import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import { monotonicNow } from "../../time/clock.js";
+import { DeadlineTimer } from "../../time/deadline-timer.js";
 import { settledWithin } from "../../time/delay.js";
 import type { MemberClaim } from "../member-claim.js";
 import { PendingReleases } from "../pending-releases.js";
@@ -9,6 +10,9 @@ import { countVotes, type VoteCount } from "./count-votes.js";
 import { MemberSlot } from "./member-slot.js";
 import { Proposal, tokenToPropose } from "./proposal.js";
 import { lastsLongEnough, majorityHolder, noMajorityError, type QuorumMember } from "./quorum-members.js";
+
+/** The pauses before a hold asks again for the members that refused it. The loser of a race soon frees them. */
+const retryDelaysMs: readonly number[] = [50, 100, 200, 400, 800];
 
 /**
  * The hold's token, `"split"` if competing claims each won a minority, or `undefined` if the lock was denied. A split
@@ -60,6 +64,7 @@ export class Round {
   #winners: readonly MemberClaim[] = [];
   #isWon = false;
   #isClosed = false;
+  #retryTimer: DeadlineTimer | undefined;
 
   constructor(context: RoundContext) {
     this.#context = context;
@@ -144,6 +149,7 @@ export class Round {
   /** Releases the claims on all members in the background. */
   close(): void {
     this.#isClosed = true;
+    this.#retryTimer?.clear();
     for (const slot of this.#slots) slot.close();
   }
 
@@ -250,6 +256,26 @@ export class Round {
     }
   }
 
+  #scheduleRetry(retries: number): void {
+    const delayMs = retryDelaysMs[retries];
+    if (delayMs === undefined || this.#isClosed || this.#slots.every((slot) => slot.held)) return;
+    const next = (): void => this.#scheduleRetry(retries + 1);
+    const retry = (): void => {
+      this.#retryMissing().then(next, next);
+    };
+    this.#retryTimer = new DeadlineTimer(retry, { background: true });
+    this.#retryTimer.set(monotonicNow() + delayMs);
+  }
+
+  async #retryMissing(): Promise<void> {
+    const missing = this.#slots.filter((slot) => slot.canRejoin && !slot.isFailing);
+    if (missing.length === 0 || this.token === undefined) return;
+    // A hold that was ended by force must not regain a majority. Unlike a renewal, `raise` leaves the lease as it is.
+    const checks = await Promise.all(this.holding.map(async ({ claim }) => claim.raise?.(this.#floor)));
+    if (checks.includes(false) || this.isRevoked || this.checkMajorityDeadline() <= monotonicNow()) return;
+    for (const slot of missing) this.#rejoin(slot);
+  }
+
   #rejoin(slot: MemberSlot): void {
     if (!slot.canRejoin) return;
     const { request, callTimeoutMs } = this.#context;
@@ -260,7 +286,10 @@ export class Round {
   async #join(slot: MemberSlot, vote: Promise<boolean>): Promise<void> {
     // A larger token may follow that of another holder, unless a majority has kept the lock all along.
     await slot.join(vote, (token) => token <= this.#token || this.checkMajorityDeadline() > monotonicNow());
-    if (!slot.held) this.#context.isContended = true;
+    if (!slot.held) {
+      this.#context.isContended = true;
+      if (this.#retryTimer === undefined) this.#scheduleRetry(0);
+    }
     if (!this.#context.renewsLeases) slot.held?.stopRenewing();
     await slot.raise(this.#floor);
   }
