@@ -44,11 +44,13 @@ const maxWarnings = 100;
 
 /**
  * Reports a notice through `process.emitWarning`, for use when no listener receives it. Only critical notices are
- * reported, and only once for each code and key pattern.
+ * reported, and only once for each code and key pattern, except for `MEMBER_DOWN`.
  */
 export function warnProcess({ code, message, key = "", helpUrl: detail }: ProviderNotice): void {
   const kind = `${code} ${withoutIds(key)}`;
-  if (!criticalCodes.has(code) || emitted.has(kind) || emitted.size >= maxWarnings) return;
+  // A quorum throttles its warning itself, for each member and outage.
+  const isThrottled = code !== "MEMBER_DOWN" && (emitted.has(kind) || emitted.size >= maxWarnings);
+  if (!criticalCodes.has(code) || isThrottled) return;
   emitted.add(kind);
   process.emitWarning(message, { type: "DlockWarning", code: `DLOCK_${code}`, detail });
 }

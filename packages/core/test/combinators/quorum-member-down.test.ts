@@ -1,7 +1,8 @@
 import { createLocks, type LockProvider } from "@dlock/core";
+import { warnProcess } from "@dlock/core/adapter";
 import { migrate, prefix, quorum } from "@dlock/core/combinators";
 import { once } from "@dlock/core/recipes";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { deferred, sessionProvider, sleep, useOwnTime } from "../support.js";
 import { claimOf, holdersOf, type Member, member, soon } from "./member.js";
 
@@ -183,6 +184,31 @@ describe("the warning MEMBER_DOWN", () => {
     expect(warnings).toEqual([warning]);
     await work(11, 60_000);
     expect(warnings).toEqual([warning, warning]);
+  });
+
+  test("repeats for a member that recovered, but ever more rarely while it flaps", async () => {
+    const members = threeMembers();
+    const { warnings, work } = await open(members);
+    const flap = async (times: number) => {
+      for (let turn = 0; turn < 2 * times; turn++) {
+        members[2].state = turn % 2 === 0 ? "down" : "up";
+        await work(3);
+      }
+    };
+    await flap(2);
+    expect(warnings).toEqual([warning, warning]);
+    await flap(50);
+    expect(warnings).toHaveLength(5);
+    await work(11, 60_000);
+    await flap(2);
+    expect(warnings).toHaveLength(7);
+  });
+
+  test("repeats as a process warning too", () => {
+    const emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    onTestFinished(() => emitWarning.mockRestore());
+    for (const message of ["north", "north"]) warnProcess({ code: "MEMBER_DOWN", message });
+    expect(emitWarning).toHaveBeenCalledTimes(2);
   });
 
   test("reaches a process that only renews a lock", async () => {

@@ -5,6 +5,8 @@ import { monotonicNow } from "../../time/clock.js";
 import { noReplyError, withDeadline } from "../../time/with-deadline.js";
 
 const warningIntervalMs = 600_000;
+/** The least time between warnings if the member recovered in between. It quadruples while the member flaps. */
+const minRelapseIntervalMs = 1_000;
 /** The least time that a probe gets for its reply, and that a member may leave requests open before it is probed. */
 const minProbeTimeoutMs = 1_000;
 
@@ -18,7 +20,9 @@ export class MemberHealth {
   #failingSince: number | undefined;
   /** When the first request was sent after the last one with a known outcome. */
   #unknownSince: number | undefined;
-  #quietUntil = Number.NEGATIVE_INFINITY;
+  #lastDownAt = Number.NEGATIVE_INFINITY;
+  #warnedAt = Number.NEGATIVE_INFINITY;
+  #relapseIntervalMs = minRelapseIntervalMs;
 
   constructor(name: string, provider: LockProvider, memberTimeoutMs: number, emit: ProviderContext["emit"]) {
     this.#name = name;
@@ -56,8 +60,14 @@ export class MemberHealth {
     const isDown = this.#failingSince !== undefined && sentAt >= this.#failingSince;
     this.#unknownSince = undefined;
     this.#failingSince ??= now;
-    if (!isDown || now < this.#quietUntil) return;
-    this.#quietUntil = now + warningIntervalMs;
+    if (!isDown) return;
+    const wasStable = now - this.#lastDownAt >= warningIntervalMs;
+    this.#lastDownAt = now;
+    const isNewOutage = this.#failingSince > this.#warnedAt;
+    if (now - this.#warnedAt < (isNewOutage ? this.#relapseIntervalMs : warningIntervalMs)) return;
+    this.#warnedAt = now;
+    if (wasStable) this.#relapseIntervalMs = minRelapseIntervalMs;
+    else if (isNewOutage) this.#relapseIntervalMs = Math.min(4 * this.#relapseIntervalMs, warningIntervalMs);
     const message = `The quorum cannot use ${this.#name} (${messageOf(error)}). Locks work only while a majority of the members responds, so check that server and its network.`;
     this.#emit({ code: "MEMBER_DOWN", message, error });
   }
