@@ -99,33 +99,6 @@ test("after a failure, a refused call does not run the job again if it came a li
   expect(await once(locks, "job", options, () => "again")).toBeUndefined();
 });
 
-const slowFirstRequest = (delayMs: number): Faults => outage((send) => sleep(delayMs).then(send), delayMs);
-
-test("a grant near the next tick neither repeats the job nor blocks that tick", async () => {
-  const store = memoryStore();
-  const options = { every: 2_000 };
-  const punctual = await createLocks(memoryProvider({ store }));
-  const slow = await createLocks(faulty(slowFirstRequest(1_650), memoryProvider({ store })));
-  const task = vi.fn(() => "ran");
-  const nextTick = sleep(2_000);
-  await once(punctual, "job", options, task);
-  await sleep(300);
-  await expect(once(slow, "job", options, task)).rejects.toMatchObject({ code: "LOCK_BACKEND" });
-  expect(task).toHaveBeenCalledTimes(1);
-  await nextTick;
-  expect(await once(punctual, "job", options, task)).toEqual({ result: "ran" });
-});
-
-test.for<[number, OnceOptions]>([
-  [1_200, { every: 2_000 }],
-  [800, { every: 1_000 }],
-  [1_650, { every: 2_000, atLeast: 0 }],
-  [1_650, { ...daily, atLeast: 500 }],
-])("a grant that takes %i ms still runs a job with %j", async ([delayMs, options]) => {
-  const locks = await createLocks(faulty(slowFirstRequest(delayMs)));
-  expect(await once(locks, "job", options, () => "ran")).toEqual({ result: "ran" });
-});
-
 test("close ends the retries", async () => {
   const tryAcquire = vi.fn(() => Promise.reject(broken));
   const locks = await createLocks(faulty({ tryAcquire }));

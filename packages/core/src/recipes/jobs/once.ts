@@ -2,7 +2,7 @@ import type { Locks, Task } from "../../api/locks.js";
 import { ScopedLocks } from "../../client/scoped-locks.js";
 import { maxTimerMs } from "../../contract/check.js";
 import { checkKey } from "../../contract/text.js";
-import { LockBackendError, LockConfigError } from "../../errors/errors.js";
+import { LockConfigError } from "../../errors/errors.js";
 import { monotonicNow } from "../../time/clock.js";
 import type { RunSpan } from "./finished-mark.js";
 import { checkOnce, type OnceOptions, type OnceSettings } from "./once-options.js";
@@ -13,8 +13,6 @@ import { TickPlan } from "./tick-plan.js";
 const maxHealthyLatencyMs = 250;
 /** After an outage, all processes reach the backend within this time, because their backoff is at most one second. */
 const stragglersMs = 2_500;
-/** A first connection can take this long, so such a grant runs the job however short its period is. */
-const slowConnectionMs = 1_000;
 
 /**
  * Runs a scheduled task in only one process per tick. Call it from every process at every tick. Resolves with
@@ -61,10 +59,7 @@ export async function once<Result>(
   const calledAt = monotonicNow();
   const plan = new TickPlan(settings, calledAt);
   const firstTtl = Math.max(ttl, Math.ceil(atLeast));
-  const span = (): RunSpan => {
-    checkGrantInTime(key, settings, calledAt);
-    return spanOf(settings, calledAt);
-  };
+  const span = (): RunSpan => spanOf(settings, calledAt);
   return runJob(locks, key, { plan, ttl, firstTtl, maxHold, retryFailed, owner, span }, task);
 }
 
@@ -74,15 +69,6 @@ function warnOfPastNext(locks: Locks, relativeKey: string): void {
   const key = scope.prefix + relativeKey;
   const message = `The "next" of "${key}" is now or in the past, so its lock is not kept and every instance may run the job. Pass the time of the next tick, not of the current one.`;
   scope.coordinator.emitter.warn({ code: "NEXT_IN_PAST", message, key });
-}
-
-/** Throws if the lock was granted so late that another process's run of this tick may have come and gone. */
-function checkGrantInTime(key: string, { periodMs, atLeast }: OnceSettings, calledAt: number): void {
-  if (periodMs === undefined || atLeast === 0) return;
-  const tookMs = monotonicNow() - calledAt;
-  if (tookMs <= Math.max(slowConnectionMs, (2 * periodMs) / 3)) return;
-  const message = `The job "${key}" was not run: its lock took ${Math.round(tookMs)} ms, over two thirds of its period, so another instance may already have run this tick. Check the latency of the backend.`;
-  throw new LockBackendError(message, { key, retryable: false });
 }
 
 /** Computes how long the run keeps its lock. Called when the lock has just been acquired. */

@@ -22,7 +22,7 @@ export interface Job {
   readonly maxHold: number;
   readonly retryFailed: boolean;
   readonly owner: string | undefined;
-  /** Returns how long the run keeps its lock. Called before the task. If it throws, the lock is released. */
+  /** Returns how long the run keeps its lock. Called when the task starts. */
   span(): RunSpan;
 }
 
