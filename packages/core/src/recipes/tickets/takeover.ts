@@ -90,7 +90,10 @@ export class Takeover {
     const { coordinator, request, isIdReused } = this.#call;
     const onRetry = (error: unknown): void =>
       coordinator.emitter.emit("backendFailed", { ...callInfo(request), error });
-    const options = { key: request.key, deadline: deadline - reportMarginMs, signal: this.#released.signal, onRetry };
+    const [now, retryUntil] = [monotonicNow(), deadline - reportMarginMs];
+    // Core repeats an attempt that fails before its deadline, and reports the first error if the repeat fails too.
+    if (this.#lastRequest !== undefined && now >= retryUntil) throw noReplyError(request.key, now);
+    const options = { key: request.key, deadline: retryUntil, signal: this.#released.signal, onRetry };
     const token = await withRetries(() => this.#send(deadline), options).catch(async (error: unknown) => {
       if (!this.#released.aborted) throw error;
       await this.#lastRequest;
