@@ -34,7 +34,7 @@ const notForDoctor = {
     "STRAY_TEXT",
   ],
   otherProcesses: ["DEAD_HOLDER", "MIXED_NODE_NAMES", "OTHER_LAYOUT", "OTHER_LIBRARY", "TABLE_LOCKED", "TABLE_RESET"],
-  events: ["DATABASE_REPLACED", "NO_ANSWER", "NO_TTL_INDEX", "RECONNECTED", "SESSION_LOST"],
+  events: ["DATABASE_REPLACED", "MEMBER_DOWN", "NO_ANSWER", "NO_TTL_INDEX", "RECONNECTED", "SESSION_LOST"],
 };
 
 function codesIn(path: string, pattern: RegExp): string[] {

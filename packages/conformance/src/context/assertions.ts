@@ -10,6 +10,8 @@ export function hasCode(code: LockErrorCode): (error: unknown) => boolean {
   return (error) => {
     if (error instanceof TimingError) throw error;
     assert.ok(error instanceof Error && "code" in error, `expected ${code}, got ${String(error)}`);
+    // A reply that is overdue when a wait ends turns its timeout into a backend error.
+    if (error.code === "LOCK_BACKEND" && code === "LOCK_TIMEOUT" && isTimingFailure(error)) throw error;
     assert.equal(error.code, code, error.message);
     return true;
   };

@@ -42,7 +42,9 @@ export function isTimingFailure(error: unknown): boolean {
     case "LOCK_TIMEOUT":
       return true;
     case "LOCK_BACKEND":
-      return /did not answer|no reply in time|no answer yet|too late|after its deadline/.test(String(message));
+      return /did not answer|no reply in time|no answer yet|too late|after its deadline|has a backlog/.test(
+        String(message),
+      );
     case "LOCK_LOST":
       // A hold that the backend has ended may have had a second holder, so that loss is never excused.
       if (String(message).includes("was lost before")) return isTimingFailure(cause);

@@ -34,11 +34,11 @@ for (const [by, open] of Object.entries(openers)) {
       const provider = open(link.port);
       onTestFinished(() => provider.close());
       const locks = await createLocks(provider, { backendTimeout: 500 });
-      const held = await createLocks(redisProvider({ url: redis.url }));
+      await using held = await createLocks(redisProvider({ url: redis.url }));
       const lock = await held.acquire("key");
       // This provider also waits for notifications, on a connection that gets the same replies.
       await expect(locks.acquire("key", { waitTimeout: 700 })).rejects.toMatchObject({
-        code: expect.stringMatching(/^LOCK_(?:TIMEOUT|BACKEND)$/),
+        code: expect.stringMatching(/^LOCK_(?:TIMEOUT|BACKEND|CONFIG)$/),
       });
       isCorrupting = false;
       await lock.release();

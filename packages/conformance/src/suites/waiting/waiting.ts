@@ -68,10 +68,7 @@ export const waiting: readonly ConformanceTest[] = [
         await assert.rejects(waiter.acquire(key, { waitTimeout }), (error) => {
           const { code, holder: named = lock.key } = error as { readonly code?: unknown; readonly holder?: string };
           // If no reply arrived within this short timeout, the call cannot know that the lock was contended.
-          assert.ok(
-            code === "LOCK_TIMEOUT" || (!notified && code === "LOCK_BACKEND"),
-            `unexpected error: ${String(error)}`,
-          );
+          if (notified || code !== "LOCK_BACKEND") hasCode("LOCK_TIMEOUT")(error);
           assert.ok(named.endsWith(key), `the error names the wrong holder, "${named}"`);
           return true;
         });
