@@ -13,6 +13,8 @@ import { isRead, PreparedStatements } from "./prepared-statements.js";
 
 /** How long statements may run back to back before yielding to the event loop. */
 const maxRunMs = 2;
+/** No retry is due this close to the deadline, whose timer could fire first and hide that the database was busy. */
+const timerMarginMs = 5;
 
 /** An open connection and the state that belongs to it. */
 interface OpenState extends OpenFile {
@@ -87,7 +89,7 @@ export class SqliteDatabase implements Database {
       } catch (error) {
         if (isBusy(error)) busyError = error;
         const delayMs = backoffMs * (0.5 + Math.random() / 2);
-        const isLate = monotonicNow() + delayMs >= limits.deadline;
+        const isLate = monotonicNow() + delayMs + timerMarginMs >= limits.deadline;
         // At the deadline, report the earlier busy error, which is more helpful than a plain timeout.
         if (isLate || !isBusy(error)) {
           throw sqliteFailure((isLate && busyError) || error, this.#source, this.#file, this.#hasOpened);
