@@ -84,7 +84,9 @@ describe("the release notification", () => {
     const waiter = open(redis.url.replace("//", "//mute:secret@"));
     const keys = Array.from({ length: 150 }, name);
     await Promise.all(keys.map((key) => win(holder.claim(key, { ttl: 600_000 }))));
-    const locks = await createLocks(waiter.provider);
+    // Without `inspect`, core does not look up the holders for its warnings, so every script is a poll.
+    const { provider } = waiter;
+    const locks = await createLocks({ guarantees: provider.guarantees, claim: (request) => provider.claim(request) });
     const served = keys.map((key) => locks.acquire(key));
     onTestFinished(() => locks.close({ grace: 0 }));
     // They are rejected when the test is over.
