@@ -18,6 +18,7 @@ function withWrongGrant(n: number): Harness {
       const tryAcquire = async (deadline: number) => {
         const token = await current.tryAcquire(deadline);
         if (token !== undefined || ++refusals !== n) return token;
+        // The release fails if the test has broken the link.
         original.release().catch(() => {});
         current = memoryProvider().claim(request);
         return current.tryAcquire(deadline);

@@ -92,7 +92,7 @@ export class Admission {
   }
 
   /**
-   * Fails the sender once the backend has answered nobody for `backendTimeout`. That continues after the request is
+   * Fails the sender once the backend has answered no call for `backendTimeout`. That continues after the request is
    * sent, or a call that gets its turn during an outage would wait twice.
    */
   watch(turn: Turn): void {

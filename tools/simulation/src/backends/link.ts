@@ -16,7 +16,7 @@ export interface Disturbance {
   readonly isReset?: boolean;
   readonly requestDelayMs?: number;
   readonly replyDelayMs?: number;
-  /** The server executes the request again this much later. Nobody reads that reply. */
+  /** The server executes the request again this much later. That reply is discarded. */
   readonly copyDelayMs?: number;
 }
 

@@ -250,6 +250,7 @@ export class Round {
       if (vote === undefined || slot.held) continue;
       this.#join(slot, vote).catch(async () => {
         // A healthy member misses the vote if the caller's deadline was near, or if earlier rounds were in the way.
+        // The release only has to be over: the next attempt has its own claim, which a late release cannot end.
         await slot.released().catch(() => {});
         if (!slot.isFailing) this.#rejoin(slot);
       });
@@ -280,6 +281,7 @@ export class Round {
     if (!slot.canRejoin) return;
     const { request, callTimeoutMs } = this.#context;
     const vote = slot.tryAcquire({ ...request, ttl: this.#ttl }, monotonicNow() + callTimeoutMs);
+    // The majority holds the lock without this member, so a failure to join is not an error.
     this.#join(slot, vote).catch(() => {});
   }
 
