@@ -11,7 +11,7 @@ export function noConnectionError(message: string): LockBackendError {
 }
 
 /** Describes one wait for a connection. All times are monotonic. */
-interface ConnectionWait {
+export interface ConnectionWait {
   readonly deadline: number;
   /** When the call first found all connections in use. Omitted while a connection is being opened for the call. */
   readonly since?: number | undefined;
