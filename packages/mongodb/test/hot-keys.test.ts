@@ -109,3 +109,13 @@ test("close does not send the attempts that are still waiting for a connection",
       .countDocuments({ queue: { $ne: [] } }),
   ).toBe(0);
 });
+
+test("a waiter in a long queue keeps its position for five seconds, whatever its ttl", async () => {
+  const key = await keyWithReaders(20);
+  const sentAt = Date.now();
+  await providerFor({ url })
+    .claim(requestFor(key, { ttl: 1_000 }))
+    .tryAcquire(soon(10_000));
+  const document = await mongodb.client.db().collection("dlock").findOne({ key });
+  expect(document?.["queue"][20].expiresAt - sentAt).toBeGreaterThan(4_500);
+});

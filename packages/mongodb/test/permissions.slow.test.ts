@@ -84,3 +84,22 @@ test("a password function is called again after a rejected login, and no call fa
   link.heal();
   expect(await locks.withLock("k", () => "done")).toBe("done");
 });
+
+test("a waiter retries while the new password has not reached the process yet", async () => {
+  const user = await createUser(["find", "insert", "update"]);
+  let current = password;
+  const link = await mongodb.link();
+  const entry = { url: link.url.replace("//", `//${user}@`), password: () => current };
+  const locks = await locksFor(entry, { backendTimeout: 30_000 });
+  await locks.withLock("k", () => {});
+
+  await root.db().command({ updateUser: user, pwd: "rotated" });
+  link.cut();
+  link.heal();
+  let rejections = 0;
+  locks.on("backendFailed", ({ error }) => {
+    if (String(error).includes("rejected the login")) rejections += 1;
+    if (rejections === 3) current = "rotated";
+  });
+  expect(await locks.withLock("k", () => "done")).toBe("done");
+});

@@ -41,3 +41,22 @@ test.each([
     expect(await lock.release()).toBe(true);
   },
 );
+
+test("with a URL, many locks survive round trips of 0.38 ttl while other calls occupy every connection", async () => {
+  const link = await mongodb.link();
+  onTestFinished(() => link.close());
+  await using locks = await createLocks(link.url, { on: { warning() {} } });
+  const held = [];
+  // Locks that begin at different times are not due together.
+  for (let count = 0; count < 12; count++) {
+    held.push(await locks.acquire(name(), { ttl }));
+    await sleep(ttl / 36);
+  }
+
+  link.delay(0.38 * ttl, "replies");
+  const others = Promise.allSettled(Array.from({ length: 30 }, () => locks.withLock(name(), () => {})));
+  await sleep(1.5 * ttl);
+  link.heal();
+  await others;
+  for (const lock of held) lock.throwIfLost();
+});

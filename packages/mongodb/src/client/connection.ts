@@ -1,4 +1,4 @@
-import { LockBackendError } from "@dlock/core";
+import { LockBackendError, LockConfigError } from "@dlock/core";
 import { defaultBackendTimeout, delay, monotonicNow, ServerClock, withDeadline } from "@dlock/core/adapter";
 import type { Db, Document, FindOptions } from "mongodb";
 import { clientOf, type DatabaseSource } from "./database-source.js";
@@ -14,8 +14,17 @@ import {
   unsupportedCluster,
 } from "./deployment.js";
 import { IdleProbe } from "./idle-probe.js";
-import { isReplicationTimeout, lockError, maxTimeExpired, replicationError, serverCode } from "./lock-error.js";
+import {
+  isLoginRejected,
+  isReplicationTimeout,
+  lockError,
+  maxTimeExpired,
+  replicationError,
+  serverCode,
+} from "./lock-error.js";
 import { RequestLimiter, type Slot } from "./request-limiter.js";
+import { RenewalPool } from "./renewal-pool.js";
+import { asOutage } from "./handshake-watch.js";
 
 export interface RequestOptions {
   /** Default: `defaultBackendTimeout` from now, which is also the maximum. */
@@ -23,6 +32,11 @@ export interface RequestOptions {
   readonly isRenewal?: boolean;
   /** Checked when the request's turn comes. If it returns true, the request fails without being sent. */
   readonly isAbandoned?: () => boolean;
+}
+
+interface SendOptions extends RequestOptions {
+  /** Default: the client that all kinds of requests share. */
+  readonly source?: DatabaseSource;
 }
 
 /** One call of the driver. `maxTimeMS` stops it at the server, and `signal` in the driver. */
@@ -47,25 +61,32 @@ const findDefaults: FindOptions = {
   useBigInt64: false,
 };
 
+const ping: Request<unknown> = (database, { signal }) => database.command({ ping: 1 }, { signal });
+
 /** Sends requests to the primary. Each settles by its deadline, in monotonic ms, and rejects with a `LockError`. */
 export class Connection {
   readonly collection: string;
   readonly clock: ServerClock = new ServerClock();
   readonly #source: DatabaseSource;
-  readonly #idleProbe = new IdleProbe((options) =>
-    this.#send((database, { signal }) => database.command({ ping: 1 }, { signal }), undefined, options),
-  );
+  readonly #renewalPool: RenewalPool | undefined;
+  readonly #idleProbe = new IdleProbe((options) => this.#send(ping, undefined, options));
   #handshake: Promise<Hello> | undefined;
   #shardClockRead: Promise<void> | undefined;
   #checkClusterAt = Infinity;
   /** Replication counts as stalled until this time, or until a write succeeds. */
   #stalledUntil = -Infinity;
   #isDirect = false;
+  #hasLoggedIn = false;
   #isClosed = false;
 
   constructor(source: DatabaseSource, collection: string) {
     this.#source = source;
     this.collection = collection;
+    const reserved = source.createForRenewals?.();
+    if (reserved === undefined) return;
+    this.#renewalPool = new RenewalPool(reserved, (options) =>
+      this.#send(ping, undefined, { ...options, source: reserved }),
+    );
   }
 
   /** True if the current handshake has shown that the server is not a router, so that `$$NOW` is the right clock. */
@@ -88,11 +109,17 @@ export class Connection {
    * right before the command is sent, when `clock` is known.
    */
   write<Reply>(build: (now: Now) => Document, options?: RequestOptions): Promise<Reply> {
-    const ready = this.#ready().then(async (hello) => {
+    const pool = options?.isRenewal && this.#renewalPool?.isOpen ? this.#renewalPool : undefined;
+    const ready = this.#ready(pool?.idleProbe).then(async (hello) => {
+      this.#renewalPool?.prepare();
       if (!this.clock.known) await this.#readShardClock();
       return hello;
     });
-    return this.#write(build, ready, options);
+    if (pool === undefined) return this.#write(build, ready, options);
+    return this.#write<Reply>(build, ready, { ...options, source: pool.source }).catch((error: unknown) => {
+      pool.recordFailure();
+      throw error;
+    });
   }
 
   /** Reads matching documents from the primary. */
@@ -139,10 +166,11 @@ export class Connection {
     this.#isClosed = true;
     const deadline = monotonicNow() + closeTimeoutMs;
     const createTimeoutError = (): Error => this.timeoutError();
-    await withDeadline(() => this.#source.close(), deadline, createTimeoutError, { background: true }).catch(() => {});
+    const close = (): Promise<unknown> => Promise.all([this.#source.close(), this.#renewalPool?.source.close()]);
+    await withDeadline(close, deadline, createTimeoutError, { background: true }).catch(() => {});
   }
 
-  #write<Reply>(build: (now: Now) => Document, ready: Promise<Hello>, options?: RequestOptions): Promise<Reply> {
+  #write<Reply>(build: (now: Now) => Document, ready: Promise<Hello>, options?: SendOptions): Promise<Reply> {
     const request: Request<Reply> = async (database, { maxTimeMS, signal }) => {
       const hello = await ready;
       const reply = await database.command({ ...build(nowOf(hello)), ...writeLimits(hello, maxTimeMS) }, { signal });
@@ -178,9 +206,9 @@ export class Connection {
     return this.#shardClockRead;
   }
 
-  #ready(): Promise<Hello> {
-    const probing = this.#idleProbe.beforeRequest();
-    if (probing !== undefined) return probing.then(() => this.#ready());
+  #ready(idleProbe: IdleProbe = this.#idleProbe): Promise<Hello> {
+    const probing = idleProbe.beforeRequest();
+    if (probing !== undefined) return probing.then(() => this.#ready(idleProbe));
     if (monotonicNow() >= this.#checkClusterAt) this.#checkClusterAgain();
     this.#handshake ??= this.hello().catch((error: unknown) => {
       this.#handshake = undefined;
@@ -197,7 +225,8 @@ export class Connection {
     });
   }
 
-  async #send<Reply>(request: Request<Reply>, ready?: Promise<Hello>, options: RequestOptions = {}): Promise<Reply> {
+  async #send<Reply>(request: Request<Reply>, ready?: Promise<Hello>, options: SendOptions = {}): Promise<Reply> {
+    const { source = this.#source } = options;
     // A request to a silent primary has to end even if its caller would wait longer, so that a retry finds the new one.
     const deadline = Math.min(options.deadline ?? Infinity, monotonicNow() + defaultBackendTimeout);
     const aborter = new AbortController();
@@ -207,7 +236,7 @@ export class Connection {
     const createTimeoutError = (): LockBackendError => this.timeoutError(!wasSent);
     const sendInSlot = async (database: Db): Promise<Reply> => {
       namespace = `${database.databaseName}.${this.collection}`;
-      slot = RequestLimiter.of(clientOf(database), this.#source.poolShare).request(options.isRenewal ?? false, aborter);
+      slot = RequestLimiter.of(clientOf(database), source.poolShare).request(options.isRenewal ?? false, aborter);
       let isAnswered = false;
       try {
         await slot.granted;
@@ -217,6 +246,7 @@ export class Connection {
         wasSent = true;
         const reply = await request(database, { maxTimeMS, signal: aborter.signal });
         isAnswered = true;
+        this.#hasLoggedIn = true;
         return reply;
       } finally {
         slot.free(isAnswered);
@@ -225,7 +255,7 @@ export class Connection {
     const call = async (): Promise<Reply> => {
       await ready;
       this.#checkOpen();
-      return this.#source.use(sendInSlot);
+      return source.use(sendInSlot);
     };
     try {
       return await withDeadline(call, deadline, createTimeoutError, { background: true });
@@ -238,7 +268,11 @@ export class Connection {
       });
       // The last attempt of a call can be too short for the server to name the cause.
       const isStalled = serverCode(error) === maxTimeExpired && monotonicNow() < this.#stalledUntil;
-      throw isStalled ? replicationError(!wasSent, error) : lockError(error, namespace, wasSent);
+      if (isStalled) throw replicationError(!wasSent, error);
+      const failure = lockError(error, namespace, wasSent);
+      // These settings have worked before, so a password or a certificate is probably being rotated.
+      const mayBeRotation = this.#hasLoggedIn && (isLoginRejected(error) || failure instanceof LockConfigError);
+      throw mayBeRotation ? asOutage(failure) : failure;
     }
   }
 

@@ -8,6 +8,8 @@ export interface DatabaseSource {
   readonly poolShare: number;
   /** Runs a request on the current client. After a failure, repairs a client that would otherwise keep failing. */
   use<Reply>(request: (database: Db) => Promise<Reply>): Promise<Reply>;
+  /** Creates a second client with the same settings. dlock cannot do that for the application's client. */
+  createForRenewals?(): DatabaseSource;
   /** Closes the client if dlock opened it. */
   close(): Promise<void>;
 }

@@ -2,6 +2,7 @@ import { LockBackendError } from "@dlock/core";
 import type { Db, MongoClient } from "mongodb";
 import { clientOf, type DatabaseSource, expectsReplication } from "./database-source.js";
 import { errorName } from "./lock-error.js";
+import { HandshakeWatch } from "./handshake-watch.js";
 
 /** The members of a Mongoose connection that dlock uses. Both results are undefined before it is opened. */
 interface MongooseConnection {
@@ -32,19 +33,27 @@ export function existingClient(value: unknown): DatabaseSource | undefined {
 }
 
 function sourceOf(client: MongoClient | undefined, database: () => Promise<Db>): DatabaseSource {
+  // Only until the first reply. No write is sent before it, so a request that the watch gives up on has no effect.
+  let watch = client && new HandshakeWatch(client);
+  async function send<Reply>(request: (database: Db) => Promise<Reply>): Promise<Reply> {
+    try {
+      const reply = await request(await database());
+      watch?.stop();
+      watch = undefined;
+      return reply;
+    } catch (error) {
+      // If this fails, the next request reports it and tries again.
+      if (client && isTopologyClosed(error)) reconnect(client).catch(() => {});
+      throw error;
+    }
+  }
   return {
     isReplicated: client ? expectsReplication(client) : false,
     poolShare: 0.5,
-    async use(request) {
-      try {
-        return await request(await database());
-      } catch (error) {
-        // If this fails, the next request reports it and tries again.
-        if (client && isTopologyClosed(error)) reconnect(client).catch(() => {});
-        throw error;
-      }
+    use: (request) => (watch === undefined ? send(request) : watch.race(send(request))),
+    async close() {
+      watch?.stop();
     },
-    async close() {},
   };
 }
 

@@ -9,7 +9,7 @@ const roundMs = 500;
 /** The driver does not tell how many connections it has. The sum leaves room for the caller in dlock's own pool. */
 const pingsPerRound = [1, 4, 16, 48];
 
-type Ping = (options: { readonly deadline: number; readonly isAbandoned: () => boolean }) => Promise<unknown>;
+export type Ping = (options: { readonly deadline?: number; readonly isAbandoned?: () => boolean }) => Promise<unknown>;
 
 /**
  * Finds a working connection after an idle period, because a request on a dead one would wait until its deadline. Each
@@ -29,14 +29,18 @@ export class IdleProbe {
 
   /** Returns the probe that the request has to wait for, if any. The probe never rejects. */
   beforeRequest(): Promise<void> | undefined {
-    const now = monotonicNow();
-    if (now - this.#usedAt > probeAfterIdleMs) {
-      this.#probing ??= this.#probe().finally(() => {
-        this.#probing = undefined;
-      });
-    }
-    this.#usedAt = now;
+    this.probeIfIdle();
+    this.#usedAt = monotonicNow();
     return this.#probing;
+  }
+
+  probeIfIdle(): void {
+    const now = monotonicNow();
+    if (now - this.#usedAt <= probeAfterIdleMs) return;
+    this.#usedAt = now;
+    this.#probing ??= this.#probe().finally(() => {
+      this.#probing = undefined;
+    });
   }
 
   async #probe(): Promise<void> {

@@ -12,7 +12,7 @@ export function errorName(error: unknown): unknown {
   return Object(error).name;
 }
 
-export const authenticationFailed = 18;
+const authenticationFailed = 18;
 export const unauthorized = 13;
 /** Atlas reports both a failed login and a missing privilege with this code. */
 const atlasError = 8000;
@@ -41,6 +41,13 @@ export function lockError(error: unknown, namespace: string, wasSent: boolean): 
   return new LockBackendError(problem, { cause: error, noEffect });
 }
 
+export function isLoginRejected(error: unknown): boolean {
+  const code = serverCode(error);
+  return (
+    code === authenticationFailed || (code === atlasError && /bad auth|authentication failed/i.test(messageOf(error)))
+  );
+}
+
 /** True if the primary has applied a write, but stopped waiting for a majority to confirm it. */
 export function isReplicationTimeout(error: unknown): boolean {
   return serverCode(error) === writeConcernTimeout;
@@ -64,8 +71,7 @@ export function transientError(error: unknown, noEffect: boolean = wasNotExecute
  * effect even though its reply or majority acknowledgement is missing.
  */
 function wasNotExecuted(error: unknown): boolean {
-  const code = serverCode(error);
-  return code === authenticationFailed || code === unauthorized || noServerSelected.has(errorName(error));
+  return isLoginRejected(error) || serverCode(error) === unauthorized || noServerSelected.has(errorName(error));
 }
 
 /** Explains a failure that a retry cannot fix. Returns `undefined` for all others. */
@@ -73,7 +79,7 @@ function permanentProblem(error: unknown, namespace: string): string | undefined
   const code = serverCode(error) ?? 0;
   const name = errorName(error);
   const reason = messageOf(error);
-  if (code === authenticationFailed || name === "MongoMissingCredentialsError") {
+  if (isLoginRejected(error) || name === "MongoMissingCredentialsError") {
     return "MongoDB rejected the login. Check the user, the password and authSource.";
   }
   if (code === unauthorized) {

@@ -1,11 +1,17 @@
+import { readFile } from "node:fs/promises";
 import { LockConfigError } from "@dlock/core";
 import { DriverModules, messageOf, passwordHint, type ReadSecret } from "@dlock/core/adapter";
 import type { Db, MongoClient, MongoClientOptions } from "mongodb";
 import { type DatabaseSource, expectsReplication } from "./database-source.js";
-import { authenticationFailed, serverCode, transientError } from "./lock-error.js";
+import { HandshakeWatch } from "./handshake-watch.js";
+import { isLoginRejected, transientError } from "./lock-error.js";
 
 /** Finds the driver that the application has installed. */
 export const driverModules: DriverModules = new DriverModules();
+
+/** Enough for the renewals that overlap on a slow link, given how `Renewals` spaces them. */
+const renewalConnections = 4;
+const certificateOptions = ["tlsCAFile", "tlsCertificateKeyFile", "tlsCRLFile"] as const;
 
 /** The client that dlock opens for a URL. It connects on the first request. */
 export class OwnClient implements DatabaseSource {
@@ -14,15 +20,23 @@ export class OwnClient implements DatabaseSource {
   readonly #url: string;
   readonly #readPassword: ReadSecret | undefined;
   readonly #options: MongoClientOptions;
+  readonly #maxPoolSize: number;
   #client: Promise<MongoClient> | undefined;
   #database: Promise<Db> | undefined;
 
   /** Throws `LockConfigError` if the driver is not installed or rejects the URL. */
-  constructor(url: string, readPassword: ReadSecret | undefined) {
+  constructor(url: string, readPassword: ReadSecret | undefined, options: MongoClientOptions = {}) {
     this.#url = url;
     this.#readPassword = readPassword;
-    this.#options = defaultsFor(url);
-    this.isReplicated = expectsReplication(createClient(url, this.#options));
+    this.#options = { ...defaultsFor(url), ...options };
+    const client = createClient(url, this.#options);
+    this.isReplicated = expectsReplication(client);
+    this.#maxPoolSize = client.options.maxPoolSize || Infinity;
+  }
+
+  createForRenewals(): DatabaseSource {
+    const minPoolSize = Math.min(renewalConnections, this.#maxPoolSize);
+    return new OwnClient(this.#url, this.#readPassword, { minPoolSize, maxConnecting: renewalConnections });
   }
 
   async use<Reply>(request: (database: Db) => Promise<Reply>): Promise<Reply> {
@@ -33,9 +47,10 @@ export class OwnClient implements DatabaseSource {
       return await request(database);
     } catch (error) {
       // This client has logged in before, so its password may have been rotated. The next client reads it again.
-      const isPasswordStale = this.#readPassword !== undefined && serverCode(error) === authenticationFailed;
+      const isPasswordStale = this.#readPassword !== undefined && isLoginRejected(error);
       if (isPasswordStale && this.#database === opening) void this.close();
-      throw this.#database === opening ? error : transientError(error);
+      const wasInterrupted = this.#database !== opening && !isLoginRejected(error);
+      throw wasInterrupted ? transientError(error) : error;
     }
   }
 
@@ -52,7 +67,11 @@ export class OwnClient implements DatabaseSource {
     this.#client = opening;
     try {
       const client = await opening;
-      await client.connect();
+      const certificates = await readCertificates(client);
+      if (this.#client !== opening) throw new Error("The client was closed while it connected.");
+      const watch = new HandshakeWatch(client);
+      await watch.race(client.connect()).finally(() => watch.stop());
+      if (certificates !== "") this.#closeWhenOutdated(opening, client, certificates);
       // The driver ignores a `close()` that comes while it still resolves names or reads certificates.
       if (this.#client !== opening) await client.close();
       return client.db();
@@ -63,6 +82,24 @@ export class OwnClient implements DatabaseSource {
     }
   }
 
+  /**
+   * The driver reads the certificate files only once. If a connection fails after they have changed, the next request
+   * therefore needs a new client. Replacing it sooner would interrupt connections that work.
+   */
+  #closeWhenOutdated(opening: Promise<MongoClient>, client: MongoClient, certificates: string): void {
+    const check = async (): Promise<void> => {
+      // A file that is missing during its renewal is read again after the next failure.
+      const current = await readCertificates(client).catch(() => certificates);
+      if (current !== certificates && this.#client === opening) await this.close();
+    };
+    client.on("serverHeartbeatFailed", () => {
+      void check();
+    });
+    client.on("connectionClosed", ({ reason }) => {
+      if (reason === "error") void check();
+    });
+  }
+
   async #create(): Promise<MongoClient> {
     if (this.#readPassword === undefined) return createClient(this.#url, this.#options);
     const password = encodeURIComponent(await this.#readPassword());
@@ -70,14 +107,22 @@ export class OwnClient implements DatabaseSource {
   }
 }
 
-/** Returns dlock's defaults for the driver. They would override the URL, so each yields to a related option there. */
+/** Returns dlock's defaults for the driver. They would override the URL, so they yield to its options. */
 function defaultsFor(url: string): MongoClientOptions {
-  return {
-    // A renewal may have to overlap a slow one, and has no time for the handshake of a new connection.
-    ...(/[?&](?:min|max)PoolSize=/i.test(url) ? {} : { minPoolSize: 2 }),
-    // Shorter than the default `backendTimeout`, so that a call fails with the driver's reason instead of a timeout.
-    ...(/[?&]serverSelectionTimeoutMS=/i.test(url) ? {} : { serverSelectionTimeoutMS: 5_000 }),
-  };
+  // This is shorter than the default `backendTimeout`, so that a call fails with the driver's reason instead of a timeout.
+  return /[?&]serverSelectionTimeoutMS=/i.test(url) ? {} : { serverSelectionTimeoutMS: 5_000 };
+}
+
+/** Resolves with the joined contents of the files that the client's TLS options name. */
+async function readCertificates({ options }: MongoClient): Promise<string> {
+  const contents = certificateOptions.map(async (field) => {
+    const path = options[field];
+    if (!options.tls || !path) return "";
+    return readFile(path, "latin1").catch((error: NodeJS.ErrnoException) => {
+      throw new LockConfigError(field, path, `the path of a readable PEM file (${error.code})`);
+    });
+  });
+  return (await Promise.all(contents)).join("");
 }
 
 function createClient(url: string, options: MongoClientOptions): MongoClient {

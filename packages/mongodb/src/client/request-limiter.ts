@@ -1,4 +1,4 @@
-import { DeadlineTimer, monotonicNow } from "@dlock/core/adapter";
+import { DeadlineTimer, delay, monotonicNow } from "@dlock/core/adapter";
 import type { MongoClient, TopologyDescription } from "mongodb";
 
 /** The driver's default, which also stands in for a pool without a limit. */
@@ -7,6 +7,8 @@ const defaultPoolSize = 100;
 const maxWithBorrowed = 16;
 /** The borrowed connections are returned after this long without a reply, or later on a slow link. */
 const minStallMs = 1_000;
+/** How long a request may still take after the driver has lost its server. */
+const lostPrimaryGraceMs = 2_000;
 const limiters = new WeakMap<MongoClient, RequestLimiter>();
 
 /** A request's place in the limiter. */
@@ -54,13 +56,14 @@ export class RequestLimiter {
     client.on("topologyDescriptionChanged", ({ previousDescription, newDescription }) => {
       const previous = primaryOf(previousDescription);
       if (previous === undefined || previous === primaryOf(newDescription)) return;
+      void this.#abortIfUnanswered([...this.#inFlight, ...this.#borrowing]);
       // Each server has its own pool, so requests that hang on the old primary must not hold back those for the next.
       this.#inFlight.clear();
       this.#startWaiting();
     });
   }
 
-  /** The limiter uses `aborter` to take a borrowed connection back. */
+  /** The limiter uses `aborter` to take a borrowed connection back, and to end a request to a lost server. */
   request(isRenewal: boolean, aborter: AbortController): Slot {
     const waiting = isRenewal ? this.#waitingRenewals : this.#waitingOthers;
     let start: () => void;
@@ -75,6 +78,7 @@ export class RequestLimiter {
     });
     const free = (isAnswered = false): void => {
       waiting.delete(start);
+      this.#aborters.delete(start);
       this.#inFlight.delete(start);
       this.#borrowing.delete(start);
       if (isAnswered && !isRenewal) this.#recordReply(startedAt);
@@ -82,6 +86,13 @@ export class RequestLimiter {
     };
     this.#startWaiting();
     return { granted, free };
+  }
+
+  /** The driver never settles a command that it wrote to a socket just as that broke. */
+  async #abortIfUnanswered(requests: readonly (() => void)[]): Promise<void> {
+    await delay(lostPrimaryGraceMs, { background: true });
+    const reason = new Error("The connection to MongoDB's primary was lost before its reply.");
+    for (const start of requests) this.#aborters.get(start)?.abort(reason);
   }
 
   #recordReply(startedAt: number): void {
@@ -114,5 +125,5 @@ function startUpTo(maxStarted: number, waiting: Set<() => void>, started: Set<()
 }
 
 function primaryOf({ servers }: TopologyDescription): string | undefined {
-  return [...servers.values()].find(({ type }) => type === "RSPrimary")?.address;
+  return [...servers.values()].find(({ type }) => type === "RSPrimary" || type === "Standalone")?.address;
 }

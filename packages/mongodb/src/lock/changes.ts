@@ -22,6 +22,8 @@ export const maxQueueLength = 5_000;
 // A waiter's entry is a lease too. The upper bound limits how long crashed waiters, however many, block the queue.
 const minWaiterTtlMs = 1_000;
 const maxWaiterTtlMs = 5_000;
+/** Waiters behind this many entries get the longest ttl, or their writes would crowd out the holder's renewals. */
+const maxShortQueueLength = 20;
 
 const nextToken = tokenAt("$now");
 const renewedAt = { $max: ["$now", "$$this.renewedAt"] };
@@ -80,8 +82,9 @@ export function before(notAfter: Date, change: Change): Change {
   return { $cond: [{ $lt: ["$now", notAfter] }, change, {}] };
 }
 
-/** Returns how long a waiter keeps its position without another attempt. */
-export function waiterTtl({ ttl }: ClaimRequest): number {
+/** Returns how long a waiter at least keeps its position without another attempt. */
+export function waiterTtl({ ttl }: ClaimRequest, position: number): number {
+  if (position >= maxShortQueueLength) return maxWaiterTtlMs;
   return Math.min(Math.max(ttl, minWaiterTtlMs), maxWaiterTtlMs);
 }
 
@@ -111,7 +114,9 @@ export function acquire(requests: readonly [ClaimRequest, ...ClaimRequest[]]): C
   const token = { $toLong: { $add: [nextToken, { $indexOfArray: [idList(ids), "$$this.id"] }] } };
   // The stored entry overrides the new fields, so a hold keeps its token and its start.
   const hold = { $mergeObjects: [{ token, since: "$now" }, "$$this", lengthenedLease(ttl)] };
-  const waiter = { id: "$$this.id", owner: "$$this.owner", mode, expiresAt: after(waiterTtl(requests[0])) };
+  const isQueueLong = { $gt: [{ $size: "$$all" }, maxShortQueueLength] };
+  const expiresAt = { $cond: [isQueueLong, after(maxWaiterTtlMs), after(waiterTtl(requests[0], 0))] };
+  const waiter = { id: "$$this.id", owner: "$$this.owner", mode, expiresAt };
   const replaceOwn = (input: Document, entry: Document): Document => ({
     $map: { input, in: { $cond: [isEntryOf(ids), entry, "$$this"] } },
   });

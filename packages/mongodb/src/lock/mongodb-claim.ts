@@ -41,7 +41,6 @@ const minShorteningTimeoutMs = 3_000;
 export class MongoDBClaim implements LeaseClaim {
   readonly #context: ClaimContext;
   readonly #request: ClaimRequest;
-  readonly #waiterTtlMs: number;
   /** Requests may overlap, because the server ignores an attempt that arrives after its deadline. */
   readonly #steps = new ClaimSteps(() => this.#context.connection.timeoutError(), { pipelined: true });
   readonly #wakeUp = new WakeUp();
@@ -61,7 +60,6 @@ export class MongoDBClaim implements LeaseClaim {
   constructor(context: ClaimContext, request: ClaimRequest) {
     this.#context = context;
     this.#request = request;
-    this.#waiterTtlMs = waiterTtl(request);
   }
 
   get holder(): string | undefined {
@@ -97,12 +95,11 @@ export class MongoDBClaim implements LeaseClaim {
   }
 
   renew(ttl: number): Promise<boolean> {
-    const { key, id, ttl: firstTtl } = this.#request;
     return this.#steps.renew(ttl, {
-      firstTtl,
+      firstTtl: this.#request.ttl,
       timeoutMs: (mayShorten) => (mayShorten ? Math.max(ttl / 2, minShorteningTimeoutMs) : defaultBackendTimeout),
       send: async (guards) => {
-        const outcome = await this.#context.renewals.renew(key, id, { ttlMs: ttl, ...guards });
+        const outcome = await this.#context.renewals.renew(this.#request, { ttlMs: ttl, ...guards });
         if (outcome === "revoked") this.#revoked = true;
         return outcome === "skipped" ? outcome : outcome === "renewed";
       },
@@ -146,9 +143,7 @@ export class MongoDBClaim implements LeaseClaim {
   async #attempt(deadline: number): Promise<FencingToken | undefined> {
     const request = this.#request;
     const sentAt = monotonicNow();
-    this.#wakeUp.asking();
-    this.#renewEntryAt = sentAt + this.#waiterTtlMs / 3;
-    this.#wakeUp.in(this.#waiterTtlMs / 3);
+    this.#scheduleEntryRenewal(0);
 
     const mayAssumeFree = request.join && this.#attemptsToUndo === 0;
     this.#attemptsToUndo += 1;
@@ -170,8 +165,20 @@ export class MongoDBClaim implements LeaseClaim {
     const token = tokenOf(entry);
     if (token !== undefined) return token;
     this.#holder = view.holder;
+    this.#scheduleEntryRenewal(entry?.position ?? 0);
     this.#schedule ??= new PollSchedule(sentAt, this.#blockers);
     return undefined;
+  }
+
+  /**
+   * Concurrent writes to a document abort each other, and a renewal gets no priority among them. The jitter spreads the
+   * waiters' writes, and starting again after the reply makes them rarer when the server is slow.
+   */
+  #scheduleEntryRenewal(position: number): void {
+    const delayMs = waiterTtl(this.#request, position) * (0.2 + 0.2 * Math.random());
+    this.#renewEntryAt = monotonicNow() + delayMs;
+    this.#wakeUp.asking();
+    this.#wakeUp.in(delayMs);
   }
 
   /** Polls and acquires in one request, which writes nothing until the claim is admitted. */

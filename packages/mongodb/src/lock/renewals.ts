@@ -1,4 +1,4 @@
-import { Batch } from "@dlock/core/adapter";
+import { Batch, type ClaimRequest, DeadlineTimer, monotonicNow } from "@dlock/core/adapter";
 import type { RenewalTerms } from "./changes.js";
 import { groupForWrites, idsOf } from "./key-groups.js";
 import type { LockStore, RenewalOutcome } from "./lock-store.js";
@@ -7,42 +7,84 @@ interface Renewal {
   readonly key: string;
   readonly id: string;
   readonly terms: RenewalTerms<number>;
+  /** How long after the previous batch this renewal has to be sent at the latest. */
+  readonly maxGapMs: number;
   readonly resolve: (outcome: Promise<RenewalOutcome>) => void;
 }
 
-/** Sends the renewals that are due together as one write. Batches overlap: none waits for the reply to another. */
+/** This many batches overlap freely, so that one dead connection delays no other renewal. */
+const maxUnspacedBatches = 2;
+const gapsPerTtl = 6;
+const longestGapMs = 2_000;
+
+/**
+ * Sends the renewals that are due together as one write. On a slow link it leaves gaps between the batches, so that a
+ * few open connections serve any number of locks. A gap is shorter than the handshake of another connection would be.
+ */
 export class Renewals {
   readonly #store: LockStore;
-  readonly #batch = new Batch<Renewal>((renewals) => this.#send(renewals), Infinity);
+  readonly #batch = new Batch<Renewal>((renewals) => this.#schedule(renewals), Infinity);
+  readonly #timer = new DeadlineTimer(() => this.#sendWaiting(), { background: true });
+  readonly #waiting: Renewal[] = [];
+  #sendAt = Infinity;
+  #lastSentAt = 0;
+  #batchesInFlight = 0;
 
   constructor(store: LockStore) {
     this.#store = store;
   }
 
   /** Restarts a lease. Rejects if the outcome is unknown. */
-  renew(key: string, id: string, terms: RenewalTerms<number>): Promise<RenewalOutcome> {
-    return new Promise((resolve) => this.#batch.add({ key, id, terms, resolve }));
+  renew({ key, id, ttl }: ClaimRequest, terms: RenewalTerms<number>): Promise<RenewalOutcome> {
+    const maxGapMs = Math.min(longestGapMs, Math.min(ttl, terms.ttlMs) / gapsPerTtl);
+    return new Promise((resolve) => this.#batch.add({ key, id, terms, maxGapMs, resolve }));
   }
 
-  #send(renewals: readonly Renewal[]): void {
+  #schedule(renewals: readonly Renewal[]): void {
+    for (const renewal of renewals) {
+      this.#waiting.push(renewal);
+      this.#sendAt = Math.min(this.#sendAt, this.#lastSentAt + renewal.maxGapMs);
+    }
+    if (this.#waiting.length === 0) return;
+    if (this.#batchesInFlight < maxUnspacedBatches) this.#sendWaiting();
+    else this.#timer.set(this.#sendAt);
+  }
+
+  #sendWaiting(): void {
+    this.#timer.clear();
+    this.#sendAt = Infinity;
+    this.#lastSentAt = monotonicNow();
+    this.#batchesInFlight += 1;
+    void Promise.allSettled(this.#send(this.#waiting.splice(0))).then(() => {
+      this.#batchesInFlight -= 1;
+      this.#schedule([]);
+    });
+  }
+
+  #send(renewals: readonly Renewal[]): readonly Promise<unknown>[] {
+    const replies: Promise<unknown>[] = [];
     for (const alike of groupBy(renewals, ({ terms }) => `${terms.ttlMs} ${terms.mayShorten}`).values()) {
       // The first renewal has the earliest deadline.
       const heldUntil = alike.reduce((earliest, { terms }) => Math.min(earliest, terms.heldUntil), Infinity);
       const terms = { ...alike[0].terms, heldUntil };
-      for (const write of groupForWrites(groupBy(alike, ({ key }) => key))) this.#renewKeys(write, terms);
+      for (const write of groupForWrites(groupBy(alike, ({ key }) => key))) {
+        replies.push(...this.#renewKeys(write, terms));
+      }
     }
+    return replies;
   }
 
-  #renewKeys(write: ReadonlyMap<string, readonly Renewal[]>, terms: RenewalTerms<number>): void {
+  #renewKeys(write: ReadonlyMap<string, readonly Renewal[]>, terms: RenewalTerms<number>): readonly Promise<unknown>[] {
     const areRenewed = write.size === 1 ? Promise.resolve(false) : this.#store.renewAll(idsOf(write), terms);
-    for (const [key, renewals] of write) {
+    return [...write].map(([key, renewals]) => {
       const ids = renewals.map(({ id }) => id);
       // The reply for several keys is only a count. If that falls short, a write per key finds the ended holds.
       const outcomes = areRenewed.then((renewed) => (renewed ? undefined : this.#store.renew(key, ids, terms)));
       for (const { id, resolve } of renewals) {
         resolve(outcomes.then((byId) => (byId === undefined ? "renewed" : (byId.get(id) ?? "gone"))));
       }
-    }
+      return outcomes;
+    });
   }
 }
 

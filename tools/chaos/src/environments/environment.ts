@@ -6,8 +6,6 @@ export interface Environment extends FaultSite {
   readonly name: string;
   /** One backend entry per worker. It points to that worker's own link, if the setup has links. */
   readonly entries: readonly BackendEntry[];
-  /** Adds the options that the manual asks for on a slow link. It applies in cells where no hold may be lost. */
-  readonly forSlowLink?: (entry: BackendEntry) => BackendEntry;
   /** The values of the `driver` option that workers can use. Omitted if there is only one driver. */
   readonly drivers?: readonly string[];
   /** A backend entry that bypasses the links, so that link faults do not affect it. */

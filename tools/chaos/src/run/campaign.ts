@@ -53,9 +53,7 @@ export async function runCampaign(options: CampaignOptions): Promise<Outcome> {
   // Hand-offs need contention within a process, so those setups use only two keys.
   const keys = localHandoffs === undefined ? keysFor(guarantees.modes) : keysFor([], 2);
   let workerCount = 0;
-  const mustKeepAllHolds = faults.length > 0 && faults.every(({ mustKeepHolds }) => mustKeepHolds);
-  const { forSlowLink } = environment;
-  const entries = mustKeepAllHolds && forSlowLink ? environment.entries.map(forSlowLink) : environment.entries;
+  const { entries } = environment;
   const workers = await WorkerPool.of(entries.length, (index) => {
     const entry = entries[index];
     if (!entry) throw new Error(`The setup has no backend entry for worker ${index}.`);

@@ -14,7 +14,6 @@ export async function mongodbEnvironment(workers: number): Promise<Environment> 
   return {
     name: "mongodb",
     entries: clientLinks.map(({ url }) => ({ url })),
-    forSlowLink: (entry) => ({ ...entry, url: `${entry.url}&minPoolSize=16` }),
     clientLinks,
     directEntry: { url: mongodb.url },
     ttl: standaloneTtlMs,
