@@ -3,10 +3,12 @@ import { printable } from "../errors/display-value.js";
 import { asLockError, LockBackendError } from "../errors/errors.js";
 
 /** Creates the error for a call that ran out of time behind other calls, without finding its key taken. */
-export function overloadError({ key, waitTimeout }: LockRequest, calls: number, noEffect: boolean): LockBackendError {
+export function overloadError(request: LockRequest | undefined, calls: number, noEffect: boolean): LockBackendError {
+  const { key, waitTimeout = 0 } = request ?? {};
+  const lock = key === undefined ? "a lock" : `"${key}"`;
   const limit = waitTimeout > 0 && Number.isFinite(waitTimeout) ? ` within ${Math.round(waitTimeout)} ms` : "";
   const backlog = calls === 1 ? "1 call" : `${calls} calls`;
-  const message = `Cannot acquire "${key}"${limit}: this process has a backlog of ${backlog} waiting for the backend. Lower the concurrency.`;
+  const message = `Cannot acquire ${lock}${limit}: this process has a backlog of ${backlog} waiting for the backend. Lower the concurrency.`;
   // In a surge most calls end here, and take CPU time from those that can succeed. Most of it would go into masking a
   // message that has no secret, and into the stack of whichever reply freed a slot.
   const { stackTraceLimit } = Error;

@@ -1,9 +1,9 @@
 import type { LockRequest } from "../api/lock-request.js";
 import { isRetryable, type LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
-import { delay } from "../time/delay.js";
 import { outageError, overloadError } from "./admission-errors.js";
 import { Backlog, type Priority, type Sender, Turn } from "./backlog.js";
+import { Refusals } from "./refusals.js";
 import { RequestWindow, type Slot, stepsOf } from "./request-window.js";
 import { SilenceWatch } from "./silence-watch.js";
 import { WaitEstimate } from "./wait-estimate.js";
@@ -23,6 +23,7 @@ export class Admission {
   readonly #releases = new RequestWindow();
   readonly #backlog = new Backlog();
   readonly #estimate = new WaitEstimate();
+  readonly #refusals = new Refusals();
   readonly #silence = new SilenceWatch(
     (since) => this.silentSince(since),
     (turn) => this.#onOverdue(turn),
@@ -32,7 +33,6 @@ export class Admission {
   #lastFailure: unknown;
   #lastRefusalAt = Number.NEGATIVE_INFINITY;
   #isSending = false;
-  #refusalDelay: Promise<void> | undefined;
 
   /** True if the number of calls explains why one of them has had no reply. */
   get isOverloaded(): boolean {
@@ -49,14 +49,10 @@ export class Admission {
     return waitTimeout > 0 && this.#estimate.isHopeless(this.#backlog.newCount, waitTimeout);
   }
 
-  /** Await this before refusing a call. Otherwise a caller that retries in a loop would keep Node from reading replies. */
-  beforeRefusal(): Promise<void> {
-    this.#estimate.recordRefusal();
+  /** Rejects a call that may not join the backlog. */
+  refuse(request: LockRequest): Promise<never> {
     this.#lastRefusalAt = monotonicNow();
-    this.#refusalDelay ??= delay(1, { background: false }).then(() => {
-      this.#refusalDelay = undefined;
-    });
-    return this.#refusalDelay;
+    return this.#refusals.refuse(request, this.#callCount);
   }
 
   /** Returns a slot if an attempt may be sent now. Return it with `answered`, `failed` or `free`. */
@@ -140,7 +136,7 @@ export class Admission {
   }
 
   overloadError(request: LockRequest, noEffect: boolean): LockBackendError {
-    return overloadError(request, Math.max(1, this.#backlog.size + this.#attempts.inFlight), noEffect);
+    return overloadError(request, this.#callCount, noEffect);
   }
 
   /** Records that a call has run out of time unsent. Returns its error, which blames a backend that never answered. */
@@ -158,6 +154,10 @@ export class Admission {
     const outageMs = monotonicNow() - this.silentSince(since);
     if (this.#lastFailure === undefined || outageMs < request.backendTimeout) return undefined;
     return outageError(request.key, outageMs, this.#lastFailure, true);
+  }
+
+  get #callCount(): number {
+    return Math.max(1, this.#backlog.size + this.#attempts.inFlight);
   }
 
   /** How much longer than expected a reply may well take. */

@@ -21,10 +21,7 @@ export async function sendInTurn<Reply>(
   options: TurnOptions,
   send: (deadline: number) => Promise<Reply>,
 ): Promise<Reply> {
-  if (admission.isFull) {
-    await admission.beforeRefusal();
-    throw admission.overloadError(request, true);
-  }
+  if (admission.isFull) return admission.refuse(request);
   const since = monotonicNow();
   const slot = admission.tryAdmit(request, since) ?? (await waitForSlot(admission, request, options));
   const reply = invoke(() => send(Math.min(options.deadline, admission.silentSince(since) + request.backendTimeout)));

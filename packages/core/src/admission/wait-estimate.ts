@@ -3,8 +3,12 @@ import type { Turn } from "./backlog.js";
 
 /** A shorter wait says too little about the speed of the backlog to refuse a first call. */
 const minMeasuredWaitMs = 100;
-/** An overload counts as over after this long without a dropped or refused call. */
-const sheddingMs = 2_000;
+/**
+ * Each dropped call makes the refusals stricter for this long. Refusals do not count, or they would sustain themselves
+ * among callers that retry. One unlucky call must not get hundreds of others refused either.
+ */
+const sheddingPerDropMs = 25;
+const maxSheddingMs = 2_000;
 
 /**
  * Predicts whether a new call would run out of time in the backlog. Keeping such calls until then takes so much CPU time
@@ -38,13 +42,7 @@ export class WaitEstimate {
   recordDrop(waitTimeout: number): void {
     const now = monotonicNow();
     this.#missedTimeoutMs = now < this.#sheddingUntil ? Math.max(this.#missedTimeoutMs, waitTimeout) : waitTimeout;
-    this.#sheddingUntil = now + sheddingMs;
-  }
-
-  /** A refusal proves nothing, but shows that a proven overload continues. */
-  recordRefusal(): void {
-    const now = monotonicNow();
-    if (now < this.#sheddingUntil) this.#sheddingUntil = now + sheddingMs;
+    this.#sheddingUntil = Math.min(Math.max(now, this.#sheddingUntil) + sheddingPerDropMs, now + maxSheddingMs);
   }
 
   isHopeless(ahead: number, waitTimeout: number): boolean {

@@ -1,14 +1,14 @@
+import { sendInTurn } from "../admission/send-in-turn.js";
 import type { Lock } from "../api/lock.js";
 import { checkFields, maxTimerMs } from "../contract/check.js";
 import { reportsWaiters } from "../contract/provider.js";
 import type { Signal } from "../contract/signal.js";
-import { asLockError, isRetryable, LockConfigError } from "../errors/errors.js";
+import { asLockError, isRetryable, LockConfigError, LockLostError } from "../errors/errors.js";
 import type { Hold } from "../holds/hold.js";
 import { LockHandle } from "../holds/lock-handle.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { noReplyError, withDeadline } from "../time/with-deadline.js";
-import { withPollLimit } from "./poll-limit.js";
 
 /** The options of `wantedSignal`. */
 export interface WantedOptions {
@@ -100,11 +100,14 @@ async function blocksWaiter(hold: Hold): Promise<boolean> {
   const isSoleHolder = hold.mode === "exclusive" && request.limit === 1;
   // The backend may not know of a local waiter: on SQL, readers do not join the queue.
   if (isSoleHolder && context.hasWaiters(key)) return true;
-  const status = await withPollLimit(context.provider, async () => {
-    if (hold.keepAlive.checkEnded()) return undefined;
+  // The signal of the acquisition says nothing about its hold.
+  const pollRequest = { ...request, signal: undefined };
+  const turn = { priority: "due", deadline: Number.POSITIVE_INFINITY } as const;
+  const status = await sendInTurn(context.admissionFor(key), pollRequest, turn, async (deadline) => {
+    // Returning instead would count as a reply from the backend.
+    if (hold.keepAlive.checkEnded()) throw new LockLostError(key, "has ended");
     const sentAt = monotonicNow();
     const inspect = async () => context.provider.inspect?.(key, { requireWaiters: true });
-    const deadline = sentAt + request.backendTimeout;
     return withDeadline(inspect, deadline, () => noReplyError(key, sentAt), { background: true });
   });
   const { holders = [], waiters = [] } = status ?? {};

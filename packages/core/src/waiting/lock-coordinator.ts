@@ -65,21 +65,17 @@ export class LockCoordinator {
    * `held` lists the locks that will not be released until this call finishes. It omits the locks of enclosing
    * sections.
    */
-  async acquire(request: LockRequest, held: readonly LockHandle[] = []): Promise<LockHandle | undefined> {
+  acquire(request: LockRequest, held: readonly LockHandle[] = []): Promise<LockHandle | undefined> {
+    // This is not async, because a surge consists mostly of refusals, and each promise makes them more expensive.
+    return this.#refuseIfOverloaded(request, held) ?? this.#acquire(request, held);
+  }
+
+  async #acquire(request: LockRequest, held: readonly LockHandle[]): Promise<LockHandle | undefined> {
     // A non-reentrant `tryAcquire` or `tryWithLock` cannot deadlock, so it treats the enclosing section's hold like any
     // other hold.
     const section = request.isTryCall && !request.reentrant ? undefined : enclosingSection(this.#holds, request.key);
     if (section?.admits(request) === false) return undefined;
     this.checkOpen(request.key);
-    if (section === undefined && this.#mustRefuse(request, held)) {
-      const admission = this.admissionFor(request.key);
-      await admission.beforeRefusal();
-      const reason = admission.overloadError(request, true);
-      if (this.emitter.hasListeners("abandoned")) {
-        this.emitter.emit("abandoned", { ...callInfo(request), waited: 0, reason });
-      }
-      throw reason;
-    }
     const waiter = new Waiter(request, () => this.#holds.timeoutError(request));
     this.#waiters.set(waiter.order, waiter);
     beginCall();
@@ -190,14 +186,24 @@ export class LockCoordinator {
     }
   }
 
-  #mustRefuse(request: LockRequest, held: readonly LockHandle[]): boolean {
+  #refuseIfOverloaded(request: LockRequest, held: readonly LockHandle[]): Promise<never> | undefined {
     const { key, signal } = request;
-    if (backlogOfProcess() === 0 || signal?.aborted) return false;
+    if (backlogOfProcess() === 0 || this.#isClosed || signal?.aborted) return undefined;
     const admission = this.admissionFor(key);
-    if (admission.isFull) return true;
-    if (!admission.isHopeless(request) || priorityOf(request, held) !== "new") return false;
     // A call for a key that is in use here may share a claim, or find the key taken.
-    return this.#queues.get(key) === undefined && !this.#holds.has(key);
+    const isHopeless = admission.isHopeless(request) && priorityOf(request, held) === "new" && !this.#isInUse(key);
+    const hasNoRoom = admission.isFull && !this.isInsideSection(key);
+    if (!isHopeless && !hasNoRoom) return undefined;
+    const refusal = admission.refuse(request);
+    if (!this.emitter.hasListeners("abandoned")) return refusal;
+    return refusal.catch((reason: unknown) => {
+      this.emitter.emit("abandoned", { ...callInfo(request), waited: 0, reason });
+      throw reason;
+    });
+  }
+
+  #isInUse(key: string): boolean {
+    return this.#queues.get(key) !== undefined || this.#holds.has(key);
   }
 
   /** Picks the path for a call: re-entry, a job's attempt, a non-blocking attempt, the fast path, or the queue. */
@@ -228,7 +234,7 @@ export class LockCoordinator {
 
   #startWait(waiter: Waiter, held: readonly LockHandle[]): void {
     const { key } = waiter.request;
-    if (this.#queues.get(key) === undefined && !this.#holds.has(key)) return this.#startUncontended(waiter, held);
+    if (!this.#isInUse(key)) return this.#startUncontended(waiter, held);
     // Adopting a call can fail it, which ends the new queue.
     this.#queueOf(key);
     const queue = this.#queueOf(key);
@@ -239,9 +245,9 @@ export class LockCoordinator {
   #startTry(waiter: Waiter, held: readonly LockHandle[]): void {
     const { key, plan } = waiter.request;
     const admission = this.#holds.admissionFor(key);
-    const planned = plan && new PlannedTry(this.#holds, waiter, plan);
+    const planned = plan && new PlannedTry(this.#holds, waiter, plan, admission);
     const send = (slot: Slot): void => {
-      if (planned === undefined) void tryOnce(this.#holds, waiter, slot);
+      if (planned === undefined) void tryOnce(this.#holds, waiter, admission, slot);
       else planned.start(slot);
     };
     const slot = admission.tryAdmit(waiter.request, waiter.since);

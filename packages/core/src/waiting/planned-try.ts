@@ -1,3 +1,4 @@
+import type { Admission } from "../admission/admission.js";
 import type { Slot } from "../admission/request-window.js";
 import type { Refusal, TryPlan } from "../api/try-plan.js";
 import type { Grant, TrackedClaim } from "../claims/tracked-claim.js";
@@ -27,6 +28,7 @@ export class PlannedTry {
   readonly #holds: HoldRegistry;
   readonly #waiter: Waiter;
   readonly #plan: TryPlan;
+  readonly #admission: Admission;
   readonly #gate: JobGate;
   #claim: TrackedClaim;
   /** The slot for the first request. The later ones follow its reply, so they come at the backend's own pace. */
@@ -34,10 +36,11 @@ export class PlannedTry {
   /** The error of the first request whose outcome is unknown. */
   #uncertainError: unknown;
 
-  constructor(holds: HoldRegistry, waiter: Waiter, plan: TryPlan) {
+  constructor(holds: HoldRegistry, waiter: Waiter, plan: TryPlan, admission: Admission) {
     this.#holds = holds;
     this.#waiter = waiter;
     this.#plan = plan;
+    this.#admission = admission;
     this.#gate = new JobGate(holds, waiter.request);
     this.#claim = holds.claims.open(waiter.request, { join: false });
   }
@@ -71,12 +74,12 @@ export class PlannedTry {
       waiter.refuse();
     } catch (error) {
       waiter.fail(asLockError(error, request.key));
-      if (this.#slot !== undefined) holds.admissionFor(request.key).free(this.#slot);
+      if (this.#slot !== undefined) this.#admission.free(this.#slot);
     }
   }
 
   #track<Reply>(reply: Promise<Reply>): Promise<Reply> {
-    if (this.#slot !== undefined) this.#holds.admissionFor(this.#waiter.request.key).track(this.#slot, reply);
+    if (this.#slot !== undefined) this.#admission.track(this.#slot, reply);
     this.#slot = undefined;
     return reply;
   }

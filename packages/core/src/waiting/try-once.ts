@@ -1,3 +1,4 @@
+import type { Admission } from "../admission/admission.js";
 import type { Slot } from "../admission/request-window.js";
 import { asLockError, hadNoEffect, isRetryable } from "../errors/errors.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
@@ -8,10 +9,9 @@ import type { Waiter } from "./waiter.js";
  * Makes a single attempt for a waiter without joining a queue. It retries once if the outcome of the request is
  * unknown. The result is delivered through the waiter, so this never rejects.
  */
-export async function tryOnce(holds: HoldRegistry, waiter: Waiter, slot: Slot): Promise<void> {
+export async function tryOnce(holds: HoldRegistry, waiter: Waiter, admission: Admission, slot: Slot): Promise<void> {
   const { request } = waiter;
   const deadline = monotonicNow() + request.backendTimeout;
-  const admission = holds.admissionFor(request.key);
   let isUncertain = false;
   try {
     const claim = holds.claims.open(request, { join: false });

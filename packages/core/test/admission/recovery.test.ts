@@ -1,7 +1,7 @@
 import { createLocks } from "@dlock/core";
 import { expect, test } from "vitest";
 import { sleep, useOwnTime } from "../support.js";
-import { errorsOf, keysOf, LimitedServer } from "./limited-server.js";
+import { callAtRates, errorsOf, keysOf, LimitedServer } from "./limited-server.js";
 
 useOwnTime();
 
@@ -20,4 +20,18 @@ test("a call that misses a short waitTimeout does not get patient calls refused"
   await expect(locks.acquire("impatient", { waitTimeout: 10 })).rejects.toMatchObject({ code: "LOCK_BACKEND" });
   expect(await errorsOf([locks.acquire("patient")])).toEqual([]);
   expect(await burst).toEqual([]);
+});
+
+test("a flood of refused calls shares one error, and each call still emits abandoned", async () => {
+  await using locks = await createLocks(new LimitedServer(100).provider, { waitTimeout: 2_000 });
+  const surge = callAtRates([300, 300, 300, 300], (index) => locks.withLock(`${index}`, () => {}));
+  await sleep(3_050);
+  const abandoned = new Set<string>();
+  locks.on("abandoned", ({ key }) => abandoned.add(key));
+  const errors = await errorsOf(keysOf(300).map((key) => locks.acquire(key)));
+  expect(errors.length).toBeGreaterThan(250);
+  expect(new Set(errors).size).toBeLessThan(100);
+  expect(errors.at(-1)).toMatchObject({ code: "LOCK_BACKEND", key: undefined, retryable: true, noEffect: true });
+  expect([...abandoned].filter((key) => key.startsWith("key:"))).toHaveLength(errors.length);
+  await surge;
 });

@@ -1,5 +1,5 @@
 import { createLocks } from "@dlock/core";
-import { observe, prefix, route } from "@dlock/core/combinators";
+import { migrate, observe, prefix, route } from "@dlock/core/combinators";
 import { expect, test } from "vitest";
 import { useOwnTime } from "../support.js";
 import { errorsOf, keysOf, LimitedServer } from "./limited-server.js";
@@ -27,4 +27,23 @@ test("a wrapper that changes the keys of a route does not have to know of backen
     claim: (request) => routed.claim({ ...request, key: `shop:${request.key}` }),
   });
   expect(await locks.withLock("order", () => "done")).toBe("done");
+});
+
+test.each(["from", "to"])("a dead route does not block a healthy one as the side %s of a migration", async (side) => {
+  const [dead, healthy, other] = [new LimitedServer(1_000), new LimitedServer(1_000), new LimitedServer(1_000)];
+  dead.outage = "silent";
+  const routed = route({ routes: { "dead:*": dead.provider }, default: healthy.provider });
+  const sides = { from: other.provider, to: other.provider, [side]: routed };
+  const locks = await createLocks(migrate({ ...sides, names: { from: "a", to: "b" } }), { waitTimeout: 2_000 });
+  const blocked = errorsOf(keysOf(100, "dead").map((key) => locks.acquire(key)));
+  expect(await errorsOf(keysOf(100).map((key) => locks.withLock(key, () => {})))).toEqual([]);
+  expect(await blocked).toHaveLength(100);
+});
+
+test("calls in the backlog are still sent after their keys have moved to another backend", async () => {
+  let backend = {};
+  await using locks = await createLocks({ ...new LimitedServer(1_000).provider, backendFor: () => backend });
+  const calls = keysOf(300).map((key) => locks.tryAcquire(key));
+  backend = {};
+  expect(await errorsOf(calls)).toEqual([]);
 });

@@ -97,3 +97,24 @@ test("a stall that is shorter than waitTimeout fails no call", async () => {
   const { errors } = await callAtRates(repeat(300, 2), (index) => locks.withLock(`${index}`, () => {}));
   expect(errors).toEqual([]);
 });
+
+test("a fixed number of workers, whose waits are long but in time, is not refused for long after a stall", async () => {
+  const server = new LimitedServer(400);
+  await using locks = await createLocks(server.provider, { waitTimeout: 2_000 });
+  const since = performance.now();
+  const elapsedMs = (): number => performance.now() - since;
+  const failedAt: number[] = [];
+  const work = async (key: string): Promise<void> => {
+    while (elapsedMs() < 16_000) {
+      const errors = await errorsOf([locks.withLock(key, () => {})]);
+      if (errors.length === 0) continue;
+      failedAt.push(elapsedMs());
+      await sleep(200);
+    }
+  };
+  setTimeout(() => server.freeze(3_000), 4_000);
+  await Promise.all(keysOf(280).map(work));
+  expect(failedAt[0]).toBeGreaterThan(4_000);
+  // These waits are so near the timeout that a few of the 1,200 later calls are dropped in any case.
+  expect(failedAt.filter((ms) => ms > 10_000).length).toBeLessThan(24);
+});

@@ -48,6 +48,7 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
   protected readonly deployment: Deployment<Scripts>;
   /** Filters the keys that SCAN finds for `list`. */
   protected readonly isLock: (server: ServerConnection, name: string) => Promise<boolean> = isLockString;
+  readonly #shards = new Map<string, object>();
 
   constructor(deployment: Deployment<Scripts>, guarantees: Guarantees, driver: DriverName) {
     this.deployment = deployment;
@@ -58,6 +59,16 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
   claim(request: ClaimRequest): LeaseClaim {
     checkRequest(this.guarantees, request);
     return new RedisClaim(this.deployment, request);
+  }
+
+  /** Each primary of a cluster is a backend of its own, so that a dead one does not block the others. */
+  backendFor(key: string): object {
+    const { connections, settings, layout } = this.deployment;
+    if (!connections.isSharded) return this;
+    const server = connections.serverOf(lockKeysOf(settings.namespace + key, layout).slot);
+    const shard = this.#shards.get(server) ?? {};
+    this.#shards.set(server, shard);
+    return shard;
   }
 
   async inspect(key: string): Promise<LockStatus> {

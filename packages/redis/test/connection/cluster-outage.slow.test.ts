@@ -23,6 +23,20 @@ const keysOf = (place: number, count: number) =>
     .filter((key) => Math.floor((3 * hashSlotOf(`dlock:${key}`)) / 16_384) === place)
     .slice(0, count);
 
+test("a burst of calls for a silent node does not hold back a call for another node", async () => {
+  const locks = await locksAt(cluster.url, { waitTimeout: 2_000, on: { warning() {} } });
+  for (const place of [0, 1]) await locks.withLock(keysOf(place, 1)[0] ?? "", () => {});
+  await first.client.call("CLIENT", "PAUSE", 30_000, "WRITE");
+  onTestFinished(async () => {
+    await first.client.call("CLIENT", "UNPAUSE");
+  });
+  const stop = new AbortController();
+  const stuck = Promise.allSettled(keysOf(0, 500).map((key) => locks.acquire(key, { signal: stop.signal })));
+  expect(await locks.withLock(keysOf(1, 1)[0] ?? "", () => "held")).toBe("held");
+  stop.abort();
+  await stuck;
+});
+
 test("a node that is loading its data does not block a new process from locking on other nodes", async () => {
   const [slot = ""] = keysOf(0, 1);
   const add = `for i = 1, 3000 do redis.call("SET", KEYS[1] .. i, ARGV[1]) end`;

@@ -111,6 +111,7 @@ export function migrate({ from, to, names }: Migration): LockProvider {
   const combined: LockProvider = {
     guarantees: effectiveGuarantees,
     capacityFor: (key) => smallestCapacity(sides, key),
+    backendFor: backendPairs(sides),
     reportsWaiters: (key, limit) => sides.every((side) => reportsWaiters(side, key, limit)),
     claim(request) {
       checkRequest(effectiveGuarantees, request);
@@ -130,6 +131,19 @@ export function migrate({ from, to, names }: Migration): LockProvider {
     },
   };
   return registerDelegates(combined, sides);
+}
+
+/** A key depends on one backend of each side, so each pair of them counts as a backend of its own. */
+function backendPairs([first, second]: readonly [LockProvider, LockProvider]): (key: string) => object {
+  const pairs = new WeakMap<object, WeakMap<object, object>>();
+  return (key) => {
+    const firstBackend = first.backendFor?.(key) ?? first;
+    const secondBackend = second.backendFor?.(key) ?? second;
+    const partners = pairs.get(firstBackend) ?? new WeakMap<object, object>();
+    const pair = partners.get(secondBackend) ?? {};
+    pairs.set(firstBackend, partners.set(secondBackend, pair));
+    return pair;
+  };
 }
 
 /**

@@ -6,7 +6,6 @@ import { monotonicNow } from "../../time/clock.js";
 import { backoff, delay } from "../../time/delay.js";
 import { withAnySignal } from "../../time/on-abort.js";
 import { isInAnySection } from "../../waiting/section.js";
-import { withPollLimit } from "../poll-limit.js";
 import type { TicketCall } from "./takeover.js";
 import { extend } from "./ticket-calls.js";
 
@@ -93,7 +92,7 @@ async function pollForId(call: TicketCall, signal: Signal): Promise<FencingToken
     await delay(backoff(step, maxPollDelayMs), { background: true, signal });
     if (signal.aborted) break;
     // The wait for the lock reports a backend that fails.
-    const token = await withPollLimit(call.coordinator.provider, poll).catch(() => undefined);
+    const token = await poll().catch(() => undefined);
     if (token !== undefined) return token;
   }
   return undefined;
