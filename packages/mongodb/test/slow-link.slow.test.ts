@@ -55,7 +55,13 @@ test("with a URL, many locks survive round trips of 0.38 ttl while other calls o
 
   link.delay(0.38 * ttl, "replies");
   const others = Promise.allSettled(Array.from({ length: 30 }, () => locks.withLock(name(), () => {})));
-  await sleep(1.5 * ttl);
+  await sleep(ttl / 2);
+  for (const lock of held.splice(0, 6)) {
+    void lock.extend().catch(() => {});
+    await sleep(50);
+    void lock.release();
+  }
+  await sleep(ttl);
   link.heal();
   await others;
   for (const lock of held) lock.throwIfLost();

@@ -99,7 +99,11 @@ export class MongoDBClaim implements LeaseClaim {
       firstTtl: this.#request.ttl,
       timeoutMs: (mayShorten) => (mayShorten ? Math.max(ttl / 2, minShorteningTimeoutMs) : defaultBackendTimeout),
       send: async (guards) => {
-        const outcome = await this.#context.renewals.renew(this.#request, { ttlMs: ttl, ...guards });
+        const outcome = await this.#context.renewals.renew(
+          this.#request,
+          { ttlMs: ttl, ...guards },
+          this.#steps.released,
+        );
         if (outcome === "revoked") this.#revoked = true;
         return outcome === "skipped" ? outcome : outcome === "renewed";
       },

@@ -1,3 +1,4 @@
+import type { Signal } from "@dlock/core";
 import { Batch, type ClaimRequest, DeadlineTimer, monotonicNow } from "@dlock/core/adapter";
 import type { RenewalTerms } from "./changes.js";
 import { groupForWrites, idsOf } from "./key-groups.js";
@@ -9,7 +10,8 @@ interface Renewal {
   readonly terms: RenewalTerms<number>;
   /** How long after the previous batch this renewal has to be sent at the latest. */
   readonly maxGapMs: number;
-  readonly resolve: (outcome: Promise<RenewalOutcome>) => void;
+  readonly released: Signal;
+  readonly resolve: (outcome: RenewalOutcome | Promise<RenewalOutcome>) => void;
 }
 
 /** This many batches overlap freely, so that one dead connection delays no other renewal. */
@@ -35,9 +37,9 @@ export class Renewals {
   }
 
   /** Restarts a lease. Rejects if the outcome is unknown. */
-  renew({ key, id, ttl }: ClaimRequest, terms: RenewalTerms<number>): Promise<RenewalOutcome> {
+  renew({ key, id, ttl }: ClaimRequest, terms: RenewalTerms<number>, released: Signal): Promise<RenewalOutcome> {
     const maxGapMs = Math.min(longestGapMs, Math.min(ttl, terms.ttlMs) / gapsPerTtl);
-    return new Promise((resolve) => this.#batch.add({ key, id, terms, maxGapMs, resolve }));
+    return new Promise((resolve) => this.#batch.add({ key, id, terms, maxGapMs, released, resolve }));
   }
 
   #schedule(renewals: readonly Renewal[]): void {
@@ -53,9 +55,16 @@ export class Renewals {
   #sendWaiting(): void {
     this.#timer.clear();
     this.#sendAt = Infinity;
+    // A hold that was released during the gap would cost the rest of its batch a second round trip.
+    const renewals: Renewal[] = [];
+    for (const renewal of this.#waiting.splice(0)) {
+      if (renewal.released.aborted) renewal.resolve("gone");
+      else renewals.push(renewal);
+    }
+    if (renewals.length === 0) return;
     this.#lastSentAt = monotonicNow();
     this.#batchesInFlight += 1;
-    void Promise.allSettled(this.#send(this.#waiting.splice(0))).then(() => {
+    void Promise.allSettled(this.#send(renewals)).then(() => {
       this.#batchesInFlight -= 1;
       this.#schedule([]);
     });
