@@ -124,8 +124,8 @@ export interface Locks {
    */
   tryAcquire(key: string, options?: TryOptions): Promise<Lock | undefined>;
   /**
-   * Acquires the locks for all keys within a single `waitTimeout`. To avoid deadlocks, it removes duplicates and takes
-   * the keys in sorted order. It renews the locks that it already holds while it waits for the rest.
+   * Acquires the locks for all keys within a single `waitTimeout`. To avoid deadlocks, it removes duplicates and waits
+   * for the keys in sorted order. It renews the locks that it already holds while it waits for the rest.
    *
    * Rejects like `acquire`, and then holds none of the locks. The error's `key` names the lock that it could not get.
    *

@@ -7,6 +7,7 @@ import { LockConfigError, LockTimeoutError } from "../errors/errors.js";
 import type { LockHandle } from "../holds/lock-handle.js";
 import { LockSetHandle, releaseAll } from "../holds/lock-set-handle.js";
 import { monotonicNow } from "../time/clock.js";
+import { tryLeadingKeys } from "./look-ahead.js";
 
 const maxKeys = 100_000;
 /**
@@ -14,12 +15,15 @@ const maxKeys = 100_000;
  * would cost more than acquiring them.
  */
 const checkIntervalPerLockMs = 0.01;
+/** After this many keys, the next ones are probably free too, and are tried this many at a time. */
+const lookAheadKeys = 128;
+const maxLookAheadMs = 2_000;
 
 /** Acquires one key. `held` lists the locks that will not be released until this call finishes. */
 type Acquire = (key: string, options: AcquireOptions, held: readonly LockHandle[]) => Promise<LockHandle>;
 
 /**
- * Acquires the locks for all keys, or none. It takes them one by one in sorted order, so that two calls cannot
+ * Acquires the locks for all keys, or none. It waits for them only in sorted order, so that two calls cannot
  * deadlock, and renews the locks that it already holds. If it loses one, it starts over, unless `maxHold` was too short
  * to acquire them all. `checkKeys` returns the full keys, and throws if they cannot be held at the same time.
  */
@@ -36,12 +40,15 @@ export async function acquireAll(
   const progress: SetProgress = { kind: "keys", keys: checkKeys(sorted) };
   const setOptions = { ...options, [partOfSet]: progress };
   let nextCheckAt = 0;
+  let lookAheadFrom = lookAheadKeys;
   try {
     while (held.length < sorted.length) {
       const key = sorted[held.length] as string; // The loop condition guarantees that it exists.
       const remainingMs = waitTimeout === 0 ? 0 : Math.max(deadline - monotonicNow(), 1);
       const newest = await acquireOne(key, { ...setOptions, waitTimeout: remainingMs });
       held.push(newest);
+      // Without automatic renewal, the leases could expire during the wait for a batch.
+      if (autoRenew && held.length >= lookAheadFrom) await lookAhead();
       if (held.length < sorted.length && monotonicNow() < nextCheckAt) continue;
       nextCheckAt = monotonicNow() + Math.min(held.length * checkIntervalPerLockMs, newest.ttl / 10);
       // Without this, acquiring many keys could take longer than the first leases last, and every restart would fail
@@ -58,6 +65,16 @@ export async function acquireAll(
     throw error;
   } finally {
     for (const listener of progress.endListeners ?? []) listener();
+  }
+
+  async function lookAhead(): Promise<void> {
+    const next = sorted.slice(held.length, held.length + lookAheadKeys);
+    const timeoutMs = waitTimeout === 0 ? maxLookAheadMs : Math.min(maxLookAheadMs, deadline - monotonicNow());
+    if (next.length === 0 || timeoutMs <= 0) return;
+    const tryOptions = { ...setOptions, waitTimeout: 0 };
+    const locks = await tryLeadingKeys(next, (key) => acquire(key, tryOptions, held), timeoutMs);
+    held.push(...locks);
+    if (locks.length < next.length) lookAheadFrom = held.length + lookAheadKeys;
   }
 
   async function acquireOne(key: string, keyOptions: AcquireOptions): Promise<LockHandle> {
