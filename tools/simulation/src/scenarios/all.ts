@@ -7,6 +7,7 @@ import { setScripts } from "../scripts/sets.js";
 import { ticketScripts } from "../scripts/tickets.js";
 import { waitingScripts } from "../scripts/waiting.js";
 import type { Scenario } from "../world/scenario.js";
+import { combinations } from "./combinations.js";
 import { handoff, mutex, readers, semaphore } from "./contention.js";
 import { election } from "./election.js";
 import { extensions } from "./extensions.js";
@@ -16,6 +17,7 @@ import { overload } from "./overload.js";
 import { permits } from "./permits.js";
 import { quorumVotes } from "./quorum-votes.js";
 import { reruns } from "./reruns.js";
+import { resentRenewals } from "./resent-renewals.js";
 import { ids, ticketRetries } from "./reused-ids.js";
 import { sets } from "./sets.js";
 import { slowLink } from "./slow-link.js";
@@ -27,7 +29,9 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   readers,
   semaphore,
   handoff,
+  combinations,
   extensions,
+  resentRenewals,
   slowLink,
   overload,
   quorumVotes,
