@@ -71,12 +71,25 @@ export const leases: readonly ConformanceTest[] = [
       const claim = context.claim(peer, { key, ttl: context.ttl });
       await context.acquireWithin(claim);
       context.simulateCrash(peer);
-      // The test cannot poll for the expiry, because a request could remove the hold on behalf of the new client.
-      await sleep(context.lifetimeMs(claim));
-      const stopwatch = new Stopwatch();
-      while (!(await stopwatch.passed(context.slackMs))) await sleep(20);
-      const newcomer = context.claim(await context.peer(), { key, join: false });
-      assert.notEqual(await context.tryAcquire(newcomer), undefined, "an expired lock was reported as held");
+      await assertNewClientAcquires(context, [key], context.lifetimeMs(claim));
+    },
+  },
+  {
+    id: "leases/new-client-renewed",
+    title: "a newly opened client gets a lock whose renewed lease or cooldown has expired with a single attempt",
+    needsExpiry: true,
+    async run(context) {
+      const peer = await context.expiringPeer();
+      const [renewedKey, cooldownKey] = [context.key(), context.key()];
+      const renewed = context.claim(peer, { key: renewedKey, ttl: context.ttl });
+      await context.renew(renewed, (await context.acquireWithin(renewed)).sentAt);
+      if (!("certainUntil" in renewed)) {
+        // To a provider, a cooldown is a last renewal with another ttl.
+        const cooldown = context.claim(peer, { key: cooldownKey });
+        await context.renew(cooldown, (await context.acquireWithin(cooldown)).sentAt);
+      }
+      context.simulateCrash(peer);
+      await assertNewClientAcquires(context, [renewedKey, cooldownKey], context.lifetimeMs(renewed));
     },
   },
   {
@@ -118,6 +131,22 @@ async function assertLastsFullTtl(
     "the lock of a dead holder",
   );
   assertNotBefore(grantedAt, end, context.ttl);
+}
+
+/** This cannot poll for the expiry, because a request could remove the hold on behalf of the new client. */
+async function assertNewClientAcquires(
+  context: TestContext,
+  keys: readonly string[],
+  lifetimeMs: number,
+): Promise<void> {
+  await sleep(lifetimeMs);
+  const stopwatch = new Stopwatch();
+  while (!(await stopwatch.passed(context.slackMs))) await sleep(20);
+  const peer = await context.peer();
+  for (const key of keys) {
+    const newcomer = context.claim(peer, { key, join: false });
+    assert.notEqual(await context.tryAcquire(newcomer), undefined, "an expired lock was reported as held");
+  }
 }
 
 /** To allow for clock drift, core treats a lease as expired early, by 1% of its ttl plus 2 ms. */

@@ -57,7 +57,7 @@ export function trustsItsClock(store: ModelStore): () => Client {
 }
 
 /** Cannot tell the age of a hold that is older than the client, and so watches it for a whole ttl. */
-export function watchesOlderHolds(store: ModelStore): () => Client {
+export function watchesOlderHolds(store: ModelStore, { onlyRenewed = false } = {}): () => Client {
   const unreleased = new Set<ClaimRequest>();
   return () => {
     const older = [...unreleased];
@@ -72,8 +72,13 @@ export function watchesOlderHolds(store: ModelStore): () => Client {
           if (store.hold(key) === undefined && monotonicNow() < until) return undefined;
         }
         const token = await super.tryAcquire(deadline);
-        if (token !== undefined) unreleased.add(this.request);
+        if (token !== undefined && !onlyRenewed) unreleased.add(this.request);
         return token;
+      }
+
+      override renew(ttl: number): Promise<boolean> {
+        unreleased.add(this.request);
+        return super.renew(ttl);
       }
 
       override release(): Promise<void> {

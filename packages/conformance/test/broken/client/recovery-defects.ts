@@ -12,6 +12,14 @@ export const recoveryDefects: Readonly<Record<string, Defect>> = {
       return modelHarness({ store, client: watchesOlderHolds(store) });
     },
     breaks: "leases/new-client",
+    also: { "a renewed lease is watched too": ["leases/new-client-renewed"] },
+  },
+  "makes a new client watch an expired lease if it was renewed": {
+    harness: () => {
+      const store = new ModelStore();
+      return modelHarness({ store, client: watchesOlderHolds(store, { onlyRenewed: true }) });
+    },
+    breaks: "leases/new-client-renewed",
   },
   "waits on a dead connection until the caller's deadline": {
     harness: () => behindNat({ replyTimeoutMs: Infinity, closes: "all" }),

@@ -99,7 +99,7 @@ export const compositionDefects: Readonly<Record<string, Defect>> = {
     breaks: "once/dead-runner",
     also: {
       "the holder may be gone after it has called expireIn": ["once/next-tick"],
-      "a single attempt does not queue": ["leases/new-client"],
+      "a single attempt does not queue": ["leases/new-client", "leases/new-client-renewed"],
     },
   },
 };
