@@ -2,7 +2,7 @@ export { warnProcess } from "./api/process-warning.js";
 export { type Address, formatAddress, parseAddresses, tcpKeepAliveDelay } from "./connection/address.js";
 export { type Connectable, ConnectBackoff } from "./connection/connect-backoff.js";
 export { DriverModules } from "./connection/driver-modules.js";
-export { type Require, requireFrom } from "./connection/module-loading.js";
+export { ownFile, type Require, requireFrom } from "./connection/module-loading.js";
 export {
   type Password,
   passwordFields,

@@ -1,3 +1,4 @@
+import { ownFile } from "@dlock/core/adapter";
 import { driverModules } from "./client/driver/driver-modules.js";
 
 export { createProvider } from "./create-provider.js";
@@ -9,16 +10,9 @@ export { redisQuorum } from "./lock/quorum/redis-quorum.js";
 export type { RedisClient } from "./client/driver/redis-client.js";
 export type { RedisServer } from "./config/redis-server.js";
 
-driverModules.lookFrom(ownFile());
-
-/**
- * A CommonJS bundle only has `__filename`, and an ES module only has `import.meta.url`. A `typeof` check does not work,
- * because webpack claims that `__filename` exists in both.
- */
-function ownFile(): string {
-  try {
-    return __filename;
-  } catch {
-    return import.meta.url;
-  }
-}
+driverModules.lookFrom(
+  ownFile(
+    () => __filename,
+    () => import.meta.url,
+  ),
+);

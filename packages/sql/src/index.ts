@@ -1,3 +1,4 @@
+import { ownFile } from "@dlock/core/adapter";
 import { driverModules } from "./families/contract/driver/server-driver.js";
 
 export { createProvider } from "./create-provider.js";
@@ -39,16 +40,9 @@ export type { RowPlace } from "./transactions/rows/row.js";
 export { type SqlFragment, sqlFragment } from "./transactions/rows/sql-fragment.js";
 export { RowConflictError, type RowKey, RowMissingError, StaleTokenError } from "./transactions/rows/row-errors.js";
 
-driverModules.lookFrom(ownFile());
-
-/**
- * A CommonJS bundle has only `__filename`, and an ES module has only `import.meta.url`. Testing for `__filename` would
- * not work, because webpack reports it as defined in an ES module too.
- */
-function ownFile(): string {
-  try {
-    return __filename;
-  } catch {
-    return import.meta.url;
-  }
-}
+driverModules.lookFrom(
+  ownFile(
+    () => __filename,
+    () => import.meta.url,
+  ),
+);

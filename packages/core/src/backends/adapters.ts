@@ -2,7 +2,7 @@ import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { membersOf, schemeOf, suggestUrl } from "../config/check-config.js";
 import type { BackendRef, Config } from "../config/config.js";
-import { importFrom, isImportUnsupported, requireFrom } from "../connection/module-loading.js";
+import { importFrom, isImportUnsupported, ownFile, requireFrom } from "../connection/module-loading.js";
 import { workingDirectory } from "../connection/working-directory.js";
 import type { ProviderFactory } from "../contract/provider.js";
 import { LockConfigError } from "../errors/errors.js";
@@ -161,19 +161,11 @@ async function importPackage(name: string, specifier: string = name): Promise<Mo
  */
 function resolutionRoots(): readonly string[] {
   const folder = workingDirectory();
-  return [ownFile(), process.argv[1], folder && join(folder, "package.json")].filter((from) => from !== undefined);
-}
-
-/**
- * Returns this file's path, or `undefined` in an ES module. A `typeof` check would not work, because webpack reports
- * `__filename` as defined there.
- */
-function ownFile(): string | undefined {
-  try {
-    return __filename;
-  } catch {
-    return undefined;
-  }
+  const commonJsFile = ownFile(
+    () => __filename,
+    () => undefined,
+  );
+  return [commonJsFile, process.argv[1], folder && join(folder, "package.json")].filter((from) => from !== undefined);
 }
 
 async function importFirst(files: readonly string[], name: string): Promise<Module | undefined> {
