@@ -35,7 +35,9 @@ export interface Lock {
   readonly ttl: number;
   /**
    * Aborts with a `LockLostError` when the lock may be lost. As long as this process is running, that happens before
-   * another client can acquire the lock. `release` does not abort it.
+   * another client can acquire the lock. It can be late in two cases: the backend ends the lease early (data loss, a
+   * clock jump or a forced release), or the connection of a `for-update` or `advisory` lock closes. `release` does not
+   * abort it.
    */
   readonly signal: Signal;
   /**

@@ -62,11 +62,22 @@ export function summaryTable(results: readonly ComparisonResult[]): Table {
   return [["Backend", "Time to acquire a new key", "Locks per second, many keys", "Hand-off on a hot key"], ...rows];
 }
 
+const scalingLabels: Readonly<Record<string, string>> = {
+  "acquire-all": "Keys in one `acquireAll`",
+  "waiters-with-owners": "Waiters for one key, in memory",
+  routes: "Patterns in a `route`",
+  "sqlite-permits-at-once": "Permits taken at once, on SQLite",
+  "sqlite-permits-in-turn": "Permits taken in turn, on SQLite",
+  "zookeeper-waiters": "Waiters for one key, on ZooKeeper",
+  "postgres-readers-per-key": "Readers per key, on PostgreSQL",
+  "mariadb-readers-per-key": "Readers per key, on MariaDB",
+};
+
 /** Returns the factors by which costs grow with the size of the work, from the rows of growth.csv. */
 export function scalingTable(growth: Table): Table {
   const size = (cell = ""): string => columns.rate.format(Number(cell));
   const rows = growth.map(([name = "", cost, smaller, , larger, , ratio = ""]) => [
-    name,
+    scalingLabels[name] ?? name,
     cost === "elapsed" ? "Elapsed time" : "CPU time",
     `${size(smaller)} → ${size(larger)}`,
     ratio,
