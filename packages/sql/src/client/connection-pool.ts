@@ -81,8 +81,9 @@ export class ConnectionPool {
         if (this.#mayTakeConnection(request)) return this.#checkOut(opened, limits);
         this.release(opened);
       } else {
-        if (request.isOutOfTime)
+        if (request.isOutOfTime) {
           throw noConnectionError(`all ${this.#size} connections stayed in use until the deadline`);
+        }
         await this.#queue.wait(request.fullPoolWaitOptions());
         request.restartStep();
       }
