@@ -3,6 +3,7 @@ import { checkFields, checkText, largestToken } from "@dlock/core/adapter";
 import type { SqlExecutor } from "../../families/contract/sql-executor.js";
 import type { ApplicationKnex } from "./knex-rows.js";
 import { checkChanges, Row, type RowPlace } from "./row.js";
+import { SqlFragment } from "./sql-fragment.js";
 
 /** Identifies a row that has a version column. */
 export interface VersionedRow extends RowPlace {
@@ -60,10 +61,33 @@ export async function optimisticUpdate<Columns extends object = Record<string, u
     if (changes === undefined) return found;
     const next = { ...checkChanges(changes, column), [column]: row.raw("?? + 1", [column]) };
     const isWritten = await row.update(row.raw("?? = ?", [column, row.integer(version)]), next);
+    if (!isWritten) return undefined;
     // The UPDATE skips columns that are `undefined`, so the returned row must skip them too.
     const changed = Object.fromEntries(Object.entries(changes).filter(([, value]) => value !== undefined));
-    return isWritten ? { ...found, ...changed, [column]: nextVersion(version) } : undefined;
+    return (await withStoredValues(row, { ...found, ...changed, [column]: nextVersion(version) }, column)) as Columns;
   });
+}
+
+/** Replaces SQL expressions by the values that they produced, or omits their columns if those are no longer known. */
+async function withStoredValues(
+  row: Row,
+  updated: Readonly<Record<string, unknown>>,
+  versionColumn: string,
+): Promise<object> {
+  if (!Object.values(updated).some(isExpression)) return updated;
+  const stored = await row.readAfterUpdate();
+  const isSameVersion = stored !== undefined && String(stored[versionColumn]) === String(updated[versionColumn]);
+  const columns = Object.entries(updated).flatMap(([column, value]): [string, unknown][] => {
+    if (!isExpression(value)) return [[column, value]];
+    return isSameVersion ? [[column, stored[column]]] : [];
+  });
+  return Object.fromEntries(columns);
+}
+
+/** Recognizes a fragment, knex's raw SQL and subqueries (which can be callbacks), and mysql2's raw SQL. */
+function isExpression(value: unknown): boolean {
+  const { toSQL, toSqlString } = Object(value) as Readonly<Record<string, unknown>>;
+  return value instanceof SqlFragment || [value, toSQL, toSqlString].some((member) => typeof member === "function");
 }
 
 type Version = number | string | bigint;

@@ -65,6 +65,17 @@ export class Row {
     return this.#singleRow(await this.#store.find(this, columns, isTransaction && family.readsSnapshot));
   }
 
+  /** Reads the row after a successful update. Resolves with `undefined` if it is gone or cannot be read. */
+  async readAfterUpdate(): Promise<Readonly<Record<string, unknown>> | undefined> {
+    try {
+      return await this.read();
+    } catch (error) {
+      if (this.#store.isTransaction && !(error instanceof RowMissingError)) throw error;
+      // The update stands, and an error would make the caller repeat it.
+      return undefined;
+    }
+  }
+
   /** Updates the row in one statement. Resolves with false if the row is missing or does not meet the condition. */
   async update(condition: unknown, changes: object): Promise<boolean> {
     const count = await this.#store.update(this, condition, changes);
