@@ -33,6 +33,11 @@ export abstract class LockError extends Error {
   readonly key: string | undefined;
   /** The URL of the documentation for this `code`, which explains the error and how to fix it. */
   readonly helpUrl: string;
+  /**
+   * What became of the transaction, on an error from `lockedTransaction`. Only `rolled-back`, which includes a
+   * transaction that never began, makes it safe to repeat the work. `unknown` includes a partial commit.
+   */
+  declare readonly transactionOutcome?: "committed" | "rolled-back" | "unknown";
 
   constructor(code: LockErrorCode, message: string, key: string | undefined, cause?: unknown);
   /** @deprecated Pass the code as the first argument. With this overload, the subclass has to set `code` itself. */

@@ -7,6 +7,7 @@ import { firstRow } from "../families/transport/first-row.js";
 import type { Transaction } from "./libraries/library.js";
 import { nestedTransactionError } from "./nesting.js";
 import type { TransactionAge } from "./transaction-age.js";
+import { withOutcome } from "./transaction-outcome.js";
 
 /**
  * Matches the errors of databases that cannot run the probe and never roll back silently: Oracle before 23ai, and
@@ -63,14 +64,17 @@ export function isPrismaTimeout(error: unknown): boolean {
 export function rolledBackError(key: string, cause?: unknown): LockBackendError {
   const detail = cause === undefined ? "" : ` (${messageOf(cause)})`;
   const message = `the transaction under "${key}" was rolled back: a statement in it had failed${detail}`;
-  return new LockBackendError(message, { key, noEffect: true, cause });
+  return withOutcome("rolled-back", new LockBackendError(message, { key, noEffect: true, cause }));
 }
 
 /** Creates the error for a transaction that the server ended before its COMMIT. */
 export function endedEarlyError(key: string): LockBackendError {
   const why =
     "after a deadlock or DDL that the task did not report. The task's later writes ran outside the transaction and were not rolled back";
-  return new LockBackendError(`the transaction under "${key}" was ended by the server, ${why}`, { key });
+  return withOutcome(
+    "unknown",
+    new LockBackendError(`the transaction under "${key}" was ended by the server, ${why}`, { key }),
+  );
 }
 
 /** Creates the error for a failed probe. It blames the task's statements only if the server does. */

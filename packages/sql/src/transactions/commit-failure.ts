@@ -5,6 +5,7 @@ import { serverErrorOf } from "./executors/prisma.js";
 import { toServerError } from "../client/server-failure.js";
 import { driverErrorOf } from "../families/transport/error-code.js";
 import { isPrismaTimeout, rolledBackError } from "./commit-check.js";
+import { withOutcome } from "./transaction-outcome.js";
 
 /**
  * Chooses the error for a failed COMMIT. If the driver's error proves that nothing was committed, as with a constraint
@@ -15,7 +16,7 @@ export function commitFailure(reason: unknown, key: string, state?: ReturnType<C
   if (state === "unsent") return reason;
   if (state === "committed") {
     const message = `the transaction under "${key}" was committed, but a hook failed after that: ${messageOf(reason)}`;
-    return new LockBackendError(message, { key, cause: reason });
+    return withOutcome("committed", new LockBackendError(message, { key, cause: reason }));
   }
   const error = driverErrorOf(serverErrorOf(reason));
   if (isPrismaTimeout(reason)) return rolledBackError(key, error);

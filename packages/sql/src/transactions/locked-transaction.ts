@@ -7,6 +7,7 @@ import type { TransactionLibrary, TransactionOf } from "./libraries/transaction-
 import { isNestingAllowed, nestedTransactionError } from "./nesting.js";
 import { isStillOpen, workInScope } from "./scoped-transaction.js";
 import { TransactionAge } from "./transaction-age.js";
+import { TransactionOutcome } from "./transaction-outcome.js";
 
 /** The options of `lockedTransaction`: the usual acquire options, plus options for the transaction. */
 export interface LockedTransactionOptions extends AcquireOptions {
@@ -41,8 +42,8 @@ export type LockedTask<Transaction, Result> = (trx: Transaction, lock: Lock) => 
  * least `margin` more milliseconds. Otherwise it rolls back and rejects with `LockLostError`. That error has a `result`
  * only if the lock was lost during a COMMIT that succeeded.
  *
- * If the COMMIT gets no reply, the outcome is unknown and the call rejects with `LockBackendError`. The call refuses to
- * run inside an open transaction, because the outer COMMIT would come after the lock is released.
+ * The `transactionOutcome` of a dlock error tells whether the work was committed. The call refuses to run inside an open
+ * transaction, because the outer COMMIT would come after the lock is released.
  *
  * @example
  * ```ts
@@ -101,7 +102,8 @@ export async function lockedTransaction<Result>(
   const { mayNest, begin } = recognizeDatabase(database, transaction ?? undefined, key);
   if (margin !== undefined && !(margin >= 0)) throw new LockConfigError("margin", margin, "milliseconds, 0 or more");
   const age = mayNest && !isNestingAllowed() ? new TransactionAge() : undefined;
-  return locks.withLock(key, options, async (lock) => {
+  const outcome = new TransactionOutcome();
+  const runLocked = async (lock: Lock): Promise<Result> => {
     let isEndReported = false;
     const replyTimeout = new ReplyTimeout(lock);
     const lostError = (detail: string) => () => new LockLostError(key, `was lost ${detail}`);
@@ -114,21 +116,26 @@ export async function lockedTransaction<Result>(
       let result: Result;
       try {
         result = await task(trx as never, lock);
+        outcome.recordTaskReturn();
         replyTimeout.start(lostError("before its COMMIT: nothing was committed"));
         await known.flush?.();
       } catch (error) {
+        if (known.isOpen?.() === false) outcome.recordPossibleCommit();
         replyTimeout.start(() => error);
         throw error;
       }
       onTaskDone();
       await checkCommittable(known, key, age);
+      if (known.hasCommittedEarly?.()) outcome.recordPossibleCommit();
       lock.throwIfLost(margin ?? Math.min(1_000, lock.ttl / 4));
+      outcome.recordPossibleCommit();
       replyTimeout.start(lostError("during a COMMIT that got no reply: whether it took effect is not known"));
       return result;
     };
     await age?.beforeBegin();
     try {
       const result = await replyTimeout.race(workInScope(begin, work, key));
+      outcome.recordCommit();
       if (!age?.hasSuspect || isEndReported) return result;
       // After a timeout, `withLock` reports the lost lock together with the result.
       if (await replyTimeout.race(isStillOpen(begin, age)).catch(() => false)) throw nestedTransactionError();
@@ -136,5 +143,10 @@ export async function lockedTransaction<Result>(
     } finally {
       replyTimeout.stop();
     }
-  });
+  };
+  try {
+    return await locks.withLock(key, options, runLocked);
+  } catch (error) {
+    throw outcome.label(error);
+  }
 }

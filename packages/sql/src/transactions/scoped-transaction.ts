@@ -7,6 +7,7 @@ import type { Begin, Scope, Transaction } from "./libraries/library.js";
 import { recognizeTransaction } from "./libraries/recognize.js";
 import { checkNestingAllowed, isNestingAllowed, nestedTransactionError, nestingRemedy } from "./nesting.js";
 import type { TransactionAge } from "./transaction-age.js";
+import { withOutcome } from "./transaction-outcome.js";
 
 /**
  * Runs `work` in a transaction and resolves with its result after the COMMIT. If `work` fails, it rejects with that
@@ -62,7 +63,10 @@ export async function workInScope<Result>(
   const accepted = "a function that calls the scope and resolves only after the COMMIT";
   const message =
     "The transaction function resolved before the task had succeeded. It must await the scope, and resolve only after the COMMIT.";
-  throw new LockConfigError({ field: "transaction", value: "a function that resolved early", accepted, message });
+  throw withOutcome(
+    "unknown",
+    new LockConfigError({ field: "transaction", value: "a function that resolved early", accepted, message }),
+  );
 }
 
 /**

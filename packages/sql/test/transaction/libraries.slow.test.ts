@@ -164,7 +164,9 @@ describe.each(servers)("on $name", (server) => {
     });
 
     test("reports through a wrapper that the server has aborted or ended the transaction", async () => {
-      const sql = server.postgres ? "SELECT 1 / 0" : `CREATE TABLE ${newTable()} (id int)`;
+      // A wrapper around knex may commit through DDL.
+      const ending = library.title === "knex" ? "ROLLBACK" : `CREATE TABLE ${newTable()} (id int)`;
+      const sql = server.postgres ? "SELECT 1 / 0" : ending;
       const ended = lockedTransaction(await memory(), wrapped, key, (trx) =>
         Promise.resolve(library.run(trx, sql)).catch(() => {}),
       );

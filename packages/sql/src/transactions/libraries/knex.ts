@@ -8,9 +8,13 @@ import type { ApplicationTransaction } from "../executors/knex.js";
 import { checkNestingAllowed } from "../nesting.js";
 import { TransactionRunner } from "../transaction-runner.js";
 import { hasMethods, type Library, type Scope, type Transaction } from "./library.js";
+import { hasCode } from "../../families/transport/error-code.js";
 
 interface KnexTransaction extends ApplicationTransaction {
-  readonly client: KnexClient & { readonly dialect?: string };
+  readonly client: KnexClient & {
+    readonly dialect?: string;
+    on?(event: string, listener: (detail: { readonly sql?: string }) => void): unknown;
+  };
   commit(value?: unknown): Promise<unknown>;
   rollback(): Promise<unknown>;
 }
@@ -26,6 +30,12 @@ const ownTransactions = new WeakSet<object>();
 
 /** The transactions of wrappers, each with the reply to its COMMIT once that has been sent. */
 const commitReplies = new WeakMap<object, Promise<unknown> | undefined>();
+
+/** The transactions of wrappers in which no statement can have caused a rollback. If one has ended, DDL committed it. */
+const withoutRollback = new WeakSet<object>();
+const committedByDdl = new WeakSet<object>();
+/** MySQL's errors that can roll back a transaction: a changed row, lock timeouts, a full lock table and a deadlock. */
+const rollbackCodes = [1020, 1205, 3572, 1206, 1213];
 
 export const knex: Library = {
   asDatabase(db, options, key) {
@@ -46,6 +56,7 @@ export const knex: Library = {
 function recordCommit(trx: KnexTransaction): void {
   if (commitReplies.has(trx)) return;
   commitReplies.set(trx, undefined);
+  watchForRollback(trx);
   const send = trx.commit.bind(trx);
   trx.commit = (value) => {
     const isFirstEnd = !trx.isCompleted();
@@ -55,6 +66,18 @@ function recordCommit(trx: KnexTransaction): void {
   };
 }
 
+function watchForRollback(trx: KnexTransaction): void {
+  if (trx.client.on === undefined) return;
+  withoutRollback.add(trx);
+  trx.client.on("query-error", (error) => {
+    if (hasCode(error, rollbackCodes)) withoutRollback.delete(trx);
+  });
+  trx.client.on("query", ({ sql = "" }) => {
+    // A stored procedure can roll back without an error.
+    if (/(^|;|\*\/)\s*(call|rollback(?!\s+to\b))\b/im.test(sql)) withoutRollback.delete(trx);
+  });
+}
+
 /** Recognizes a knex transaction, also for the libraries that are built on knex. */
 export function asKnexTransaction(trx: object): Transaction | undefined {
   if (!hasMethods<KnexTransaction>(trx, "isCompleted") || trx.executionPromise === undefined) return undefined;
@@ -62,6 +85,7 @@ export function asKnexTransaction(trx: object): Transaction | undefined {
     isSavepoint: outermostOf(trx).transaction !== trx.client,
     isOpen: () => !trx.isCompleted(),
     checkCommittable: (key) => checkCommittable(trx, key),
+    hasCommittedEarly: () => trx.isCompleted() || committedByDdl.has(trx),
     // knex's `commit` resolves even if the COMMIT fails, so Lucid and wrappers that call it report a success.
     async confirmCommit(key) {
       if (trx.isCompleted()) await confirm(trx, commitReplies.get(trx), key);
@@ -99,7 +123,9 @@ async function checkCommittable(trx: KnexTransaction, key: string): Promise<void
   const isOpen = await probe(trx).catch((error: unknown) => {
     throw probeFailure(key, error);
   });
-  if (!isOpen) throw endedEarlyError(key);
+  if (isOpen) return;
+  if (!withoutRollback.has(trx)) throw endedEarlyError(key);
+  committedByDdl.add(trx);
 }
 
 /** Resolves with false if the server has ended the transaction, and rejects if PostgreSQL has aborted it. */

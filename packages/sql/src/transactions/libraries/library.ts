@@ -36,6 +36,8 @@ export interface Transaction {
   flush?(): Promise<void>;
   /** Replaces the general check before COMMIT. */
   checkCommittable?(key: string): Promise<void>;
+  /** Whether `checkCommittable` accepted a transaction that the task or its DDL had already committed. */
+  hasCommittedEarly?(): boolean;
   watchCommit?(): CommitProgress;
   /** Rejects with the error of a COMMIT that failed although the transaction function resolved. */
   confirmCommit?(key: string): Promise<void>;
