@@ -3,6 +3,7 @@ import type { LockStatus } from "../contract/lock-status.js";
 import { type LockProvider, reportsWaiters } from "../contract/provider.js";
 import { checkKey, prefixedKey } from "../contract/text.js";
 import { checkProvider, guaranteesOfKey, registerDelegates, registerKeyGuarantees } from "./combined-guarantees.js";
+import { registerKeyTarget } from "./key-target.js";
 
 /**
  * Wraps a provider and prepends `start` to every key, so that applications can share a backend without sharing locks.
@@ -47,5 +48,6 @@ export function prefix(provider: LockProvider, start: string): LockProvider {
     ...(connect && { connect: () => connect.call(provider) }),
   };
   registerKeyGuarantees(prefixed, (key) => guaranteesOfKey(provider, start + key));
+  registerKeyTarget(prefixed, (key) => ({ provider, key: addPrefix(key) }));
   return registerDelegates(prefixed, [provider]);
 }

@@ -13,6 +13,7 @@ import {
 } from "./combined-guarantees.js";
 import { PatternIndex } from "./pattern-index.js";
 import { RouteSpelling } from "./route-spelling.js";
+import { registerKeyTarget } from "./key-target.js";
 
 export const maxRoutes = 100_000;
 
@@ -101,6 +102,7 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
     const target = table.get(index.mostSpecific(key) ?? "") ?? fallback;
     return target === undefined ? provider.guarantees : guaranteesOfKey(target, key);
   });
+  registerKeyTarget(provider, (key) => ({ provider: find(key), key }));
   return registerDelegates(provider, all);
 }
 

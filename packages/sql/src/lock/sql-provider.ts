@@ -152,16 +152,9 @@ export function openServer(source: ServerSource, options: SqlOptions): SqlProvid
   return provider;
 }
 
-/**
- * Looks up the internals of a provider that the user passed in. Throws `LockConfigError` if it is not a server
- * provider.
- */
-export function serverProviderOf(locks: unknown): ServerProvider {
-  const parts = serverProviders.get(Object(locks) as object);
-  if (parts !== undefined) return parts;
-  const accepted =
-    'the provider that sqlProvider() returned for a server. For an SQLite file, pass the "table" option instead';
-  throw new LockConfigError("locks", locks, accepted);
+/** Looks up the internals of a provider that the user passed in, if it is a server provider. */
+export function serverProviderOf(provider: unknown): ServerProvider | undefined {
+  return serverProviders.get(Object(provider) as object);
 }
 
 /** Checks that `where` describes a file. For common mistakes, the `LockConfigError` shows the correct call. */

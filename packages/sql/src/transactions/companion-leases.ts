@@ -29,6 +29,22 @@ export function shareLeases(trx: TransactionRunner, wait: TransactionWait): Shar
   return shareResource(trx, resourceName("version", wait), () => openLeases(trx, wait));
 }
 
+const directLocksPerSweep = 100;
+/** The counts of `recordDirectLock`, by `TransactionRunner.databaseId` and then by resource name. */
+const directLockCounts = new WeakMap<object, Map<string, number>>();
+
+/** Counts a lock that a transaction took without a companion, and periodically starts a sweep on one. */
+export function recordDirectLock(trx: TransactionRunner, wait: TransactionWait): void {
+  const counts = directLockCounts.get(trx.databaseId) ?? new Map<string, number>();
+  directLockCounts.set(trx.databaseId, counts);
+  const name = resourceName("version", wait);
+  const count = (counts.get(name) ?? 0) + 1;
+  counts.set(name, count);
+  if (count % directLocksPerSweep !== 0) return;
+  const { value, release } = shareLeases(trx, wait);
+  void value.provider.sweep().then(release);
+}
+
 /** Reuses the provider that the caller passed in, if possible. That provider is never closed here. */
 function openLeases(trx: TransactionRunner, { table, schema }: TransactionWait): CompanionLeases {
   if (trx.server === undefined) {

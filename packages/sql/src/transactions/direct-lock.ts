@@ -6,6 +6,7 @@ import { isReaderGroup } from "../lock/leases/holder-group.js";
 import { corruptRow } from "../families/tables/corrupt-row.js";
 import { createBackoff, type TransactionWait, retryUntilAcquired } from "./lock-attempts.js";
 import type { TransactionRunner } from "./transaction-runner.js";
+import { maxSweepWaitMs } from "../lock/leases/sweep.js";
 
 /**
  * The length of the first wait on the server. It starts short and doubles, because an aborted call leaves its current
@@ -46,6 +47,9 @@ export async function tryLockDirectly(
     if (odd === "version" || odd === "expires") throw corruptRow(table, key, odd);
     isPossible = state !== undefined && !isReaderGroup(String(holder));
     if (!isPossible) return true;
+    if (waitTimeout === 0 && !holder && (await isBeingSwept(trx, wait, lock))) {
+      await trx.rows(prepare, [name, gate, String(maxSweepWaitMs), String(maxSweepWaitMs)]);
+    }
     if (signal?.aborted) return false;
     waitSliceMs *= 2;
     await trx.count(lock.wait);
@@ -53,6 +57,19 @@ export async function tryLockDirectly(
   };
   await retryUntilAcquired(wait, attempt, async () => {});
   return isPossible;
+}
+
+/** Whether only a sweep is in the way, for which even a single attempt waits. It is false after an abort. */
+async function isBeingSwept(
+  trx: TransactionRunner,
+  { signal }: TransactionWait,
+  { sweepChecks }: InTransactionLock,
+): Promise<boolean> {
+  if (sweepChecks === undefined) return false;
+  for (const sql of sweepChecks) {
+    if (signal?.aborted || (await trx.count(sql)) === 0) return false;
+  }
+  return !signal?.aborted;
 }
 
 /**

@@ -74,8 +74,18 @@ export class LeasePinning {
     this.#leases = leases;
     this.#pin = pin;
     const owner = `${hostname()}:${process.pid} ${transactionOwnerSuffix}`;
-    const request = { key: wait.key, id: this.#id, owner, ttl: pinTtlMs, limit: 1, join: true };
-    this.#claim = leases.provider.claimOutsideQueue({ ...request, mode: "exclusive" });
+    const request = {
+      key: wait.key,
+      id: this.#id,
+      owner,
+      ttl: pinTtlMs,
+      limit: 1,
+      join: true,
+      mode: "exclusive",
+    } as const;
+    // On PostgreSQL, most transactions wait inside the server, and would overtake those in the queue.
+    const joinsQueue = wait.waitTimeout > 0 && trx.family.inTransactionLocks === undefined;
+    this.#claim = joinsQueue ? leases.provider.claimBehindQueue(request) : leases.provider.claimOutsideQueue(request);
     this.#rowWait = new RowWait(trx, wait);
   }
 

@@ -1,10 +1,9 @@
-import { LockBackendError, type LockStatus, type Signal } from "@dlock/core";
+import { LockBackendError, LockConfigError, type Locks, type LockStatus, type Signal } from "@dlock/core";
 import { checkDuration, checkFields, checkKey, checkOneOf, monotonicNow } from "@dlock/core/adapter";
 import { checkKeysOption, defaultTable, type SqlOptions } from "../config/options.js";
 import { type Strategy } from "../families/contract/database.js";
 import { isExecutor, type SqlExecutor } from "../families/contract/sql-executor.js";
 import type { SqlProvider } from "../lock/strategy/sql-provider.js";
-import { serverProviderOf } from "../lock/sql-provider.js";
 import { checkTable } from "../families/tables/table-name.js";
 import type { TransactionWait } from "./lock-attempts.js";
 import { type ApplicationTransaction, noOpenTransactionError } from "./executors/knex.js";
@@ -14,22 +13,24 @@ import { lockAdvisory } from "./direct-lock.js";
 import { lockLease } from "./transaction-lease.js";
 import { lockRow } from "./transaction-row-lock.js";
 import { TransactionRunner } from "./transaction-runner.js";
+import { guardPgPool } from "./executors/pg-errors.js";
+import { resolveLocksOption } from "./locks-option.js";
 
 /** The options of `lockInTransaction`. */
 export interface TransactionLockOptions {
   /** How long to wait for the lock, in milliseconds. 0 makes a single attempt. Default: no limit. */
   readonly waitTimeout?: number | undefined;
   /**
-   * Aborts the wait, and the call rejects with the signal's reason. Roll the transaction back afterwards: on PostgreSQL
+   * Aborts the wait, and the call rejects with the signal's reason. Roll the transaction back afterwards:
    * it may still get the lock, and would hold it until the transaction ends.
    */
   readonly signal?: Signal | undefined;
   /**
-   * The provider whose holders this lock must exclude. dlock uses its strategy, table and schema, and its connections
-   * for statements that must run outside the transaction. It is required unless the transaction comes from knex or the
-   * strategy is `advisory`.
+   * The locks whose holders this lock must exclude. dlock uses their prefix, routes, strategy, table and schema, and their
+   * connections for statements outside the transaction. With a provider instead, the key must include any prefix. It is
+   * required unless the transaction comes from knex or the strategy is `advisory`.
    */
-  readonly locks?: SqlProvider | undefined;
+  readonly locks?: Locks | SqlProvider | undefined;
   /**
    * The strategy of the provider whose holders this lock must exclude. Default: `version`. Cannot be combined with
    * `locks`.
@@ -70,7 +71,7 @@ const lockedKeys = new WeakMap<object, Set<string>>();
  *
  * const db = knex({ client: "pg", connection: "postgres://app@localhost/shop" });
  * await db.transaction(async (trx) => {
- *   await lockInTransaction(trx, "account:7", { waitTimeout: 5_000 });
+ *   await lockInTransaction(trx, "account:7", { locks, waitTimeout: 5_000 });
  *   await trx("account").where({ id: 7 }).decrement("balance", 10);
  * });
  * ```
@@ -82,30 +83,35 @@ export async function lockInTransaction(
 ): Promise<void> {
   checkFields("options", options, ["waitTimeout", "signal", "locks", "strategy", "table", "schema", "keys"]);
   const { waitTimeout = Number.POSITIVE_INFINITY, signal, locks, ...tableOptions } = options;
-  const parts = locks === undefined ? undefined : serverProviderOf(locks);
+  const { fullKey, parts, fileTable } = resolveLocksOption(locks, key);
   // The provider already determines the strategy, table and schema.
-  if (parts !== undefined) checkFields("options beside locks", tableOptions, []);
-  const { strategy = "version", table = defaultTable, schema } = parts?.settings ?? tableOptions;
+  if (locks !== undefined) checkFields("options beside locks", tableOptions, []);
+  const { strategy = "version", table = fileTable ?? defaultTable, schema } = parts?.settings ?? tableOptions;
   // A transaction may have begun since the executor was last used.
   if (isExecutor(trx) && trx.transaction === undefined) await trx.checkTransaction?.();
   const runner = new TransactionRunner(trx, parts);
+  if (fileTable !== undefined && runner.server !== undefined) {
+    throw new LockConfigError("locks", "on SQLite", "locks on the server of the transaction");
+  }
   checkOneOf("strategy", strategy, runner.family.strategies);
   const keys = parts?.settings.keys ?? checkKeysOption(tableOptions.keys, strategy);
   if (schema !== undefined) runner.family.checkSchema(schema);
-  checkDuration("waitTimeout", waitTimeout, 0, checkKey(key));
+  checkDuration("waitTimeout", waitTimeout, 0, checkKey(fullKey));
   const deadline = waitTimeout === 0 ? Number.POSITIVE_INFINITY : monotonicNow() + waitTimeout;
   const locked = lockedKeys.get(runner.outermost) ?? new Set();
   lockedKeys.set(runner.outermost, locked);
-  const wait = { key, table: checkTable(table), schema, keys, waitTimeout, deadline, signal };
+  const wait = { key: fullKey, table: checkTable(table), schema, keys, waitTimeout, deadline, signal };
   const take = (until: Signal | undefined) => acquireByStrategy[strategy](runner, { ...wait, signal: until });
   const { pool } = runner;
+  // The executors that report the end of a transaction have an error listener already.
+  if (runner.ended === undefined) guardPgPool(pool?.id);
   try {
     if (pool === undefined || waitTimeout === 0) await take(signal);
-    else await whileWaiting(pool, { key, inspect: () => holdersOf(runner, wait, strategy) }, signal, take);
+    else await whileWaiting(pool, { key: fullKey, inspect: () => holdersOf(runner, wait, strategy) }, signal, take);
   } catch (error) {
-    throw runner.isDeadlocked ? deadlockError(key, [...locked], error) : error;
+    throw runner.isDeadlocked ? deadlockError(fullKey, [...locked], error) : error;
   }
-  locked.add(key);
+  locked.add(fullKey);
   // If the transaction has ended in the meantime, the lock is already free again.
   if (!(await runner.isOpen())) throw noOpenTransactionError();
 }

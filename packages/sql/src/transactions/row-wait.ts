@@ -7,6 +7,12 @@ const maxBlockMs = 2_000;
 /** After polling for this long, a transaction blocks on the row instead. */
 const blockAfterMs = 1_000;
 
+/** Whether the transaction survives a wait for a row that times out. */
+export async function mayBlock(trx: TransactionRunner): Promise<boolean> {
+  const { rowWait } = trx.family;
+  return rowWait !== undefined && (await trx.count(rowWait.isHarmless)) > 0;
+}
+
 /**
  * Makes a transaction that polls for a lock block on the row from time to time. The server can detect a deadlock only
  * between transactions that are blocked.
@@ -39,7 +45,7 @@ export class RowWait {
    */
   async run(sql: string, bindings: readonly unknown[]): Promise<number | undefined> {
     const { rowWait } = this.#trx.family;
-    if (rowWait === undefined || (await this.#trx.count(rowWait.isHarmless)) === 0) return undefined;
+    if (rowWait === undefined || !(await mayBlock(this.#trx))) return undefined;
     await this.#trx.count(rowWait.begin);
     try {
       return await this.#trx.count(sql, bindings);

@@ -1,4 +1,4 @@
-import { shareLeases } from "./companion-leases.js";
+import { recordDirectLock, shareLeases } from "./companion-leases.js";
 import { Heartbeat } from "./heartbeat.js";
 import { LeasePinning } from "./lease-pinning.js";
 import { createBackoff, type TransactionWait, retryUntilAcquired } from "./lock-attempts.js";
@@ -20,8 +20,12 @@ export async function lockLease(trx: TransactionRunner, wait: TransactionWait): 
     const schema = await findSchema(trx, wait, wait.table, () => shareLeases(trx, wait), deadline);
     return inTransactionLocks.lease(trx.tableIn(schema, wait.table), String(family.stored(wait.key)));
   };
-  if (inTransactionLocks !== undefined && (await tryLockDirectly(trx, wait, find))) await notify(trx, wait);
-  else await pinLease(trx, wait);
+  if (inTransactionLocks !== undefined && (await tryLockDirectly(trx, wait, find))) {
+    recordDirectLock(trx, wait);
+    await notify(trx, wait);
+  } else {
+    await pinLease(trx, wait);
+  }
 }
 
 async function pinLease(trx: TransactionRunner, wait: TransactionWait): Promise<void> {

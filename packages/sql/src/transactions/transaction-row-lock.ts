@@ -1,7 +1,7 @@
 import { monotonicNow, withDeadline } from "@dlock/core/adapter";
 import { resolveSettings } from "../config/options.js";
 import { defaultDeadline, TokenTable } from "../lock/connection-locks/token-table.js";
-import type { LockRowStatements } from "../families/contract/statements/lock-rows.js";
+import type { LockRowStatements, TransactionRowStatements } from "../families/contract/statements/lock-rows.js";
 import { TableLocation } from "../client/database/table-location.js";
 import { Connector } from "../client/connector.js";
 import type { ServerSource } from "../client/server-source.js";
@@ -11,12 +11,18 @@ import { hasCode } from "../families/transport/error-code.js";
 import { Heartbeat } from "./heartbeat.js";
 import { mustStop, createBackoff, type TransactionWait, retryUntilAcquired, noReplyError } from "./lock-attempts.js";
 import { lockDirectly } from "./direct-lock.js";
-import { RowWait } from "./row-wait.js";
+import { mayBlock } from "./row-wait.js";
 import { resourceName, type SharedResource, shareResource } from "./shared-resource.js";
 import { findSchema } from "./table-schema.js";
 import type { TransactionRunner } from "./transaction-runner.js";
+import { sweepLockRows } from "../lock/connection-locks/row-sweep.js";
+import { type Sweep, SweepWait } from "../lock/leases/sweep.js";
 
 const recordHolderTimeoutMs = 1_000;
+/** An aborted call leaves its statement waiting for this long, which delays the transaction's rollback. */
+const maxBlockMs = 1_000;
+/** Waits are multiples of this, because some libraries keep a prepared statement for each distinct text. */
+const blockStepMs = 50;
 
 /** The rows that each transaction has locked, as the resource name followed by the key. */
 const lockedRows = new WeakMap<object, Set<string>>();
@@ -27,7 +33,8 @@ export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Pr
   const { inTransactionLocks } = family;
   const sql = source.family.lockRows(wait.table);
   const share = () => shareResource(trx, resourceName("for-update", wait), () => new CompanionRows(source, wait, sql));
-  if (inTransactionLocks === undefined) return lockByPolling(trx, wait, sql, share());
+  if (sql.inTransaction !== undefined) return lockWithCompanion(trx, wait, sql.inTransaction, share());
+  if (inTransactionLocks === undefined) throw new Error("unreachable: every server can lock a row in a transaction");
   await lockDirectly(trx, wait, async (deadline) => {
     const schema = await findSchema(trx, wait, sql.name, share, deadline);
     return inTransactionLocks.row(
@@ -39,52 +46,59 @@ export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Pr
 }
 
 /**
- * Polls with NOWAIT instead of blocking, because MySQL and MariaDB can be configured to roll back the whole transaction
- * on a lock wait timeout.
+ * Waits in the server's queue for the row, so that newcomers cannot overtake. It polls instead if the server is
+ * configured to roll back the whole transaction on a lock wait timeout.
  */
-async function lockByPolling(
+async function lockWithCompanion(
   trx: TransactionRunner,
   wait: TransactionWait,
-  sql: LockRowStatements,
+  sql: TransactionRowStatements,
   { value: rows, release }: SharedResource<CompanionRows>,
 ): Promise<void> {
   const name = resourceName("for-update", wait) + wait.key;
   const lockedByTransaction = lockedRows.get(trx.outermost) ?? new Set();
   lockedRows.set(trx.outermost, lockedByTransaction);
-  const { sql: take = "", locked = [] } = sql.takeInTransaction ?? {};
   const isNew = !lockedByTransaction.has(name);
-  const rowWait = new RowWait(trx, wait);
+  let hasBlocked = false;
   const attempt = async (deadline: number) => {
-    // Ensure the row on every attempt, because the sweep deletes old rows. Locking a missing row would take a gap lock
-    // and block other sessions from inserting it.
-    const schema = await rows.locate(deadline, wait.key);
-    const toSql = (statement: string) => putSchema(statement, trx.family.quote(schema)).replace(":key", "?");
-    const key = [trx.family.stored(wait.key)];
     // Skip the check for a row that this transaction has already locked, because the companion would see it as taken.
-    if (!lockedByTransaction.has(name) && !(await rows.isFree(wait.key, deadline))) {
-      if (!rowWait.isDue || !(await rowWait.run(toSql(sql.wait.exclusive), key))) return false;
-      lockedByTransaction.add(name);
-      return true;
-    }
+    const isOwn = lockedByTransaction.has(name);
+    if (isOwn) await rows.ensure(wait.key, sql, deadline);
+    const state = isOwn ? "own" : await rows.ensureAndProbe(wait, sql, deadline);
+    // Some libraries use one object for consecutive transactions, so an "own" row may have another holder by now.
+    const blockMs = state === "free" ? 0 : await chooseBlockMs(trx, wait, deadline);
+    hasBlocked = blockMs > 0;
+    if (state === "held" && !hasBlocked) return false;
+    const statement = hasBlocked ? sql.wait(blockMs) : sql.take;
     if (mustStop(wait, deadline)) return false;
     try {
-      const isTaken = (await trx.count(toSql(take), key)) > 0;
+      const text = putSchema(statement, trx.family.quote(rows.schema)).replace(":key", "?");
+      const isTaken = (await trx.count(text, [trx.family.stored(wait.key)])) > 0;
       if (isTaken) lockedByTransaction.add(name);
       return isTaken;
     } catch (error) {
       // Another transaction locked the row first.
-      if (!hasCode(error, locked)) throw error;
-      await trx.checkOpen(wait.key);
+      if (!hasCode(error, sql.locked)) throw error;
+      if (!wait.signal?.aborted) await trx.checkOpen(wait.key);
       return false;
     }
   };
   try {
     const [heartbeat, backoff] = [new Heartbeat(trx), createBackoff()];
-    await retryUntilAcquired(wait, attempt, (signal) => heartbeat.during(backoff, signal));
+    await retryUntilAcquired(wait, attempt, async (signal) => {
+      if (!hasBlocked) await heartbeat.during(backoff, signal);
+    });
     if (isNew) await rows.recordHolder(wait.key);
   } finally {
     release();
   }
+}
+
+/** Resolves with how long the next statement may wait for the row, or with 0 if it must not wait. */
+async function chooseBlockMs(trx: TransactionRunner, wait: TransactionWait, deadline: number): Promise<number> {
+  if (wait.waitTimeout === 0 || mustStop(wait, deadline) || !(await mayBlock(trx))) return 0;
+  const remainingMs = Math.max(0, deadline - monotonicNow());
+  return Math.min(maxBlockMs, Math.floor(remainingMs / blockStepMs) * blockStepMs);
 }
 
 /**
@@ -95,29 +109,66 @@ class CompanionRows {
   readonly #location: TableLocation;
   readonly #tokens: TokenTable;
   readonly #sql: LockRowStatements;
+  readonly #sweep: Sweep;
   readonly #ensuring = new Map<string, Promise<void>>();
 
   constructor(source: ServerSource, { table, schema }: TransactionWait, sql: LockRowStatements) {
     this.#location = new TableLocation(source, resolveSettings({ table, schema }));
     this.#tokens = new TokenTable(new Connector(source), this.#location, [sql]);
     this.#sql = sql;
+    this.#sweep = sweepLockRows(this.#tokens, sql);
   }
 
-  /** Makes sure that the key's row exists, and resolves with the table's schema. */
-  async locate(deadline: number, key: string): Promise<string> {
-    const inserting = () => this.#ensure(key);
-    await withDeadline(inserting, deadline, () => noReplyError(key), { background: false });
+  get schema(): string {
     return this.#location.schema;
+  }
+
+  /** Makes sure that the table exists, and resolves with its schema. */
+  async locate(deadline: number, key: string): Promise<string> {
+    const find = () => this.#tokens.query(this.#sql.find, { key: storedKey(key) }, defaultDeadline());
+    await withDeadline(find, deadline, () => noReplyError(key), { background: false });
+    return this.schema;
+  }
+
+  /**
+   * Makes sure that the key's row exists, and that no later sweep deletes it. Locking a missing row would take a gap
+   * lock, which blocks every session from inserting it.
+   */
+  ensure(key: string, sql: TransactionRowStatements, deadline: number): Promise<void> {
+    return withDeadline(
+      () => this.#ensure(key, sql),
+      deadline,
+      () => noReplyError(key),
+      { background: false },
+    );
+  }
+
+  /** Like `ensure`, and finds out whether the lock is held. It waits for a sweep that is already deleting the row. */
+  async ensureAndProbe(
+    { key, signal }: TransactionWait,
+    sql: TransactionRowStatements,
+    deadline: number,
+  ): Promise<"free" | "held"> {
+    const bindings = { key: storedKey(key) };
+    const sweepWait = new SweepWait({ deadline, signal });
+    for (;;) {
+      await this.ensure(key, sql, deadline);
+      if ((await this.#tokens.query(this.#sql.take.exclusive, bindings, deadline)).rows.length > 0) return "free";
+      const [row] = (await this.#tokens.query(this.#sql.explain.exclusive, bindings, deadline)).rows;
+      if (row === undefined) continue;
+      if (Number(row["may_be_swept"]) === 0 || sweepWait.isOver) return "held";
+      await sweepWait.pause();
+    }
   }
 
   /**
    * Inserts the row if it is missing. Concurrent calls for a key share one insert, because on MySQL a second insert
    * would block on the transaction that locks the new row. Each caller applies its own deadline.
    */
-  #ensure(key: string): Promise<void> {
+  #ensure(key: string, sql: TransactionRowStatements): Promise<void> {
     const inFlight = this.#ensuring.get(key);
     if (inFlight !== undefined) return inFlight;
-    const ensuring = this.#insert(key, defaultDeadline()).finally(() => this.#ensuring.delete(key));
+    const ensuring = this.#insert(key, sql, defaultDeadline()).finally(() => this.#ensuring.delete(key));
     this.#ensuring.set(key, ensuring);
     return ensuring;
   }
@@ -129,16 +180,15 @@ class CompanionRows {
   async recordHolder(key: string): Promise<void> {
     const holder = { key, claim: "", owner: "a transaction" };
     await this.#tokens.nextToken(holder, monotonicNow() + recordHolderTimeoutMs).catch(() => {});
+    this.#tokens.leases.recordAcquisition();
+    this.#sweep.recordUse();
   }
 
-  /** Whether the row exists and is not locked. */
-  async isFree(key: string, deadline: number): Promise<boolean> {
+  async #insert(key: string, sql: TransactionRowStatements, deadline: number): Promise<void> {
     const bindings = { key: storedKey(key) };
-    return (await this.#tokens.query(this.#sql.take.exclusive, bindings, deadline)).rows.length > 0;
-  }
-
-  async #insert(key: string, deadline: number): Promise<void> {
-    const bindings = { key: storedKey(key) };
+    if ((await this.#tokens.query(sql.findKept, bindings, deadline)).rows.length > 0) return;
+    // The lock does not depend on the token row, and the role may not be allowed to write it.
+    await this.#tokens.query(sql.keep, bindings, deadline).catch(() => {});
     if ((await this.#tokens.query(this.#sql.find, bindings, deadline)).rows.length > 0) return;
     await this.#tokens.query(this.#sql.insert, bindings, deadline).catch((error: unknown) => {
       if (!hasCode(error, this.#sql.insertConflicts)) throw error;

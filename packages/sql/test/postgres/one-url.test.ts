@@ -38,6 +38,21 @@ describe.each(await openServers("postgres"))("with a schema in the URL", (server
     expect(await warningsOf(`${url}?schema=shop`)).toContain("TABLE_ELSEWHERE");
   });
 
+  test.each(["the pool", "the URL", "neither"])("a split is never silent if %s connects first", async (first) => {
+    const url = `${(await shop()).url}?schema=shop`;
+    const codes: string[] = [];
+    const emit = ({ code }: { code: string }) => void codes.push(code);
+    const fromPool = () =>
+      opened(new pg.Pool({ connectionString: url }), { emit })
+        .connect()
+        .catch(emit);
+    const fromUrl = () => opened(url, { emit }).connect();
+    if (first === "the pool") await fromPool().then(fromUrl);
+    else if (first === "the URL") await fromUrl().then(fromPool);
+    else await Promise.all([fromPool(), fromUrl()]);
+    expect(codes.join()).toMatch(/TABLE_ELSEWHERE|LOCK_CONFIG/);
+  });
+
   test("a provider without a listener warns the process of the second table", async () => {
     const { url } = await shop();
     for (const schema of ["shop", "public"]) await opened(url, { schema, emit: () => {} }).connect();

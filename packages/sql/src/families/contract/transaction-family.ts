@@ -16,6 +16,8 @@ export interface InTransactionLock {
    * holds the lease) and `odd` (the name of a corrupt column).
    */
   readonly prepare: string;
+  /** Statements to run in order after `prepare`. If each returns a row, a sweep has locked the row, and not a holder. */
+  readonly sweepChecks?: readonly string[];
   /** Waits for the lock and may acquire it. On a deadlock, the server aborts the statement and the transaction. */
   readonly wait: string;
 }

@@ -5,6 +5,7 @@ import { parseToken } from "../../families/tables/corrupt-row.js";
 import { storedKey } from "../../families/tables/stored-key.js";
 import type { LockTarget } from "./lock-primitive.js";
 import { bindingsOf, type TokenTable } from "./token-table.js";
+import { Sweep } from "../leases/sweep.js";
 
 /** The number of reader releases between sweeps. A sweep scans the whole table. */
 const sweepEvery = 512;
@@ -16,11 +17,14 @@ const sweepEvery = 512;
 export class ReaderTable {
   readonly statements: ReaderStatements;
   readonly #tokens: TokenTable;
-  #removedCount = 0;
+  readonly #sweep: Sweep;
 
   constructor(tokens: TokenTable, statements: ReaderStatements) {
     this.#tokens = tokens;
     this.statements = statements;
+    const { table } = tokens.leases;
+    this.#sweep = new Sweep(sweepEvery, async () => (await table.querySweep(statements.sweep)).affected);
+    table.sweepAlso({ sweep: this.#sweep });
   }
 
   /** Records a reader and its token. On PostgreSQL, `backend` is the process ID of the reader's session. */
@@ -34,10 +38,7 @@ export class ReaderTable {
     try {
       const deadline = monotonicNow() + 1_000;
       await this.#tokens.query(this.statements.remove, bindingsOf(target), deadline);
-      this.#removedCount += 1;
-      if (this.#removedCount % sweepEvery === 0) {
-        this.#tokens.query(this.statements.sweep, {}, deadline).catch(() => {});
-      }
+      this.#sweep.recordUse();
     } catch {
       // A later sweep deletes the row.
     }

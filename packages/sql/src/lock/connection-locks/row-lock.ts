@@ -1,14 +1,12 @@
 import { type FencingToken, type Guarantees, type HolderStatus } from "@dlock/core";
-import type { Reply } from "../../families/contract/database.js";
+import type { Reply, Row } from "../../families/contract/database.js";
 import type { LockRowStatements } from "../../families/contract/statements/lock-rows.js";
 import { hasCode } from "../../families/transport/error-code.js";
-import { textOf } from "../../families/tables/stored-key.js";
+import { type Sweep, SweepWait } from "../leases/sweep.js";
 import type { LockPrimitive, LockStep, AcquiredLock } from "./lock-primitive.js";
 import type { ReaderTable } from "./reader-table.js";
-import { defaultDeadline, type TokenTable } from "./token-table.js";
-
-/** The number of releases between sweeps. A sweep scans the whole table of lock rows. */
-const sweepEvery = 512;
+import { sweepLockRows } from "./row-sweep.js";
+import type { TokenTable } from "./token-table.js";
 
 /**
  * A row lock held by an open transaction. A transaction cannot weaken a row lock, so there is no downgrade.
@@ -22,13 +20,14 @@ export class RowLock implements LockPrimitive {
   readonly #rows: LockRowStatements;
   readonly #tokens: TokenTable;
   readonly readerTable: ReaderTable;
-  #releaseCount = 0;
+  readonly #sweep: Sweep;
 
   constructor(rows: LockRowStatements, tokens: TokenTable, readers: ReaderTable) {
     this.heldQuery = rows.held;
     this.#rows = rows;
     this.#tokens = tokens;
     this.readerTable = readers;
+    this.#sweep = sweepLockRows(tokens, rows);
   }
 
   idOf(key: string): string {
@@ -36,25 +35,22 @@ export class RowLock implements LockPrimitive {
   }
 
   async tryAcquire(step: LockStep): Promise<AcquiredLock | undefined> {
-    const { find, free, insertMutex } = this.#rows;
-    for (let tries = 1; ; tries++) {
+    let sweepWait: SweepWait | undefined;
+    for (;;) {
       const { isLocked, token } = await this.#tryLockRow(step);
       if (isLocked) return { token };
-      if (insertMutex !== undefined) {
-        if (hasRow(await this.#tokens.runOn(step, find))) {
-          await this.#tokens.runAllOn(step, free);
-          return undefined;
-        }
-        // Entering the mutex ends the transaction, which saves the round trip for a rollback.
+      // Keep the gate for the next try, or the first claims for a key could all make each other fail. Limit the tries,
+      // because an application can lock the row without the gate too.
+      const isLastTry = sweepWait?.isOver === true;
+      const row = await this.#endFailedTry(step, token !== undefined && !isLastTry);
+      if (row === undefined) {
         await this.#insert(step);
         continue;
       }
-      // Keep the gate while inserting a missing row, or the first claims for a key could all make each other fail.
-      // Limit the tries, because other sessions can lock the row without the gate.
-      const keepsGate = token !== undefined && tries < 3;
-      const [row] = await this.#tokens.runAllOn(step, keepsGate ? [find, "ROLLBACK"] : [find, ...free]);
-      if (!hasRow(row)) await this.#insert(step);
-      else if (!keepsGate) return undefined;
+      const mayBeSwept = token !== undefined || Number(row["may_be_swept"]) === 1;
+      if (isLastTry || !mayBeSwept) return undefined;
+      sweepWait ??= new SweepWait(step);
+      await sweepWait.pause();
     }
   }
 
@@ -98,8 +94,7 @@ export class RowLock implements LockPrimitive {
     await this.#tokens.runAllOn(step, this.#rows.free);
     if (step.target.mode === "shared") await this.readerTable.remove(step.target);
     this.#tokens.leases.recordRelease();
-    this.#releaseCount += 1;
-    if (this.#releaseCount % sweepEvery === 0) void this.#sweep();
+    this.#sweep.recordUse();
   }
 
   listReaders(key: string, deadline: number): Promise<readonly HolderStatus[]> {
@@ -129,6 +124,20 @@ export class RowLock implements LockPrimitive {
     return { isLocked: await this.#lockRow("take", step) };
   }
 
+  /** Rolls back a failed try. Resolves with the result of `explain`, or with `undefined` if the row is missing. */
+  async #endFailedTry(step: LockStep, keepsGate: boolean): Promise<Row | undefined> {
+    const { free, insertMutex } = this.#rows;
+    const explain = this.#rows.explain[step.target.mode];
+    if (insertMutex === undefined) {
+      const [reply] = await this.#tokens.runAllOn(step, keepsGate ? [explain, "ROLLBACK"] : [explain, ...free]);
+      return reply?.rows[0];
+    }
+    const [reply] = await this.#tokens.runAllOn(step, [explain]);
+    // For a missing row, entering the insert mutex ends the transaction, which saves a round trip.
+    if (hasRow(reply)) await this.#tokens.runAllOn(step, free);
+    return reply?.rows[0];
+  }
+
   /** Locks the row without issuing a token. */
   async #lockRow(operation: "take" | "wait", step: LockStep): Promise<boolean> {
     const { begin, [operation]: lock } = this.#rows;
@@ -151,17 +160,6 @@ export class RowLock implements LockPrimitive {
       if (!hasCode(error, insertConflicts)) throw error;
     });
     await this.#tokens.runOn(insertLock, insertMutex.release);
-  }
-
-  /** Deletes the unlocked rows of keys that no longer have a token row. This is only housekeeping. */
-  async #sweep(): Promise<void> {
-    try {
-      const { rows } = await this.#tokens.query(this.#rows.idle, {}, defaultDeadline());
-      const keys = rows.map(({ key }) => textOf(key));
-      if (keys.length > 0) await this.#tokens.query(this.#rows.remove, { keys }, defaultDeadline());
-    } catch {
-      // The next sweep deletes the rows.
-    }
   }
 }
 

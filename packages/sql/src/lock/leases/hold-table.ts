@@ -41,4 +41,6 @@ export interface AcquireResult {
   readonly token: FencingToken | undefined;
   /** The claim or holder group that holds the lease, if known. */
   readonly holder?: string | undefined;
+  /** True if the lease is free and so old that a sweep may have locked its row. */
+  readonly isOld?: boolean | undefined;
 }

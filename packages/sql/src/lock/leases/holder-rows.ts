@@ -15,11 +15,13 @@ import { isReaderGroup } from "./holder-group.js";
 import type { LeaseTable } from "./lease-table.js";
 import { expectedBindings, checkOccupancy, type Occupancy, occupancyOf } from "./occupancy.js";
 import { isRevokedId, revokedId } from "./hold-table.js";
+import { Sweep } from "./sweep.js";
 
 /** Matches no claim, for queries that are not about a particular claim. */
 const noClaim = "";
 /** The capacity of a reader group, which is larger than any real number of readers. */
 const unlimited = 2 ** 31;
+const releaseBatchesPerSweep = 32;
 
 export type ClaimKey = Pick<ClaimRequest, "key" | "id">;
 
@@ -28,6 +30,7 @@ export type ClaimKey = Pick<ClaimRequest, "key" | "id">;
  * in one call must have the same key.
  */
 export class HolderRows {
+  readonly sweep: Sweep = new Sweep(releaseBatchesPerSweep, () => this.#deleteOld());
   readonly #leases: LeaseTable;
   readonly #statements: HolderStatements;
   readonly #clock = new ServerClock();
@@ -37,6 +40,7 @@ export class HolderRows {
   constructor(leases: LeaseTable, statements: HolderStatements) {
     this.#leases = leases;
     this.#statements = statements;
+    leases.table.sweepAlso(this);
   }
 
   /** The number of database time units in a millisecond. */
@@ -175,11 +179,6 @@ export class HolderRows {
     await this.#query(this.#statements.syncLease, { key: this.#leases.storedKey(key) }, limits);
   }
 
-  /** Deletes old rows. Never rejects. */
-  async sweep(limits: CallLimits): Promise<void> {
-    await this.#query(this.#statements.sweep, {}, limits).catch(() => {});
-  }
-
   /** Lists the members of a holder group. */
   async holders(key: string, group: string, limits: CallLimits): Promise<readonly HolderStatus[]> {
     const bindings = { key: this.#leases.storedKey(key), group };
@@ -219,6 +218,12 @@ export class HolderRows {
   async evict(claim: ClaimKey, token: FencingToken, limits: CallLimits): Promise<void> {
     await this.#query(this.#statements.evict, { ...this.#bindings(claim), token: String(token) }, limits);
     await this.syncLeaseExpiry(claim.key, limits);
+  }
+
+  async #deleteOld(): Promise<number> {
+    const { table } = this.#leases;
+    const groupColumn = this.#groupColumn ?? groupColumnOf(table.existsRow);
+    return (await table.querySweep(putGroupColumn(this.#statements.sweep, groupColumn))).affected;
   }
 
   get #name(): string {

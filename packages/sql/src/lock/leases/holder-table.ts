@@ -14,8 +14,7 @@ import { mergeRenewals, renewalGroup } from "./renewal-batch.js";
 
 /** If this many joins fail while the lease stays unchanged, a transaction must have locked its row. */
 const maxFailedJoins = 4;
-/** The number of release batches between sweeps. */
-const sweepEvery = 32;
+const dayMs = 86_400_000n;
 
 interface HolderRenewal extends ClaimKey {
   readonly renewal: RenewalBindings;
@@ -41,7 +40,6 @@ export class HolderTable implements HoldTable {
     groupKey: ({ key, renewal }) => `${renewalGroup(renewal)} ${key}`,
   });
   readonly #attempted = new WeakSet<ClaimRequest>();
-  #releaseCount = 0;
 
   constructor(leases: LeaseTable, statements: HolderStatements) {
     this.#leases = leases;
@@ -132,10 +130,11 @@ export class HolderTable implements HoldTable {
       for (const [id, token] of admitted) tokens.set(id, token);
       if (admitted.size > 0) {
         const isSweepDue = this.#leases.recordAcquisition();
-        if (isSweepDue) void this.rows.sweep(limits);
+        if (isSweepDue) void this.rows.sweep.run();
       } else {
         // A sweep or another process got to the lease first. The group may still have room, so back off and retry.
-        await this.#leases.table.waitForSweeps(limits);
+        const isOld = snapshot.version < snapshot.clock - dayMs * this.rows.perMs;
+        if (isOld && failedJoins === 0) await this.#leases.table.waitForSweep(first.key, limits);
         await delay(Math.random() * 2 ** failedJoins, { background: false });
       }
     }
@@ -149,8 +148,7 @@ export class HolderTable implements HoldTable {
     await this.rows.syncLeaseExpiry(claims[0]?.key ?? "", limits);
     if (deletedCount < claims.length) await this.#leases.table.checkForReset();
     this.#leases.recordRelease();
-    this.#releaseCount += 1;
-    if (this.#releaseCount % sweepEvery === 0) void this.rows.sweep(limits);
+    this.rows.sweep.recordUse();
     return [];
   }
 }

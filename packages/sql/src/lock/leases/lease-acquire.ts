@@ -33,7 +33,7 @@ export function acquireOperation(table: PreparedTable): BatchOperation<Attempt, 
 
   async function take(run: RunStatement, attempt: Attempt, localDeadline: number): Promise<AcquireResult> {
     const [sentAt, deadline] = [monotonicNow(), table.clock.at(localDeadline)];
-    const { token, clock, holder, corrupt } = await statements.take(run, bindingsOf(attempt, deadline));
+    const { token, clock, holder, corrupt, isOld } = await statements.take(run, bindingsOf(attempt, deadline));
     if (clock !== undefined) table.clock.learn(clock, sentAt);
     if (token !== undefined) return { token };
     // The deadline had passed on the server's clock, which either jumped forward or was poorly estimated. Resend until
@@ -47,7 +47,7 @@ export function acquireOperation(table: PreparedTable): BatchOperation<Attempt, 
       return take(run, attempt, localDeadline);
     }
     if (holder !== undefined) checkLimit(attempt.request, holder);
-    return { token, holder };
+    return { token, holder, isOld };
   }
 
   async function takeAll(run: RunStatement, attempts: readonly Attempt[], localDeadline: number) {

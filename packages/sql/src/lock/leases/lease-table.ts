@@ -23,12 +23,7 @@ import { updateOperation, type HeldLease } from "./lease-update.js";
 import { type AcquireResult, type HoldTable, isRevokedId, revokedId } from "./hold-table.js";
 import { PreparedTable } from "./prepared-table.js";
 
-/** The number of releases between sweeps. A sweep can delete more rows than that many acquisitions add. */
-const sweepEvery = 100;
-/**
- * A sweep also starts after this many acquisitions, because holds from `once` and `expireIn` end without a release.
- * This too is less than a sweep can delete.
- */
+/** A sweep also starts after this many acquisitions, because holds from `once` and `expireIn` end without a release. */
 const maxUnswept = 120;
 /** How long an attempt waits for a release from this process to finish. The reply to that release may never arrive. */
 const maxReleaseWaitMs = 50;
@@ -48,7 +43,6 @@ export class LeaseTable implements HoldTable {
   readonly #releases: LeaseBatch<HeldLease, boolean>;
   /** The latest release in flight for each key. These promises never reject. */
   readonly #releasing = new Map<string, Promise<unknown>>();
-  #releaseCount = 0;
   #acquisitionsSinceSweep = 0;
 
   constructor(database: Database, statements: LeaseStatements, name: string, emit: ProviderContext["emit"] = () => {}) {
@@ -68,10 +62,9 @@ export class LeaseTable implements HoldTable {
       const releasing = this.#releasing.get(request.key);
       if (releasing) await Promise.race([releasing, waitForRelease(limits)]);
     }
-    const mayMeetSweep = this.table.isSweeping && turn !== turns.early;
     let result = await this.#acquisitions.run({ request, turn }, limits);
-    if (mayMeetSweep && result.token === undefined && !result.holder) {
-      await this.table.waitForSweeps(limits);
+    if (result.isOld) {
+      await this.table.waitForSweep(request.key, limits);
       result = await this.#acquisitions.run({ request, turn }, limits);
     }
     if (result.token !== undefined) this.recordAcquisition();
@@ -117,8 +110,8 @@ export class LeaseTable implements HoldTable {
 
   /** Counts a release of any lock that gets its tokens from this table, and periodically starts a sweep. */
   recordRelease(): void {
-    this.#releaseCount += 1;
-    if (this.#releaseCount % sweepEvery === 0) this.#startSweep();
+    const hasStarted = this.table.sweep.recordUse();
+    if (hasStarted) this.#acquisitionsSinceSweep = 0;
   }
 
   /**
@@ -128,13 +121,9 @@ export class LeaseTable implements HoldTable {
     this.table.startFirstSweep();
     this.#acquisitionsSinceSweep += 1;
     if (this.#acquisitionsSinceSweep < maxUnswept) return false;
-    this.#startSweep();
-    return true;
-  }
-
-  #startSweep(): void {
     this.#acquisitionsSinceSweep = 0;
-    void this.table.sweep();
+    void this.table.sweep.run();
+    return true;
   }
 
   /** Converts a key to the form in which the table stores it. */

@@ -2,12 +2,23 @@ import { LockConfigError } from "@dlock/core";
 import { delay, monotonicNow, type ProviderContext, ServerClock } from "@dlock/core/adapter";
 import type { Bindings, CallLimits, Database, Reply, Row } from "../../families/contract/database.js";
 import type { LeaseStatements, RunStatement } from "../../families/contract/statements/leases.js";
+import { textOf } from "../../families/tables/stored-key.js";
+import { Sweep, sweepBatchSize, SweepWait } from "./sweep.js";
 
 type CreatedTable = Pick<LeaseStatements, "exists" | "schema">;
 
 /** Many calls notice the same reset, and a test suite may drop the tables hundreds of times. */
 const resetWarningIntervalMs = 60_000;
 const resetCheckTimeoutMs = 1_000;
+const releasesPerSweep = 100;
+
+/** A table whose rows become obsolete together with the leases. */
+interface RelatedTable {
+  /** Runs after the last batch of old leases. */
+  readonly sweep: Sweep;
+  /** Deletes the rows of one batch of stored keys, which saves a scan of the table. */
+  deleteKeys?(keys: readonly string[]): Promise<unknown>;
+}
 
 /**
  * Makes sure that the lease table exists before a statement runs. It creates a missing table, warns if a table that it
@@ -17,11 +28,13 @@ export class PreparedTable {
   readonly name: string;
   readonly statements: LeaseStatements;
   readonly clock: ServerClock = new ServerClock();
+  readonly sweep: Sweep = new Sweep(releasesPerSweep, () => this.#deleteOldLeases());
   readonly #database: Database;
   readonly #emit: ProviderContext["emit"];
   /** The `exists` queries that have found their table. */
   readonly #foundTables = new Set<string>();
-  readonly #sweeps = new Set<Promise<unknown>>();
+  readonly #relatedTables: RelatedTable[] = [];
+  #isRelatedSweepDue = false;
   #hasSeenLayout = false;
   #resetReportedAt = Number.NEGATIVE_INFINITY;
   #resetCheck: Promise<void> | undefined;
@@ -156,28 +169,48 @@ export class PreparedTable {
   startFirstSweep(): void {
     if (!this.#mayHaveOldRows) return;
     this.#mayHaveOldRows = false;
-    void this.sweep();
+    void this.sweep.run();
   }
 
-  /** Deletes old rows. This is only housekeeping, so it never rejects. */
-  async sweep(): Promise<void> {
-    const deadline = monotonicNow() + this.statements.sweepTimeoutMs;
-    const sweep = this.#database.query(this.statements.sweep, {}, { deadline }).catch(() => {});
-    this.#sweeps.add(sweep);
-    await sweep;
-    this.#sweeps.delete(sweep);
+  /** Sweeps another table whenever this one had old rows, so that short-lived processes clean it up too. */
+  sweepAlso(table: RelatedTable): void {
+    this.#relatedTables.push(table);
   }
 
-  /** A sweep locks the rows that it deletes, so an attempt on one of them fails although the lock is free. */
-  get isSweeping(): boolean {
-    return this.#sweeps.size > 0;
+  /** Runs a statement of a sweep, which never creates a missing table. */
+  querySweep(sql: string, bindings: Bindings = {}): Promise<Reply> {
+    return this.#database.query(sql, bindings, { deadline: monotonicNow() + this.statements.sweepTimeoutMs });
   }
 
-  /** Waits for this client's running sweeps, but leaves half of the remaining time for another attempt. */
-  async waitForSweeps({ deadline, signal }: CallLimits): Promise<void> {
-    if (!this.isSweeping) return;
-    const maxWaitMs = Math.min(this.statements.sweepTimeoutMs, (deadline - monotonicNow()) / 2);
-    await Promise.race([Promise.all(this.#sweeps), delay(maxWaitMs, { signal, background: true })]);
+  /** Waits while a sweep of any process may have locked the key's row. Never rejects. */
+  async waitForSweep(key: string, limits: CallLimits): Promise<void> {
+    const { mayBeSwept } = this.statements;
+    if (mayBeSwept === undefined) return;
+    const bindings = { key: this.statements.stored(key) };
+    const wait = new SweepWait(limits);
+    while (!wait.isOver) {
+      await wait.pause();
+      // The role may be unable to see other sessions' locks. The attempt that follows reports any other failure.
+      const reply = await this.#database.query(mayBeSwept, bindings, limits).catch(() => undefined);
+      if (reply === undefined || reply.rows.length === 0) return;
+    }
+  }
+
+  async #deleteOldLeases(): Promise<number> {
+    const { sweep, deleteOld } = this.statements;
+    const reply = await this.querySweep(sweep);
+    const keys = reply.rows.map(({ key }) => textOf(key));
+    let deletedCount = reply.affected;
+    if (keys.length > 0) {
+      if (deleteOld !== undefined) deletedCount = (await this.querySweep(deleteOld, { keys })).affected;
+      for (const table of this.#relatedTables) await table.deleteKeys?.(keys);
+    }
+    this.#isRelatedSweepDue ||= deletedCount > 0;
+    if (this.#isRelatedSweepDue && deletedCount < sweepBatchSize) {
+      this.#isRelatedSweepDue = false;
+      for (const table of this.#relatedTables) void table.sweep.run();
+    }
+    return deletedCount;
   }
 
   /**

@@ -8,6 +8,7 @@ import { remainingOf } from "../../families/tables/corrupt-row.js";
 import { textOf } from "../../families/tables/stored-key.js";
 import { LeaseBatch } from "../leases/lease-batch.js";
 import type { PreparedTable } from "../leases/prepared-table.js";
+import type { Sweep } from "../leases/sweep.js";
 
 /** A snapshot of a lease and its wait queue. */
 export interface QueueSnapshot {
@@ -40,7 +41,7 @@ const sweepEvery = 128;
 export class QueueRows {
   readonly #table: PreparedTable;
   readonly #statements: QueueStatements;
-  readonly #sweep: string;
+  readonly #sweep: Sweep;
   /** Distinguishes this provider's entries from those of other providers. `inspect` shows it as their owner. */
   readonly #providerId = `${hostname()}:${process.pid}/${randomUUID().slice(0, 8)}`;
   readonly #departures = new LeaseBatch<NewQueueEntry, true>({
@@ -49,8 +50,8 @@ export class QueueRows {
   });
   #departureCount = 0;
 
-  /** Queue entries are rows in the holders table, so `sweep` is that table's sweep statement. */
-  constructor(table: PreparedTable, statements: QueueStatements, sweep: string) {
+  /** Queue entries are rows in the holders table, so `sweep` is that table's sweep. */
+  constructor(table: PreparedTable, statements: QueueStatements, sweep: Sweep) {
     this.#table = table;
     this.#sweep = sweep;
     this.#statements = statements;
@@ -113,7 +114,7 @@ export class QueueRows {
     // first.
     await this.#departures.add(entry, limits);
     this.#departureCount += 1;
-    if (this.#departureCount % sweepEvery === 0) this.#query(this.#sweep, {}, limits).catch(() => {});
+    if (this.#departureCount % sweepEvery === 0) void this.#sweep.run();
   }
 
   async #delete(entries: readonly NewQueueEntry[], limits: CallLimits): Promise<void> {

@@ -78,15 +78,23 @@ export class LeaseProvider implements VersionProvider {
     };
   }
 
+  /** The name of the lease table. */
+  get table(): string {
+    return this.#context.leases.table.name;
+  }
+
   claim(request: ClaimRequest): LeaseClaim {
     checkRequest(this.guarantees, request);
     return new VersionClaim(this.#context, request);
   }
 
-  /**
-   * Like `claim`, but bypasses the queue. It is for transactions, which also block on the row and could not refresh a
-   * queue entry meanwhile.
-   */
+  /** Like `claim`, but reads the queue before its first try, because waiters never flag the lease of a transaction. */
+  claimBehindQueue(request: ClaimRequest): LeaseClaim {
+    checkRequest(this.guarantees, request);
+    return new VersionClaim({ ...this.#context, readsQueueFirst: true }, request);
+  }
+
+  /** Like `claim`, but bypasses the queue. */
   claimOutsideQueue(request: ClaimRequest): LeaseClaim {
     checkRequest(this.guarantees, request);
     return new VersionClaim({ ...this.#context, queues: undefined }, request);
@@ -97,6 +105,11 @@ export class LeaseProvider implements VersionProvider {
     const { table } = this.#context.leases;
     await table.prepare({ deadline });
     table.startFirstSweep();
+  }
+
+  /** Deletes all old rows. Never rejects. */
+  sweep(): Promise<void> {
+    return this.#context.leases.table.sweep.run();
   }
 
   /** See `LeaseTable.lastAcquisition`. */

@@ -23,6 +23,8 @@ export interface LeaseContext {
   readonly groupPoller: LeasePoller<Occupancy>;
   /** For exclusive claims that wait in FIFO order. If it is undefined, they use `leasePoller`. */
   readonly queues: LeaseQueues | undefined;
+  /** Whether a claim looks for waiters itself, instead of relying on the flag of the lease. */
+  readonly readsQueueFirst?: boolean;
 }
 
 /** The timeout for a call that has no deadline of its own. Core retries after it. */
@@ -48,7 +50,7 @@ export class TurnWait {
   #mayHaveWriterRow = false;
   /** Undefined if the claim does not use the queue. */
   readonly #queues: LeaseQueues | undefined;
-  /** Created when the first try fails. */
+  /** Created when the first try fails, or by `peekAtQueue`. */
   #entry: QueueEntry | undefined;
 
   constructor(context: LeaseContext, request: ClaimRequest, isShared: boolean, steps: ClaimSteps) {
@@ -69,6 +71,14 @@ export class TurnWait {
   /** The priority with which the claim may acquire the lease now. */
   get turn(): Turn {
     return this.#entry?.turn ?? (this.#queues === undefined ? turns.alone : turns.newcomer);
+  }
+
+  /** Before the first try, resolves with the number of waiters ahead. Later it resolves with 0: `wait` decides then. */
+  async peekAtQueue(deadline: number): Promise<number> {
+    if (this.#queues === undefined || this.#entry !== undefined) return 0;
+    this.#entry = new QueueEntry(this.#context.leases.storedKey(this.#request.key), this.#request.id);
+    await this.#queues.peek(this.#entry, deadline);
+    return this.#entry.ahead;
   }
 
   /** Must be called with the result of each try. */

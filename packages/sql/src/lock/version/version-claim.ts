@@ -164,6 +164,8 @@ export class VersionClaim implements LeaseClaim {
 
   async #attempt(deadline: number): Promise<FencingToken | undefined> {
     try {
+      const waitersAhead = this.#context.readsQueueFirst ? await this.#turnWait.peekAtQueue(deadline) : 0;
+      if (waitersAhead > 0) return undefined;
       let token = await this.#take(deadline);
       while (token === undefined && (await this.#turnWait.shouldTryAgain(deadline))) token = await this.#take(deadline);
       this.#mayHold = token !== undefined;

@@ -39,7 +39,7 @@ export function openVersion({
     emit,
   );
   const holders = new HolderTable(leases, holderStatements);
-  const queueRows = queue ? new QueueRows(leases.table, family.queue(table), holderStatements.sweep) : undefined;
+  const queueRows = queue ? new QueueRows(leases.table, family.queue(table), holders.rows.sweep) : undefined;
   if (notify && !family.supportsNotify) throw new LockConfigError("notify", true, "false: only PostgreSQL has NOTIFY");
   const listener = notify ? new ReleaseListener(connector, table) : undefined;
   return new LeaseProvider(leases, holders, { ...settings, listener, queueRows });

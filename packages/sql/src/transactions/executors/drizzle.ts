@@ -2,6 +2,7 @@ import { LockConfigError } from "@dlock/core";
 import type { SqlExecutor } from "../../families/contract/sql-executor.js";
 import { families } from "../../client/families.js";
 import { driverErrorOf } from "../../families/transport/error-code.js";
+import { guardPgClient } from "./pg-errors.js";
 
 /** The members of a Drizzle database or transaction that dlock uses. */
 export interface DrizzleLike<Sql> {
@@ -47,6 +48,7 @@ export function drizzleExecutor<Sql>(
     throw new LockConfigError("db", db, "a Drizzle database or transaction");
   }
   if (typeof sql !== "function") throw new LockConfigError("sql", sql, "the sql tag from drizzle-orm");
+  if ("rollback" in db) guardPgClient((db as { readonly session?: { readonly client?: unknown } }).session?.client);
   return {
     dialect,
     transaction: "rollback" in db ? db : undefined,

@@ -74,8 +74,15 @@ export interface LeaseStatements {
   readonly evict: string;
   /** Changes the lease's claim from `:claim` to `:revoked`, only if its version is still `:version`. */
   readonly revoke: string;
-  /** Deletes a batch of old rows that are no longer needed to keep tokens increasing. */
+  /**
+   * Deletes a batch of old rows that are no longer needed to keep tokens increasing. A server returns each `key`. If
+   * there is a `deleteOld`, this statement only selects them.
+   */
   readonly sweep: string;
+  /** Deletes those of the `:keys` that are still old, skipping locked rows. */
+  readonly deleteOld?: string | undefined;
+  /** Returns a row while a sweep may have locked the row of `:key`. Not on SQLite, which has no row locks. */
+  readonly mayBeSwept?: string | undefined;
   /** ms that sweeping may take. */
   readonly sweepTimeoutMs: number;
 }
@@ -154,6 +161,8 @@ export const emptyRenewal: Bindings = {
 };
 
 interface TakeResult {
+  /** True if the lease is free and so old that a sweep may have locked its row. */
+  readonly isOld?: boolean | undefined;
   /** The fencing token, or `undefined` if the lease was not acquired. */
   readonly token?: bigint | undefined;
   /** The claim that holds the lease instead, if known. */

@@ -24,15 +24,14 @@ export interface LockRowStatements extends AuxiliaryTable {
   readonly takeGate?: readonly string[] | undefined;
   /** Locks and returns the row if it exists and is free. */
   readonly take: Readonly<Record<LockMode, string>>;
-  /**
-   * Locks the row inside an application transaction, or fails with one of the `locked` codes. MySQL and MariaDB need
-   * this because SKIP LOCKED would lock the gap after the skipped row, blocking inserts of other keys.
-   */
-  readonly takeInTransaction?: { readonly sql: string; readonly locked: Codes } | undefined;
+  /** MySQL and MariaDB only. */
+  readonly inTransaction?: TransactionRowStatements | undefined;
   /** Waits until the row is free, then locks and returns it. Returns no row if it does not exist. */
   readonly wait: Readonly<Record<LockMode, string>>;
   /** Returns the row if it exists, whether or not it is locked. */
   readonly find: string;
+  /** Like `find`, after a failed `take`. `may_be_swept` is 1 if a sweep may have locked the row, instead of a holder. */
+  readonly explain: Readonly<Record<LockMode, string>>;
   readonly insert: string;
   /**
    * Like `insert`, but does not touch an existing row, and so does not wait for its holder. It needs READ COMMITTED.
@@ -58,5 +57,20 @@ export interface LockRowStatements extends AuxiliaryTable {
   readonly held: string;
   /** Selects a batch of `key`s that no longer have a row in the lease table, so that `remove` can delete them. */
   readonly idle: string;
+  /** Deletes those of the `:keys` that are unlocked and still have no row in the lease table. */
   readonly remove: string;
+}
+
+/** The statements with which an application's transaction gets a lock row on MySQL and MariaDB. */
+export interface TransactionRowStatements {
+  /** Locks the row or fails. SKIP LOCKED would lock the gap after the skipped row, blocking inserts of other keys. */
+  readonly take: string;
+  /** Waits in the server's queue for the row, and fails after `timeoutMs`. */
+  wait(timeoutMs: number): string;
+  /** The codes with which `take` and `wait` fail if the row stays locked. */
+  readonly locked: Codes;
+  /** Returns the row if it exists and its token row is so recent that no sweep deletes either. */
+  readonly findKept: string;
+  /** Inserts the key's token row without an owner, or marks the existing one as used today. */
+  readonly keep: string;
 }

@@ -24,6 +24,8 @@ export const today: string = `(${now} DIV 86400000000)`;
 const yesterday = "TIMESTAMPDIFF(DAY, '1970-01-01', UTC_TIMESTAMP()) - 1";
 /** The time one day ago, in Unix µs. */
 export const dayAgo: string = `${now} - 86400000000`;
+/** An SQL condition that is true for a lease that the sweep deletes. */
+const isOld = `day < ${yesterday} AND version >= 0 AND version < ${dayAgo} AND expires < ${dayAgo}`;
 /** The `:ttl` binding, converted from ms to µs. */
 export const ttl: string = "CAST(:ttl AS SIGNED) * 1000";
 /** An SQL condition that is true until the statement's deadline. */
@@ -72,6 +74,7 @@ export function mysqlLeases(name: string): ServerLeaseStatements {
   let isMariadb: boolean | undefined;
   const readLease = `SELECT ${now} AS clock, (SELECT IF(expires > ${now}, claim, X'') FROM ${table} WHERE \`key\` = :key) AS holder,
   (SELECT expires <= ${now} FROM ${table} WHERE \`key\` = :key) AS free,
+  (SELECT ${isOld} AND ${isFree} FROM ${table} WHERE \`key\` = :key) AS is_old,
   (SELECT ${corruptColumn(now, 1_000)} FROM ${table} WHERE \`key\` = :key) AS odd`;
   const insert = `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
 SELECT :key, :claim, :owner, LAST_INSERT_ID(${now}), ${now} + ${ttl}, ${today} FROM DUAL WHERE ${beforeDeadline}`;
@@ -129,12 +132,13 @@ FROM ${table} WHERE \`key\` = ''`,
       }
       if (updated !== undefined && updated.affected > 0 && updated.insertId !== 0n) return { token: updated.insertId };
       if (bindings.turn === turns.early) return {};
-      const [found] = (await run(readLease, { key: bindings.key })).rows;
+      const [found] = (await run(readLease, { key: bindings.key, turn: bindings.turn })).rows;
       const clock = Number(found?.["clock"]);
       const holder = found?.["holder"] as Uint8Array | null | undefined;
       const column = found?.["odd"] as "version" | "expires" | null | undefined;
       // The lease is free, but the update was blocked. Throw if that is because the whole table is locked.
       if (updated === undefined && Number(found?.["free"]) === 1) await run(touch, {});
+      if (Number(found?.["is_old"]) === 1) return { clock, isOld: true };
       if (holder) return { clock, holder: Buffer.from(holder).toString(), corrupt: column ?? undefined };
       try {
         const inserted = await run(insert, bindings);
@@ -191,8 +195,11 @@ WHERE \`key\` = :key AND claim <> '' AND expires > ${now}`,
   AND version = CAST(:version AS SIGNED) AND expires > ${now}`,
     revoke: `UPDATE ${table} SET claim = :revoked
 WHERE \`key\` = :key AND claim = :claim AND version = CAST(:version AS SIGNED) AND expires > ${now}`,
-    sweep: `DELETE lease FROM (
-  SELECT \`key\` FROM ${table} WHERE day < ${yesterday} AND version >= 0 AND version < ${dayAgo} AND expires < ${dayAgo}
+    // A locking scan would also lock rows that are not old, so the keys are selected first.
+    sweep: `SELECT \`key\` FROM ${table} WHERE ${isOld} LIMIT 128`,
+    mayBeSwept: `SELECT 1 FROM ${table} WHERE \`key\` = :key AND ${isOld}`,
+    deleteOld: `DELETE lease FROM (
+  SELECT \`key\` FROM ${table} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) AND ${isOld}
   LIMIT 128 FOR UPDATE SKIP LOCKED
 ) AS old ${joined} ON lease.\`key\` = old.\`key\``,
     sweepTimeoutMs: 2_000,

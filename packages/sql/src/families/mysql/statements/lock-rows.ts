@@ -2,6 +2,7 @@ import type { LockRowStatements } from "../../contract/statements/lock-rows.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKeyLength } from "../../tables/stored-key.js";
 import { lockId, lockName } from "./advisory-locks.js";
+import { now, today } from "./leases.js";
 
 /** MySQL and MariaDB need different syntax for a shared lock with SKIP LOCKED. Each treats the other's as a comment. */
 const forShare = "/*!80001 FOR SHARE *//*M! LOCK IN SHARE MODE */";
@@ -10,6 +11,11 @@ const forShare = "/*!80001 FOR SHARE *//*M! LOCK IN SHARE MODE */";
 export function mysqlLockRows(table: string): LockRowStatements {
   const rows = `${inSchema}\`${table}_rows\``;
   const find = `SELECT \`key\` FROM ${rows} WHERE \`key\` = :key`;
+  const leases = `${inSchema}\`${table}\``;
+  const findLease = `SELECT 1 FROM ${leases} WHERE \`key\` = :key`;
+  const isIdle = `NOT EXISTS (SELECT 1 FROM ${leases} AS lease WHERE lease.\`key\` = idle.\`key\`)`;
+  // Every holder gets a token as soon as it has the row, and a sweep deletes only rows without one.
+  const explain = `SELECT NOT EXISTS (${findLease} AND LENGTH(owner) > 0) AS may_be_swept FROM ${rows} WHERE \`key\` = :key`;
   return {
     name: `${table}_rows`,
     schema: [
@@ -21,9 +27,20 @@ export function mysqlLockRows(table: string): LockRowStatements {
     releaseSnapshot: [],
     free: ["ROLLBACK"],
     take: { exclusive: `${find} FOR UPDATE SKIP LOCKED`, shared: `${find} ${forShare} SKIP LOCKED` },
-    takeInTransaction: { sql: `${find} FOR UPDATE NOWAIT`, locked: [3572, 1205] },
+    inTransaction: {
+      take: `${find} FOR UPDATE NOWAIT`,
+      // Unlike `innodb_lock_wait_timeout`, these limits can be less than a second, and leave the session unchanged.
+      wait: (timeoutMs) => `/*M! SET STATEMENT max_statement_time = ${timeoutMs / 1_000} FOR */
+SELECT /*+ MAX_EXECUTION_TIME(${timeoutMs}) */ \`key\` FROM ${rows} WHERE \`key\` = :key FOR UPDATE`,
+      // NOWAIT, the lock wait timeout, and the statement timeouts of MySQL and MariaDB.
+      locked: [3572, 1205, 3024, 1969],
+      findKept: `${find} AND EXISTS (${findLease} AND day >= ${today})`,
+      keep: `INSERT INTO ${leases} (\`key\`, claim, owner, version, expires, day)
+VALUES (:key, '', '', ${now}, 0, ${today}) ON DUPLICATE KEY UPDATE day = GREATEST(day, ${today})`,
+    },
     wait: { exclusive: `${find} FOR UPDATE`, shared: `${find} ${forShare}` },
     find,
+    explain: { exclusive: explain, shared: explain },
     insert: `INSERT INTO ${rows} (\`key\`) VALUES (:key)`,
     insertIfMissing: `INSERT INTO ${rows} (\`key\`) SELECT :key FROM DUAL WHERE NOT EXISTS (${find})`,
     // A duplicate key, or a timeout while waiting for the session that inserted and locked the row first.
@@ -35,11 +52,10 @@ export function mysqlLockRows(table: string): LockRowStatements {
     },
     held: `SELECT 1 AS held FROM ${rows} WHERE \`key\` = :key
 AND NOT EXISTS (${find} ${forShare} SKIP LOCKED)`,
-    idle: `SELECT \`key\` FROM ${rows} AS idle
-WHERE NOT EXISTS (SELECT 1 FROM ${inSchema}\`${table}\` AS lease WHERE lease.\`key\` = idle.\`key\`) LIMIT 128`,
+    idle: `SELECT \`key\` FROM ${rows} AS idle WHERE ${isIdle} LIMIT 128`,
     // Skip locked rows. While waiting for one, the DELETE would keep all the other rows in the batch locked.
     remove: `DELETE idle FROM (
   SELECT \`key\` FROM ${rows} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) LIMIT 128 FOR UPDATE SKIP LOCKED
-) AS free STRAIGHT_JOIN ${rows} AS idle FORCE INDEX (PRIMARY) ON idle.\`key\` = free.\`key\``,
+) AS free STRAIGHT_JOIN ${rows} AS idle FORCE INDEX (PRIMARY) ON idle.\`key\` = free.\`key\` WHERE ${isIdle}`,
   };
 }

@@ -1,7 +1,7 @@
 import type { InTransactionLock } from "../../contract/transaction-family.js";
 import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { advisoryCall } from "./advisory-locks.js";
-import { now, today } from "./leases.js";
+import { isLockedByWriter, isOld, now, today } from "./leases.js";
 
 /** Returns an SQL expression for the value of a duration setting, in milliseconds. */
 const settingMs = (name: string) =>
@@ -71,6 +71,9 @@ export function rowLockInTransaction(table: string, key: string, gate: string): 
     take: `SELECT 1 AS taken FROM (SELECT key FROM ${table} WHERE key = ? AND ${tryGate} FOR UPDATE SKIP LOCKED) AS locked
 UNION ALL SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = ?) AND ${tryGate}`,
     values: [key, gate, gate, key, gate, gate],
+    sweepChecks: [
+      "SELECT 1 AS swept WHERE pg_catalog.pg_try_advisory_xact_lock(CAST(pg_catalog.current_setting('dlock.gate') AS bigint))",
+    ],
     prepare: prepare(noHolderColumns, ""),
     wait: wait(`PERFORM pg_catalog.pg_advisory_xact_lock(CAST(pg_catalog.current_setting('dlock.gate') AS bigint));
   PERFORM 1 FROM ${table} WHERE key = dlock_wanted FOR UPDATE;`),
@@ -85,10 +88,16 @@ UNION ALL SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = ?) AND $
 export function leaseLockInTransaction(table: string, key: string): InTransactionLock {
   const free = (keyExpression: string) =>
     `FROM ${table} WHERE key = ${keyExpression} AND expires <= ${now} AND ${canIncrement("version")} FOR UPDATE`;
+  const findOld = `SELECT 1 AS swept FROM ${table} AS lease WHERE key = pg_catalog.current_setting('dlock.wanted') AND ${isOld}`;
   const tableLiteral = `'${table.replaceAll("'", "''")}'`;
   return {
     take: `SELECT 1 AS taken ${free("?")} SKIP LOCKED`,
     values: [key],
+    // Reading `pg_locks` without the privilege would abort the transaction.
+    sweepChecks: [
+      `${findOld} AND pg_catalog.has_table_privilege('pg_catalog.pg_locks', 'SELECT')`,
+      `${findOld} AND ${isLockedByWriter}`,
+    ],
     prepare: prepare(
       `(SELECT claim FROM ${table} WHERE key = wanted AND expires > ${now}) AS holder,
   (SELECT ${corruptColumn(now, 1_000)} FROM ${table} WHERE key = wanted) AS odd`,

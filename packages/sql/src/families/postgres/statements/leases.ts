@@ -17,6 +17,14 @@ const yesterday = "CAST(extract(epoch FROM pg_catalog.statement_timestamp()) AS 
 /** The time one day ago, in Unix µs. */
 export const dayAgo: string =
   "CAST(extract(epoch FROM pg_catalog.statement_timestamp()) * 1000000 AS bigint) - 86400000000";
+/** An SQL condition that is true for a lease that the sweep deletes. */
+export const isOld: string = `day < ${yesterday} AND version >= 0 AND version < ${dayAgo} AND expires < ${dayAgo}`;
+/**
+ * An SQL condition that is true if the session that has locked the row `lease` also writes to its table. That tells a
+ * sweep from an application's transaction, which only selects the row.
+ */
+export const isLockedByWriter: string = `EXISTS (SELECT 1 FROM pg_catalog.pg_locks AS locker JOIN pg_catalog.pg_locks AS writer USING (pid)
+  WHERE locker.transactionid = lease.xmax AND locker.granted AND writer.relation = lease.tableoid AND writer.mode = 'RowExclusiveLock')`;
 /** The `:ttl` binding, converted from ms to µs. */
 export const ttl: string = "CAST(:ttl AS bigint) * 1000";
 /** An SQL condition that is true until the statement's deadline. */
@@ -54,7 +62,7 @@ const isFree = (turn: string): string =>
  */
 const dayAfter = (turn: string): string => `${today} * CASE WHEN ${turn} < 0 THEN -1 ELSE 1 END`;
 
-type TakeRow = Readonly<Record<"token" | "holder", string | null>> & {
+type TakeRow = Readonly<Record<"token" | "holder" | "is_old", string | null>> & {
   readonly clock: string;
   readonly odd: "version" | "expires" | null;
 };
@@ -112,9 +120,10 @@ export function postgresLeases(
   WHERE NOT EXISTS (SELECT 1 FROM updated) AND NOT EXISTS (SELECT 1 FROM ${table} WHERE key = :key) AND ${beforeDeadline}
   ON CONFLICT DO NOTHING RETURNING version
 ), taken AS (SELECT version FROM updated UNION ALL SELECT version FROM inserted)
-SELECT CAST(taken.version AS text) AS token, ${now} AS clock, seen.holder, seen.odd
+SELECT CAST(taken.version AS text) AS token, ${now} AS clock, seen.holder, seen.odd, seen.is_old
 FROM setting LEFT JOIN taken ON true LEFT JOIN LATERAL (
-  SELECT CASE WHEN expires > ${now} THEN claim END AS holder, ${corruptColumn(now, 1_000)} AS odd
+  SELECT CASE WHEN expires > ${now} THEN claim END AS holder, ${corruptColumn(now, 1_000)} AS odd,
+    CAST(${isOld} AND (day >= 0 OR CAST(:turn AS integer) <> 0) AS integer) AS is_old
   FROM ${table} WHERE key = :key AND taken.version IS NULL
 ) AS seen ON true`;
   // LATERAL looks up each lease separately, whereas a plain join might scan the whole table. All leases share one
@@ -174,9 +183,15 @@ FROM ${table} WHERE key = ''`,
     async take(run, bindings) {
       try {
         const [row] = (await run(take, bindings)).rows;
-        const { token, clock, holder, odd: column } = row as TakeRow;
+        const { token, clock, holder, odd: column, is_old: old } = row as TakeRow;
         const fencingToken = token === null ? undefined : BigInt(token);
-        return { token: fencingToken, clock: Number(clock), holder: holder ?? undefined, corrupt: column ?? undefined };
+        return {
+          token: fencingToken,
+          clock: Number(clock),
+          holder: holder ?? undefined,
+          corrupt: column ?? undefined,
+          isOld: Number(old) === 1,
+        };
       } catch (error) {
         // Either another claim is inserting the row and has not committed yet, or the whole table is locked.
         if (codeOf(error) !== lockNotAvailable) throw error;
@@ -239,7 +254,8 @@ WHERE key = :key AND claim = :claim AND version = CAST(:version AS bigint) AND e
 UPDATE ${table} SET claim = :revoked FROM setting
 WHERE key = :key AND claim = :claim AND version = CAST(:version AS bigint) AND expires > ${now}`,
     sweep: `DELETE FROM ${table} WHERE key IN (SELECT key FROM ${table}
-WHERE day < ${yesterday} AND version >= 0 AND version < ${dayAgo} AND expires < ${dayAgo} LIMIT 128 FOR UPDATE SKIP LOCKED)`,
+WHERE ${isOld} LIMIT 128 FOR UPDATE SKIP LOCKED) RETURNING key`,
+    mayBeSwept: `SELECT 1 FROM ${table} AS lease WHERE key = :key AND ${isOld} AND ${isLockedByWriter}`,
     sweepTimeoutMs: 2_000,
   };
 }

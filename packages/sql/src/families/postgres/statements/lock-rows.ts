@@ -12,6 +12,10 @@ const gateId = "CAST(:gate AS text)";
 /** The statements of the `for-update` strategy on PostgreSQL. */
 export function postgresLockRows(table: string): LockRowStatements {
   const rows = `${inSchema}"${table}_rows"`;
+  const isIdle = `NOT EXISTS (SELECT 1 FROM ${inSchema}"${table}" AS lease WHERE lease.key = idle.key)`;
+  // Every holder has the gate, and a sweep does not.
+  const explain = (tryGate: string): string =>
+    `SELECT CAST(pg_catalog.${tryGate}(${gate}) AS integer) AS may_be_swept FROM ${rows} WHERE key = :key`;
   return {
     name: `${table}_rows`,
     schema: [
@@ -34,6 +38,7 @@ export function postgresLockRows(table: string): LockRowStatements {
       shared: `SELECT key FROM ${rows} WHERE key = :key AND CAST(pg_catalog.pg_advisory_xact_lock_shared(${gate}) AS text) = '' FOR SHARE`,
     },
     find: `SELECT key FROM ${rows} WHERE key = :key`,
+    explain: { exclusive: explain("pg_try_advisory_xact_lock"), shared: explain("pg_try_advisory_xact_lock_shared") },
     insert: `INSERT INTO ${rows} (key) VALUES (:key) ON CONFLICT DO NOTHING`,
     insertIfMissing: `INSERT INTO ${rows} (key) SELECT CAST(:key AS text)
 WHERE CASE WHEN EXISTS (SELECT 1 FROM ${rows} WHERE key = :key) THEN false ELSE pg_catalog.pg_try_advisory_xact_lock(${gate}) END
@@ -42,8 +47,8 @@ ON CONFLICT DO NOTHING`,
     gateOf: (key) => advisoryLockId(`${table}_rows`, key),
     // Check the gate instead of the row, because probing the row would briefly lock it.
     held: advisoryHeld(gateId),
-    idle: `SELECT key FROM ${rows} AS idle WHERE NOT EXISTS (SELECT 1 FROM ${inSchema}"${table}" AS lease WHERE lease.key = idle.key) LIMIT 128`,
+    idle: `SELECT key FROM ${rows} AS idle WHERE ${isIdle} LIMIT 128`,
     // Skip locked rows. While waiting for one, the DELETE would keep all the other rows in the batch locked.
-    remove: `DELETE FROM ${rows} WHERE key IN (SELECT key FROM ${rows} WHERE key IN (:keys) FOR UPDATE SKIP LOCKED)`,
+    remove: `DELETE FROM ${rows} WHERE key IN (SELECT key FROM ${rows} AS idle WHERE key IN (:keys) AND ${isIdle} FOR UPDATE SKIP LOCKED)`,
   };
 }

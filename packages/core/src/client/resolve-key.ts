@@ -1,0 +1,15 @@
+import type { Locks } from "../api/locks.js";
+import { followKey, type KeyTarget } from "../combinators/key-target.js";
+import { prefixedKey } from "../contract/text.js";
+import { ScopedLocks } from "./scoped-locks.js";
+
+/**
+ * Returns the provider and the full key that `locks` uses for `key`, so that an adapter can take the same lock in a way
+ * of its own. Returns `undefined` if `locks` is a test double or comes from another copy of this package.
+ */
+export function resolveKey(locks: Locks, key: string): KeyTarget | undefined {
+  const located = ScopedLocks.locate(locks, key);
+  const scope = ScopedLocks.scopeOf(located?.locks);
+  if (located === undefined || scope === undefined) return undefined;
+  return followKey({ provider: scope.coordinator.provider, key: prefixedKey(scope.prefix, located.key) });
+}

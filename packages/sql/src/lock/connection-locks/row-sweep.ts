@@ -1,0 +1,23 @@
+import type { LockRowStatements } from "../../families/contract/statements/lock-rows.js";
+import { textOf } from "../../families/tables/stored-key.js";
+import { Sweep } from "../leases/sweep.js";
+import { defaultDeadline, type TokenTable } from "./token-table.js";
+
+/** A scan reads the whole table of lock rows, and normally finds nothing. */
+const locksPerScan = 512;
+
+/**
+ * Makes the sweep of the token table delete the lock rows of the same keys. Returns a sweep that scans for the rows that
+ * this misses, such as those that an earlier release left behind.
+ */
+export function sweepLockRows(tokens: TokenTable, statements: LockRowStatements): Sweep {
+  const { table } = tokens.leases;
+  const deleteKeys = async (keys: readonly string[]): Promise<number> =>
+    (await table.querySweep(statements.remove, { keys })).affected;
+  const sweep = new Sweep(locksPerScan, async () => {
+    const { rows } = await tokens.query(statements.idle, {}, defaultDeadline());
+    return rows.length === 0 ? 0 : deleteKeys(rows.map(({ key }) => textOf(key)));
+  });
+  table.sweepAlso({ sweep, deleteKeys });
+  return sweep;
+}

@@ -1,0 +1,28 @@
+import { lockInTransaction } from "@dlock/sql";
+import { sleep } from "@dlock/testbed/kit";
+import { describe, expect, test } from "vitest";
+import { opened } from "../helpers/fresh-database.js";
+import { application, newTable, openServers } from "../helpers/server.js";
+
+describe.each(await openServers("mariadb", "mysql"))("lockInTransaction on $name", ({ database: { url } }) => {
+  test.each(["version", "for-update"] as const)("lets four workers take turns with %s", async (strategy) => {
+    const [knex, table] = [application(url), newTable()];
+    const providers = [0, 1, 2, 3].map(() => opened(url, { table, strategy }));
+    for (const locks of providers) await knex.transaction((trx) => lockInTransaction(trx, "account", { locks }));
+    const overtakenCounts: number[] = [];
+    const workers = providers.map(async (locks) => {
+      while (overtakenCounts.length < 80) {
+        await knex.transaction(async (trx) => {
+          const grantsBefore = overtakenCounts.length;
+          await lockInTransaction(trx, "account", { locks });
+          overtakenCounts.push(overtakenCounts.length - grantsBefore);
+          await sleep(40);
+        });
+      }
+    });
+    await Promise.all(workers);
+    // A stall of the machine can cost a waiter its place, so only most of the calls have to be in turn.
+    const inTurn = overtakenCounts.filter((count) => count === 2 || count === 3);
+    expect(inTurn.length).toBeGreaterThan(48);
+  });
+});

@@ -1,0 +1,46 @@
+import { createLocks } from "@dlock/core";
+import { observe, prefix, quorum, route } from "@dlock/core/combinators";
+import { lockInTransaction } from "@dlock/sql";
+import { describe, expect, test } from "vitest";
+import { applications } from "../helpers/application.js";
+import { opened } from "../helpers/fresh-database.js";
+import { newTable } from "../helpers/server.js";
+
+describe.each(await applications())("lockInTransaction with a Locks on $name", (application) => {
+  test("applies every prefix and route", async () => {
+    const [knex, table] = [await application.knex(), newTable()];
+    const routes = {
+      "shop:*": prefix(
+        observe(opened(knex, { table }), () => {}),
+        "eu:",
+      ),
+    };
+    await using root = await createLocks(route({ routes, default: opened(knex) }), { prefix: "shop:" });
+    const locks = root.prefixed("account:");
+    const lock = (options: object) =>
+      knex.transaction((trx) => lockInTransaction(trx, "7", { ...options, waitTimeout: 0 }));
+    const holder = await locks.acquire("7");
+    await expect(lock({ locks })).rejects.toMatchObject({ code: "LOCK_TIMEOUT", key: "eu:shop:account:7" });
+    await lock({ table });
+    await holder.release();
+    await lock({ locks });
+  });
+
+  test.runIf(application.database)("excludes the callers of locks from a URL", async () => {
+    const knex = await application.knex();
+    await using locks = await createLocks(`${application.database?.url}?table=${newTable()}`, { prefix: "shop:" });
+    await knex.transaction(async (trx) => {
+      await lockInTransaction(trx, "7", { locks });
+      expect(await locks.tryAcquire("7")).toBeUndefined();
+    });
+  });
+
+  test("rejects locks that are not in one SQL database", async () => {
+    const knex = await application.knex();
+    for (const where of ["memory:", quorum([0, 1, 2].map(() => opened(knex, { table: newTable() })))]) {
+      await using locks = await createLocks(where);
+      const locking = knex.transaction((trx) => lockInTransaction(trx, "7", { locks }));
+      await expect(locking).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "locks" });
+    }
+  });
+});
