@@ -44,7 +44,10 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("the outcome on
   test("is committed if the lock is lost after the COMMIT, and unknown for a transaction around that one", async () => {
     const loseAfterCommit = async (): Promise<void> => {
       const { locks, pay, countRows } = await setUp((): Promise<void> => locks.close());
-      await pay().finally(async () => expect(await countRows()).toBe(1));
+      const paying = pay();
+      await Promise.allSettled([paying]);
+      expect(await countRows()).toBe(1);
+      return paying;
     };
     await expect(loseAfterCommit()).rejects.toMatchObject({ code: "LOCK_LOST", transactionOutcome: "committed" });
     await expect((await setUp()).pay(loseAfterCommit)).rejects.toMatchObject({ transactionOutcome: "unknown" });
@@ -78,7 +81,9 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("the outcome on
       // The server rolls back the transaction that has written less.
       await rival(table).insert(Array.from({ length: 50 }, (_, index) => ({ id: index + 2 })));
       const paying = pay((trx) => Promise.allSettled([rival(table).insert({ id: 1 }), trx(table).insert({ id: 2 })]));
-      await expect(paying.finally(() => rival.commit())).rejects.toMatchObject({
+      await Promise.allSettled([paying]);
+      await rival.commit();
+      await expect(paying).rejects.toMatchObject({
         code: "LOCK_BACKEND",
         transactionOutcome: "unknown",
       });
