@@ -57,6 +57,13 @@ describe("dlock run", () => {
     expect(await shell(`${line}; echo \${PIPESTATUS[0]}`, files)).toBe("0\n0");
   });
 
+  test("the watcher gets the loader of Yarn's Plug'n'Play, and no other preloaded module", async () => {
+    const logInWatcher = (name: string) => `if (process.argv[1].includes("watcher")) console.error("${name}");`;
+    const files = { "my shop.pnp.cjs": logInWatcher("pnp"), "tracing.cjs": logInWatcher("tracing") };
+    const options = `NODE_OPTIONS='--require "./my shop.pnp.cjs" -r ./tracing.cjs'`;
+    expect(await shell(`${options} $DLOCK run k -- echo ran`, files)).toBe("pnp\nran");
+  });
+
   test("an uncaught error is printed", async () => {
     const files = {
       "config.mjs": 'setTimeout(() => { throw new Error("a timer failed"); }); await new Promise(() => {});',

@@ -34,8 +34,7 @@ export class Watcher {
   private constructor(sockets: readonly number[]) {
     const program = fileURLToPath(new URL("watcher-program.js", import.meta.url));
     const stdio: StdioOptions = ["pipe", "pipe", "inherit", ...sockets];
-    // The environment is empty, because NODE_OPTIONS is meant for the command and must not affect the watcher.
-    const child = spawn(process.execPath, [program], { detached: true, stdio, env: {} });
+    const child = spawn(process.execPath, [program], { detached: true, stdio, env: watcherEnvironment() });
     this.#process = child as ChildProcessByStdio<Writable, Readable, null>;
     // A write fails if the watcher has died, which `ended` already reports.
     this.#process.stdin.on("error", () => {});
@@ -69,6 +68,18 @@ export class Watcher {
   finish(): void {
     this.#process.stdin.end();
   }
+}
+
+/**
+ * NODE_OPTIONS is meant for the command and must not affect the watcher. The exception is the loaders of Yarn's
+ * Plug'n'Play, without which Node cannot read the watcher's program from its zip file.
+ */
+function watcherEnvironment(): Record<string, string> {
+  const preload = /(?<!\S)(?:-r|--require|--import|--(?:experimental-)?loader)[ =]+(?:"(?:\\.|[^"\\])*"|\S+)/g;
+  const preloads = process.env["NODE_OPTIONS"]?.match(preload) ?? [];
+  const loaders = preloads.filter((option) => /\.pnp\.(?:c?js|loader\.mjs)"?$/.test(option));
+  // Node would print that loaders are experimental.
+  return loaders.length === 0 ? {} : { NODE_OPTIONS: [...loaders, "--no-warnings"].join(" ") };
 }
 
 /** Returns the file descriptors of this process's sockets, excluding stdin, stdout and stderr. */
