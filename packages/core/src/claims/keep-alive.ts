@@ -109,6 +109,7 @@ export class KeepAlive extends HoldValidity {
     const shouldRenew = this.requested.autoRenew || !this.leased;
     const willRenew = this.claim.renew !== undefined && shouldRenew && renewAt < this.requested.renewUntil;
     if (willRenew) this.#scheduleRenewal(renewAt);
+    else this.#renewalTimer.clear();
     // If a renewal comes first, it starts the expiry timer itself. Most holds end before that, which saves a timer.
     if (willRenew && renewAt < this.deadline) this.#expiryTimer?.clear();
     else this.#watchExpiry();

@@ -7,10 +7,11 @@ import { type LockMode, leaseRequiredError } from "../contract/claim-request.js"
 import type { FencingToken } from "../contract/fencing-token.js";
 import { removeItem } from "../collections/remove-item.js";
 import { asLockError, type LockLostError } from "../errors/errors.js";
-import { monotonicNow } from "../time/clock.js";
+import { driftMargin, monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { settledWithin } from "../time/delay.js";
 import type { HoldContext } from "./hold-context.js";
+import { addLeftLease } from "./left-leases.js";
 import { signReceipt } from "./receipt.js";
 
 /**
@@ -50,6 +51,10 @@ export class Hold implements KeepAliveListener {
   #releaseStartedAt: number | undefined;
   /** Set while a revoked hold waits for its handles to be released. It abandons the hold if they take too long. */
   #revocationTimer: DeadlineTimer | undefined;
+  /** Set once a job has exceeded its `maxHold`. The hold is lost, but the backend keeps the lock for the tick. */
+  #isOverdue = false;
+  /** Releases the lock of an overdue job at the end of its tick, unless it is a lease. */
+  #tickTimer: DeadlineTimer | undefined;
   /** Resolves when the receipt for a revocation has been signed, or signing it has failed. */
   #receiptSigned: Promise<void> | undefined;
 
@@ -91,6 +96,10 @@ export class Hold implements KeepAliveListener {
   get hasOnlyReaders(): boolean {
     const keepsOthersOut = this.#keepUntil !== undefined && this.#keepUntil > monotonicNow();
     return this.mode === "exclusive" && this.writerCount === 0 && this.handleCount > 0 && !keepsOthersOut;
+  }
+
+  get isOverdue(): boolean {
+    return this.#isOverdue;
   }
 
   /** Throws `LockConfigError` if the caller needs a lock that outlives its process and this hold is not a lease. */
@@ -139,15 +148,39 @@ export class Hold implements KeepAliveListener {
     if (reason.revoked && this.handleCount > 0) {
       this.#revocationTimer = new DeadlineTimer(() => this.#abandon(), { background: true });
       this.#revocationTimer.set(monotonicNow() + this.keepAlive.ttl / 2);
-    } else {
+    } else if (!this.#isOverdue) {
       this.#abandon();
     }
     this.#emit("lost", { heldFor: this.heldFor, reason });
   }
 
+  /** Ends the hold of a hung job as lost. Releasing it before `until` would let a late instance repeat the tick. */
+  loseAsOverdue(until: number): void {
+    if (this.keepAlive.checkEnded()) return;
+    this.#isOverdue = true;
+    if (!this.keepAlive.leased) {
+      this.#tickTimer = new DeadlineTimer(() => this.#abandon(), { background: true });
+      this.#tickTimer.set(until);
+    }
+    this.keepAlive.lose("has exceeded its maxHold");
+    if (!this.keepAlive.leased) return;
+    this.#end();
+    addLeftLease(this.key, until);
+    this.context.releases.abandonAt(
+      until + driftMargin(until - monotonicNow()),
+      this.tracked,
+      this.request.backendTimeout,
+    );
+  }
+
+  /** Frees the rest of the tick that `loseAsOverdue` has kept. */
+  releaseIfOverdue(): void {
+    if (this.#isOverdue) this.#abandon();
+  }
+
   /** Ends the hold as lost because `Locks.close` was called. A hold without handles is already being released. */
   loseOnClose(): void {
-    if (this.#revocationTimer !== undefined) this.#abandon();
+    if (this.#revocationTimer !== undefined || this.#tickTimer !== undefined) this.#abandon();
     else if (this.handleCount > 0) this.keepAlive.lose("was ended by close()");
   }
 
@@ -181,6 +214,7 @@ export class Hold implements KeepAliveListener {
    * Releases the claim of a lost hold, which may still exist on the backend. A release never affects the next holder.
    */
   #abandon(): void {
+    this.#tickTimer?.clear();
     this.#revocationTimer?.clear();
     this.#revocationTimer = undefined;
     this.#end();

@@ -362,3 +362,66 @@ describe("on locks that end with their process", () => {
     expect(await holders("job")).toEqual([]);
   });
 });
+
+describe("a job that hangs beyond maxHold", () => {
+  const options = { every: hour, ttl: 3_000, maxHold: 1_500 };
+  async function startHungJob(provider: LockProvider, overrides: OnceOptions = {}) {
+    const instance = await open(provider);
+    const signals: { readonly aborted: boolean }[] = [];
+    const ended = once(instance.locks, "job", { ...options, ...overrides }, async (lock) => {
+      signals.push(lock.signal);
+      await sleep(minute);
+      lock.throwIfLost();
+    }).catch((error: unknown) => error);
+    await sleep(0);
+    return { ...instance, ended, isAborted: () => signals[0]?.aborted };
+  }
+
+  test.for([
+    ["a lease", memoryProvider],
+    ["a connection", withoutLeases],
+  ] as const)("is told within a ttl, and keeps only its own tick, on %s", async ([, create]) => {
+    const { tick, ended, isAborted, locks } = await startHungJob(create());
+    await sleep(4_600);
+    expect(isAborted()).toBe(true);
+    expect(await ended).toMatchObject({ code: "LOCK_LOST", message: expect.stringContaining("maxHold") });
+    expect(await tick(options)).toBe(false);
+    await sleep(54 * minute);
+    expect(await tick(options)).toBe(true);
+    await locks.close();
+  });
+
+  test("still notices a forced release", async () => {
+    const provider = memoryProvider();
+    const { isAborted } = await startHungJob(provider);
+    await sleep(2_500);
+    await provider.forceRelease!("job");
+    await sleep(1_000);
+    expect(isAborted()).toBe(true);
+  });
+
+  test("can be rerun only after its task has ended", async () => {
+    const { locks, ended } = await startHungJob(memoryProvider());
+    await sleep(10_000);
+    await expect(runNow(locks, "job", () => "ran")).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
+    await ended;
+    expect(await runNow(locks, "job", () => "ran")).toBe("ran");
+  });
+
+  test("frees its tick with retryFailed", async () => {
+    const { tick, ended } = await startHungJob(memoryProvider(), { retryFailed: true });
+    await ended;
+    await sleep(10);
+    expect(await tick(options)).toBe(true);
+  });
+
+  test.for([
+    [10_000, 8_900, 100],
+    [10_000, 3_000, 3_500],
+    [10_000, 3_000, 5_500],
+  ] as const)("is not renewed beyond its tick with every %i, ttl %i and maxHold %i", async ([every, ttl, maxHold]) => {
+    const { holders } = await startHungJob(memoryProvider(), { every, ttl, maxHold });
+    await sleep(0.9 * every + 10);
+    expect(await holders("job")).toEqual([]);
+  });
+});

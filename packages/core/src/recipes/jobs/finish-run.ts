@@ -4,6 +4,7 @@ import { type Grant, TrackedClaim } from "../../claims/tracked-claim.js";
 import { minTtlMs } from "../../contract/check.js";
 import { newClaimId } from "../../contract/claim-request.js";
 import { isLease } from "../../contract/claim.js";
+import type { FencingToken } from "../../contract/fencing-token.js";
 import { markKeyOf } from "../../contract/mark-key.js";
 import { isRetryable } from "../../errors/errors.js";
 import type { Hold } from "../../holds/hold.js";
@@ -25,17 +26,27 @@ const connectionMarkTtlMs = 9_000;
 
 /** Lets a run's lease expire at the end of its span, and marks the run as finished. Never rejects. */
 export async function leaveFinished(lock: Lock, span: RunSpan): Promise<void> {
-  const hold = markableHold(lock, span);
+  // The lease of an overdue run already ends with its span.
+  const hold = lock instanceof LockHandle && lock.hold.isOverdue ? lock.hold : markableHold(lock, span);
   // A mock lock in a user's test may not return a promise.
   const left = Promise.resolve(lock.expireIn(Math.max(0, span.until - monotonicNow()))).catch(() => false);
   // If a critical section started by the task still shares the hold, the run has not finished.
   if (hold === undefined || hold.handleCount > 0) return;
-  const { provider, releases } = hold.context;
-  // The mark identifies the lease by its token, which is only safe if no later lease can get the same token.
-  if (provider.evict === undefined || provider.guarantees.fencing === "best-effort") return;
-  const done = releases.begin();
-  if (await left) await retry((deadline) => writeLeaseMark(hold, span, deadline));
+  if (!hasLeaseMarks(hold)) return;
+  const done = hold.context.releases.begin();
+  if ((await left) || hold.isOverdue) await markLease(hold, hold.fencingToken, span);
   done();
+}
+
+/** Marks the lease with this token, which `hold` has left behind, as that of a finished run. Never rejects. */
+export async function markLease(hold: Hold, token: FencingToken, span: RunSpan): Promise<void> {
+  if (hasLeaseMarks(hold)) await retry((deadline) => writeLeaseMark(hold, token, span, deadline));
+}
+
+function hasLeaseMarks({ context: { provider } }: Hold): boolean {
+  if (provider.inspect === undefined) return false;
+  // The mark identifies the lease by its token, which is only safe if no later lease can get the same token.
+  return provider.evict !== undefined && provider.guarantees.fencing !== "best-effort";
 }
 
 /**
@@ -90,8 +101,13 @@ function markableHold(lock: Lock, { until }: RunSpan): Hold | undefined {
  * Writes the mark as a lease. Resolves with false if an earlier run's mark was in the way; that mark is removed, and
  * the caller should retry.
  */
-async function writeLeaseMark(hold: Hold, span: RunSpan, deadline: number): Promise<boolean> {
-  const { key, fencingToken, context } = hold;
+async function writeLeaseMark(
+  hold: Hold,
+  fencingToken: FencingToken,
+  span: RunSpan,
+  deadline: number,
+): Promise<boolean> {
+  const { key, context } = hold;
   const ttl = Math.ceil(span.until - monotonicNow());
   if (ttl < minTtlMs) return true;
   const claim = markClaim(hold, markLabel(span, fencingToken), ttl);

@@ -40,8 +40,8 @@ export interface OnceOptions {
    */
   readonly ttl?: number | undefined;
   /**
-   * How long to keep renewing the lock, so that a task that hangs cannot block other processes forever. Default: no
-   * limit.
+   * Limits a task that hangs: its `signal` aborts at most one `ttl` after this time. The lock is free then, or at the
+   * end of `atLeast` if that is later. Default: no limit.
    */
   readonly maxHold?: number | undefined;
   /**

@@ -4,7 +4,6 @@ import { type TryPlan, tryPlan } from "../../api/try-plan.js";
 import { awaitConfirmation } from "../../claims/background-releases.js";
 import { ScopedLocks } from "../../client/scoped-locks.js";
 import { guaranteesOfKey } from "../../combinators/combined-guarantees.js";
-import type { Signal } from "../../contract/signal.js";
 import { hadNoEffect, isRetryable } from "../../errors/errors.js";
 import { LockHandle } from "../../holds/lock-handle.js";
 import { endsWithProcess, tryInProcess } from "../../released/once-in-process.js";
@@ -12,6 +11,7 @@ import { backoff, delay } from "../../time/delay.js";
 import { monotonicNow } from "../../time/clock.js";
 import { keepFinished, leaveFinished } from "./finish-run.js";
 import type { RunSpan } from "./finished-mark.js";
+import { renewRun } from "./renew-run.js";
 
 /** One call of `once` or `runNow`. */
 export interface Job {
@@ -120,8 +120,7 @@ async function runTask<Result>(
   const span = job.span();
   if (lock instanceof LockHandle) lock.hold.tickUntil = span.until;
   const taskEnded = new AbortController();
-  const lastRenewalAt = Math.min(span.until - job.ttl, monotonicNow() + job.maxHold);
-  void renewUntil(lastRenewalAt, span.until, job.ttl, lock, taskEnded.signal);
+  void renewRun(lock, job, span.until, taskEnded.signal);
   let failed = true;
   try {
     const result = await task(lock);
@@ -130,24 +129,6 @@ async function runTask<Result>(
   } finally {
     taskEnded.abort();
     if (!failed || !job.retryFailed) finish(span);
-  }
-}
-
-/**
- * Renews the lock until `lastRenewalAt`, each time so that it lasts until `until`, or for `ttl` if that is longer.
- * Core's own renewals would reuse the long initial ttl, and keep the lock beyond the tick. Never rejects.
- */
-async function renewUntil(
-  lastRenewalAt: number,
-  until: number,
-  ttl: number,
-  lock: Lock,
-  taskEnded: Signal,
-): Promise<void> {
-  while (monotonicNow() < lastRenewalAt) {
-    await delay(ttl / 3, { background: true, signal: taskEnded });
-    if (taskEnded.aborted) return;
-    // Ignore a failed renewal: the lease outlasts the next iteration, and the lock's own signal reports a loss.
-    await lock.extend(Math.max(ttl, Math.ceil(until - monotonicNow()))).catch(() => {});
+    else if (lock instanceof LockHandle) lock.hold.releaseIfOverdue();
   }
 }
