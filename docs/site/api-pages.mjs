@@ -55,7 +55,7 @@ export const sections = {
     "URLs and passwords": ".*Url.* queryOf mergeOptions .*Address.* .*[pP]assword.* .*[sS]ecret.* readRenewable",
     "Connections and drivers": "Connect.* DriverModules [rR]equire.* tcpKeepAliveDelay keepProcessAlive",
     "Time and signals": "monotonicNow Instant .*Deadline.* .*[dD]elay backoff driftMargin .*Timeout .*Signal onAbort",
-    "Errors and warnings": ".*Error hadNoEffect isRetryable helpUrl messageOf printable warnProcess",
+    "Errors and warnings": ".*Error hadNoEffect isRetryable helpUrl messageOf printable Notices warnProcess",
   },
   "@dlock/sql": {
     Providers: "sqlProvider SqlOptions Strategy .*Provider SqlSource SqlServer SqliteFile schema SqlDialect",

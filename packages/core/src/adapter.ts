@@ -1,6 +1,7 @@
 export { warnProcess } from "./api/process-warning.js";
 export { resolveKey } from "./client/resolve-key.js";
 export type { KeyTarget } from "./combinators/key-target.js";
+export { Notices } from "./combinators/notices.js";
 export { type Address, formatAddress, parseAddresses, tcpKeepAliveDelay } from "./connection/address.js";
 export { type Connectable, ConnectBackoff } from "./connection/connect-backoff.js";
 export { DriverModules } from "./connection/driver-modules.js";

@@ -60,8 +60,9 @@ test("a wrong password is not reported as a missing TTL index, and leaves nothin
 test("find, insert and update are enough, and the missing TTL index is reported once", async () => {
   const notices: ProviderNotice[] = [];
   const url = urlAs(await createUser(["find", "insert", "update"]));
-  const provider = providerFor({ url }, { emit: (notice) => notices.push(notice) });
+  const provider = providerFor({ url });
   const locks = await locksFor(provider);
+  locks.on("warning", (notice) => notice.code === "NO_TTL_INDEX" && notices.push(notice));
   await locks.withLock("a", (lock) => lock.extend());
   await expect
     .poll(() => notices)

@@ -11,6 +11,7 @@ import { maskedText } from "../errors/masked-text.js";
 import { printable } from "../errors/display-value.js";
 import type { LockEventName, LockEvents, LockListener, LockListeners } from "./events.js";
 import { warnProcess } from "./process-warning.js";
+import { severityOf } from "./severity.js";
 import { withJson } from "./with-json.js";
 
 /**
@@ -73,11 +74,12 @@ export class Emitter {
    * has no listener.
    */
   warn(notice: ProviderNotice): void {
-    const warning = { ...notice, helpUrl: notice.helpUrl ?? helpUrl(notice.code) };
+    const warning = { ...notice, severity: severityOf(notice), helpUrl: notice.helpUrl ?? helpUrl(notice.code) };
     if (this.hasListeners("warning")) return this.emit("warning", warning);
     // Wait one turn of the event loop: the caller may add a listener right after `createLocks` resolves.
     setImmediate(() => {
-      if (!this.hasListeners("warning")) warnProcess(withoutSecrets(warning));
+      if (this.hasListeners("warning")) this.emit("warning", warning);
+      else warnProcess(withoutSecrets(warning));
     });
   }
 }

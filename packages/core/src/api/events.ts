@@ -100,7 +100,7 @@ export interface LockEvents {
   };
   /**
    * A message for operators: a notice from the backend, a note on which configuration file was used or ignored, or a
-   * warning that a call is waiting for a lock that its own process holds.
+   * warning that a call is waiting for a lock that its own process holds. Alert if its `severity` is `"critical"`.
    */
   warning: ProviderNotice;
 }

@@ -3,7 +3,7 @@ import { checkDefaults } from "../api/lock-request.js";
 import type { Locks } from "../api/locks.js";
 import type { LocksOptions } from "../api/options.js";
 import { type BackendSource, openBackend } from "../backends/backend.js";
-import { listenToNotices } from "../combinators/notices.js";
+import { noticeSourceOf } from "../combinators/notices.js";
 import { checkFields, checkOneOf } from "../contract/check.js";
 import { locksOptionNames } from "../contract/misplaced-option.js";
 import type { ProviderContext } from "../contract/provider.js";
@@ -45,19 +45,20 @@ export async function createLocks(where?: BackendSource, options: LocksOptions =
   const emitter = new Emitter(options.on);
   const context: ProviderContext = { emit: (notice) => emitter.warn(notice) };
   const { provider, close } = await openBackend(where, context);
+  const unsubscribe = noticeSourceOf(provider)?.((notice) => emitter.warn(notice));
   try {
     checkRequirements(provider.guarantees, options.require ?? {});
     if (connect) await callBackend(async () => provider.connect?.(), defaults.backendTimeout);
   } catch (error) {
+    unsubscribe?.();
     await close().catch(() => {}); // The original error is more useful than a failure to close.
     throw error;
   }
   replyToPings();
   const onClosed = trackOpenLocks(where, emitter);
-  const unsubscribe = listenToNotices(provider, context);
   return new ScopedLocks(new LockCoordinator(provider, emitter), defaults, prefix, () => {
     onClosed();
-    unsubscribe();
+    unsubscribe?.();
     return close();
   });
 }

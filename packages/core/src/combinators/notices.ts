@@ -1,32 +1,53 @@
 import { warnProcess } from "../api/process-warning.js";
-import type { LockProvider, ProviderContext, ProviderNotice } from "../contract/provider.js";
+import type { LockProvider, ProviderNotice } from "../contract/provider.js";
 import { helpUrl } from "../errors/help-url.js";
-import { delegatesOf } from "./combined-guarantees.js";
+import { maskedText } from "../errors/masked-text.js";
 
-/** Keyed by the provider's `guarantees` object, which a copy such as `{ ...quorum(members), close }` still has. */
-const listeners = new WeakMap<LockProvider["guarantees"], Set<ProviderContext>>();
+type Listener = (notice: ProviderNotice) => void;
 
-/** Delivers a combinator's warnings to each `Locks` that uses it. A combinator is created before any of them. */
+/** Bounds the memory of a provider that is used without `createLocks`. */
+const maxUndelivered = 20;
+/** An application's wrapper may not forward `subscribeToNotices`, but it usually has the same `guarantees` object. */
+const byGuarantees = new WeakMap<LockProvider["guarantees"], LockProvider["subscribeToNotices"]>();
+
+/**
+ * Delivers a provider's notices to each `Locks` that uses it. While there is none, it reports them as process warnings
+ * and keeps them for the next one, because many are emitted only on the first connection.
+ */
 export class Notices {
-  readonly #contexts = new Set<ProviderContext>();
+  readonly #listeners = new Set<Listener>();
+  readonly #undelivered: ProviderNotice[] = [];
 
-  attachTo(provider: LockProvider): void {
-    listeners.set(provider.guarantees, this.#contexts);
+  /** Adds `subscribeToNotices` to the provider, and returns it. Subscribers also receive the notices of `members`. */
+  attachTo<Provider extends LockProvider>(provider: Provider, members: readonly LockProvider[] = []): Provider {
+    const sources = members.map(noticeSourceOf);
+    const subscribeToNotices = (listener: Listener): (() => void) => {
+      this.#listeners.add(listener);
+      for (const notice of this.#undelivered.splice(0)) listener(notice);
+      const stops = sources.map((subscribe) => subscribe?.(listener));
+      return () => {
+        this.#listeners.delete(listener);
+        for (const stop of stops) stop?.();
+      };
+    };
+    byGuarantees.set(provider.guarantees, subscribeToNotices);
+    return Object.assign(provider, { subscribeToNotices });
   }
 
+  /** Reports a notice. You can pass this function on without binding it. */
   readonly emit = (notice: ProviderNotice): void => {
-    for (const context of this.#contexts) context.emit(notice);
-    if (this.#contexts.size === 0) warnProcess({ ...notice, helpUrl: helpUrl(notice.code) });
+    if (this.#listeners.size > 0) {
+      for (const listener of this.#listeners) listener(notice);
+      return;
+    }
+    const { code, message, key } = notice;
+    warnProcess({ ...notice, message: maskedText(message, key), helpUrl: notice.helpUrl ?? helpUrl(code) });
+    // A quorum repeats its warning for as long as it is true.
+    if (code !== "MEMBER_DOWN" && this.#undelivered.length < maxUndelivered) this.#undelivered.push(notice);
   };
 }
 
-/** Forwards the warnings of a combinator, and of any nested in it, to `context`. Returns a function that unsubscribes. */
-export function listenToNotices(provider: LockProvider, context: ProviderContext): () => void {
-  const contexts = listeners.get(provider.guarantees);
-  contexts?.add(context);
-  const stops = delegatesOf(provider).map((member) => listenToNotices(member, context));
-  return () => {
-    contexts?.delete(context);
-    for (const stop of stops) stop();
-  };
+/** Returns the function that subscribes to the provider's notices, if it has any. */
+export function noticeSourceOf(provider: LockProvider): LockProvider["subscribeToNotices"] {
+  return provider.subscribeToNotices?.bind(provider) ?? byGuarantees.get(provider.guarantees);
 }

@@ -4,6 +4,7 @@ import { type LockProvider, reportsWaiters } from "../contract/provider.js";
 import { checkKey, prefixedKey } from "../contract/text.js";
 import { checkProvider, guaranteesOfKey, registerDelegates, registerKeyGuarantees } from "./combined-guarantees.js";
 import { registerKeyTarget } from "./key-target.js";
+import { noticeSourceOf } from "./notices.js";
 
 /**
  * Wraps a provider and prepends `start` to every key, so that applications can share a backend without sharing locks.
@@ -24,6 +25,7 @@ export function prefix(provider: LockProvider, start: string): LockProvider {
   const stripPrefix = (status: LockStatus): LockStatus => ({ ...status, key: status.key.slice(start.length) });
   const { inspect, forceRelease, revoke, evict, list, connect } = provider;
   const prefixed: LockProvider = {
+    subscribeToNotices: noticeSourceOf(provider),
     guarantees: provider.guarantees,
     capacityFor: (key) => provider.capacityFor?.(addPrefix(key)),
     backendFor: (key) => provider.backendFor?.(addPrefix(key)) ?? provider,

@@ -97,7 +97,7 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
       await Promise.all(all.map(async (provider) => provider.connect?.()));
     },
   };
-  spelling.notices.attachTo(provider);
+  spelling.notices.attachTo(provider, all);
   registerKeyGuarantees(provider, (key) => {
     const target = table.get(index.mostSpecific(key) ?? "") ?? fallback;
     return target === undefined ? provider.guarantees : guaranteesOfKey(target, key);

@@ -64,6 +64,11 @@ export interface LockProvider {
   readonly evict?: ((key: string, fencingToken: FencingToken) => Promise<void>) | undefined;
   /** Checks the server settings that affect locking, for `dlock doctor`. It must not change anything. */
   readonly diagnose?: (() => Promise<readonly Finding[]>) | undefined;
+  /**
+   * Sends the provider's notices to the listener, and returns a function that unsubscribes. `createLocks` calls it.
+   * Adding the same listener again must have no effect. `Notices` from `@dlock/core/adapter` implements this.
+   */
+  readonly subscribeToNotices?: ((listener: (notice: ProviderNotice) => void) => () => void) | undefined;
   /** Verifies that the backend is reachable. Rejects with `LockBackendError` if it is not. */
   readonly connect?: (() => Promise<void>) | undefined;
   /** Closes the connections that the provider opened. It must never close a client that the application passed in. */
@@ -115,6 +120,11 @@ export interface ProviderNotice {
   readonly code: string;
   /** A human-readable description. */
   readonly message: string;
+  /**
+   * `"critical"` needs action now, `"warning"` should be looked into, and `"info"` also occurs in a healthy system.
+   * Every `warning` event has it. Default: the severity in dlock's error reference, or `"info"` for an unknown code.
+   */
+  readonly severity?: "critical" | "warning" | "info" | undefined;
   /** The key that the notice is about, if any. */
   readonly key?: string | undefined;
   /** The error that caused the notice, if any. */

@@ -24,7 +24,7 @@ export function tryInProcess<Result>(
   run: (lock: Lock, keepUntil: (until: Promise<void>) => void) => Promise<Result>,
 ): Promise<{ readonly result: Result } | undefined> {
   if (!warned.has(locks)) {
-    const message = `once() can only keep "${key}" locked while this process is running. To keep it locked after the process exits, use a backend with leases: Redis, or SQL with the strategy "version".`;
+    const message = `once() can only keep "${key}" locked while this process is running. To keep it locked after the process exits, use a backend with leases: Redis, MongoDB, SQLite, or SQL with the strategy "version".`;
     ScopedLocks.warn(locks, { code: "ONCE_IN_PROCESS", message, key });
     warned.add(locks);
   }

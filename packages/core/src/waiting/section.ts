@@ -7,6 +7,7 @@ import type { Hold } from "../holds/hold.js";
 import { LockHandle } from "../holds/lock-handle.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
+import { IdleCheck } from "../warnings/idle-check.js";
 import { selfDeadlockWarning } from "../warnings/self-deadlock.js";
 import type { Waiter } from "./waiter.js";
 
@@ -84,9 +85,10 @@ export class Section {
     if (this.#canAdmit) return this.#admit(waiter);
     if (waiter.request.waitTimeout === 0) return waiter.refuse();
     const warnAfterMs = 2 * this.hold.keepAlive.ttl;
-    const warning = new DeadlineTimer(() => emitter.warn(selfDeadlockWarning(this.hold, warnAfterMs)), {
-      background: true,
-    });
+    const idleCheck = new IdleCheck();
+    const warn = (): void =>
+      emitter.warn(selfDeadlockWarning(this.hold, warnAfterMs, idleCheck.isIdle() ? "critical" : "info"));
+    const warning = new DeadlineTimer(warn, { background: true });
     warning.set(monotonicNow() + warnAfterMs);
     this.#waiters ??= new Set();
     const waiters = this.#waiters;

@@ -1,5 +1,6 @@
 import { hostname } from "node:os";
 import { processLabel } from "../api/lock-request.js";
+import type { Severity } from "../api/severity.js";
 import type { HolderStatus, LockStatus } from "../contract/lock-status.js";
 import { markKeyOf, markTag } from "../contract/mark-key.js";
 import type { ProviderNotice } from "../contract/provider.js";
@@ -25,7 +26,7 @@ export async function deadHolderWarning(status: LockStatus, lookup: StatusLookup
       ? " That is harmless if it left the lock on purpose, as a cooldown with expireIn() or after a job."
       : "";
     const message = `A call is waiting for "${key}", which is held by ${who}.${cooldown} The lock will be free ${whenFree(holder)}`;
-    return { code: "DEAD_HOLDER", message, key };
+    return { code: "DEAD_HOLDER", severity: severityFor(holder), message, key };
   };
   const dead = holders.find(({ owner }) => hasExited(owner));
   // A custom owner label may resemble `host:pid`, so first rule out that this process holds the lock under that label.
@@ -48,6 +49,12 @@ export async function deadHolderWarning(status: LockStatus, lookup: StatusLookup
     if (thread !== undefined) return warning(holder, who);
   }
   return undefined;
+}
+
+/** A lease may be a cooldown, and ends by itself. A lock that belongs to a session cannot be left on purpose. */
+function severityFor({ expiresIn }: HolderStatus): Severity {
+  if (expiresIn === undefined) return "warning";
+  return Number.isFinite(expiresIn) ? "info" : "critical";
 }
 
 /** The lock of a finished job is meant to outlive its process. */

@@ -1,11 +1,13 @@
 import type { LockRequest } from "../api/lock-request.js";
+import type { Severity } from "../api/severity.js";
 import type { Hold } from "../holds/hold.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import { holdsOfProcess } from "../holds/process-holds.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { deadHolderWarning } from "./dead-holder.js";
-import { longWaitMs, selfDeadlockWarning, suspicionThresholdMs } from "./self-deadlock.js";
+import { foreignWaits, IdleCheck } from "./idle-check.js";
+import { deadlockSeverity, longWaitMs, selfDeadlockWarning, timeUntilNextCheck } from "./self-deadlock.js";
 import type { StatusLookup } from "./status-lookup.js";
 
 /**
@@ -24,9 +26,11 @@ export class LongWaitWarning {
   );
   readonly #ownHoldsTimer = new DeadlineTimer(() => this.#checkOwnHolds(), { background: true });
   #waitingSince = 0;
-  /** The holds of this process that have already caused a warning. */
-  readonly #reportedHolds = new WeakSet<Hold>();
-  /** The code of the last warning and the tokens of its holders, used to suppress duplicates. */
+  #isWaiting = false;
+  #idleCheck: IdleCheck | undefined;
+  /** The severity of the last warning about each hold of this process. */
+  readonly #reportedHolds = new WeakMap<Hold, Severity>();
+  /** The tokens of the holders in the last warning about a dead holder, used to suppress duplicates. */
   #lastReport = "";
 
   constructor(holds: HoldRegistry, lookup: StatusLookup, request: LockRequest) {
@@ -38,11 +42,15 @@ export class LongWaitWarning {
   /** Starts the timers. Call it when the lock was denied and a caller begins to wait. */
   start(): void {
     this.#waitingSince = monotonicNow();
+    this.#isWaiting = true;
     this.#lookupTimer.set(this.#waitingSince + longWaitMs);
-    this.#ownHoldsTimer.set(this.#waitingSince + Math.min(longWaitMs, 2 * this.#request.ttl));
+    // The first check comes before any threshold, and starts measuring the CPU time.
+    this.#ownHoldsTimer.set(this.#waitingSince + Math.min(longWaitMs / 2, this.#request.ttl));
   }
 
   stop(): void {
+    this.#isWaiting = false;
+    foreignWaits.delete(this);
     this.#lookupTimer.clear();
     this.#ownHoldsTimer.clear();
   }
@@ -50,37 +58,41 @@ export class LongWaitWarning {
   /** Checks the holds of this `Locks` instance. That is exact, and needs no request to the backend. */
   #checkOwnHolds(): void {
     const ownHolds = this.#holds.of(this.#request.key);
-    if (ownHolds.length > 0 && !this.#fillsLimit(ownHolds)) {
-      this.#ownHoldsTimer.set(monotonicNow() + longWaitMs);
-      return;
-    }
-    let wait = Number.POSITIVE_INFINITY;
+    this.#warnOfDeadlock(ownHolds);
+    this.#idleCheck = new IdleCheck();
+    let waitMs = Number.POSITIVE_INFINITY;
     for (const hold of ownHolds) {
-      if (this.#reportedHolds.has(hold)) continue;
-      const remainingMs = this.#timeUntilSuspect(hold);
-      if (remainingMs > 0) {
-        wait = Math.min(wait, remainingMs);
-      } else {
-        this.#reportedHolds.add(hold);
-        this.#holds.emitter.warn(selfDeadlockWarning(hold, this.#waitedMs));
-      }
+      waitMs = Math.min(waitMs, timeUntilNextCheck(this.#blockedMs(hold), this.#request.ttl));
     }
-    this.#ownHoldsTimer.set(monotonicNow() + wait);
+    this.#ownHoldsTimer.set(monotonicNow() + Math.max(1, waitMs));
   }
 
-  /** A wait for a semaphore is no deadlock while another process has a permit that it can return. */
-  #fillsLimit(holds: readonly Hold[]): boolean {
-    return holds.length >= this.#request.limit;
+  #warnOfDeadlock(holds: readonly Hold[]): void {
+    // A wait for a semaphore is no deadlock while another process has a permit that it can return.
+    if (holds.length < this.#request.limit) {
+      foreignWaits.add(this);
+      return;
+    }
+    foreignWaits.delete(this);
+    const isIdle = (): boolean => this.#idleCheck?.isIdle() === true;
+    for (const hold of holds) {
+      const reported = this.#reportedHolds.get(hold);
+      if (reported === "critical") continue;
+      const severity = deadlockSeverity(hold, this.#request, this.#blockedMs(hold), isIdle);
+      if (severity === undefined || severity === reported) continue;
+      this.#reportedHolds.set(hold, severity);
+      this.#holds.emitter.warn(selfDeadlockWarning(hold, this.#waitedMs, severity));
+    }
   }
 
   get #waitedMs(): number {
     return monotonicNow() - this.#waitingSince;
   }
 
-  /** Returns the time left until waiting for this process's own hold counts as a likely deadlock. */
-  #timeUntilSuspect(hold: Hold): number {
+  /** Returns how long this hold has kept the caller waiting. */
+  #blockedMs(hold: Hold): number {
     // A hold from an earlier release of this package has no `usedFor`.
-    return suspicionThresholdMs(hold, this.#request.ttl) - Math.min(this.#waitedMs, hold.usedFor ?? hold.heldFor);
+    return Math.min(this.#waitedMs, hold.usedFor ?? hold.heldFor);
   }
 
   /**
@@ -90,15 +102,13 @@ export class LongWaitWarning {
     this.#lookupTimer.set(monotonicNow() + this.#waitedMs);
     const status = await this.#lookup.inspect(this.#request.key);
     if (status === undefined) return;
-    const processHolds = holdsOfProcess(status);
-    const elsewhere = processHolds.find(
-      (hold) => this.#fillsLimit(processHolds) && hold.context !== this.#holds && this.#timeUntilSuspect(hold) <= 0,
-    );
-    const notice =
-      (await deadHolderWarning(status, this.#lookup)) ?? (elsewhere && selfDeadlockWarning(elsewhere, this.#waitedMs));
-    // Warn only once about the same holders.
-    const reported = `${notice?.code} ${status.holders.map(({ fencingToken }) => fencingToken).join()}`;
-    if (notice === undefined || reported === this.#lastReport) return;
+    const notice = await deadHolderWarning(status, this.#lookup);
+    if (notice === undefined) {
+      if (this.#isWaiting) this.#warnOfDeadlock(holdsOfProcess(status));
+      return;
+    }
+    const reported = status.holders.map(({ fencingToken }) => fencingToken).join();
+    if (reported === this.#lastReport) return;
     this.#lastReport = reported;
     this.#holds.emitter.warn(notice);
   }

@@ -76,19 +76,6 @@ test("a backend that replied before is only slow, and a permanent refusal is rep
 /** No other test leaves a hold of this key behind, which could have the same token and cause a second warning. */
 const forgotten = "forgotten";
 
-test("a forgotten release() causes one warning after a second", async () => {
-  const { locks, received } = await open("memory:");
-  await locks.acquire(forgotten, { owner: "importer" });
-  await expect(locks.acquire(forgotten, { waitTimeout: 100_000 })).rejects.toThrow();
-  expect(received).toEqual([
-    {
-      code: "SELF_DEADLOCK",
-      message: expect.stringMatching(/"importer" .*: is a release\(\) missing\?/),
-      after: 1_000,
-    },
-  ]);
-});
-
 test("callers in a server may wait for each other, and cause a warning only after two ttl", async () => {
   const server = createServer().listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
@@ -140,9 +127,9 @@ test("each forgotten release() is reported, even after a timed-out wait and with
   const { locks, received } = await open(faulty({ waitTurn: "left out" }));
   const first = await locks.acquire(forgotten);
   await expect(locks.acquire(forgotten, { waitTimeout: 100 })).rejects.toThrow();
-  const calls = [locks.acquire(forgotten), locks.acquire(forgotten, { waitTimeout: 9_000 })];
-  await sleep(2_000);
-  expect(received).toMatchObject([{ code: "SELF_DEADLOCK", after: 1_100 }]);
+  const calls = [locks.acquire(forgotten), locks.acquire(forgotten, { waitTimeout: 200_000 })];
+  await sleep(61_000);
+  expect(received).toMatchObject([{ code: "SELF_DEADLOCK", after: 60_100 }]);
   await first.release();
   await Promise.allSettled(calls);
   expect(received).toHaveLength(2);

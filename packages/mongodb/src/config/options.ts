@@ -5,14 +5,14 @@ import { checkFields, checkText, type ProviderContext } from "@dlock/core/adapte
 export interface MongoDBOptions {
   /** The collection that stores the locks. All processes must use the same collection. Default: `"dlock"`. */
   readonly collection?: string | undefined;
-  /** Receives the provider's notices, such as `NO_TTL_INDEX`. Must not throw. Default: notices are dropped. */
+  /** Receives the provider's notices instead of the `warning` event. It must not throw. */
   readonly emit?: ProviderContext["emit"] | undefined;
 }
 
 /** The options with their defaults. */
 export interface Settings {
   readonly collection: string;
-  readonly emit: ProviderContext["emit"];
+  readonly emit: ProviderContext["emit"] | undefined;
 }
 
 /** MongoDB limits `database.collection` to 255 bytes, of which the database name can take up to 63. */
@@ -21,12 +21,12 @@ const maxCollectionBytes = 191;
 /** Throws `LockConfigError` for an unknown or invalid option. */
 export function readOptions(options: MongoDBOptions): Settings {
   checkFields("options", options, ["collection", "emit"]);
-  const { collection = "dlock", emit = () => {} } = options;
+  const { collection = "dlock", emit } = options;
   checkText("collection", collection, undefined, maxCollectionBytes);
   if (/\$|^system\.|^\.|\.$|\.\./.test(collection)) {
     const accepted = 'a collection name without "$", the prefix "system." or an empty part between dots';
     throw new LockConfigError("collection", collection, accepted);
   }
-  if (typeof emit !== "function") throw new LockConfigError("emit", emit, "a function");
+  if (emit !== undefined && typeof emit !== "function") throw new LockConfigError("emit", emit, "a function");
   return { collection, emit };
 }

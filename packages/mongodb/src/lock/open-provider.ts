@@ -1,5 +1,5 @@
 import type { Guarantees, LockStatus } from "@dlock/core";
-import { checkKey, checkRequest, listLocks } from "@dlock/core/adapter";
+import { checkKey, checkRequest, listLocks, Notices } from "@dlock/core/adapter";
 import { Connection } from "../client/connection.js";
 import type { DatabaseSource } from "../client/database-source.js";
 import type { Settings } from "../config/options.js";
@@ -17,7 +17,8 @@ import { WriteQueue } from "./write-queue.js";
 /** Assembles the provider. It sends no request yet. */
 export function openProvider(source: DatabaseSource, { collection, emit }: Settings): MongoDBProvider {
   const connection = new Connection(source, collection);
-  const store = new LockStore(connection, new TtlIndex(connection, emit));
+  const notices = new Notices();
+  const store = new LockStore(connection, new TtlIndex(connection, emit ?? notices.emit));
   const reader = new LockReader(connection);
   const context = { connection, store, reader, writes: new WriteQueue(store), renewals: new Renewals(store) };
   // Guarantees are read before any connection exists, so they assume a standalone server unless that is ruled out.
@@ -32,7 +33,7 @@ export function openProvider(source: DatabaseSource, { collection, emit }: Setti
   };
   const inspect = async (key: string): Promise<LockStatus> => statusOf(key, await reader.read(checkKey(key)));
 
-  return {
+  return notices.attachTo<MongoDBProvider>({
     guarantees,
     claim(request) {
       checkRequest(guarantees, request);
@@ -58,5 +59,5 @@ export function openProvider(source: DatabaseSource, { collection, emit }: Setti
       await reader.read("dlock");
     },
     close: () => connection.close(),
-  };
+  });
 }

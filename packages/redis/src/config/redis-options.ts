@@ -23,7 +23,7 @@ export interface RedisOptions extends DeprecatedOptions {
   readonly replicas?: number | undefined;
   /** How long to wait for those replicas, from 1 to 2,000 ms. Default: 500. */
   readonly replicaTimeout?: number | undefined;
-  /** Receives the provider's warnings, and must not throw. By default they are discarded. */
+  /** Receives the provider's notices instead of the `warning` event. It must not throw. */
   readonly emit?: ProviderContext["emit"] | undefined;
 }
 
@@ -41,9 +41,9 @@ export interface Settings {
 export const optionFields: readonly string[] = ["namespace", "order", "replicas", "replicaTimeout", "layout"];
 
 /** Validates the options and applies defaults. Throws `LockConfigError` for an invalid option. */
-export function settingsOf(options: RedisOptions): Settings {
+export function settingsOf(options: RedisOptions, defaultEmit: ProviderContext["emit"]): Settings {
   checkFields("options", options, [...optionFields, "emit"]);
-  const { layout = "dlock", replicas = 0, replicaTimeout = 500, emit = () => {} } = options;
+  const { layout = "dlock", replicas = 0, replicaTimeout = 500, emit = defaultEmit } = options;
   checkOneOf("layout", layout, ["dlock", "redisson", "redisson-fenced"] as const);
   const isNative = layout === "dlock";
   const { namespace = isNative ? "dlock:" : "", order = isNative ? "fifo" : "none" } = options;

@@ -1,4 +1,5 @@
 import type { Guarantees } from "@dlock/core";
+import { Notices } from "@dlock/core/adapter";
 import type { ConnectionSource } from "../client/driver/driver.js";
 import { currentLayout } from "../client/keys/layout.js";
 import { type RedisOptions, settingsOf } from "../config/redis-options.js";
@@ -8,8 +9,12 @@ import { RedissonProvider } from "./redisson/redisson-provider.js";
 import { nativeScripts } from "./scripts/claim-scripts.js";
 
 /** Creates the provider for the configured layout. Throws `LockConfigError` for invalid options. */
-export function openProvider(source: ConnectionSource, options: RedisOptions): LeaseProvider {
-  const settings = settingsOf(options);
+export function openProvider(
+  source: ConnectionSource,
+  options: RedisOptions,
+  notices: Notices = new Notices(),
+): LeaseProvider {
+  const settings = settingsOf(options, notices.emit);
   const guarantees: Guarantees = {
     exclusion: "server",
     failover: "may-forget",
@@ -19,7 +24,7 @@ export function openProvider(source: ConnectionSource, options: RedisOptions): L
     waiting: settings.order === "fifo" ? "push" : "poll",
     modes: ["exclusive", "shared", "semaphore"],
   };
-  if (settings.layout !== "dlock") return new RedissonProvider(source, settings, guarantees);
+  if (settings.layout !== "dlock") return notices.attachTo(new RedissonProvider(source, settings, guarantees));
   const deployment = new Deployment(source, settings, currentLayout, () => nativeScripts);
-  return new LeaseProvider(deployment, guarantees, source.driver);
+  return notices.attachTo(new LeaseProvider(deployment, guarantees, source.driver));
 }

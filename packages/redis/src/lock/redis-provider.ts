@@ -1,5 +1,5 @@
 import { LockConfigError, type LockProvider, type LockStatus } from "@dlock/core";
-import { checkFields, type ClaimRequest, type LeaseClaim } from "@dlock/core/adapter";
+import { checkFields, type ClaimRequest, type LeaseClaim, Notices } from "@dlock/core/adapter";
 import {
   type DriverName,
   identifyUnsupported,
@@ -49,12 +49,13 @@ const acceptedTargets = '{ url: "redis://…" }, or a client of ioredis or node-
  * ```
  */
 export function redisProvider(where: RedisClient | RedisServer, options: RedisOptions = {}): RedisProvider {
-  const resolvedOptions = renameDeprecated(options, options?.emit);
+  const notices = new Notices();
+  const resolvedOptions = renameDeprecated(options, options?.emit ?? notices.emit);
   const client = unwrapClient(where);
-  if (isNodeRedis(client)) return openProvider(nodeRedisSource(client), resolvedOptions);
+  if (isNodeRedis(client)) return openProvider(nodeRedisSource(client), resolvedOptions, notices);
   const unsupported = identifyUnsupported(where);
   if (unsupported) throw new LockConfigError("where", unsupported.name, `{ url } with ${unsupported.url}`);
-  if (isIoredis(where)) return openProvider(ioredisSource(where), resolvedOptions);
+  if (isIoredis(where)) return openProvider(ioredisSource(where), resolvedOptions, notices);
   if (typeof where !== "object" || where === null || !("url" in where)) {
     const awaitHint = "then" in Object(where) ? " (await the promise first)" : "";
     // Do not show a string, which may be a URL with a password.
@@ -63,5 +64,5 @@ export function redisProvider(where: RedisClient | RedisServer, options: RedisOp
   checkFields("where", where, ["url", ...serverFields]);
   const { source, query } = parseUrl(where);
   checkFields("url", query, []);
-  return openProvider(source, resolvedOptions);
+  return openProvider(source, resolvedOptions, notices);
 }

@@ -5,7 +5,19 @@ import { inspect } from "node:util";
 // Preloaded into every process that `UncaughtErrors` watches. Unlike a handler, a monitor does not change how the
 // process exits, and it also sees errors that the process's own handlers swallow.
 const folder = process.env["DLOCK_UNCAUGHT"];
-process.on("uncaughtExceptionMonitor", (error, origin) => {
+/** A busy machine causes the first two, and several examples kill a holder on purpose. */
+const expectedWarnings = new Set(["DLOCK_NO_ANSWER", "DLOCK_CONNECTIONS_TAKEN", "DLOCK_DEAD_HOLDER"]);
+
+process.on("uncaughtExceptionMonitor", report);
+if (process.env["DLOCK_FAIL_ON_WARNING"] === "true") {
+  process.on("warning", (warning: Error & { readonly code?: string }) => {
+    if (warning.name === "DlockWarning" && !expectedWarnings.has(warning.code ?? "")) {
+      report(warning, "unexpected warning");
+    }
+  });
+}
+
+function report(error: Error, origin: string): void {
   const program = process.argv.slice(1).join(" ");
   if (folder === undefined) return;
   try {
@@ -16,4 +28,4 @@ process.on("uncaughtExceptionMonitor", (error, origin) => {
   } catch {
     // The collecting process has exited and removed the folder.
   }
-});
+}

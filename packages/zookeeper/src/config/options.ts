@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import { checkFields, checkOneOf, helpUrl, type ProviderContext, warnProcess } from "@dlock/core/adapter";
+import { checkFields, checkOneOf, type ProviderContext } from "@dlock/core/adapter";
 
 /**
  * The options of `zookeeperProvider`. In dlock's configuration, all except `chroot` and `emit` can also be set in the
@@ -45,10 +45,7 @@ export interface ZooKeeperOptions {
    * supported. Default: no SASL; a password then uses ZooKeeper's `digest` scheme.
    */
   readonly sasl?: "digest-md5" | undefined;
-  /**
-   * Receives the provider's notices, such as `SESSION_LOST`. Must not throw. By default, critical notices become
-   * process warnings.
-   */
+  /** Receives the provider's notices instead of the `warning` event. It must not throw. */
   readonly emit?: ProviderContext["emit"] | undefined;
 }
 
@@ -80,6 +77,7 @@ interface Identity {
 export function checkOptions(
   options: ZooKeeperOptions,
   { auth, tls }: Identity,
+  defaultEmit: ProviderContext["emit"],
   defaultSessionTimeoutMs: number = 30_000,
 ): Settings {
   checkFields("options", options, [...optionFields, "chroot", "emit"]);
@@ -90,7 +88,7 @@ export function checkOptions(
     curator = "mutex",
     sasl,
     acl = sasl === undefined ? "open" : "creator",
-    emit = (notice) => warnProcess({ ...notice, helpUrl: helpUrl(notice.code) }),
+    emit = defaultEmit,
   } = options;
   checkDuration("sessionTimeout", sessionTimeout);
   if (tickTime !== undefined) checkDuration("tickTime", tickTime);

@@ -8,6 +8,7 @@ import {
   keepProcessAlive,
   listLocks,
   monotonicNow,
+  Notices,
 } from "@dlock/core/adapter";
 import { resolveChroot } from "../config/chroot.js";
 import { checkOptions, type ZooKeeperOptions } from "../config/options.js";
@@ -30,12 +31,13 @@ export function openProvider(
   options: ZooKeeperOptions,
   client?: { readonly sessionTimeout: number },
 ): SessionProvider {
-  const settings = checkOptions(options, address, client?.sessionTimeout);
+  const notices = new Notices();
+  const settings = checkOptions(options, address, notices.emit, client?.sessionTimeout);
   const chroot = resolveChroot(address.chroot, options.chroot, client !== undefined);
   const deployment = new Deployment(address, chroot, settings, (session) => {
     void removeOrphanedNodes(session);
   });
-  return new SessionProvider(address, deployment);
+  return notices.attachTo(new SessionProvider(address, deployment));
 }
 
 /** Provides the locks under one chroot. All its claims share a pool of sessions. */

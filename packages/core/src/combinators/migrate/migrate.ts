@@ -15,6 +15,7 @@ import {
 } from "../combined-guarantees.js";
 import { forcedReleaseMethods } from "../forced-release.js";
 import { listMembers } from "../list-members.js";
+import { Notices } from "../notices.js";
 import type { LeaseClaim, SessionClaim } from "../../contract/claim.js";
 import { commonTtl } from "../member-claim.js";
 import { MigrationClaim, type MigrationState } from "./migration-claim.js";
@@ -130,6 +131,7 @@ export function migrate({ from, to, names }: Migration): LockProvider {
       await Promise.all(sides.map(async (side) => side.connect?.()));
     },
   };
+  new Notices().attachTo(combined, sides);
   return registerDelegates(combined, sides);
 }
 

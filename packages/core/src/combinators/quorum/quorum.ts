@@ -190,7 +190,7 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
       if (yes < needed) throw noMajorityError(members, needed, failed);
     },
   };
-  notices.attachTo(combined);
+  notices.attachTo(combined, providers);
   return registerDelegates(combined, [...providers]);
 }
 

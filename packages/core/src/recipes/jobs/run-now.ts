@@ -8,7 +8,7 @@ import { printable } from "../../errors/display-value.js";
 import { monotonicNow } from "../../time/clock.js";
 import { defaultBackendTimeout } from "../../time/with-deadline.js";
 import { endFinishedRun, maxReleaseWaitMs, readMark, type RunSpan, soleHolder } from "./finished-mark.js";
-import { readableDuration } from "./tick-plan.js";
+import { readableDuration, runNowTtlMs } from "./tick-plan.js";
 import { failoverWaitMs, runJob } from "./run-job.js";
 
 /** The options of `runNow`. Durations are in milliseconds. */
@@ -18,7 +18,7 @@ export interface RunNowOptions {
    * expires after this time, but one that replaced a finished run lasts until that run's tick ends. Default: 30,000.
    */
   readonly ttl?: number | undefined;
-  /** How long to keep renewing the lock, so that a task that hangs cannot keep it forever. Default: no limit. */
+  /** Limits a task that hangs: its `signal` aborts at most one `ttl` after this time. Default: no limit. */
   readonly maxHold?: number | undefined;
   /** A label that identifies the holder when the lock is inspected. Default: `host:pid`. */
   readonly owner?: string | undefined;
@@ -55,7 +55,7 @@ export async function runNow<Result>(
   checkKey(key);
   if (typeof task !== "function") throw new LockConfigError("task", task, "a function as the last argument", key);
   checkFields("options", options, ["ttl", "maxHold", "owner"]);
-  const ttl = checkTtl(options.ttl ?? 30_000, key);
+  const ttl = checkTtl(options.ttl ?? runNowTtlMs, key);
   const maxHold = checkDuration("maxHold", options.maxHold ?? Number.POSITIVE_INFINITY, 1, key);
   const plan = new RunNowPlan(key, Math.max(defaultBackendTimeout, failoverWaitMs(locks, key)));
   const span = (): RunSpan => plan.span;

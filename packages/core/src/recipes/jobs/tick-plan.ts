@@ -28,6 +28,10 @@ export function readableDuration(ms: number): string {
 const sameTickMs = 300_000;
 /** Latency in writing or reading a mark can make it seem to outlast its lock by up to this long. */
 const markLatencyMs = 5_000;
+/** The default ttl of `runNow`, whose run can last across a tick of any schedule. */
+export const runNowTtlMs = 30_000;
+/** Up to this long, a lock without a mark is more likely a run in progress than one that needs an operator. */
+const plausibleRunMs = 600_000;
 
 /**
  * Handles contention for one call of `once`: replaces an earlier tick's finished run, or warns if a run is blocking the
@@ -92,7 +96,9 @@ export class TickPlan implements TryPlan {
       // The backend already denied the lock, so the tick is skipped regardless of this error.
       if (this.#hasEndedRun || isRetryable(error)) {
         const what = `"${key}" was skipped, and dlock could not check or replace the run that holds its lock`;
-        refusal.warn({ code: "JOB_BLOCKED", message: `${what}: ${messageOf(error)}`, key, error });
+        // Unless the lock is known to be from an earlier tick, another instance is probably running this one.
+        const severity = this.#hasEndedRun ? "critical" : "info";
+        refusal.warn({ code: "JOB_BLOCKED", severity, message: `${what}: ${messageOf(error)}`, key, error });
       }
     }
     return false;
@@ -115,7 +121,7 @@ export class TickPlan implements TryPlan {
     const run = holder.tokenMayDiffer || leaseToken === holder.fencingToken ? mark : undefined;
     const blockedMs = run === undefined ? holder.expiresIn : run.until - monotonicNow();
     // A job that is still running renews its lease for a full ttl, which may be longer than the period.
-    const usualMs = run === undefined ? Math.max(periodMs, ttl) : periodMs;
+    const usualMs = run === undefined ? Math.max(periodMs, ttl, blockedMs === undefined ? 0 : runNowTtlMs) : periodMs;
     // A lock that ends with its process has no expiry, so only its age can show that it has outlasted a tick.
     const heldMs = blockedMs === undefined ? Date.now() - (holder.since ?? Date.now()) : 0;
     const ageMs = run === undefined ? heldMs : this.#calledAt - run.since;
@@ -127,7 +133,10 @@ export class TickPlan implements TryPlan {
     const blocked = hasEnd ? `for ${readableDuration(blockedMs)}` : "until its lock is released";
     const nextTick = blocksNextTick ? `, although its next tick is in ${readableDuration(periodMs)}` : "";
     const what = `"${key}" was skipped and stays blocked ${blocked}${nextTick}.`;
-    refusal.warn({ code: "JOB_BLOCKED", message: `${what} ${explain(holder, run)}`, key });
+    const isPlausible =
+      blockedMs === undefined ? heldMs <= Math.max(plausibleRunMs, 3 * periodMs) : blockedMs <= plausibleRunMs;
+    const severity = run === undefined && isPlausible ? "info" : "critical";
+    refusal.warn({ code: "JOB_BLOCKED", severity, message: `${what} ${explain(holder, run)}`, key });
   }
 }
 
@@ -137,7 +146,7 @@ function explain({ owner, fencingToken }: HolderStatus, run: FinishedMark | unde
     return `${JSON.stringify(owner)} holds the lock, and has not marked it as finished. ${advice}`;
   }
   const ran = `${JSON.stringify(owner)} ran it ${readableDuration(monotonicNow() - run.since)} ago`;
-  if (run.isStrict) return `${ran}, with an explicit atLeast. Use runNow to run it anyway.`;
+  if (run.isStrict) return `${ran}, with an explicit atLeast or through a ticket. Use runNow to run it anyway.`;
   return `${ran}. Check the next run that your scheduler reports (node-cron before 4.3.0 reports wrong ones), or use runNow.`;
 }
 

@@ -1,5 +1,5 @@
 import type { Finding } from "@dlock/core";
-import { checkFields, messageOf } from "@dlock/core/adapter";
+import { checkFields, messageOf, Notices } from "@dlock/core/adapter";
 import { quorum } from "@dlock/core/combinators";
 import { namedFindings } from "../../client/server-findings.js";
 import { openProvider } from "../open-provider.js";
@@ -12,9 +12,13 @@ import { quorumFields, type RedisQuorumOptions, type RedisQuorumProvider } from 
  * This function has its own file because its signature refers to driver types, which must not appear in the public
  * declarations.
  */
-export function openQuorum(servers: readonly NamedSource[], options: RedisQuorumOptions): RedisQuorumProvider {
+export function openQuorum(
+  servers: readonly NamedSource[],
+  options: RedisQuorumOptions,
+  notices: Notices = new Notices(),
+): RedisQuorumProvider {
   checkFields("options", options, [...quorumFields, "emit"]);
-  const { memberTimeout, emit = () => {}, ...memberOptions } = options;
+  const { memberTimeout, emit = notices.emit, ...memberOptions } = options;
   const providers = servers.map(({ name, source }) => {
     const emitNamed: typeof emit = ({ message, ...notice }) => {
       // A quorum's queue never hands the lock over, so it does not shut out another library as one server's queue does.
@@ -22,9 +26,9 @@ export function openQuorum(servers: readonly NamedSource[], options: RedisQuorum
     };
     return openProvider(source, { ...memberOptions, emit: emitNamed });
   });
-  return {
+  return notices.attachTo<RedisQuorumProvider>({
     driver: servers[0]?.source.driver ?? "ioredis",
-    ...quorum(providers, { names: servers.map(({ name }) => name), memberTimeout, emit: options.emit }),
+    ...quorum(providers, { names: servers.map(({ name }) => name), memberTimeout, emit }),
     async diagnose() {
       // An unreachable server is only a warning, because locks keep working while a minority is down.
       const unreachable = (error: unknown): Finding[] => [
@@ -36,5 +40,5 @@ export function openQuorum(servers: readonly NamedSource[], options: RedisQuorum
     async close() {
       await Promise.all(providers.map((provider) => provider.close()));
     },
-  };
+  });
 }

@@ -1,4 +1,4 @@
-import { checkFields } from "@dlock/core/adapter";
+import { checkFields, Notices } from "@dlock/core/adapter";
 import { refuseClient } from "../../client/driver/redis-client.js";
 import { renameDeprecated } from "../../config/deprecated-options.js";
 import { quorumServerFields, type RedisServer } from "../../config/redis-server.js";
@@ -29,5 +29,6 @@ export function redisQuorum(
   checkFields("where", where, ["url", ...quorumServerFields]);
   const { servers, query } = parseQuorumUrl(where);
   checkFields("url", query, []);
-  return openQuorum(servers, renameDeprecated(options, options?.emit));
+  const notices = new Notices();
+  return openQuorum(servers, renameDeprecated(options, options?.emit ?? notices.emit), notices);
 }

@@ -1,0 +1,50 @@
+import type { ProviderNotice } from "../contract/provider.js";
+
+export type Severity = NonNullable<ProviderNotice["severity"]>;
+
+/** Until an operator acts, a lock may have two holders, a wait or a job is stuck, or a quorum lacks a member. */
+const criticalCodes: ReadonlySet<string> = new Set([
+  "DATABASE_REPLACED",
+  "EVICTION",
+  "JOB_BLOCKED",
+  "MEMBER_DOWN",
+  "MIXED_NODE_NAMES",
+  "NEXT_IN_PAST",
+  "NODE_WITHOUT_SESSION",
+  "READ_ONLY",
+  "RELEASED_BEFORE_COMMIT",
+  "ROUTE_SPELLING",
+  "SELF_DEADLOCK",
+  "STRAY_TEXT",
+  "SUPERSEDED_LOCK",
+  "TABLE_ELSEWHERE",
+  "TABLE_LOCKED",
+  "TABLE_RESET",
+]);
+
+/** These point to a likely mistake, or to a fault that ends by itself or that the calls also report. */
+const warningCodes: ReadonlySet<string> = new Set([
+  "CONFIG_BEYOND",
+  "CONFIG_REPEATED",
+  "CONNECTIONS_TAKEN",
+  "DEAD_HOLDER",
+  "GALERA",
+  "GROUP_REPLICATION",
+  "MANY_LOCKS",
+  "NOT_RELEASED",
+  "NO_ANSWER",
+  "NO_CHANNEL",
+  "NO_CHROOT",
+  "OTHER_LIBRARY",
+  "PREFIX_TWICE",
+  "RESERVED_KEY",
+  "SHORT_TTL",
+  "TABLE_OPEN",
+  "WAITERS_UNREADABLE",
+]);
+
+export function severityOf({ code, severity }: ProviderNotice): Severity {
+  if (severity !== undefined) return severity;
+  if (criticalCodes.has(code)) return "critical";
+  return warningCodes.has(code) ? "warning" : "info";
+}
