@@ -65,7 +65,9 @@ describe.concurrent("each example behaves as documented", () => {
 
   test("fenced: the stale write is rejected", async () => {
     const lines = await start("fenced").end();
-    expect(lines.slice(0, 3)).toEqual(["slow reads 10", "quick reads 10", "quick writes 9: accepted"]);
+    expect(lines.slice(0, 2)).toEqual(["slow reads 10", "quick reads 10"]);
+    // The slow seller wakes on the write itself, so it can print before the quick one does.
+    expect(lines).toContain("quick writes 9: accepted");
     expect(lines).toContain("slow writes 9: rejected");
   });
 
