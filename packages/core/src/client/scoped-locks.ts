@@ -27,6 +27,7 @@ import { callBackend } from "./call-backend.js";
 import { forceRelease } from "./force-release.js";
 import { parseSectionArguments, type SectionArguments } from "./section-arguments.js";
 import { holdersOfFullKey, doublePrefixNotice, fullKeyNotice } from "./full-key.js";
+import { type KeyTarget, probeInstance, probeKey, reportInstance, reportKey } from "./wrapper-probe.js";
 
 /** `close` waits at most this long for pending releases, even if `backendTimeout` is longer. */
 const maxCloseWaitMs = 10_000;
@@ -45,12 +46,6 @@ export class ScopedLocks implements Locks {
   static {
     setInspectOutput(this.prototype, () => "Locks {}");
   }
-
-  /** While `#unwrap` runs, this collects the instances whose `on` is called. */
-  static #reached: Set<ScopedLocks> | undefined;
-
-  /** While `locate` runs, this collects the calls of `tryAcquire`, which then sends nothing. */
-  static #tried: { readonly locks: ScopedLocks; readonly key: string }[] | undefined;
 
   /** Emits a warning on `locks`. Does nothing if `locks` has no scope. */
   static warn(locks: Locks, notice: ProviderNotice): void {
@@ -81,41 +76,17 @@ export class ScopedLocks implements Locks {
    */
   static scopeOf(locks: unknown): Scope | undefined {
     if (typeof locks !== "object" || locks === null) return undefined;
-    const own = #coordinator in locks ? locks : ScopedLocks.#unwrap(locks as Locks);
-    return own && { coordinator: own.#coordinator, defaults: own.#defaults, prefix: own.#prefix };
+    const own = #coordinator in locks ? locks : probeInstance(locks as Locks);
+    if (own === undefined || !(#coordinator in own)) return undefined;
+    return { coordinator: own.#coordinator, defaults: own.#defaults, prefix: own.#prefix };
   }
 
   /**
    * Returns the instance and the key that `locks.tryAcquire(key)` reaches, or `undefined` unless it immediately reaches
    * exactly one. A wrapper may rewrite keys, and a recipe that bypassed it would then take a different lock.
    */
-  static locate(locks: Locks, key: string): { readonly locks: Locks; readonly key: string } | undefined {
-    if (Object(locks) === locks && #coordinator in locks) return { locks, key };
-    ScopedLocks.#tried = [];
-    // If the wrapper forwards later, the signal stops that call. If it also drops the signal, the lock is released.
-    invoke(() => locks.tryAcquire(key, { signal: AbortSignal.abort() }))
-      .then((lock) => lock?.release())
-      .catch(() => {});
-    const tried = ScopedLocks.#tried;
-    ScopedLocks.#tried = undefined;
-    return tried?.length === 1 ? tried[0] : undefined;
-  }
-
-  /**
-   * Finds the one instance to which a wrapper forwards. A wrapper copies no hidden member, so this calls `on`, which is
-   * synchronous and sends nothing, and watches where the call arrives. The result is not cached, because a wrapper may
-   * change its target.
-   */
-  static #unwrap(wrapper: Locks): ScopedLocks | undefined {
-    const reached = new Set<ScopedLocks>();
-    ScopedLocks.#reached = reached;
-    // A test double may lack `on`, and a generic wrapper may have made it async.
-    const probe = async () => wrapper.on("tickEnded", () => {});
-    probe()
-      .then((unsubscribe) => unsubscribe())
-      .catch(() => {});
-    ScopedLocks.#reached = undefined;
-    return reached.size === 1 ? [...reached][0] : undefined;
+  static locate(locks: Locks, key: string): KeyTarget | undefined {
+    return Object(locks) === locks && #coordinator in locks ? { locks, key } : probeKey(locks, key);
   }
 
   readonly #coordinator: LockCoordinator;
@@ -156,10 +127,8 @@ export class ScopedLocks implements Locks {
   }
 
   tryAcquire(key: string, options?: TryOptions): Promise<Lock | undefined> {
-    if (ScopedLocks.#tried !== undefined) {
-      ScopedLocks.#tried.push({ locks: this, key });
-      return Promise.resolve(undefined);
-    }
+    const isProbe = reportKey(this, key);
+    if (isProbe) return Promise.resolve(undefined);
     return invoke(() => this.#coordinator.acquire(this.#request(key, options, true)));
   }
 
@@ -262,7 +231,7 @@ export class ScopedLocks implements Locks {
 
   on<Name extends LockEventName>(name: Name, listener: LockListener<Name>): () => void {
     const unsubscribe = this.#coordinator.emitter.on(name, listener);
-    ScopedLocks.#reached?.add(this);
+    reportInstance(this);
     return unsubscribe;
   }
 
