@@ -76,6 +76,18 @@ export interface Election<Yielded extends Term = Term> {
   observe(options?: { readonly signal?: Signal | undefined }): AsyncIterableIterator<HolderStatus | undefined>;
 }
 
+/** The election that `leader` returns. It yields a `LockTerm`, but a test double may yield a plain `Term`. */
+export interface LockElection extends Election<LockTerm> {
+  /** Campaigns for leadership, as `Election.terms` describes. */
+  terms<Yielded extends LockTerm = LockTerm>(options?: {
+    readonly signal?: Signal | undefined;
+  }): AsyncIterableIterator<Yielded>;
+  /** The same signature again. TypeScript ignores `Yielded` in an assignment only if the method is overloaded. */
+  terms<Yielded extends LockTerm = LockTerm>(options?: {
+    readonly signal?: Signal | undefined;
+  }): AsyncIterableIterator<Yielded>;
+}
+
 /**
  * Creates a leader election among all processes that use the same `name`. This process becomes a candidate when it
  * iterates over `terms()`. Throws `LockConfigError`.
@@ -93,15 +105,16 @@ export interface Election<Yielded extends Term = Term> {
  * }
  * ```
  */
-export function leader(locks: Locks, name: string, options: LeaderOptions = {}): Election<LockTerm> {
+export function leader(locks: Locks, name: string, options: LeaderOptions = {}): LockElection {
   checkKey(name, "name");
   const settings = checkLeader(options);
   const current = async () => (await ScopedLocks.inspectHolders(locks, name)).holders[0];
-  return {
+  const election: Election<LockTerm> = {
     terms: ({ signal } = {}) => campaign(locks, name, settings, signal),
     current,
     observe: ({ signal } = {}) => observe(current, settings.retry, signal),
   };
+  return election;
 }
 
 interface Settings {
