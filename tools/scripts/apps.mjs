@@ -104,6 +104,9 @@ const apps = {
   nest10: nestApp("10", "4"),
   nest11: nestApp("11", "6"),
   nest: nestApp("latest", "latest"),
+  "nest10-shutdown": nestShutdownApp("10", "4"),
+  "nest11-shutdown": nestShutdownApp("11", "6"),
+  "nest-shutdown": nestShutdownApp("latest", "latest"),
   "node-cron": jobApp({ "node-cron": "4" }, [`${asEsm} node-cron.ts`, "node fleet.mjs esm/node-cron.js"]),
   croner: jobApp({ croner: "latest" }, [`${asEsm} croner.ts`, "node fleet.mjs esm/croner.js"]),
 };
@@ -158,6 +161,21 @@ function nestApp(version, schedule) {
     "node esm/health.js",
     "node fleet.mjs cjs/nest.js esm/nest.js",
   ]);
+}
+
+/** A service with HTTP, BullMQ, a schedule and an ORM, which gets SIGTERM under traffic. */
+function nestShutdownApp(version, schedule) {
+  const modules = ["common", "core", "platform-express", "bullmq", "typeorm", "mongoose"];
+  const nest = Object.fromEntries(modules.map((name) => [`@nestjs/${name}`, version]));
+  const clients = { bullmq: "5", typeorm: "0.3", mongoose: "8", pg: "8" };
+  return {
+    with: { ...nest, ...clients, "@nestjs/schedule": schedule, "reflect-metadata": "0.2", rxjs: "7" },
+    files: ["tools/scripts/apps/nest-shutdown"],
+    steps: ["node deploy.mjs"],
+    says: "no work failed",
+    shows: true,
+    needsAllServers: true,
+  };
 }
 
 /** The Next.js example, plus a route that imports a provider explicitly, which Next.js bundles with its driver. */

@@ -8,6 +8,7 @@ import {
 } from "@dlock/core/adapter";
 import { existingClient } from "./client/existing-client.js";
 import { OwnClient } from "./client/own-client.js";
+import { registerSharedClient } from "./client/shared-clients.js";
 import { type MongoDBOptions, readOptions } from "./config/options.js";
 import { type MongoDBServer, parseUrl } from "./config/url.js";
 import { openProvider } from "./lock/open-provider.js";
@@ -39,8 +40,9 @@ export function mongodbProvider(where: MongoDBServer | MongoDBClient, options: M
   const settings = readOptions(options);
   const source = existingClient(where);
   if (source !== undefined) {
-    // This tells @dlock/nestjs that the locks stop working when the application closes its client.
-    return Object.defineProperty(openProvider(source, settings), Symbol.for("dlock.sharesClient"), { value: true });
+    const provider = openProvider(source, settings);
+    registerSharedClient(provider, where);
+    return provider;
   }
   if (!isServer(where)) {
     const awaitHint = "then" in Object(where) ? " (await the promise first)" : "";

@@ -1,13 +1,14 @@
 import { type BackendSource, createLocks, LockConfigError, type LocksOptions } from "@dlock/core";
 import { checkDuration } from "@dlock/core/adapter";
-import type { DynamicModule, FactoryProvider, OnModuleInit } from "@nestjs/common";
+import type { DynamicModule, FactoryProvider } from "@nestjs/common";
 import { ModulesContainer } from "@nestjs/core";
 import { DlockHealthIndicator } from "./health-indicator.js";
 import { Locks } from "./locks.js";
 import { MethodRunner } from "./method-runner.js";
-import { closeBeforeClients, runBeforeLastHooks } from "./shutdown-order.js";
+import { enclosingModules } from "./shutdown-order.js";
+import { Shutdown } from "./shutdown.js";
 
-/** The options of `DlockModule`: those of `createLocks`, plus `backend` and `grace`. */
+/** The options of `DlockModule`: those of `createLocks`, plus `backend`, `grace` and `afterClose`. */
 export interface DlockOptions extends LocksOptions {
   /** The first argument of `createLocks`, usually a URL. Default: `DLOCK_URL`, or the configuration file. */
   readonly backend?: BackendSource | undefined;
@@ -16,6 +17,8 @@ export interface DlockOptions extends LocksOptions {
    * Default: 20,000.
    */
   readonly grace?: number | undefined;
+  /** The last step of a shutdown, which awaits its result. Close a client here if locked work needs it to the end. */
+  readonly afterClose?: (() => unknown) | undefined;
 }
 
 /** The argument of `DlockModule.forRootAsync`. */
@@ -29,7 +32,6 @@ export interface DlockAsyncOptions {
 }
 
 const optionsToken = Symbol("DlockOptions");
-const shutdownOrderToken = Symbol("DlockShutdownOrder");
 
 /**
  * A global module that provides one `Locks` instance to the whole application, and closes it on shutdown. Import it
@@ -65,7 +67,7 @@ export class DlockModule {
         provide: Locks,
         inject: [optionsToken],
         useFactory: (options: DlockOptions) => {
-          const { backend, grace: _, ...rest } = options;
+          const { backend, grace: _grace, afterClose: _afterClose, ...rest } = options;
           return createLocks(backend, rest);
         },
       },
@@ -76,16 +78,10 @@ export class DlockModule {
           new MethodRunner(locks, modules, grace),
       },
       {
-        provide: shutdownOrderToken,
+        provide: Shutdown,
         inject: [MethodRunner, ModulesContainer, optionsToken],
-        useFactory: (runner: MethodRunner, modules: ModulesContainer, { backend }: DlockOptions): OnModuleInit => ({
-          onModuleInit() {
-            // With a URL or a configuration, dlock has connections of its own, but the methods use the application's.
-            const isProvider = typeof backend === "object" && backend !== null && "claim" in backend;
-            if (isProvider) closeBeforeClients(backend, modules, inject, () => runner.onApplicationShutdown());
-            else runBeforeLastHooks(modules, () => runner.drainLockedCalls());
-          },
-        }),
+        useFactory: (runner: MethodRunner, modules: ModulesContainer, { backend, afterClose }: DlockOptions) =>
+          new Shutdown(runner, modules, backend, afterClose),
       },
       {
         provide: DlockHealthIndicator,
@@ -94,7 +90,7 @@ export class DlockModule {
       },
     ];
     const exports = [Locks, MethodRunner, DlockHealthIndicator];
-    return { module: DlockModule, global: true, imports, providers, exports };
+    return { module: DlockModule, global: true, imports: [...imports, ...enclosingModules()], providers, exports };
   }
 }
 
@@ -105,5 +101,8 @@ function checkOptions(options: DlockOptions): DlockOptions {
     throw new LockConfigError("options", typeof options, "an object, such as { backend: url }");
   }
   checkDuration("grace", options.grace ?? 0, 0);
+  if (options.afterClose !== undefined && typeof options.afterClose !== "function") {
+    throw new LockConfigError("afterClose", options.afterClose, "a function, such as () => pool.end()");
+  }
   return options;
 }

@@ -1,7 +1,7 @@
 import { type AcquireOptions, LockClosedError } from "@dlock/core";
 import { delay, monotonicNow } from "@dlock/core/adapter";
 import { once, type OnceOptions, runNow } from "@dlock/core/recipes";
-import type { OnApplicationShutdown, OnModuleDestroy, OnModuleInit } from "@nestjs/common";
+import type { OnModuleDestroy, OnModuleInit } from "@nestjs/common";
 import type { ModulesContainer } from "@nestjs/core";
 import { runWithLock } from "./current-lock.js";
 import { checkJobs } from "./jobs.js";
@@ -9,7 +9,7 @@ import type { Locks } from "./locks.js";
 import { optionsForTick } from "./schedule.js";
 
 /** Runs an application's decorated methods under their locks, and drains them when the application shuts down. */
-export class MethodRunner implements OnModuleInit, OnModuleDestroy, OnApplicationShutdown {
+export class MethodRunner implements OnModuleInit, OnModuleDestroy {
   readonly #locks: Locks;
   readonly #modules: ModulesContainer;
   readonly #graceMs: number;
@@ -85,8 +85,8 @@ export class MethodRunner implements OnModuleInit, OnModuleDestroy, OnApplicatio
     await delay(this.#remainingGraceMs(), { background: false, signal: drained.signal });
   }
 
-  /** Nest's last shutdown hook. The locks stay open until now, because in-flight HTTP requests may need them. */
-  async onApplicationShutdown(): Promise<void> {
+  /** Closes the locks. Their holders get the rest of the grace period. */
+  async closeLocks(): Promise<void> {
     // A test's mock may have no `close`.
     await this.#locks.close?.({ grace: this.#remainingGraceMs() });
   }

@@ -1,75 +1,43 @@
-import type { FactoryProvider, InjectionToken } from "@nestjs/common";
-import { ModuleRef, type ModulesContainer } from "@nestjs/core";
-import { Locks } from "./locks.js";
+import type { DynamicModule, FactoryProvider, OnApplicationShutdown, OnModuleDestroy, Type } from "@nestjs/common";
+import { ModulesContainer } from "@nestjs/core";
+import { Shutdown } from "./shutdown.js";
 
-type Module = NonNullable<ReturnType<ModulesContainer["get"]>>;
-type Provider = NonNullable<ReturnType<Module["providers"]["get"]>>;
-
-const lastHook = "onApplicationShutdown";
-const allHooks = ["onModuleDestroy", "beforeApplicationShutdown", lastHook];
+class DlockNearestModule {}
+class DlockFarthestModule {}
 
 /**
- * Makes each shutdown hook that may close the application's client wait for `closeLocks`. Nest does not order hooks by
- * what a module injects, and has no hook between the last HTTP request and the one in which Mongoose and TypeORM
- * disconnect, so no hook of `DlockModule` itself could run at the right time.
+ * Returns two modules whose shutdown hooks enclose those of all other modules. Nest orders hooks by a module's distance
+ * from the root. Nest 10 starts with the farthest module and later versions with the nearest, so each end gets one.
  */
-export function closeBeforeClients(
-  backend: object,
-  modules: ModulesContainer,
-  inject: NonNullable<FactoryProvider["inject"]>,
-  closeLocks: () => Promise<void>,
-): void {
-  // The Redis and SQL providers copy a client's settings, and outlive it on connections of their own.
-  const sharesClient = Symbol.for("dlock.sharesClient") in backend;
-  // Every module provides `ModuleRef`, so that token says nothing about the client.
-  const tokens = inject
-    .map((entry): InjectionToken => (typeof entry === "object" ? entry.token : entry))
-    .filter((token) => token !== ModuleRef);
-  const all = [...modules.values()];
-  const hosts = all.filter(({ providers }) => tokens.some((token) => providers.has(token)));
-  // An injected model or service may have its client from a further module. Without `inject`, any module may own it.
-  const candidates = new Set(hosts.length > 0 ? hosts : all);
-  for (const module of candidates) {
-    for (const imported of module.imports) candidates.add(imported);
-    if (module.providers.has(Locks)) continue;
-    const clients = withDependencies(tokens.map((token) => module.providers.get(token))).filter(
-      ({ host }) => host === module,
-    );
-    for (const provider of module.providers.values()) {
-      if (Object(provider.instance) !== provider.instance) continue;
-      const used = withDependencies([provider]);
-      // Such a provider may acquire or release locks in its own hook.
-      if (used.some(({ token }) => token === Locks)) continue;
-      const reachesClient =
-        provider.token === module.metatype || used.some((each) => each.token === ModuleRef || clients.includes(each));
-      // In-flight requests still need locks during the earlier hooks, so only a likely owner may close them that soon.
-      const hooks = sharesClient && hosts.includes(module) && reachesClient ? allHooks : [lastHook];
-      for (const hook of hooks) runBefore(provider.instance as object, hook, closeLocks);
-    }
-  }
+export function enclosingModules(): DynamicModule[] {
+  return [moduleAt(DlockNearestModule, -Infinity), moduleAt(DlockFarthestModule, Infinity)];
 }
 
-/** Makes the `onApplicationShutdown` hook of each provider that does not use the locks wait for `first`. */
-export function runBeforeLastHooks(modules: ModulesContainer, first: () => Promise<void>): void {
-  closeBeforeClients({}, modules, [], first);
+function moduleAt(module: Type, distance: number): DynamicModule {
+  const hooks: FactoryProvider<OnModuleDestroy & OnApplicationShutdown> = {
+    provide: "DlockShutdownHooks",
+    inject: [ModulesContainer],
+    useFactory(modules: ModulesContainer) {
+      // Nest computes the distances before it creates providers, and sorts by them afterwards.
+      for (const each of modules.values()) {
+        if (each.metatype === module) each.distance = distance;
+      }
+      return {
+        onModuleDestroy() {
+          for (const shutdown of shutdownsOf(modules)) shutdown.begin(module);
+        },
+        async onApplicationShutdown() {
+          await Promise.all(shutdownsOf(modules).map((shutdown) => shutdown.finish(module)));
+        },
+      };
+    },
+  };
+  return { module, providers: [hooks] };
 }
 
-/** Returns the providers and all that they inject, directly or not. */
-function withDependencies(providers: readonly (Provider | undefined)[]): readonly Provider[] {
-  const found = new Set(providers);
-  for (const provider of found) {
-    for (const parameter of provider?.getCtorMetadata() ?? []) found.add(parameter);
-    for (const { wrapper } of provider?.getPropertiesMetadata() ?? []) found.add(wrapper);
-  }
-  return [...found].filter((provider) => provider !== undefined);
-}
-
-function runBefore(instance: object, hook: string, first: () => Promise<void>): void {
-  const original: unknown = Reflect.get(instance, hook);
-  if (typeof original !== "function") return;
-  // A proxy keeps the properties of the original, such as those of a spy.
-  const ordered = new Proxy(original, {
-    apply: (target, self, args): Promise<unknown> => first().then(() => Reflect.apply(target, self, args) as unknown),
-  });
-  Reflect.set(instance, hook, ordered);
+/** An application that registers `DlockModule` several times has several, and injection would find only one. */
+function shutdownsOf(modules: ModulesContainer): readonly Shutdown[] {
+  return [...modules.values()]
+    .map(({ providers }) => providers.get(Shutdown)?.instance)
+    .filter((instance) => instance instanceof Shutdown);
 }

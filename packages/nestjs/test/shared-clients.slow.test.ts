@@ -1,4 +1,5 @@
 import { createLocks } from "@dlock/core";
+import { route } from "@dlock/core/combinators";
 import { mongodbProvider } from "@dlock/mongodb";
 import { type DlockAsyncOptions, DlockModule, Locks } from "@dlock/nestjs";
 import { redisProvider } from "@dlock/redis/ioredis";
@@ -9,7 +10,7 @@ import { getConnectionToken, MongooseModule } from "@nestjs/mongoose";
 import { Test } from "@nestjs/testing";
 import { TypeOrmModule } from "@nestjs/typeorm";
 import { Redis } from "ioredis-5";
-import { type Connection, createConnection } from "mongoose";
+import { type Connection, createConnection, mongo } from "mongoose";
 import { DataSource } from "typeorm";
 import type { PostgresDriver } from "typeorm/driver/postgres/PostgresDriver.js";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -45,6 +46,29 @@ const clients: readonly Client[] = [
     }),
     inject: ["db"],
     useFactory: (connection: Connection) => ({ backend: mongodbProvider(connection), grace: 0 }),
+  },
+  {
+    name: "MongoDB, behind a combinator",
+    backend: "mongodb",
+    open: openMongoDB,
+    module: (url) => ({
+      module: class DatabaseModule {},
+      global: true,
+      providers: [
+        { provide: "db", useFactory: () => mongo.MongoClient.connect(url) },
+        {
+          provide: "close",
+          inject: ["db"],
+          useFactory: (db: mongo.MongoClient) => ({ onApplicationShutdown: () => db.close() }),
+        },
+      ],
+      exports: ["db"],
+    }),
+    inject: ["db"],
+    useFactory: (client: mongo.MongoClient) => ({
+      backend: route({ routes: { "*": mongodbProvider(client.db()) } }),
+      grace: 0,
+    }),
   },
   {
     name: "TypeORM",

@@ -3,22 +3,21 @@ import { DlockModule, Locks, WithLock } from "@dlock/nestjs";
 import { Injectable } from "@nestjs/common";
 import { Test } from "@nestjs/testing";
 import { expect, test } from "vitest";
-import { start } from "./support.js";
-
-const onSharedClient = () => ({ ...memoryProvider(), [Symbol.for("dlock.sharesClient")]: true });
+import { gate, start } from "./support.js";
 
 const cases = ["onModuleDestroy", "beforeApplicationShutdown", "onApplicationShutdown"].flatMap((hook) =>
   [true, false].flatMap((global) => [true, false].map((isFirst) => ({ hook, global, isFirst }))),
 );
 
-test.for(cases)("locks are released before an injected client closes: %j", async ({ hook, global, isFirst }) => {
+test.for(cases)("locks are released before a hook closes their provider: %j", async ({ hook, global, isFirst }) => {
   const steps: string[] = [];
-  const providers = [{ provide: "client", useValue: { [hook]: () => steps.push("disconnected") } }];
+  const backend = { ...memoryProvider(), close: async () => void steps.push("disconnected") };
+  const providers = [{ provide: "client", useValue: { [hook]: () => backend.close() } }];
   const database = { module: class Database {}, global, providers, exports: ["client"] };
   const dlock = DlockModule.forRootAsync({
     imports: global ? [] : [database],
     inject: ["client"],
-    useFactory: () => ({ backend: onSharedClient(), on: { released: () => steps.push("released") } }),
+    useFactory: () => ({ backend, on: { released: () => steps.push("released") } }),
   });
   const app = await Test.createTestingModule({ imports: isFirst ? [dlock, database] : [database, dlock] }).compile();
   await app.init();
@@ -28,7 +27,7 @@ test.for(cases)("locks are released before an injected client closes: %j", async
   expect(steps).toEqual(["released", "disconnected"]);
 });
 
-test("a service can use locks in its last hook, before a client that was not injected closes", async () => {
+test("a service can use locks in its last hook, and they are released before afterClose runs", async () => {
   const steps: unknown[] = [];
   const backend = memoryProvider();
   @Injectable()
@@ -38,12 +37,8 @@ test("a service can use locks in its last hook, before a client that was not inj
       steps.push((await this.locks.acquire("flush")).key);
     }
   }
-  class Database {
-    async onApplicationShutdown(): Promise<void> {
-      steps.push((await backend.inspect!("flush")).holders.length);
-    }
-  }
-  const app = await start({ imports: [{ module: Database }], providers: [Cache] }, { backend, grace: 0 });
+  const afterClose = async () => steps.push((await backend.inspect!("flush")).holders.length);
+  const app = await start({ providers: [Cache] }, { backend, grace: 0, afterClose });
   await app.close();
   expect(steps).toEqual(["flush", 0]);
 });
@@ -66,58 +61,79 @@ test("a provider that reaches the locks through another one can use them in its 
   expect(keys).toEqual(["flush"]);
 });
 
-test.for([
-  { inject: [], backend: onSharedClient, isOpen: true },
-  { inject: ["client"], backend: memoryProvider, isOpen: true },
-  { inject: ["client"], backend: onSharedClient, isOpen: false },
-])("an early hook closes the locks only if it has a client that they need: %j", async ({ inject, backend, isOpen }) => {
-  const seen: boolean[] = [];
-  const onModuleDestroy = async (): Promise<void> => {
-    seen.push(
-      await app
-        .get(Locks)
-        .withLock("request", () => true)
-        .catch(() => false),
-    );
-  };
-  const providers = [
-    { provide: "client", useValue: {} },
-    { provide: "neighbour", inject, useFactory: () => ({ onModuleDestroy }) },
-  ];
-  const dlock = DlockModule.forRootAsync({
-    imports: [{ module: class Shared {}, providers, exports: ["client"] }],
-    inject: ["client"],
-    useFactory: () => ({ backend: backend() }),
+test.for(cases)(
+  "a hook that closes nothing finds the locks open, and the ORM connected: %j",
+  async ({ hook, global, isFirst }) => {
+    const steps: string[] = [];
+    class MongooseCoreModule {
+      onApplicationShutdown = () => steps.push("disconnected");
+    }
+    const useLocks = (): Promise<unknown> => app.get(Locks).withLock("job", () => steps.push("worked"));
+    const imports = [
+      DlockModule.forRoot({ backend: memoryProvider() }),
+      { module: MongooseCoreModule, global: true },
+      { module: class Queue {}, global, providers: [{ provide: "worker", useValue: { [hook]: useLocks } }] },
+    ];
+    const app = await Test.createTestingModule({ imports: isFirst ? imports : imports.toReversed() }).compile();
+    await app.init();
+    await app.close();
+    expect(steps).toEqual(["worked", "disconnected"]);
+  },
+);
+
+test("a last hook can tell a @WithLock method to stop, which ends under its lock", async () => {
+  const stop = gate();
+  class Importer {
+    @WithLock("import")
+    async run(): Promise<string> {
+      await stop.opened;
+      await new Promise((resolve) => setTimeout(resolve, 20));
+      return "stopped";
+    }
+  }
+  const app = await start({
+    providers: [Importer, { provide: "stop", useValue: { onApplicationShutdown: stop.open } }],
   });
-  const app = await (await Test.createTestingModule({ imports: [dlock] }).compile()).init();
+  const acquired = new Promise((resolve) => app.get(Locks).on("acquired", resolve));
+  const outcome = app
+    .get(Importer)
+    .run()
+    .catch((error: unknown) => error);
+  await acquired;
   await app.close();
-  expect(seen).toEqual([isOpen]);
+  expect(await outcome).toBe("stopped");
+});
+
+test("an afterClose that is not a function fails at startup", async () => {
+  await expect(start({}, { backend: "memory:", afterClose: 1 as never })).rejects.toMatchObject({
+    field: "afterClose",
+  });
 });
 
 test.for([
   { grace: 20_000, work: () => new Promise((resolve) => setTimeout(resolve, 50)), before: ["committed"] },
   { grace: 20, work: () => new Promise(() => {}), before: [] },
-])("with a URL, a database stays open for a @WithLock method for up to $grace ms", async ({ grace, work, before }) => {
-  const steps: string[] = [];
-  class Consumer {
-    @WithLock("order")
-    async handle(): Promise<void> {
-      await work();
-      steps.push("committed");
+])(
+  "with a URL, TypeORM stays connected for a @WithLock method for up to $grace ms",
+  async ({ grace, work, before }) => {
+    const steps: string[] = [];
+    class Consumer {
+      @WithLock("order")
+      async handle(): Promise<void> {
+        await work();
+        steps.push("committed");
+      }
     }
-  }
-  class Database {
-    async onApplicationShutdown(): Promise<void> {
-      // The locks are still open, for a hook that reaches them without injection.
-      await app.get(Locks).withLock("flush", () => steps.push("disconnected"));
+    class TypeOrmCoreModule {
+      onApplicationShutdown = () => steps.push("disconnected");
     }
-  }
-  const app = await Test.createTestingModule({
-    imports: [DlockModule.forRoot({ backend: "memory:", grace }), { module: Database, global: true }],
-    providers: [Consumer],
-  }).compile();
-  await app.init();
-  void app.get(Consumer).handle();
-  await app.close();
-  expect(steps).toEqual([...before, "disconnected"]);
-});
+    const app = await Test.createTestingModule({
+      imports: [DlockModule.forRoot({ backend: "memory:", grace }), { module: TypeOrmCoreModule, global: true }],
+      providers: [Consumer],
+    }).compile();
+    await app.init();
+    void app.get(Consumer).handle();
+    await app.close();
+    expect(steps).toEqual([...before, "disconnected"]);
+  },
+);

@@ -1,0 +1,86 @@
+import type { BackendSource } from "@dlock/core";
+import type { ModulesContainer } from "@nestjs/core";
+import { findProviders } from "./find-providers.js";
+import type { MethodRunner } from "./method-runner.js";
+
+/** The modules that are known to disconnect in `onApplicationShutdown`. */
+const ormModules = new Set(["TypeOrmCoreModule", "MongooseCoreModule", "SequelizeCoreModule", "MikroOrmCoreModule"]);
+
+/** `@dlock/mongodb` maps a provider, and the client that it shares, to the objects whose `close()` disconnects it. */
+const sharedClientsKey = Symbol.for("dlock.sharedClients");
+const globals = globalThis as { [sharedClientsKey]?: WeakMap<object, () => readonly unknown[]> };
+
+/** Closes the locks after the application's last hook, but before the clients that locks and locked methods need. */
+export class Shutdown {
+  readonly #runner: MethodRunner;
+  readonly #modules: ModulesContainer;
+  readonly #backend: BackendSource | undefined;
+  /** The steps that run once the locks are closed. */
+  readonly #disconnects: (() => unknown)[] = [];
+  #firstModule: object | undefined;
+  #locksClosed: Promise<void> | undefined;
+  #isFinished = false;
+
+  constructor(runner: MethodRunner, modules: ModulesContainer, backend?: BackendSource, afterClose?: () => unknown) {
+    this.#runner = runner;
+    this.#modules = modules;
+    this.#backend = backend;
+    if (afterClose !== undefined) this.#disconnects.push(afterClose);
+  }
+
+  /** Both enclosing modules call this in `onModuleDestroy`. The first call precedes every other shutdown hook. */
+  begin(module: object): void {
+    if (this.#firstModule !== undefined) return;
+    this.#firstModule = module;
+    // Nest may disconnect an ORM before it stops a queue's workers. Hooks run in sequence, so waiting would not help.
+    for (const orm of findProviders(this.#modules, ({ name }) => ormModules.has(name))) {
+      this.#intercept(orm, "onApplicationShutdown", (disconnect) => {
+        this.#disconnects.push(disconnect);
+      });
+    }
+    for (const client of this.#sharedClients()) {
+      this.#intercept(client, "close", (close) => this.#closeLocks(true).then(close));
+    }
+  }
+
+  /** Both enclosing modules call this in `onApplicationShutdown`. The second call follows every other hook. */
+  async finish(module: object): Promise<void> {
+    if (module === this.#firstModule) return;
+    const results = await Promise.allSettled([this.#closeLocks(this.#disconnects.length > 0)]);
+    this.#isFinished = true;
+    const disconnects = await Promise.allSettled(this.#disconnects.splice(0).map(async (disconnect) => disconnect()));
+    const failure = [...results, ...disconnects].find((result) => result.status === "rejected");
+    if (failure !== undefined) throw failure.reason;
+  }
+
+  #closeLocks(isBeforeClient: boolean): Promise<void> {
+    const drained = isBeforeClient ? this.#runner.drainLockedCalls() : Promise.resolve();
+    this.#locksClosed ??= drained.then(() => this.#runner.closeLocks());
+    return this.#locksClosed;
+  }
+
+  /** Returns the application's objects without which the locks cannot be released. */
+  #sharedClients(): ReadonlySet<unknown> {
+    const backend = this.#backend;
+    const isProvider = typeof backend === "object" && backend !== null && "claim" in backend;
+    if (!isProvider) return new Set();
+    // A combinator hides its members, so the clients are also looked up among the application's providers.
+    const wrappers = [...this.#modules.values()].flatMap(({ providers }) => [...providers.values()]);
+    const candidates = [backend, ...wrappers.map(({ instance }) => instance as object)];
+    return new Set([backend, ...candidates.flatMap((each) => globals[sharedClientsKey]?.get(each)?.() ?? [])]);
+  }
+
+  /** Until the shutdown has finished, passes each call of the method to `schedule`, which decides when it runs. */
+  #intercept(target: unknown, method: string, schedule: (call: () => unknown) => unknown): void {
+    const original: unknown = Reflect.get(Object(target), method);
+    if (typeof original !== "function") return;
+    // A proxy keeps the properties of the original, such as those of a spy.
+    const intercepted = new Proxy(original, {
+      apply: (_, self, args): unknown => {
+        const call = (): unknown => Reflect.apply(original, self, args);
+        return this.#isFinished ? call() : schedule(call);
+      },
+    });
+    Reflect.set(Object(target), method, intercepted);
+  }
+}
