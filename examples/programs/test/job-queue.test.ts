@@ -73,6 +73,20 @@ describe.runIf(isSelected("redis"))("the queue recipe of the manual", () => {
     expect(work).toHaveBeenCalledOnce();
   });
 
+  test("leaves a job and its attempts to the next worker once the locks are closed", async () => {
+    const { queue, placeOrder, startWorker, completed } = await setUp();
+    const work = vi.fn<Work>();
+    const stopping = await startWorker(work);
+    await stopping.locks.close();
+    await placeOrder("A");
+    await expect.poll(() => queue.getDelayedCount()).toBe(1);
+    await stopping.worker.close();
+    expect((await queue.getJob("1"))?.attemptsMade).toBe(0);
+    await startWorker(work);
+    await completed(1);
+    expect(work).toHaveBeenCalledOnce();
+  });
+
   test("keeps the order of a delayed job locked for the delay", async () => {
     const { queue, placeOrder, startWorker, holders, completed } = await setUp();
     await startWorker(async () => {});
