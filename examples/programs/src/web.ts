@@ -75,4 +75,4 @@ await new Promise((resolve) => process.on("SIGTERM", resolve).on("SIGINT", resol
 expressServer.close();
 honoServer.close();
 await fastifyServer.close();
-await locks.close({ grace: 5_000 });
+await locks.close({ grace: 5_000, timeout: 8_000 });

@@ -25,6 +25,8 @@ export { isError } from "./errors/thrown-values.js";
 export { messageOf } from "./errors/masked.js";
 export { printable } from "./errors/display-value.js";
 export type { KeepAliveListener, KeepAliveTerms } from "./claims/keep-alive.js";
+export { waitUnlessAborted } from "./time/wait-unless-aborted.js";
+export type { ProviderCloseOptions } from "./contract/provider.js";
 export { KeepAlive } from "./released/keep-alive.js";
 export { backoff } from "./time/delay.js";
 export { monotonicNow } from "./time/clock.js";

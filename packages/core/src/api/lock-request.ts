@@ -41,6 +41,8 @@ export interface LockRequest {
   readonly claim?: Claim | undefined;
   /** Set for `acquireById`, which first looks for its id and then acquires. Only the first step queues as new work. */
   readonly idStep?: "look-up" | "acquire" | undefined;
+  /** Set for the release or extension of an id or a ticket, which a `close` with a grace period admits. */
+  readonly isAllowedWhileClosing?: true | undefined;
 }
 
 /** The values used for options that a call omits. */

@@ -211,11 +211,12 @@ export interface Locks {
    * attempts that are in flight, get `grace` milliseconds to finish. After that, dlock aborts the signals of the
    * remaining locks and releases them. Calling `close` again with a shorter `grace` shortens the wait.
    *
-   * Resolves when the connections that dlock opened are closed.
+   * Resolves when the connections that dlock opened are closed, or after `timeout`. With a `grace`, ids and
+   * tickets can be released and extended until the connections close.
    *
    * @example
    * ```ts
-   * await locks.close({ grace: 10_000 });
+   * await locks.close({ grace: 5_000, timeout: 8_000 });
    * ```
    */
   close(options?: CloseOptions): Promise<void>;

@@ -1,7 +1,7 @@
 import { withPath } from "../config/config-path.js";
 import type { BackendConfig, Config } from "../config/config.js";
 import { loadConfig } from "../config/load-config.js";
-import type { LockProvider, ProviderContext } from "../contract/provider.js";
+import type { LockProvider, ProviderCloseOptions, ProviderContext } from "../contract/provider.js";
 import { ConfiguredBackends } from "./configured-backends.js";
 
 /**
@@ -85,11 +85,11 @@ export async function withBackends<Result>(
 export async function openBackend(
   where: BackendSource | undefined,
   context: ProviderContext,
-): Promise<{ readonly provider: LockProvider; readonly close: () => Promise<void> }> {
+): Promise<{ readonly provider: LockProvider; readonly close: (options?: ProviderCloseOptions) => Promise<void> }> {
   if (isProvider(where)) return { provider: where, close: async () => {} };
   return withBackends(where, context, true, async (backends) => ({
     provider: await backends.openRouted(),
-    close: () => backends.close(),
+    close: (options) => backends.close(options),
   }));
 }
 

@@ -7,7 +7,13 @@ import { childPath, withPath } from "../config/config-path.js";
 import type { BackendConfig, BackendEntry, BackendRef, Config, MigrateEntry, QuorumEntry } from "../config/config.js";
 import type { LoadedConfig } from "../config/load-config.js";
 import { checkFields } from "../contract/check.js";
-import type { LockProvider, ProviderContext, ProviderEntry, ProviderFactory } from "../contract/provider.js";
+import type {
+  LockProvider,
+  ProviderCloseOptions,
+  ProviderContext,
+  ProviderEntry,
+  ProviderFactory,
+} from "../contract/provider.js";
 import { checkRequirements } from "../contract/requirements.js";
 import { maskedValue } from "../errors/masked-text.js";
 import { masked } from "../errors/masked.js";
@@ -70,8 +76,8 @@ export class ConfiguredBackends {
   }
 
   /** Closes every provider, even if some of them fail to close. Rejects with the first failure. */
-  async close(): Promise<void> {
-    const closed = await Promise.allSettled(this.opened.map(async ({ provider }) => provider.close?.()));
+  async close(options?: ProviderCloseOptions): Promise<void> {
+    const closed = await Promise.allSettled(this.opened.map(async ({ provider }) => provider.close?.(options)));
     for (const result of closed) {
       if (result.status === "rejected") throw result.reason;
     }

@@ -1,5 +1,8 @@
+// Imported rather than global, because fake timers in a test may have replaced the global function.
+import { setImmediate } from "node:timers";
+import type { Signal } from "../contract/signal.js";
 import { monotonicNow } from "../time/clock.js";
-import { delay, settledWithin } from "../time/delay.js";
+import { delay, settledOrAborted, settledWithin } from "../time/delay.js";
 import { PlainSignal } from "../time/plain-signal.js";
 import type { TrackedClaim } from "./tracked-claim.js";
 
@@ -19,9 +22,13 @@ export function awaitConfirmation(release: Promise<unknown>): Promise<void> {
 /** Releases claims in the background, and counts the pending releases so that `close` can wait for them. */
 export class BackgroundReleases {
   readonly #closed = new PlainSignal();
+  readonly #drained = new PlainSignal();
   /** The holds that have ended here but may still exist on the backend, oldest first. */
   readonly #unreleased = new Set<{ readonly key: string; readonly expiresAt: number }>();
+  /** The releases of ids and tickets that are in progress, or that have failed during `close`. */
+  readonly #ticketReleases = new Set<{ readonly key: string }>();
   #pendingCount = 0;
+  #usesTickets = false;
   /** Called when the last pending release finishes. */
   #onDrained: () => void = () => {};
 
@@ -32,7 +39,9 @@ export class BackgroundReleases {
    */
   abandon(claim: TrackedClaim, backendTimeout: number): void {
     const until = monotonicNow() + backendTimeout;
-    void awaitConfirmation(claim.release(until, { background: true }, this.begin()));
+    const release = claim.release(until, { background: true }, this.begin());
+    // Once `close` has been called, it decides how long the process waits.
+    void settledOrAborted(maxConfirmationMs, [release], this.#closed.signal);
   }
 
   /**
@@ -76,10 +85,38 @@ export class BackgroundReleases {
     claim.onReleased(() => this.#unreleased.delete(hold));
   }
 
+  /** Aborts when `close` has stopped waiting for releases. */
+  get drained(): Signal {
+    return this.#drained.signal;
+  }
+
+  /** Records that the application uses ids or tickets, whose releases can begin during `close`. */
+  expectTicketCalls(): void {
+    this.#usesTickets = true;
+  }
+
+  /** Makes `close` wait for the release of an id or a ticket, and report it unless it succeeds. */
+  async trackTicketRelease(key: string, release: Promise<boolean>): Promise<boolean> {
+    const entry = { key };
+    const onDone = this.begin();
+    this.#ticketReleases.add(entry);
+    try {
+      const wasHeld = await release;
+      this.#ticketReleases.delete(entry);
+      return wasHeld;
+    } catch (error) {
+      if (!this.#closed.aborted) this.#ticketReleases.delete(entry);
+      throw error;
+    } finally {
+      onDone();
+    }
+  }
+
   /** Returns the key of each ended hold that may still block other processes. */
   unreleasedKeys(): readonly string[] {
     const now = monotonicNow();
-    return [...this.#unreleased].filter(({ expiresAt }) => expiresAt > now).map(({ key }) => key);
+    const holds = [...this.#unreleased].filter(({ expiresAt }) => expiresAt > now);
+    return [...holds, ...this.#ticketReleases].map(({ key }) => key);
   }
 
   /** Cancels all current and future timers of `abandonAt` and `retryUntil`. */
@@ -87,13 +124,26 @@ export class BackgroundReleases {
     this.#closed.abort("closed");
   }
 
-  /** Waits up to `timeoutMs` for all pending releases to finish. */
-  async drain(timeoutMs: number): Promise<void> {
-    if (this.#pendingCount === 0) return;
-    const allFinished = new Promise<void>((resolve) => {
-      this.#onDrained = resolve;
-    });
-    await settledWithin(timeoutMs, [allFinished]);
+  /** Waits until no release is pending, `timeoutMs` has passed, or the signal aborts. */
+  async drain(timeoutMs: number, signal: Signal): Promise<void> {
+    const deadline = monotonicNow() + timeoutMs;
+    await this.#yieldToCallers();
+    while (this.#pendingCount > 0 && !signal.aborted && monotonicNow() < deadline) {
+      const allFinished = new Promise<void>((resolve) => {
+        this.#onDrained = resolve;
+      });
+      await settledOrAborted(deadline - monotonicNow(), [allFinished], signal);
+      await this.#yieldToCallers();
+    }
+    this.#drained.abort("closed");
+  }
+
+  /**
+   * The caller of the last release may go on to release an id, as in a `finally` block. This lets all pending promise
+   * callbacks run first.
+   */
+  async #yieldToCallers(): Promise<void> {
+    if (this.#usesTickets) await new Promise<void>((resolve) => setImmediate(resolve));
   }
 
   readonly #finishRelease = (): void => {

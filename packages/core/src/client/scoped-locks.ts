@@ -7,7 +7,7 @@ import type { AcquireOptions, CloseOptions, TryOptions } from "../api/options.js
 import { setInspectOutput } from "../api/inspect-output.js";
 import { withJson } from "../api/with-json.js";
 import { awaitConfirmation } from "../claims/background-releases.js";
-import { checkDuration, checkFields } from "../contract/check.js";
+import { checkFields } from "../contract/check.js";
 import type { Guarantees } from "../contract/guarantees.js";
 import { matchesPattern } from "../contract/key-pattern.js";
 import type { LockStatus } from "../contract/lock-status.js";
@@ -16,7 +16,6 @@ import type { InspectOptions, ProviderNotice } from "../contract/provider.js";
 import { checkText, prefixedKey } from "../contract/text.js";
 import { asLockError, LockConfigError, LockLostError } from "../errors/errors.js";
 import type { LockHandle } from "../holds/lock-handle.js";
-import { keepProcessAlive } from "../time/keep-process-alive.js";
 import { invoke } from "../time/with-deadline.js";
 import { checkCapacity } from "../waiting/capacity.js";
 import type { LockCoordinator } from "../waiting/lock-coordinator.js";
@@ -27,10 +26,8 @@ import { callBackend } from "./call-backend.js";
 import { forceRelease } from "./force-release.js";
 import { parseSectionArguments, type SectionArguments } from "./section-arguments.js";
 import { holdersOfFullKey, doublePrefixNotice, fullKeyNotice } from "./full-key.js";
+import { checkCloseOptions, type CloseProvider, Shutdown } from "./shutdown.js";
 import { type KeyTarget, probeInstance, probeKey, reportInstance, reportKey } from "./wrapper-probe.js";
-
-/** `close` waits at most this long for pending releases, even if `backendTimeout` is longer. */
-const maxCloseWaitMs = 10_000;
 
 export interface Scope {
   readonly coordinator: LockCoordinator;
@@ -92,15 +89,14 @@ export class ScopedLocks implements Locks {
   readonly #coordinator: LockCoordinator;
   readonly #defaults: Defaults;
   readonly #prefix: string;
-  /** Closes the backend that `createLocks` opened. `undefined` in the views that `prefixed` returns. */
-  readonly #closeProvider: (() => Promise<void>) | undefined;
-  #closing: Promise<void> | undefined;
+  /** `undefined` in the views that `prefixed` returns. */
+  readonly #shutdown: Shutdown | undefined;
 
-  constructor(coordinator: LockCoordinator, defaults: Defaults, prefix: string, closeProvider?: () => Promise<void>) {
+  constructor(coordinator: LockCoordinator, defaults: Defaults, prefix: string, closeProvider?: CloseProvider) {
     this.#coordinator = coordinator;
     this.#defaults = defaults;
     this.#prefix = prefix;
-    this.#closeProvider = closeProvider;
+    this.#shutdown = closeProvider && new Shutdown(coordinator, defaults.backendTimeout, closeProvider);
   }
 
   get guarantees(): Guarantees {
@@ -236,21 +232,13 @@ export class ScopedLocks implements Locks {
   }
 
   async close(options: CloseOptions = {}): Promise<void> {
-    checkFields("options", options, ["grace"]);
-    const grace = checkDuration("grace", options.grace ?? 0, 0);
-    if (this.#closing) void this.#coordinator.endHolds(grace);
-    else if (this.#closeProvider) this.#closing = this.#close(grace, this.#closeProvider);
-    await this.#closing;
+    const { grace, timeout } = checkCloseOptions(options);
+    await this.#shutdown?.run(grace, timeout);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     // If `close` is already running, do not shorten its grace period.
-    await (this.#closing ?? this.close());
-  }
-
-  async #close(grace: number, closeProvider: () => Promise<void>): Promise<void> {
-    await this.#coordinator.close(grace, Math.min(this.#defaults.backendTimeout, maxCloseWaitMs));
-    await keepProcessAlive(closeProvider());
+    await (this.#shutdown?.finished ?? this.close());
   }
 
   #acquire(key: string, options?: AcquireOptions, held?: readonly LockHandle[]): Promise<LockHandle> {

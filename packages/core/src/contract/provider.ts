@@ -3,6 +3,7 @@ import type { Claim } from "./claim.js";
 import type { FencingToken } from "./fencing-token.js";
 import type { Guarantees } from "./guarantees.js";
 import type { LockStatus } from "./lock-status.js";
+import type { Signal } from "./signal.js";
 
 /** The result of one check that `LockProvider.diagnose` ran against its server. */
 export interface Finding {
@@ -67,7 +68,7 @@ export interface LockProvider {
   /** Verifies that the backend is reachable. Rejects with `LockBackendError` if it is not. */
   readonly connect?: (() => Promise<void>) | undefined;
   /** Closes the connections that the provider opened. It must never close a client that the application passed in. */
-  readonly close?: (() => Promise<void>) | undefined;
+  readonly close?: ((options?: ProviderCloseOptions) => Promise<void>) | undefined;
 }
 
 /** Calls `LockProvider.reportsWaiters`, or applies its default. */
@@ -137,4 +138,10 @@ export interface ProviderEntry {
   /** The URL of the backend. Its scheme selects the adapter. */
   readonly url: string;
   readonly [option: string]: unknown;
+}
+
+/** The options of `LockProvider.close`. */
+export interface ProviderCloseOptions {
+  /** Once this has aborted, the provider should drop its connections without waiting for the server. */
+  readonly signal?: Signal | undefined;
 }

@@ -45,3 +45,18 @@ export function backoff(failures: number, maxDelayMs = 1_000): number {
   const upperBoundMs = Math.min(maxDelayMs, 10 * 2 ** Math.min(failures, 20));
   return upperBoundMs * (0.5 + Math.random() / 2);
 }
+
+/** Like `settledWithin`, but also resolves as soon as the signal aborts. */
+export async function settledOrAborted(
+  ms: number,
+  promises: readonly Promise<unknown>[],
+  signal: Signal,
+): Promise<void> {
+  if (promises.length === 0 || ms === 0) return;
+  let unsubscribe = (): void => {};
+  const aborted = new Promise<void>((resolve) => {
+    unsubscribe = onAbort(signal, () => resolve());
+  });
+  await settledWithin(ms, [Promise.race([Promise.allSettled(promises), aborted])]);
+  unsubscribe();
+}

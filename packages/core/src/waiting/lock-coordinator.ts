@@ -4,6 +4,8 @@ import { backlogOfProcess, type Priority, type Turn } from "../admission/backlog
 import type { Slot } from "../admission/request-window.js";
 import type { Emitter } from "../api/emitter.js";
 import { callInfo, type LockRequest } from "../api/lock-request.js";
+import type { BackgroundReleases } from "../claims/background-releases.js";
+import type { Signal } from "../contract/signal.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { HoldCapacity, LockProvider } from "../contract/provider.js";
 import { TransientMap } from "../collections/transient-map.js";
@@ -11,7 +13,7 @@ import { asLockError, LockClosedError, type LockError } from "../errors/errors.j
 import { HoldRegistry } from "../holds/hold-registry.js";
 import type { LockHandle } from "../holds/lock-handle.js";
 import { monotonicNow } from "../time/clock.js";
-import { settledWithin } from "../time/delay.js";
+import { settledOrAborted } from "../time/delay.js";
 import { beginCall, endCall } from "../time/keep-process-alive.js";
 import { onAbort } from "../time/on-abort.js";
 import { BackloggedCall } from "./backlogged-call.js";
@@ -48,7 +50,7 @@ export class LockCoordinator {
    */
   readonly #queueContext = new AsyncResource("LOCK_QUEUE");
   readonly #reservations = new WeakMap<HoldCapacity, SetReservations>();
-  #isClosed = false;
+  #state: "open" | "closing" | "closed" = "open";
   #hasWarnedOfShortTtl = false;
 
   constructor(provider: LockProvider, emitter: Emitter) {
@@ -70,7 +72,7 @@ export class LockCoordinator {
     // other hold.
     const section = request.isTryCall && !request.reentrant ? undefined : enclosingSection(this.#holds, request.key);
     if (section?.admits(request) === false) return undefined;
-    this.checkOpen(request.key);
+    this.checkOpenFor(request);
     if (section === undefined && this.#mustRefuse(request, held)) {
       const admission = this.admissionFor(request.key);
       await admission.beforeRefusal();
@@ -130,28 +132,43 @@ export class LockCoordinator {
     return enclosingSection(this.#holds, key) !== undefined;
   }
 
+  get releases(): BackgroundReleases {
+    return this.#holds.releases;
+  }
+
   admissionFor(key: string): Admission {
     return this.#holds.admissionFor(key);
   }
 
   /** Throws `LockClosedError` after `close`. */
   checkOpen(key?: string): void {
-    if (this.#isClosed) throw new LockClosedError(key);
+    if (this.#state !== "open") throw new LockClosedError(key);
+  }
+
+  /** Like `checkOpen`, but admits the requests that are allowed while a `close` with a grace period runs. */
+  checkOpenFor(request: LockRequest): void {
+    if (!this.#isOpenFor(request)) throw new LockClosedError(request.key);
+  }
+
+  #isOpenFor(request: LockRequest): boolean {
+    return this.#state === "open" || (this.#state === "closing" && request.isAllowedWhileClosing === true);
   }
 
   /**
    * Rejects all waiters and ends the holds as `endHolds` does. Then waits up to `timeoutMs` for pending releases. If
-   * the backend does not confirm a release, it warns, and that lock expires after its ttl.
+   * the backend does not confirm a release, it warns, and that lock expires after its ttl. The signal ends all waits.
    */
-  async close(graceMs: number, timeoutMs: number): Promise<void> {
-    this.#isClosed = true;
+  async close(graceMs: number, timeoutMs: number, signal: Signal): Promise<void> {
+    this.#state = graceMs > 0 ? "closing" : "closed";
     this.#lookup.close();
     this.#holds.releases.close();
     // Let non-blocking attempts finish during the grace period. An attempt may already hold the lock, and other
     // processes may therefore have skipped the work. Failing the attempt now would leave the work undone.
     this.#rejectWaiters((waiter) => graceMs === 0 || waiter.request.waitTimeout > 0);
-    await this.endHolds(graceMs);
-    await this.#holds.releases.drain(timeoutMs);
+    await this.endHolds(graceMs, signal);
+    await this.#holds.releases.drain(timeoutMs, signal);
+    this.#state = "closed";
+    this.#rejectWaiters(() => true);
     await warnIfNotReleased(this.#holds);
   }
 
@@ -167,14 +184,15 @@ export class LockCoordinator {
    * Gives non-blocking attempts and holders `graceMs` to finish. Then rejects the remaining attempts and ends the
    * remaining holds as lost.
    */
-  async endHolds(graceMs: number): Promise<void> {
+  async endHolds(graceMs: number, signal: Signal): Promise<void> {
     const deadline = monotonicNow() + graceMs;
     const tries = this.#pendingWaiters().map(({ outcome }) => outcome);
-    if (tries.length > 0) await settledWithin(graceMs, tries);
+    if (tries.length > 0) await settledOrAborted(graceMs, tries, signal);
     this.#rejectWaiters(() => true);
-    await settledWithin(
+    await settledOrAborted(
       Math.max(0, deadline - monotonicNow()),
       this.#holds.all().map((hold) => new Promise<void>((resolve) => hold.onEnd(resolve))),
+      signal,
     );
     for (const hold of this.#holds.all()) hold.loseOnClose();
   }
@@ -186,7 +204,8 @@ export class LockCoordinator {
 
   #rejectWaiters(shouldReject: (waiter: Waiter) => boolean): void {
     for (const waiter of this.#pendingWaiters()) {
-      if (shouldReject(waiter)) waiter.fail(new LockClosedError(waiter.request.key));
+      if (!this.#isOpenFor(waiter.request) && shouldReject(waiter))
+        waiter.fail(new LockClosedError(waiter.request.key));
     }
   }
 

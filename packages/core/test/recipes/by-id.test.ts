@@ -320,3 +320,15 @@ test.each([
   backend.always = () => "slow";
   expect(await extendById(locks, "k", "id", { ttl: 100 })).toBe(isHeld);
 });
+
+test("during a forced release, the id and no other can release the lock, which ends the operator's wait", async () => {
+  await using locks = await createLocks("memory:");
+  const { fencingToken } = await acquireById(locks, "k", "id", minute);
+  const forced = locks.forceRelease("k", { fencingToken });
+  await sleep(1_000);
+  expect(await extendById(locks, "k", "id", minute)).toBe(false);
+  expect(await releaseById(locks, "k", "other")).toBe(false);
+  expect(await releaseById(locks, "k", "id")).toBe(true);
+  expect(await Promise.race([forced, sleep(1_000)])).toMatchObject({ certain: true });
+  expect((await locks.inspect("k")).holders).toEqual([]);
+});

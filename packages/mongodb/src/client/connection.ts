@@ -1,5 +1,12 @@
-import { LockBackendError } from "@dlock/core";
-import { defaultBackendTimeout, delay, monotonicNow, ServerClock, withDeadline } from "@dlock/core/adapter";
+import { LockBackendError, type Signal } from "@dlock/core";
+import {
+  defaultBackendTimeout,
+  delay,
+  monotonicNow,
+  ServerClock,
+  waitUnlessAborted,
+  withDeadline,
+} from "@dlock/core/adapter";
 import type { Db, Document, FindOptions } from "mongodb";
 import { clientOf, type DatabaseSource } from "./database-source.js";
 import {
@@ -135,11 +142,13 @@ export class Connection {
   }
 
   /** Never rejects. The driver ends its sessions at the server first, which must not delay a shutdown for long. */
-  async close(): Promise<void> {
+  async close(signal?: Signal): Promise<void> {
     this.#isClosed = true;
     const deadline = monotonicNow() + closeTimeoutMs;
     const createTimeoutError = (): Error => this.timeoutError();
-    await withDeadline(() => this.#source.close(), deadline, createTimeoutError, { background: true }).catch(() => {});
+    const closing = withDeadline(() => this.#source.close(), deadline, createTimeoutError, { background: true });
+    await waitUnlessAborted(closing, signal).catch(() => {});
+    this.#source.destroy?.();
   }
 
   #write<Reply>(build: (now: Now) => Document, ready: Promise<Hello>, options?: RequestOptions): Promise<Reply> {

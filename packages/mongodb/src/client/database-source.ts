@@ -10,6 +10,8 @@ export interface DatabaseSource {
   use<Reply>(request: (database: Db) => Promise<Reply>): Promise<Reply>;
   /** Closes the client if dlock opened it. */
   close(): Promise<void>;
+  /** Drops the connections that `close` has left open. */
+  destroy?(): void;
 }
 
 /** Returns true if the client was configured for a replica set. */

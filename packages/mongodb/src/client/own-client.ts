@@ -2,6 +2,7 @@ import { LockConfigError } from "@dlock/core";
 import { DriverModules, messageOf, passwordHint, type ReadSecret } from "@dlock/core/adapter";
 import type { Db, MongoClient, MongoClientOptions } from "mongodb";
 import { type DatabaseSource, expectsReplication } from "./database-source.js";
+import { DriverSockets } from "./driver-sockets.js";
 import { authenticationFailed, serverCode, transientError } from "./lock-error.js";
 
 /** Finds the driver that the application has installed. */
@@ -11,6 +12,7 @@ export const driverModules: DriverModules = new DriverModules();
 export class OwnClient implements DatabaseSource {
   readonly isReplicated: boolean;
   readonly poolShare: number = 1;
+  readonly #sockets = new DriverSockets();
   readonly #url: string;
   readonly #readPassword: ReadSecret | undefined;
   readonly #options: MongoClientOptions;
@@ -21,7 +23,8 @@ export class OwnClient implements DatabaseSource {
   constructor(url: string, readPassword: ReadSecret | undefined) {
     this.#url = url;
     this.#readPassword = readPassword;
-    this.#options = defaultsFor(url);
+    const [, load] = driverModules.installed(["mongodb"]).next().value ?? [];
+    this.#options = { ...defaultsFor(url), ...this.#sockets.clientOptions(load) };
     this.isReplicated = expectsReplication(createClient(url, this.#options));
   }
 
@@ -47,11 +50,16 @@ export class OwnClient implements DatabaseSource {
     await opening?.then((client) => client.close()).catch(() => {});
   }
 
+  destroy(): void {
+    this.#sockets.destroy();
+  }
+
   async #connect(): Promise<Db> {
     const opening = this.#create();
     this.#client = opening;
     try {
       const client = await opening;
+      this.#sockets.setClient(client);
       await client.connect();
       // The driver ignores a `close()` that comes while it still resolves names or reads certificates.
       if (this.#client !== opening) await client.close();

@@ -1,5 +1,5 @@
 import type { Guarantees, LockStatus } from "@dlock/core";
-import { checkKey, checkRequest, listLocks } from "@dlock/core/adapter";
+import { checkKey, checkRequest, listLocks, type ProviderCloseOptions } from "@dlock/core/adapter";
 import { Connection } from "../client/connection.js";
 import type { DatabaseSource } from "../client/database-source.js";
 import type { Settings } from "../config/options.js";
@@ -57,6 +57,6 @@ export function openProvider(source: DatabaseSource, { collection, emit }: Setti
       // `hello` needs no login, but a read does.
       await reader.read("dlock");
     },
-    close: () => connection.close(),
+    close: (options?: ProviderCloseOptions) => connection.close(options?.signal),
   };
 }

@@ -1,4 +1,5 @@
-import { delay, monotonicNow } from "@dlock/core/adapter";
+import type { Signal } from "@dlock/core";
+import { delay, monotonicNow, onAbort } from "@dlock/core/adapter";
 import { maxSessionBytes } from "./ephemeral-budget.js";
 import { ZooKeeperError } from "./protocol/zookeeper-error.js";
 import type { Session } from "./session.js";
@@ -54,11 +55,16 @@ export class SessionPool {
     return shared.ready(deadline);
   }
 
-  /** Rejects further calls, runs `beforeClose`, and then closes all sessions. */
-  async close(beforeClose: () => Promise<void>): Promise<void> {
+  /** Rejects further calls, runs `beforeClose`, and then closes all sessions. The signal drops them immediately. */
+  async close(beforeClose: () => Promise<void>, signal?: Signal): Promise<void> {
     this.#isClosed = true;
+    const dropSessions = (): void => {
+      for (const shared of this.#all) shared.drop();
+    };
+    const unsubscribe = signal && onAbort(signal, dropSessions);
     await beforeClose();
     await Promise.all(this.#all.map((shared) => shared.close()));
+    unsubscribe?.();
   }
 
   get #all(): readonly SharedSession[] {

@@ -191,6 +191,11 @@ export class Session extends NodeClient {
     await this.#connections.close(monotonicNow() + closeTimeoutMs);
   }
 
+  /** Like `close`, but does not wait for a server. If none gets the request, the session expires. */
+  drop(): void {
+    void this.#connections.close(monotonicNow());
+  }
+
   protected override call<Result>(operation: Operation<Result>, onSuccess?: () => void): Promise<Result> {
     return this.#connections.call(operation, (sentAt) => {
       if (operation.isThroughLeader) this.#validity.recordLeaderReply(sentAt, this.timeoutMs);

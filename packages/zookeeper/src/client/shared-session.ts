@@ -80,6 +80,12 @@ export class SharedSession {
     await this.#session?.close();
   }
 
+  /** Like `close`, but does not wait for a server. */
+  drop(): void {
+    this.#closing.abort();
+    this.#session?.drop();
+  }
+
   get closed(): boolean {
     return this.#closing.signal.aborted;
   }

@@ -6,6 +6,7 @@ import {
   defaultBackendTimeout,
   type InspectOptions,
   keepProcessAlive,
+  type ProviderCloseOptions,
   listLocks,
   monotonicNow,
 } from "@dlock/core/adapter";
@@ -97,8 +98,8 @@ class SessionProvider implements LockProvider {
     await this.#withSession(async () => {});
   }
 
-  close(): Promise<void> {
-    return keepProcessAlive(this.#deployment.close());
+  close(options?: ProviderCloseOptions): Promise<void> {
+    return keepProcessAlive(this.#deployment.close(options?.signal));
   }
 
   /** Yields a single page, because ZooKeeper lists all children in one reply. */

@@ -8,7 +8,7 @@ import { withAnySignal } from "../../time/on-abort.js";
 import { isInAnySection } from "../../waiting/section.js";
 import { withPollLimit } from "../poll-limit.js";
 import type { TicketCall } from "./takeover.js";
-import { extend } from "./ticket-calls.js";
+import { extend, extendHeld } from "./ticket-calls.js";
 
 /** The backoff step at which a waiter starts to poll for its id, after about a quarter of a second. */
 const firstPollStep = 5;
@@ -38,7 +38,7 @@ export async function acquireForId(
 
 /** The id already holds the lock, so an error must not claim that the call had no effect. */
 function extendNewHold(call: TicketCall): Promise<FencingToken | undefined> {
-  return extend(call).catch((cause: unknown) => {
+  return extendHeld(call).catch((cause: unknown) => {
     if (!(cause instanceof LockBackendError && cause.noEffect)) throw cause;
     throw new LockBackendError(cause.message, { key: call.request.key, cause, retryable: cause.retryable });
   });

@@ -10,12 +10,13 @@ import { checkText, prefixedKey } from "../../contract/text.js";
 import { LockConfigError } from "../../errors/errors.js";
 import { ticketLabel } from "../../holds/ticket-transfer.js";
 import { acquireForId } from "./acquire-for-id.js";
+import { releaseForId } from "./release-for-id.js";
 import type { TicketCall } from "./takeover.js";
 import {
+  allowWhileClosing,
   checkScope,
   checkTtlOptions,
-  extend,
-  release,
+  extendHeld,
   releaseFields,
   type ReleaseOptions,
   requestFields,
@@ -78,7 +79,7 @@ export async function acquireById(
  * ```
  */
 export async function extendById(locks: Locks, key: string, id: string, options: ExtendByIdOptions): Promise<boolean> {
-  return (await extend(openId(locks, key, id, options, [...requestFields, "ttl"]))) !== undefined;
+  return (await extendHeld(openId(locks, key, id, options, [...requestFields, "ttl"]))) !== undefined;
 }
 
 /**
@@ -120,7 +121,8 @@ export async function inspectById(
  * ```
  */
 export async function releaseById(locks: Locks, key: string, id: string, options?: ReleaseOptions): Promise<boolean> {
-  return release(openId(locks, key, id, options, releaseFields));
+  const call = allowWhileClosing(openId(locks, key, id, options, releaseFields));
+  return call.coordinator.releases.trackTicketRelease(call.request.key, releaseForId(call, call.publicName));
 }
 
 interface IdCall extends TicketCall {

@@ -9,6 +9,7 @@ import { checkTicketSupport, ticketLabel } from "../../holds/ticket-transfer.js"
 import { monotonicNow } from "../../time/clock.js";
 import { delay } from "../../time/delay.js";
 import { PlainSignal } from "../../time/plain-signal.js";
+import { waitUnlessAborted } from "../../time/wait-unless-aborted.js";
 import { noReplyError, withDeadline } from "../../time/with-deadline.js";
 import { withRetries } from "../../time/with-retries.js";
 import type { LockCoordinator } from "../../waiting/lock-coordinator.js";
@@ -74,7 +75,11 @@ export class Takeover {
     if (!this.#call.isIdReused) return;
     await this.#lastRequest;
     const remainingMs = this.#uncertainUntil - monotonicNow();
-    if (remainingMs > 0) await delay(remainingMs, { background });
+    if (remainingMs <= 0) return;
+    const settled = delay(remainingMs, { background: true });
+    // After `close`, the wait continues but lets the process exit.
+    if (!background) await waitUnlessAborted(settled, this.#call.coordinator.releases.drained);
+    await settled;
   }
 
   #member(name: PropertyKey): unknown {

@@ -41,7 +41,8 @@ export function checkTtlOptions(options: TryOptions | undefined, fields: readonl
 
 /** Creates a claim without sending a request. Throws `LockClosedError` after `close`. */
 export function openClaim({ coordinator, request }: TicketCall): Claim {
-  coordinator.checkOpen(request.key);
+  coordinator.checkOpenFor(request);
+  coordinator.releases.expectTicketCalls();
   return claimForTicket(coordinator.provider, request);
 }
 
@@ -50,15 +51,20 @@ export async function sendHarmless<Reply>(
   call: TicketCall,
   send: (claim: Claim, deadline: number) => Promise<Reply>,
 ): Promise<Reply> {
+  const claim = openClaim(call);
+  checkTicketSupport(claim, call.request.key);
+  return sendWithRetries(call, (deadline) => send(claim, deadline));
+}
+
+/** Like `sendHarmless`, for a request that needs no claim. */
+export function sendWithRetries<Reply>(call: TicketCall, send: (deadline: number) => Promise<Reply>): Promise<Reply> {
   const { coordinator, request, turn = { priority: "holder", deadline: Number.POSITIVE_INFINITY } } = call;
   const { key, signal } = request;
-  const claim = openClaim(call);
-  checkTicketSupport(claim, key);
   const onRetry = (error: unknown): void => coordinator.emitter.emit("backendFailed", { ...callInfo(request), error });
   const attempt = (deadline: number): Promise<Reply> => {
     // After `close`, another request would reopen a connection.
-    coordinator.checkOpen(key);
-    return send(claim, deadline);
+    coordinator.checkOpenFor(request);
+    return send(deadline);
   };
   return sendInTurn(coordinator.admissionFor(key), request, turn, (deadline) =>
     withRetries(() => attempt(deadline), { key, deadline, signal, onRetry }),
@@ -79,7 +85,7 @@ export function extend(call: TicketCall): Promise<FencingToken | undefined> {
     const token = await send();
     if (token === undefined || isFresh(claim, sent, ttl)) return token;
     if (request.signal?.aborted) throw request.signal.reason;
-    call.coordinator.checkOpen(key);
+    call.coordinator.checkOpenFor(request);
     return confirmExtension(call, claim, send).catch((cause: unknown) => {
       // The error may claim that nothing took effect, but the first request did.
       const message = `Cannot confirm the extension of "${key}": ${messageOf(cause)}`;
@@ -88,17 +94,27 @@ export function extend(call: TicketCall): Promise<FencingToken | undefined> {
   });
 }
 
+/** Like `extend`, for a caller that holds the lock already. A running `close` admits the call and waits for it. */
+export function extendHeld(call: TicketCall): Promise<FencingToken | undefined> {
+  return extend(allowWhileClosing(call)).finally(call.coordinator.releases.begin());
+}
+
+export function allowWhileClosing<Call extends TicketCall>(call: Call): Call {
+  return { ...call, request: { ...call.request, isAllowedWhileClosing: true } };
+}
+
 /** Repeats an extension, and resolves with a token only if the lease has certainly outlasted the reply. */
 async function confirmExtension(
-  { coordinator, request: { key, ttl } }: TicketCall,
+  { coordinator, request }: TicketCall,
   claim: Claim,
   send: () => Promise<FencingToken | undefined>,
 ): Promise<FencingToken | undefined> {
+  const { key, ttl } = request;
   const sent = new Instant();
   const token = await send();
   if (token === undefined || certainUntil(claim, sent, ttl) > monotonicNow()) return token;
   // An extension never shortens a lease, so the lease may last much longer than this ttl.
-  coordinator.checkOpen(key);
+  coordinator.checkOpenFor(request);
   const inspected = new Instant();
   const status = await coordinator.provider.inspect?.(key, { holdersOnly: true });
   const remainingMs = status?.holders.find(({ fencingToken }) => fencingToken === token)?.expiresIn;

@@ -10,9 +10,10 @@ import { newTicketId, restOfTickMs, tickUntilOf } from "./job-ticket.js";
 import { runWithTicket } from "./run-with-ticket.js";
 import { Takeover, type TicketCall } from "./takeover.js";
 import {
+  allowWhileClosing,
   checkScope,
   checkTtlOptions,
-  extend,
+  extendHeld,
   openClaim,
   release,
   releaseFields,
@@ -161,7 +162,7 @@ export async function extendTicket(
   options: TicketOptions & RequestOptions,
 ): Promise<boolean> {
   checkTtlOptions(options, ["ttl", ...requestFields], openTicket(locks, ticket, {}).request.key);
-  return (await extend(openTicket(locks, ticket, options))) !== undefined;
+  return (await extendHeld(openTicket(locks, ticket, options))) !== undefined;
 }
 
 /**
@@ -179,7 +180,8 @@ export async function extendTicket(
  */
 export async function releaseTicket(locks: Locks, ticket: string, options: ReleaseOptions = {}): Promise<boolean> {
   checkFields("options", options, releaseFields);
-  return release(openTicket(locks, ticket, options));
+  const call = allowWhileClosing(openTicket(locks, ticket, options));
+  return call.coordinator.releases.trackTicketRelease(call.request.key, release(call));
 }
 
 function checkRetryTtl(ttl: number, key: string): number {

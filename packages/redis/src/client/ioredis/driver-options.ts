@@ -15,6 +15,8 @@ export const safeOptions: object = {
   protocol: 2,
   retryStrategy: null,
   enableOfflineQueue: false,
+  // Pending commands fail only when the socket closes, which an unresponsive server would delay by two seconds.
+  disconnectTimeout: 100,
   maxRetriesPerRequest: 0,
   autoResendUnfulfilledCommands: false,
   autoResubscribe: false,

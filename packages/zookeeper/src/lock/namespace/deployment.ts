@@ -1,3 +1,4 @@
+import type { Signal } from "@dlock/core";
 import type { Chroot } from "../../config/chroot.js";
 import type { Settings } from "../../config/options.js";
 import type { EnsembleAddress } from "../../config/url.js";
@@ -33,8 +34,8 @@ export class Deployment {
   }
 
   /** Closes the sessions. Never rejects. */
-  close(): Promise<void> {
-    return this.sessions.close(() => this.sweeper.close());
+  close(signal?: Signal): Promise<void> {
+    return this.sessions.close(() => this.sweeper.close(), signal);
   }
 
   /** Emits a notice, at most once for each `subject`. */

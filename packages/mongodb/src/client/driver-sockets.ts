@@ -1,0 +1,50 @@
+import type { Duplex } from "node:stream";
+
+type ConnectionClass = new (socket: Duplex, options: unknown) => object;
+
+/**
+ * Tracks the sockets of dlock's own clients. The driver's `close()` misses those that are in their handshake, which an
+ * unresponsive server would let keep the process alive for 30 seconds.
+ */
+export class DriverSockets {
+  readonly #open = new Set<Duplex>();
+  #client: { readonly topology?: { close(): unknown } } | undefined;
+  #isDestroyed = false;
+
+  setClient(client: object): void {
+    this.#client = client;
+  }
+
+  /** Returns the client options that report each new socket. The driver has only an internal option for this. */
+  clientOptions(load: ((name: string) => unknown) | undefined): object {
+    const track = (socket: Duplex): void => this.#track(socket);
+    try {
+      const driver = load?.("mongodb/lib/cmap/connection.js") as { readonly Connection: ConnectionClass };
+      class TrackedConnection extends driver.Connection {
+        constructor(socket: Duplex, options: unknown) {
+          super(socket, options);
+          track(socket);
+        }
+      }
+      return { connectionType: TrackedConnection };
+    } catch {
+      // A driver with another layout still works, and closes such sockets after its own timeout.
+      return {};
+    }
+  }
+
+  /** Destroys all current and future sockets. */
+  destroy(): void {
+    this.#isDestroyed = true;
+    // A client that is still ending its sessions would reconnect. The method is internal, so it may fail.
+    const stopMonitors = async (): Promise<unknown> => this.#client?.topology?.close();
+    stopMonitors().catch(() => {});
+    for (const socket of this.#open) socket.destroy();
+  }
+
+  #track(socket: Duplex): void {
+    this.#open.add(socket);
+    socket.once("close", () => this.#open.delete(socket));
+    if (this.#isDestroyed) socket.destroy();
+  }
+}
