@@ -1,11 +1,4 @@
-export {
-  type Election,
-  leader,
-  type LeaderOptions,
-  type LockElection,
-  type LockTerm,
-  type Term,
-} from "./recipes/leader.js";
+export { type Election, leader, type LeaderOptions, type LockTerm, type Term } from "./recipes/leader.js";
 export { once } from "./recipes/jobs/once.js";
 export { checkOnceOptions, type OnceOptions } from "./recipes/jobs/once-options.js";
 export { runNow, type RunNowOptions } from "./recipes/jobs/run-now.js";

@@ -66,7 +66,16 @@ export interface Election<Yielded extends Term = Term> {
    * loop body, and the iteration ends when `signal` aborts. Transient backend failures are retried. Rejects with
    * `LockClosedError` or any other non-retryable error.
    */
-  terms(options?: { readonly signal?: Signal | undefined }): AsyncIterableIterator<Term & Yielded>;
+  terms<Each extends Term & Yielded = Term & Yielded>(options?: {
+    readonly signal?: Signal | undefined;
+  }): AsyncIterableIterator<Each>;
+  /**
+   * The same signature again. TypeScript ignores the type parameter of an overloaded method in an assignment, so a mock
+   * of `leader` may yield terms without `throwIfLost`.
+   */
+  terms<Each extends Term & Yielded = Term & Yielded>(options?: {
+    readonly signal?: Signal | undefined;
+  }): AsyncIterableIterator<Each>;
   /** Resolves with the current leader, or with `undefined` if there is none. */
   current(): Promise<HolderStatus | undefined>;
   /**
@@ -74,18 +83,6 @@ export interface Election<Yielded extends Term = Term> {
    * no leader.
    */
   observe(options?: { readonly signal?: Signal | undefined }): AsyncIterableIterator<HolderStatus | undefined>;
-}
-
-/** The election that `leader` returns. It yields a `LockTerm`, but a test double may yield a plain `Term`. */
-export interface LockElection extends Election<LockTerm> {
-  /** Campaigns for leadership, as `Election.terms` describes. */
-  terms<Yielded extends LockTerm = LockTerm>(options?: {
-    readonly signal?: Signal | undefined;
-  }): AsyncIterableIterator<Yielded>;
-  /** The same signature again. TypeScript ignores `Yielded` in an assignment only if the method is overloaded. */
-  terms<Yielded extends LockTerm = LockTerm>(options?: {
-    readonly signal?: Signal | undefined;
-  }): AsyncIterableIterator<Yielded>;
 }
 
 /**
@@ -105,16 +102,15 @@ export interface LockElection extends Election<LockTerm> {
  * }
  * ```
  */
-export function leader(locks: Locks, name: string, options: LeaderOptions = {}): LockElection {
+export function leader(locks: Locks, name: string, options: LeaderOptions = {}): Election<LockTerm> {
   checkKey(name, "name");
   const settings = checkLeader(options);
   const current = async () => (await ScopedLocks.inspectHolders(locks, name)).holders[0];
-  const election: Election<LockTerm> = {
+  return {
     terms: ({ signal } = {}) => campaign(locks, name, settings, signal),
     current,
     observe: ({ signal } = {}) => observe(current, settings.retry, signal),
   };
-  return election;
 }
 
 interface Settings {
