@@ -204,8 +204,8 @@ export class LockCoordinator {
 
   #rejectWaiters(shouldReject: (waiter: Waiter) => boolean): void {
     for (const waiter of this.#pendingWaiters()) {
-      if (!this.#isOpenFor(waiter.request) && shouldReject(waiter))
-        waiter.fail(new LockClosedError(waiter.request.key));
+      if (this.#isOpenFor(waiter.request)) continue;
+      if (shouldReject(waiter)) waiter.fail(new LockClosedError(waiter.request.key));
     }
   }
 
