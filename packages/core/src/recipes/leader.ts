@@ -66,7 +66,16 @@ export interface Election<Yielded extends Term = Term> {
    * loop body, and the iteration ends when `signal` aborts. Transient backend failures are retried. Rejects with
    * `LockClosedError` or any other non-retryable error.
    */
-  terms(options?: { readonly signal?: Signal | undefined }): AsyncIterableIterator<Term & Yielded>;
+  terms<Each extends Term & Yielded = Term & Yielded>(options?: {
+    readonly signal?: Signal | undefined;
+  }): AsyncIterableIterator<Each>;
+  /**
+   * The same signature again. TypeScript ignores the type parameter of an overloaded method in an assignment, so a mock
+   * of `leader` may yield terms without `throwIfLost`.
+   */
+  terms<Each extends Term & Yielded = Term & Yielded>(options?: {
+    readonly signal?: Signal | undefined;
+  }): AsyncIterableIterator<Each>;
   /** Resolves with the current leader, or with `undefined` if there is none. */
   current(): Promise<HolderStatus | undefined>;
   /**

@@ -1,5 +1,12 @@
-import { LockBackendError, LockConfigError } from "@dlock/core";
-import { defaultBackendTimeout, delay, monotonicNow, ServerClock, withDeadline } from "@dlock/core/adapter";
+import { LockBackendError, LockConfigError, type Signal } from "@dlock/core";
+import {
+  defaultBackendTimeout,
+  delay,
+  monotonicNow,
+  ServerClock,
+  waitUnlessAborted,
+  withDeadline,
+} from "@dlock/core/adapter";
 import type { Db, Document, FindOptions } from "mongodb";
 import { clientOf, type DatabaseSource } from "./database-source.js";
 import {
@@ -162,12 +169,17 @@ export class Connection {
   }
 
   /** Never rejects. The driver ends its sessions at the server first, which must not delay a shutdown for long. */
-  async close(): Promise<void> {
+  async close(signal?: Signal): Promise<void> {
     this.#isClosed = true;
     const deadline = monotonicNow() + closeTimeoutMs;
     const createTimeoutError = (): Error => this.timeoutError();
-    const close = (): Promise<unknown> => Promise.all([this.#source.close(), this.#renewalPool?.source.close()]);
-    await withDeadline(close, deadline, createTimeoutError, { background: true }).catch(() => {});
+    const close = async (): Promise<void> => {
+      await Promise.all([this.#source.close(), this.#renewalPool?.source.close()]);
+    };
+    const closing = withDeadline(close, deadline, createTimeoutError, { background: true });
+    await waitUnlessAborted(closing, signal).catch(() => {});
+    this.#source.destroy?.();
+    this.#renewalPool?.source.destroy?.();
   }
 
   #write<Reply>(build: (now: Now) => Document, ready: Promise<Hello>, options?: SendOptions): Promise<Reply> {

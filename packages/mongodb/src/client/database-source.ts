@@ -12,6 +12,8 @@ export interface DatabaseSource {
   createForRenewals?(): DatabaseSource;
   /** Closes the client if dlock opened it. */
   close(): Promise<void>;
+  /** Drops the connections that `close` has left open. */
+  destroy?(): void;
 }
 
 /** Returns true if the client was configured for a replica set. */

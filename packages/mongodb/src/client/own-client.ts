@@ -3,6 +3,7 @@ import { LockConfigError } from "@dlock/core";
 import { DriverModules, messageOf, passwordHint, type ReadSecret } from "@dlock/core/adapter";
 import type { Db, MongoClient, MongoClientOptions } from "mongodb";
 import { type DatabaseSource, expectsReplication } from "./database-source.js";
+import { DriverSockets } from "./driver-sockets.js";
 import { HandshakeWatch } from "./handshake-watch.js";
 import { isLoginRejected, transientError } from "./lock-error.js";
 
@@ -17,6 +18,7 @@ const certificateOptions = ["tlsCAFile", "tlsCertificateKeyFile", "tlsCRLFile"] 
 export class OwnClient implements DatabaseSource {
   readonly isReplicated: boolean;
   readonly poolShare: number = 1;
+  readonly #sockets = new DriverSockets();
   readonly #url: string;
   readonly #readPassword: ReadSecret | undefined;
   readonly #options: MongoClientOptions;
@@ -28,7 +30,8 @@ export class OwnClient implements DatabaseSource {
   constructor(url: string, readPassword: ReadSecret | undefined, options: MongoClientOptions = {}) {
     this.#url = url;
     this.#readPassword = readPassword;
-    this.#options = { ...defaultsFor(url), ...options };
+    const [, load] = driverModules.installed(["mongodb"]).next().value ?? [];
+    this.#options = { ...defaultsFor(url), ...this.#sockets.clientOptions(load), ...options };
     const client = createClient(url, this.#options);
     this.isReplicated = expectsReplication(client);
     this.#maxPoolSize = client.options.maxPoolSize || Infinity;
@@ -62,6 +65,10 @@ export class OwnClient implements DatabaseSource {
     await opening?.then((client) => client.close()).catch(() => {});
   }
 
+  destroy(): void {
+    this.#sockets.destroy();
+  }
+
   async #connect(): Promise<Db> {
     const opening = this.#create();
     this.#client = opening;
@@ -69,6 +76,7 @@ export class OwnClient implements DatabaseSource {
       const client = await opening;
       const certificates = await readCertificates(client);
       if (this.#client !== opening) throw new Error("The client was closed while it connected.");
+      this.#sockets.setClient(client);
       const watch = new HandshakeWatch(client);
       await watch.race(client.connect()).finally(() => watch.stop());
       if (certificates !== "") this.#closeWhenOutdated(opening, client, certificates);

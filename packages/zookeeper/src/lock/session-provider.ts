@@ -6,6 +6,7 @@ import {
   defaultBackendTimeout,
   type InspectOptions,
   keepProcessAlive,
+  type ProviderCloseOptions,
   listLocks,
   monotonicNow,
   Notices,
@@ -99,8 +100,8 @@ class SessionProvider implements LockProvider {
     await this.#withSession(async () => {});
   }
 
-  close(): Promise<void> {
-    return keepProcessAlive(this.#deployment.close());
+  close(options?: ProviderCloseOptions): Promise<void> {
+    return keepProcessAlive(this.#deployment.close(options?.signal));
   }
 
   /** Yields a single page, because ZooKeeper lists all children in one reply. */
