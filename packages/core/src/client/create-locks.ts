@@ -56,9 +56,9 @@ export async function createLocks(where?: BackendSource, options: LocksOptions =
   }
   replyToPings();
   const onClosed = trackOpenLocks(where, emitter);
-  return new ScopedLocks(new LockCoordinator(provider, emitter), defaults, prefix, () => {
+  return new ScopedLocks(new LockCoordinator(provider, emitter), defaults, prefix, (closeOptions) => {
     onClosed();
     unsubscribe?.();
-    return close();
+    return close(closeOptions);
   });
 }

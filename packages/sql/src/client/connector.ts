@@ -1,4 +1,4 @@
-import { LockBackendError, LockClosedError, LockConfigError, LockError } from "@dlock/core";
+import { LockBackendError, LockClosedError, LockConfigError, LockError, type Signal } from "@dlock/core";
 import {
   ConnectBackoff,
   isError,
@@ -41,6 +41,7 @@ export class Connector {
   readonly emit: ProviderContext["emit"];
   readonly #strategy: Strategy | undefined;
   readonly #connections = new Set<Connection>();
+  readonly #dropped = new AbortController();
   readonly #terminator: SessionTerminator;
   readonly #backoff: ConnectBackoff;
   /** When the last connection attempt started, or 0 before the first. */
@@ -86,9 +87,10 @@ export class Connector {
     return this.#terminator.end(id);
   }
 
-  /** Closes every connection that this connector opened. */
-  async close(): Promise<void> {
+  /** Closes every connection that this connector opened. The signal also ends the logins that are in progress. */
+  async close(signal?: Signal): Promise<void> {
     this.#isClosed = true;
+    if (signal !== undefined) onAbort(signal, () => this.#dropped.abort(new LockClosedError()));
     await Promise.all([...this.#connections].map((connection) => connection.close()));
   }
 
@@ -127,11 +129,14 @@ export class Connector {
       if (hasOtherTransport && !this.#hasConnected) this.emit({ code: "NO_ANSWER", message });
       return new LockBackendError(message, retryableNoEffect);
     };
+    this.#dropped.signal.throwIfAborted();
     this.#triedAt = monotonicNow();
+    const unsubscribe = onAbort(this.#dropped.signal, () => failed.abort(this.#dropped.signal.reason));
     try {
       return await withDeadline(() => attempt(failed.signal), deadline, timeoutError, { background: true });
     } catch (error) {
       failed.abort(error);
+      this.#dropped.signal.throwIfAborted();
       const failure = toServerError(error, label, true);
       if (!this.#hasConnected || !(failure instanceof LockConfigError)) throw failure;
       // These settings worked before, so the refusal may be temporary (a password rotation or a restore) and is
@@ -140,6 +145,8 @@ export class Connector {
         ...retryableNoEffect,
         cause: failure,
       });
+    } finally {
+      unsubscribe();
     }
   }
 

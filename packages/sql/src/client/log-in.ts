@@ -13,7 +13,14 @@ const probeTimeoutMs = 500;
  */
 export async function logIn(driver: DriverConnection, shouldProbe: boolean, failed: AbortSignal): Promise<void> {
   const done = new AbortController();
-  const stop = onAbort(failed, () => driver.destroy());
+  let stop = (): void => {};
+  // mysql2 never settles a login whose connection was destroyed.
+  const aborted = new Promise<never>((_, reject) => {
+    stop = onAbort(failed, () => {
+      driver.destroy();
+      reject(failed.reason as Error);
+    });
+  });
   const connected = driver.connect();
   const { address } = driver;
   const probeThenConnect = async () => {
@@ -22,7 +29,7 @@ export async function logIn(driver: DriverConnection, shouldProbe: boolean, fail
     if (wrongService && !driver.hasReceivedData) throw wrongService;
     return connected;
   };
-  await Promise.race([connected, probeThenConnect()]).finally(() => done.abort());
+  await Promise.race([connected, probeThenConnect(), aborted]).finally(() => done.abort());
   stop();
 }
 

@@ -67,10 +67,7 @@ export interface SqlOptions {
    * SQLite. Default: true.
    */
   readonly queue?: boolean | undefined;
-  /**
-   * Receives the provider's notices, such as configuration warnings. It must not throw. By default, critical notices
-   * become process warnings.
-   */
+  /** Receives the provider's notices instead of the `warning` event. It must not throw. */
   readonly emit?: ProviderContext["emit"] | undefined;
 }
 
@@ -106,9 +103,9 @@ const emitProcessWarning: ProviderContext["emit"] = (notice) =>
   warnProcess({ ...notice, helpUrl: helpUrl(notice.code) });
 
 /** Validates the options and applies defaults. Throws `LockConfigError` if an option is invalid. */
-export function resolveSettings(options: SqlOptions): Settings {
+export function resolveSettings(options: SqlOptions, defaultEmit: Settings["emit"] = emitProcessWarning): Settings {
   checkFields("options", options, [...urlOptionNames, "emit"]);
-  const { strategy = "version", table = defaultTable, schema, connections, emit = emitProcessWarning } = options;
+  const { strategy = "version", table = defaultTable, schema, connections, emit = defaultEmit } = options;
   const { notify = false, queue = true } = options;
   checkOneOf("strategy", strategy, strategyNames);
   checkOneOf("notify", notify, [true, false]);
@@ -151,8 +148,8 @@ function checkAdvisoryOption<Value extends string>(
 }
 
 /** Validates the options for SQLite and applies defaults. Throws `LockConfigError` for options that need a server. */
-export function resolveSqliteSettings(options: SqlOptions): Settings {
-  const settings = resolveSettings(options);
+export function resolveSqliteSettings(options: SqlOptions, defaultEmit?: Settings["emit"]): Settings {
+  const settings = resolveSettings(options, defaultEmit);
   if (settings.strategy !== "version") {
     throw new LockConfigError("strategy", settings.strategy, '"version", the only strategy on SQLite');
   }

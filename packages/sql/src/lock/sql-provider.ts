@@ -6,6 +6,7 @@ import {
   checkText,
   keepProcessAlive,
   mergeOptions,
+  Notices,
   type Password,
   passwordFields,
   takePassword,
@@ -135,7 +136,8 @@ export function sqliteProvider(field: string, file: SqliteFile, options: SqlOpti
 
 /** Creates the provider for a server. */
 export function openServer(source: ServerSource, options: SqlOptions): SqlProvider {
-  const settings = resolveSettings(options);
+  const notices = new Notices();
+  const settings = resolveSettings(options, notices.emit);
   if (options.keys !== undefined && source.family.name !== "postgres") {
     throw new LockConfigError("keys", options.keys, "no value: only PostgreSQL identifies advisory locks by number");
   }
@@ -147,7 +149,7 @@ export function openServer(source: ServerSource, options: SqlOptions): SqlProvid
   const parts = { ...settings, connector, location };
   const diagnose = () => keepProcessAlive(diagnoseServer(parts));
   const open = settings.keys === "numeric" ? openNumeric : strategies[settings.strategy];
-  const provider = Object.assign(open(parts), { diagnose });
+  const provider = Object.assign(notices.attachTo(open(parts)), { diagnose });
   serverProviders.set(provider, { provider, settings, source, location });
   return provider;
 }

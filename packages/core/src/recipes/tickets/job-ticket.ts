@@ -1,6 +1,10 @@
+import { awaitConfirmation } from "../../claims/background-releases.js";
 import { maxTimerMs, minTtlMs } from "../../contract/check.js";
 import { newClaimId } from "../../contract/claim-request.js";
+import type { FencingToken } from "../../contract/fencing-token.js";
+import type { Hold } from "../../holds/hold.js";
 import { monotonicNow } from "../../time/clock.js";
+import { markLease } from "../jobs/finish-run.js";
 
 /**
  * The id of a ticket for a job's lock starts with the end of the tick, in milliseconds since 1970, so that the process
@@ -26,4 +30,13 @@ export function tickUntilOf(ticketId: string): number | undefined {
 export function restOfTickMs(tickUntil: number | undefined): number {
   const restMs = tickUntil === undefined ? 0 : Math.ceil(tickUntil - monotonicNow());
   return restMs < minTtlMs ? 0 : Math.min(restMs, maxTimerMs);
+}
+
+/** Lets `runNow` replace the lease with this token, which keeps the rest of the tick after a worker's release. */
+export async function markTicketFinished(hold: Hold | undefined, token: FencingToken): Promise<void> {
+  // The task of a lost hold may still be running.
+  if (hold?.tickUntil === undefined || hold.keepAlive.checkLoss() !== undefined) return;
+  // A ticket does not say whether `atLeast` was explicit, so a later tick must assume that it was.
+  const span = { since: monotonicNow(), until: hold.tickUntil, isStrict: true };
+  await awaitConfirmation(markLease(hold, token, span).finally(hold.context.releases.begin()));
 }

@@ -13,7 +13,7 @@ import { waitUnlessAborted } from "../../time/wait-unless-aborted.js";
 import { noReplyError, withDeadline } from "../../time/with-deadline.js";
 import { withRetries } from "../../time/with-retries.js";
 import type { LockCoordinator } from "../../waiting/lock-coordinator.js";
-import { newTicketId, restOfTickMs } from "./job-ticket.js";
+import { markTicketFinished, newTicketId, restOfTickMs } from "./job-ticket.js";
 
 /** One call about a ticket. */
 export interface TicketCall {
@@ -155,7 +155,8 @@ export class Takeover {
     if (!this.#mayHold) return;
     const transfer = { toTicket: ticketId, owner: ticketLabel(request.owner), ttl };
     try {
-      await this.#claim.transfer?.(transfer, monotonicNow() + request.backendTimeout);
+      const token = await this.#claim.transfer?.(transfer, monotonicNow() + request.backendTimeout);
+      if (token !== undefined && ticketId !== this.#call.ticketId) await markTicketFinished(this.#hold, token);
     } catch (error) {
       // Core gives up after such an error, and the claim would keep the lock until its lease expires.
       if (!isRetryable(error)) await this.#claim.release();

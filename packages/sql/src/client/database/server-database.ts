@@ -1,4 +1,4 @@
-import { LockBackendError, LockConfigError } from "@dlock/core";
+import { LockBackendError, LockConfigError, type Signal } from "@dlock/core";
 import { isRetryable, monotonicNow, delay, withDeadline } from "@dlock/core/adapter";
 import type { Bindings, BoundStatement, CallLimits, Database, Reply } from "../../families/contract/database.js";
 import type { Codes } from "../../families/contract/failure-codes.js";
@@ -111,8 +111,8 @@ export class ServerDatabase implements Database {
     return hasCode(error, this.#family.codes.foreignTable);
   }
 
-  close(): Promise<void> {
-    return this.#connector.close();
+  close(signal?: Signal): Promise<void> {
+    return this.#connector.close(signal);
   }
 
   /** Runs `work` on a pooled connection. Errors with one of the `codes` are retried with exponential backoff. */

@@ -80,5 +80,5 @@ export interface Database {
   isMissingTable(error: unknown): boolean;
   /** Returns true if the statement failed because a table does not have dlock's columns. */
   isForeignTable(error: unknown): boolean;
-  close(): Promise<void>;
+  close(signal?: Signal): Promise<void>;
 }

@@ -4,8 +4,10 @@ import {
   checkRequest,
   type ClaimRequest,
   keepProcessAlive,
+  type ProviderCloseOptions,
   listLocks,
   type SessionClaim,
+  waitUnlessAborted,
 } from "@dlock/core/adapter";
 import type { SqlProvider, StrategyParts } from "../strategy/sql-provider.js";
 import type { Connector } from "../../client/connector.js";
@@ -106,9 +108,9 @@ export class ConnectionProvider implements SqlProvider {
     await keepProcessAlive(this.#context.tokens.prepare({ deadline: defaultDeadline() }));
   }
 
-  async close(): Promise<void> {
+  async close(options?: ProviderCloseOptions): Promise<void> {
     this.#context.pool.close();
-    await keepProcessAlive(this.#connector.close());
+    await waitUnlessAborted(this.#connector.close(options?.signal), options?.signal);
   }
 
   async #inspect(key: string): Promise<LockStatus> {

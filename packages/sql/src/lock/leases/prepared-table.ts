@@ -1,4 +1,4 @@
-import { LockConfigError } from "@dlock/core";
+import { LockConfigError, type Signal } from "@dlock/core";
 import { delay, monotonicNow, type ProviderContext, ServerClock } from "@dlock/core/adapter";
 import type { Bindings, CallLimits, Database, Reply, Row } from "../../families/contract/database.js";
 import type { LeaseStatements, RunStatement } from "../../families/contract/statements/leases.js";
@@ -158,8 +158,8 @@ export class PreparedTable {
     return new LockConfigError({ field: "table", value: this.name, accepted, cause: error });
   }
 
-  close(): Promise<void> {
-    return this.#database.close();
+  close(signal?: Signal): Promise<void> {
+    return this.#database.close(signal);
   }
 
   /**

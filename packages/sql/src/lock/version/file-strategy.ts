@@ -1,4 +1,4 @@
-import { keepProcessAlive } from "@dlock/core/adapter";
+import { keepProcessAlive, Notices } from "@dlock/core/adapter";
 import { resolveSqliteSettings, type SqlOptions } from "../../config/options.js";
 import { withHolders } from "../../families/contract/statements/holders.js";
 import { HolderTable } from "../leases/holder-table.js";
@@ -15,7 +15,8 @@ const settings = { exclusion: "host", failover: "none", pollInterval: { minMs: 5
 
 /** Creates the provider for the `version` strategy on an SQLite file. */
 export function openFile(source: FileSource, options: SqlOptions): LeaseProvider {
-  const { table, emit } = resolveSqliteSettings(options);
+  const notices = new Notices();
+  const { table, emit } = resolveSqliteSettings(options, notices.emit);
   const holders = sqliteHolders(table);
   const statements = withHolders(sqliteLeases(table), holders);
   const database = new SqliteDatabase(source, (notice) => {
@@ -24,5 +25,6 @@ export function openFile(source: FileSource, options: SqlOptions): LeaseProvider
   });
   const leases: LeaseTable = new LeaseTable(database, statements, table, emit);
   const provider = new LeaseProvider(leases, new HolderTable(leases, holders), settings);
+  notices.attachTo(provider);
   return Object.assign(provider, { diagnose: () => keepProcessAlive(diagnoseSqlite(database, table)) });
 }

@@ -6,9 +6,11 @@ import {
   type InspectOptions,
   isRetryable,
   keepProcessAlive,
+  type ProviderCloseOptions,
   type LeaseClaim,
   listLocks,
   monotonicNow,
+  waitUnlessAborted,
 } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
 import type { VersionProvider } from "../strategy/sql-provider.js";
@@ -180,8 +182,8 @@ export class LeaseProvider implements VersionProvider {
     if (this.#listener) await keepProcessAlive(this.#listener.check());
   }
 
-  close(): Promise<void> {
-    return keepProcessAlive(this.#context.leases.table.close());
+  close(options?: ProviderCloseOptions): Promise<void> {
+    return waitUnlessAborted(this.#context.leases.table.close(options?.signal), options?.signal);
   }
 
   /** Subscribes to release notifications, if they are enabled, so that the pollers can slow down. */

@@ -167,6 +167,8 @@ export class PostgresDriverConnection implements DriverConnection {
     packet.writeInt32BE(cancelRequest, 4);
     try {
       const socket = await openSocket(this.#address, AbortSignal.timeout(cancelTimeoutMs));
+      // A call that waits for the cancellation keeps the process alive itself.
+      socket.unref();
       // The server acknowledges by closing the socket. If the client closed it first, a pooler would ignore the
       // request.
       await new Promise((resolve) => socket.once("close", resolve).resume().write(packet));
