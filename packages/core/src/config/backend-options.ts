@@ -27,7 +27,7 @@ export interface BackendOptions {
    */
   readonly replicaTimeout?: number | undefined;
   /**
-   * The Redis client library. Default: ioredis, or node-redis if ioredis is not installed. For `redis:`,
+   * The Redis client library. Default: the first of ioredis, node-redis and iovalkey that is installed. For `redis:`,
    * `redis+quorum:` URLs.
    *
    * The SQLite driver. Default: the first package that is installed and loads, or else Node's built-in SQLite. For
