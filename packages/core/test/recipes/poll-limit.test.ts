@@ -6,7 +6,7 @@ import { FaultyTransfers, sleep } from "./faulty-transfers.js";
 
 useOwnTime();
 
-const keys = Array.from({ length: 50 }, (_, index) => `k${index}`);
+const keys = Array.from({ length: 200 }, (_, index) => `k${index}`);
 
 test("many wanted signals send few requests at a time, and each gets its turn", async () => {
   const { direct } = new FaultyTransfers();
@@ -16,7 +16,7 @@ test("many wanted signals send few requests at a time, and each gets its turn", 
   const signals = await Promise.all(keys.map(async (key) => wantedSignal(await locks.acquire(key))));
   void Promise.allSettled(keys.map((key) => remote.acquire(key)));
   await sleep(550);
-  expect(inspect).toHaveBeenCalledTimes(16);
+  expect(inspect).toHaveBeenCalledTimes(64);
   await sleep(400);
   expect(signals.filter(({ aborted }) => !aborted)).toEqual([]);
 });
