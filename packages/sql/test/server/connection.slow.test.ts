@@ -280,7 +280,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
 
 test("the token for a locked row is issued first, and then the connection proves that it still holds the lock", async () => {
   const steps: string[] = [];
-  const tokens = { nextToken: async () => (steps.push("draw"), 7n) };
+  const tokens = { nextToken: async () => (steps.push("draw"), 7n), leases: { table: { sweepAlso() {} } } };
   const readers = {};
   let alive = true;
   const session = {
