@@ -22,7 +22,7 @@ export { checkRequest, type ClaimRequest, limitConflict } from "./contract/claim
 export { checkFloor, largestToken } from "./contract/fencing-token.js";
 export type { InspectOptions, ProviderContext, ProviderEntry, ProviderFactory } from "./contract/provider.js";
 export { checkKey, checkText } from "./contract/text.js";
-export { asLockError, hadNoEffect, isRetryable } from "./errors/errors.js";
+export { asLockError, hadNoEffect, isRetryable } from "./errors/classify.js";
 export { helpUrl } from "./errors/help-url.js";
 export { isError } from "./errors/thrown-values.js";
 export { messageOf } from "./errors/masked.js";

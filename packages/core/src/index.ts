@@ -19,15 +19,15 @@ export type { LockProvider, ProviderNotice } from "./contract/provider.js";
 export type { Requirements, Shortfall } from "./contract/requirements.js";
 export type { MinimalSignal, Signal } from "./contract/signal.js";
 export type { LockErrorCode } from "./errors/error-code.js";
+export { isLockError } from "./errors/classify.js";
+export { LockConfigError } from "./errors/config-error.js";
 export {
-  isLockError,
   LockBackendError,
   type LockBackendErrorOptions,
   LockClosedError,
-  LockConfigError,
-  LockError,
   LockLostError,
   LockReentryError,
   LockTimeoutError,
 } from "./errors/errors.js";
+export { LockError } from "./errors/lock-error.js";
 export * from "./released/exports.js";

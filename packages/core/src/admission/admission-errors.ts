@@ -1,6 +1,7 @@
 import type { LockRequest } from "../api/lock-request.js";
 import { printable } from "../errors/display-value.js";
-import { asLockError, LockBackendError } from "../errors/errors.js";
+import { asLockError } from "../errors/classify.js";
+import { LockBackendError } from "../errors/errors.js";
 
 /** Creates the error for a call that ran out of time behind other calls, without finding its key taken. */
 export function overloadError(request: LockRequest | undefined, calls: number, noEffect: boolean): LockBackendError {

@@ -1,5 +1,6 @@
 import type { LockRequest } from "../api/lock-request.js";
-import { isRetryable, type LockBackendError } from "../errors/errors.js";
+import { isRetryable } from "../errors/classify.js";
+import type { LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { outageError, overloadError } from "./admission-errors.js";
 import { Backlog, type Priority, type Sender, Turn } from "./backlog.js";

@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers";
 import { inspect } from "node:util";
 import { checkObject, checkOneOf } from "../contract/check.js";
 import type { ProviderNotice } from "../contract/provider.js";
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 import { helpUrl } from "../errors/help-url.js";
 import { isError } from "../errors/thrown-values.js";
 import { masked } from "../errors/masked.js";

@@ -3,7 +3,7 @@ import type { LockMode } from "../contract/claim-request.js";
 import type { Claim } from "../contract/claim.js";
 import type { Signal } from "../contract/signal.js";
 import { checkText } from "../contract/text.js";
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 import { defaultBackendTimeout } from "../time/with-deadline.js";
 import type { AcquireOptions, LocksOptions } from "./options.js";
 import { partOfSet, type SetProgress } from "./part-of-set.js";

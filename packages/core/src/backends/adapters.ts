@@ -5,7 +5,7 @@ import type { BackendRef, Config } from "../config/config.js";
 import { importFrom, isImportUnsupported, ownFile, requireFrom } from "../connection/module-loading.js";
 import { workingDirectory } from "../connection/working-directory.js";
 import type { ProviderFactory } from "../contract/provider.js";
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 import { messageOf } from "../errors/masked.js";
 import { placeholderOf } from "../errors/display-value.js";
 import { createProvider as createMemory } from "../memory/memory-factory.js";

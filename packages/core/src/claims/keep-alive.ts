@@ -1,5 +1,6 @@
 import type { Claim } from "../contract/claim.js";
-import { asLockError, LockBackendError, type LockLostError } from "../errors/errors.js";
+import { asLockError } from "../errors/classify.js";
+import { LockBackendError, type LockLostError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { defaultBackendTimeout, withDeadline } from "../time/with-deadline.js";

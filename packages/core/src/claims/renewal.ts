@@ -1,5 +1,5 @@
 import type { Claim } from "../contract/claim.js";
-import { hadNoEffect } from "../errors/errors.js";
+import { hadNoEffect } from "../errors/classify.js";
 import type { LeaseRestart, LeaseValidity } from "./lease-validity.js";
 
 /** A renewal may be moved earlier by this fraction of the lease, so that backends can batch it with others. */

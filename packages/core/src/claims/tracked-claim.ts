@@ -1,7 +1,8 @@
 import { minTtlMs } from "../contract/check.js";
 import { type Claim, isLease } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
-import { hadNoEffect, isLockError, isRetryable, LockBackendError, LockLostError } from "../errors/errors.js";
+import { hadNoEffect, isLockError, isRetryable } from "../errors/classify.js";
+import { LockBackendError, LockLostError } from "../errors/errors.js";
 import { masked } from "../errors/masked.js";
 import { backoff, delay } from "../time/delay.js";
 import { monotonicNow } from "../time/clock.js";

@@ -1,4 +1,5 @@
-import { asLockError, LockBackendError } from "../errors/errors.js";
+import { asLockError } from "../errors/classify.js";
+import { LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { withDeadline } from "../time/with-deadline.js";
 

@@ -1,6 +1,6 @@
 import type { LockStatus } from "../contract/lock-status.js";
 import type { LockProvider, ProviderNotice } from "../contract/provider.js";
-import { isLockError } from "../errors/errors.js";
+import { isLockError } from "../errors/classify.js";
 import { callBackend } from "./call-backend.js";
 
 /**

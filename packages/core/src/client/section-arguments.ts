@@ -1,4 +1,4 @@
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 
 /** The arguments after the key: either `(task)` or `(options, task)`. */
 export type SectionArguments<Options, Task> = readonly [Task] | readonly [Options | undefined, Task];

@@ -1,7 +1,7 @@
 import type { CloseOptions } from "../api/options.js";
 import { checkDuration, checkFields } from "../contract/check.js";
 import type { ProviderCloseOptions } from "../contract/provider.js";
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { waitUnlessAborted } from "../time/wait-unless-aborted.js";

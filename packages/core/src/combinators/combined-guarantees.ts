@@ -1,6 +1,6 @@
 import { type Guarantees, guaranteeValues } from "../contract/guarantees.js";
 import type { LockProvider, HoldCapacity } from "../contract/provider.js";
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 
 const unlimited: HoldCapacity = { most: Number.POSITIVE_INFINITY };
 

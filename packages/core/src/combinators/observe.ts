@@ -3,7 +3,7 @@ import { withJson } from "../api/with-json.js";
 import type { ClaimRequest } from "../contract/claim-request.js";
 import type { Claim } from "../contract/claim.js";
 import type { LockProvider } from "../contract/provider.js";
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 import { monotonicNow } from "../time/clock.js";
 import { checkProvider, registerDelegates } from "./combined-guarantees.js";
 

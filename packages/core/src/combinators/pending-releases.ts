@@ -1,4 +1,4 @@
-import { asLockError } from "../errors/errors.js";
+import { asLockError } from "../errors/classify.js";
 import type { MemberClaim } from "./member-claim.js";
 
 /** The member claims that a quorum or migration has given up, and whose releases are not confirmed yet. */

@@ -3,7 +3,7 @@ import { withoutGateTag, withoutMarkTag } from "../contract/mark-key.js";
 import { type LockProvider, reportsWaiters } from "../contract/provider.js";
 import { checkCount } from "../contract/check.js";
 import { checkText } from "../contract/text.js";
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 import {
   checkProvider,
   registerDelegates,

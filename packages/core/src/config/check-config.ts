@@ -3,7 +3,7 @@ import { maxRoutes } from "../combinators/route.js";
 import { checkCount, checkFields, checkPlain } from "../contract/check.js";
 import { rejectLocksOptions } from "../contract/misplaced-option.js";
 import { checkText } from "../contract/text.js";
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 import { childPath } from "./config-path.js";
 import type { BackendConfig, BackendRef, Config } from "./config.js";
 

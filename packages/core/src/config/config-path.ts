@@ -1,4 +1,4 @@
-import { isLockError } from "../errors/errors.js";
+import { isLockError } from "../errors/classify.js";
 
 /** Appends a field name or an array index to a path, as in `backends.fast.url`, `routes["stock:*"]` or `quorum[2]`. */
 export function childPath(path: string, name: string | number): string {

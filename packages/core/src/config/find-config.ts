@@ -1,7 +1,7 @@
 import { lstatSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { absolutePath } from "../connection/working-directory.js";
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 
 /** The write permission bits for group and others. */
 const othersWrite = 0o022;

@@ -1,5 +1,5 @@
 import { secretFile } from "../connection/secret.js";
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 import { recordPlaceholder } from "../errors/display-value.js";
 import { childPath } from "./config-path.js";
 

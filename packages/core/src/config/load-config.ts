@@ -2,7 +2,7 @@ import { dirname } from "node:path";
 import { absolutePath } from "../connection/working-directory.js";
 import type { ProviderContext } from "../contract/provider.js";
 import { checkPlain } from "../contract/check.js";
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 import { checkConfig, checkEntry, entryKinds, isObject, suggestUrl, urlScheme } from "./check-config.js";
 import { withPath } from "./config-path.js";
 import type { BackendConfig, Config } from "./config.js";

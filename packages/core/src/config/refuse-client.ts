@@ -1,4 +1,4 @@
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 
 /** Database clients, each with the members that identify it and the function that turns it into a provider. */
 const clients = [

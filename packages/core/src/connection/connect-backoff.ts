@@ -1,4 +1,5 @@
-import { isRetryable, LockConfigError } from "../errors/errors.js";
+import { isRetryable } from "../errors/classify.js";
+import { LockConfigError } from "../errors/config-error.js";
 import { backoff, delay } from "../time/delay.js";
 import { monotonicNow } from "../time/clock.js";
 

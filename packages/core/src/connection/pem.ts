@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 
 const certificate = /-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----/;
 const kinds: Readonly<Record<"ca" | "cert" | "key", readonly [begin: RegExp, what: string]>> = {

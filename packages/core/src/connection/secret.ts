@@ -1,6 +1,8 @@
 import { createReadStream } from "node:fs";
 import { checkText } from "../contract/text.js";
-import { isLockError, LockBackendError, LockConfigError } from "../errors/errors.js";
+import { isLockError } from "../errors/classify.js";
+import { LockConfigError } from "../errors/config-error.js";
+import { LockBackendError } from "../errors/errors.js";
 import { messageOf } from "../errors/masked.js";
 import { monotonicNow } from "../time/clock.js";
 import { withDeadline } from "../time/with-deadline.js";

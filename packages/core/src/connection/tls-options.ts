@@ -1,6 +1,6 @@
 import { type ConnectionOptions, createSecureContext } from "node:tls";
 import { checkFields } from "../contract/check.js";
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 import { checkPem } from "./pem.js";
 import { readRenewable, secretOf } from "./secret.js";
 

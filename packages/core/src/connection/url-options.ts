@@ -1,4 +1,4 @@
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 
 const wellFormed = "options after a single ?, separated by &; write a literal ?, #, & or ; as %3F, %23, %26 or %3B";
 /**

@@ -1,5 +1,5 @@
 import { isAbsolute, resolve } from "node:path";
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 
 /** Returns the working directory, or `undefined` if it has been deleted, in which case `process.cwd()` throws. */
 export function workingDirectory(): string | undefined {

@@ -1,4 +1,4 @@
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 import { maskedName } from "../errors/masked-text.js";
 import { acceptedInstead } from "./misplaced-option.js";
 import type { Signal } from "./signal.js";

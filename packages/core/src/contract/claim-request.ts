@@ -1,4 +1,4 @@
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 import type { Guarantees } from "./guarantees.js";
 import { checkKey, checkText } from "./text.js";
 

@@ -1,4 +1,4 @@
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 
 /** The option names that `createLocks` accepts. */
 export const locksOptionNames: readonly string[] = [

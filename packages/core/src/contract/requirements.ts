@@ -1,4 +1,4 @@
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 import { checkFields, checkOneOf } from "./check.js";
 import { type Guarantees, guaranteeValues } from "./guarantees.js";
 

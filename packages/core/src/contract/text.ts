@@ -1,4 +1,4 @@
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 
 /** The UTF-8 length that every backend can store. For a key, it includes all prefixes. */
 const maxTextBytes = 1_024;

@@ -4,7 +4,7 @@ import { TrackedClaim } from "../claims/tracked-claim.js";
 import { leaseRequiredError, newClaimId } from "../contract/claim-request.js";
 import { isLease } from "../contract/claim.js";
 import type { LockProvider } from "../contract/provider.js";
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 import { LatencyEstimate } from "../time/latency-estimate.js";
 import { NoReplyWarning } from "./no-reply-warning.js";
 

@@ -3,7 +3,8 @@ import { newClaimId } from "../contract/claim-request.js";
 import type { Claim, Transfer } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { LockProvider } from "../contract/provider.js";
-import { isRetryable, LockConfigError } from "../errors/errors.js";
+import { isRetryable } from "../errors/classify.js";
+import { LockConfigError } from "../errors/config-error.js";
 import { monotonicNow } from "../time/clock.js";
 import { type RetryOptions, withRetries } from "../time/with-retries.js";
 

@@ -1,4 +1,5 @@
-import { hadNoEffect, LockBackendError } from "../errors/errors.js";
+import { hadNoEffect } from "../errors/classify.js";
+import { LockBackendError } from "../errors/errors.js";
 import { driftMargin, monotonicNow } from "../time/clock.js";
 import { delay } from "../time/delay.js";
 import { PlainSignal } from "../time/plain-signal.js";

@@ -1,7 +1,7 @@
 import { checkFields } from "../contract/check.js";
 import type { LockProvider, ProviderEntry } from "../contract/provider.js";
 import { checkText } from "../contract/text.js";
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 import { memoryProvider, memoryStore } from "./memory-provider.js";
 import type { MemoryStore } from "./memory-store.js";
 

@@ -1,7 +1,7 @@
 import type { Lock } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import type { AcquireOptions } from "../api/options.js";
-import { isLockError } from "../errors/errors.js";
+import { isLockError } from "../errors/classify.js";
 import { monotonicNow } from "../time/clock.js";
 import { delay } from "../time/delay.js";
 import { onAbort } from "../time/on-abort.js";

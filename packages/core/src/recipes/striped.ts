@@ -5,14 +5,10 @@ import type { AcquireOptions } from "../api/options.js";
 import { parseSectionArguments, type SectionArguments } from "../client/section-arguments.js";
 import { checkDuration, checkFields, checkSignal } from "../contract/check.js";
 import { checkKey, checkTextBefore } from "../contract/text.js";
-import {
-  isLockError,
-  isRetryable,
-  LockBackendError,
-  LockConfigError,
-  type LockError,
-  LockTimeoutError,
-} from "../errors/errors.js";
+import { isLockError, isRetryable } from "../errors/classify.js";
+import { LockConfigError } from "../errors/config-error.js";
+import { LockBackendError, LockTimeoutError } from "../errors/errors.js";
+import type { LockError } from "../errors/lock-error.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { LatencyEstimate } from "../time/latency-estimate.js";

@@ -67,12 +67,10 @@ export {
 } from "../contract/text.js";
 export {
   /** @deprecated Use `asLockError` of `@dlock/core/adapter`. */
-  asLockError,
-  /** @deprecated Use `hadNoEffect` of `@dlock/core/adapter`. */
-  hadNoEffect,
-  /** @deprecated Use `isRetryable` of `@dlock/core/adapter`. */
+  asLockError /** @deprecated Use `hadNoEffect` of `@dlock/core/adapter`. */,
+  hadNoEffect /** @deprecated Use `isRetryable` of `@dlock/core/adapter`. */,
   isRetryable,
-} from "../errors/errors.js";
+} from "../errors/classify.js";
 export {
   /** @deprecated Use `backoff` of `@dlock/core/adapter`. */
   backoff,

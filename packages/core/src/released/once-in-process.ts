@@ -2,7 +2,7 @@ import type { Lock } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import type { TryOptions } from "../api/options.js";
 import { ScopedLocks } from "../client/scoped-locks.js";
-import { isLockError } from "../errors/errors.js";
+import { isLockError } from "../errors/classify.js";
 
 /** The `Locks` that have already emitted the `ONCE_IN_PROCESS` warning. */
 const warned = new WeakSet<Locks>();

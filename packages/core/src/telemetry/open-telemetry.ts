@@ -1,4 +1,4 @@
-import { isLockError } from "../errors/errors.js";
+import { isLockError } from "../errors/classify.js";
 
 /** The attributes of a measurement or a span. */
 export type Attributes = Record<string, string>;

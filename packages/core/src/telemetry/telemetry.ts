@@ -1,6 +1,6 @@
 import type { CallInfo, LockEventName, LockListener, LockListeners } from "../api/events.js";
 import { checkFields, checkOneOf } from "../contract/check.js";
-import { LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
 import { KeyPatterns } from "./key-patterns.js";
 import { metricListeners } from "./metrics.js";
 import type { MeterLike, TracerLike } from "./open-telemetry.js";

@@ -1,5 +1,5 @@
 import type { Signal } from "../contract/signal.js";
-import { asLockError, hadNoEffect, isRetryable } from "../errors/errors.js";
+import { asLockError, hadNoEffect, isRetryable } from "../errors/classify.js";
 import { monotonicNow } from "./clock.js";
 import { backoff, delay } from "./delay.js";
 import { onAbort } from "./on-abort.js";

@@ -1,7 +1,7 @@
 import type { Admission } from "../admission/admission.js";
 import type { Priority, Sender, Turn } from "../admission/backlog.js";
 import type { Slot } from "../admission/request-window.js";
-import { asLockError } from "../errors/errors.js";
+import { asLockError } from "../errors/classify.js";
 import type { Waiter } from "./waiter.js";
 
 /** A call that waits in the backlog for its first attempt. It has no claim yet, so giving up costs no request. */

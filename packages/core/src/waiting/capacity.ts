@@ -1,5 +1,6 @@
 import type { HoldCapacity, LockProvider } from "../contract/provider.js";
-import { LockBackendError, LockConfigError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
+import { LockBackendError } from "../errors/errors.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";

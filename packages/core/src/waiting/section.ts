@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { LockRequest } from "../api/lock-request.js";
-import { LockConfigError, LockReentryError } from "../errors/errors.js";
+import { LockConfigError } from "../errors/config-error.js";
+import { LockReentryError } from "../errors/errors.js";
 import { downgradeForReaders } from "../holds/downgrade.js";
 import type { HoldContext } from "../holds/hold-context.js";
 import type { Hold } from "../holds/hold.js";

@@ -1,7 +1,8 @@
 import { overloadError } from "../admission/admission-errors.js";
 import type { SetProgress } from "../api/part-of-set.js";
 import type { HoldCapacity } from "../contract/provider.js";
-import { asLockError, type LockBackendError } from "../errors/errors.js";
+import { asLockError } from "../errors/classify.js";
+import type { LockBackendError } from "../errors/errors.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import type { Hold } from "../holds/hold.js";
 import type { LockHandle } from "../holds/lock-handle.js";

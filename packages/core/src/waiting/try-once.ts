@@ -1,6 +1,6 @@
 import type { Admission } from "../admission/admission.js";
 import type { Slot } from "../admission/request-window.js";
-import { asLockError, hadNoEffect, isRetryable } from "../errors/errors.js";
+import { asLockError, hadNoEffect, isRetryable } from "../errors/classify.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import { monotonicNow } from "../time/clock.js";
 import type { Waiter } from "./waiter.js";

@@ -3,7 +3,7 @@ import type { Guarantees } from "../../contract/guarantees.js";
 import type { HolderStatus, LockStatus } from "../../contract/lock-status.js";
 import { type LockProvider, reportsWaiters } from "../../contract/provider.js";
 import { checkText } from "../../contract/text.js";
-import { LockConfigError } from "../../errors/errors.js";
+import { LockConfigError } from "../../errors/config-error.js";
 import {
   canRaise,
   checkProvider,

@@ -1,5 +1,5 @@
 import type { LockProvider, ProviderContext } from "../../contract/provider.js";
-import { isLockError, isRetryable } from "../../errors/errors.js";
+import { isLockError, isRetryable } from "../../errors/classify.js";
 import { messageOf } from "../../errors/masked.js";
 import { monotonicNow } from "../../time/clock.js";
 import { noReplyError, withDeadline } from "../../time/with-deadline.js";

@@ -1,5 +1,6 @@
 import type { LockProvider } from "../../contract/provider.js";
-import { hadNoEffect, isRetryable, LockBackendError } from "../../errors/errors.js";
+import { hadNoEffect, isRetryable } from "../../errors/classify.js";
+import { LockBackendError } from "../../errors/errors.js";
 import { messageOf } from "../../errors/masked.js";
 import { monotonicNow } from "../../time/clock.js";
 import type { MemberHealth } from "./member-health.js";

@@ -5,7 +5,8 @@ import type { Guarantees } from "../../contract/guarantees.js";
 import { markTag } from "../../contract/mark-key.js";
 import type { InspectOptions, LockProvider, ProviderNotice } from "../../contract/provider.js";
 import { checkKey, checkText } from "../../contract/text.js";
-import { LockBackendError, LockConfigError } from "../../errors/errors.js";
+import { LockConfigError } from "../../errors/config-error.js";
+import { LockBackendError } from "../../errors/errors.js";
 import { monotonicNow } from "../../time/clock.js";
 import { withDeadline } from "../../time/with-deadline.js";
 import {

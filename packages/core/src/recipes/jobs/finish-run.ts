@@ -6,7 +6,7 @@ import { newClaimId } from "../../contract/claim-request.js";
 import { isLease } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import { markKeyOf } from "../../contract/mark-key.js";
-import { isRetryable } from "../../errors/errors.js";
+import { isRetryable } from "../../errors/classify.js";
 import type { Hold } from "../../holds/hold.js";
 import { LockHandle } from "../../holds/lock-handle.js";
 import { backoff, delay } from "../../time/delay.js";

@@ -1,6 +1,6 @@
 import { checkDuration, checkExpiry, checkFields, checkOneOf, checkTtl, maxTimerMs } from "../../contract/check.js";
 import { checkText } from "../../contract/text.js";
-import { LockConfigError } from "../../errors/errors.js";
+import { LockConfigError } from "../../errors/config-error.js";
 import { defaultBackendTimeout } from "../../time/with-deadline.js";
 
 /** The minimum value of `every`. */

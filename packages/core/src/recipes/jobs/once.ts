@@ -2,7 +2,7 @@ import type { Locks, Task } from "../../api/locks.js";
 import { ScopedLocks } from "../../client/scoped-locks.js";
 import { maxTimerMs } from "../../contract/check.js";
 import { checkKey } from "../../contract/text.js";
-import { LockConfigError } from "../../errors/errors.js";
+import { LockConfigError } from "../../errors/config-error.js";
 import { monotonicNow } from "../../time/clock.js";
 import type { RunSpan } from "./finished-mark.js";
 import { checkOnce, type OnceOptions, type OnceSettings } from "./once-options.js";

@@ -4,7 +4,7 @@ import { type TryPlan, tryPlan } from "../../api/try-plan.js";
 import { awaitConfirmation } from "../../claims/background-releases.js";
 import { ScopedLocks } from "../../client/scoped-locks.js";
 import { guaranteesOfKey } from "../../combinators/combined-guarantees.js";
-import { hadNoEffect, isRetryable } from "../../errors/errors.js";
+import { hadNoEffect, isRetryable } from "../../errors/classify.js";
 import { LockHandle } from "../../holds/lock-handle.js";
 import { endsWithProcess, tryInProcess } from "../../released/once-in-process.js";
 import { backoff, delay } from "../../time/delay.js";

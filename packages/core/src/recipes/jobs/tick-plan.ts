@@ -1,7 +1,8 @@
 import type { Refusal, TryPlan } from "../../api/try-plan.js";
 import { guaranteesOfKey, isDecidedByVote } from "../../combinators/combined-guarantees.js";
 import type { HolderStatus } from "../../contract/lock-status.js";
-import { isRetryable, LockBackendError } from "../../errors/errors.js";
+import { isRetryable } from "../../errors/classify.js";
+import { LockBackendError } from "../../errors/errors.js";
 import { messageOf } from "../../errors/masked.js";
 import { monotonicNow } from "../../time/clock.js";
 import { backoff, delay } from "../../time/delay.js";

@@ -7,7 +7,7 @@ import { checkFields } from "../../contract/check.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { HolderStatus } from "../../contract/lock-status.js";
 import { checkText, prefixedKey } from "../../contract/text.js";
-import { LockConfigError } from "../../errors/errors.js";
+import { LockConfigError } from "../../errors/config-error.js";
 import { ticketLabel } from "../../holds/ticket-transfer.js";
 import { acquireForId } from "./acquire-for-id.js";
 import { releaseForId } from "./release-for-id.js";

@@ -1,5 +1,5 @@
 import { checkKey } from "../../contract/text.js";
-import { LockConfigError } from "../../errors/errors.js";
+import { LockConfigError } from "../../errors/config-error.js";
 
 /** The id comes last and has a fixed length, so that a truncated ticket is malformed instead of naming another key. */
 const ticketPattern = /^dlock-ticket1\.([\w-]+)\.([\da-f]{32})$/;

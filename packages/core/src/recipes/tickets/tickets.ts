@@ -3,7 +3,7 @@ import type { Lock } from "../../api/lock.js";
 import type { Locks, Task } from "../../api/locks.js";
 import type { TryOptions } from "../../api/options.js";
 import { checkFields, maxTimerMs, minTtlMs } from "../../contract/check.js";
-import { LockConfigError } from "../../errors/errors.js";
+import { LockConfigError } from "../../errors/config-error.js";
 import { LockHandle } from "../../holds/lock-handle.js";
 import { ticketLabel } from "../../holds/ticket-transfer.js";
 import { newTicketId, restOfTickMs, tickUntilOf } from "./job-ticket.js";
