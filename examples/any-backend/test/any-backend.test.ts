@@ -31,7 +31,7 @@ async function run(config: (folder: string) => Config, processes = 2): Promise<v
 }
 
 /** Stops the server when the test is over. */
-async function opened<Server extends { readonly stop: () => Promise<unknown> }>(opening: Promise<Server>) {
+async function stopAfterTest<Server extends { readonly stop: () => Promise<unknown> }>(opening: Promise<Server>) {
   const server = await opening;
   onTestFinished(async () => void (await server.stop()));
   return server;
@@ -59,7 +59,7 @@ describe("the same program sells each unit once, and a program that never calls 
     })));
 
   test.runIf(isSelected("redis"))("on Redis, and on a quorum of five", async () => {
-    const [redis, quorum] = await Promise.all([opened(openRedis()), opened(startRedisQuorum(5))]);
+    const [redis, quorum] = await Promise.all([stopAfterTest(openRedis()), stopAfterTest(startRedisQuorum(5))]);
     const majority = `redis+quorum://${quorum.nodes.map(({ host, port }) => `${host}:${port}`).join(",")}`;
     await run(() => only(redis.url));
     await run(() => only(majority));
@@ -68,7 +68,7 @@ describe("the same program sells each unit once, and a program that never calls 
   });
 
   test.runIf(isSelected("zookeeper"))("on ZooKeeper", async () => {
-    const zookeeper = await opened(openZooKeeper());
+    const zookeeper = await stopAfterTest(openZooKeeper());
     await run(() => only(`${zookeeper.url}/any-backend`));
     await exitsWithoutClose(`${zookeeper.url}/any-backend`);
   });
@@ -78,7 +78,7 @@ describe("the same program sells each unit once, and a program that never calls 
     ["mariadb", openMariadb, ["for-update"], ["strategy=version", "strategy=advisory"]],
   ] as const) {
     test.runIf(isSelected(name))(`on ${name}, with ${strategies.join(" and ")}`, async () => {
-      const database = await opened(open());
+      const database = await stopAfterTest(open());
       for (const strategy of strategies) {
         await run(() => ({ backends: { main: { url: database.url, strategy } } }));
       }
@@ -87,7 +87,7 @@ describe("the same program sells each unit once, and a program that never calls 
   }
 
   test.runIf(isSelected("redis"))("on routes, and in the middle of a migration", async () => {
-    const redis = await opened(openRedis());
+    const redis = await stopAfterTest(openRedis());
     const backends = (folder: string) => ({ fast: redis.url, file: `sqlite:${folder}/locks.db` });
     await run((folder) => ({ backends: backends(folder), default: "file", routes: { "stock:*": "fast" } }));
     await run((folder) => ({

@@ -36,7 +36,9 @@ export function folder(): string {
 export const sqlite = () => `sqlite:${folder()}/locks.db`;
 
 /** Stops the server when the test finishes. */
-export async function opened<Server extends { readonly stop: () => Promise<unknown> }>(opening: Promise<Server>) {
+export async function stopAfterTest<Server extends { readonly stop: () => Promise<unknown> }>(
+  opening: Promise<Server>,
+) {
   const server = await opening;
   onTestFinished(async () => void (await server.stop()));
   return server;

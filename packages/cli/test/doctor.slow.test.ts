@@ -10,7 +10,7 @@ import {
   startRedisSentinel,
 } from "@dlock/testbed";
 import { afterAll, expect, test } from "vitest";
-import { dlock, folder, opened, sqlite } from "./dlock.js";
+import { dlock, folder, sqlite, stopAfterTest } from "./dlock.js";
 import * as servers from "./misconfigured-servers.js";
 
 /** A URL, the contents of a configuration file, or `undefined` if this machine cannot run such a server. */
@@ -25,7 +25,7 @@ const [trusting, certified] = [{ ca }, { ca, ...servers.certificate }];
 const healthy = /^ok +rights /;
 
 async function quorumWithout(dead: number) {
-  const { nodes } = await opened(startRedisQuorum(3));
+  const { nodes } = await stopAfterTest(startRedisQuorum(3));
   for (const node of nodes.slice(0, dead)) await node.server.kill();
   return `redis+quorum://${nodes.map(({ host, port }) => `${host}:${port}`).join(",")}`;
 }
@@ -89,12 +89,12 @@ const onRedis: readonly Row[] = [
       () => servers.redisUser("resetkeys", "~dlock:*", "~{*}:dlock:*", "resetchannels", "&dlock1.*"),
     ],
     ["NO_CHANNEL", "no SUBSCRIBE", /^warn +waiting .*\+subscribe/, () => servers.redisUser("-subscribe")],
-    ["", "nothing in a cluster", healthy, async () => (await opened(startRedisCluster(2))).url],
+    ["", "nothing in a cluster", healthy, async () => (await stopAfterTest(startRedisCluster(2))).url],
     [
       "",
       "nothing in a cluster, with node-redis",
       healthy,
-      async () => `${(await opened(startRedisCluster(2))).url}?driver=node-redis`,
+      async () => `${(await stopAfterTest(startRedisCluster(2))).url}?driver=node-redis`,
     ],
     ["NO_CHANNEL", "no PUBLISH", /^warn +waiting .*\+publish/, () => servers.redisUser("-publish")],
     [
@@ -142,7 +142,7 @@ const onRedis: readonly Row[] = [
       "the announced address of one node",
       /^fail +reachable .*which the cluster announces.*announce addresses/,
       async () => {
-        const { nodes } = await opened(startRedisCluster(2, { "cluster-node-timeout": "60000" }));
+        const { nodes } = await stopAfterTest(startRedisCluster(2, { "cluster-node-timeout": "60000" }));
         await nodes[1]!.client.config("SET", "cluster-announce-port", await freePort());
         const announced = async () => String(await nodes[0]!.client.cluster("NODES"));
         await expect.poll(announced, { timeout: 60_000 }).not.toContain(`:${nodes[1]!.port}@`);
@@ -154,7 +154,7 @@ const onRedis: readonly Row[] = [
       "an address of a sentinel",
       /^fail +reachable .*which the sentinels name.*announce addresses/,
       async () => {
-        const { sentinel } = await opened(startRedisSentinel());
+        const { sentinel } = await stopAfterTest(startRedisSentinel());
         await sentinel.client.call("SENTINEL", "MONITOR", "lost", "127.0.0.1", await freePort(), 1);
         return `redis+sentinel://127.0.0.1:${sentinel.port}/lost`;
       },
@@ -170,7 +170,7 @@ const onRedis: readonly Row[] = [
       "a member that refuses",
       /^warn +reachable .*password/,
       async () => {
-        const { nodes } = await opened(startRedisQuorum(3));
+        const { nodes } = await stopAfterTest(startRedisQuorum(3));
         await nodes[0]!.client.config("SET", "requirepass", "secret");
         return `redis+quorum://${nodes.map(({ host, port }) => `${host}:${port}`).join(",")}`;
       },
@@ -274,7 +274,7 @@ const onPostgres: readonly Row[] = [
   ),
 ];
 
-const pooled = async (rest: string) => (await opened(startPgbouncer(await servers.postgres()))).url + rest;
+const pooled = async (rest: string) => (await stopAfterTest(startPgbouncer(await servers.postgres()))).url + rest;
 const onPgbouncer: readonly Row[] = [
   ["", "nothing", /^ok +pooler .*works behind it/, () => pooled("")],
   ["LOCK_CONFIG", "a strategy that needs its connection", /^fail .*pooler/, () => pooled("?strategy=advisory")],
@@ -287,7 +287,7 @@ const onMariadb: readonly Row[] = [
     "a read-only server",
     /^fail .*read-only/,
     async () => {
-      const server = await opened(startMariadb());
+      const server = await stopAfterTest(startMariadb());
       await servers.withTables(server.url);
       await server.query("SET GLOBAL read_only = 1");
       return server.url;

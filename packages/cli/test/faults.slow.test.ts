@@ -9,11 +9,11 @@ import {
   openZooKeeper,
   startRedis,
 } from "@dlock/testbed";
-import { requestFor, win } from "@dlock/testbed/kit";
+import { acquireClaim, requestFor } from "@dlock/testbed/kit";
 import { zookeeperProvider } from "@dlock/zookeeper";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { tableOfPs } from "../src/processes/process-table.js";
-import { dlock, folder, printLivePids, opened, program, sqlite, start, ignoringSigterm } from "./dlock.js";
+import { dlock, folder, ignoringSigterm, printLivePids, program, sqlite, start, stopAfterTest } from "./dlock.js";
 
 const isAll = Boolean(process.env["DLOCK_TEST_ALL"]);
 const rounds = isAll ? 25 : 1;
@@ -25,7 +25,7 @@ interface Target {
 }
 
 async function onServer(opening: Promise<Required<Target> & { stop(): Promise<unknown> }>, rest = ""): Promise<Target> {
-  const server = await opened(opening);
+  const server = await stopAfterTest(opening);
   const link = async () => {
     const proxy = await server.link();
     return { url: proxy.url + rest, freeze: () => proxy.freeze() };
@@ -106,7 +106,7 @@ test.each(byConnection.slice(0, isAll ? undefined : 1).filter(([name]) => isSele
 );
 
 test.runIf(isSelected("redis"))("the watcher inherits no connection if the lock is a lease", async () => {
-  const { url, client } = await opened(startRedis());
+  const { url, client } = await stopAfterTest(startRedis());
   const running = start(url, "run", "k", "--ttl", "5m", "--", "sh", "-c", 'trap "" TERM; echo $$ began; exec sleep 60');
   await running.printed("began");
   onTestFinished(() => void process.kill(Number.parseInt(running.output.stdout), "SIGKILL"));
@@ -134,7 +134,7 @@ test.runIf(isSelected("zookeeper"))(
     const provider = zookeeperProvider({ url });
     onTestFinished(() => provider.close());
     const claim = provider.claim(requestFor("k", { owner: "web:1" }));
-    const fencingToken = await win(claim);
+    const fencingToken = await acquireClaim(claim);
     await claim.raise!(fencingToken + 1_000_000n);
     const release = (...args: string[]) => dlock(url, "release", "k", "--yes", ...args);
     const [plain, json] = await Promise.all([

@@ -2,7 +2,7 @@ import { type BackendSource, createLocks, type Locks } from "@dlock/core";
 import { isSelected, openRedis, openZooKeeper, startMariadb, startPostgres, startRedisQuorum } from "@dlock/testbed";
 import { sleep, until } from "@dlock/testbed/kit";
 import { expect, onTestFinished, test } from "vitest";
-import { opened, sqlite } from "./dlock.js";
+import { sqlite, stopAfterTest } from "./dlock.js";
 
 const isAll = Boolean(process.env["DLOCK_TEST_ALL"]);
 const releases = isAll ? 1_000 : 8;
@@ -11,7 +11,7 @@ const keysOf = (name: string) => Math.min(releases, /for-update|advisory/.test(n
 const ttl = 3_000;
 
 const database = (open: typeof startPostgres, limit: Record<string, string>, strategy: string) => async () => ({
-  url: (await opened(open(limit))).url,
+  url: (await stopAfterTest(open(limit))).url,
   strategy,
   ...(strategy !== "version" && { connections: keysOf(strategy) + 5 }),
 });
@@ -23,10 +23,10 @@ const backends: readonly (readonly [
 ])[] = [
   ["memory", undefined, async () => "memory:forced"],
   ["sqlite", undefined, async () => sqlite()],
-  ["redis", "redis", async () => (await opened(openRedis())).url],
-  ["quorum", "redis", async () => ({ quorum: (await opened(startRedisQuorum(3))).nodes.map(({ url }) => url) })],
-  ["migrate", "redis", async () => ({ migrate: { from: sqlite(), to: (await opened(openRedis())).url } })],
-  ["zookeeper", "zookeeper", async () => `${(await opened(openZooKeeper())).url}/forced?sessionTimeout=4000`],
+  ["redis", "redis", async () => (await stopAfterTest(openRedis())).url],
+  ["quorum", "redis", async () => ({ quorum: (await stopAfterTest(startRedisQuorum(3))).nodes.map(({ url }) => url) })],
+  ["migrate", "redis", async () => ({ migrate: { from: sqlite(), to: (await stopAfterTest(openRedis())).url } })],
+  ["zookeeper", "zookeeper", async () => `${(await stopAfterTest(openZooKeeper())).url}/forced?sessionTimeout=4000`],
   ...["version", "for-update", "advisory"].flatMap((strategy) => [
     [`postgres ${strategy}`, "postgres", database(startPostgres, many, strategy)] as const,
     [`mariadb ${strategy}`, "mariadb", database(startMariadb, many, strategy)] as const,

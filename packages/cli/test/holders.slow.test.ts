@@ -2,15 +2,15 @@ import { hostname } from "node:os";
 import { createLocks } from "@dlock/core";
 import { isSelected, openPostgres, openRedis, openZooKeeper } from "@dlock/testbed";
 import { expect, test } from "vitest";
-import { dlock, opened, sqlite } from "./dlock.js";
+import { dlock, sqlite, stopAfterTest } from "./dlock.js";
 import { shell, skipWithout } from "./shell.js";
 
 const backends = [
   ["sqlite", "", async () => sqlite()],
-  ["redis", "", async () => (await opened(openRedis())).url],
-  ["postgres", "", async () => (await opened(openPostgres())).url],
-  ["postgres", "?strategy=advisory", async () => (await opened(openPostgres())).url],
-  ["zookeeper", "/holders", async () => (await opened(openZooKeeper())).url],
+  ["redis", "", async () => (await stopAfterTest(openRedis())).url],
+  ["postgres", "", async () => (await stopAfterTest(openPostgres())).url],
+  ["postgres", "?strategy=advisory", async () => (await stopAfterTest(openPostgres())).url],
+  ["zookeeper", "/holders", async () => (await stopAfterTest(openZooKeeper())).url],
 ] as const;
 
 test.each(backends.filter(([name]) => name === "sqlite" || isSelected(name)))(
@@ -25,7 +25,7 @@ test.each(backends.filter(([name]) => name === "sqlite" || isSelected(name)))(
 );
 
 test.runIf(isSelected("postgres"))("on postgres, inspect names the process that waits", async () => {
-  const { url } = await opened(openPostgres());
+  const { url } = await stopAfterTest(openPostgres());
   await using locks = await createLocks(url);
   const lock = await locks.acquire("awaited");
   const waiting = locks.withLock("awaited", () => {});

@@ -20,7 +20,7 @@ import {
   zookeeperTls,
 } from "@dlock/testbed";
 import { onTestFinished } from "vitest";
-import { folder, opened } from "./dlock.js";
+import { folder, stopAfterTest } from "./dlock.js";
 
 /** Loads a driver from the testbed's dependencies. */
 const driver = createRequire(new URL("../../testbed/", import.meta.url));
@@ -39,7 +39,7 @@ export const certificate = await authority.issue();
 const unique = () => `n${crypto.randomUUID().slice(0, 8)}`;
 
 export const redis = shared(() => startRedis({ appendonly: "yes" }));
-export const ownRedis = (...args: Parameters<typeof startRedis>) => opened(startRedis(...args));
+export const ownRedis = (...args: Parameters<typeof startRedis>) => stopAfterTest(startRedis(...args));
 
 export async function redisUser(...permissions: string[]) {
   const [{ client, url }, name] = [await redis(), unique()];
@@ -95,7 +95,7 @@ export const mariadbUser = async (requires: "NONE" | "SSL" | "X509") =>
 
 export async function galeraNode() {
   const config = await galeraConfig();
-  return config && (await opened(startMariadb(config))).url;
+  return config && (await stopAfterTest(startMariadb(config))).url;
 }
 
 /** Debian has no MySQL, so a proxy rewrites the query to read another MariaDB variable that is OFF. */

@@ -1,13 +1,13 @@
 import { createLocks } from "@dlock/core";
 import { isSelected, openPostgres, openRedis, openZooKeeper } from "@dlock/testbed";
 import { describe, expect, test } from "vitest";
-import { dlock, opened, sqlite, start } from "./dlock.js";
+import { dlock, sqlite, start, stopAfterTest } from "./dlock.js";
 
 const backends = [
   ["sqlite", async () => sqlite()],
-  ["redis", async () => (await opened(openRedis())).url],
-  ["postgres", async () => (await opened(openPostgres())).url],
-  ["zookeeper", async () => `${(await opened(openZooKeeper())).url}/once`],
+  ["redis", async () => (await stopAfterTest(openRedis())).url],
+  ["postgres", async () => (await stopAfterTest(openPostgres())).url],
+  ["zookeeper", async () => `${(await stopAfterTest(openZooKeeper())).url}/once`],
 ] as const;
 
 describe.each(backends.filter(([name]) => name === "sqlite" || isSelected(name)))("on %s", (name, open) => {

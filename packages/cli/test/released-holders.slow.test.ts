@@ -2,12 +2,12 @@ import { createLocks } from "@dlock/core";
 import { isSelected, openRedis, openZooKeeper, released, releases } from "@dlock/testbed";
 import { until } from "@dlock/testbed/kit";
 import { expect, test } from "vitest";
-import { opened, sqlite } from "./dlock.js";
+import { sqlite, stopAfterTest } from "./dlock.js";
 
 const targets = [
   ["sqlite", async () => sqlite()],
-  ["redis", async () => (await opened(openRedis())).url],
-  ["zookeeper", async () => `${(await opened(openZooKeeper())).url}/released`],
+  ["redis", async () => (await stopAfterTest(openRedis())).url],
+  ["zookeeper", async () => `${(await stopAfterTest(openZooKeeper())).url}/released`],
 ] as const;
 const earlier = releases.flatMap((release) => released(release) ?? []);
 

@@ -3,7 +3,7 @@ import type { Lock, LockProvider, Signal } from "@dlock/core";
 import { type Claim, type ClaimRequest, type LeaseClaim, monotonicNow } from "@dlock/core/adapter";
 import { memoryProvider } from "@dlock/core/memory";
 
-export { stall, useOwnTime } from "./virtual-time.js";
+export { stall, useVirtualTime } from "./virtual-time.js";
 
 export const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 

@@ -29,7 +29,7 @@ let reads = 0;
  * jumps to the next timer when everything waits. So a busy machine changes nothing, and a wait takes no time. It is not
  * for tests that wait for a server, a file or another process.
  */
-export function useOwnTime(): void {
+export function useVirtualTime(): void {
   let current: object | undefined;
   let restores: (() => void)[] = [];
   let fakeDate = Date;

@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 import { createLocks } from "@dlock/core";
 import { mongodbProvider } from "@dlock/mongodb";
 import { freePort, openMongoDB } from "@dlock/testbed";
-import { name, requestFor, soon } from "@dlock/testbed/kit";
+import { deadlineIn, name, requestFor } from "@dlock/testbed/kit";
 import { MongoClient } from "mongodb";
 import { createConnection, Mongoose } from "mongoose";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
@@ -112,11 +112,11 @@ describe("the application's client", () => {
         inUse -= 1;
       });
       const claim = providerFor(client).claim(requestFor(name()));
-      await claim.tryAcquire(soon());
+      await claim.tryAcquire(deadlineIn());
       await expect.poll(() => inUse).toBe(0);
 
       link.dropReplies();
-      await expect(claim.tryAcquire(soon(1_000))).rejects.toMatchObject({ retryable: true, noEffect: false });
+      await expect(claim.tryAcquire(deadlineIn(1_000))).rejects.toMatchObject({ retryable: true, noEffect: false });
       expect(inUse).toBe(1);
       await expect.poll(() => inUse).toBe(0);
     },
@@ -148,7 +148,7 @@ describe("a server that is down at first", () => {
     link.cut();
     const provider = providerFor(open(`${link.url}&serverSelectionTimeoutMS=200`));
     // Without `noEffect`, a scheduled job would not be retried during an outage.
-    const attempt = provider.claim(requestFor(name())).tryAcquire(soon(10_000));
+    const attempt = provider.claim(requestFor(name())).tryAcquire(deadlineIn(10_000));
     await expect(attempt).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true, noEffect: true });
     link.heal();
     await (await locksFor(provider)).withLock(name(), () => {});

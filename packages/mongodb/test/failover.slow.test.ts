@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { startMongoDBReplicaSet } from "@dlock/testbed";
-import { name, requestFor, soon } from "@dlock/testbed/kit";
+import { deadlineIn, name, requestFor } from "@dlock/testbed/kit";
 import { afterAll, afterEach, expect, onTestFinished, test } from "vitest";
 import { clientFor, locksFor, providerFor } from "./support.js";
 
@@ -12,7 +12,7 @@ afterEach(() => set.settle());
 test("a client that prefers secondaries still reads from the primary", async () => {
   const { client, commands } = clientFor(set.url, { readPreference: "secondary" });
   const provider = providerFor(client);
-  await provider.claim(requestFor(name())).tryAcquire(soon(30_000));
+  await provider.claim(requestFor(name())).tryAcquire(deadlineIn(30_000));
   await provider.inspect("any");
   expect(commands.map(({ commandName }) => commandName)).toContain("find");
   expect(new Set(commands.map(({ address }) => address)).size).toBe(1);
@@ -76,14 +76,14 @@ test("a primary that is cut off neither grants nor renews, even for a client wit
   const isolated = providerFor(clientFor(`${old.url}?directConnection=true&w=1`).client);
   const [heldKey, freeKey] = [name(), name()];
   const holders = [heldKey, name()].map((key) => isolated.claim(requestFor(key, { ttl: 600_000 })));
-  const [token = 0n] = await Promise.all(holders.map((holder) => holder.tryAcquire(soon(30_000))));
+  const [token = 0n] = await Promise.all(holders.map((holder) => holder.tryAcquire(deadlineIn(30_000))));
 
   const partition = set.around(old);
   partition.freeze();
   onTestFinished(() => partition.heal());
   const outcomes = await Promise.allSettled([
-    isolated.claim(requestFor(freeKey)).tryAcquire(soon(2_000)),
-    ...holders.map((holder) => holder.tryAcquire(soon(2_000))),
+    isolated.claim(requestFor(freeKey)).tryAcquire(deadlineIn(2_000)),
+    ...holders.map((holder) => holder.tryAcquire(deadlineIn(2_000))),
     ...holders.map((holder) => holder.renew(600_000)),
   ]);
   for (const outcome of outcomes) {

@@ -1,6 +1,6 @@
 import { acquirePermits } from "@dlock/core/recipes";
 import { openMongoDB } from "@dlock/testbed";
-import { name, requestFor, soon } from "@dlock/testbed/kit";
+import { deadlineIn, name, requestFor } from "@dlock/testbed/kit";
 import { afterAll, expect, test } from "vitest";
 import { clientFor, lockCommands, locksFor, providerFor } from "./support.js";
 
@@ -26,7 +26,7 @@ test("the readers of a key share their writes, and get increasing tokens", async
   const claims = Array.from({ length: 300 }, () => provider.claim(requestFor(key, { mode: "shared" })));
 
   commands.length = 0;
-  const tokens = await Promise.all(claims.map((claim) => claim.tryAcquire(soon(30_000))));
+  const tokens = await Promise.all(claims.map((claim) => claim.tryAcquire(deadlineIn(30_000))));
   expect(tokens.every((token = 0n, index) => token > (tokens[index - 1] ?? 0n))).toBe(true);
   expect(lockCommands(commands.splice(0))).toHaveLength(3);
   expect(await Promise.all(claims.map((claim) => claim.renew(60_000)))).not.toContain(false);
@@ -39,7 +39,7 @@ test("attempts that share a write each keep their own deadline and limit", { ret
   const provider = providerFor({ url });
   const key = name();
   const attempt = (owner: string, limit: number, ms = 30_000) =>
-    provider.claim(requestFor(key, { owner, limit, join: false })).tryAcquire(soon(ms));
+    provider.claim(requestFor(key, { owner, limit, join: false })).tryAcquire(deadlineIn(ms));
   const attempts = [attempt("late", 2, -1_000), attempt("a", 2), attempt("other", 3), attempt("b", 2), attempt("c", 2)];
   expect(await Promise.allSettled(attempts)).toMatchObject([
     { reason: { code: "LOCK_BACKEND" } },
@@ -84,7 +84,7 @@ test("the replies to a waiter do not contain the queue", async () => {
   const sizes: number[] = [];
   client.on("commandSucceeded", ({ reply }) => sizes.push(JSON.stringify(reply).length));
   const waiter = providerFor(client).claim(requestFor(await keyWithReaders(200), { join: true }));
-  await waiter.tryAcquire(soon(10_000));
+  await waiter.tryAcquire(deadlineIn(10_000));
   await waiter.waitTurn?.(new AbortController().signal);
 
   expect(waiter.holder).toBe("web-1");
@@ -115,7 +115,7 @@ test("a waiter in a long queue keeps its position for five seconds, whatever its
   const sentAt = Date.now();
   await providerFor({ url })
     .claim(requestFor(key, { ttl: 1_000 }))
-    .tryAcquire(soon(10_000));
+    .tryAcquire(deadlineIn(10_000));
   const document = await mongodb.client.db().collection("dlock").findOne({ key });
   expect(document?.["queue"][20].expiresAt - sentAt).toBeGreaterThan(4_500);
 });

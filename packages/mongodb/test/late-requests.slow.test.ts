@@ -1,5 +1,5 @@
 import { startMongoDB } from "@dlock/testbed";
-import { name, requestFor, soon } from "@dlock/testbed/kit";
+import { deadlineIn, name, requestFor } from "@dlock/testbed/kit";
 import type { CommandStartedEvent } from "mongodb";
 import { afterAll, expect, test } from "vitest";
 import { clientFor, providerFor } from "./support.js";
@@ -13,7 +13,7 @@ async function hold(count: number) {
   const provider = providerFor(client.db());
   const key = name();
   const holders = [key, name()].slice(0, count).map((each) => provider.claim(requestFor(each, { ttl: 3 * minute })));
-  const tryAcquire = () => Promise.all(holders.map((holder) => holder.tryAcquire(soon(minute))));
+  const tryAcquire = () => Promise.all(holders.map((holder) => holder.tryAcquire(deadlineIn(minute))));
   const renew = (ttl: number) => Promise.all(holders.map((holder) => holder.renew(ttl)));
   const remainingMs = async () => (await provider.inspect(key)).holders[0]?.expiresIn;
   await tryAcquire();

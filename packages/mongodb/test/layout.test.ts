@@ -1,5 +1,5 @@
 import { openMongoDB } from "@dlock/testbed";
-import { name, requestFor, soon } from "@dlock/testbed/kit";
+import { deadlineIn, name, requestFor } from "@dlock/testbed/kit";
 import { Binary } from "mongodb";
 import { afterAll, expect, test } from "vitest";
 import { fastTtlMonitor } from "./harness.js";
@@ -14,8 +14,8 @@ test("a lock is stored as LAYOUT.md describes it", async () => {
   const collection = name();
   const provider = providerFor({ url }, { collection });
   const holder = provider.claim(requestFor("order:é", { id: "a", owner: "web-1", ttl: 60_000 }));
-  const token = Number(await holder.tryAcquire(soon(10_000)));
-  await provider.claim(requestFor("order:é", { id: "b", owner: "web-2", join: true })).tryAcquire(soon(10_000));
+  const token = Number(await holder.tryAcquire(deadlineIn(10_000)));
+  await provider.claim(requestFor("order:é", { id: "b", owner: "web-2", join: true })).tryAcquire(deadlineIn(10_000));
 
   const since = new Date(token / 1_000);
   const expiresAt = new Date(since.getTime() + 60_000);
@@ -44,7 +44,7 @@ test("the update for a free lock stores the same document, and is not tried agai
   const provider = providerFor(client, { collection });
   await provider.connect();
   const join = (id: string) =>
-    provider.claim(requestFor("k", { id, owner: id, ttl: 60_000, join: true })).tryAcquire(soon(10_000));
+    provider.claim(requestFor("k", { id, owner: id, ttl: 60_000, join: true })).tryAcquire(deadlineIn(10_000));
   const token = Number(await join("$a"));
   const since = new Date(token / 1_000);
   const expiresAt = new Date(since.getTime() + 60_000);
@@ -78,7 +78,7 @@ test("keys that the collection's collation treats as equal are different locks",
 test.each(["$queue", "$$NOW", "$$REMOVE", "a.b", '{"$gt":""}'])("%s stays text as key, owner and id", async (text) => {
   const provider = providerFor({ url }, { collection: name() });
   const claim = provider.claim(requestFor(text, { id: text, owner: text }));
-  await claim.tryAcquire(soon(10_000));
+  await claim.tryAcquire(deadlineIn(10_000));
   expect(await claim.renew(60_000)).toBe(true);
   expect(await provider.inspect(text)).toMatchObject({ holders: [{ owner: text }] });
   await claim.release();
@@ -91,14 +91,14 @@ test.runIf(mongodb.server)("the TTL index removes only idle documents, and token
   const notices: unknown[] = [];
   const provider = providerFor({ url }, { collection: documents.collectionName, emit: (one) => notices.push(one) });
   const claims = ["held", "raised", "idle"].map((key) => provider.claim(requestFor(key)));
-  const [, , idleToken = 0n] = await Promise.all(claims.map((claim) => claim.tryAcquire(soon(10_000))));
+  const [, , idleToken = 0n] = await Promise.all(claims.map((claim) => claim.tryAcquire(deadlineIn(10_000))));
   expect(await claims[1]?.raise?.(2n ** 62n)).toBe(true);
   await claims[1]?.release();
   await claims[2]?.release();
 
   await expect.poll(() => documents.distinct("key")).toEqual(["held", "raised"]);
-  expect(await provider.claim(requestFor("idle")).tryAcquire(soon(10_000))).toBeGreaterThan(idleToken);
-  expect(await provider.claim(requestFor("raised")).tryAcquire(soon(10_000))).toBe(2n ** 62n + 1n);
+  expect(await provider.claim(requestFor("idle")).tryAcquire(deadlineIn(10_000))).toBeGreaterThan(idleToken);
+  expect(await provider.claim(requestFor("raised")).tryAcquire(deadlineIn(10_000))).toBe(2n ** 62n + 1n);
   expect(notices).toEqual([]);
 });
 
@@ -140,7 +140,7 @@ test("renewals that are due together share requests, and listing pages through a
     provider.claim(requestFor(`key-${index}`, { ttl: 300_000 })),
   );
   for (let start = 0; start < claims.length; start += 10) {
-    await Promise.all(claims.slice(start, start + 10).map((claim) => claim.tryAcquire(soon(10_000))));
+    await Promise.all(claims.slice(start, start + 10).map((claim) => claim.tryAcquire(deadlineIn(10_000))));
   }
 
   commands.length = 0;
@@ -158,7 +158,7 @@ test("in a batch of renewals, each hold of a key gets its own outcome and ttl", 
   const provider = providerFor({ url }, { collection: name() });
   const claims = ["a", "a", "a", "b", "c"].map((key) => provider.claim(requestFor(key, { mode: "shared" })));
   const tokens: bigint[] = [];
-  for (const claim of claims) tokens.push((await claim.tryAcquire(soon(10_000))) ?? 0n);
+  for (const claim of claims) tokens.push((await claim.tryAcquire(deadlineIn(10_000))) ?? 0n);
   await provider.evict("a", tokens[0] ?? 0n);
   await provider.revoke("a", tokens[1] ?? 0n);
 
@@ -171,10 +171,10 @@ test("in a batch of renewals, each hold of a key gets its own outcome and ttl", 
 test("in a batch of renewals, an id that holds two keys does not stand in for a hold that has ended", async () => {
   const provider = providerFor({ url }, { collection: name() });
   const evicted = provider.claim(requestFor("a", { id: "evicted" }));
-  await provider.evict("a", (await evicted.tryAcquire(soon(10_000))) ?? 0n);
+  await provider.evict("a", (await evicted.tryAcquire(deadlineIn(10_000))) ?? 0n);
   // A migration between two prefixes of one provider uses one id for two keys.
   const [onA, onB] = [provider.claim(requestFor("a", { id: "both" })), provider.claim(requestFor("b", { id: "both" }))];
-  await Promise.all([onA.tryAcquire(soon(10_000)), onB.tryAcquire(soon(10_000))]);
+  await Promise.all([onA.tryAcquire(deadlineIn(10_000)), onB.tryAcquire(deadlineIn(10_000))]);
 
   expect(await Promise.all([evicted.renew(60_000), onB.renew(60_000)])).toEqual([false, true]);
 });

@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import type { ProviderNotice } from "@dlock/core";
 import { startMongoDB } from "@dlock/testbed";
-import { name, requestFor, soon } from "@dlock/testbed/kit";
+import { deadlineIn, name, requestFor } from "@dlock/testbed/kit";
 import { MongoClient } from "mongodb";
 import { afterAll, expect, test } from "vitest";
 import { clientFor, locksFor, providerFor } from "./support.js";
@@ -51,7 +51,7 @@ test("a wrong password is not reported as a missing TTL index, and leaves nothin
   const url = urlAs(await createUser(["find"]), "hunter3");
   for (const where of [{ url }, clientFor(url).client]) {
     const provider = providerFor(where, { emit: (notice) => notices.push(notice) });
-    const attempt = provider.claim(requestFor("k")).tryAcquire(soon(10_000));
+    const attempt = provider.claim(requestFor("k")).tryAcquire(deadlineIn(10_000));
     await expect(attempt).rejects.toMatchObject({ retryable: false, noEffect: true });
   }
   expect(notices).toEqual([]);

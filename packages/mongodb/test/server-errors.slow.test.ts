@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { acquireById, releaseById } from "@dlock/core/recipes";
 import { startMongoDB } from "@dlock/testbed";
-import { name, requestFor, soon, until } from "@dlock/testbed/kit";
+import { deadlineIn, name, requestFor, until } from "@dlock/testbed/kit";
 import type { Document } from "mongodb";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { survivesStalledRelease } from "./stalled-release.js";
@@ -24,18 +24,18 @@ async function failWrites(failure: Document): Promise<void> {
 test("a write whose write concern fails is neither a grant nor a renewal", async () => {
   const provider = providerFor({ url });
   const [first, second] = [provider.claim(requestFor(name())), provider.claim(requestFor(name()))];
-  await Promise.all([first.tryAcquire(soon()), second.tryAcquire(soon())]);
+  await Promise.all([first.tryAcquire(deadlineIn()), second.tryAcquire(deadlineIn())]);
   await failWrites({ writeConcernError: { code: 64, errmsg: "waiting for replication timed out" } });
 
   const unknown = { status: "rejected", reason: { code: "LOCK_BACKEND", retryable: true, noEffect: false } };
-  const grant = provider.claim(requestFor(name())).tryAcquire(soon());
+  const grant = provider.claim(requestFor(name())).tryAcquire(deadlineIn());
   expect(await Promise.allSettled([grant, first.renew(20_000)])).toMatchObject([unknown, unknown]);
   expect(await Promise.allSettled([first.renew(20_000), second.renew(20_000)])).toMatchObject([unknown, unknown]);
 });
 
 test("a write that exceeds its time limit blames replication only while that is stalled", async () => {
   const provider = providerFor({ url });
-  const tryAcquire = () => provider.claim(requestFor(name())).tryAcquire(soon(10_000));
+  const tryAcquire = () => provider.claim(requestFor(name())).tryAcquire(deadlineIn(10_000));
   const timeLimit = { writeConcernError: { code: 50, errmsg: "operation exceeded time limit" } };
   await failWrites(timeLimit);
   await expect(tryAcquire()).rejects.toThrow("operation exceeded time limit");
@@ -52,7 +52,7 @@ test("a batch of renewals that a later renewal overtakes does not shorten the le
   const admin = mongodb.client.db("admin");
   const key = name();
   const [first, second] = [provider.claim(requestFor(key)), provider.claim(requestFor(name()))];
-  await Promise.all([first.tryAcquire(soon(10_000)), second.tryAcquire(soon(10_000))]);
+  await Promise.all([first.tryAcquire(deadlineIn(10_000)), second.tryAcquire(deadlineIn(10_000))]);
   const expiry = async (): Promise<number> => {
     const document = await mongodb.client.db().collection("dlock").findOne({ key });
     return Number(document?.["queue"][0].expiresAt);
@@ -112,7 +112,8 @@ test("a server that lacks a feature gives one clear error", async () => {
 
 test("a refusal with Atlas's error code says to name a database if the URL has none", async () => {
   await failWrites({ errorCode: 8000 });
-  const attempt = (where: string) => providerFor({ url: where }).claim(requestFor(name())).tryAcquire(soon(10_000));
+  const attempt = (where: string) =>
+    providerFor({ url: where }).claim(requestFor(name())).tryAcquire(deadlineIn(10_000));
   await expect(attempt(url.replace(/locks$/, ""))).rejects.toThrow(/Atlas refused.*Name your database in the URL/);
   await expect(attempt(url)).rejects.toThrow(/Check the user and its roles.$/);
 });
@@ -128,13 +129,13 @@ test("stalled attempts leave half of the pool to the application, and a connecti
   const { client, commands } = clientFor(url, { maxPoolSize: 8 });
   const providers = [providerFor(client), providerFor(client)] as const;
   const holders = [name(), name()].map((key) => providers[0].claim(requestFor(key)));
-  await Promise.all([providers[1].connect(), ...holders.map((holder) => holder.tryAcquire(soon(10_000)))]);
+  await Promise.all([providers[1].connect(), ...holders.map((holder) => holder.tryAcquire(deadlineIn(10_000)))]);
   await failWrites({ failCommands: ["findAndModify"], blockConnection: true, blockTimeMS: 10_000 });
 
   commands.length = 0;
   for (const provider of providers) {
     const claims = Array.from({ length: 10 }, () => provider.claim(requestFor(name())));
-    void Promise.allSettled(claims.map((claim) => claim.tryAcquire(soon(10_000))));
+    void Promise.allSettled(claims.map((claim) => claim.tryAcquire(deadlineIn(10_000))));
   }
   await expect.poll(() => lockCommands(commands).length).toBeGreaterThanOrEqual(3);
   expect(await Promise.all(holders.map((holder) => holder.renew(60_000)))).toEqual([true, true]);
@@ -145,7 +146,7 @@ test("stalled attempts leave half of the pool to the application, and a connecti
 test("a burst borrows the rest of a small pool, and returns it when the server stalls", async () => {
   const { client } = clientFor(url, { maxPoolSize: 5, minPoolSize: 5 });
   const provider = providerFor(client);
-  await provider.claim(requestFor(name())).tryAcquire(soon(10_000));
+  await provider.claim(requestFor(name())).tryAcquire(deadlineIn(10_000));
   let inUse = 0;
   client.on("connectionCheckedOut", () => (inUse += 1));
   client.on("connectionCheckedIn", () => (inUse -= 1));
@@ -154,7 +155,7 @@ test("a burst borrows the rest of a small pool, and returns it when the server s
   for (let count = 0; count < 300; count++) {
     provider
       .claim(requestFor(name()))
-      .tryAcquire(soon(10_000))
+      .tryAcquire(deadlineIn(10_000))
       .catch((error: Error) => errors.push(error.message));
   }
   await until(() => inUse >= 4);

@@ -1,6 +1,6 @@
 import { conformance, portion } from "@dlock/conformance";
 import { startMongoDBShardedCluster } from "@dlock/testbed";
-import { name, requestFor, soon } from "@dlock/testbed/kit";
+import { deadlineIn, name, requestFor } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { harnessOf, standaloneGuarantees } from "./harness.js";
 import { survivesStalledRelease } from "./stalled-release.js";
@@ -39,8 +39,8 @@ describe.runIf(hasShardClock)("through two routers", () => {
     const { client, commands } = clientFor(ahead.url, { writeConcern: { w: 1 } });
     const provider = providerFor(client.db("fresh"));
     expect(await provider.diagnose()).toMatchObject([{ message: expect.stringMatching(/^Sharded/) }, { level: "ok" }]);
-    const late = provider.claim(requestFor("k")).tryAcquire(soon(-1_000));
-    const inTime = provider.claim(requestFor("k")).tryAcquire(soon(10_000));
+    const late = provider.claim(requestFor("k")).tryAcquire(deadlineIn(-1_000));
+    const inTime = provider.claim(requestFor("k")).tryAcquire(deadlineIn(10_000));
     await expect(late).rejects.toMatchObject({ retryable: true });
     expect(await inTime).toBeDefined();
     const grant = commands.findLast(({ commandName }) => commandName === "findAndModify");
@@ -50,7 +50,7 @@ describe.runIf(hasShardClock)("through two routers", () => {
   test("a write whose write concern fails on the shard is neither a grant nor a renewal", async () => {
     const provider = providerFor({ url: ahead.url });
     const holders = [name(), name()].map((key) => provider.claim(requestFor(key)));
-    await Promise.all(holders.map((holder) => holder.tryAcquire(soon(10_000))));
+    await Promise.all(holders.map((holder) => holder.tryAcquire(deadlineIn(10_000))));
     const admin = cluster.shard.client.db("admin");
     const data = {
       failCommands: ["findAndModify", "update"],
@@ -64,7 +64,7 @@ describe.runIf(hasShardClock)("through two routers", () => {
     });
 
     const unknown = { reason: { message: expect.stringContaining("replication is stalled"), noEffect: false } };
-    const grant = provider.claim(requestFor(name())).tryAcquire(soon(10_000));
+    const grant = provider.claim(requestFor(name())).tryAcquire(deadlineIn(10_000));
     const renewals = holders.map((holder) => holder.renew(20_000));
     expect(await Promise.allSettled([grant, ...renewals])).toMatchObject([unknown, unknown, unknown]);
   });

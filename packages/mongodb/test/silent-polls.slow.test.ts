@@ -1,7 +1,7 @@
 import { createLocks } from "@dlock/core";
 import { mongodbProvider } from "@dlock/mongodb";
 import { openMongoDB } from "@dlock/testbed";
-import { name, requestFor, soon } from "@dlock/testbed/kit";
+import { deadlineIn, name, requestFor } from "@dlock/testbed/kit";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 
 const mongodb = await openMongoDB();
@@ -16,7 +16,7 @@ test("an unanswered poll counts as silence until the next attempt gets a reply",
   // A reader always polls with reads.
   const claim = provider.claim(requestFor(key, { mode: "shared" }));
   await provider.inspect(key);
-  expect(await claim.tryAcquire(soon())).toBeUndefined();
+  expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
 
   link.freeze();
   // The wait ends when the queue entry has to be renewed.
@@ -24,6 +24,6 @@ test("an unanswered poll counts as silence until the next attempt gets a reply",
   const { silentSince } = claim;
   link.heal();
   expect(silentSince).toBeTypeOf("number");
-  expect(await claim.tryAcquire(soon())).toBeUndefined();
+  expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
   expect(claim.silentSince).toBeUndefined();
 });

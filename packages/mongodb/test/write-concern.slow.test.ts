@@ -1,5 +1,5 @@
 import { type MongoDB, startMongoDB, startMongoDBReplicaSet } from "@dlock/testbed";
-import { name, requestFor, soon, until } from "@dlock/testbed/kit";
+import { deadlineIn, name, requestFor, until } from "@dlock/testbed/kit";
 import type { MongoClient } from "mongodb";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { clientFor, locksFor, providerFor } from "./support.js";
@@ -57,11 +57,11 @@ test.for([
 ])("$deployment confirms no grant or renewal before it is in the journal", async ({ url, servers }) => {
   const provider = providerFor({ url });
   const [first, second] = [provider.claim(requestFor(name())), provider.claim(requestFor(name()))];
-  await Promise.all([first.tryAcquire(soon(10_000)), second.tryAcquire(soon(10_000))]);
+  await Promise.all([first.tryAcquire(deadlineIn(10_000)), second.tryAcquire(deadlineIn(10_000))]);
   const resumes = await Promise.all(servers.map(({ client }) => pauseJournal(client)));
 
   const renewals = [first.renew(20_000), second.renew(20_000)];
-  const grant = provider.claim(requestFor(name())).tryAcquire(soon(1_000));
+  const grant = provider.claim(requestFor(name())).tryAcquire(deadlineIn(1_000));
   await expect(grant).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
   expect(await Promise.race([...renewals, Promise.resolve("pending")])).toBe("pending");
 
@@ -90,7 +90,7 @@ test("a member that was reached before its replica set was initiated gets majori
   await expect(provider.connect()).rejects.toMatchObject({ retryable: true });
 
   await initiate();
-  expect(await provider.claim(requestFor(name())).tryAcquire(soon())).toBeTruthy();
+  expect(await provider.claim(requestFor(name())).tryAcquire(deadlineIn())).toBeTruthy();
 
   const grant = commands.findLast(({ commandName }) => commandName === "findAndModify");
   expect(grant?.command["writeConcern"]).toMatchObject({ w: "majority", j: true });
@@ -108,7 +108,7 @@ test("without operationTime, a member's write counts unless another process took
     return reply;
   };
   const provider = providerFor(database);
-  const tryAcquire = () => provider.claim(requestFor(name())).tryAcquire(soon());
+  const tryAcquire = () => provider.claim(requestFor(name())).tryAcquire(deadlineIn());
   expect(await tryAcquire()).toBeTruthy();
 
   await moveLink(link, primary, client);
@@ -126,7 +126,7 @@ async function replaceServer(before: MongoDB, after: MongoDB, query = "") {
 
   await moveLink(link, after, client);
   const claim = provider.claim(requestFor(name()));
-  await expect(claim.tryAcquire(soon())).rejects.toMatchObject(roleChange);
+  await expect(claim.tryAcquire(deadlineIn())).rejects.toMatchObject(roleChange);
   return { claim, commands };
 }
 
@@ -135,7 +135,7 @@ test.for([
   { change: "leaves its replica set", before: primary, after: standalone, w: 1 },
 ])("after a server $change, a grant needs the new write concern", async ({ before, after, w }) => {
   const { claim, commands } = await replaceServer(before, after);
-  expect(await claim.tryAcquire(soon())).toBeTruthy();
+  expect(await claim.tryAcquire(deadlineIn())).toBeTruthy();
 
   const grant = commands.findLast(({ commandName }) => commandName === "findAndModify");
   expect(grant?.command["writeConcern"]).toMatchObject({ w, j: true });
@@ -144,7 +144,7 @@ test.for([
 test("a server that leaves the replica set of a direct connection grants no more locks", async () => {
   const { setName } = await primary.client.db("admin").command({ hello: 1 });
   const { claim } = await replaceServer(primary, standalone, `&replicaSet=${setName}`);
-  await expect(claim.tryAcquire(soon())).rejects.toThrow("Expected a replica set");
+  await expect(claim.tryAcquire(deadlineIn())).rejects.toThrow("Expected a replica set");
 });
 
 test("while replication stalls, calls name it as the cause, even those that get no connection", async () => {

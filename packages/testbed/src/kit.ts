@@ -1,2 +1,2 @@
-export { allowBackendError, assertNoOverlap, name, requestFor, win } from "./kit/claims.js";
-export { assertFasterThan, now, paced, sleep, soon, staysPending, took, until } from "./kit/time.js";
+export { acquireClaim, allowBackendError, assertNoOverlap, name, requestFor } from "./kit/claims.js";
+export { assertFasterThan, deadlineIn, now, paced, sleep, staysPending, took, until } from "./kit/time.js";

@@ -17,7 +17,7 @@ import { serverDefects } from "./server/server-defects.js";
 import { ticketDefects } from "./server/ticket-defects.js";
 import { sessionDefects } from "./sessions/session-defects.js";
 import { findUnexpectedResults } from "./unexpected-results.js";
-import { useVirtualTime } from "../model/virtual-time.js";
+import { useVirtualTimeWithoutStalls } from "../model/virtual-time.js";
 import { waitDefects } from "./waiting/wait-defects.js";
 
 const defects = Object.entries({
@@ -39,7 +39,7 @@ const defects = Object.entries({
 const unhandled = "faults/nothing-unhandled";
 
 describe("a provider", () => {
-  useVirtualTime();
+  useVirtualTimeWithoutStalls();
 
   for (const [index, [name, defect]] of defects.entries()) {
     test(`that ${name} fails the test for that defect and passes the others`, async () => {

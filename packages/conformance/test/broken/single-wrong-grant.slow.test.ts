@@ -3,9 +3,9 @@ import type { ClaimRequest } from "@dlock/core/adapter";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
 import { memoryHarness } from "../memory-harness.js";
-import { useVirtualTime } from "../model/virtual-time.js";
+import { useVirtualTimeWithoutStalls } from "../model/virtual-time.js";
 
-useVirtualTime();
+useVirtualTimeWithoutStalls();
 
 /** Returns a harness in which the claim that meets the nth refusal moves to an empty store, where it gets the lock. */
 function withWrongGrant(n: number): Harness {

@@ -2,10 +2,10 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { createLocks, type Locks } from "@dlock/core";
 import { once, withLocks, withPermits } from "@dlock/core/recipes";
 import { expect, test, vi } from "vitest";
-import { sleep, useOwnTime } from "../support.js";
+import { sleep, useVirtualTime } from "../support.js";
 import { errorsOf, keysOf, LimitedServer } from "./limited-server.js";
 
-useOwnTime();
+useVirtualTime();
 
 const task = (): void => {};
 const burst = (locks: Locks, count: number) => errorsOf(keysOf(count).map((key) => locks.withLock(key, task)));

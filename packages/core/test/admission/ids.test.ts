@@ -2,10 +2,10 @@ import { createLocks, LockBackendError, type LockProvider } from "@dlock/core";
 import type { Claim } from "@dlock/core/adapter";
 import { acquireById, extendById, releaseById } from "@dlock/core/recipes";
 import { expect, test } from "vitest";
-import { useOwnTime } from "../support.js";
+import { useVirtualTime } from "../support.js";
 import { callAtRates, errorsOf, keysOf, LimitedServer } from "./limited-server.js";
 
-useOwnTime();
+useVirtualTime();
 
 const ttl = 600_000;
 

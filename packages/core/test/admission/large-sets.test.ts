@@ -1,9 +1,9 @@
 import { createLocks } from "@dlock/core";
 import { expect, test } from "vitest";
-import { sleep, useOwnTime } from "../support.js";
+import { sleep, useVirtualTime } from "../support.js";
 import { keysOf, LimitedServer } from "./limited-server.js";
 
-useOwnTime();
+useVirtualTime();
 
 const keys = keysOf(400).toSorted();
 

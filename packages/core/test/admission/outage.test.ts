@@ -1,9 +1,9 @@
 import { createLocks, LockBackendError, type Locks } from "@dlock/core";
 import { expect, test } from "vitest";
-import { never, sleep, useOwnTime } from "../support.js";
+import { never, sleep, useVirtualTime } from "../support.js";
 import { errorsOf, keysOf, LimitedServer } from "./limited-server.js";
 
-useOwnTime();
+useVirtualTime();
 
 const refused = new LockBackendError("connect ECONNREFUSED", { retryable: true, noEffect: true });
 

@@ -1,9 +1,9 @@
 import { createLocks } from "@dlock/core";
 import { expect, test } from "vitest";
-import { sleep, useOwnTime } from "../support.js";
+import { sleep, useVirtualTime } from "../support.js";
 import { callAtRates, errorsOf, keysOf, LimitedServer } from "./limited-server.js";
 
-useOwnTime();
+useVirtualTime();
 
 test("a slow period that is over does not make a burst look doomed", async () => {
   const server = new LimitedServer(10_000, 2_000);

@@ -1,10 +1,10 @@
 import { createLocks } from "@dlock/core";
 import { migrate, observe, prefix, route } from "@dlock/core/combinators";
 import { expect, test } from "vitest";
-import { useOwnTime } from "../support.js";
+import { useVirtualTime } from "../support.js";
 import { errorsOf, keysOf, LimitedServer } from "./limited-server.js";
 
-useOwnTime();
+useVirtualTime();
 
 test("a dead route does not block a healthy one, also behind wrappers", async () => {
   const [dead, healthy] = [new LimitedServer(1_000), new LimitedServer(1_000)];

@@ -1,10 +1,10 @@
 import { createLocks, type LockBackendError } from "@dlock/core";
 import { withLocks } from "@dlock/core/recipes";
 import { expect, test, vi } from "vitest";
-import { sleep, useOwnTime } from "../support.js";
+import { sleep, useVirtualTime } from "../support.js";
 import { callAtRates, errorsOf, keysOf, LimitedServer } from "./limited-server.js";
 
-useOwnTime();
+useVirtualTime();
 
 const repeat = (rate: number, seconds: number): number[] => Array<number>(seconds).fill(rate);
 

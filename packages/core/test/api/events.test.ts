@@ -6,9 +6,9 @@ import { observe } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { WaiterGroup } from "../../src/waiting/waiter-group.js";
-import { faulty, request, sleep, until, useOwnTime } from "../support.js";
+import { faulty, request, sleep, until, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const names: LockEventName[] = [
   "contended",

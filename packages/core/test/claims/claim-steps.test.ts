@@ -1,8 +1,8 @@
 import { ClaimSteps, monotonicNow } from "@dlock/core/adapter";
 import { expect, test, vi } from "vitest";
-import { until, useOwnTime } from "../support.js";
+import { until, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const later = () => monotonicNow() + 60_000;
 

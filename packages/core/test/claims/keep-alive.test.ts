@@ -3,9 +3,9 @@ import { createLocks, LockBackendError, LockLostError } from "@dlock/core";
 import { Instant, monotonicNow, type SessionClaim, KeepAlive } from "@dlock/core/adapter";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { beforeEach, describe, expect, test, vi } from "vitest";
-import { deferred, faulty, never, request, sleep, useOwnTime } from "../support.js";
+import { deferred, faulty, never, request, sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 describe("a hold that is kept alive", () => {
   // These tests move the time themselves.

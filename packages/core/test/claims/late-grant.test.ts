@@ -1,9 +1,9 @@
 import { createLocks } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { beforeEach, describe, expect, test, vi } from "vitest";
-import { faulty, left, useOwnTime } from "../support.js";
+import { faulty, left, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 // These tests move the time themselves.
 beforeEach(() => void vi.setTimerTickMode("manual"));
 
@@ -16,9 +16,9 @@ describe("a grant whose lease is half over when its reply arrives", () => {
     const since = performance.now();
     const provider = faulty(
       {
-        tryAcquire: async (ask) => {
+        tryAcquire: async (send) => {
           const [ms, what] = answers[asked.push(performance.now() - since) - 1] ?? [0, "yes"];
-          const token = what === "yes" ? await ask() : undefined;
+          const token = what === "yes" ? await send() : undefined;
           await new Promise((resolve) => setTimeout(resolve, ms));
           if (what === "error") throw Object.assign(new Error("cut"), { retryable: true });
           return what === "never" ? new Promise<never>(() => {}) : token;

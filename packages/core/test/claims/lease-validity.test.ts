@@ -1,6 +1,6 @@
 import { type AcquireOptions, createLocks, LockBackendError, type LocksOptions } from "@dlock/core";
 import { beforeEach, describe, expect, test, vi } from "vitest";
-import { deferred, type Faults, faulty, left, useOwnTime } from "../support.js";
+import { deferred, type Faults, faulty, left, useVirtualTime } from "../support.js";
 
 interface Sent {
   /** ms since the lock was asked for. */
@@ -42,7 +42,7 @@ async function held(options: AcquireOptions, faults: Faults = {}) {
 /** The time up to which a lease that was asked for at `at` is trusted. */
 const end = (at: number, ttl: number): number => at + ttl * 0.99 - 2;
 
-useOwnTime();
+useVirtualTime();
 // These tests move the time themselves.
 beforeEach(() => void vi.setTimerTickMode("manual"));
 

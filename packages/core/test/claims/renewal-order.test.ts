@@ -1,9 +1,9 @@
 import { LockBackendError } from "@dlock/core";
 import { ClaimSteps, delay, monotonicNow } from "@dlock/core/adapter";
 import { expect, test } from "vitest";
-import { useOwnTime } from "../support.js";
+import { useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 function setUp() {
   const steps = new ClaimSteps("the test");

@@ -1,8 +1,8 @@
 import { createLocks } from "@dlock/core";
 import { expect, test } from "vitest";
-import { deferred, faulty, never, sleep, useOwnTime } from "../support.js";
+import { deferred, faulty, never, sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 test("a lock survives when all renewals vanish for 18 of its last 20 seconds", async () => {
   const silentUntil = performance.now() + 28_000;

@@ -1,8 +1,8 @@
 import { createLocks, LockLostError } from "@dlock/core";
 import { afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import { deferred, faulty, stall, useOwnTime } from "../support.js";
+import { deferred, faulty, stall, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 test("a stall that outlasts the lease is a loss, whatever the reply to a renewal or release that spans it", async () => {
   const provider = faulty({ renew: async (inner) => (stall(60), inner(10_000)) });

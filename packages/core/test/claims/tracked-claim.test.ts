@@ -1,9 +1,9 @@
 import { createLocks, LockBackendError } from "@dlock/core";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { expect, test, vi } from "vitest";
-import { deferred, faulty, never, sleep, until, useOwnTime } from "../support.js";
+import { deferred, faulty, never, sleep, until, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 test("a call abandoned in flight is undone, even when it succeeds late", async () => {
   const gate = deferred();

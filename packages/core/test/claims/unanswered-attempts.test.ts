@@ -1,9 +1,9 @@
 import { monotonicNow } from "@dlock/core/adapter";
 import { expect, test } from "vitest";
 import { UnansweredAttempts } from "../../src/claims/unanswered-attempts.js";
-import { useOwnTime } from "../support.js";
+import { useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 test("once the attempt with the latest deadline gets a reply, nothing waits for that deadline", async () => {
   const attempts = new UnansweredAttempts();

@@ -2,9 +2,9 @@ import { type AcquireOptions, createLocks, LockLostError, LockTimeoutError } fro
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { striped } from "@dlock/core/recipes";
 import { expect, test } from "vitest";
-import { faulty, sleep, until, useOwnTime } from "../support.js";
+import { faulty, sleep, until, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 test("acquires keys in a consistent order, without duplicates, and releases all of them", async () => {
   const locks = await createLocks("memory:");
@@ -168,9 +168,9 @@ test("keys on different backends are one set, in the order of the keys, all or n
 /** A backend whose answer to each request for a lock takes so many ms. */
 const slow = (ms: number) =>
   faulty({
-    tryAcquire: async (ask) => {
+    tryAcquire: async (send) => {
       await sleep(ms);
-      return ask();
+      return send();
     },
   });
 

@@ -1,9 +1,9 @@
 import { createLocks, type LockProvider } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
-import { faulty, never, useOwnTime } from "../support.js";
+import { faulty, never, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 async function holdLock(provider: LockProvider) {
   const warnings: string[] = [];

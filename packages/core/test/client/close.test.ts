@@ -1,9 +1,9 @@
 import { createLocks, LockClosedError, LockConfigError } from "@dlock/core";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { expect, test } from "vitest";
-import { faulty, never, sleep, until, useOwnTime } from "../support.js";
+import { faulty, never, sleep, until, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 test("close ends waiters and single tries, refuses new calls, and is idempotent", async () => {
   const locks = await createLocks(memoryProvider());

@@ -2,9 +2,9 @@ import { createLocks, type LockProvider } from "@dlock/core";
 import { quorum } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test, vi } from "vitest";
-import { faulty, sleep, useOwnTime } from "../support.js";
+import { faulty, sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 /** A holder, and an operator whose provider has only these of the optional methods. */
 async function held(...methods: readonly (keyof LockProvider)[]) {

@@ -3,9 +3,9 @@ import { monotonicNow } from "@dlock/core/adapter";
 import { route } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test, vi } from "vitest";
-import { faulty, request, sleep, useOwnTime } from "../support.js";
+import { faulty, request, sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const times = <Item>(count: number, make: (place: number) => Item) =>
   Array.from({ length: count }, (_, at) => make(at));

@@ -1,8 +1,8 @@
 import { createLocks, type LockLostError } from "@dlock/core";
 import { expect, test } from "vitest";
-import { stall, useOwnTime } from "../support.js";
+import { stall, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 test("a task does not begin when its lock is over, because tasks before it kept the process busy", async () => {
   const locks = await createLocks("memory:");

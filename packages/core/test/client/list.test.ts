@@ -3,9 +3,9 @@ import { migrate, prefix, quorum, route } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { describe, expect, test } from "vitest";
 import { member } from "../combinators/member.js";
-import { useOwnTime } from "../support.js";
+import { useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 async function keysIn(locks: Pick<Awaited<ReturnType<typeof createLocks>>, "list">, pattern?: string) {
   const found: string[] = [];

@@ -2,9 +2,9 @@ import { createLocks } from "@dlock/core";
 import { route } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
-import { useOwnTime } from "../support.js";
+import { useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 async function shop() {
   const warnings: string[] = [];

@@ -2,9 +2,9 @@ import { createLocks, LockConfigError, type LockProvider } from "@dlock/core";
 import { migrate, prefix, quorum, route } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { describe, expect, test } from "vitest";
-import { useOwnTime } from "../support.js";
+import { useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 /** A backend on which this process can hold so many locks. */
 function limited(most: number): LockProvider {

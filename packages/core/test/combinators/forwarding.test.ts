@@ -3,7 +3,7 @@ import { observe, prefix, type ProviderCall, route } from "@dlock/core/combinato
 import { memoryProvider } from "@dlock/core/memory";
 import { describe, expect, test, vi } from "vitest";
 import { PatternIndex } from "../../src/combinators/pattern-index.js";
-import { claimOf, holdersOf, member, soon } from "./member.js";
+import { claimOf, deadlineIn, holdersOf, member } from "./member.js";
 
 describe("route", () => {
   test("chooses the most specific pattern: most characters, then fewest stars, then the alphabet", () => {
@@ -26,8 +26,8 @@ describe("route", () => {
   test("sends each key to its provider", async () => {
     const [fast, safe] = [member("fast"), member("safe")];
     const provider = route({ default: fast, routes: { "payment:*": safe } });
-    await claimOf(provider, { key: "payment:1" }).tryAcquire(soon());
-    await claimOf(provider, { key: "stock:1" }).tryAcquire(soon());
+    await claimOf(provider, { key: "payment:1" }).tryAcquire(deadlineIn());
+    await claimOf(provider, { key: "stock:1" }).tryAcquire(deadlineIn());
     expect(await holdersOf(safe.inner, "payment:1")).toHaveLength(1);
     expect(await holdersOf(fast.inner, "stock:1")).toHaveLength(1);
     expect(await holdersOf(provider, "payment:1")).toHaveLength(1);
@@ -76,9 +76,9 @@ describe("prefix", () => {
     const shared = memoryProvider();
     const [one, two] = [prefix(shared, "one:"), prefix(shared, "two:")];
     const claim = claimOf(one);
-    expect(await claim.tryAcquire(soon())).toBeDefined();
-    expect(await claimOf(two).tryAcquire(soon())).toBeDefined();
-    expect(await claimOf(one, { join: false }).tryAcquire(soon())).toBeUndefined();
+    expect(await claim.tryAcquire(deadlineIn())).toBeDefined();
+    expect(await claimOf(two).tryAcquire(deadlineIn())).toBeDefined();
+    expect(await claimOf(one, { join: false }).tryAcquire(deadlineIn())).toBeUndefined();
     expect((await shared.inspect?.("one:k"))?.holders).toHaveLength(1);
     expect(await one.inspect?.("k")).toMatchObject({ key: "k", holders: [{ owner: "test" }] });
     expect(await one.forceRelease?.("k")).toBe(true);
@@ -144,7 +144,7 @@ describe("observe", () => {
     const provider = observe(memoryProvider(), () => {
       throw new Error("listener");
     });
-    expect(await claimOf(provider).tryAcquire(soon())).toBeDefined();
+    expect(await claimOf(provider).tryAcquire(deadlineIn())).toBeDefined();
     expect(warned).toHaveBeenCalledOnce();
     expect(() => observe(memoryProvider(), undefined as never)).toThrow(/listener/);
   });

@@ -85,4 +85,4 @@ export async function holdersOf(provider: LockProvider, key = "k"): Promise<read
   return ((await provider.inspect?.(key))?.holders ?? []).map(({ owner }) => owner);
 }
 
-export const soon = (ms = 2_000): number => performance.now() + ms;
+export const deadlineIn = (ms = 2_000): number => performance.now() + ms;

@@ -3,8 +3,8 @@ import { type SessionClaim } from "@dlock/core/adapter";
 import { migrate, route } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { describe, expect, test } from "vitest";
-import { sleep, until, useOwnTime } from "../support.js";
-import { claimOf, holdersOf, type Member, member, soon } from "./member.js";
+import { sleep, until, useVirtualTime } from "../support.js";
+import { claimOf, deadlineIn, holdersOf, type Member, member } from "./member.js";
 
 /** Two backends, and those who go from one to the other and back. */
 function moving(now?: { a?: () => number; b?: () => number }) {
@@ -18,13 +18,13 @@ function moving(now?: { a?: () => number; b?: () => number }) {
 const names = { from: "a", to: "b" };
 
 describe("migrate", () => {
-  useOwnTime();
+  useVirtualTime();
 
   test("takes both sides in the order of their names, whichever way it goes", async () => {
     for (const way of ["there", "back"] as const) {
       const { log, ...move } = moving();
       const claim = claimOf(move[way]());
-      await claim.tryAcquire(soon());
+      await claim.tryAcquire(deadlineIn());
       expect(log.slice(0, 2)).toEqual(["a.tryAcquire", "b.tryAcquire"]);
       await claim.release();
     }
@@ -49,14 +49,14 @@ describe("migrate", () => {
   test("excludes clients that use only one side", async () => {
     const { a, b, there } = moving();
     const holder = claimOf(there());
-    await holder.tryAcquire(soon());
-    expect(await claimOf(a, { join: false }).tryAcquire(soon())).toBeUndefined();
-    expect(await claimOf(b, { join: false }).tryAcquire(soon())).toBeUndefined();
+    await holder.tryAcquire(deadlineIn());
+    expect(await claimOf(a, { join: false }).tryAcquire(deadlineIn())).toBeUndefined();
+    expect(await claimOf(b, { join: false }).tryAcquire(deadlineIn())).toBeUndefined();
     await holder.release();
     for (const side of [a.inner, b.inner]) {
       const other = claimOf(side, { join: false });
-      expect(await other.tryAcquire(soon())).toBeDefined();
-      expect(await claimOf(there(), { join: false }).tryAcquire(soon())).toBeUndefined();
+      expect(await other.tryAcquire(deadlineIn())).toBeDefined();
+      expect(await claimOf(there(), { join: false }).tryAcquire(deadlineIn())).toBeUndefined();
       await other.release();
     }
   });
@@ -64,12 +64,12 @@ describe("migrate", () => {
   test("keeps the side it holds alive while it waits for the other", async () => {
     const { a, b, there } = moving();
     const other = claimOf(b.inner, { ttl: 60_000 });
-    await other.tryAcquire(soon());
+    await other.tryAcquire(deadlineIn());
     const locks = await createLocks(there());
     const waiting = locks.acquire("k", { ttl: 120 });
     await until(async () => (await holdersOf(a.inner)).length === 1);
-    for (const end = soon(500); performance.now() < end; await sleep(20)) {
-      expect(await claimOf(a.inner, { join: false }).tryAcquire(soon())).toBeUndefined();
+    for (const end = deadlineIn(500); performance.now() < end; await sleep(20)) {
+      expect(await claimOf(a.inner, { join: false }).tryAcquire(deadlineIn())).toBeUndefined();
     }
     await other.release();
     await (await waiting).release();
@@ -80,18 +80,18 @@ describe("migrate", () => {
   test("leaves the second side's queue and restarts when it loses the first side", async () => {
     const { a, b, there } = moving();
     const other = claimOf(b.inner, { ttl: 60_000, owner: "other" });
-    await other.tryAcquire(soon());
+    await other.tryAcquire(deadlineIn());
     const locks = await createLocks(there());
     const waiting = locks.acquire("k", { ttl: 300, owner: "mover" });
     await until(async () => (await b.inner.inspect!("k")).waiters.length === 1);
     await a.inner.forceRelease!("k");
     const thief = claimOf(a.inner, { ttl: 60_000, owner: "thief" });
-    expect(await thief.tryAcquire(soon())).toBeDefined();
+    expect(await thief.tryAcquire(deadlineIn())).toBeDefined();
     // The present holder of the first backend may need the second.
     await until(async () => (await b.inner.inspect!("k")).waiters.length === 0);
     await other.release();
     const second = claimOf(b.inner, { owner: "thief" });
-    expect(await second.tryAcquire(soon())).toBeDefined();
+    expect(await second.tryAcquire(deadlineIn())).toBeDefined();
     await second.release();
     await thief.release();
     const lock = await waiting;
@@ -103,18 +103,18 @@ describe("migrate", () => {
     // The clock of b, and so its tokens, are far behind.
     const { a, b, log, there } = moving({ b: () => 5 });
     const old = claimOf(a.inner);
-    const tokens = [await old.tryAcquire(soon())];
+    const tokens = [await old.tryAcquire(deadlineIn())];
     await old.release();
     const both = claimOf(there());
-    tokens.push(await both.tryAcquire(soon()));
+    tokens.push(await both.tryAcquire(deadlineIn()));
     expect(log).toEqual(["a.tryAcquire", "b.tryAcquire", "b.raise"]);
-    expect(await both.tryAcquire(soon())).toBe(tokens.at(-1));
+    expect(await both.tryAcquire(deadlineIn())).toBe(tokens.at(-1));
     expect(log.filter((call) => call.endsWith("raise"))).toHaveLength(1);
     await both.release();
     // Those who know one side only never meet those who know the other only.
     for (const provider of [b.inner, there(), b.inner, there(), a.inner, there()]) {
       const next = claimOf(provider);
-      tokens.push(await next.tryAcquire(soon()));
+      tokens.push(await next.tryAcquire(deadlineIn()));
       await next.release();
     }
     for (const [place, token] of tokens.entries()) if (place > 0) expect(token! > tokens[place - 1]!).toBe(true);
@@ -124,13 +124,13 @@ describe("migrate", () => {
     const { a, b, there } = moving({ b: () => 5 });
     b.raise = a.raise = "failing";
     const claim = claimOf(there(), { ttl: 300 });
-    await expect(claim.tryAcquire(soon())).rejects.toThrow("no raise");
+    await expect(claim.tryAcquire(deadlineIn())).rejects.toThrow("no raise");
     await sleep(400);
     expect(await holdersOf(a.inner)).toHaveLength(1);
     b.raise = a.raise = "no";
-    expect(await claim.tryAcquire(soon())).toBeUndefined();
+    expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
     b.raise = a.raise = "yes";
-    expect(await claim.tryAcquire(soon())).toBeDefined();
+    expect(await claim.tryAcquire(deadlineIn())).toBeDefined();
     await claim.release();
   });
 
@@ -153,20 +153,20 @@ describe("migrate", () => {
   test("leaves nothing behind when it does not join and gets one side only", async () => {
     const { a, b, there } = moving();
     const other = claimOf(b.inner, { owner: "other" });
-    await other.tryAcquire(soon());
+    await other.tryAcquire(deadlineIn());
     const once = claimOf(there(), { join: false });
-    expect(await once.tryAcquire(soon())).toBeUndefined();
+    expect(await once.tryAcquire(deadlineIn())).toBeUndefined();
     expect(await holdersOf(a.inner)).toEqual([]);
     expect((await b.inner.inspect!("k")).waiters).toEqual([]);
     await other.release();
-    expect(await once.tryAcquire(soon())).toBeDefined();
+    expect(await once.tryAcquire(deadlineIn())).toBeDefined();
     await once.release();
   });
 
   test("releases the second side when the first is unreachable and may be lost", async () => {
     const { a, b, there } = moving();
     const other = claimOf(b.inner, { ttl: 60_000, owner: "other" });
-    await other.tryAcquire(soon());
+    await other.tryAcquire(deadlineIn());
     const locks = await createLocks(there());
     const waiting = locks.acquire("k", { ttl: 200, owner: "mover", backendTimeout: 5_000 });
     await until(async () => (await b.inner.inspect!("k")).waiters.length === 1);
@@ -270,7 +270,7 @@ describe("migrate", () => {
   test("releases both sides, even when one of them does not reply", async () => {
     const { a, b, there } = moving();
     const claim = claimOf(there(), { ttl: 60_000 });
-    await claim.tryAcquire(soon());
+    await claim.tryAcquire(deadlineIn());
     a.state = "down";
     const released = claim.release();
     await until(async () => (await holdersOf(b.inner)).length === 0);
@@ -299,12 +299,12 @@ describe("migrate", () => {
     const claim = claimOf(provider, { ttl: 150 }) as SessionClaim;
     certain = performance.now() + 60_000;
     const asked = performance.now();
-    await claim.tryAcquire(soon());
+    await claim.tryAcquire(deadlineIn());
     expect(claim.certainUntil()).toBeGreaterThanOrEqual(asked + 145);
     expect(claim.certainUntil()).toBeLessThan(asked + 200);
     await sleep(400);
     expect(claim.certainUntil()).toBeGreaterThan(performance.now());
-    expect(await claimOf(a.inner, { join: false }).tryAcquire(soon())).toBeUndefined();
+    expect(await claimOf(a.inner, { join: false }).tryAcquire(deadlineIn())).toBeUndefined();
     certain = performance.now() + 20;
     expect(claim.certainUntil()).toBe(certain);
     expect(claim.lost.aborted).toBe(false);
@@ -317,9 +317,9 @@ describe("migrate", () => {
   test("leaves a whole hold to its holder's renewals, even when it was proved on one side only", async () => {
     const { a, b, log, there } = moving();
     const claim = claimOf(there(), { ttl: 120 });
-    await claim.tryAcquire(soon());
+    await claim.tryAcquire(deadlineIn());
     b.state = "down";
-    await expect(claim.tryAcquire(soon())).rejects.toThrow("b is down");
+    await expect(claim.tryAcquire(deadlineIn())).rejects.toThrow("b is down");
     b.state = "up";
     await sleep(200);
     expect(log).not.toContain("a.renew");
@@ -331,7 +331,7 @@ describe("migrate", () => {
     const { a, b, there } = moving();
     const provider = there();
     const claim = claimOf(provider, { owner: "me" });
-    const fencingToken = await claim.tryAcquire(soon());
+    const fencingToken = await claim.tryAcquire(deadlineIn());
     expect(await provider.inspect?.("k")).toMatchObject({ holders: [{ owner: "me", fencingToken }], waiters: [] });
     expect(await provider.forceRelease?.("k")).toBe(true);
     expect(await provider.forceRelease?.("k")).toBe(false);
@@ -342,12 +342,12 @@ describe("migrate", () => {
   test("shows several holds of one owner, and lists one-sided holders after the holder of both sides", async () => {
     const { a, b, there } = moving();
     const permits = [1, 2].map(() => claimOf(there(), { owner: "me", mode: "shared" }));
-    for (const permit of permits) await permit.tryAcquire(soon());
+    for (const permit of permits) await permit.tryAcquire(deadlineIn());
     expect((await there().inspect!("k")).holders).toHaveLength(2);
     for (const permit of permits) await permit.release();
     const [moved, waiting] = [claimOf(b, { owner: "moved" }), claimOf(there(), { owner: "waiting" })];
-    await moved.tryAcquire(soon());
-    expect(await waiting.tryAcquire(soon())).toBeUndefined();
+    await moved.tryAcquire(deadlineIn());
+    expect(await waiting.tryAcquire(deadlineIn())).toBeUndefined();
     expect(await holdersOf(a.inner)).toHaveLength(1);
     expect(await there().inspect!("k")).toMatchObject({ holders: [{ owner: "moved" }, { owner: "waiting" }] });
     await Promise.all([moved.release(), waiting.release()]);

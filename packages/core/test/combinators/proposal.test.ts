@@ -2,8 +2,8 @@ import { createLocks, type FencingToken } from "@dlock/core";
 import type { ClaimRequest, LeaseClaim } from "@dlock/core/adapter";
 import { quorum } from "@dlock/core/combinators";
 import { describe, expect, test } from "vitest";
-import { sleep, until, useOwnTime } from "../support.js";
-import { claimOf, holdersOf, type Member, member, soon } from "./member.js";
+import { sleep, until, useVirtualTime } from "../support.js";
+import { claimOf, deadlineIn, holdersOf, type Member, member } from "./member.js";
 
 interface Taker extends Member {
   /** ms that the answer to an attempt takes on its way back. */
@@ -56,7 +56,7 @@ const heldBy = async (members: readonly Member[]): Promise<string> => {
 const long = { ttl: 60_000 };
 
 describe("a quorum whose members accept a proposed token", () => {
-  useOwnTime();
+  useVirtualTime();
 
   test("takes and releases a free lock with one call each to every member", async () => {
     const members = five();
@@ -72,7 +72,7 @@ describe("a quorum whose members accept a proposed token", () => {
     members[0].state = members[3].state = "silent";
     const claim = claimOf(quorum(members), long);
     const since = performance.now();
-    expect(await claim.tryAcquire(soon())).toBeDefined();
+    expect(await claim.tryAcquire(deadlineIn())).toBeDefined();
     await claim.release();
     expect(performance.now()).toBe(since);
     expect(await heldBy(members)).toBe("-----");
@@ -83,7 +83,7 @@ describe("a quorum whose members accept a proposed token", () => {
     for (const [place, lag] of [10, 10, 10, 900, 1_500].entries()) members[place]!.lag = lag;
     const claim = claimOf(quorum(members), long) as LeaseClaim;
     const since = performance.now();
-    await claim.tryAcquire(soon());
+    await claim.tryAcquire(deadlineIn());
     expect(performance.now() - since).toBe(10);
     await until(async () => (await heldBy(members)) === "abcd-", 1_100);
     // The one that has joined counts for the majority.
@@ -96,7 +96,7 @@ describe("a quorum whose members accept a proposed token", () => {
     const members = five();
     members[3].lag = members[4].lag = 3;
     const claim = claimOf(quorum(members), long) as LeaseClaim;
-    await claim.tryAcquire(soon());
+    await claim.tryAcquire(deadlineIn());
     expect(await claim.renew(60_000)).toBe(true);
     await sleep(20);
     members[0].state = members[1].state = "down";
@@ -107,9 +107,9 @@ describe("a quorum whose members accept a proposed token", () => {
     const members = five();
     members[3].lag = members[4].lag = 200;
     const claim = claimOf(quorum(members, { memberTimeout: 50 }), long) as LeaseClaim;
-    await claim.tryAcquire(soon());
+    await claim.tryAcquire(deadlineIn());
     await until(async () => (await heldBy(members)) === "abc--", 100);
-    for (const { inner } of members.slice(3)) expect(await claimOf(inner, long).tryAcquire(soon())).toBeDefined();
+    for (const { inner } of members.slice(3)) expect(await claimOf(inner, long).tryAcquire(deadlineIn())).toBeDefined();
     await sleep(300);
     await members[0].inner.forceRelease!("k");
     expect(await claim.renew(60_000)).toBe(false);
@@ -121,7 +121,7 @@ describe("a quorum whose members accept a proposed token", () => {
       const members = five();
       for (const one of members.slice(when === "at once" ? 3 : 1)) one.delay = 50;
       const claim = claimOf(quorum(members), long);
-      const answer = claim.tryAcquire(soon());
+      const answer = claim.tryAcquire(deadlineIn());
       if (when === "at once") await answer;
       await claim.release();
       expect((await answer) === undefined).toBe(when !== "at once");
@@ -136,7 +136,7 @@ describe("a quorum whose members accept a proposed token", () => {
       const members = five();
       const claim = claimOf(quorum(members, { memberTimeout: 100 }), long);
       if (fault === "deaf") members[4].state = "deaf";
-      await claim.tryAcquire(soon());
+      await claim.tryAcquire(deadlineIn());
       if (fault === "deaf") members[4].state = "silent";
       else members[4].stuck = true;
       await claim.release();
@@ -149,7 +149,7 @@ describe("a quorum whose members accept a proposed token", () => {
   test("does not confirm a release while a majority still holds the lock", async () => {
     const members = five();
     const claim = claimOf(quorum(members, { memberTimeout: 100 }), { ttl: 1_000 });
-    await claim.tryAcquire(soon());
+    await claim.tryAcquire(deadlineIn());
     for (const one of members.slice(2)) one.state = "silent";
     await expect(claim.release()).rejects.toMatchObject({ code: "LOCK_BACKEND" });
   });
@@ -159,7 +159,7 @@ describe("a quorum whose members accept a proposed token", () => {
     for (const one of members.slice(2)) one.state = "deaf";
     const since = performance.now();
     const claim = claimOf(quorum(members, { memberTimeout: 100 }), long);
-    await expect(claim.tryAcquire(soon())).rejects.toThrow(/^2 of 5/);
+    await expect(claim.tryAcquire(deadlineIn())).rejects.toThrow(/^2 of 5/);
     expect(performance.now() - since).toBeLessThan(200);
     await until(async () => (await heldBy(members)) === "-----", 100);
   });
@@ -169,20 +169,20 @@ describe("a quorum whose members accept a proposed token", () => {
     members[2].offset = 3_600_000_000n;
     members[3].state = members[4].state = "silent";
     const first = claimOf(quorum(members), long);
-    const token = await first.tryAcquire(soon());
+    const token = await first.tryAcquire(deadlineIn());
     await first.release();
     expect(calls(members, "raise")).toEqual(["a.raise", "b.raise"]);
     members[1].state = members[2].state = "silent";
     members[3].state = members[4].state = "up";
     await sleep(10);
-    expect(await claimOf(quorum(members), long).tryAcquire(soon())).toBeGreaterThan(token!);
+    expect(await claimOf(quorum(members), long).tryAcquire(deadlineIn())).toBeGreaterThan(token!);
   });
 
   test("raises a member that joins with a smaller token, and keeps one with a larger token", async () => {
     const members = five();
     Object.assign(members[3], { lag: 2, offset: -1n });
     Object.assign(members[4], { lag: 2, offset: 1n });
-    await claimOf(quorum(members), long).tryAcquire(soon());
+    await claimOf(quorum(members), long).tryAcquire(deadlineIn());
     await sleep(20);
     expect(await heldBy(members)).toBe("abcde");
     expect(calls(members, "raise")).toEqual(["d.raise"]);
@@ -193,16 +193,18 @@ describe("a quorum whose members accept a proposed token", () => {
     ahead.offset = 500_000n;
     absent.state = "down";
     const first = claimOf(quorum([ahead, forgetful, absent]), long);
-    const token = await first.tryAcquire(soon());
+    const token = await first.tryAcquire(deadlineIn());
     await first.release();
     absent.state = "up";
-    expect(await claimOf(quorum([ahead, taker("b"), absent]), long).tryAcquire(soon())).toBeGreaterThan(token!);
+    expect(await claimOf(quorum([ahead, taker("b"), absent]), long).tryAcquire(deadlineIn())).toBeGreaterThan(token!);
   });
 
   test("counts a hold that would end soon as refused", async () => {
     const members = five();
     for (const one of members) one.lag = 190;
-    expect(await claimOf(quorum(members, { memberTimeout: 1_000 }), { ttl: 200 }).tryAcquire(soon())).toBeUndefined();
+    expect(
+      await claimOf(quorum(members, { memberTimeout: 1_000 }), { ttl: 200 }).tryAcquire(deadlineIn()),
+    ).toBeUndefined();
   });
 
   test(

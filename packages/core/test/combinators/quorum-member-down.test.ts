@@ -3,10 +3,10 @@ import { warnProcess } from "@dlock/core/adapter";
 import { migrate, prefix, quorum } from "@dlock/core/combinators";
 import { once } from "@dlock/core/recipes";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { deferred, sessionProvider, sleep, useOwnTime } from "../support.js";
-import { claimOf, holdersOf, type Member, member, soon } from "./member.js";
+import { deferred, sessionProvider, sleep, useVirtualTime } from "../support.js";
+import { claimOf, deadlineIn, holdersOf, type Member, member } from "./member.js";
 
-useOwnTime();
+useVirtualTime();
 
 /** Three members that can end holds by force. Their clocks are `skewMs` apart. */
 function threeMembers(skewMs = 0) {
@@ -79,14 +79,14 @@ describe("a distant member", () => {
     [b.delay, c.delay] = [100, 1_020];
     const lateGrant = sleep(1_040);
     const claim = claimOf(quorum([a, b, c], { memberTimeout: 2_000 }), { ttl: 1_000 });
-    expect(await claim.tryAcquire(soon())).toBeDefined();
+    expect(await claim.tryAcquire(deadlineIn())).toBeDefined();
     b.delay = c.delay = 0;
     await a.forceRelease!("k");
     const rival = claimOf(quorum([a, b, c]));
-    expect(await rival.tryAcquire(soon())).toBeDefined();
+    expect(await rival.tryAcquire(deadlineIn())).toBeDefined();
     await rival.release();
     await lateGrant;
-    expect(await claim.tryAcquire(soon())).toBeUndefined();
+    expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
   });
 
   test.each([0, -100, 5_000])("ends its part of a hold by force, with clocks %i ms apart", async (skewMs) => {
@@ -139,7 +139,7 @@ describe("with a member down", () => {
     ])("reports $outcome if another client has $blocked members for $ttl ms", async ({ blocked, ttl, outcome }) => {
       const members = threeMembers();
       members[2].state = "down";
-      for (const one of members.slice(0, blocked)) await claimOf(one, { ttl }).tryAcquire(soon());
+      for (const one of members.slice(0, blocked)) await claimOf(one, { ttl }).tryAcquire(deadlineIn());
       await using locks = await createLocks(wrap(quorum(members)));
       const tick = once(locks, "k", { every: 60_000 }, () => "ran");
       expect(

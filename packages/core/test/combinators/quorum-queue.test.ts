@@ -1,8 +1,8 @@
 import { createLocks, type Locks } from "@dlock/core";
 import { quorum } from "@dlock/core/combinators";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { sleep, useOwnTime } from "../support.js";
-import { claimOf, holdersOf, type Member, member, soon } from "./member.js";
+import { sleep, useVirtualTime } from "../support.js";
+import { claimOf, deadlineIn, holdersOf, type Member, member } from "./member.js";
 
 const queueKey = "k#dlock:queue";
 
@@ -33,7 +33,7 @@ async function contend(clients: readonly Locks[], { key = "k", holdMs = 20, tota
 }
 
 describe("the queue of a quorum", () => {
-  useOwnTime();
+  useVirtualTime();
 
   test.each([
     { size: 8, holdMs: 20, key: "k" },
@@ -66,7 +66,7 @@ describe("the queue of a quorum", () => {
 
   test("does not keep a waiter from a free lock when a turn never ends", async () => {
     const { clients, host } = await fleet(2);
-    await claimOf(host.inner, { key: queueKey, ttl: 600_000 }).tryAcquire(soon());
+    await claimOf(host.inner, { key: queueKey, ttl: 600_000 }).tryAcquire(deadlineIn());
     const held = await clients[0].acquire("k");
     const waiting = clients[1].withLock("k", { waitTimeout: 5_000 }, () => "served");
     await sleep(100);
@@ -100,7 +100,7 @@ describe("the queue of a quorum", () => {
     const members = ["a", "b", "c"].map((name) => member(name, { now: () => 1_000 }).inner);
     const owners = ["#dlock:queue", "ann", "ann"];
     const tokens = await Promise.all(
-      members.map((provider, index) => claimOf(provider, { owner: owners[index]! }).tryAcquire(soon())),
+      members.map((provider, index) => claimOf(provider, { owner: owners[index]! }).tryAcquire(deadlineIn())),
     );
     expect(new Set(tokens).size).toBe(1);
     await using locks = await createLocks(quorum(members));

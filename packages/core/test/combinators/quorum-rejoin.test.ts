@@ -1,15 +1,15 @@
 import { createLocks } from "@dlock/core";
 import { quorum } from "@dlock/core/combinators";
 import { expect, test } from "vitest";
-import { sessionProvider, sleep, useOwnTime } from "../support.js";
-import { claimOf, holdersOf, member, soon } from "./member.js";
+import { sessionProvider, sleep, useVirtualTime } from "../support.js";
+import { claimOf, deadlineIn, holdersOf, member } from "./member.js";
 
-useOwnTime();
+useVirtualTime();
 
 /** Acquires a lock while a rival has member `c` for `rivalMs`. Member `a` issues the largest tokens. */
 async function winRace(rivalMs: number, hasSession = false) {
   const [a, c] = [member("a", { now: () => Date.now() + 60_000 }), member("c")];
-  await claimOf(c.inner, { ttl: rivalMs }).tryAcquire(soon());
+  await claimOf(c.inner, { ttl: rivalMs }).tryAcquire(deadlineIn());
   const locks = await createLocks(quorum([a, hasSession ? sessionProvider() : member("b"), c]));
   return { a, c, lock: await locks.acquire("k") };
 }
@@ -25,7 +25,7 @@ test.each([
   await sleep(40_000);
   expect(lock.signal.aborted).toBe(false);
   await lock.release();
-  expect(await claimOf(c).tryAcquire(soon())).toBeGreaterThan(lock.fencingToken);
+  expect(await claimOf(c).tryAcquire(deadlineIn())).toBeGreaterThan(lock.fencingToken);
 });
 
 test.each([

@@ -1,8 +1,8 @@
 import { createLocks, type LockProvider } from "@dlock/core";
 import { quorum } from "@dlock/core/combinators";
 import { describe, expect, test } from "vitest";
-import { faulty, sleep, useOwnTime } from "../support.js";
-import { claimOf, member, soon } from "./member.js";
+import { faulty, sleep, useVirtualTime } from "../support.js";
+import { claimOf, deadlineIn, member } from "./member.js";
 
 const threeMembers = () => [member("a"), member("b"), member("c")] as const;
 
@@ -24,7 +24,7 @@ function delayed(provider: LockProvider, ms: number): LockProvider {
 }
 
 describe("a split vote that only an unresponsive member could decide", () => {
-  useOwnTime();
+  useVirtualTime();
 
   test.each([8, 12, 40])("does not hold up a waiter with a latency of %i ms", async (latencyMs) => {
     const members = threeMembers();
@@ -43,7 +43,7 @@ describe("a split vote that only an unresponsive member could decide", () => {
 
   test.each([0, 100])("is won with a member that is merely slow, at a waitTimeout of %i", async (waitTimeout) => {
     const members = threeMembers();
-    await claimOf(members[0].inner, { ttl: 60_000 }).tryAcquire(soon());
+    await claimOf(members[0].inner, { ttl: 60_000 }).tryAcquire(deadlineIn());
     members[1].delay = 30;
     await using locks = await createLocks(quorum(members));
     expect(await locks.withLock("k", { waitTimeout }, () => "served")).toBe("served");

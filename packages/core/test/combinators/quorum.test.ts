@@ -2,8 +2,8 @@ import { createLocks, type LockBackendError, type LockProvider } from "@dlock/co
 import { type ClaimRequest, type LeaseClaim, type SessionClaim } from "@dlock/core/adapter";
 import { quorum } from "@dlock/core/combinators";
 import { describe, expect, test } from "vitest";
-import { deferred, runProgram, sleep, until, useOwnTime } from "../support.js";
-import { claimOf, holdersOf, type Member, member, soon } from "./member.js";
+import { deferred, runProgram, sleep, until, useVirtualTime } from "../support.js";
+import { claimOf, deadlineIn, holdersOf, type Member, member } from "./member.js";
 
 const five = (): Member[] => ["a", "b", "c", "d", "e"].map((name) => member(name));
 const names = ["a", "b", "c", "d", "e"];
@@ -21,19 +21,19 @@ const failure = (promise: Promise<unknown>): Promise<LockBackendError> =>
   );
 
 describe("quorum", () => {
-  useOwnTime();
+  useVirtualTime();
 
   test("holds while a majority holds, and names the unresponsive members when there is no majority", async () => {
     const members = five();
     members[1]!.state = "down";
     members[3]!.state = "silent";
     const claim = claimOf(quorum(members, { names, memberTimeout: 100 }), { ttl: 60_000 });
-    expect(await claim.tryAcquire(soon())).toBeDefined();
+    expect(await claim.tryAcquire(deadlineIn())).toBeDefined();
     expect(await claim.renew?.(60_000)).toBe(true);
     await claim.release();
     members[4]!.state = "down";
     const since = performance.now();
-    const error = await failure(claimOf(quorum(members, { names, memberTimeout: 100 })).tryAcquire(soon(10_000)));
+    const error = await failure(claimOf(quorum(members, { names, memberTimeout: 100 })).tryAcquire(deadlineIn(10_000)));
     expect(performance.now() - since).toBeLessThan(600);
     expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: true, noEffect: false, key: "k" });
     expect(error.message).toMatch(
@@ -45,7 +45,7 @@ describe("quorum", () => {
   test("shows a holder with the token that it has", async () => {
     const members = apart();
     const claim = claimOf(quorum(members), { owner: "me" });
-    const fencingToken = await claim.tryAcquire(soon());
+    const fencingToken = await claim.tryAcquire(deadlineIn());
     expect(await quorum(members).inspect!("k")).toMatchObject({ holders: [{ owner: "me", fencingToken }] });
     await claim.release();
   });
@@ -53,7 +53,7 @@ describe("quorum", () => {
   test("with four members, two immediate refusals decide, however late the others reply", async () => {
     const members = five().slice(0, 4);
     const others = members.map(({ inner }) => claimOf(inner, { ttl: 60_000 }));
-    await Promise.all(others.map((other) => other.tryAcquire(soon())));
+    await Promise.all(others.map((other) => other.tryAcquire(deadlineIn())));
     for (const late of members.slice(2)) late.delay = 30;
     const locks = await createLocks(quorum(members));
     expect(await locks.tryAcquire("k")).toBeUndefined();
@@ -66,7 +66,7 @@ describe("quorum", () => {
   test("does not pile up claims on a member that is down, however long the wait", async () => {
     const members = five().slice(0, 3);
     const others = members.map(({ inner }) => claimOf(inner, { ttl: 600_000 }));
-    await Promise.all(others.map((other) => other.tryAcquire(soon())));
+    await Promise.all(others.map((other) => other.tryAcquire(deadlineIn())));
     members[2]!.state = "down";
     const locks = await createLocks(quorum(members));
     const next = locks.acquire("k");
@@ -81,13 +81,13 @@ describe("quorum", () => {
   test("creates new claims in every round, none of which joins a queue", async () => {
     const members = five();
     const others = members.slice(0, 3).map(({ inner }) => claimOf(inner));
-    await Promise.all(others.map((other) => other.tryAcquire(soon())));
+    await Promise.all(others.map((other) => other.tryAcquire(deadlineIn())));
     const claim = claimOf(quorum(members));
-    expect(await claim.tryAcquire(soon())).toBeUndefined();
+    expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
     for (const { inner } of members) expect((await inner.inspect!("k")).waiters).toEqual([]);
     expect(await heldBy(members)).toBe("abc--");
     await Promise.all(others.map((other) => other.release()));
-    expect(await claim.tryAcquire(soon())).toBeDefined();
+    expect(await claim.tryAcquire(deadlineIn())).toBeDefined();
     const requests = members.flatMap((one) => one.requests).filter(({ key }) => key === "k");
     expect(requests.every(({ join }) => !join)).toBe(true);
     expect(new Set(requests.map(({ id }) => id)).size).toBe(requests.length);
@@ -98,13 +98,13 @@ describe("quorum", () => {
     const members = five();
     for (const one of members.slice(2)) one.delay = 150;
     const claim = claimOf(quorum(members, { memberTimeout: 50 }), { ttl: 60_000 });
-    expect((await failure(claim.tryAcquire(soon()))).message).toMatch(/^2 of 5/);
+    expect((await failure(claim.tryAcquire(deadlineIn()))).message).toMatch(/^2 of 5/);
     await sleep(150);
     await until(async () => (await heldBy(members)) === "-----");
     members[2]!.delay = 0;
     // In time for their own limit, but long after a majority has decided.
     const other = claimOf(quorum(members), { ttl: 60_000 });
-    expect(await other.tryAcquire(soon())).toBeDefined();
+    expect(await other.tryAcquire(deadlineIn())).toBeDefined();
     await sleep(200);
     await until(async () => (await heldBy(members)) === "abcde");
     await other.release();
@@ -114,15 +114,15 @@ describe("quorum", () => {
     const members = five();
     for (const one of members) [one.state, one.stuck] = ["deaf", true];
     const claim = claimOf(quorum(members, { memberTimeout: 50 }), { ttl: 60_000 });
-    expect((await failure(claim.tryAcquire(soon()))).message).toMatch(/^0 of 5/);
+    expect((await failure(claim.tryAcquire(deadlineIn()))).message).toMatch(/^0 of 5/);
     expect(await heldBy(members)).toBe("abcde");
     for (const one of members) one.state = "up";
-    const error = await failure(claim.tryAcquire(soon()));
+    const error = await failure(claim.tryAcquire(deadlineIn()));
     expect(error.message).toMatch(
       /^0 of 5 .* member 1 \(has not confirmed yet that an earlier claim to "k" is gone: a is stuck\)/,
     );
     for (const one of members) one.stuck = false;
-    await until(async () => (await claim.tryAcquire(soon()).catch(() => undefined)) !== undefined);
+    await until(async () => (await claim.tryAcquire(deadlineIn()).catch(() => undefined)) !== undefined);
     await claim.release();
   });
 
@@ -130,7 +130,7 @@ describe("quorum", () => {
     const members = five();
     for (const one of members) one.delay = 190;
     const claim = claimOf(quorum(members, { memberTimeout: 1_000 }), { ttl: 200 });
-    expect(await claim.tryAcquire(soon())).toBeUndefined();
+    expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
     await until(async () => (await heldBy(members)) === "-----", 400);
   });
 
@@ -142,7 +142,7 @@ describe("quorum", () => {
         const turned = [...members.slice(place), ...members.slice(0, place)];
         return claimOf(quorum(turned.map((one, n) => delayed(one, n))), { ttl: 60_000 });
       });
-      const tokens = await Promise.all(contenders.map((claim) => claim.tryAcquire(soon(5_000))));
+      const tokens = await Promise.all(contenders.map((claim) => claim.tryAcquire(deadlineIn(5_000))));
       expect(tokens.filter((token) => token !== undefined)).toHaveLength(1);
     }
   });
@@ -150,7 +150,7 @@ describe("quorum", () => {
   test("a waiter outlasts a holder that has only a majority, and does not blame the members for the split votes", async () => {
     const members = five().slice(0, 3);
     const parts = members.slice(0, 2).map(({ inner }) => claimOf(inner, { ttl: 60_000 }));
-    await Promise.all(parts.map((part) => part.tryAcquire(soon())));
+    await Promise.all(parts.map((part) => part.tryAcquire(deadlineIn())));
     for (const one of members) one.delay = 10;
     await using locks = await createLocks(quorum(members), { backendTimeout: 200 });
     const waiting = locks.acquire("k");
@@ -161,7 +161,7 @@ describe("quorum", () => {
 
   test("a call that shares a waiter's claim times out without blaming the members for split votes", async () => {
     const members = five().slice(0, 3);
-    for (const { inner } of members.slice(0, 2)) await claimOf(inner, { ttl: 20_000 }).tryAcquire(soon());
+    for (const { inner } of members.slice(0, 2)) await claimOf(inner, { ttl: 20_000 }).tryAcquire(deadlineIn());
     await using locks = await createLocks(quorum(members));
     await locks.withLock("warm-up", () => {});
     const waiting = locks.acquire("k");
@@ -176,7 +176,7 @@ describe("quorum", () => {
   test("is renewed by a majority, lost when a majority reports that, and otherwise unknown", async () => {
     const members = five();
     const claim = claimOf(quorum(members, { names, memberTimeout: 100 }), { ttl: 60_000 });
-    await claim.tryAcquire(soon());
+    await claim.tryAcquire(deadlineIn());
     members[0]!.state = "silent";
     members[1]!.state = "down";
     expect(await claim.renew?.(60_000)).toBe(true);
@@ -193,7 +193,7 @@ describe("quorum", () => {
   test("counts slow renewal replies for as long as the lease that they prove can last", async () => {
     const members = five();
     const claim = claimOf(quorum(members, { memberTimeout: 50 }), { ttl: 1_000 });
-    await claim.tryAcquire(soon());
+    await claim.tryAcquire(deadlineIn());
     for (const each of members) each.delay = 400;
     expect(await claim.renew?.(1_000)).toBe(true);
     for (const each of members) each.delay = 0;
@@ -217,7 +217,7 @@ describe("quorum", () => {
       },
     }));
     const claim = claimOf(quorum(slow), { ttl: 60_000 });
-    await claim.tryAcquire(soon());
+    await claim.tryAcquire(deadlineIn());
     members[2]!.state = "down";
     const first = claim.renew!(60_000);
     await sleep(10);
@@ -235,7 +235,7 @@ describe("quorum", () => {
     const members = five();
     members[4]!.state = "down";
     const claim = claimOf(quorum(members), { ttl: 60_000 });
-    const token = await claim.tryAcquire(soon());
+    const token = await claim.tryAcquire(deadlineIn());
     members[4]!.state = "up";
     await members[0]!.inner.forceRelease!("k");
     expect(await heldBy(members)).toBe("-bcd-");
@@ -243,7 +243,7 @@ describe("quorum", () => {
     await until(async () => (await claim.renew?.(60_000)) === true && (await heldBy(members)) === "abcde");
     await Promise.all([members[1]!, members[2]!].map(({ inner }) => inner.forceRelease!("k")));
     expect(await claim.renew?.(60_000)).toBe(true);
-    expect(await claim.tryAcquire(soon())).toBe(token);
+    expect(await claim.tryAcquire(deadlineIn())).toBe(token);
     await claim.release();
     expect(await heldBy(members)).toBe("-----");
   });
@@ -251,10 +251,10 @@ describe("quorum", () => {
   test("does not count a member that grants again, because another client may have held it", async () => {
     const members = five();
     const claim = claimOf(quorum(members), { ttl: 60_000 });
-    const token = await claim.tryAcquire(soon());
+    const token = await claim.tryAcquire(deadlineIn());
     await Promise.all(members.slice(0, 3).map(({ inner }) => inner.forceRelease!("k")));
-    expect(await claim.tryAcquire(soon())).toBeUndefined();
-    const again = await claim.tryAcquire(soon());
+    expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
+    const again = await claim.tryAcquire(deadlineIn());
     expect(again! > token!).toBe(true);
     await claim.release();
   });
@@ -272,7 +272,7 @@ describe("quorum", () => {
     ]) {
       for (const [place, one] of members.entries()) one.state = away.includes(place) ? "down" : "up";
       const claim = claimOf(quorum(members));
-      const token = await claim.tryAcquire(soon());
+      const token = await claim.tryAcquire(deadlineIn());
       expect(token! > last).toBe(true);
       last = token!;
       for (const one of members) one.state = "up";
@@ -284,10 +284,10 @@ describe("quorum", () => {
     const members = apart();
     for (const one of members.slice(1)) one.raise = "failing";
     const claim = claimOf(quorum(members), { ttl: 60_000 });
-    await expect(claim.tryAcquire(soon())).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+    await expect(claim.tryAcquire(deadlineIn())).rejects.toMatchObject({ code: "LOCK_BACKEND" });
     await until(async () => (await heldBy(members)) === "-----");
     members[1]!.raise = members[2]!.raise = "yes";
-    expect(await claim.tryAcquire(soon())).toBeDefined();
+    expect(await claim.tryAcquire(deadlineIn())).toBeDefined();
     await claim.release();
   });
 
@@ -297,19 +297,19 @@ describe("quorum", () => {
     const provider = quorum(members);
     expect(provider.guarantees.fencing).toBe("best-effort");
     expect(claimOf(provider).raise).toBeUndefined();
-    expect(await claimOf(provider).tryAcquire(soon())).toBeDefined();
+    expect(await claimOf(provider).tryAcquire(deadlineIn())).toBeDefined();
   });
 
   test("is released when a majority is free, and undone at the others in the background", async () => {
     const members = five();
     const claim = claimOf(quorum(members, { memberTimeout: 200 }), { ttl: 60_000 });
-    await claim.tryAcquire(soon());
+    await claim.tryAcquire(deadlineIn());
     members[0]!.state = members[1]!.state = "down";
     const since = performance.now();
     await claim.release();
     expect(performance.now() - since).toBeLessThan(100);
     expect(await heldBy(members)).toBe("ab---");
-    expect(await claimOf(quorum(members)).tryAcquire(soon())).toBeDefined();
+    expect(await claimOf(quorum(members)).tryAcquire(deadlineIn())).toBeDefined();
     members[0]!.state = members[1]!.state = "up";
     await until(async () => (await heldBy(members)) === "--cde");
   });
@@ -332,7 +332,7 @@ describe("quorum", () => {
       };
     });
     const claim = claimOf(quorum(sessions), { ttl: 1_000 }) as SessionClaim;
-    await claim.tryAcquire(soon());
+    await claim.tryAcquire(deadlineIn());
     expect(claim.certainUntil()).toBe(since + 30_000);
     lost.abort("expired");
     expect(claim.lost.aborted).toBe(false);
@@ -347,7 +347,7 @@ describe("quorum", () => {
   test("does not count a member that may still receive a shorter renewal that others have acknowledged", async () => {
     const [a, b, c] = [member("a"), member("b"), member("c")];
     const claim = claimOf(quorum([a, b, c]), { ttl: 2_000 }) as LeaseClaim;
-    await claim.tryAcquire(soon());
+    await claim.tryAcquire(deadlineIn());
     c.delay = 100;
     expect(await claim.renew(300)).toBe(true);
     c.delay = 0;
@@ -363,7 +363,7 @@ describe("quorum", () => {
     const members = [member("a"), member("b"), member("c")] as const;
     const claim = claimOf(quorum(members, { memberTimeout: 100 }), { ttl: 60_000 }) as LeaseClaim;
     members[2].state = "down";
-    await claim.tryAcquire(soon());
+    await claim.tryAcquire(deadlineIn());
     expect(await claim.renew(60_000)).toBe(true);
     members[2].state = "up";
     const ends = async () => (await members[2].inner.inspect!("k"))?.holders[0]?.expiresIn ?? 0;
@@ -376,9 +376,9 @@ describe("quorum", () => {
     const members = five();
     const provider = quorum(members);
     const minority = claimOf(members[0]!.inner, { owner: "on its way" });
-    await minority.tryAcquire(soon());
+    await minority.tryAcquire(deadlineIn());
     const claim = claimOf(provider, { owner: "me", ttl: 60_000 });
-    const fencingToken = await claim.tryAcquire(soon());
+    const fencingToken = await claim.tryAcquire(deadlineIn());
     const status = await provider.inspect?.("k");
     expect(status).toMatchObject({
       key: "k",
@@ -399,14 +399,14 @@ describe("quorum", () => {
     const members = five();
     const provider = quorum(members, { memberTimeout: 500 });
     const claim = claimOf(provider, { ttl: 60_000 });
-    await claim.tryAcquire(soon());
+    await claim.tryAcquire(deadlineIn());
     members[4]!.delay = 150;
     members[3]!.state = "down";
     expect(await provider.forceRelease?.("k")).toBe(true);
     expect(await heldBy(members)).toBe("---d-");
     const next = claimOf(provider, { ttl: 60_000 });
     members[4]!.delay = 0;
-    expect(await next.tryAcquire(soon())).toBeDefined();
+    expect(await next.tryAcquire(deadlineIn())).toBeDefined();
     await sleep(200);
     expect(await heldBy(members)).toBe("abcde");
     members[1]!.state = members[2]!.state = "down";

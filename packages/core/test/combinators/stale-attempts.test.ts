@@ -1,10 +1,10 @@
 import { createLocks, LockBackendError, type LockProvider } from "@dlock/core";
 import { migrate, quorum } from "@dlock/core/combinators";
 import { expect, test } from "vitest";
-import { sleep, useOwnTime } from "../support.js";
-import { claimOf, member, soon } from "./member.js";
+import { sleep, useVirtualTime } from "../support.js";
+import { claimOf, deadlineIn, member } from "./member.js";
 
-useOwnTime();
+useVirtualTime();
 
 const ahead = (name: string) => member(name, { now: () => Date.now() + 3_600_000 });
 
@@ -37,7 +37,7 @@ function stallingOnce(provider: LockProvider): LockProvider {
 const backends = {
   async quorum() {
     const [a, b, c] = [ahead("a"), member("b"), member("c")];
-    await claimOf(c, { ttl: 100 }).tryAcquire(soon());
+    await claimOf(c, { ttl: 100 }).tryAcquire(deadlineIn());
     return { provider: quorum([a, stallingOnce(b), c]), rival: quorum([a, b, c]) };
   },
   async migration() {
@@ -56,18 +56,18 @@ test.each(Object.entries(backends))(
     const lock = await locks.acquire("k");
     await sleep(2_000);
     expect([await first, lock.signal.aborted]).toEqual(["gave up", false]);
-    expect(await claimOf(rival, { join: false }).tryAcquire(soon())).toBeUndefined();
+    expect(await claimOf(rival, { join: false }).tryAcquire(deadlineIn())).toBeUndefined();
   },
 );
 
 test.each(Object.entries(backends))("%s: an attempt that is still running cannot undo a later one", async (_, open) => {
   const { provider, rival } = await open();
   const claim = claimOf(provider, { ttl: 60_000 });
-  const first = claim.tryAcquire(soon());
+  const first = claim.tryAcquire(deadlineIn());
   await sleep(200);
-  expect(await claim.tryAcquire(soon()).catch(() => claim.tryAcquire(soon()))).toBeDefined();
+  expect(await claim.tryAcquire(deadlineIn()).catch(() => claim.tryAcquire(deadlineIn()))).toBeDefined();
   await first;
   await sleep(2_000);
-  expect(await claimOf(rival, { join: false }).tryAcquire(soon())).toBeUndefined();
+  expect(await claimOf(rival, { join: false }).tryAcquire(deadlineIn())).toBeUndefined();
   await claim.release();
 });

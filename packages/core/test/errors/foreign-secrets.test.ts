@@ -13,7 +13,7 @@ import {
 } from "@dlock/core";
 import { asLockError } from "@dlock/core/adapter";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { faulty, useOwnTime } from "../support.js";
+import { faulty, useVirtualTime } from "../support.js";
 import { body, everyView, failureOf, secrets } from "./secrets.js";
 
 let folder: string;
@@ -87,7 +87,7 @@ describe("an error of other software shows no secret", () => {
   });
 
   describe("in virtual time, because a stall would use up the short ttl", () => {
-    useOwnTime();
+    useVirtualTime();
 
     test("to a listener", async () => {
       const received: unknown[] = [];

@@ -2,9 +2,9 @@ import { createLocks, LockConfigError, type LockProvider } from "@dlock/core";
 import { migrate, observe, quorum, route } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
-import { sessionProvider, useOwnTime } from "../support.js";
+import { sessionProvider, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const names = { from: "a", to: "b" };
 

@@ -2,9 +2,9 @@ import { createLocks, LockLostError, type LockProvider } from "@dlock/core";
 import { migrate, observe, prefix, quorum, route } from "@dlock/core/combinators";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { beforeEach, describe, expect, test, vi } from "vitest";
-import { deferred, faulty, never, runProgram, sessionProvider, sleep, until, useOwnTime } from "../support.js";
+import { deferred, faulty, never, runProgram, sessionProvider, sleep, until, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 describe("expireIn", () => {
   beforeEach(() => void vi.setTimerTickMode("manual"));

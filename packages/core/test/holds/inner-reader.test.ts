@@ -2,9 +2,9 @@ import { createLocks, type Lock, type Locks } from "@dlock/core";
 import { quorum } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
-import { faulty, sleep, useOwnTime } from "../support.js";
+import { faulty, sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const reading = { mode: "shared", reentrant: true } as const;
 

@@ -1,9 +1,9 @@
 import { createLocks, type HolderStatus } from "@dlock/core";
 import { expect, test } from "vitest";
 import { addHoldsOfProcess, holdsOfProcess, isOfProcess } from "../../src/holds/process-holds.js";
-import { sleep, useOwnTime } from "../support.js";
+import { sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const key = "a key that no other test holds";
 const shown = (owner: string, fencingToken: bigint): HolderStatus => ({ owner, mode: "shared", fencingToken });

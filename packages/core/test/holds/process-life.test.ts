@@ -3,9 +3,9 @@ import type { Claim } from "@dlock/core/adapter";
 import { memoryProvider } from "@dlock/core/memory";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { FaultyTransfers } from "../recipes/faulty-transfers.js";
-import { type Faults, faulty, never, sessionProvider, sleep, useOwnTime } from "../support.js";
+import { type Faults, faulty, never, sessionProvider, sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 /** Says whether the one timer by which core keeps a process alive does that now. */
 let keepsAlive = false;

@@ -1,9 +1,9 @@
 import type { HolderStatus } from "@dlock/core";
 import { describe, expect, test, vi } from "vitest";
 import { isReceipt, Receipt, signReceipt } from "../../src/holds/receipt.js";
-import { faulty, sleep, useOwnTime } from "../support.js";
+import { faulty, sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const holder = (owner: string, fencingToken: bigint, more = {}): HolderStatus => ({
   owner,
@@ -55,7 +55,7 @@ describe("the holder of token 1", () => {
 });
 
 describe("the operator", () => {
-  async function opened(claim: object): Promise<Receipt> {
+  async function openReceipt(claim: object): Promise<Receipt> {
     const receipt = new Receipt(1_000);
     await receipt.open(
       faulty({ claim: () => Object.assign(claim, { tryAcquire: async () => 99n }) as never }),
@@ -67,7 +67,7 @@ describe("the operator", () => {
 
   test("learns from a renewal that the receipt is signed, and then stops polling", async () => {
     const claim = { revoked: false, renew: vi.fn(() => sleep(100).then(() => void (claim.revoked = true))) };
-    const receipt = await opened(claim);
+    const receipt = await openReceipt(claim);
     await receipt.check();
     expect(receipt.isSigned).toBe(true);
     await receipt.check();
@@ -75,7 +75,7 @@ describe("the operator", () => {
   });
 
   test("learns that from a session without renewals too", async () => {
-    const receipt = await opened({ revoked: true });
+    const receipt = await openReceipt({ revoked: true });
     await receipt.check();
     expect(receipt.isSigned).toBe(true);
   });

@@ -1,7 +1,7 @@
 import { createLocks } from "@dlock/core";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { describe, expect, test } from "vitest";
-import { request, runProgram, until, useOwnTime } from "../support.js";
+import { request, runProgram, until, useVirtualTime } from "../support.js";
 
 test("the memory of many rounds is freed again", async () => {
   const store = memoryStore();
@@ -46,26 +46,26 @@ test("leases run on the injected clock", async () => {
       join: false,
     }),
   );
-  const soon = performance.now() + 60_000;
-  const token = await mine!.tryAcquire(soon);
+  const deadline = performance.now() + 60_000;
+  const token = await mine!.tryAcquire(deadline);
   expect(token).toBe(1_700_000_000_000_000n);
   now += 999;
-  expect(await theirs!.tryAcquire(soon)).toBeUndefined();
+  expect(await theirs!.tryAcquire(deadline)).toBeUndefined();
   now += 1;
-  expect(await theirs!.tryAcquire(soon)).toBe(1_700_000_001_000_000n);
+  expect(await theirs!.tryAcquire(deadline)).toBe(1_700_000_001_000_000n);
   expect(await mine!.renew!(1_000)).toBe(false);
-  expect(await mine!.tryAcquire(soon)).toBeUndefined();
+  expect(await mine!.tryAcquire(deadline)).toBeUndefined();
   now -= 3_600_000;
   await theirs!.release();
   expect(
     await memoryProvider({ store })
       .claim({ key: "j", id: "3", owner: "o", ttl: 1_000, mode: "exclusive", limit: 1, join: false })
-      .tryAcquire(soon),
+      .tryAcquire(deadline),
   ).toBe(1_700_000_001_000_001n);
 });
 
 describe("in virtual time", () => {
-  useOwnTime();
+  useVirtualTime();
 
   test("a dead holder without waiters is forgotten when its lease is over", async () => {
     const store = memoryStore();
@@ -162,13 +162,13 @@ test("a process whose work is done exits although it still holds a lock", async 
 test("a free lock with waiters is granted neither out of turn nor to a released claim", async () => {
   const store = memoryStore();
   const claims = ["1", "2", "3"].map((id) => memoryProvider({ store }).claim({ ...request, id, join: id === "2" }));
-  const soon = performance.now() + 60_000;
-  expect(await claims[0]!.tryAcquire(soon)).toBeDefined();
-  expect(await claims[1]!.tryAcquire(soon)).toBeUndefined();
+  const deadline = performance.now() + 60_000;
+  expect(await claims[0]!.tryAcquire(deadline)).toBeDefined();
+  expect(await claims[1]!.tryAcquire(deadline)).toBeUndefined();
   await claims[0]!.release();
-  expect(await claims[2]!.tryAcquire(soon)).toBeUndefined();
+  expect(await claims[2]!.tryAcquire(deadline)).toBeUndefined();
   await claims[1]!.release();
-  expect(await claims[1]!.tryAcquire(soon)).toBeUndefined();
+  expect(await claims[1]!.tryAcquire(deadline)).toBeUndefined();
   await expect(claims[2]!.tryAcquire(performance.now() - 1)).rejects.toMatchObject({ code: "LOCK_BACKEND" });
   expect(store.size).toBe(0);
 });

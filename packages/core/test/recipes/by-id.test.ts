@@ -3,10 +3,10 @@ import { migrate, quorum } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { acquireById, extendById, inspectById, releaseById, type RequestOptions } from "@dlock/core/recipes";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { never, useOwnTime } from "../support.js";
+import { never, useVirtualTime } from "../support.js";
 import { FaultyTransfers, sleep } from "./faulty-transfers.js";
 
-useOwnTime();
+useVirtualTime();
 
 const minute = { ttl: 60_000 };
 

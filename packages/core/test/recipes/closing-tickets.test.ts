@@ -10,9 +10,9 @@ import {
   resumeTicket,
 } from "@dlock/core/recipes";
 import { expect, test } from "vitest";
-import { sleep, useOwnTime } from "../support.js";
+import { sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const minute = { ttl: 60_000 };
 const closedError = { code: "LOCK_CLOSED" };

@@ -11,9 +11,9 @@ import {
   withTicket,
 } from "@dlock/core/recipes";
 import { describe, expect, test, vi } from "vitest";
-import { deferred, faulty, runProgram, sleep, useOwnTime } from "../support.js";
+import { deferred, faulty, runProgram, sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const [minute, hour, day] = [60_000, 3_600_000, 86_400_000];
 const inMs = (ms: number): Date => new Date(Date.now() + ms);

@@ -3,9 +3,9 @@ import { monotonicNow } from "@dlock/core/adapter";
 import { memoryProvider } from "@dlock/core/memory";
 import { once, type OnceOptions, runNow } from "@dlock/core/recipes";
 import { describe, expect, test, vi } from "vitest";
-import { type Faults, faulty, never, sleep, useOwnTime } from "../support.js";
+import { type Faults, faulty, never, sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const [minute, hour] = [60_000, 3_600_000];
 const markKey = "job#dlock:finished";

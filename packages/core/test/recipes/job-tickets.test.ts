@@ -1,9 +1,9 @@
 import { createLocks, type Locks } from "@dlock/core";
 import { createTicket, once, releaseTicket, resumeTicket, runNow, withTicket } from "@dlock/core/recipes";
 import { expect, test } from "vitest";
-import { sleep, useOwnTime } from "../support.js";
+import { sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const [daily, ttl] = [{ every: 86_400_000 }, 60_000];
 

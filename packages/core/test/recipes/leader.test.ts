@@ -2,10 +2,10 @@ import { createLocks, LockBackendError, LockClosedError, LockLostError } from "@
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { leader, type Term } from "@dlock/core/recipes";
 import { describe, expect, test, vi } from "vitest";
-import { faulty, never, sleep, until, useOwnTime } from "../support.js";
+import { faulty, never, sleep, until, useVirtualTime } from "../support.js";
 import { fleet } from "./fleet.js";
 
-useOwnTime();
+useVirtualTime();
 
 describe("leader", () => {
   const fast = { lease: 150, renewDeadline: 100, retry: 20 };

@@ -3,9 +3,9 @@ import { prefix, route } from "@dlock/core/combinators";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { once, type OnceOptions, runNow } from "@dlock/core/recipes";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { type Faults, faulty, never, sleep, useOwnTime } from "../support.js";
+import { type Faults, faulty, never, sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const daily = { every: 86_400_000 };
 const broken = new LockBackendError("the connection broke", { retryable: true });

@@ -2,10 +2,10 @@ import { createLocks, type Lock, LockBackendError, LockLostError, type Locks } f
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { checkOnceOptions, once, runNow } from "@dlock/core/recipes";
 import { describe, expect, test, vi } from "vitest";
-import { deferred, faulty, never, runProgram, sleep, until, useOwnTime } from "../support.js";
+import { deferred, faulty, never, runProgram, sleep, until, useVirtualTime } from "../support.js";
 import { fleet } from "./fleet.js";
 
-useOwnTime();
+useVirtualTime();
 
 describe("once", () => {
   test("runs the job once when several instances call in the same tick, and again in the next tick", async () => {

@@ -5,9 +5,9 @@ import { route } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { acquirePermits, withPermits } from "@dlock/core/recipes";
 import { expect, test } from "vitest";
-import { faulty, stall, useOwnTime } from "../support.js";
+import { faulty, stall, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 

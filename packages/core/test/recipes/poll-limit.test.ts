@@ -1,10 +1,10 @@
 import { createLocks } from "@dlock/core";
 import { acquireById, wantedSignal } from "@dlock/core/recipes";
 import { expect, test, vi } from "vitest";
-import { useOwnTime } from "../support.js";
+import { useVirtualTime } from "../support.js";
 import { FaultyTransfers, sleep } from "./faulty-transfers.js";
 
-useOwnTime();
+useVirtualTime();
 
 const keys = Array.from({ length: 200 }, (_, index) => `k${index}`);
 

@@ -1,10 +1,10 @@
 import { createLocks, LockBackendError, LockConfigError, type Locks } from "@dlock/core";
 import { nextStripe, striped } from "@dlock/core/recipes";
 import { describe, expect, test } from "vitest";
-import { deferred, faulty, never, sleep, until, useOwnTime } from "../support.js";
+import { deferred, faulty, never, sleep, until, useVirtualTime } from "../support.js";
 import { fleet } from "./fleet.js";
 
-useOwnTime();
+useVirtualTime();
 
 describe("striped", () => {
   test("withAnyStripe refuses more than a million stripes, and withLock takes any number", async () => {

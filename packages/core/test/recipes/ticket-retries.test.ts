@@ -12,10 +12,10 @@ import {
   withTicket,
 } from "@dlock/core/recipes";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { faulty, never, request, useOwnTime } from "../support.js";
+import { faulty, never, request, useVirtualTime } from "../support.js";
 import { FaultyTransfers, sleep } from "./faulty-transfers.js";
 
-useOwnTime();
+useVirtualTime();
 
 const minute = { ttl: 60_000 };
 const retry = { retryTtl: 90_000 };

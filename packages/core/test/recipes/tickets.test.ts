@@ -4,9 +4,9 @@ import { migrate, observe, prefix, quorum, route } from "@dlock/core/combinators
 import { memoryProvider } from "@dlock/core/memory";
 import { createTicket, extendTicket, releaseTicket, resumeTicket } from "@dlock/core/recipes";
 import { expect, test } from "vitest";
-import { useOwnTime } from "../support.js";
+import { useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const minute = { ttl: 60_000 };
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));

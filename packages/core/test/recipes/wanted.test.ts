@@ -3,9 +3,9 @@ import { migrate, observe, prefix, route } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { wantedSignal } from "@dlock/core/recipes";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { useOwnTime } from "../support.js";
+import { useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 

@@ -2,9 +2,9 @@ import { type AcquireOptions, createLocks, type Locks } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { type SetTask, withLocks, withPermits } from "@dlock/core/recipes";
 import { describe, expect, test, vi } from "vitest";
-import { faulty, sleep, stall, useOwnTime } from "../support.js";
+import { faulty, sleep, stall, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 describe.for<[string, (locks: Locks, task: SetTask<unknown>) => Promise<unknown>]>([
   ["withLocks", (locks, task) => withLocks(locks, ["b", "a"], task)],

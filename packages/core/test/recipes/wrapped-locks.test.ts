@@ -12,9 +12,9 @@ import {
   withTicket,
 } from "@dlock/core/recipes";
 import { expect, test, vi } from "vitest";
-import { useOwnTime } from "../support.js";
+import { useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 function wrap(locks: Locks, around: (call: () => unknown) => unknown): Locks {
   return new Proxy(locks, {

@@ -1,9 +1,9 @@
 import { createLocks, type Locks } from "@dlock/core";
 import { once } from "@dlock/core/recipes";
 import { expect, test, vi } from "vitest";
-import { sessionProvider, until, useOwnTime } from "../support.js";
+import { sessionProvider, until, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 async function pair(): Promise<{ one: Locks; other: Locks; received: string[] }> {
   const provider = sessionProvider();

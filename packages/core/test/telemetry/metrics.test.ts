@@ -3,9 +3,9 @@ import { acquirePermits, once } from "@dlock/core/recipes";
 import { telemetry, type TelemetryOptions } from "@dlock/core/telemetry";
 import { MeterProvider, MetricReader } from "@opentelemetry/sdk-metrics";
 import { expect, onTestFinished, test } from "vitest";
-import { faulty, sleep, useOwnTime } from "../support.js";
+import { faulty, sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 class Reader extends MetricReader {
   protected async onForceFlush() {}

@@ -5,9 +5,9 @@ import { context, SpanStatusCode } from "@opentelemetry/api";
 import { AsyncLocalStorageContextManager } from "@opentelemetry/context-async-hooks";
 import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-base";
 import { expect, onTestFinished, test } from "vitest";
-import { faulty, sleep, useOwnTime } from "../support.js";
+import { faulty, sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 async function traced(options: TelemetryOptions = {}, provider: LockProvider = memoryProvider()) {
   context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());

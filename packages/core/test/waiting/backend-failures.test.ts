@@ -2,9 +2,9 @@ import { createLocks, LockBackendError, type LockProvider, LockTimeoutError } fr
 import { type LeaseClaim } from "@dlock/core/adapter";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { expect, test, vi } from "vitest";
-import { deferred, faulty, never, request, sleep, stall, until, useOwnTime } from "../support.js";
+import { deferred, faulty, never, request, sleep, stall, until, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 test("waiters go on after failures shorter than backendTimeout, with an event for each; a single attempt rejects", async () => {
   const failures: unknown[] = [];

@@ -3,9 +3,9 @@ import { migrate, quorum } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { striped } from "@dlock/core/recipes";
 import { expect, test } from "vitest";
-import { faulty, never, sleep, stall, useOwnTime } from "../support.js";
+import { faulty, never, sleep, stall, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const failure = (call: Promise<unknown>): Promise<Error> =>
   call.then(

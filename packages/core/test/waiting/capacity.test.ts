@@ -1,9 +1,9 @@
 import { createLocks, type Locks } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
-import { request, sleep, stall, useOwnTime } from "../support.js";
+import { request, sleep, stall, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 /** Locks of which this process can hold two, unless their keys begin with "free". Another process holds `busy` for five seconds. */
 async function twoAtMost(...busy: readonly string[]): Promise<Locks> {

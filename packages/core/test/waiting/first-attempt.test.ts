@@ -1,9 +1,9 @@
 import { getEventListeners } from "node:events";
 import { createLocks, LockBackendError, type Locks } from "@dlock/core";
 import { expect, test, vi } from "vitest";
-import { faulty, never, sleep, stall, useOwnTime } from "../support.js";
+import { faulty, never, sleep, stall, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 /** Rejects after 1 s of this time. A call that is never served may miss its own timeout too, and would hang the test. */
 const inTime = <Call>(call: Call) =>

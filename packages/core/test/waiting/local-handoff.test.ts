@@ -2,9 +2,9 @@ import { createLocks, type Lock, type Locks } from "@dlock/core";
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { expect, test } from "vitest";
-import { faulty, never, sleep, until, useOwnTime } from "../support.js";
+import { faulty, never, sleep, until, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const handoff = { local: 3 };
 

@@ -6,9 +6,9 @@ import { prefix } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { once } from "@dlock/core/recipes";
 import { expect, test, vi } from "vitest";
-import { request, runProgram, sleep, until, useOwnTime } from "../support.js";
+import { request, runProgram, sleep, until, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 test("a wait of two ttl for what this very process holds is reported, naming the holder", async () => {
   const warnings: { code: string; message: string }[] = [];

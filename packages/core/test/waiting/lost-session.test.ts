@@ -1,8 +1,8 @@
 import { createLocks } from "@dlock/core";
 import { expect, test, vi } from "vitest";
-import { faulty, never, sleep, stall, useOwnTime } from "../support.js";
+import { faulty, never, sleep, stall, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 /** Locks whose claims have one session for each owner. The backend answers as `backend.state` says. */
 async function withSessions() {

@@ -2,9 +2,9 @@ import { createLocks, type Locks } from "@dlock/core";
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test, vi } from "vitest";
-import { faulty, never, sleep, until, useOwnTime } from "../support.js";
+import { faulty, never, sleep, until, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const shared = { mode: "shared" } as const;
 

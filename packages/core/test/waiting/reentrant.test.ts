@@ -1,8 +1,8 @@
 import { createLocks, type Lock } from "@dlock/core";
 import { expect, test, vi } from "vitest";
-import { deferred, faulty, sessionProvider, sleep, until, useOwnTime } from "../support.js";
+import { deferred, faulty, sessionProvider, sleep, until, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const again = { reentrant: true } as const;
 

@@ -4,9 +4,9 @@ import { setImmediate } from "node:timers";
 import { createLocks, type LockLostError, LockReentryError } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
-import { deferred, stall, until, useOwnTime } from "../support.js";
+import { deferred, stall, until, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 test("waiting for a lock inside its own section is refused immediately", async () => {
   const locks = await createLocks("memory:", { prefix: "p:" });

@@ -1,9 +1,9 @@
 import { createLocks, LockLostError } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
-import { faulty, stall, useOwnTime } from "../support.js";
+import { faulty, stall, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 test("a section receives its lock, and its result is returned", async () => {
   const locks = await createLocks("memory:");

@@ -2,9 +2,9 @@ import { createLocks, type Locks } from "@dlock/core";
 import { withLocks } from "@dlock/core/recipes";
 import { expect, test } from "vitest";
 import { callAtRates, errorsOf, keysOf, LimitedServer } from "../admission/limited-server.js";
-import { faulty, sleep, useOwnTime } from "../support.js";
+import { faulty, sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 /** Locks on a backend where each attempt and each hold needs one of six connections. */
 async function pooled(): Promise<{ locks: Locks; other: Locks; server: LimitedServer }> {

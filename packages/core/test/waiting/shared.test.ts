@@ -1,9 +1,9 @@
 import { createLocks, LockReentryError } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
-import { faulty, sleep, until, useOwnTime } from "../support.js";
+import { faulty, sleep, until, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const shared = { mode: "shared" } as const;
 

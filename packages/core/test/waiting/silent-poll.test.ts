@@ -2,9 +2,9 @@ import { createLocks } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
 import { never, sleep } from "../support.js";
-import { useOwnTime } from "../virtual-time.js";
+import { useVirtualTime } from "../virtual-time.js";
 
-useOwnTime();
+useVirtualTime();
 
 test("a wait that ends just after an attempt has followed an unanswered poll blames the backend", async () => {
   const claim = {

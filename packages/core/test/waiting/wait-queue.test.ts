@@ -2,9 +2,9 @@ import { getEventListeners } from "node:events";
 import { createLocks, LockBackendError, LockTimeoutError } from "@dlock/core";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { expect, test, vi } from "vitest";
-import { faulty, runProgram, sleep, stall, until, useOwnTime } from "../support.js";
+import { faulty, runProgram, sleep, stall, until, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 test("1,000 local waiters finish in arrival order, with one waiting claim at a time", async () => {
   let waiting = 0;

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { createLocks, LockBackendError, type Locks } from "@dlock/core";
 import { afterEach, expect, onTestFinished, test } from "vitest";
-import { faulty, sleep, useOwnTime } from "../support.js";
+import { faulty, sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 const opened: Locks[] = [];
 // Still in the time of the test: `close` waits for a silent backend.

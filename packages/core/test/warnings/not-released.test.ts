@@ -1,8 +1,8 @@
 import { createLocks, LockBackendError, type ProviderNotice } from "@dlock/core";
 import { expect, test } from "vitest";
-import { type Faults, faulty, never, sleep, useOwnTime } from "../support.js";
+import { type Faults, faulty, never, sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 async function open(faults: Faults) {
   const warnings: ProviderNotice[] = [];

@@ -5,9 +5,9 @@ import { Notices } from "@dlock/core/adapter";
 import { memoryProvider } from "@dlock/core/memory";
 import { once, runNow } from "@dlock/core/recipes";
 import { expect, test } from "vitest";
-import { request, sleep, useOwnTime } from "../support.js";
+import { request, sleep, useVirtualTime } from "../support.js";
 
-useOwnTime();
+useVirtualTime();
 
 async function open(provider: LockProvider = memoryProvider()) {
   const warnings: string[] = [];

@@ -2,7 +2,16 @@ import { createLocks, LockBackendError } from "@dlock/core";
 import { type LeaseClaim } from "@dlock/core/adapter";
 import { createTicket, resumeTicket } from "@dlock/core/recipes";
 import { startRedisSentinel } from "@dlock/testbed";
-import { allowBackendError, assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import {
+  acquireClaim,
+  allowBackendError,
+  assertFasterThan,
+  deadlineIn,
+  name,
+  sleep,
+  took,
+  until,
+} from "@dlock/testbed/kit";
 import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 
@@ -29,9 +38,9 @@ describe("a hold that replicas have to acknowledge", () => {
     const { claim } = open(redis.url, { replicas: 1, replicaTimeout: 100 });
     const key = name();
     const holder = claim(key);
-    const token = await win(holder);
+    const token = await acquireClaim(holder);
     redis.replication.freeze();
-    expect(await holder.tryAcquire(soon())).toBe(token);
+    expect(await holder.tryAcquire(deadlineIn())).toBe(token);
     expect(await redis.primary.client.get(`dlock:${key}`)).toContain(String(token));
   });
 
@@ -46,9 +55,9 @@ describe("a hold that replicas have to acknowledge", () => {
   test("shares one WAIT with concurrent calls", async () => {
     const { claim, provider } = open(redis.url, { replicas: 1 });
     await provider.connect();
-    await win(claim(name()));
+    await acquireClaim(claim(name()));
     const claims = Array.from({ length: 20 }, () => claim(name()));
-    const counts = await redis.primary.countCommands(() => Promise.all(claims.map((one) => win(one))));
+    const counts = await redis.primary.countCommands(() => Promise.all(claims.map((one) => acquireClaim(one))));
     expect(counts["evalsha"]).toBe(20);
     expect(counts["wait"]).toBeLessThanOrEqual(2);
   });
@@ -76,15 +85,15 @@ describe("a hold that replicas have to acknowledge", () => {
     test(`is undone and reported when they do not${flushed ? ", also when the script had to be sent again" : ""}`, async () => {
       const { claim } = open(redis.url, { replicas: 1, replicaTimeout: 100 });
       const key = name();
-      await win(claim(name()));
+      await acquireClaim(claim(name()));
       redis.replication.freeze();
       if (flushed) await redis.primary.client.script("FLUSH");
       const attempt = claim(key);
-      await expect(attempt.tryAcquire(soon())).rejects.toThrow(LockBackendError);
+      await expect(attempt.tryAcquire(deadlineIn())).rejects.toThrow(LockBackendError);
       expect(await redis.primary.client.get(`dlock:${key}`)).toBeNull();
       redis.replication.heal();
       await caughtUp();
-      expect(await attempt.tryAcquire(soon())).toBeTypeOf("bigint");
+      expect(await attempt.tryAcquire(deadlineIn())).toBeTypeOf("bigint");
     });
   }
 
@@ -93,17 +102,17 @@ describe("a hold that replicas have to acknowledge", () => {
     const { claim } = open(redis.primary.url.replace("//", "//app:secret@"), { replicas: 1 });
     const key = name();
     const refused = { code: "LOCK_BACKEND", retryable: false, message: expect.stringContaining("'wait'") };
-    await expect(claim(key).tryAcquire(soon())).rejects.toMatchObject(refused);
+    await expect(claim(key).tryAcquire(deadlineIn())).rejects.toMatchObject(refused);
     expect(await redis.primary.client.get(`dlock:${key}`)).toBeNull();
   });
 
   test("does not delay renewals or releases while it waits", async () => {
     const { claim } = open(redis.url, { replicas: 1, replicaTimeout: 1_500 });
     const [held, other] = [claim(name()) as LeaseClaim, claim(name())];
-    await win(held);
-    await win(other);
+    await acquireClaim(held);
+    await acquireClaim(other);
     redis.replication.freeze();
-    const attempt = claim(name()).tryAcquire(soon());
+    const attempt = claim(name()).tryAcquire(deadlineIn());
     const settled = attempt.catch(() => "undone");
     await sleep(50);
     assertFasterThan(await took(held.renew(20_000)), 200);
@@ -113,15 +122,15 @@ describe("a hold that replicas have to acknowledge", () => {
 
   test("is rolled back if it arrives after its claim was released", async () => {
     const { claim } = open(redis.url, { replicas: 1, replicaTimeout: 2_000 });
-    await win(claim(name()));
+    await acquireClaim(claim(name()));
     redis.replication.freeze();
     const [first, second] = [name(), name()];
     // The second one's request waits behind the first one's WAIT, and its release overtakes it.
-    const early = claim(first, { join: false }).tryAcquire(soon(9_000));
+    const early = claim(first, { join: false }).tryAcquire(deadlineIn(9_000));
     early.catch(() => {});
     await sleep(100);
     const late = claim(second, { join: false });
-    const attempt = late.tryAcquire(soon(9_000));
+    const attempt = late.tryAcquire(deadlineIn(9_000));
     await sleep(100);
     const released = late.release();
     await sleep(100);
@@ -137,22 +146,22 @@ describe("a hold that replicas have to acknowledge", () => {
     const key = name();
     const claims = peers.map(({ claim }) => claim(key));
     const [first, second, third] = claims as [LeaseClaim, LeaseClaim, LeaseClaim];
-    await win(first);
-    expect(await second.tryAcquire(soon())).toBeUndefined();
-    expect(await third.tryAcquire(soon())).toBeUndefined();
+    await acquireClaim(first);
+    expect(await second.tryAcquire(deadlineIn())).toBeUndefined();
+    expect(await third.tryAcquire(deadlineIn())).toBeUndefined();
     redis.replication.freeze();
     await first.release();
     for (let round = 0; round < 3; round++) {
-      await expect(second.tryAcquire(soon())).rejects.toThrow("replicas");
+      await expect(second.tryAcquire(deadlineIn())).rejects.toThrow("replicas");
       const { waiters } = await peers[0]!.provider.inspect(key); // there are three
       expect(waiters).toHaveLength(2);
     }
     redis.replication.heal();
     await caughtUp();
-    await win(second);
-    expect(await third.tryAcquire(soon())).toBeUndefined();
+    await acquireClaim(second);
+    expect(await third.tryAcquire(deadlineIn())).toBeUndefined();
     await second.release();
-    await win(third);
+    await acquireClaim(third);
   });
 });
 
@@ -192,12 +201,12 @@ describe("a promotion by Sentinel", () => {
   test("keeps a hold that the replica acknowledged, and serves the waiters in the old order", async () => {
     const key = name();
     const holder = open(redis.url, { replicas: 1 }).claim(key) as LeaseClaim;
-    const token = await win(holder);
+    const token = await acquireClaim(holder);
     const claims = [1, 2, 3].map(() => open(redis.url).claim(key));
     const served: number[] = [];
     const all: Promise<unknown>[] = [];
     for (const [place, claim] of claims.entries()) {
-      expect(await claim.tryAcquire(soon())).toBeUndefined();
+      expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
       const serve = async () => {
         const own = await winWithRetries(claim);
         expect(own).toBeGreaterThan(token);
@@ -220,7 +229,7 @@ describe("a promotion by Sentinel", () => {
   async function winWithRetries(claim: LeaseClaim | ReturnType<ReturnType<typeof open>["claim"]>): Promise<bigint> {
     for (;;) {
       try {
-        return await win(claim);
+        return await acquireClaim(claim);
       } catch (error) {
         if (!(error instanceof LockBackendError) || !error.retryable) throw error;
         await sleep(50);

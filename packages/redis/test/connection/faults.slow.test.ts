@@ -2,7 +2,7 @@ import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockBackendError } from "@dlock/core";
 import { type ClaimRequest, isRetryable, type LeaseClaim } from "@dlock/core/adapter";
 import { type RedisLink, startRedis } from "@dlock/testbed";
-import { assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, assertFasterThan, deadlineIn, name, sleep, took, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 
@@ -68,11 +68,11 @@ describe.each(Object.keys(faults) as (keyof typeof faults)[])("a link that break
     test(`acquire (${moment}): reports a grant only if the lock is held, and the release leaves nothing behind`, async () => {
       const { link, claim } = await linked();
       const key = name();
-      if (moment !== "connecting") await win(claim(name()));
+      if (moment !== "connecting") await acquireClaim(claim(name()));
       if (moment === "before") faults[fault](link);
       const ours = claim(key);
       const since = performance.now();
-      const attempt = outcomeOf(ours.tryAcquire(soon(400)));
+      const attempt = outcomeOf(ours.tryAcquire(deadlineIn(400)));
       if (moment !== "before") faults[fault](link);
       const outcome = await attempt;
       assertFasterThan(performance.now() - since, 650);
@@ -87,7 +87,7 @@ describe.each(Object.keys(faults) as (keyof typeof faults)[])("a link that break
       expect(await valueOf(key)).toBeNull();
       expect(await queuesOf(key)).toEqual([]);
       const next = open(redis.url).claim(key);
-      expect(await next.tryAcquire(soon())).toBeTypeOf("bigint");
+      expect(await next.tryAcquire(deadlineIn())).toBeTypeOf("bigint");
     });
   }
 
@@ -95,10 +95,10 @@ describe.each(Object.keys(faults) as (keyof typeof faults)[])("a link that break
     const { link, claim } = await linked();
     const key = name();
     const held = open(redis.url).claim(key);
-    await win(held);
+    await acquireClaim(held);
     const [waiter, behind] = [claim(key, { ttl: 1_000 }), open(redis.url).claim(key, { ttl: 1_000 })];
-    expect(await waiter.tryAcquire(soon())).toBeUndefined();
-    expect(await behind.tryAcquire(soon())).toBeUndefined();
+    expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
+    expect(await behind.tryAcquire(deadlineIn())).toBeUndefined();
     const turns = Promise.all([served(waiter), served(behind)]);
     faults[fault](link);
     await sleep(30);
@@ -113,7 +113,7 @@ describe.each(Object.keys(faults) as (keyof typeof faults)[])("a link that break
     const { link, claim } = await linked();
     const key = name();
     const ours = claim(key, { ttl: 900 }) as LeaseClaim;
-    await win(ours);
+    await acquireClaim(ours);
     const silence = sleep(1_000).then(() => "unknown");
     const renewing = ours.renew(900).then(
       (alive) => alive,
@@ -136,7 +136,7 @@ describe.each(Object.keys(faults) as (keyof typeof faults)[])("a link that break
     const { link, claim } = await linked();
     const key = name();
     const ours = claim(key, { ttl: 700 });
-    await win(ours);
+    await acquireClaim(ours);
     const releasing = ours.release().then(
       () => "confirmed",
       (error: unknown) => {
@@ -147,7 +147,7 @@ describe.each(Object.keys(faults) as (keyof typeof faults)[])("a link that break
     faults[fault](link);
     const next = open(redis.url).claim(key);
     const watch = new Stopwatch();
-    await win(next);
+    await acquireClaim(next);
     assertFasterThan(await watch.elapsed(), 900);
     const value = await valueOf(key);
     link.heal();
@@ -161,7 +161,7 @@ describe.each(Object.keys(faults) as (keyof typeof faults)[])("a link that break
 async function served(claim: ReturnType<ReturnType<typeof open>["claim"]>): Promise<void> {
   const over = new AbortController();
   for (;;) {
-    const token = await claim.tryAcquire(soon(500)).catch(() => "unknown");
+    const token = await claim.tryAcquire(deadlineIn(500)).catch(() => "unknown");
     if (typeof token === "bigint") return claim.release();
     await (token === "unknown" ? sleep(20) : claim.waitTurn?.(over.signal));
   }
@@ -174,7 +174,7 @@ describe("a delayed request", () => {
     const key = name();
     const attempt = claim(key);
     await redis.server?.pause();
-    expect(await outcomeOf(attempt.tryAcquire(soon(200)))).toBe("unknown");
+    expect(await outcomeOf(attempt.tryAcquire(deadlineIn(200)))).toBe("unknown");
     await provider.close();
     await redis.server?.resume();
     await sleep(100);
@@ -183,13 +183,13 @@ describe("a delayed request", () => {
 
   test("does not join the queue either", async () => {
     const key = name();
-    await win(open(redis.url).claim(key));
+    await acquireClaim(open(redis.url).claim(key));
     const { link, claim, provider } = await linked();
     const first = claim(key);
-    expect(await first.tryAcquire(soon())).toBeUndefined();
+    expect(await first.tryAcquire(deadlineIn())).toBeUndefined();
     await first.release();
     link.freeze();
-    expect(await outcomeOf(claim(key).tryAcquire(soon(100)))).toBe("unknown");
+    expect(await outcomeOf(claim(key).tryAcquire(deadlineIn(100)))).toBe("unknown");
     link.heal();
     await sleep(100);
     expect(await queuesOf(key)).toEqual([]);
@@ -226,35 +226,35 @@ test("when memory is full, new claims fail, holders keep their locks and can rel
   onTestFinished(() => full.stop());
   const { claim, notices } = open(full.url);
   const [held, wanted] = [claim(name()) as LeaseClaim, name()];
-  await win(held);
+  await acquireClaim(held);
   const blocker = claim(wanted);
-  await win(blocker);
+  await acquireClaim(blocker);
   const waiter = open(full.url).claim(wanted);
-  expect(await waiter.tryAcquire(soon())).toBeUndefined();
+  expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
   await full.client.acl("SETUSER", "mute", "reset", "on", ">secret", "~*", "resetchannels", "+@all");
   const poller = open(full.url.replace("//", "//mute:secret@")).claim(wanted);
-  expect(await poller.tryAcquire(soon())).toBeUndefined();
+  expect(await poller.tryAcquire(deadlineIn())).toBeUndefined();
   const together = [{ mode: "shared" }, { limit: 2 }].map((kind) =>
     claim(name(), kind as Partial<ClaimRequest>),
   ) as LeaseClaim[];
-  const tokens = await Promise.all(together.map((one) => win(one)));
+  const tokens = await Promise.all(together.map((one) => acquireClaim(one)));
   const writer = claim(name()) as LeaseClaim;
-  await win(writer);
+  await acquireClaim(writer);
   await full.client.config("SET", "maxmemory", "1");
-  expect(await outcomeOf(claim(name()).tryAcquire(soon()))).toBe("unknown");
+  expect(await outcomeOf(claim(name()).tryAcquire(deadlineIn()))).toBe("unknown");
   expect(await writer.downgrade?.()).toBe(true);
   for (const one of [held, writer, ...together]) expect(await one.renew(20_000)).toBe(true);
-  expect(await poller.tryAcquire(soon())).toBeUndefined();
+  expect(await poller.tryAcquire(deadlineIn())).toBeUndefined();
   await poller.release();
   // A claim that got no reply retries.
-  expect(await Promise.all(together.map((one) => one.tryAcquire(soon())))).toEqual(tokens);
+  expect(await Promise.all(together.map((one) => one.tryAcquire(deadlineIn())))).toEqual(tokens);
   for (const one of [held, writer, ...together]) await one.release();
   await blocker.release();
-  expect(await waiter.tryAcquire(soon())).toBeTypeOf("bigint");
+  expect(await waiter.tryAcquire(deadlineIn())).toBeTypeOf("bigint");
   await waiter.release();
   expect(await full.client.keys(`dlock:*`)).toEqual([]);
   await full.client.config("SET", "maxmemory", "0");
-  await win(claim(name()));
+  await acquireClaim(claim(name()));
   expect(notices).toEqual([]);
 });
 
@@ -287,7 +287,7 @@ test("warns on connect if locks can be evicted, unless the user may not run INFO
   expect(warned.notices).toMatchObject([{ code: "EVICTION" }]);
   await server.client.acl("SETUSER", "blind", "reset", "on", ">secret", "~*", "&*", "+@all", "-info", "-config");
   const blind = open(server.url.replace("//", "//blind:secret@"));
-  await win(blind.claim(name()));
+  await acquireClaim(blind.claim(name()));
   expect(blind.notices).toEqual([]);
 });
 
@@ -297,7 +297,7 @@ test("every release after an attempt without a reply is sent, because the attemp
   const attempt = claim(name(), { join: false });
   // A release that ends the hold of the attempt shows that it has come.
   link.freeze();
-  await expect(attempt.tryAcquire(soon(300))).rejects.toBeInstanceOf(LockBackendError);
+  await expect(attempt.tryAcquire(deadlineIn(300))).rejects.toBeInstanceOf(LockBackendError);
   link.cut();
   await sleep(50);
   link.heal();
@@ -310,10 +310,10 @@ test("a downgrade whose reply was lost continues as a shared hold, and a retry c
   const key = name();
   const [holder, first] = [claim(key), other.claim(name())];
   // The script is now cached, so the reply that gets lost is the script's own.
-  await win(first);
+  await acquireClaim(first);
   await first.downgrade?.();
   await first.release();
-  const token = await win(holder);
+  const token = await acquireClaim(holder);
   link.dropReplies();
   const lost = expect(holder.downgrade?.()).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
   await sleep(100);
@@ -322,9 +322,9 @@ test("a downgrade whose reply was lost continues as a shared hold, and a retry c
   link.heal();
   expect(await holder.renew?.(20_000)).toBe(true);
   const reader = other.claim(key, { mode: "shared", join: false });
-  expect(await reader.tryAcquire(soon())).toBeTypeOf("bigint");
+  expect(await reader.tryAcquire(deadlineIn())).toBeTypeOf("bigint");
   expect(await holder.downgrade?.()).toBe(true);
-  expect(await holder.tryAcquire(soon())).toBe(token);
+  expect(await holder.tryAcquire(deadlineIn())).toBe(token);
   await Promise.all([holder.release(), reader.release()]);
   expect(await valueOf(key)).toBeNull();
 });
@@ -335,7 +335,7 @@ test("tokens keep increasing after FLUSHALL, and beyond 2^53 if the counter is a
   let last = 0n;
   const next = async () => {
     const one = claim(key);
-    const token = await win(one);
+    const token = await acquireClaim(one);
     expect(token).toBeGreaterThan(last);
     last = token;
     await one.release();

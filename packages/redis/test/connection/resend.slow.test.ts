@@ -1,7 +1,7 @@
 import { createLocks } from "@dlock/core";
 import { type LeaseClaim } from "@dlock/core/adapter";
 import { type RedisLink, startRedis, startRedisCluster, startRedisSentinel, type StartedRedis } from "@dlock/testbed";
-import { assertNoOverlap, name, sleep, soon, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, assertNoOverlap, deadlineIn, name, sleep, until } from "@dlock/testbed/kit";
 import { Cluster } from "ioredis";
 import { createCluster, createSentinel } from "redis";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
@@ -121,14 +121,14 @@ describe.each([
     async (mode) => {
       const [ours, others] = [open(await way.where()), open(way.direct)];
       const warm = name();
-      await win(others.claim(warm));
+      await acquireClaim(others.claim(warm));
       expect(await ours.provider.forceRelease(warm)).toBe(true);
       const key = name();
       const holders = [others.claim(key, { mode }), ...(mode === "shared" ? [others.claim(key, { mode })] : [])];
-      for (const holder of holders) await win(holder);
+      for (const holder of holders) await acquireClaim(holder);
       const next = others.claim(key);
-      expect(await next.tryAcquire(soon())).toBeUndefined();
-      const served = win(next);
+      expect(await next.tryAcquire(deadlineIn())).toBeUndefined();
+      const served = acquireClaim(next);
       const done = cut(way, forceReleaseScript);
       const forced = ours.provider.forceRelease(key);
       await expect(forced).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true, noEffect: false });
@@ -137,29 +137,29 @@ describe.each([
       await sleep(400);
       expect(await stringOf(way, key)).toContain(`|${token}`);
       expect(await (next as LeaseClaim).renew(20_000)).toBe(true);
-      expect(await next.tryAcquire(soon())).toBe(token);
+      expect(await next.tryAcquire(deadlineIn())).toBe(token);
     },
   );
 
   test("tryAcquire, renew and release: has an unknown outcome, which a retry resolves", async () => {
     const { claim } = open(await way.where());
     const warm = claim(name(), { ttl: 5_000 });
-    await win(warm);
+    await acquireClaim(warm);
     await (warm as LeaseClaim).renew(5_000);
     await warm.release();
     const key = name();
     const holder = claim(key, { ttl: 5_000 }) as LeaseClaim;
     void cut(way, tryScript);
-    await expect(holder.tryAcquire(soon())).rejects.toMatchObject({ retryable: true });
+    await expect(holder.tryAcquire(deadlineIn())).rejects.toMatchObject({ retryable: true });
     const value = await stringOf(way, key);
-    const token = await retried(() => holder.tryAcquire(soon()));
+    const token = await retried(() => holder.tryAcquire(deadlineIn()));
     expect(value).toContain(`|${token}`);
     void cut(way, renewScript);
     await expect(holder.renew(5_000)).rejects.toMatchObject({ retryable: true });
     expect(await retried(() => holder.renew(5_000))).toBe(true);
     const next = open(way.direct).claim(key);
-    expect(await next.tryAcquire(soon())).toBeUndefined();
-    const served = win(next);
+    expect(await next.tryAcquire(deadlineIn())).toBeUndefined();
+    const served = acquireClaim(next);
     void cut(way, releaseScript);
     await expect(holder.release()).rejects.toMatchObject({ retryable: true });
     const later = await served;
@@ -171,8 +171,8 @@ describe.each([
   test("is sent once, as the server counts it", async () => {
     const { claim } = open(await way.where());
     const key = name();
-    await win(claim(name()));
-    await win(claim(key));
+    await acquireClaim(claim(name()));
+    await acquireClaim(claim(key));
     const other = claim(key, { join: false });
     const total = async () => {
       const counts = await Promise.all(way.nodes.map((node) => node.info("commandstats")));
@@ -180,7 +180,7 @@ describe.each([
     };
     const before = await total();
     void cut(way, tryScript);
-    await expect(other.tryAcquire(soon())).rejects.toMatchObject({ retryable: true });
+    await expect(other.tryAcquire(deadlineIn())).rejects.toMatchObject({ retryable: true });
     await sleep(600);
     expect((await total()) - before).toBe(1);
   });
@@ -190,7 +190,7 @@ test("a redirect is still followed, because a redirected command was not execute
   const { claim, provider } = open(cluster.url);
   const key = name();
   const holder = claim(key) as LeaseClaim;
-  await win(holder);
+  await acquireClaim(holder);
   const { slot } = lockKeysOf(`dlock:${key}`);
   const [from, to] = cluster.nodes.toSorted((one) => (isOn(one, slot) ? -1 : 1)) as [StartedRedis, StartedRedis];
   const [source, target] = [String(await from.client.cluster("MYID")), String(await to.client.cluster("MYID"))];
@@ -214,21 +214,21 @@ describe("a repeat", () => {
   test("of a forced release ends nothing but the holds it names: alone, a group, and a group that others entered", async () => {
     const { claim, provider } = open(redis.url);
     const key = name();
-    await win(claim(key));
+    await acquireClaim(claim(key));
     const [owner = "", seenToken = ""] = (await held(key)).split("|");
     const next = claim(key);
-    expect(await next.tryAcquire(soon())).toBeUndefined();
+    expect(await next.tryAcquire(deadlineIn())).toBeUndefined();
     expect(await run(forceReleaseScript, key, owner, seenToken)).toBe(1);
-    const token = await win(next);
+    const token = await acquireClaim(next);
     expect(await run(forceReleaseScript, key, owner, seenToken)).toBe(0);
     expect(await held(key)).toContain(`|${token}`);
     await next.release();
 
     const early = [claim(key, { mode: "shared" }), claim(key, { mode: "shared" })] as LeaseClaim[];
-    for (const reader of early) await win(reader);
+    for (const reader of early) await acquireClaim(reader);
     const seen = Object.entries(await redis.client.hgetall(lockKeysOf(`dlock:${key}`).tokens)).flat();
     const late = claim(key, { mode: "shared" }) as LeaseClaim;
-    await win(late);
+    await acquireClaim(late);
     expect(await run(forceReleaseScript, key, ...seen)).toBe(2);
     expect(await Promise.all([...early, late].map((reader) => reader.renew(20_000)))).toEqual([false, false, true]);
     expect(await run(forceReleaseScript, key, ...seen)).toBe(0);
@@ -242,12 +242,12 @@ describe("a repeat", () => {
     const { claim } = open(redis.url);
     const key = name();
     const writer = claim(key) as LeaseClaim;
-    await win(writer);
+    await acquireClaim(writer);
     const [owner = "", seenToken = ""] = (await held(key)).split("|");
     expect(await writer.downgrade?.()).toBe(true);
     const next = claim(key);
-    expect(await next.tryAcquire(soon())).toBeUndefined();
-    const served = win(next);
+    expect(await next.tryAcquire(deadlineIn())).toBeUndefined();
+    const served = acquireClaim(next);
     expect(await run(forceReleaseScript, key, owner, seenToken)).toBe(1);
     await served;
   });
@@ -255,10 +255,10 @@ describe("a repeat", () => {
   test("of a withdrawal leaves a later hold of the same claim alone", async () => {
     const key = name();
     const holder = open(redis.url).claim(key, { ttl: 300 }) as LeaseClaim;
-    const first = await win(holder);
+    const first = await acquireClaim(holder);
     const [owner = ""] = (await held(key)).split("|");
     await until(async () => (await held(key)) === "");
-    const second = await win(holder);
+    const second = await acquireClaim(holder);
     expect(second).toBeGreaterThan(first);
     expect(await run(undoScript, key, owner, "", "0", String(first))).toBe(0);
     expect(await holder.renew(300)).toBe(true);
@@ -269,7 +269,7 @@ describe("a repeat", () => {
     for (const mode of ["exclusive", "shared"] as const) {
       const key = name();
       const holder = open(redis.url).claim(key, { ttl: 1_000, mode }) as LeaseClaim;
-      await win(holder);
+      await acquireClaim(holder);
       const several = mode === "shared";
       const owner = several
         ? ((await redis.client.zrange(lockKeysOf(`dlock:${key}`).holders, "0", "0"))[0] ?? "")
@@ -303,7 +303,7 @@ test("a longer renewal waits until an unconfirmed shorter one can no longer take
   const { claim } = open(link.url);
   const key = name();
   const holder = claim(key, { ttl: 20_000 }) as LeaseClaim;
-  await win(holder);
+  await acquireClaim(holder);
   await holder.renew(20_000);
   link.freeze("replies");
   const shorter = holder.renew(900).catch((error: unknown) => error);

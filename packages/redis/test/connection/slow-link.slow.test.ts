@@ -29,13 +29,13 @@ const several = async (onTestFinished: OnFinished) => {
   const hosts = links.map(({ port }) => `127.0.0.1:${port}`).join(",");
   return { links, provider: redisQuorum({ url: `redis+quorum://${hosts}` }) };
 };
-const two = async (onTestFinished: OnFinished) => {
+const openMigration = async (onTestFinished: OnFinished) => {
   const links = await linksTo(2, onTestFinished);
   const [from, to] = links.map(({ url }) => redisProvider({ url }));
   const close = async () => void (await Promise.all([from!.close(), to!.close()]));
   return { links, provider: { ...migrate({ from: from!, to: to!, names: { from: "a", to: "b" } }), close } };
 };
-const setUps = { "one server": one, "a quorum": several, "a migration": two };
+const setUps = { "one server": one, "a quorum": several, "a migration": openMigration };
 
 describe.each(Object.keys(setUps) as (keyof typeof setUps)[])("over a slow link to %s", (setUp) => {
   async function slow(

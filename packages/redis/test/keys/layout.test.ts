@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { startRedis } from "@dlock/testbed";
-import { soon, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, until } from "@dlock/testbed/kit";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { hashSlotCount, hashSlotOf } from "../../src/client/keys/hash-slot.js";
 import { hashTagOf } from "../../src/client/keys/hash-tag.js";
@@ -85,7 +85,7 @@ describe("values", () => {
 
   test("of a hold: owner|token, and the same token in the counter", async () => {
     const { claim } = open(redis.url);
-    const token = await win(claim("stock:42", request));
+    const token = await acquireClaim(claim("stock:42", request));
     expect((await redis.client.keys("*")).toSorted()).toEqual([lock, counter].toSorted());
     const [owner = "", shown, ...rest] = ((await redis.client.get(lock)) ?? "").split("|");
     expect(owner).toMatch(ours);
@@ -96,11 +96,11 @@ describe("values", () => {
 
   test("of a queue: owners, scored with the µs at which they joined, expiring a minute after the last attempt", async () => {
     const { claim } = open(redis.url);
-    await win(claim("stock:42"));
+    await acquireClaim(claim("stock:42"));
     const [one, two] = [claim("stock:42", request), claim("stock:42", request)];
     const before = Date.now() * 1_000 - 1_000_000;
-    await one.tryAcquire(soon());
-    await two.tryAcquire(soon());
+    await one.tryAcquire(deadlineIn());
+    await two.tryAcquire(deadlineIn());
     const [first = "", at, second = "", later] = await redis.client.zrange(queue, "0", "-1", "WITHSCORES");
     expect(first).toMatch(ours);
     expect(second).toMatch(ours);
@@ -112,9 +112,9 @@ describe("values", () => {
 
   test("of a claim that polls: its owner and a tilde", async () => {
     const { claim } = open(redis.url);
-    await win(claim("stock:42"));
-    await claim("stock:42").tryAcquire(soon());
-    await open(redis.url, { order: "none" }).claim("stock:42", request).tryAcquire(soon());
+    await acquireClaim(claim("stock:42"));
+    await claim("stock:42").tryAcquire(deadlineIn());
+    await open(redis.url, { order: "none" }).claim("stock:42", request).tryAcquire(deadlineIn());
     const members = await redis.client.zrange(queue, "0", "-1");
     expect(members[1]).toMatch(/^dlock2\.[0-9a-f]{32}:[0-9a-z]{13}:the%20label~$/);
   });
@@ -122,7 +122,7 @@ describe("values", () => {
   test("of a grant: owner|token|g for a claim window, announced on the channel of its process", async () => {
     const { claim } = open(redis.url);
     const holder = claim("stock:42");
-    await win(holder);
+    await acquireClaim(holder);
     // A process of another release, which receives the message and does nothing.
     const process = "dlock2.0123456789abcdef0123456789abcdef";
     const [received, subscriber] = [[] as string[], redis.client.duplicate()];
@@ -146,8 +146,8 @@ describe("values of shared locks and semaphores", () => {
   test("are a lock string, each hold's expiry in µs and each hold's token, all expiring with the last hold", async () => {
     const { claim } = open(redis.url);
     const reader = { owner: "reader", mode: "shared", ttl: 5_000 } as const;
-    const token = await win(claim("stock:42", { ...reader, ttl: 20_000 }));
-    await win(claim("stock:42", reader));
+    const token = await acquireClaim(claim("stock:42", { ...reader, ttl: 20_000 }));
+    await acquireClaim(claim("stock:42", reader));
     expect((await redis.client.keys("*")).toSorted()).toEqual([lock, counter, holders, tokens].toSorted());
     expect(await redis.client.get(lock)).toBe("dlock2.|s");
     const [first = "", ends, second = "", later] = await redis.client.zrange(holders, "0", "-1", "WITHSCORES");
@@ -163,14 +163,14 @@ describe("values of shared locks and semaphores", () => {
   test("of granted readers last for one claim window and have the suffix |g until confirmed, and a release leaves nothing behind", async () => {
     const { claim } = open(redis.url);
     const writer = claim("stock:42");
-    await win(writer);
+    await acquireClaim(writer);
     const readers = [1, 2].map(() => claim("stock:42", { owner: "reader", mode: "shared", ttl: 20_000 }));
-    for (const reader of readers) expect(await reader.tryAcquire(soon())).toBeUndefined();
+    for (const reader of readers) expect(await reader.tryAcquire(deadlineIn())).toBeUndefined();
     await writer.release();
     for (const value of await redis.client.hvals(tokens)) expect(value).toMatch(/^\d{16}\|g$/);
     expect(await redis.client.pttl(lock)).toBeLessThanOrEqual(1_500);
     for (const [confirmed, reader] of readers.entries()) {
-      await reader.tryAcquire(soon());
+      await reader.tryAcquire(deadlineIn());
       const unconfirmed = (await redis.client.hvals(tokens)).filter((value) => value.endsWith("|g"));
       expect(unconfirmed).toHaveLength(1 - confirmed);
       expect(await redis.client.zcount(holders, (Date.now() + 10_000) * 1_000, "+inf")).toBe(confirmed + 1);
@@ -184,7 +184,7 @@ describe("values of shared locks and semaphores", () => {
   test("name the limit of a semaphore, in the lock string and in owners; a grant has the suffix |g until it is confirmed", async () => {
     const { claim } = open(redis.url);
     const permits = [1, 2].map(() => claim("stock:42", { limit: 2 }));
-    for (const permit of permits) await win(permit);
+    for (const permit of permits) await acquireClaim(permit);
     expect(await redis.client.get(lock)).toBe("dlock2.|p2");
     const process = "dlock2.0123456789abcdef0123456789abcdef";
     const subscriber = redis.client.duplicate();
@@ -201,12 +201,12 @@ test("a label may be any string", async () => {
   const { claim, provider } = open(redis.url);
   for (const label of ["~", "a~", "|g", "a b:c|d", "%41", "é🔒", "\ufffd", "~".repeat(1_024)]) {
     const [holder, waiter] = [claim("stock:42", { owner: label }), claim("stock:42", { owner: label })];
-    await win(holder);
-    expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    await acquireClaim(holder);
+    expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
     const { holders, waiters } = await provider.inspect("stock:42");
     expect([holders[0]?.owner, waiters[0]?.owner]).toEqual([label, label]);
     await holder.release();
-    await win(waiter);
+    await acquireClaim(waiter);
     await waiter.release();
     expect(await redis.client.keys("dlock:*")).toEqual([]);
   }
@@ -225,24 +225,24 @@ describe("data that other processes wrote", () => {
     expect(holders).toMatchObject([{ owner: "their label", fencingToken: 1700000000000001n }]);
     expect(waiters.map(({ owner }) => owner)).toEqual(["a", "b"]);
     const waiter = claim("stock:42");
-    expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
     expect(await provider.forceRelease("stock:42")).toBe(true);
     // The first one polls: it needs no message.
     expect(await redis.client.get(lock)).toBe("dlock2.aa:2:a|100000000000000000|g");
     expect(await provider.forceRelease("stock:42")).toBe(true);
     // The second one is not subscribed: it is passed over.
-    expect(await win(waiter)).toBe(100000000000000001n);
+    expect(await acquireClaim(waiter)).toBe(100000000000000001n);
   });
 
   test("in a later layout is excluded, and reported once", async () => {
     await redis.client.set(lock, "dlock3.whatever it may be", "PX", 60_000);
     const { claim, provider, notices } = open(redis.url);
     const waiter = claim("stock:42");
-    expect(await waiter.tryAcquire(soon())).toBeUndefined();
-    expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
+    expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
     expect(notices).toMatchObject([{ code: "OTHER_LAYOUT", key: "stock:42" }]);
     await provider.inspect("stock:42");
     await redis.client.del(lock);
-    await win(waiter);
+    await acquireClaim(waiter);
   });
 });

@@ -3,7 +3,7 @@ import { type LeaseClaim } from "@dlock/core/adapter";
 import { quorum } from "@dlock/core/combinators";
 import { redisProvider } from "@dlock/redis";
 import { startRedis, startRedisCluster } from "@dlock/testbed";
-import { name, soon, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name, until } from "@dlock/testbed/kit";
 import { Cluster, Redis } from "ioredis";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { hashSlotOf } from "../../src/client/keys/hash-slot.js";
@@ -63,12 +63,12 @@ describe.each(deployments)("with no namespace, on %s", (_, url) => {
     const kinds = [{}, { mode: "shared" }, { limit: 2 }] as const;
     const holders = new Map(names.map((key, place) => [key, here.claim(key, kinds[place % 3])]));
     for (const [key, claim] of holders) {
-      expect([key, await claim.tryAcquire(soon())]).toEqual([key, expect.any(BigInt)]);
+      expect([key, await claim.tryAcquire(deadlineIn())]).toEqual([key, expect.any(BigInt)]);
     }
     const waiters = new Map(names.map((key, place) => [key, there.claim(key, place % 3 === 2 ? { limit: 2 } : {})]));
     const beside = names.filter((_key, place) => place % 3 === 2).map((key) => there.claim(key, { limit: 2 }));
-    for (const claim of beside) expect(await claim.tryAcquire(soon())).toEqual(expect.any(BigInt));
-    for (const [key, claim] of waiters) expect([key, await claim.tryAcquire(soon())]).toEqual([key, undefined]);
+    for (const claim of beside) expect(await claim.tryAcquire(deadlineIn())).toEqual(expect.any(BigInt));
+    for (const [key, claim] of waiters) expect([key, await claim.tryAcquire(deadlineIn())]).toEqual([key, undefined]);
     for (const key of names) {
       const { holders: shown, waiters: line } = await there.provider.inspect(key);
       expect([key, shown.length, line.length]).toEqual([key, names.indexOf(key) % 3 === 2 ? 2 : 1, 1]);
@@ -76,7 +76,7 @@ describe.each(deployments)("with no namespace, on %s", (_, url) => {
     for (const claim of beside) await claim.release();
     for (const [key, claim] of holders) expect([key, await (claim as LeaseClaim).renew(20_000)]).toEqual([key, true]);
     for (const claim of holders.values()) await claim.release();
-    for (const [key, claim] of waiters) expect([key, (await win(claim, 5_000)) > 0n]).toEqual([key, true]);
+    for (const [key, claim] of waiters) expect([key, (await acquireClaim(claim, 5_000)) > 0n]).toEqual([key, true]);
     for (const claim of waiters.values()) await claim.release();
     for (const key of names) expect((await here.provider.inspect(key)).holders).toEqual([]);
   });
@@ -84,14 +84,14 @@ describe.each(deployments)("with no namespace, on %s", (_, url) => {
   test("a process's channel name does not collide with a lock name", async () => {
     const { claim } = open(url, { namespace: "" });
     const [holder, waiter] = [claim("channel"), claim("channel")];
-    await win(holder);
-    expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    await acquireClaim(holder);
+    expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
     const store = url === redis.url ? redis.client : across;
     const process = String(await store.get("channel")).split(":")[0] ?? "";
     const named = claim(process);
-    await win(named);
+    await acquireClaim(named);
     await holder.release();
-    await win(waiter, 2_000);
+    await acquireClaim(waiter, 2_000);
     await Promise.all([waiter.release(), named.release()]);
   });
 });
@@ -123,8 +123,8 @@ describe.each(deployments)("a non-string value under a lock's key, on %s", (_, u
           several: () => locks.acquireAll([key, `${key}-2`]),
           inspect: () => locks.inspect(key),
           forceRelease: () => provider.forceRelease(key),
-          once: () => claim(key, { join: false }).tryAcquire(soon()),
-          joined: () => claim(key).tryAcquire(soon()),
+          once: () => claim(key, { join: false }).tryAcquire(deadlineIn()),
+          joined: () => claim(key).tryAcquire(deadlineIn()),
         };
         for (const [call, run] of Object.entries(calls)) {
           const error: unknown = await run().then(
@@ -147,8 +147,8 @@ describe.each(deployments)("a non-string value under a lock's key, on %s", (_, u
     const claims = keys.map((key, place) => claim(key, place % 2 === 0 ? {} : { mode: "shared" })) as LeaseClaim[];
     const waiters = keys.map((key) => claim(key));
     for (const [place, one] of claims.entries()) {
-      await win(one);
-      expect(await waiters[place]?.tryAcquire(soon())).toBeUndefined();
+      await acquireClaim(one);
+      expect(await waiters[place]?.tryAcquire(deadlineIn())).toBeUndefined();
       await store.del(keys[place] ?? "");
       await values["list"]?.(keys[place] ?? "");
     }
@@ -200,13 +200,13 @@ describe("a value of a later layout", () => {
     const key = name();
     await redis.client.set(`dlock:${key}`, value, "PX", 60_000);
     const claims = [claim(key), claim(key, { mode: "shared" }), claim(key, { limit: 3 }), claim(key, { join: false })];
-    for (const one of claims) expect(await one.tryAcquire(soon())).toBeUndefined();
+    for (const one of claims) expect(await one.tryAcquire(deadlineIn())).toBeUndefined();
     expect((await provider.inspect(key)).holders).toHaveLength(1);
     for (const one of claims.slice(1)) await one.release();
     expect(await redis.client.get(`dlock:${key}`)).toBe(value);
     expect(notices).toMatchObject([{ code: "OTHER_LAYOUT", key }]);
     await redis.client.del(`dlock:${key}`);
-    await win(claims[0] as LeaseClaim, 2_000);
+    await acquireClaim(claims[0] as LeaseClaim, 2_000);
   });
 
   test("is not released by a claim with the same name", async () => {
@@ -249,7 +249,7 @@ describe("an application's client with a key prefix", () => {
     await using locks = await createLocks(`${redis.url}?namespace=${encodeURIComponent(whole)}`);
     const key = name();
     const held = open(externalClient(keyPrefix), { namespace }).claim(key);
-    await win(held);
+    await acquireClaim(held);
     expect(await locks.tryAcquire(key)).toBeUndefined();
     await held.release();
   });
@@ -279,10 +279,10 @@ describe("an application's client with a key prefix", () => {
     ] as const) {
       const key = name();
       const [holder, waiter] = [here.claim(key), there.claim(key)];
-      const token = await win(holder);
-      expect(await waiter.tryAcquire(soon())).toBeUndefined();
+      const token = await acquireClaim(holder);
+      expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
       await holder.release();
-      expect(await win(waiter, 2_000)).toBeGreaterThan(token);
+      expect(await acquireClaim(waiter, 2_000)).toBeGreaterThan(token);
       await waiter.release();
     }
   }

@@ -1,6 +1,6 @@
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { CorruptingLink, startRedis } from "@dlock/testbed";
-import { name, soon, staysPending, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name, staysPending, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
 import { flagBits } from "../../src/lock/scripts/try-reply.js";
@@ -26,9 +26,9 @@ async function changing(change: (answer: string) => string): Promise<string> {
 
 test("a free lock costs one script and its release one; a repeated release, or one before any attempt, none", async () => {
   const { claim } = open(redis.url);
-  await win(claim(name()));
+  await acquireClaim(claim(name()));
   const holder = claim(name());
-  expect(await scriptsIn(redis, () => win(holder))).toBe(1);
+  expect(await scriptsIn(redis, () => acquireClaim(holder))).toBe(1);
   expect(await scriptsIn(redis, () => holder.release())).toBe(1);
   expect(await scriptsIn(redis, () => Promise.all([holder.release(), claim(name()).release()]))).toBe(0);
 });
@@ -36,11 +36,11 @@ test("a free lock costs one script and its release one; a repeated release, or o
 test("a release does not wait for an attempt's reply, and the attempt then does not hold the lock", async () => {
   const link = await redis.link();
   const { claim } = open(link.url);
-  await win(claim(name()));
+  await acquireClaim(claim(name()));
   const key = name();
   const late = claim(key);
   link.freeze("replies");
-  const attempt = late.tryAcquire(soon());
+  const attempt = late.tryAcquire(deadlineIn());
   await until(async () => (await held(key)) !== null);
   const released = late.release();
   await until(async () => (await held(key)) === null, 3_000);
@@ -53,8 +53,8 @@ test("every release after an attempt with a lost reply is sent, because that att
   const key = name();
   const claim = open(link.url).claim(key);
   void link.cutAnswer(/\r\nonce\r\n/);
-  await expect(claim.tryAcquire(soon())).rejects.toMatchObject({ key, retryable: true, noEffect: false });
-  await win(claim);
+  await expect(claim.tryAcquire(deadlineIn())).rejects.toMatchObject({ key, retryable: true, noEffect: false });
+  await acquireClaim(claim);
   await claim.release();
   expect(await scriptsIn(redis, () => claim.release())).toBe(1);
 });
@@ -65,7 +65,7 @@ test("a release that finds nothing is sent again, because the failed attempt may
   await provider.connect();
   const lost = claim(name());
   link.freeze("requests");
-  const attempt = lost.tryAcquire(soon());
+  const attempt = lost.tryAcquire(deadlineIn());
   link.cut();
   await expect(attempt).rejects.toMatchObject({ noEffect: false });
   link.heal();
@@ -79,14 +79,14 @@ test("an attempt that gets no reply is rejected at its deadline, and may have ta
   await provider.connect();
   link.freeze("replies");
   const key = name();
-  await expect(claim(key).tryAcquire(soon(20))).rejects.toMatchObject({ key, retryable: true, noEffect: false });
+  await expect(claim(key).tryAcquire(deadlineIn(20))).rejects.toMatchObject({ key, retryable: true, noEffect: false });
 });
 
 test("a claim that was released renews, downgrades and raises nothing, although its release has failed", async () => {
   const link = await redis.link();
   const key = name();
   const holder = open(link.url).claim(key) as LeaseClaim;
-  await win(holder);
+  await acquireClaim(holder);
   link.cut();
   await expect(holder.release()).rejects.toMatchObject({ code: "LOCK_BACKEND" });
   expect(await Promise.all([holder.renew(60_000), holder.downgrade?.(), holder.raise?.(1n)])).not.toContain(true);
@@ -99,16 +99,16 @@ test("a downgraded hold is renewed alongside other readers, and can raise tokens
   const { claim } = open(redis.url);
   const key = name();
   const holder = claim(key) as LeaseClaim;
-  const floor = (await win(holder)) + 10_000_000n;
+  const floor = (await acquireClaim(holder)) + 10_000_000n;
   expect([await holder.downgrade?.(), await holder.renew(60_000), await holder.raise?.(floor)]).not.toContain(false);
-  expect(await claim(key, { mode: "shared" }).tryAcquire(soon())).toBeGreaterThan(floor);
+  expect(await claim(key, { mode: "shared" }).tryAcquire(deadlineIn())).toBeGreaterThan(floor);
   await expect(holder.raise?.(2n ** 63n)).rejects.toMatchObject({ key, retryable: false, noEffect: true });
 });
 
 test("a hold is gone when its key has another type, and its release explains why", async () => {
   const key = name();
   const holder = open(redis.url).claim(key) as LeaseClaim;
-  await win(holder);
+  await acquireClaim(holder);
   await client.multi().del(`dlock:${key}`).rpush(`dlock:${key}`, "theirs").exec();
   expect([await holder.renew(20_000), await holder.downgrade?.()]).toEqual([false, false]);
   const refusal = { key, retryable: false, noEffect: true, message: expect.stringContaining("is a list") };
@@ -118,10 +118,10 @@ test("a hold is gone when its key has another type, and its release explains why
 test("the reply to a proposed token corrects the estimate of the server's clock", async () => {
   const server = await start({}, { clock: true });
   const { claim } = open(server.url);
-  const proposed = await win(claim("key"));
+  const proposed = await acquireClaim(claim("key"));
   server.server.clock?.move(-60_000);
   const other = claim("other");
-  await other.tryAcquire(soon(), proposed);
+  await other.tryAcquire(deadlineIn(), proposed);
   expect(other.tokenClock).toBeLessThan(Number(proposed) - 30_000_000);
 });
 
@@ -131,16 +131,18 @@ describe("a request that the server finds late", () => {
     const { claim, provider } = open(server.url);
     await provider.connect();
     server.server.clock?.move(60_000);
-    expect(await claim(name()).tryAcquire(soon())).toBeTypeOf("bigint");
+    expect(await claim(name()).tryAcquire(deadlineIn())).toBeTypeOf("bigint");
   });
 
   test("is resent three times, and then fails with noEffect", async () => {
     const key = name();
     await client.set(`dlock:${key}`, "theirs");
     const { claim } = open(await changing((answer) => answer.replace(/\*[16]\r\n:\d{16}\r\n.*/s, "*1\r\n:1\r\n")));
-    await win(claim(name()));
+    await acquireClaim(claim(name()));
     const late = { key, retryable: true, noEffect: true };
-    expect(await scriptsIn(redis, () => expect(claim(key).tryAcquire(soon())).rejects.toMatchObject(late))).toBe(4);
+    expect(await scriptsIn(redis, () => expect(claim(key).tryAcquire(deadlineIn())).rejects.toMatchObject(late))).toBe(
+      4,
+    );
   });
 });
 
@@ -150,7 +152,7 @@ test("a claim that is always redirected to the other layout follows three times,
   let refusals = 0;
   const elsewhere = () => (refusals++, `:${flagBits.redirect}\r\n$0\r\n\r\n`);
   const { claim } = open(await changing((answer) => answer.replace(/:1\r\n\$0\r\n\r\n$/, elsewhere)));
-  expect(await claim(key).tryAcquire(soon())).toBeUndefined();
+  expect(await claim(key).tryAcquire(deadlineIn())).toBeUndefined();
   expect(refusals).toBe(4);
 });
 
@@ -159,7 +161,7 @@ test("while SUBSCRIBE is pending, an attempt reports before its deadline that th
   await client.set(`dlock:${key}`, "theirs");
   const { claim, provider } = open(await changing((answer) => (answer.includes("\r\nsubscribe\r\n") ? "" : answer)));
   await provider.connect();
-  expect(await claim(key).tryAcquire(soon(900))).toBeUndefined();
+  expect(await claim(key).tryAcquire(deadlineIn(900))).toBeUndefined();
 });
 
 test("a process resubscribes when the server counts no subscriber for a waiting claim", async () => {
@@ -167,11 +169,11 @@ test("a process resubscribes when the server counts no subscriber for a waiting 
   await client.set(`dlock:${key}`, "theirs");
   let flags = flagBits.foreign;
   const waiter = open(await changing((answer) => answer.replace(/:1(?=\r\n\$0\r\n\r\n$)/, `:${flags}`))).claim(key);
-  await waiter.tryAcquire(soon());
+  await waiter.tryAcquire(deadlineIn());
   const subscriptions = async () => (await redis.info("commandstats"))["cmdstat_subscribe"];
   const before = await subscriptions();
   flags += flagBits.polling;
-  await waiter.tryAcquire(soon());
+  await waiter.tryAcquire(deadlineIn());
   await until(async () => (await subscriptions()) !== before, 8_000);
 });
 
@@ -187,8 +189,8 @@ describe("while the server cannot be reached", () => {
     const { link, claim, provider } = await cutOff();
     const waiter = claim(name());
     for (let outage = 0; outage < 2; outage++) {
-      await expect(waiter.tryAcquire(soon(20_000))).rejects.toMatchObject(unreachable);
-      const attempt = waiter.tryAcquire(soon(20_000));
+      await expect(waiter.tryAcquire(deadlineIn(20_000))).rejects.toMatchObject(unreachable);
+      const attempt = waiter.tryAcquire(deadlineIn(20_000));
       for (let more = 0; more < 2; more++) await expect(provider.connect()).rejects.toMatchObject(unreachable);
       link.heal();
       expect(await attempt).toBeTypeOf("bigint");
@@ -199,13 +201,13 @@ describe("while the server cannot be reached", () => {
 
   test("a claim that does not wait gets the error every time", async () => {
     const once = (await cutOff()).claim(name(), { join: false });
-    await expect(once.tryAcquire(soon(60_000))).rejects.toMatchObject(unreachable);
-    expect(await staysPending(once.tryAcquire(soon(60_000)), 5_000)).toBe(false);
+    await expect(once.tryAcquire(deadlineIn(60_000))).rejects.toMatchObject(unreachable);
+    expect(await staysPending(once.tryAcquire(deadlineIn(60_000)), 5_000)).toBe(false);
   });
 
   test("a release ends the attempt, and needs no server", async () => {
     const waiter = (await cutOff()).claim(name());
-    const attempt = waiter.tryAcquire(soon());
+    const attempt = waiter.tryAcquire(deadlineIn());
     expect(await Promise.all([attempt, waiter.release()])).toEqual([undefined, undefined]);
   });
 });
@@ -225,12 +227,12 @@ describe("a hold that no replica acknowledges", () => {
     const { replica, claim } = await withReplica();
     const key = name();
     const holder = claim(key);
-    await expect(holder.tryAcquire(soon())).rejects.toMatchObject(tooFew);
+    await expect(holder.tryAcquire(deadlineIn())).rejects.toMatchObject(tooFew);
     expect(await held(key)).toBeNull();
     replica.answers = true;
-    const token = await holder.tryAcquire(soon());
+    const token = await holder.tryAcquire(deadlineIn());
     replica.answers = false;
-    expect(await holder.tryAcquire(soon())).toBe(token);
+    expect(await holder.tryAcquire(deadlineIn())).toBe(token);
     expect(await held(key)).toContain(`|${token}`);
   });
 
@@ -239,11 +241,11 @@ describe("a hold that no replica acknowledges", () => {
     const { replica, claim } = await withReplica("keeps:secret@");
     const key = name();
     const holder = claim(key);
-    await expect(holder.tryAcquire(soon())).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+    await expect(holder.tryAcquire(deadlineIn())).rejects.toMatchObject({ code: "LOCK_BACKEND" });
     expect(await held(key)).not.toBeNull();
     await client.acl("SETUSER", "keeps", "+del");
     replica.answers = true;
-    await expect(holder.tryAcquire(soon())).rejects.toMatchObject(tooFew);
+    await expect(holder.tryAcquire(deadlineIn())).rejects.toMatchObject(tooFew);
     expect(await held(key)).toBeNull();
   });
 
@@ -255,10 +257,10 @@ describe("a hold that no replica acknowledges", () => {
     const key = name();
     await client.set(`dlock:${key}`, "theirs");
     const waiter = (await withReplica("waits:secret@")).claim(key);
-    expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
     const before = await queue(key);
     await client.del(`dlock:${key}`);
-    await expect(waiter.tryAcquire(soon())).rejects.toMatchObject(tooFew);
+    await expect(waiter.tryAcquire(deadlineIn())).rejects.toMatchObject(tooFew);
     expect([before.length, await queue(key)]).toEqual([1, before]);
   });
 
@@ -267,12 +269,12 @@ describe("a hold that no replica acknowledges", () => {
     const { claim, provider } = open(server.url, replication);
     await provider.connect();
     server.server.clock?.move(60_000);
-    await expect(claim(name(), { join: false }).tryAcquire(soon())).rejects.toMatchObject(tooFew);
+    await expect(claim(name(), { join: false }).tryAcquire(deadlineIn())).rejects.toMatchObject(tooFew);
   });
 
   test("fails permanently if the user may not run WAIT", async () => {
     await client.acl("SETUSER", "asks", "reset", "on", ">secret", "~*", "&*", "+@all", "-wait");
-    const attempt = (await withReplica("asks:secret@")).claim(name()).tryAcquire(soon());
+    const attempt = (await withReplica("asks:secret@")).claim(name()).tryAcquire(deadlineIn());
     await expect(attempt).rejects.toMatchObject({ retryable: false, message: expect.stringContaining("'wait'") });
   });
 
@@ -281,7 +283,7 @@ describe("a hold that no replica acknowledges", () => {
     const full = await start({ maxclients: "2" });
     await full.client.ping();
     const claim = open(full.url, replication).claim(name());
-    await expect(claim.tryAcquire(soon())).rejects.toMatchObject({ noEffect: true });
+    await expect(claim.tryAcquire(deadlineIn())).rejects.toMatchObject({ noEffect: true });
     expect(await scriptsIn(full, () => claim.release())).toBe(0);
   });
 });

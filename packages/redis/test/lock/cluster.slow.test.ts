@@ -1,6 +1,6 @@
 import { createLocks, type Lock, type LockBackendError } from "@dlock/core";
 import { type Redis, startRedis, startRedisCluster } from "@dlock/testbed";
-import { assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, assertFasterThan, deadlineIn, name, sleep, took, until } from "@dlock/testbed/kit";
 import { Cluster } from "ioredis";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { hashSlotOf } from "../../src/client/keys/hash-slot.js";
@@ -20,10 +20,10 @@ test("names that try to break the slot work: braces in every position, also with
     await Promise.all(
       [...names].map(async (key) => {
         const [holder, waiter] = [here.claim(key), there.claim(key)];
-        await win(holder);
-        expect(await waiter.tryAcquire(soon())).toBeUndefined();
+        await acquireClaim(holder);
+        expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
         await holder.release();
-        await win(waiter);
+        await acquireClaim(waiter);
         expect((await here.provider.inspect(key)).holders).toHaveLength(1);
         await waiter.release();
       }),
@@ -43,9 +43,9 @@ test("a release notifies a waiter, on whichever primary its lock is: it does not
   for (let round = 0; round < 60; round++) {
     const key = name();
     const [holder, waiter] = [here.claim(key), there.claim(key)];
-    await win(holder);
-    expect(await waiter.tryAcquire(soon())).toBeUndefined();
-    const turn = win(waiter);
+    await acquireClaim(holder);
+    expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
+    const turn = acquireClaim(waiter);
     await holder.release();
     assertFasterThan(await took(turn), 500);
     await waiter.release();
@@ -133,7 +133,7 @@ test("the application's Cluster is only a template for our own connections, and 
   const { claim, provider } = open(client);
   const key = name();
   const holder = claim(key);
-  await win(holder);
+  await acquireClaim(holder);
   expect(client.status).toBe("wait");
   await client.connect();
   // The key as that client sees it.
@@ -165,16 +165,16 @@ test("a primary that joins later is subscribed to as well", async () => {
   const [here, there] = [open(redis.url), open(redis.url)];
   const key = name();
   const [holder, waiter] = [here.claim(key), there.claim(key)];
-  await win(holder);
-  expect(await waiter.tryAcquire(soon())).toBeUndefined();
+  await acquireClaim(holder);
+  expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
   await move(hashSlotOf(`dlock:${key}`), joining);
   await holder.release();
-  await win(waiter);
+  await acquireClaim(waiter);
   // From now on both providers know where the lock is.
   const next = here.claim(key);
-  expect(await next.tryAcquire(soon())).toBeUndefined();
+  expect(await next.tryAcquire(deadlineIn())).toBeUndefined();
   await until(async () => ((await joining.client.pubsub("CHANNELS", "dlock2.*")) as string[]).length === 2);
-  const turn = win(next);
+  const turn = acquireClaim(next);
   // The driver drops a node that another node does not know yet.
   await until(async () => {
     const error = await waiter.release().then(
@@ -186,6 +186,6 @@ test("a primary that joins later is subscribed to as well", async () => {
   });
   assertFasterThan(await took(turn), 500);
   await next.release();
-  await win(here.claim(key));
+  await acquireClaim(here.claim(key));
   await move(hashSlotOf(`dlock:${key}`), first, [joining]);
 });

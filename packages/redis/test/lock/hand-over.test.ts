@@ -2,7 +2,7 @@ import { createLocks } from "@dlock/core";
 import { observe, type ProviderCall } from "@dlock/core/combinators";
 import type { Claim, LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
-import { assertFasterThan, name, soon, took, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, assertFasterThan, deadlineIn, name, took, until } from "@dlock/testbed/kit";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
 import { releaseScript } from "../../src/lock/scripts/release.js";
@@ -17,20 +17,20 @@ const open = opener((close) => onTestFinished(close));
 const held = (key: string) => redis.client.get(`dlock:${key}`);
 const waiting = (key: string) => redis.client.zcard(lockKeysOf(`dlock:${key}`).queue);
 
-function handOver(from: Claim, to: Claim, deadline = soon()): Promise<bigint | undefined> {
+function handOver(from: Claim, to: Claim, deadline = deadlineIn()): Promise<bigint | undefined> {
   if (from.handOver === undefined) throw new Error("this claim cannot hand over");
   return from.handOver(to, deadline);
 }
 
 /** Sends the script of a release once in full. From then on it is sent by its digest. */
 async function warmUp(claim: Claim): Promise<void> {
-  await win(claim);
+  await acquireClaim(claim);
   await claim.release();
 }
 
 /** Makes an attempt on a held lock, which puts the claim into the queue. */
 async function queue(claim: Claim): Promise<Claim> {
-  expect(await claim.tryAcquire(soon())).toBeUndefined();
+  expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
   return claim;
 }
 
@@ -41,7 +41,7 @@ test.each(["waits in the queue", "never asked"])(
     await warmUp(claim(name()));
     const key = name();
     const [holder, next] = [claim(key, { ttl: 10_000 }), claim(key, { ttl: 60_000 }) as LeaseClaim];
-    const first = await win(holder);
+    const first = await acquireClaim(holder);
     if (how === "waits in the queue") await queue(next);
     let token: bigint | undefined;
     const counts = await redis.countCommands(async () => (token = await handOver(holder, next)));
@@ -52,7 +52,7 @@ test.each(["waits in the queue", "never asked"])(
     expect(await redis.client.pttl(`dlock:${key}`)).toBeGreaterThan(50_000);
     expect(await waiting(key)).toBe(0);
     await holder.release();
-    expect(await next.tryAcquire(soon())).toBe(token);
+    expect(await next.tryAcquire(deadlineIn())).toBe(token);
     expect(await next.renew(60_000)).toBe(true);
     expect(await scriptsIn(redis, () => next.release())).toBe(1);
     expect(await held(key)).toBeNull();
@@ -72,20 +72,20 @@ test("an earlier waiter of another process gets the lock, and a later one does n
   const [ours, others] = [open(redis.url), open(redis.url)];
   const key = name();
   const holder = ours.claim(key);
-  await win(holder);
+  await acquireClaim(holder);
   const before = await queue(others.claim(key));
   const next = await queue(ours.claim(key));
   const after = await queue(others.claim(key));
-  const served = win(before);
+  const served = acquireClaim(before);
   expect(await handOver(holder, next)).toBeUndefined();
   const token = await served;
   expect(await held(key)).toContain(`|${token}`);
   // The claim keeps its queue position.
-  const turn = win(next);
+  const turn = acquireClaim(next);
   await before.release();
   await turn;
   const last = ours.claim(key);
-  const later = win(after);
+  const later = acquireClaim(after);
   expect(await handOver(next, last)).toBeUndefined();
   await later;
 });
@@ -94,23 +94,23 @@ test("a claim with a short lease that dies does not keep the next waiter longer 
   const [ours, others] = [open(redis.url), open(redis.url)];
   const key = name();
   const holder = ours.claim(key);
-  await win(holder);
+  await acquireClaim(holder);
   const next = await queue(ours.claim(key, { ttl: 300 }));
   const waiter = await queue(others.claim(key));
   const turn = waiter.waitTurn?.(new AbortController().signal) ?? Promise.reject(new Error("it polls"));
   expect(await handOver(holder, next)).toBeTypeOf("bigint");
   // Without a notification, it would retry after 2.5 s at the earliest.
   assertFasterThan(await took(turn), 1_500);
-  await win(waiter);
+  await acquireClaim(waiter);
 });
 
 test("an expired hold does not affect its successor", async () => {
   const { claim } = open(redis.url);
   const key = name();
   const [holder, successor, next] = [claim(key, { ttl: 100 }), claim(key), claim(key)];
-  await win(holder);
+  await acquireClaim(holder);
   await until(async () => (await held(key)) === null);
-  const token = await win(successor);
+  const token = await acquireClaim(successor);
   expect(await handOver(holder, next)).toBeUndefined();
   expect(await held(key)).toContain(`|${token}`);
 });
@@ -122,7 +122,7 @@ test("a lost reply leaves an unknown outcome, and releasing both claims frees th
   await warmUp(claim(name()));
   const key = name();
   const [holder, next] = [claim(key), claim(key)];
-  const token = await win(holder);
+  const token = await acquireClaim(holder);
   await queue(next);
   const cut = link.cutAnswer(new RegExp(releaseScript.sha));
   await expect(handOver(holder, next)).rejects.toMatchObject({ retryable: true, noEffect: false });
@@ -146,11 +146,11 @@ test("an unresponsive server times out at the deadline, and a late effect is und
   const { claim } = open(link.url);
   const key = name();
   const [holder, next] = [claim(key), claim(key)];
-  await win(holder);
+  await acquireClaim(holder);
   await queue(next);
   link.freeze("replies");
   const since = performance.now();
-  await expect(handOver(holder, next, soon(200))).rejects.toMatchObject({ retryable: true, noEffect: false });
+  await expect(handOver(holder, next, deadlineIn(200))).rejects.toMatchObject({ retryable: true, noEffect: false });
   assertFasterThan(performance.now() - since, 1_000);
   const released = [holder.release(), next.release()];
   link.heal();
@@ -163,7 +163,7 @@ test("a next claim that gives up meanwhile does not keep the lock", async () => 
   for (const queued of [true, false]) {
     const key = name();
     const [holder, next] = [claim(key), claim(key)];
-    await win(holder);
+    await acquireClaim(holder);
     if (queued) await queue(next);
     const handed = handOver(holder, next);
     await next.release();
@@ -177,12 +177,12 @@ test("a request that arrives after its deadline is a plain release, which notifi
   const { claim } = open(redis.url);
   const key = name();
   const [holder, next] = [claim(key), claim(key)];
-  await win(holder);
+  await acquireClaim(holder);
   await queue(next);
   const owner = (await held(key))?.split("|")[0] ?? "";
   const { lock, queue: members, counter, holders, tokens } = lockKeysOf(`dlock:${key}`);
   const [successor = ""] = await redis.client.zrange(members, "0", "0");
-  const turn = win(next);
+  const turn = acquireClaim(next);
   const reply = await redis.client.eval(
     releaseScript.lua,
     5,
@@ -208,8 +208,8 @@ test("a holder only releases for a claim that cannot take over, and while an att
   const ofAnotherKind = { tryAcquire: async () => undefined, release: async () => {} } as unknown as Claim;
   for (const next of [claim(key, { mode: "shared" }), released, ofAnotherKind, undefined]) {
     const holder = claim(key);
-    await win(holder);
-    const attempt = next ?? holder.tryAcquire(soon());
+    await acquireClaim(holder);
+    const attempt = next ?? holder.tryAcquire(deadlineIn());
     expect(await handOver(holder, next ?? claim(key))).toBeUndefined();
     await attempt;
     expect((await provider.inspect(key)).holders).toEqual([]);
@@ -221,9 +221,11 @@ test("a hand-over that is only a release also times out at the deadline", async 
   const { claim } = open(link.url);
   const key = name();
   const holder = claim(key);
-  await win(holder);
+  await acquireClaim(holder);
   link.freeze();
-  await expect(handOver(holder, claim(key, { mode: "shared" }), soon(20))).rejects.toMatchObject({ retryable: true });
+  await expect(handOver(holder, claim(key, { mode: "shared" }), deadlineIn(20))).rejects.toMatchObject({
+    retryable: true,
+  });
 });
 
 test("a hand-over works after the server has lost its scripts", async () => {
@@ -231,7 +233,7 @@ test("a hand-over works after the server has lost its scripts", async () => {
   await warmUp(claim(name()));
   const key = name();
   const [holder, next] = [claim(key), claim(key)];
-  await win(holder);
+  await acquireClaim(holder);
   await queue(next);
   await redis.client.script("FLUSH");
   const token = await handOver(holder, next);

@@ -1,6 +1,6 @@
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
-import { name, soon, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name } from "@dlock/testbed/kit";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { legacyLayout, currentLayout } from "../../src/client/keys/layout.js";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
@@ -33,7 +33,7 @@ test.each(kinds)(
     const key = name();
     expect(await provider.inspect(key)).toEqual({ key, holders: [], waiters: [] });
     const claims = Array.from({ length: count }, () => claim(key, requestOptions) as LeaseClaim);
-    const tokens = await Promise.all(claims.map((one) => win(one)));
+    const tokens = await Promise.all(claims.map((one) => acquireClaim(one)));
     const { holders } = await provider.inspect(key);
     const shown = { owner: "test", mode, since: expect.any(Number), expiresIn: between(1_000, 20_000) };
     expect(holders).toEqual(expect.arrayContaining(tokens.map((fencingToken) => ({ ...shown, fencingToken }))));
@@ -43,7 +43,7 @@ test.each(kinds)(
     expect(claims.map(({ revoked }) => revoked)).toEqual([true, false].slice(0, count));
     await provider.evict!(key, tokens[0]!);
     expect((await provider.inspect(key)).holders).toHaveLength(count - 1);
-    await win(claim(key, requestOptions));
+    await acquireClaim(claim(key, requestOptions));
     expect(await scriptsIn(redis, () => provider.evict!(key, tokens[0]!))).toBe(1);
     expect(await provider.forceRelease(key)).toBe(true);
     expect(await scriptsIn(redis, async () => expect(await provider.forceRelease(key)).toBe(false))).toBe(1);
@@ -53,19 +53,19 @@ test.each(kinds)(
 test("only one of two concurrent forced releases reports that it ended the hold", async () => {
   const { claim, provider } = open(redis.url);
   const key = name();
-  await win(claim(key));
+  await acquireClaim(claim(key));
   expect(await Promise.all([provider.forceRelease(key), provider.forceRelease(key)])).toEqual([true, false]);
 });
 
 test("waiters are shown in their order", async () => {
   const { claim, provider } = open(redis.url);
   const key = name();
-  await win(claim(key));
+  await acquireClaim(claim(key));
   const waiters = [
     { owner: "first", mode: "shared" },
     { owner: "second", mode: "exclusive" },
   ] as const;
-  for (const requestOptions of waiters) await claim(key, requestOptions).tryAcquire(soon());
+  for (const requestOptions of waiters) await claim(key, requestOptions).tryAcquire(deadlineIn());
   expect((await provider.inspect(key)).waiters).toEqual(waiters);
 });
 
@@ -115,7 +115,7 @@ test("readers of the first release are shown, also while a claim meets them, and
   await client.hset(tokens, "dlock1.a:s.b:old", "12");
   const shown = { holders: [{ owner: "old", mode: "shared", fencingToken: 12n }] };
   expect(await provider.inspect(key)).toMatchObject(shown);
-  const meeting = claim(key, { join: false }).tryAcquire(soon());
+  const meeting = claim(key, { join: false }).tryAcquire(deadlineIn());
   expect(await Promise.all([provider.inspect(key), meeting])).toMatchObject([shown, undefined]);
   expect(await provider.forceRelease(key)).toBe(true);
 });
@@ -124,7 +124,7 @@ test("list finds the locks of its namespace among many other keys, whatever thei
   const namespace = `[${name()}]`;
   const { claim, provider } = open(redis.url, { namespace });
   const keys = ["a[1]", "a\\2", "b", ...Array.from({ length: 12 }, (_, place) => `c${place}`)].toSorted();
-  await Promise.all(keys.map((key) => win(claim(key))));
+  await Promise.all(keys.map((key) => acquireClaim(claim(key))));
   await client.mset(`${namespace}text`, "no lock", `${namespace}mark`, "xdlock2.");
   await client.rpush(`${namespace}list`, "no lock");
   await client.eval("for i = 1, 2500 do redis.call('SET', 'other' .. i, '') end", 0);
@@ -136,7 +136,7 @@ test("list finds the locks of its namespace among many other keys, whatever thei
 
 test("list fails where it cannot read the locks, whatever name the error quotes", async () => {
   const { claim, provider } = open((await start({ "rename-command": ["GETRANGE", ""] })).url);
-  await win(claim("ASK"));
+  await acquireClaim(claim("ASK"));
   await expect(listed(provider, "*")).rejects.toMatchObject({ code: "LOCK_BACKEND" });
 });
 

@@ -1,6 +1,6 @@
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
-import { name, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, name, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 
@@ -28,7 +28,7 @@ describe.each([
       const keys = [key, name()].slice(0, count);
       const holders = keys.map((each) => claim(each, { ...options, ttl: firstTtl }) as LeaseClaim);
       const renew = (ttl: number) => Promise.all(holders.map((holder) => holder.renew(ttl)));
-      for (const holder of holders) await win(holder);
+      for (const holder of holders) await acquireClaim(holder);
       const monitor = await redis.client.monitor();
       onTestFinished(() => monitor.disconnect());
       let late: string[] = [];

@@ -1,5 +1,5 @@
 import type { LeaseClaim } from "@dlock/core/adapter";
-import { name, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, name, until } from "@dlock/testbed/kit";
 import { expect, onTestFinished, test } from "vitest";
 import { start, timeSkipper } from "../own-server.js";
 import { opener } from "../side.js";
@@ -57,7 +57,7 @@ test("a refused password is reported once an hour, and immediately if it worked 
 test("a holder finds out by a renewal that it may not publish on a new connection", async () => {
   const { claim, provider, notices, reconnect, allow } = await connected();
   const holder = claim(name()) as LeaseClaim;
-  await win(holder);
+  await acquireClaim(holder);
   await allow("-publish");
   await reconnect();
   await holder.renew(20_000);

@@ -2,7 +2,7 @@ import { createLocks, LockBackendError } from "@dlock/core";
 import { type Claim, type ClaimRequest, type LeaseClaim } from "@dlock/core/adapter";
 import { redisQuorum } from "@dlock/redis";
 import { startRedis, startRedisCluster } from "@dlock/testbed";
-import { name, soon, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name, until } from "@dlock/testbed/kit";
 import { Cluster } from "ioredis";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { type LockKeys, lockKeysOf } from "../../src/client/keys/lock-keys.js";
@@ -99,7 +99,7 @@ describe.each(topologies)("on %s, a token counter that is", (_, url, side) => {
     ] as const) {
       const { claim } = open(url);
       const one = claim(lock, requestOptions);
-      expectDiagnosis(await failureOf(one.tryAcquire(soon())), lock, counter);
+      expectDiagnosis(await failureOf(one.tryAcquire(deadlineIn())), lock, counter);
       await one.release();
     }
     const locks = await createLocks(open(url).provider);
@@ -124,7 +124,7 @@ describe.each(topologies)("on %s, a token counter that is", (_, url, side) => {
       await side.del(counter);
       onTestFinished(async () => void (await side.del(counter)));
       const holder = open(url).claim(lock);
-      await win(holder);
+      await acquireClaim(holder);
       const waiting = await createLocks(open(url).provider);
       onTestFinished(() => waiting.close());
       const waiter = failureOf(waiting.acquire(lock));
@@ -172,7 +172,7 @@ describe.each(topologies)("on %s, a hold that ends too late or never,", (_, url,
     const lock = name();
     const keys = lockKeysOf(`dlock:${lock}`);
     const holder = open(url).claim(lock, requestOptions) as LeaseClaim;
-    await win(holder);
+    await acquireClaim(holder);
     await poison(side, keys);
     return { lock, keys, holder, other: open(url) };
   };
@@ -183,7 +183,7 @@ describe.each(topologies)("on %s, a hold that ends too late or never,", (_, url,
       const { lock, keys, holder, other } = await held(requestOptions, poison);
       for (const wanted of [{}, { join: false }, ...several]) {
         const one = other.claim(lock, wanted);
-        const error = await failureOf(one.tryAcquire(soon()));
+        const error = await failureOf(one.tryAcquire(deadlineIn()));
         expect(error).toMatchObject({ code: "LOCK_BACKEND", key: lock, retryable: false, noEffect: true });
         expect((error as Error).message).toMatch(new RegExp(`"dlock:${lock}" .* more than a year .*To repair it, `));
         await one.release();
@@ -192,7 +192,7 @@ describe.each(topologies)("on %s, a hold that ends too late or never,", (_, url,
       expect(await holder.renew(20_000)).toBe(true);
       expect(await side.pttl(keys.lock)).toBeGreaterThan(10_000);
       await holder.release();
-      expect(await other.claim(lock).tryAcquire(soon())).toBeGreaterThan(10n ** 15n);
+      expect(await other.claim(lock).tryAcquire(deadlineIn())).toBeGreaterThan(10n ** 15n);
     },
   );
 
@@ -205,7 +205,7 @@ describe.each(topologies)("on %s, a hold that ends too late or never,", (_, url,
         else expect(await other.provider.forceRelease(lock)).toBe(true);
         for (const wanted of [{}, ...several]) {
           const next = other.claim(lock, wanted);
-          expect(await next.tryAcquire(soon())).toBeGreaterThan(10n ** 15n);
+          expect(await next.tryAcquire(deadlineIn())).toBeGreaterThan(10n ** 15n);
           await next.release();
         }
       }
@@ -216,11 +216,11 @@ describe.each(topologies)("on %s, a hold that ends too late or never,", (_, url,
     const lock = name();
     const keys = lockKeysOf(`dlock:${lock}`);
     const [one, other] = [open(url).claim(lock, requestOptions) as LeaseClaim, open(url).claim(lock, requestOptions)];
-    await win(one);
+    await acquireClaim(one);
     const [first = ""] = await side.zrange(keys.holders, "0", "0");
-    await win(other);
+    await acquireClaim(other);
     await side.zadd(keys.holders, "inf", first);
-    expect(await other.tryAcquire(soon())).toBeGreaterThan(10n ** 15n);
+    expect(await other.tryAcquire(deadlineIn())).toBeGreaterThan(10n ** 15n);
     await other.release();
     expect(await side.zcard(keys.holders)).toBe(1);
     expect(await one.renew(20_000)).toBe(true);
@@ -235,14 +235,14 @@ describe.each(topologies)("on %s, a hold that ends too late or never,", (_, url,
         await (token === "missing" ? side.hdel(tokens, owner) : side.hset(tokens, owner, token));
       });
       const beside = other.claim(lock, requestOptions);
-      await win(beside);
+      await acquireClaim(beside);
       expect((await other.provider.inspect(lock)).holders).toHaveLength(2);
       expect(await holder.renew(20_000)).toBe(true);
       expect(await other.provider.forceRelease(lock)).toBe(true);
       expect(await other.provider.forceRelease(lock)).toBe(false);
       expect(await side.exists(keys.lock)).toBe(0);
       // A claim whose token is gone is given another one.
-      expect(await holder.tryAcquire(soon())).toBeGreaterThan(10n ** 15n);
+      expect(await holder.tryAcquire(deadlineIn())).toBeGreaterThan(10n ** 15n);
       await holder.release();
     }
   });
@@ -255,7 +255,7 @@ test("a script that fails midway may have taken effect, and its writes are undon
   const keys = lockKeysOf(`dlock:${lock}`);
   for (const requestOptions of several) {
     const claim = open(redis.url.replace("//", "//halfway:x@")).claim(lock, requestOptions);
-    const error = await failureOf(claim.tryAcquire(soon()));
+    const error = await failureOf(claim.tryAcquire(deadlineIn()));
     expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: false, noEffect: false });
     expect(await redis.client.zcard(keys.holders)).toBe(1);
     await claim.release();
@@ -272,11 +272,11 @@ test.each([
   const key = lockKeysOf(`dlock:${lock}`)[part];
   const [one, other] = [open(redis.url), open(redis.url)];
   const holder = one.claim(lock, { mode: "shared" });
-  await win(holder);
+  await acquireClaim(holder);
   await redis.client.del(key);
   await poison(redis.client, key);
   const before = await dumpOf(redis.client, key);
-  const error = await failureOf(other.claim(lock, { mode: "shared" }).tryAcquire(soon()));
+  const error = await failureOf(other.claim(lock, { mode: "shared" }).tryAcquire(deadlineIn()));
   expect(error).toMatchObject({ code: "LOCK_BACKEND", key: lock, retryable: false });
   expect((error as Error).message).toContain(`"${key.replaceAll("\0", String.raw`\x00`)}"`);
   expect((error as Error).message).toContain("To repair it, DEL that key");
@@ -288,21 +288,21 @@ test("the largest possible token is issued, and none after it", async () => {
   const counter = lockKeysOf(`dlock:${lock}`).counter;
   await redis.client.set(counter, String(2n ** 63n - 2n));
   const holder = open(redis.url).claim(lock);
-  expect(await win(holder)).toBe(2n ** 63n - 1n);
+  expect(await acquireClaim(holder)).toBe(2n ** 63n - 1n);
   await holder.release();
-  expectDiagnosis(await failureOf(open(redis.url).claim(lock).tryAcquire(soon())), lock, counter);
+  expectDiagnosis(await failureOf(open(redis.url).claim(lock).tryAcquire(deadlineIn())), lock, counter);
 });
 
 test("a floor that no token could exceed is refused, and raises nothing", async () => {
   const lock = name();
   const holder = open(redis.url).claim(lock);
-  const token = await win(holder);
+  const token = await acquireClaim(holder);
   for (const floor of [2n ** 63n - 1n, 2n ** 63n, 10n ** 30n]) {
     const error = await failureOf((holder.raise as NonNullable<Claim["raise"]>)(floor));
     expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: false, noEffect: true });
   }
   await holder.release();
-  const next = await win(open(redis.url).claim(lock));
+  const next = await acquireClaim(open(redis.url).claim(lock));
   expect(next).toBeGreaterThan(token);
   expect(next).toBeLessThan(10n ** 17n);
 });

@@ -5,7 +5,17 @@ import { type Holder, spawnHolder } from "@dlock/conformance";
 import { createLocks } from "@dlock/core";
 import { type Claim, type LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
-import { assertFasterThan, assertNoOverlap, name, paced, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import {
+  acquireClaim,
+  assertFasterThan,
+  assertNoOverlap,
+  deadlineIn,
+  name,
+  paced,
+  sleep,
+  took,
+  until,
+} from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 
@@ -82,9 +92,9 @@ describe("commands", () => {
   test("a waiter sends nothing before its fallback timer", async () => {
     const [holder, waiter] = [open(redis.url), open(redis.url)];
     const key = name();
-    await win(holder.claim(key));
+    await acquireClaim(holder.claim(key));
     const claim = waiter.claim(key);
-    expect(await claim.tryAcquire(soon())).toBeUndefined();
+    expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
     const over = new AbortController();
     const turn = claim.waitTurn?.(over.signal);
     expect(await sent(() => sleep(1_500))).toEqual({});
@@ -107,9 +117,9 @@ describe("commands", () => {
     const key = name();
     const peers = Array.from({ length: 10 }, () => open(redis.url));
     const holder = open(redis.url).claim(key);
-    await win(holder);
+    await acquireClaim(holder);
     const claims = Array.from({ length: count }, (_, place) => peers[place % peers.length]!.claim(key)); // the index is in range
-    for (const claim of claims) expect(await claim.tryAcquire(soon())).toBeUndefined();
+    for (const claim of claims) expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
     const over = new AbortController();
     const counts = await sent(async () => {
       let current = holder;
@@ -117,7 +127,7 @@ describe("commands", () => {
         const turn = next.waitTurn?.(over.signal);
         await current.release();
         await turn;
-        expect(await next.tryAcquire(soon())).toBeTypeOf("bigint");
+        expect(await next.tryAcquire(deadlineIn())).toBeTypeOf("bigint");
         current = next;
       }
     });
@@ -131,15 +141,15 @@ describe("the queue", () => {
   test("500 waiters of ten processes are served in the order in which they came", async () => {
     const key = name();
     const holder = open(redis.url).claim(key);
-    await win(holder);
+    await acquireClaim(holder);
     const peers = Array.from({ length: 10 }, () => open(redis.url));
     const served: number[] = [];
     const all: Promise<void>[] = [];
     for (let place = 0; place < 500; place++) {
       const claim = peers[place % peers.length]!.claim(key); // the index is in range
-      expect(await claim.tryAcquire(soon())).toBeUndefined();
+      expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
       const serve = async () => {
-        await win(claim, 50_000);
+        await acquireClaim(claim, 50_000);
         served.push(place);
         await claim.release();
       };
@@ -153,13 +163,13 @@ describe("the queue", () => {
   test("five killed waiters cause no delay: the next waiter gets the lock within 50 ms of the release", async () => {
     const key = name();
     const holder = open(redis.url).claim(key);
-    await win(holder);
+    await acquireClaim(holder);
     const dead = await queuedProcesses(key, 5);
     const next = open(redis.url).claim(key);
-    expect(await next.tryAcquire(soon())).toBeUndefined();
+    expect(await next.tryAcquire(deadlineIn())).toBeUndefined();
     await Promise.all(dead.map((one) => one.kill()));
     await until(async () => (await listeners()) === 1);
-    const turn = win(next);
+    const turn = acquireClaim(next);
     await sleep(20);
     const waited = await took(Promise.all([holder.release(), turn]));
     assertFasterThan(waited, 50);
@@ -178,9 +188,9 @@ describe("the queue", () => {
   async function behindStopped(count: number) {
     const key = name();
     const holder = open(redis.url).claim(key);
-    await win(holder);
+    await acquireClaim(holder);
     const stopped = await queuedProcesses(key, count);
-    const turn = win(open(redis.url).claim(key));
+    const turn = acquireClaim(open(redis.url).claim(key));
     await until(async () => (await queueLength(key)()) === count + 1);
     for (const one of stopped) one.stop();
     const waited = await took(Promise.all([holder.release(), turn]));
@@ -193,15 +203,15 @@ describe("the queue", () => {
       for (const released of ["at once", "when all are back"]) {
         const key = name();
         const holder = open(redis.url).claim(key);
-        await win(holder);
+        await acquireClaim(holder);
         const served: number[] = [];
         const all: Promise<void>[] = [];
         let allBack = Promise.resolve();
         for (let place = 0; place < 10; place++) {
           const claim = open(redis.url).claim(key);
-          expect(await claim.tryAcquire(soon())).toBeUndefined();
+          expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
           const serve = async () => {
-            await win(claim);
+            await acquireClaim(claim);
             served.push(place);
             // The queue skips a process that cannot be notified, so others would overtake it until it resubscribes.
             await allBack;
@@ -224,37 +234,37 @@ describe("the queue", () => {
   test("a queue that was lost with the server's data is rebuilt in the old order", async () => {
     const key = name();
     const holder = open(redis.url).claim(key);
-    await win(holder);
+    await acquireClaim(holder);
     const claims = Array.from({ length: 4 }, () => open(redis.url).claim(key));
-    for (const claim of claims) expect(await claim.tryAcquire(soon())).toBeUndefined();
+    for (const claim of claims) expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
     const before = await redis.client.zrange(await queueOf(key), "0", "-1");
     await redis.client.flushall();
-    await win(open(redis.url).claim(key, { join: false }));
-    for (const claim of claims.toReversed()) expect(await claim.tryAcquire(soon())).toBeUndefined();
+    await acquireClaim(open(redis.url).claim(key, { join: false }));
+    for (const claim of claims.toReversed()) expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
     expect(await redis.client.zrange(await queueOf(key), "0", "-1")).toEqual(before);
   });
 
   test("a stale queue entry is released as soon as it is granted the lock", async () => {
     const key = name();
     const [holder, peer] = [open(redis.url).claim(key), open(redis.url)];
-    await win(holder);
+    await acquireClaim(holder);
     const ghost = peer.claim(key);
-    expect(await ghost.tryAcquire(soon())).toBeUndefined();
+    expect(await ghost.tryAcquire(deadlineIn())).toBeUndefined();
     const [member = ""] = await redis.client.zrange(await queueOf(key), "0", "0");
     const queue = await queueOf(key);
     await ghost.release();
     // A delayed request that comes after the release would do this.
     await redis.client.zadd(queue, 1, member);
     await holder.release();
-    assertFasterThan(await took(win(open(redis.url).claim(key))), 200);
+    assertFasterThan(await took(acquireClaim(open(redis.url).claim(key))), 200);
   });
 
   test("a grant that is confirmed is a hold like any other", async () => {
     const key = name();
     const [holder, waiter] = [open(redis.url).claim(key), open(redis.url).claim(key)];
-    await win(holder);
-    expect(await waiter.tryAcquire(soon())).toBeUndefined();
-    const turn = win(waiter);
+    await acquireClaim(holder);
+    expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
+    const turn = acquireClaim(waiter);
     await holder.release();
     const token = await turn;
     expect((await redis.client.get(`dlock:${key}`))?.split("|").slice(1)).toEqual([String(token)]);
@@ -263,26 +273,26 @@ describe("the queue", () => {
   test("a one-shot attempt does not join the queue, even if other claims of its process are queued", async () => {
     const [key, other] = [name(), name()];
     const holder = open(redis.url);
-    await win(holder.claim(key));
-    await win(holder.claim(other));
+    await acquireClaim(holder.claim(key));
+    await acquireClaim(holder.claim(other));
     const { claim } = open(redis.url);
-    expect(await claim(other).tryAcquire(soon())).toBeUndefined();
-    expect(await claim(key, { join: false }).tryAcquire(soon())).toBeUndefined();
+    expect(await claim(other).tryAcquire(deadlineIn())).toBeUndefined();
+    expect(await claim(key, { join: false }).tryAcquire(deadlineIn())).toBeUndefined();
     expect(await queueLength(key)()).toBe(0);
   });
 
   test("an expired lock goes to the head of the queue, whichever claim retries first", async () => {
     for (const newcomer of [{ join: false }, { order: "none" }, {}] as const) {
       const key = name();
-      await win(open(redis.url).claim(key, { ttl: 60_000 }));
+      await acquireClaim(open(redis.url).claim(key, { ttl: 60_000 }));
       const waiter = open(redis.url).claim(key);
-      expect(await waiter.tryAcquire(soon())).toBeUndefined();
+      expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
       await redis.client.pexpire(`dlock:${key}`, 1);
       await until(async () => (await redis.client.exists(`dlock:${key}`)) === 0);
       const options = "order" in newcomer ? { order: newcomer.order } : {};
       const request = "join" in newcomer ? { join: newcomer.join } : {};
-      expect(await open(redis.url, options).claim(key, request).tryAcquire(soon())).toBeUndefined();
-      expect(await waiter.tryAcquire(soon())).toBeTypeOf("bigint");
+      expect(await open(redis.url, options).claim(key, request).tryAcquire(deadlineIn())).toBeUndefined();
+      expect(await waiter.tryAcquire(deadlineIn())).toBeTypeOf("bigint");
     }
   });
 
@@ -290,12 +300,12 @@ describe("the queue", () => {
     "when the head of the queue takes an expired lock, the next waiter notices when that hold expires too",
     paced(async (pace) => {
       const key = name();
-      await win(open(redis.url).claim(key, { ttl: pace * 300 }));
+      await acquireClaim(open(redis.url).claim(key, { ttl: pace * 300 }));
       const [head, next] = [open(redis.url).claim(key, { ttl: pace * 400 }), open(redis.url).claim(key)];
-      expect(await head.tryAcquire(soon())).toBeUndefined();
-      const turn = win(next);
+      expect(await head.tryAcquire(deadlineIn())).toBeUndefined();
+      const turn = acquireClaim(next);
       await until(async () => (await queueLength(key)()) === 2);
-      await win(head);
+      await acquireClaim(head);
       assertFasterThan(await took(turn), pace * 1_000);
     }),
   );
@@ -304,10 +314,10 @@ describe("the queue", () => {
     "when the head of the queue leaves, the next waiter notices that the lock has expired",
     paced(async (pace) => {
       const key = name();
-      await win(open(redis.url).claim(key, { ttl: pace * 400 }));
+      await acquireClaim(open(redis.url).claim(key, { ttl: pace * 400 }));
       const [head, next] = [open(redis.url).claim(key), open(redis.url).claim(key)];
-      expect(await head.tryAcquire(soon())).toBeUndefined();
-      const turn = win(next);
+      expect(await head.tryAcquire(deadlineIn())).toBeUndefined();
+      const turn = acquireClaim(next);
       await until(async () => (await queueLength(key)()) === 2);
       await head.release();
       assertFasterThan(await took(turn), pace * 700);
@@ -318,10 +328,10 @@ describe("the queue", () => {
     "when the first in the queue leaves and the next one is dead, the one behind it watches",
     paced(async (pace) => {
       const key = name();
-      await win(open(redis.url).claim(key, { ttl: pace * 400 }));
+      await acquireClaim(open(redis.url).claim(key, { ttl: pace * 400 }));
       const [head, dead, next] = [open(redis.url).claim(key), open(redis.url), open(redis.url).claim(key)];
-      for (const one of [head, dead.claim(key)]) expect(await one.tryAcquire(soon())).toBeUndefined();
-      const turn = win(next);
+      for (const one of [head, dead.claim(key)]) expect(await one.tryAcquire(deadlineIn())).toBeUndefined();
+      const turn = acquireClaim(next);
       await until(async () => (await queueLength(key)()) === 3);
       await die(dead.provider);
       await head.release();
@@ -332,10 +342,10 @@ describe("the queue", () => {
   test("when a writer leaves and the next one is dead, the readers behind them enter", async () => {
     const key = name();
     const reader = { mode: "shared" } as const;
-    await win(open(redis.url).claim(key, reader));
+    await acquireClaim(open(redis.url).claim(key, reader));
     const [head, dead, next] = [open(redis.url).claim(key), open(redis.url), open(redis.url).claim(key, reader)];
-    for (const one of [head, dead.claim(key)]) expect(await one.tryAcquire(soon())).toBeUndefined();
-    const turn = win(next);
+    for (const one of [head, dead.claim(key)]) expect(await one.tryAcquire(deadlineIn())).toBeUndefined();
+    const turn = acquireClaim(next);
     await until(async () => (await queueLength(key)()) === 3);
     await die(dead.provider);
     await head.release();
@@ -362,21 +372,21 @@ describe("order: none", () => {
     const key = name();
     const fair = open(redis.url);
     const holder = fair.claim(key);
-    await win(holder);
+    await acquireClaim(holder);
     const before = fair.claim(key);
-    expect(await before.tryAcquire(soon())).toBeUndefined();
+    expect(await before.tryAcquire(deadlineIn())).toBeUndefined();
     const barger = open(redis.url, { order: "none" }).claim(key);
-    expect(await barger.tryAcquire(soon())).toBeUndefined();
+    expect(await barger.tryAcquire(deadlineIn())).toBeUndefined();
     const after = fair.claim(key);
-    expect(await after.tryAcquire(soon())).toBeUndefined();
+    expect(await after.tryAcquire(deadlineIn())).toBeUndefined();
     await holder.release();
-    expect(await barger.tryAcquire(soon())).toBeUndefined();
-    await win(before);
+    expect(await barger.tryAcquire(deadlineIn())).toBeUndefined();
+    await acquireClaim(before);
     await before.release();
-    expect(await after.tryAcquire(soon())).toBeUndefined();
-    await win(barger);
+    expect(await after.tryAcquire(deadlineIn())).toBeUndefined();
+    await acquireClaim(barger);
     await barger.release();
-    await win(after);
+    await acquireClaim(after);
   });
 });
 
@@ -388,14 +398,14 @@ describe("a user without channel permissions", () => {
       const key = name();
       const [holder, waiter] = [open(url), open(url)];
       const held = holder.claim(key);
-      await win(held);
+      await acquireClaim(held);
       const claims = [waiter.claim(key), waiter.claim(key), open(url).claim(key)];
       const served: number[] = [];
       const turns = [];
       for (const [place, claim] of claims.entries()) {
-        expect(await claim.tryAcquire(soon())).toBeUndefined();
+        expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
         const serve = async () => {
-          await win(claim);
+          await acquireClaim(claim);
           served.push(place);
           await claim.release();
         };
@@ -422,15 +432,15 @@ test.each(["allchannels", "resetchannels"])(
     const [here, there] = [open(url), open(url)];
     const key = name();
     const [holder, waiter] = [here.claim(key), there.claim(key)];
-    const token = await win(holder);
+    const token = await acquireClaim(holder);
     expect(await (holder as LeaseClaim).renew(20_000)).toBe(true);
-    const turn = win(waiter);
+    const turn = acquireClaim(waiter);
     await until(async () => (await here.provider.inspect(key)).waiters.length === 1);
     await holder.release();
     expect(await turn).toBeGreaterThan(token);
     const reader = await waiter.downgrade?.();
     const beside = here.claim(key, { mode: "shared" });
-    await win(beside);
+    await acquireClaim(beside);
     expect([reader, await (beside as LeaseClaim).renew(20_000)]).toEqual([true, true]);
     expect((await here.provider.inspect(key)).holders).toHaveLength(2);
     await beside.release();
@@ -443,15 +453,15 @@ test("a holder that may not publish can still release, and the queue keeps movin
   await redis.client.acl("SETUSER", "mute", "reset", "on", ">secret", "~*", "+@all", "resetchannels");
   const key = name();
   const holder = open(redis.url.replace("//", "//mute:secret@")).claim(key);
-  await win(holder);
+  await acquireClaim(holder);
   const waiter = open(redis.url).claim(key);
-  expect(await waiter.tryAcquire(soon())).toBeUndefined();
+  expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
   // A polling waiter would take the lock before the test sees it free, so it only retries afterwards.
   const turn = waiter.waitTurn?.(AbortSignal.timeout(10_000));
   await holder.release();
   expect(await redis.client.exists(`dlock:${key}`)).toBe(0);
   expect(await queueLength(key)()).toBe(1);
-  assertFasterThan(await took(Promise.resolve(turn).then(() => win(waiter))), 5_500);
+  assertFasterThan(await took(Promise.resolve(turn).then(() => acquireClaim(waiter))), 5_500);
 });
 
 test("a dead waiter does not block claims that may not publish, and a live waiter finds its grant", async () => {
@@ -460,27 +470,27 @@ test("a dead waiter does not block claims that may not publish, and a live waite
   const key = name();
   const [holder, dead, living] = [open(redis.url), open(redis.url), open(redis.url)];
   const held = holder.claim(key, { ttl: 300 });
-  await win(held);
-  for (const { claim } of [dead, living]) expect(await claim(key).tryAcquire(soon())).toBeUndefined();
+  await acquireClaim(held);
+  for (const { claim } of [dead, living]) expect(await claim(key).tryAcquire(deadlineIn())).toBeUndefined();
   await dead.provider.close();
   await until(async () => (await redis.client.exists(`dlock:${key}`)) === 0);
   const claim = mute.claim(key);
   // The claims before it come first, as long as they may be alive.
-  expect(await claim.tryAcquire(soon())).toBeUndefined();
-  assertFasterThan(await took(win(claim)), 15_000);
+  expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
+  assertFasterThan(await took(acquireClaim(claim)), 15_000);
 });
 
 test("readers behind an expired writer enter together, whichever of them retries first", async () => {
   const { claim } = open(redis.url);
   const key = name();
-  await claim(key, { ttl: 200 }).tryAcquire(soon());
+  await claim(key, { ttl: 200 }).tryAcquire(deadlineIn());
   const [first, second] = [1, 2].map(() => claim(key, { mode: "shared" })) as [Claim, Claim];
-  for (const reader of [first, second]) expect(await reader.tryAcquire(soon())).toBeUndefined();
+  for (const reader of [first, second]) expect(await reader.tryAcquire(deadlineIn())).toBeUndefined();
   const notified = second.waitTurn?.(AbortSignal.timeout(10_000));
   await sleep(250);
-  expect(await first.tryAcquire(soon())).toBeTypeOf("bigint");
+  expect(await first.tryAcquire(deadlineIn())).toBeTypeOf("bigint");
   assertFasterThan(await took(Promise.resolve(notified)), 1_000);
-  expect(await second.tryAcquire(soon())).toBeTypeOf("bigint");
+  expect(await second.tryAcquire(deadlineIn())).toBeTypeOf("bigint");
   await Promise.all([first.release(), second.release()]);
 });
 
@@ -488,10 +498,10 @@ test("a reader that died is not shown any more while others read, and a claim th
   const { claim, provider } = open(redis.url);
   const key = name();
   const [reader, writer] = [claim(key, { mode: "shared" }), claim(key)];
-  const token = await win(reader);
-  await win(claim(key, { mode: "shared", ttl: 100 }));
+  const token = await acquireClaim(reader);
+  await acquireClaim(claim(key, { mode: "shared", ttl: 100 }));
   expect((await provider.inspect(key)).holders).toHaveLength(2);
-  expect(await writer.tryAcquire(soon())).toBeUndefined();
+  expect(await writer.tryAcquire(deadlineIn())).toBeUndefined();
   expect(await writer.raise?.(token + 10n ** 9n)).toBe(false);
   expect(await reader.raise?.(token + 10n ** 9n)).toBe(true);
   await sleep(120);
@@ -504,24 +514,24 @@ test("a writer that died while it waited does not block readers while others rea
   const key = name();
   const [first, second, third] = [1, 2, 3].map(() => here.claim(key, { mode: "shared" })) as [Claim, Claim, Claim];
   const leaver = here.claim(key, { mode: "shared" });
-  await win(leaver);
-  const token = await win(first);
+  await acquireClaim(leaver);
+  const token = await acquireClaim(first);
   const [dead] = (await queuedProcesses(key, 1)) as [Holder];
   const passing = () => here.claim(key, { mode: "shared", join: false });
-  expect(await passing().tryAcquire(soon())).toBeUndefined();
+  expect(await passing().tryAcquire(deadlineIn())).toBeUndefined();
   const before = await listeners();
   await dead.kill();
   await until(async () => (await listeners()) < before);
   await leaver.release();
-  expect(await first.tryAcquire(soon())).toBe(token);
-  await win(second, 8_000);
+  expect(await first.tryAcquire(deadlineIn())).toBe(token);
+  await acquireClaim(second, 8_000);
   const last = passing();
-  expect(await last.tryAcquire(soon())).toBeTypeOf("bigint");
+  expect(await last.tryAcquire(deadlineIn())).toBeTypeOf("bigint");
   const writer = there.claim(key);
-  expect(await writer.tryAcquire(soon())).toBeUndefined();
-  expect(await third.tryAcquire(soon())).toBeUndefined();
+  expect(await writer.tryAcquire(deadlineIn())).toBeUndefined();
+  expect(await third.tryAcquire(deadlineIn())).toBeUndefined();
   for (const reader of [first, second, last]) await reader.release();
-  await win(writer, 2_000);
+  await acquireClaim(writer, 2_000);
   await Promise.all([writer.release(), third.release()]);
 });
 
@@ -545,19 +555,19 @@ test("new waiters join at the back, even after the server's clock was set back",
   const key = name();
   const { claim } = open(redis.url);
   const holder = claim(key);
-  await win(holder);
+  await acquireClaim(holder);
   const first = claim(key);
-  expect(await first.tryAcquire(soon())).toBeUndefined();
+  expect(await first.tryAcquire(deadlineIn())).toBeUndefined();
   const queue = await queueOf(key);
   const [member = ""] = await redis.client.zrange(queue, "0", "0");
   // This claim joined while the clock was a minute ahead.
   await redis.client.zincrby(queue, "60000000", member);
   const second = claim(key);
-  expect(await second.tryAcquire(soon())).toBeUndefined();
+  expect(await second.tryAcquire(deadlineIn())).toBeUndefined();
   expect(await redis.client.zrank(queue, member)).toBe(0);
   await holder.release();
-  await win(first);
-  expect(await second.tryAcquire(soon())).toBeUndefined();
+  await acquireClaim(first);
+  expect(await second.tryAcquire(deadlineIn())).toBeUndefined();
 });
 
 describe("a lock of another library on the same key", () => {
@@ -571,7 +581,7 @@ describe("a lock of another library on the same key", () => {
     const { claim, notices } = open(redis.url, { namespace: "", order });
     await plain(key, "theirs");
     const ours = claim(key);
-    for (let tries = 0; tries < 2; tries++) await ours.tryAcquire(soon());
+    for (let tries = 0; tries < 2; tries++) await ours.tryAcquire(deadlineIn());
     expect(notices.map(({ code }) => code)).toEqual(codes);
     await ours.release();
   });
@@ -581,10 +591,10 @@ describe("a lock of another library on the same key", () => {
     const { claim, provider } = open(redis.url, { namespace: "" });
     expect(await plain(key, "theirs")).toBe("OK");
     const ours = claim(key);
-    expect(await ours.tryAcquire(soon())).toBeUndefined();
+    expect(await ours.tryAcquire(deadlineIn())).toBeUndefined();
     expect((await provider.inspect(key)).holders).toMatchObject([{ owner: "(another library)", fencingToken: 0n }]);
     expect(JSON.stringify((await provider.inspect(key)).holders.map(({ owner }) => owner))).not.toContain("theirs");
-    const turn = win(ours);
+    const turn = acquireClaim(ours);
     await sleep(50);
     await redis.client.del(key);
     assertFasterThan(await took(turn), 150);

@@ -1,6 +1,6 @@
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
-import { assertFasterThan, name, now, soon, staysPending, took, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, assertFasterThan, deadlineIn, name, now, staysPending, took, until } from "@dlock/testbed/kit";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { scriptsIn, start, timeSkipper } from "../own-server.js";
 import { opener } from "../side.js";
@@ -18,7 +18,7 @@ async function hold(
   const { claim } = open(url);
   const keys = Array.from({ length: count }, () => name());
   const claims = keys.map((key) => claim(key, { ttl: 20_000 }) as LeaseClaim);
-  for (const one of claims) await win(one);
+  for (const one of claims) await acquireClaim(one);
   return { keys, claims };
 }
 
@@ -58,7 +58,7 @@ test("a lease can be made shorter although the server's clock was set ahead", as
   const server = await start({}, { clock: true });
   const { claim } = open(server.url);
   const held = claim(name(), { ttl: 20_000 }) as LeaseClaim;
-  await win(held);
+  await acquireClaim(held);
   server.server.clock?.move(5_000);
   expect(await held.renew(2_000)).toBe(true);
 });
@@ -70,8 +70,8 @@ test.each(["exclusive", "shared"] as const)(
     const { claim } = open(server.url);
     const [key, other] = [name(), name()];
     const [held, longer] = [key, other].map((each) => claim(each, { mode, ttl: 2_000 })) as [LeaseClaim, LeaseClaim];
-    await win(held);
-    await win(longer);
+    await acquireClaim(held);
+    await acquireClaim(longer);
     expect(await longer.renew(60_000)).toBe(true);
     server.server.clock?.move(-50_000);
     expect(await held.renew(2_000)).toBe(true);
@@ -86,10 +86,10 @@ test.each(["exclusive", "shared"] as const)("a waiter is notified when a lease i
   const [here, there] = [open(redis.url), open(redis.url)];
   const key = name();
   const held = here.claim(key, { mode, ttl: 20_000 }) as LeaseClaim;
-  await win(held);
+  await acquireClaim(held);
   const waiter = there.claim(key);
-  expect(await waiter.tryAcquire(soon())).toBeUndefined();
-  const won = win(waiter);
+  expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
+  const won = acquireClaim(waiter);
   expect(await held.renew(300)).toBe(true);
   // Without a notification, it would retry after 2,500 ms at the earliest.
   assertFasterThan(await took(won), 2_000);
@@ -99,7 +99,7 @@ test("a renewal of one lease, of readers, and to a shorter lease costs one scrip
   const { claim } = open(redis.url);
   const keys = [name(), name(), name(), name()];
   const claims = keys.map((key, place) => claim(key, place < 2 ? {} : { mode: "shared" }) as LeaseClaim);
-  for (const one of claims) await win(one);
+  for (const one of claims) await acquireClaim(one);
   const renew = (some: LeaseClaim[], ttl: number) =>
     scriptsIn(redis, () => Promise.all(some.map((one) => one.renew(ttl))));
   const [writers, readers] = [claims.slice(0, 2), claims.slice(2)];
@@ -140,7 +140,7 @@ test("a renewal waits for a connection for a third of its ttl", async () => {
   const link = await redis.link();
   const { claim, provider } = open(link.url);
   const held = claim(name(), { ttl: 600 }) as LeaseClaim;
-  await win(held);
+  await acquireClaim(held);
   link.cut();
   await until(() => provider.connect().then(() => false, Boolean));
   link.heal();
@@ -159,7 +159,7 @@ test.each([
   const server = await start({}, { clock: true });
   const [skip, link] = [timeSkipper(), await server.link()];
   const held = open(link.url).claim("key", { ttl: 600_000 }) as LeaseClaim;
-  await win(held);
+  await acquireClaim(held);
   link.freeze("requests");
   const renewal = held.renew(ttl);
   await until(() => link.touched > 0);
@@ -178,7 +178,7 @@ test.each([
   const server = await start();
   const [skip, link] = [timeSkipper(), await server.link()];
   const held = open(link.url).claim("key") as LeaseClaim;
-  await win(held);
+  await acquireClaim(held);
   const since = now();
   void link.cutAnswer(/10000/);
   await expect(held.renew(10_000)).rejects.toMatchObject({ noEffect: false });

@@ -1,6 +1,6 @@
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
-import { name, soon, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 
@@ -20,7 +20,7 @@ describe.each([
     const { claim, provider } = open(redis.url, options);
     const key = name();
     const holder = claim(key, { ...request, ttl: 600_000 }) as LeaseClaim;
-    const token = await win(holder);
+    const token = await acquireClaim(holder);
     await holder.renew(remainingMs);
     await provider.revoke!(key, token);
     return { provider, key, holder, token };
@@ -28,7 +28,7 @@ describe.each([
 
   test("is not granted, extended or made renewable by a repeated attempt", async () => {
     const { provider, key, holder, token } = await revokedHold(60_000);
-    expect.soft(await holder.tryAcquire(soon())).toBeUndefined();
+    expect.soft(await holder.tryAcquire(deadlineIn())).toBeUndefined();
     const { holders, waiters } = await provider.inspect(key);
     expect(holders).toMatchObject([{ fencingToken: token }]);
     expect.soft(holders[0]?.expiresIn).toBeLessThanOrEqual(60_000);
@@ -39,7 +39,7 @@ describe.each([
 
   test("expires while its claim retries, which then gets a new hold", async () => {
     const { holder, token } = await revokedHold(1_500);
-    expect(await win(holder)).toBeGreaterThan(token);
+    expect(await acquireClaim(holder)).toBeGreaterThan(token);
     expect(await holder.renew(600_000)).toBe(true);
   });
 });
@@ -48,10 +48,10 @@ test("a revoked lock stays revoked after a downgrade, and other readers can rene
   const { claim, provider } = open(redis.url);
   const key = name();
   const writer = claim(key) as LeaseClaim;
-  await provider.revoke!(key, await win(writer));
+  await provider.revoke!(key, await acquireClaim(writer));
   expect(await writer.downgrade!()).toBe(true);
   const reader = claim(key, { mode: "shared" }) as LeaseClaim;
-  await win(reader);
+  await acquireClaim(reader);
   expect(await writer.renew(60_000)).toBe(false);
   expect(writer.revoked).toBe(true);
   expect(await reader.renew(60_000)).toBe(true);

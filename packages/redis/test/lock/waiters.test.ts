@@ -1,6 +1,6 @@
 import type { Claim } from "@dlock/core/adapter";
 import { CorruptingLink, startRedis } from "@dlock/testbed";
-import { name, soon, staysPending, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name, staysPending, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { legacyLayout, currentLayout } from "../../src/client/keys/layout.js";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
@@ -14,7 +14,7 @@ const { client } = redis;
 
 const queueOf = (key: string, layout = currentLayout) => lockKeysOf(`dlock:${key}`, layout).queue;
 const queue = (key: string, layout = currentLayout) => client.zrange(queueOf(key, layout), "0", "-1");
-const refused = async (claim: Claim) => expect(await claim.tryAcquire(soon())).toBeUndefined();
+const refused = async (claim: Claim) => expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
 const turnOf = (claim: Claim) => claim.waitTurn!(new AbortController().signal);
 /** Without a notification, a claim retries after 2,500 ms at the earliest. */
 const isPrompt = async (turn: Promise<void>) => !(await staysPending(turn, 2_000));
@@ -23,7 +23,7 @@ const isPrompt = async (turn: Promise<void>) => !(await staysPending(turn, 2_000
 async function taken() {
   const key = name();
   const holder = open(redis.url).claim(key);
-  await win(holder);
+  await acquireClaim(holder);
   return { key, holder };
 }
 
@@ -68,7 +68,7 @@ test("a claim that has waited releases a late grant, and a claim that never wait
     [`dlock:${other}`, claim(other)],
     [`dlock:${key}`, waiter],
   ] as const) {
-    await win(one);
+    await acquireClaim(one);
     grants.push({ lock, value: (await client.get(lock))! });
     await one.release();
   }
@@ -153,7 +153,7 @@ test("waiters are warned once that a holder may not publish, with the permission
   const own = await start();
   await own.client.acl("SETUSER", "mute", "reset", "on", ">secret", "~*", "&*", "+@all", "-publish");
   const [mute, other] = [open(own.url.replace("//", "//mute:secret@")), open(own.url)];
-  await win(mute.claim("key", { ttl: 600_000 }));
+  await acquireClaim(mute.claim("key", { ttl: 600_000 }));
   expect(await own.client.pttl(lockKeysOf("dlock:key").publishFailure)).toBeGreaterThan(500_000);
   for (const waiter of [other.claim("key"), other.claim("key")]) await refused(waiter);
   const message = expect.stringMatching(/ poll: (?:ERR|NOPERM|@user_script).*\+publish &dlock2\.\*$/);
@@ -199,12 +199,12 @@ describe("beside a process of the first release", () => {
     const skip = timeSkipper();
     const { claim } = open(own.url);
     await own.client.set("dlock:old", theirs, "PX", 20_000);
-    await win(open(own.url).claim("new"));
+    await acquireClaim(open(own.url).claim("new"));
     const layoutAfter = async (met: string, ms: number) => {
       await refused(claim(met, { join: false }));
       skip(ms);
       const key = name();
-      await win(claim(key));
+      await acquireClaim(claim(key));
       return (await own.client.get(`dlock:${key}`))?.slice(0, 6);
     };
     expect(await layoutAfter("old", 30_000)).toBe("dlock1");
@@ -216,19 +216,19 @@ describe("beside a process of the first release", () => {
     const { claim } = open(redis.url);
     const [key, other] = [name(), name()];
     const holder = claim(key);
-    await win(holder);
+    await acquireClaim(holder);
     await client.set(`dlock:${other}`, theirs, "PX", 20_000);
     const moved = claim(key, { join: false });
     await refused(claim(other));
     const fresh = claim(key);
-    expect(await holder.handOver!(fresh, soon())).toBeTypeOf("bigint");
+    expect(await holder.handOver!(fresh, deadlineIn())).toBeTypeOf("bigint");
     const value = (await client.getset(`dlock:${key}`, theirs))!;
     expect(value).toMatch(/^dlock2\./);
     await client.pexpire(`dlock:${key}`, 20_000);
     await refused(moved);
     await client.set(`dlock:${key}`, value, "PX", 20_000);
-    expect(await fresh.handOver!(moved, soon())).toBeUndefined();
-    await win(moved, 10_000);
+    expect(await fresh.handOver!(moved, deadlineIn())).toBeUndefined();
+    await acquireClaim(moved, 10_000);
   });
 });
 

@@ -1,7 +1,7 @@
 import { LockConfigError } from "@dlock/core";
 import { redisProvider } from "@dlock/redis";
 import { CertificateAuthority, redisTls, CorruptingLink, startRedis, startRedisCluster } from "@dlock/testbed";
-import { name, sleep, soon, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name, sleep, until } from "@dlock/testbed/kit";
 import { createClient, createClientPool, createCluster } from "redis";
 import { createClient as createClient5 } from "redis-client-5";
 import { createClient as createOlderClient } from "redis-client-6.3";
@@ -20,7 +20,7 @@ test("a client of node-redis is never used, and left alone when the provider clo
   const client = createClient({ url: `${redis.url}/1`, keyPrefix: "app:" });
   const { claim, provider } = open(client, { namespace: "shop:" });
   const key = name();
-  await win(claim(key));
+  await acquireClaim(claim(key));
   expect(client.isOpen).toBe(false);
   await client.connect();
   onTestFinished(() => client.close());
@@ -36,15 +36,15 @@ test("its own retry, type mapping and timeout settings do not affect the locks",
   const client = createClient({ url: redis.url, commandsQueueMaxLength: 1, commandOptions });
   const { claim } = open(client);
   const keys = Array.from({ length: 50 }, name);
-  await Promise.all(keys.map((key) => win(claim(key))));
+  await Promise.all(keys.map((key) => acquireClaim(claim(key))));
   const next = claim(keys[0] ?? "");
-  expect(await next.tryAcquire(soon())).toBeUndefined();
+  expect(await next.tryAcquire(deadlineIn())).toBeUndefined();
 });
 
 test("its TLS options are kept, and the server's certificate is verified", async () => {
   const socket = { host: "localhost", port: redis.peerPort, tls: true as const };
-  await win(open(createClient({ socket: { ...socket, ca: ours.ca } })).claim(name()));
-  const stranger = open(createClient({ socket })).claim(name()).tryAcquire(soon());
+  await acquireClaim(open(createClient({ socket: { ...socket, ca: ours.ca } })).claim(name()));
+  const stranger = open(createClient({ socket })).claim(name()).tryAcquire(deadlineIn());
   await expect(stranger).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "tls" });
 });
 
@@ -52,9 +52,9 @@ test("a connection that the server closes is replaced, and a notification sent m
   const { claim } = open(createClient({ url: redis.url }));
   const key = name();
   const [holder, waiter] = [claim(key), claim(key)];
-  await win(holder);
-  expect(await waiter.tryAcquire(soon())).toBeUndefined();
-  const served = win(waiter);
+  await acquireClaim(holder);
+  expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
+  const served = acquireClaim(waiter);
   for (const type of ["normal", "pubsub"]) await redis.client.call("CLIENT", "KILL", "TYPE", type, "SKIPME", "yes");
   await until(() =>
     holder.release().then(
@@ -79,7 +79,7 @@ test("wrong credentials, and a client for replicas, are refused with the reason"
   await redis.client.acl("SETUSER", "guest", "reset", "on", ">right", "~*", "&*", "+@all");
   const { claim } = open(createClient({ url: redis.url.replace("//", "//guest:wr0ng-secret@") }));
   const error = await claim(name())
-    .tryAcquire(soon())
+    .tryAcquire(deadlineIn())
     .catch((reason: unknown) => reason);
   expect(error).toMatchObject({ code: "LOCK_CONFIG", field: "password" });
   expect(String(error)).not.toContain("wr0ng-secret");
@@ -91,10 +91,10 @@ test("a client that names its connections needs no extra permission", async () =
     "+hello +ping +time +eval +evalsha +subscribe +publish +get +set +del +exists +type +pexpire +pttl +zrange +zcard";
   await redis.client.acl("SETUSER", "orders", "reset", "on", ">right", "~*", "&*", "-@all", ...permissions.split(" "));
   const client = createClient({ url: redis.url.replace("//", "//orders:right@"), name: "orders" });
-  expect(await open(client).claim(name()).tryAcquire(soon())).toBeDefined();
+  expect(await open(client).claim(name()).tryAcquire(deadlineIn())).toBeDefined();
   expect(await redis.client.client("LIST")).not.toContain("name=orders");
   await redis.client.acl("SETUSER", "orders", "+client|setname");
-  await win(open(client).claim(name()));
+  await acquireClaim(open(client).claim(name()));
   await until(async () => String(await redis.client.client("LIST")).includes("name=orders"));
 });
 
@@ -105,7 +105,7 @@ test("in a cluster, a provider that was closed stays disconnected", async () => 
     const lists = await Promise.all(cluster.nodes.map(({ client }) => client.client("LIST")));
     return String(lists).split("name=closing").length - 1;
   };
-  await win(claim(name()));
+  await acquireClaim(claim(name()));
   expect(await connections()).toBeGreaterThan(0);
   await provider.close();
   await until(async () => (await connections()) === 0);
@@ -117,18 +117,18 @@ test("a node that is not in a cluster is skipped", async () => {
   const alone = await startRedis({ "cluster-enabled": "yes" });
   onTestFinished(() => alone.stop());
   const rootNodes = [alone, ...cluster.nodes].map(({ host, port }) => ({ socket: { host, port } }));
-  await win(open(createCluster({ rootNodes })).claim(name()));
+  await acquireClaim(open(createCluster({ rootNodes })).claim(name()));
 });
 
 test("the first call to a cluster node succeeds after the node was down", async () => {
   const { claim } = open(createCluster({ rootNodes: cluster.nodes.map(({ url }) => ({ url })) }));
-  await win(claim(name()));
+  await acquireClaim(claim(name()));
   await cluster.nodes[0]?.server.kill();
   await sleep(300);
   await cluster.nodes[0]?.server.restart({ keepData: true });
   await cluster.settle();
   const keys = Array.from({ length: 50 }, name).filter((key) => hashSlotOf(`dlock:${key}`) < 5_000);
-  expect(await claim(keys[0] ?? "").tryAcquire(soon())).toBeDefined();
+  expect(await claim(keys[0] ?? "").tryAcquire(deadlineIn())).toBeDefined();
 });
 
 test.each([
@@ -146,12 +146,13 @@ test.each([
   const link = await CorruptingLink.start(redis.port, mangle, { connection: "every" });
   onTestFinished(() => link.close());
   const { claim } = open(create({ socket: { host: "127.0.0.1", port: link.port } }));
-  await win(claim(name()));
+  await acquireClaim(claim(name()));
   damages = 1;
   const keys = [name(), name()];
   // The second request is sent before the first one's reply, and gets a separate reply.
-  const ask = (key: string, place: number) => sleep(30 * place).then(() => claim(key).tryAcquire(soon(1_000)));
-  const tokens = await Promise.allSettled(keys.map(ask));
+  const tryAcquireInTurn = (key: string, place: number) =>
+    sleep(30 * place).then(() => claim(key).tryAcquire(deadlineIn(1_000)));
+  const tokens = await Promise.allSettled(keys.map(tryAcquireInTurn));
   expect(damages).toBe(0);
   for (const [place, token] of tokens.entries()) {
     if (token.status === "rejected") expect(token.reason).toMatchObject({ code: "LOCK_BACKEND", retryable: true });

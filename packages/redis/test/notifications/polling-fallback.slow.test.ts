@@ -2,7 +2,7 @@ import { connect, createServer, type Socket } from "node:net";
 import { portion, Stopwatch } from "@dlock/conformance";
 import type { RedisClient } from "@dlock/redis";
 import type { StartedRedis } from "@dlock/testbed";
-import { assertFasterThan, name, soon, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, assertFasterThan, deadlineIn, name, until } from "@dlock/testbed/kit";
 import { Redis as Redis5 } from "ioredis-5";
 import { Redis as Valkey } from "iovalkey";
 import { createClient as createClient5 } from "redis-client-5";
@@ -62,11 +62,11 @@ async function proxy(redis: StartedRedis, pass: (sent: string) => string | undef
 async function handOver(holder: Side, waiters: readonly [Side, Side]): Promise<void> {
   const key = name();
   let held = holder.claim(key);
-  await win(held);
+  await acquireClaim(held);
   const claims = waiters.map((side) => side.claim(key));
-  for (const claim of claims) expect(await claim.tryAcquire(soon())).toBeUndefined();
+  for (const claim of claims) expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
   for (const claim of claims) {
-    const won = win(claim, 10_000);
+    const won = acquireClaim(claim, 10_000);
     const watch = new Stopwatch();
     await held.release();
     await won;
@@ -105,9 +105,9 @@ withLibraries("where a proxy answers commands, but no subscription, claims poll,
   const waiters = [open(url), open(url)] as const;
   await handOver(open(redis.url), waiters);
   const key = name();
-  await win(open(redis.url).claim(key));
+  await acquireClaim(open(redis.url).claim(key));
   for (const side of waiters) {
-    expect(await side.claim(key).tryAcquire(soon())).toBeUndefined();
+    expect(await side.claim(key).tryAcquire(deadlineIn())).toBeUndefined();
     await warned(side, /SUBSCRIBE/);
   }
 });
@@ -122,10 +122,10 @@ withLibraries("a silently dropped subscription is detected and restored while cl
   const [holder, waiter] = [open(redis.url), open(url)];
   const key = name();
   const held = holder.claim(key);
-  await win(held);
+  await acquireClaim(held);
   const claim = waiter.claim(key);
-  expect(await claim.tryAcquire(soon())).toBeUndefined();
-  const won = win(claim, 20_000);
+  expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
+  const won = acquireClaim(claim, 20_000);
   isDead = true;
   await warned(waiter, /dropped/);
   isDead = false;

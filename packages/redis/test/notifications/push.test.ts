@@ -1,7 +1,7 @@
 import { Stopwatch } from "@dlock/conformance";
 import { createLocks } from "@dlock/core";
 import type { StartedRedis } from "@dlock/testbed";
-import { assertFasterThan, name, paced, sleep, soon, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, assertFasterThan, deadlineIn, name, paced, sleep, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { waitedFor, locksAt, start } from "../own-server.js";
 import { opener } from "../side.js";
@@ -83,7 +83,7 @@ describe("the release notification", () => {
     const holder = open(redis.url);
     const waiter = open(redis.url.replace("//", "//mute:secret@"));
     const keys = Array.from({ length: 150 }, name);
-    await Promise.all(keys.map((key) => win(holder.claim(key, { ttl: 600_000 }))));
+    await Promise.all(keys.map((key) => acquireClaim(holder.claim(key, { ttl: 600_000 }))));
     // Without `inspect`, core does not look up the holders for its warnings, so every script is a poll.
     const { provider } = waiter;
     const locks = await createLocks({ guarantees: provider.guarantees, claim: (request) => provider.claim(request) });
@@ -110,12 +110,12 @@ describe("the release notification", () => {
     const [holder, waiter] = [open(redis.url), open(redis.url)];
     const key = name();
     const held = holder.claim(key);
-    await win(held);
+    await acquireClaim(held);
     const claim = waiter.claim(key);
-    expect(await claim.tryAcquire(soon())).toBeUndefined();
+    expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
     await until(() => waiter.notices.length > 0);
     expect(waiter.notices).toMatchObject([{ code: "NO_CHANNEL", message: expect.stringContaining("unknown command") }]);
-    const turn = win(claim);
+    const turn = acquireClaim(claim);
     await held.release();
     await turn;
   });

@@ -1,7 +1,7 @@
 import { createLocks } from "@dlock/core";
 import { type LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
-import { assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, assertFasterThan, deadlineIn, name, sleep, took, until } from "@dlock/testbed/kit";
 import { Redis } from "ioredis";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
@@ -30,9 +30,9 @@ beforeEach(() => redis.client.flushall());
 async function subscribedProcess() {
   const key = name();
   const side = open(redis.url);
-  await win(open(redis.url).claim(key));
+  await acquireClaim(open(redis.url).claim(key));
   const waiter = side.claim(key);
-  expect(await waiter.tryAcquire(soon())).toBeUndefined();
+  expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
   const [queue = ""] = await redis.client.keys(`{*}?dlock:queue:2:dlock:${key}`);
   const [owner = ""] = await redis.client.zrange(queue, "0", "-1");
   const [channel = ""] = owner.split(":");
@@ -79,7 +79,7 @@ describe("a message does not end a hold", () => {
       const { channel, claim, key: waitedFor } = await subscribedProcess();
       const [mine, others] = [name(), name()];
       const holders = [claim(mine, request), open(redis.url).claim(others, request)];
-      for (const holder of holders) await win(holder);
+      for (const holder of holders) await acquireClaim(holder);
       const values = await valuesOf(mine, others);
       expect(values.owners.length).toBe(2);
       for (const [index, owner] of values.owners.entries()) {
@@ -95,7 +95,7 @@ describe("a message does not end a hold", () => {
   test("that was waited for and granted", async () => {
     const { channel, waiter, owner, key, provider } = await subscribedProcess();
     await provider.forceRelease(key);
-    await win(waiter);
+    await acquireClaim(waiter);
     for (const delay of [0, 1, 1_500]) await stranger.publish(channel, `${delay} ${owner} dlock:${key}`);
     await sleep(200);
     expect(await (waiter as LeaseClaim).renew(20_000)).toBe(true);
@@ -164,7 +164,7 @@ test("a claim that was abandoned long ago no longer reacts", async () => {
   await waiter.release();
   for (let later = 0; later < 10; later++) {
     const claims = Array.from({ length: 100 }, () => claim(key));
-    await Promise.all(claims.map((one) => one.tryAcquire(soon())));
+    await Promise.all(claims.map((one) => one.tryAcquire(deadlineIn())));
     // Release from the back of the queue, so that no waiter is notified.
     await Promise.all(claims.toReversed().map((one) => one.release()));
   }
@@ -192,7 +192,7 @@ describe("junk costs little", () => {
 
   test("large and binary messages are dropped, and later messages are received", async () => {
     const { channel, waiter, owner, key, provider } = await subscribedProcess();
-    const served = win(waiter);
+    const served = acquireClaim(waiter);
     await sleep(50);
     const ran = await scripts(async () => {
       const large = "x".repeat(8_000_000);
@@ -207,7 +207,7 @@ describe("junk costs little", () => {
 
   test("a flood of messages for a queued claim is rate limited, and the claim is still served promptly when the flood ends", async () => {
     const { channel, waiter, owner, key, provider } = await subscribedProcess();
-    const served = win(waiter);
+    const served = acquireClaim(waiter);
     let over = false;
     const flooding = (async () => {
       while (!over) await flood(channel, 100, (index) => `${index % 2} ${owner} dlock:${key}`);

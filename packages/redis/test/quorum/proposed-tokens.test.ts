@@ -2,7 +2,7 @@ import { createLocks } from "@dlock/core";
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { redisProvider } from "@dlock/redis";
 import { startRedisQuorum } from "@dlock/testbed";
-import { name, soon, until } from "@dlock/testbed/kit";
+import { deadlineIn, name, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { legacyLayout } from "../../src/client/keys/layout.js";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
@@ -28,7 +28,7 @@ describe("a server", () => {
       provider.claim({ id: name(), owner: "test", ttl: 60_000, mode: "exclusive", limit: 1, join: false, key });
     const take = async (proposed?: bigint): Promise<bigint> => {
       const one = claim();
-      const token = await one.tryAcquire(soon(), proposed);
+      const token = await one.tryAcquire(deadlineIn(), proposed);
       await one.release();
       return token!;
     };

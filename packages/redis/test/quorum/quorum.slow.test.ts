@@ -3,7 +3,7 @@ import { createLocks, type LockBackendError } from "@dlock/core";
 import { type Claim, type ClaimRequest } from "@dlock/core/adapter";
 import { createProvider, redisQuorum, type RedisQuorumOptions } from "@dlock/redis";
 import { startRedisQuorum } from "@dlock/testbed";
-import { allowBackendError, assertFasterThan, name, paced, sleep, soon, took, until } from "@dlock/testbed/kit";
+import { allowBackendError, assertFasterThan, deadlineIn, name, paced, sleep, took, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
 
@@ -125,27 +125,27 @@ describe("with three of five servers", () => {
 test("a paused server that later executes an old request does no harm", async () => {
   const [first, second] = [open(), open()];
   const key = name();
-  await claimOf(first, name()).tryAcquire(soon());
-  await claimOf(second, name()).tryAcquire(soon());
+  await claimOf(first, name()).tryAcquire(deadlineIn());
+  await claimOf(second, name()).tryAcquire(deadlineIn());
   onTestFinished(() => resume(3, 4));
   await pause(3, 4);
   const early = claimOf(first, key, { ttl: 1_000 });
-  const token = await early.tryAcquire(soon());
+  const token = await early.tryAcquire(deadlineIn());
   expect(token).toBeTypeOf("bigint");
   await early.release();
   const holder = claimOf(second, key, { ttl: 5_000 });
-  const later = await holder.tryAcquire(soon());
+  const later = await holder.tryAcquire(deadlineIn());
   expect(later).toBeGreaterThan(token ?? 0n);
   await sleep(1_000);
   await resume(3, 4);
   await sleep(300);
   // The first holder's requests have now been executed without effect, so only the second holder has keys.
   expect(await holders(key)).toEqual([true, true, true, false, false]);
-  expect(await holder.tryAcquire(soon())).toBe(later);
+  expect(await holder.tryAcquire(deadlineIn())).toBe(later);
   const stranger = claimOf(first, key);
-  expect(await stranger.tryAcquire(soon())).toBeUndefined();
+  expect(await stranger.tryAcquire(deadlineIn())).toBeUndefined();
   await holder.release();
-  expect(await stranger.tryAcquire(soon())).toBeGreaterThan(later ?? 0n);
+  expect(await stranger.tryAcquire(deadlineIn())).toBeGreaterThan(later ?? 0n);
 });
 
 describe("servers that grant a lock long after the majority", () => {
@@ -199,21 +199,21 @@ describe("when a server that forgets its locks restarts", () => {
   async function holdOfThree(pace = 1) {
     const key = name();
     const [first, second] = [open(), open()];
-    for (const provider of [first, second]) await claimOf(provider, name()).tryAcquire(soon());
+    for (const provider of [first, second]) await claimOf(provider, name()).tryAcquire(deadlineIn());
     const holder = claimOf(first, key, { ttl: pace * ttl });
     const sentAt = performance.now();
-    expect(await holder.tryAcquire(soon())).toBeTypeOf("bigint");
+    expect(await holder.tryAcquire(deadlineIn())).toBeTypeOf("bigint");
     await until(async () => (await holders(key)).every(Boolean));
     for (const { client } of group.nodes.slice(3)) await client.del(`dlock:${key}`);
     const rival = claimOf(second, key, { ttl: pace * ttl });
-    expect(await rival.tryAcquire(soon())).toBeUndefined();
+    expect(await rival.tryAcquire(deadlineIn())).toBeUndefined();
     return { key, holder, rival, end: sentAt + pace * ttl };
   }
 
   const atOnce = async (pace: number) => {
     const { rival, end } = await holdOfThree(pace);
     await server(2).restart({ keepData: false });
-    const token = await rival.tryAcquire(soon());
+    const token = await rival.tryAcquire(deadlineIn());
     expect(token).toBeTypeOf("bigint");
     // The first holder's lease has not expired, and it has not been notified of any loss.
     expect(performance.now()).toBeLessThan(end - (pace * ttl) / 4);
@@ -227,13 +227,13 @@ describe("when a server that forgets its locks restarts", () => {
       await kill(2);
       // An attempt may take its full 300 ms, and must finish before the hold expires.
       while (performance.now() < end - 400) {
-        expect(await rival.tryAcquire(soon(300)).catch(allowBackendError)).toBeUndefined();
+        expect(await rival.tryAcquire(deadlineIn(300)).catch(allowBackendError)).toBeUndefined();
         await sleep(20);
       }
       await sleep(end - performance.now());
       await server(2).restart({ keepData: false });
       expect(await holder.renew?.(pace * ttl)).toBe(false);
-      await until(async () => (await rival.tryAcquire(soon())) !== undefined);
+      await until(async () => (await rival.tryAcquire(deadlineIn())) !== undefined);
     }),
   );
 

@@ -1,5 +1,5 @@
 import { type Redis, startRedisCluster } from "@dlock/testbed";
-import { name, soon, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name } from "@dlock/testbed/kit";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { hashSlotOf } from "../../src/client/keys/hash-slot.js";
 import { opener } from "../side.js";
@@ -22,7 +22,7 @@ test.each(["ioredis", "node-redis"] as const)(
       const { woken } = await waitsForMessage(ours);
       await releaseByJava(client, key, "SPUBLISH");
       await woken();
-      await win(ours);
+      await acquireClaim(ours);
       const java = client.duplicate();
       onTestFinished(() => java.disconnect());
       const received: string[] = [];
@@ -31,7 +31,7 @@ test.each(["ioredis", "node-redis"] as const)(
       await ours.release();
       await expect.poll(() => received).toEqual(["0"]);
       // The JVM still waits, and goes first.
-      expect(await claim(key).tryAcquire(soon())).toBeUndefined();
+      expect(await claim(key).tryAcquire(deadlineIn())).toBeUndefined();
     }
     expect(notices).toEqual([]);
   },

@@ -1,5 +1,5 @@
 import type { Claim } from "@dlock/core/adapter";
-import { soon, staysPending } from "@dlock/testbed/kit";
+import { deadlineIn, staysPending } from "@dlock/testbed/kit";
 import type { Redis } from "ioredis";
 import { expect, onTestFinished } from "vitest";
 
@@ -23,7 +23,7 @@ export async function waitsForMessage(claim: Claim) {
   const stop = new AbortController();
   onTestFinished(() => stop.abort());
   for (let tries = 0; tries < 200; tries++) {
-    expect(await claim.tryAcquire(soon())).toBeUndefined();
+    expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
     const turn = Promise.resolve(claim.waitTurn?.(stop.signal));
     if (await staysPending(turn, 200)) {
       return { woken: async () => expect(await staysPending(turn, 2_000)).toBe(false) };

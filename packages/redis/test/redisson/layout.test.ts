@@ -1,7 +1,7 @@
 import type { Claim, LeaseClaim } from "@dlock/core/adapter";
 import { redisProvider } from "@dlock/redis";
 import { startRedis } from "@dlock/testbed";
-import { name, soon, staysPending, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name, staysPending, until } from "@dlock/testbed/kit";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 import { channelOf, heldByJava, releaseByJava, thread, waitsForMessage } from "./java.js";
@@ -18,7 +18,7 @@ const renew = (claim: Claim, ttl: number) => (claim as LeaseClaim).renew(ttl);
 test("a hold is a hash with one field and a ttl, and no key of the lock stays", async () => {
   const key = name();
   const claim = open(redis.url, plain).claim(key, { ttl: 60_000 });
-  const token = await win(claim);
+  const token = await acquireClaim(claim);
   expect(Object.values(await client.hgetall(key))).toEqual([String(token)]);
   expect(await client.pttl(key)).toBeGreaterThan(30_000);
   await claim.release();
@@ -31,7 +31,7 @@ test.each([
 ])("the fenced lock %s counts in %s, as Redisson does", async (key, counter) => {
   await client.set(counter, "41");
   const claim = open(redis.url, fenced).claim(key);
-  expect(await win(claim)).toBe(42n);
+  expect(await acquireClaim(claim)).toBe(42n);
   expect(await claim.raise?.(50n)).toBe(true);
   expect(await client.incr(counter)).toBe(51);
 });
@@ -39,7 +39,9 @@ test.each([
 test("a counter that is no number grants nothing, and the error names it", async () => {
   const key = name();
   await client.set(`redisson_lock_token:{${key}}`, "many");
-  await expect(open(redis.url, fenced).claim(key).tryAcquire(soon())).rejects.toThrow(`redisson_lock_token:{${key}}`);
+  await expect(open(redis.url, fenced).claim(key).tryAcquire(deadlineIn())).rejects.toThrow(
+    `redisson_lock_token:{${key}}`,
+  );
   expect(await client.exists(key)).toBe(0);
 });
 
@@ -50,7 +52,7 @@ test.each(["ioredis", "node-redis"] as const)("a release by Redisson wakes a wai
   const { woken } = await waitsForMessage(claim);
   await releaseByJava(client, key, "PUBLISH");
   await woken();
-  expect(await claim.tryAcquire(soon())).toBeDefined();
+  expect(await claim.tryAcquire(deadlineIn())).toBeDefined();
   await until(async () => (await listeners(key)) === 0);
 });
 
@@ -60,7 +62,7 @@ test("a claim retries once when it joins a channel that is already subscribed", 
   const { claim } = open(redis.url, plain);
   const [first, second] = [claim(key), claim(key)];
   await waitsForMessage(first);
-  await second.tryAcquire(soon());
+  await second.tryAcquire(deadlineIn());
   expect(await staysPending(Promise.resolve(second.waitTurn?.(AbortSignal.timeout(2_000))), 1_000)).toBe(false);
 });
 
@@ -71,10 +73,10 @@ test("a new claim leaves a free lock to a JVM that waits, once, and only if it m
   await java.subscribe(channelOf(key));
   const { claim } = open(redis.url, plain);
   const [patient, impatient] = [claim(key), claim(key, { join: false })];
-  expect(await patient.tryAcquire(soon())).toBeUndefined();
-  expect(await impatient.tryAcquire(soon())).toBeDefined();
+  expect(await patient.tryAcquire(deadlineIn())).toBeUndefined();
+  expect(await impatient.tryAcquire(deadlineIn())).toBeDefined();
   await impatient.release();
-  expect(await patient.tryAcquire(soon())).toBeDefined();
+  expect(await patient.tryAcquire(deadlineIn())).toBeDefined();
 });
 
 test("a waiter subscribes again after its connection was broken", async () => {
@@ -84,7 +86,7 @@ test("a waiter subscribes again after its connection was broken", async () => {
   const { woken } = await waitsForMessage(claim);
   await client.call("CLIENT", "KILL", "TYPE", "pubsub");
   await woken();
-  const won = win(claim);
+  const won = acquireClaim(claim);
   await until(async () => (await listeners(key)) === 1);
   await releaseByJava(client, key, "PUBLISH");
   await won;
@@ -99,10 +101,10 @@ test("a release and a shorter lease publish 0, and a stale release does nothing"
   await java.subscribe(channelOf(key));
   const { claim } = open(redis.url, plain);
   const [first, stale] = [claim(key), claim(key)];
-  await win(first);
+  await acquireClaim(first);
   await renew(first, 10_000);
   await first.release();
-  await win(stale);
+  await acquireClaim(stale);
   await client.del(key);
   await heldByJava(client, key);
   expect(await renew(stale, 20_000)).toBe(false);
@@ -116,7 +118,7 @@ test("leases that are renewed together are renewed, unless they are gone or revo
   const keys = [name(), name(), name(), name()] as const;
   const { claim, provider } = open(redis.url, plain);
   const claims = keys.map((key) => claim(key));
-  const tokens = await Promise.all(claims.map((one) => win(one)));
+  const tokens = await Promise.all(claims.map((one) => acquireClaim(one)));
   await provider.revoke?.(keys[3], tokens[3] ?? 0n);
   await client.del(keys[2]);
   await heldByJava(client, keys[2]);
@@ -141,7 +143,7 @@ test("a hold of Redisson is shown and listed, and data of the application is not
   for await (const status of provider.list!("*")) listed.push(status);
   expect(listed).toMatchObject([{ key: "lock", holders: [{ owner: `Redisson ${thread}`, fencingToken: 7n }] }]);
   for (const key of ["endless", "cart", "text"]) {
-    await expect(claim(key).tryAcquire(soon())).rejects.toThrow("with other data");
+    await expect(claim(key).tryAcquire(deadlineIn())).rejects.toThrow("with other data");
     await expect(provider.forceRelease(key)).rejects.toThrow("with other data");
   }
   await expect(provider.forceRelease("lock")).rejects.toThrow("forceUnlock()");
@@ -153,7 +155,7 @@ test("a hold of Redisson is shown and listed, and data of the application is not
 test("a hold that no replica has acknowledged is rolled back", async () => {
   const key = name();
   const { claim } = open(redis.url, { ...plain, replicas: 1, replicaTimeout: 20 });
-  await expect(claim(key).tryAcquire(soon())).rejects.toThrow("replicas");
+  await expect(claim(key).tryAcquire(deadlineIn())).rejects.toThrow("replicas");
   expect(await client.exists(key)).toBe(0);
 });
 
@@ -163,7 +165,7 @@ test("a user without channels polls, and the warning names the permissions to gr
   await heldByJava(client, key);
   const { claim, notices } = open(redis.url.replace("//", "//deaf:secret@"), plain);
   const ours = claim(key);
-  const won = win(ours);
+  const won = acquireClaim(ours);
   const message = expect.stringContaining("&redisson_lock__channel");
   await expect.poll(() => notices).toMatchObject([{ code: "NO_CHANNEL", message }]);
   await client.del(key);

@@ -13,7 +13,7 @@ const open = opener((close) => onTestFinished(close));
 /** The longest that one version may wait for a lock while the other version contends for it. */
 const maxWaitMs = 2_000;
 
-async function opened(create: typeof createLocks, url = redis.url): Promise<Locks> {
+async function openLocks(create: typeof createLocks, url = redis.url): Promise<Locks> {
   const locks = await create(url);
   onTestFinished(() => locks.close());
   return locks;
@@ -37,8 +37,8 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
       ["alone, among readers", { mode: "shared" }, {}, 4],
     ] as const)("%s, and tokens grow", async (_title, theirs, its, max) => {
       const key = name();
-      const busy = await Promise.all(Array.from({ length: 4 }, () => opened(versions[many], url)));
-      const one = await opened(versions[few], url);
+      const busy = await Promise.all(Array.from({ length: 4 }, () => openLocks(versions[many], url)));
+      const one = await openLocks(versions[few], url);
       const tokens: bigint[] = [];
       let [holding, together, over] = [0, 0, false];
       const section = async ({ fencingToken, mode }: Pick<Lock, "fencingToken" | "mode">) => {
@@ -71,7 +71,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
 
   test.runIf(old)("readers hold together, and a writer of either version waits for all of them", async () => {
     const key = name();
-    const [before, now] = [await opened(versions.old), await opened(versions.new)];
+    const [before, now] = [await openLocks(versions.old), await openLocks(versions.new)];
     const reader = { mode: "shared" } as const;
     const readers = [
       await before.acquire(key, reader),
@@ -92,10 +92,10 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
       ["new", "old"],
     ] as const) {
       const key = name();
-      const other = await opened(versions[second]);
+      const other = await openLocks(versions[second]);
       await other.withLock(key, async () => {});
       // This process has not met the other one yet.
-      const one = await opened(versions[first]);
+      const one = await openLocks(versions[first]);
       const locks = [await one.acquire(key, reader), await other.acquire(key, reader)];
       for (const lock of locks) await lock.release();
     }
@@ -103,7 +103,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
 
   test.runIf(old)("permits count together, and every one is used", async () => {
     const key = name();
-    const [before, now] = [await opened(versions.old), await opened(versions.new)];
+    const [before, now] = [await openLocks(versions.old), await openLocks(versions.new)];
     const requestOptions = { limit: 3 };
     const permits = [];
     for (const locks of [before, now, before]) {
@@ -114,7 +114,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
   });
 
   test.runIf(old)("tokens grow also where the counter of one version is ahead of the clock", async () => {
-    const [before, now] = [await opened(versions.old), await opened(versions.new)];
+    const [before, now] = [await openLocks(versions.old), await openLocks(versions.new)];
     const key = name();
     for (const [ahead, behind] of [
       [before, now],
@@ -141,7 +141,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
     const tokens: bigint[] = [];
     let holding = 0;
     const fleet = await Promise.all(
-      [versions.old, versions.new, versions.old, versions.new].map((create) => opened(create, group.url)),
+      [versions.old, versions.new, versions.old, versions.new].map((create) => openLocks(create, group.url)),
     );
     const turns = fleet.map(async (locks) => {
       for (let turn = 0; turn < 5; turn++) {
@@ -170,7 +170,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
     onTestFinished(() => links.close());
     links.each[2]!.delay(15);
     const url = `redis+quorum://${links.addresses.map(({ host, port }) => `${host}:${port}`).join(",")}`;
-    const fleet = await Promise.all([versions.old, versions.new, versions.new].map((create) => opened(create, url)));
+    const fleet = await Promise.all([versions.old, versions.new, versions.new].map((create) => openLocks(create, url)));
     const key = name();
     const tokens: bigint[] = [];
     let holding = 0;
@@ -191,7 +191,7 @@ describe.each(releases)("a fleet with processes of %s and of this release", (rel
   });
 
   test.runIf(old)("a hold of either version is shown, and can be ended by force", async () => {
-    const before = await opened(versions.old);
+    const before = await openLocks(versions.old);
     const { provider } = open(redis.url);
     for (const requestOptions of [{}, { mode: "shared" }, { limit: 2 }] as const) {
       const key = name();

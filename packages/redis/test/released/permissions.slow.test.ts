@@ -1,7 +1,7 @@
 import { createLocks } from "@dlock/core";
 import { createTicket, resumeTicket } from "@dlock/core/recipes";
 import { startRedis } from "@dlock/testbed";
-import { name, soon, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 
@@ -26,14 +26,14 @@ test.each([{}, { mode: "shared" }] as const)(
     const key = name();
     const holder = asFirst();
     const held = holder.claim(key, requestOptions);
-    const token = await win(held);
+    const token = await acquireClaim(held);
     // Users with all permissions are excluded, and wait in the same order.
     const sides = [asFirst(), open(redis.url), asFirst()];
     const claims = sides.map((side) => side.claim(key));
-    for (const claim of claims) expect(await claim.tryAcquire(soon())).toBeUndefined();
+    for (const claim of claims) expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
     await held.release();
     for (const claim of claims) {
-      expect(await win(claim, 10_000)).toBeGreaterThan(token);
+      expect(await acquireClaim(claim, 10_000)).toBeGreaterThan(token);
       await claim.release();
     }
     const warned = [{ code: "FORMER_RIGHTS", message: expect.stringContaining("~{*}?dlock:*") }];
@@ -58,13 +58,13 @@ test("a ticket passes between users with the permissions of 0.1.0 and with all p
 test("a user without any lock permissions is only advised of the current ones", async () => {
   await redis.client.acl("SETUSER", "nobody", "reset", "on", ">secret", "~other:*", "&*", "+@all");
   const { claim, notices } = open(redis.url.replace("//", "//nobody:secret@"));
-  await expect(claim(name()).tryAcquire(soon())).rejects.toThrow("~{*}?dlock:*");
+  await expect(claim(name()).tryAcquire(deadlineIn())).rejects.toThrow("~{*}?dlock:*");
   expect(notices).toEqual([]);
 });
 
 test("a user with the permissions of 0.1.0 sees its readers, even in concurrent calls", async () => {
   const key = name();
-  const token = await win(asFirst().claim(key, { mode: "shared" }));
+  const token = await acquireClaim(asFirst().claim(key, { mode: "shared" }));
   const { provider } = asFirst();
   const shown = { holders: [{ mode: "shared", fencingToken: token }] };
   expect(await Promise.all([provider.inspect(key), provider.inspect(key)])).toMatchObject([shown, shown]);
@@ -74,10 +74,12 @@ test("a user with the permissions of 0.1.0 sees its readers, even in concurrent 
 test("an error that is not about the keys of this release does not lead to those of the first one", async () => {
   await redis.client.acl("SETUSER", "halfway", "reset", "on", ">secret", "~*", "&*", "+@all", "-hset");
   const { claim, notices } = open(redis.url.replace("//", "//halfway:secret@"));
-  await expect(claim(name(), { mode: "shared" }).tryAcquire(soon())).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+  await expect(claim(name(), { mode: "shared" }).tryAcquire(deadlineIn())).rejects.toMatchObject({
+    code: "LOCK_BACKEND",
+  });
   const key = name();
-  await win(claim(key, { limit: 1 }));
-  await expect(claim(key, { limit: 2 }).tryAcquire(soon())).rejects.toMatchObject({
+  await acquireClaim(claim(key, { limit: 1 }));
+  await expect(claim(key, { limit: 2 }).tryAcquire(deadlineIn())).rejects.toMatchObject({
     code: "LOCK_CONFIG",
     message: expect.stringContaining("2"),
   });
@@ -87,7 +89,7 @@ test("an error that is not about the keys of this release does not lead to those
 test("a claim created before the fallback uses it too, and revoked permissions cause an error", async () => {
   await redis.client.acl("SETUSER", "shrinks", "reset", "on", ">secret", ...legacyPermissions);
   const { claim } = open(redis.url.replace("//", "//shrinks:secret@"));
-  for (const one of [claim(name()), claim(name())]) await win(one);
+  for (const one of [claim(name()), claim(name())]) await acquireClaim(one);
   await redis.client.acl("SETUSER", "shrinks", "resetkeys");
-  await expect(claim(name()).tryAcquire(soon())).rejects.toThrow("NOPERM");
+  await expect(claim(name()).tryAcquire(deadlineIn())).rejects.toThrow("NOPERM");
 });

@@ -2,7 +2,7 @@ import { createLocks, type Locks, type LocksOptions, LockConfigError } from "@dl
 import { type LeaseClaim } from "@dlock/core/adapter";
 import { createProvider, redisProvider } from "@dlock/redis";
 import { startRedis, startRedisCluster, startRedisQuorum, startRedisSentinel, type StartedRedis } from "@dlock/testbed";
-import { assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, assertFasterThan, deadlineIn, name, sleep, took, until } from "@dlock/testbed/kit";
 import { Cluster, Redis } from "ioredis";
 import { Cluster as OldestCluster } from "ioredis-5.4";
 import { createCluster } from "redis";
@@ -159,12 +159,12 @@ describe("the application's client", () => {
   const expectIn = async (client: Redis, database: number) => {
     const { claim } = open(client);
     const key = name();
-    await win(claim(key));
+    await acquireClaim(claim(key));
     expect(await keysIn(redis, database)).toContain(`dlock:${key}`);
     // Also on connections that are made later.
     await redis.client.call("CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes");
     const later = claim(name());
-    await until(() => later.tryAcquire(soon()).then(Boolean, () => false));
+    await until(() => later.tryAcquire(deadlineIn()).then(Boolean, () => false));
     for (let other = 0; other < 16; other++) if (other !== database) expect(await keysIn(redis, other)).toEqual([]);
   };
 
@@ -201,7 +201,7 @@ describe("the application's client", () => {
     await client.select(5);
     const { claim } = open(client);
     await client.select(6);
-    await win(claim("k"));
+    await acquireClaim(claim("k"));
     expect([await keysIn(redis, 5), await keysIn(redis, 6)]).toEqual([["dlock:k"], []]);
   });
 
@@ -285,7 +285,7 @@ describe("permissions that are revoked while locks are held, followed by a recon
     const work = async () => {
       while (performance.now() < end) {
         const one = claim(name(), { join: false }) as LeaseClaim;
-        await one.tryAcquire(soon(200)).catch(() => sleep(1));
+        await one.tryAcquire(deadlineIn(200)).catch(() => sleep(1));
         await one.renew(1_000).catch(() => {});
         await one.release().catch(() => {});
       }
@@ -312,7 +312,10 @@ test("nothing is sent between connecting and selecting the database, however slo
   connected.catch(() => {});
   const outcomes: Promise<unknown>[] = [connected];
   for (let n = 0; n < 120; n++) {
-    outcomes.push(claim(name()).tryAcquire(soon()), claim(name(), { join: false, mode: "shared" }).tryAcquire(soon()));
+    outcomes.push(
+      claim(name()).tryAcquire(deadlineIn()),
+      claim(name(), { join: false, mode: "shared" }).tryAcquire(deadlineIn()),
+    );
     outcomes.push(provider.inspect(name()), provider.forceRelease(name()));
     for (const outcome of outcomes.slice(-4)) outcome.catch(() => {});
     await sleep(3);
@@ -394,7 +397,7 @@ describe("the other steps of setting up a connection", () => {
       const client = new Redis({ port: redis.port, lazyConnect: true, protocol, db: 3 });
       onTestFinished(() => client.disconnect());
       const key = name();
-      await win(open(client).claim(key));
+      await acquireClaim(open(client).claim(key));
       expect(await keysIn(redis, 3)).toContain(`dlock:${key}`);
     }
     await redis.client.acl("SETUSER", "mute", ...limited, "+select", "-hello", "-info");
@@ -408,7 +411,7 @@ describe("the other steps of setting up a connection", () => {
       db: 3,
     });
     onTestFinished(() => client.disconnect());
-    await win(open(client).claim(name()));
+    await acquireClaim(open(client).claim(name()));
   });
 
   test("a replica is refused even if it is writable, and accepted once it is promoted", async () => {
@@ -435,12 +438,12 @@ describe("the other steps of setting up a connection", () => {
     const { claim, notices } = open(as("limited:secret", redis.url));
     const key = name();
     const holder = open(redis.url).claim(key);
-    await win(holder);
+    await acquireClaim(holder);
     const waiter = claim(key);
-    expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
     await redis.client.acl("SETUSER", "limited", "resetpass", ">other");
     await redis.client.call("CLIENT", "KILL", "TYPE", "pubsub");
-    const turn = win(waiter);
+    const turn = acquireClaim(waiter);
     await until(() => notices.length > 0);
     expect(notices).toMatchObject([{ code: "NO_CHANNEL", message: expect.stringContaining("WRONGPASS") }]);
     await holder.release();
@@ -453,7 +456,7 @@ test("connecting costs one extra round trip, and a lock call costs none", async 
   const connecting = await redis.countCommands(() => provider.connect());
   expect(connecting).toMatchObject({ select: 1, time: 1 });
   const calls = await redis.countCommands(async () => {
-    for (let n = 0; n < 10; n++) await win(claim(name()));
+    for (let n = 0; n < 10; n++) await acquireClaim(claim(name()));
   });
   expect(calls["select"]).toBeUndefined();
   expect(calls["evalsha"]).toBeLessThanOrEqual(10);

@@ -2,7 +2,7 @@ import { inspect } from "node:util";
 import { createLocks, LockBackendError, LockConfigError, type ProviderNotice } from "@dlock/core";
 import { createProvider, redisProvider, redisQuorum } from "@dlock/redis";
 import { startRedis } from "@dlock/testbed";
-import { name, requestFor, soon, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name, requestFor, until } from "@dlock/testbed/kit";
 import { Redis } from "ioredis";
 import { createClient } from "redis";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
@@ -122,7 +122,7 @@ describe("URLs", () => {
       () => redisQuorum({ url: quorum }, { ...old, ...context }),
     ];
     const holder = createProvider({ url: redis.url, namespace: "app:" }, { emit }).claim(requestFor("held"));
-    await win(holder);
+    await acquireClaim(holder);
     for (const factory of factories) {
       const provider = factory();
       expect(notices.splice(0)).toEqual([expect.stringContaining('namespace: "app:"')]);
@@ -225,7 +225,7 @@ describe("the application's client", () => {
   test("is never used, and left alone when the provider closes", async () => {
     const client = externalClient({ maxRetriesPerRequest: null });
     const { claim, provider } = open(client);
-    await win(claim(name()));
+    await acquireClaim(claim(name()));
     expect(client.status).toBe("wait");
     await client.connect();
     await provider.close();
@@ -236,19 +236,19 @@ describe("the application's client", () => {
     const client = externalClient({ keyPrefix: "app:{x" });
     const { claim } = open(client, { namespace: "}" });
     const [held, waiter] = [claim("a"), claim("a")];
-    await win(held);
+    await acquireClaim(held);
     expect(await redis.client.exists("app:{x}a")).toBe(1);
     expect(await client.set("}a", "theirs", "PX", 1_000, "NX")).toBeNull();
-    expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
     await held.release();
-    await win(waiter);
+    await acquireClaim(waiter);
   });
 
   test("may queue and resend for its own purposes: our connections do not", async () => {
     const { claim } = open(
       externalClient({ enableOfflineQueue: true, autoResendUnfulfilledCommands: true, maxRetriesPerRequest: 20 }),
     );
-    await win(claim(name()));
+    await acquireClaim(claim(name()));
     const clients = String(await redis.client.client("LIST")).split("\n").length;
     expect(clients).toBeGreaterThan(1);
   });
@@ -272,7 +272,7 @@ describe("a server that cannot be reached", () => {
   test("fails the first call that needs it with a retryable error that gives the cause", async () => {
     const { claim, provider } = open("redis://127.0.0.1:9");
     const error = await claim(name())
-      .tryAcquire(soon())
+      .tryAcquire(deadlineIn())
       .catch((reason: unknown) => reason);
     expect(error).toBeInstanceOf(LockBackendError);
     expect(error).toMatchObject({ retryable: true, noEffect: true, cause: { code: "ECONNREFUSED" } });
@@ -283,7 +283,7 @@ describe("a server that cannot be reached", () => {
     await redis.client.acl("SETUSER", "guest", "reset", "on", ">right", "~*", "&*", "+@all");
     const { claim } = open(redis.url.replace("//", "//guest:wr0ng-secret@"));
     const error = await claim(name())
-      .tryAcquire(soon())
+      .tryAcquire(deadlineIn())
       .catch((reason: unknown) => reason);
     expect(error).toMatchObject({ code: "LOCK_CONFIG", field: "password" });
     expect((error as Error).message).toContain("WRONGPASS");
@@ -295,7 +295,7 @@ describe("a server that cannot be reached", () => {
     await redis.client.hset(`dlock:${key}`, "a", "b");
     const error = await open(redis.url)
       .claim(key)
-      .tryAcquire(soon())
+      .tryAcquire(deadlineIn())
       .catch((reason: unknown) => reason);
     expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: false, key });
     expect((error as Error).message).toContain("WRONGTYPE");
@@ -303,11 +303,11 @@ describe("a server that cannot be reached", () => {
 
   test("is reconnected automatically", async () => {
     const { claim } = open(redis.url);
-    await win(claim(name()));
+    await acquireClaim(claim(name()));
     await redis.client.call("CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes");
     const one = claim(name());
     await until(() =>
-      one.tryAcquire(soon()).then(
+      one.tryAcquire(deadlineIn()).then(
         (token) => token !== undefined,
         () => false,
       ),
@@ -318,7 +318,7 @@ describe("a server that cannot be reached", () => {
 test("a closed provider rejects and never reconnects", async () => {
   const { claim, provider } = open(redis.url);
   await provider.close();
-  await expect(claim(name()).tryAcquire(soon())).rejects.toThrow("closed");
+  await expect(claim(name()).tryAcquire(deadlineIn())).rejects.toThrow("closed");
   await expect(provider.inspect(name())).rejects.toThrow("closed");
 });
 

@@ -1,7 +1,7 @@
 import { Socket } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import { startRedis } from "@dlock/testbed";
-import { name, soon, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name } from "@dlock/testbed/kit";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { batchWrites } from "../../src/client/sockets/batched-writes.js";
 import { ReplyTimer } from "../../src/client/sockets/reply-timer.js";
@@ -15,10 +15,10 @@ const reads = async () => Number((await redis.info("stats"))["total_reads_proces
 
 test("requests of the same tick are written in batches", async () => {
   const { claim } = open(redis.url);
-  await win(claim(name()));
+  await acquireClaim(claim(name()));
   const claims = Array.from({ length: 64 }, () => claim(name()));
   const before = await reads();
-  const tokens = await Promise.all(claims.map((one) => one.tryAcquire(soon())));
+  const tokens = await Promise.all(claims.map((one) => one.tryAcquire(deadlineIn())));
   const after = await reads();
   expect(tokens.every((token) => typeof token === "bigint")).toBe(true);
   // The first one goes alone. One more reads the question itself.

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { redisProvider } from "@dlock/redis";
 import { CertificateAuthority, redisTls } from "@dlock/testbed";
-import { name, win } from "@dlock/testbed/kit";
+import { acquireClaim, name } from "@dlock/testbed/kit";
 import { Redis } from "ioredis";
 import { Redis as Redis5 } from "ioredis-5";
 import { Redis as Redis53 } from "ioredis-5.3";
@@ -32,7 +32,7 @@ test.runIf(process.platform === "linux").each(Object.entries(ways))(
   "an idle connection sends a TCP keepalive every ten seconds, with %s",
   async (_, way) => {
     const redis = await start();
-    await win(open(way(redis.port) as never).claim(name()));
+    await acquireClaim(open(way(redis.port) as never).claim(name()));
     expect(Math.min(...(await keepAliveSeconds(redis.port)))).toBeLessThanOrEqual(10);
   },
 );
@@ -55,7 +55,7 @@ test.runIf(process.platform === "linux").each(Object.entries(secureWays))(
     const authority = await CertificateAuthority.create();
     const { config, extras } = redisTls(authority.ca, await authority.issue());
     const { peerPort } = await start(config, extras);
-    await win(open(way(peerPort, authority.ca) as never).claim(name()));
+    await acquireClaim(open(way(peerPort, authority.ca) as never).claim(name()));
     await expect.poll(async () => Math.min(...(await keepAliveSeconds(peerPort)))).toBeLessThanOrEqual(10);
   },
 );
@@ -75,20 +75,20 @@ test("after a long idle period, the first reply times out after one second", asy
   vi.useFakeTimers();
   const silent = vi.fn();
   const server = new ReplyTimer(3_000, silent);
-  const ask = async (ms: number) => {
+  const sendAndWait = async (ms: number) => {
     server.recordSend();
     await vi.advanceTimersByTimeAsync(ms);
   };
-  await ask(2_900);
+  await sendAndWait(2_900);
   expect(silent).not.toHaveBeenCalled();
   server.recordReply();
   await vi.advanceTimersByTimeAsync(60_000);
-  await ask(900);
+  await sendAndWait(900);
   server.recordReply();
-  await ask(2_900);
+  await sendAndWait(2_900);
   expect(silent).not.toHaveBeenCalled();
   server.recordReply();
   await vi.advanceTimersByTimeAsync(60_000);
-  await ask(1_100);
+  await sendAndWait(1_100);
   expect(silent).toHaveBeenCalledOnce();
 });

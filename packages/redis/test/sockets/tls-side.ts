@@ -70,8 +70,8 @@ export async function refusalsOf(
   const warnings: string[] = [];
   const locks: Locks = await createLocks(entry, { on: { warning: ({ message }) => void warnings.push(message) } });
   const errors = await Promise.all(
-    [() => locks.tryAcquire("k"), () => locks.acquire("k"), () => locks.withLock("l", () => {})].map((ask) =>
-      ask().then(
+    [() => locks.tryAcquire("k"), () => locks.acquire("k"), () => locks.withLock("l", () => {})].map((send) =>
+      send().then(
         () => undefined,
         (error: unknown) => error as Error & { readonly code?: string },
       ),

@@ -8,7 +8,7 @@ import createKnex from "knex";
 import { Pool } from "pg";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { application, newKey, newTable, openServers } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 const servers = await openServers("postgres", "mariadb", "mysql");
 const variants = servers.flatMap((server) =>
@@ -82,7 +82,7 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
   test("a thousand waiters for one key cost one connection", async () => {
     const key = newKey();
     const holder = claim(provide(), key);
-    await ask(holder);
+    await tryAcquire(holder);
     const provider = provide();
     await provider.connect();
     const added = await newcomers();
@@ -104,13 +104,13 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
   test("a waiter gets the lock even if it waits longer than one server-side wait", async () => {
     const key = newKey();
     const [holder, waiter] = [claim(provide(), key), claim(provide(), key)];
-    await ask(holder);
-    expect(await ask(waiter)).toBeUndefined();
+    await tryAcquire(holder);
+    expect(await tryAcquire(waiter)).toBeUndefined();
     const turn = waiter.waitTurn?.(new AbortController().signal);
     await sleep(5_600);
     await holder.release();
     await turn;
-    expect(await ask(waiter)).toBeGreaterThan(0n);
+    expect(await tryAcquire(waiter)).toBeGreaterThan(0n);
     await waiter.release();
   });
 
@@ -277,11 +277,11 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
     onTestFinished(() => provider.close());
     const [key, other] = [newKey(), provide()];
     const holder = claim(provider, key);
-    expect(await ask(holder)).toBeTypeOf("bigint");
+    expect(await tryAcquire(holder)).toBeTypeOf("bigint");
     link.freeze();
     way = database.url;
     await holder.release();
-    expect(await ask(claim(other, key))).toBeTypeOf("bigint");
+    expect(await tryAcquire(claim(other, key))).toBeTypeOf("bigint");
     link.heal();
     await link.close();
   });
@@ -290,11 +290,11 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
     const [provider, key] = [provide(), newKey()];
     for (const meanwhile of ["UPDATE dlock_leases SET claim = 'dead'", "DELETE FROM dlock_leases"]) {
       const [holder, next] = [claim(provider, key), claim(provider, key)];
-      const floor = ((await ask(holder)) as bigint) + 10n ** 15n;
+      const floor = ((await tryAcquire(holder)) as bigint) + 10n ** 15n;
       await query(`${meanwhile} WHERE ${postgres ? "key" : "`key`"} = '${key}'`);
       expect(await holder.raise?.(floor)).toBe(true);
       await holder.release();
-      expect(await ask(next)).toBeGreaterThan(floor);
+      expect(await tryAcquire(next)).toBeGreaterThan(floor);
       await next.release();
     }
   });
@@ -317,7 +317,7 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
     const key = newKey();
     expect(await provider.inspect(key)).toEqual({ key, holders: [], waiters: [] });
     const holder = claim(provider, key);
-    const token = await ask(holder);
+    const token = await tryAcquire(holder);
     const [seen] = (await provide().inspect(key)).holders;
     expect(seen).toEqual({ owner: "test", mode: "exclusive", fencingToken: token, since: expect.any(Number) });
     await holder.release();
@@ -326,7 +326,7 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
 
   test("the server-side identity of a lock is visible from outside and stable across releases", async () => {
     const claimed = claim(provide({ table: "golden" }), "stock:42");
-    await ask(claimed);
+    await tryAcquire(claimed);
     if (strategy === "for-update") {
       const column = postgres ? "key" : "`key`";
       const sql = `SELECT ${column} FROM golden_rows WHERE ${column} = 'stock:42' FOR UPDATE`;

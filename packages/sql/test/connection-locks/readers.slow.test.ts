@@ -4,7 +4,7 @@ import { lockInTransaction, type SqlOptions, sqlProvider, type SqlProvider } fro
 import { assertFasterThan, assertNoOverlap, sleep, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { application, newKey, newTable, openServers } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 const servers = await openServers("postgres", "mariadb", "mysql");
 const variants = servers.flatMap((server) =>
@@ -172,13 +172,13 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
     const provider = provide();
     const key = newKey();
     const [first, second] = [claim(provider, key, 60_000, shared), claim(provider, key, 60_000, shared)];
-    await ask(first);
-    const floor = ((await ask(second)) ?? 0n) + 10n ** 12n;
+    await tryAcquire(first);
+    const floor = ((await tryAcquire(second)) ?? 0n) + 10n ** 12n;
     expect(await first.raise?.(floor)).toBe(true);
     await first.release();
     await second.release();
     const next = claim(provider, key);
-    expect(await ask(next)).toBeGreaterThan(floor);
+    expect(await tryAcquire(next)).toBeGreaterThan(floor);
     await next.release();
   });
 
@@ -188,7 +188,7 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
       const key = newKey();
       const [here, there] = [provide(), provide()];
       const holder = claim(here, key);
-      const token = await ask(holder);
+      const token = await tryAcquire(holder);
       const writer = await locksOf(there);
       let written = false;
       const write = writer.acquire(key).then((lock) => ((written = true), lock));
@@ -196,7 +196,7 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
       const watch = new Stopwatch();
       expect(await holder.downgrade?.()).toBe(true);
       assertFasterThan(await watch.elapsed(), 1_000);
-      expect(await ask(holder)).toBe(token);
+      expect(await tryAcquire(holder)).toBe(token);
       expect(await there.inspect(key)).toMatchObject({ holders: [{ mode: "shared", fencingToken: token }] });
       await sleep(200);
       expect(written).toBe(false);
@@ -229,7 +229,7 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
     onTestFinished(() => provider.close());
     for (const mode of ["shared", "exclusive"] as const) {
       const holder = claim(provider, newKey(), 60_000, { mode });
-      expect(await ask(holder)).toBeGreaterThan(0n);
+      expect(await tryAcquire(holder)).toBeGreaterThan(0n);
       await holder.release();
     }
   });

@@ -5,7 +5,7 @@ import { drizzle } from "drizzle-orm/node-postgres";
 import { Kysely, PostgresDialect } from "kysely";
 import pg from "pg";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { opened } from "../helpers/fresh-database.js";
+import { openProvider } from "../helpers/fresh-database.js";
 import { newTable, openServers } from "../helpers/server.js";
 
 describe.each(await openServers("postgres"))("a connection that breaks during the wait", ({ database }) => {
@@ -13,7 +13,9 @@ describe.each(await openServers("postgres"))("a connection that breaks during th
   test.each(["Kysely", "Drizzle"])("only rejects the call under %s", async (library) => {
     const pool = new pg.Pool({ connectionString: database.url });
     onTestFinished(() => pool.end());
-    await using locks = await createLocks(opened(library === "Kysely" ? pool : database.url, { table: newTable() }));
+    await using locks = await createLocks(
+      openProvider(library === "Kysely" ? pool : database.url, { table: newTable() }),
+    );
     await locks.acquire("key");
     let failure: unknown;
     const wait = async (trx: SqlExecutor) => {

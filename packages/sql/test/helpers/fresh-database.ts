@@ -64,7 +64,7 @@ export async function newRole({ database }: Server): Promise<string> {
 }
 
 /** The result is cleaned up after the test. */
-export function opened(where: string | SqlSource, options: SqlOptions = {}): SqlProvider {
+export function openProvider(where: string | SqlSource, options: SqlOptions = {}): SqlProvider {
   const provider = sqlProvider(typeof where === "string" ? { url: where } : where, options);
   onTestFinished(() => provider.close());
   return provider;

@@ -12,16 +12,16 @@ export async function servedOrder(
   waiting: () => Promise<number>,
 ): Promise<number[]> {
   const served: number[] = [];
-  const ask = (index: number) => all[index]!.withLock(key, () => void served.push(index));
+  const queueCall = (index: number) => all[index]!.withLock(key, () => void served.push(index));
   // Open the connections and create the tables before any process waits.
   for (const locks of all) await locks.withLock(key, () => {});
   const lock = await all[0]!.acquire(key);
   const calls = [];
   for (let index = 1; index < all.length; index++) {
-    calls.push(ask(index));
+    calls.push(queueCall(index));
     await until(async () => (await waiting()) === index);
   }
   await lock.release();
-  await Promise.all([...calls, ask(0)]);
+  await Promise.all([...calls, queueCall(0)]);
   return served;
 }

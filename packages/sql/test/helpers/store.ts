@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { LockProvider } from "@dlock/core";
 import type { Claim, ClaimRequest } from "@dlock/core/adapter";
 import { type SqliteFile, sqlProvider, type VersionProvider } from "@dlock/sql";
-import { requestFor, soon } from "@dlock/testbed/kit";
+import { deadlineIn, requestFor } from "@dlock/testbed/kit";
 import { onTestFinished } from "vitest";
 
 /** Creates a directory that is deleted after the test. */
@@ -31,8 +31,8 @@ export function claim<Provider extends Pick<LockProvider, "claim">>(
 }
 
 /** Makes one attempt with a deadline of five seconds. */
-export function ask(from: Claim, ms = 5_000): Promise<bigint | undefined> {
-  return from.tryAcquire(soon(ms));
+export function tryAcquire(from: Claim, ms = 5_000): Promise<bigint | undefined> {
+  return from.tryAcquire(deadlineIn(ms));
 }
 
 export type Driver = NonNullable<SqliteFile["driver"]>;

@@ -2,7 +2,7 @@ import { createLocks } from "@dlock/core";
 import { isSelected, startMariadb } from "@dlock/testbed";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { newKey, openServers, provide } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 const terms = [
   ["readers", { mode: "shared" }],
@@ -16,7 +16,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     const all = Array.from({ length: 600 }, (_, index) =>
       claim(providers[index % 2 ? 1 : 0], key, 60_000, { ...request, owner: `request 😀 ${index}` }),
     );
-    const tokens = await Promise.all(all.map((one) => ask(one, 20_000)));
+    const tokens = await Promise.all(all.map((one) => tryAcquire(one, 20_000)));
     expect(new Set(tokens).size).toBe(all.length);
     expect(tokens).not.toContain(undefined);
     const { holders } = await providers[0].inspect(key);
@@ -27,7 +27,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     expect(renewed).not.toContain(false);
     await Promise.all(all.map((one) => one.release()));
     expect((await providers[0].inspect(key)).holders).toEqual([]);
-    expect(await ask(claim(providers[0], key))).toBeGreaterThan(
+    expect(await tryAcquire(claim(providers[0], key))).toBeGreaterThan(
       tokens.reduce((one, other) => (one! > other! ? one : other))!,
     );
   });
@@ -39,7 +39,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
       const all = Array.from({ length: 40 }, (_, index) =>
         claim(providers[index % 2 ? 1 : 0], key, 60_000, { limit: 7 }),
       );
-      const tokens = await Promise.all(all.map((one) => ask(one, 20_000)));
+      const tokens = await Promise.all(all.map((one) => tryAcquire(one, 20_000)));
       expect(tokens.filter((token) => token !== undefined)).toHaveLength(7);
       await Promise.all(all.map((one) => one.release()));
     }
@@ -49,7 +49,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     const provider = provide(database.url);
     const key = newKey();
     const all = Array.from({ length: 20 }, () => claim(provider, key, 60_000, { mode: "shared" }));
-    await Promise.all(all.map((one) => ask(one)));
+    await Promise.all(all.map((one) => tryAcquire(one)));
     const gone = 7;
     const [row] = (await provider.inspect(key)).holders.slice(gone);
     await database.query(`UPDATE dlock_leases_holders SET expires = 1 WHERE token = ${row?.fencingToken}`);

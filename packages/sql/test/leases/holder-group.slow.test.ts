@@ -6,7 +6,7 @@ import type { Knex } from "knex";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { type Application, applications } from "../helpers/application.js";
 import { holdings } from "../helpers/holdings.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 const shared = { mode: "shared" } as const;
 const newTable = () => `t_${randomUUID().slice(0, 8)}`;
@@ -17,7 +17,7 @@ function provide(knex: Knex, table: string): VersionProvider {
   return provider;
 }
 
-async function two(place: Application, settings?: Partial<Knex.Config>) {
+async function openTwoProviders(place: Application, settings?: Partial<Knex.Config>) {
   const [application, table] = [await place.knex(settings), newTable()];
   return { application, table, here: provide(application, table), there: provide(application, table) };
 }
@@ -30,7 +30,7 @@ describe.each(await applications())("on $name", (place) => {
     "readers, writers and permits never hold conflicting locks while they randomly acquire, renew, downgrade, crash and release",
     { retry: 0 },
     async () => {
-      const { here, there } = await two(place);
+      const { here, there } = await openTwoProviders(place);
       expect(await holdings([here, there], { ttl: 80, ms: 1_500 })).toEqual({ overlaps: [], shared: true });
     },
   );
@@ -46,34 +46,34 @@ describe.each(await applications())("on $name", (place) => {
       type Raw = { query(sql: string, done: (error: unknown) => void): void };
       const afterCreate = (raw: Raw, done: (error: unknown, raw: Raw) => void) =>
         raw.query(sql, (error) => done(error, raw));
-      const { here, there } = await two(place, { pool: { min: 0, max: 4, afterCreate } });
+      const { here, there } = await openTwoProviders(place, { pool: { min: 0, max: 4, afterCreate } });
       expect(await holdings([here, there], { ttl: 80, ms: 1_000 })).toEqual({ overlaps: [], shared: true });
     },
   );
 
   test("concurrent readers all succeed on their first attempt", async () => {
-    const { here, there } = await two(place);
+    const { here, there } = await openTwoProviders(place);
     const readers = Array.from({ length: 24 }, (_, index) => claim(index % 2 ? here : there, "key", 60_000, shared));
-    const tokens = await Promise.all(readers.map((reader) => ask(reader)));
+    const tokens = await Promise.all(readers.map((reader) => tryAcquire(reader)));
     expect(new Set(tokens).size).toBe(24);
     expect(tokens).not.toContain(undefined);
     await Promise.all(readers.map((reader) => reader.release()));
-    expect(await ask(claim(here, "key"))).toBeTypeOf("bigint");
+    expect(await tryAcquire(claim(here, "key"))).toBeTypeOf("bigint");
   });
 
   test("the last permits are not oversubscribed, however many claims compete for them", async () => {
-    const { here, there } = await two(place);
+    const { here, there } = await openTwoProviders(place);
     const contenders = Array.from({ length: 24 }, (_, index) =>
       claim(index % 2 ? here : there, "key", 60_000, { limit: 5 }),
     );
-    const tokens = await Promise.all(contenders.map((comer) => ask(comer)));
+    const tokens = await Promise.all(contenders.map((comer) => tryAcquire(comer)));
     expect(tokens.filter((token) => token !== undefined)).toHaveLength(5);
   });
 
   test("a lock in a transaction waits for readers, and keeps them out until it ends", async () => {
-    const { application, table, here, there } = await two(place);
+    const { application, table, here, there } = await openTwoProviders(place);
     const reader = claim(here, "key", 60_000, shared);
-    await ask(reader);
+    await tryAcquire(reader);
     const trx = await application.transaction();
     await expect(lockInTransaction(trx, "key", { table, waitTimeout: 0 })).rejects.toThrow(LockTimeoutError);
     await reader.release();
@@ -81,16 +81,16 @@ describe.each(await applications())("on $name", (place) => {
     const late = claim(there, "key", 60_000, { ...shared, join: false });
     if (name === "sqlite") {
       // The transaction has the file's only write lock, so the attempt cannot even be made.
-      await expect(ask(late, 300)).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
+      await expect(tryAcquire(late, 300)).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
     } else {
-      expect(await ask(late)).toBeUndefined();
+      expect(await tryAcquire(late)).toBeUndefined();
     }
     await trx.commit();
-    expect(await ask(claim(there, "key", 60_000, shared))).toBeTypeOf("bigint");
+    expect(await tryAcquire(claim(there, "key", 60_000, shared))).toBeTypeOf("bigint");
   });
 
   test("a stream of readers does not starve a writer, nor a stream of writers the readers", async () => {
-    const { application, table, here, there } = await two(place);
+    const { application, table, here, there } = await openTwoProviders(place);
     const [one, other] = await Promise.all([here, there].map((provider) => createLocks(provider)));
     if (!one || !other) throw new Error();
     const writerWaits = async () =>
@@ -127,31 +127,31 @@ describe.each(await applications())("on $name", (place) => {
   });
 
   test("a reader that arrives after the last one has left yields to the waiting writer", async () => {
-    const { here, there } = await two(place);
+    const { here, there } = await openTwoProviders(place);
     const reader = claim(here, "key", 60_000, shared);
-    await ask(reader);
+    await tryAcquire(reader);
     const writer = claim(there, "key");
-    expect(await ask(writer)).toBeUndefined();
+    expect(await tryAcquire(writer)).toBeUndefined();
     const over = new AbortController();
     const waiting = writer.waitTurn?.(over.signal);
     await sleep(100);
     await reader.release();
-    expect(await ask(claim(here, "key", 60_000, { ...shared, join: false }))).toBeUndefined();
+    expect(await tryAcquire(claim(here, "key", 60_000, { ...shared, join: false }))).toBeUndefined();
     over.abort();
     await waiting;
-    expect(await ask(writer)).toBeTypeOf("bigint");
+    expect(await tryAcquire(writer)).toBeTypeOf("bigint");
     await writer.release();
   });
 
   test("a repeated attempt on a shared lease returns the same token and a full ttl", async () => {
-    const { here } = await two(place);
+    const { here } = await openTwoProviders(place);
     for (const [key, terms] of Object.entries({ readers: shared, permits: { limit: 2 } })) {
       const claims = [1, 2].map(() => claim(here, key, 60_000, terms));
       const tokens = [];
-      for (const each of claims) tokens.push(await ask(each));
+      for (const each of claims) tokens.push(await tryAcquire(each));
       await sleep(400);
       const repeatedAt = performance.now();
-      for (const [index, each] of claims.entries()) expect(await ask(each)).toBe(tokens[index]);
+      for (const [index, each] of claims.entries()) expect(await tryAcquire(each)).toBe(tokens[index]);
       const { holders } = await here.inspect(key);
       const elapsedMs = performance.now() - repeatedAt;
       for (const { expiresIn } of holders) expect(expiresIn).toBeGreaterThan(60_000 - elapsedMs - 5);
@@ -160,27 +160,27 @@ describe.each(await applications())("on $name", (place) => {
   });
 
   test("a writer that stops waiting behind readers no longer blocks new readers", async () => {
-    const { application, table, here, there } = await two(place);
+    const { application, table, here, there } = await openTwoProviders(place);
     const reader = claim(here, "key", 60_000, shared);
-    await ask(reader);
+    await tryAcquire(reader);
     const writer = claim(there, "key");
-    expect(await ask(writer)).toBeUndefined();
+    expect(await tryAcquire(writer)).toBeUndefined();
     const over = new AbortController();
     const waiting = writer.waitTurn?.(over.signal);
     await sleep(100);
-    expect(await ask(claim(there, "key", 60_000, { ...shared, join: false }))).toBeUndefined();
-    expect(await ask(reader)).toBeTypeOf("bigint");
+    expect(await tryAcquire(claim(there, "key", 60_000, { ...shared, join: false }))).toBeUndefined();
+    expect(await tryAcquire(reader)).toBeTypeOf("bigint");
     over.abort();
     await waiting;
     await writer.release();
     const second = claim(there, "key", 60_000, shared);
-    expect(await ask(second)).toBeTypeOf("bigint");
+    expect(await tryAcquire(second)).toBeTypeOf("bigint");
     await Promise.all([reader.release(), second.release()]);
     expect(await application(`${table}_holders`)).toEqual([]);
   });
 
   test("a waiting-writer row with an implausible expiry is ignored by attempts and waits, and deleted on the first read", async () => {
-    const { application, table, here, there } = await two(place);
+    const { application, table, here, there } = await openTwoProviders(place);
     const perMs = name === "sqlite" ? 1 : 1_000;
     const holders = `${table}_holders`;
     const waits = (key: string, ms: number) =>
@@ -195,7 +195,7 @@ describe.each(await applications())("on $name", (place) => {
     for (const [index, ms] of [5_000, 60_000, 3_600_000].entries()) {
       const key = `key ${index}`;
       const reader = claim(here, key, 60_000, shared);
-      await ask(reader);
+      await tryAcquire(reader);
       await reader.release();
       await waits(key, ms);
       const second = claim(there, key, 60_000, { ...shared, join: false });
@@ -203,25 +203,25 @@ describe.each(await applications())("on $name", (place) => {
       expect(await second.waitTurn?.(AbortSignal.timeout(5_000))).toBeUndefined();
       expect(await application(holders).where({ key })).toEqual([]);
       await waits(key, ms);
-      expect(await ask(second)).toBeTypeOf("bigint");
+      expect(await tryAcquire(second)).toBeTypeOf("bigint");
       expect(await application(holders).where({ key, holder_group: "writer" })).toEqual([]);
       await second.release();
       await waits(key, 1_500);
-      expect(await ask(claim(here, key, 60_000, shared))).toBeUndefined();
+      expect(await tryAcquire(claim(here, key, 60_000, shared))).toBeUndefined();
       expect(await application(holders).where({ key, holder_group: "writer" })).toHaveLength(1);
     }
   });
 
   test("a lease table from before shared locks still serves exclusive locks, and gets its holders table when needed", async () => {
-    const { application, table, here } = await two(place);
+    const { application, table, here } = await openTwoProviders(place);
     const [before = ""] = schema(name, table).split(/\n\nCREATE TABLE IF NOT EXISTS \S+_holders/);
     for (const statement of before.split(";\n")) if (statement.trim() !== "") await application.raw(statement);
     const holder = claim(here, "key");
-    expect(await ask(holder)).toBeTypeOf("bigint");
-    expect(await ask(claim(here, "key"))).toBeUndefined();
+    expect(await tryAcquire(holder)).toBeTypeOf("bigint");
+    expect(await tryAcquire(claim(here, "key"))).toBeUndefined();
     await holder.release();
     expect(await application.schema.hasTable(`${table}_holders`)).toBe(false);
-    expect(await ask(claim(here, "key", 60_000, shared))).toBeTypeOf("bigint");
+    expect(await tryAcquire(claim(here, "key", 60_000, shared))).toBeTypeOf("bigint");
     expect(await application.schema.hasTable(`${table}_holders`)).toBe(true);
   });
 });

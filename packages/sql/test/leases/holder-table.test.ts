@@ -44,50 +44,53 @@ const request = (id: string, terms: Partial<ClaimRequest> = {}): ClaimRequest =>
   return { ...reader, ...terms };
 };
 const renewal = (ttl: number) => ({ ttl, deadline: Number.MAX_SAFE_INTEGER, held: 0, shorten: 0, until: "0" });
-const soon = () => ({ deadline: now() + 5_000 });
+const limitsWithin = () => ({ deadline: now() + 5_000 });
 
 test("a reader that comes between the exit of the last one and the end of the lease keeps the lease", async () => {
   const filename = join(directory(), "locks.db");
   const other = tables(undefined, filename).holders;
-  const interleaving = { before: putGroupColumn(sql.syncLease), does: () => other.acquire(request("second"), soon()) };
+  const interleaving = {
+    before: putGroupColumn(sql.syncLease),
+    does: () => other.acquire(request("second"), limitsWithin()),
+  };
   const { leases, holders } = tables(interleaving, filename);
-  await holders.acquire(request("first"), soon());
-  await holders.release(request("first"), soon());
-  expect((await leases.acquire(request("writer", { mode: "exclusive" }), soon())).token).toBeUndefined();
-  expect(await other.renew(request("second"), renewal(60_000), soon())).toBe(true);
+  await holders.acquire(request("first"), limitsWithin());
+  await holders.release(request("first"), limitsWithin());
+  expect((await leases.acquire(request("writer", { mode: "exclusive" }), limitsWithin())).token).toBeUndefined();
+  expect(await other.renew(request("second"), renewal(60_000), limitsWithin())).toBe(true);
 });
 
 test("a permit that is renewed just as it is counted as expired is not given away", async () => {
   const filename = join(directory(), "locks.db");
   const { holders: other, leases: side } = tables(undefined, filename);
   const permit = (id: string, ttl = 60_000) => request(id, { mode: "exclusive", limit: 2, ttl });
-  await other.acquire(permit("long"), soon());
-  await other.acquire(permit("slow"), soon());
+  await other.acquire(permit("long"), limitsWithin());
+  await other.acquire(permit("slow"), limitsWithin());
   const end = (expires: number) =>
-    side.table.query(`UPDATE ${table}_holders SET expires = ${expires} WHERE claim = 'slow'`, {}, soon());
+    side.table.query(`UPDATE ${table}_holders SET expires = ${expires} WHERE claim = 'slow'`, {}, limitsWithin());
   await end(1);
   const renews = async () => {
     // The renewal statement read the clock in time. The lease lasts longer anyway.
     await end(Date.now() + 1_000);
-    expect(await other.renew(permit("slow"), renewal(10_000), soon())).toBe(true);
+    expect(await other.renew(permit("slow"), renewal(10_000), limitsWithin())).toBe(true);
   };
   const { holders } = tables({ before: "SET claim = :group, owner = :owner, version", does: renews }, filename);
-  expect((await holders.acquire(permit("new"), soon())).token).toBeUndefined();
+  expect((await holders.acquire(permit("new"), limitsWithin())).token).toBeUndefined();
 });
 
 test("the last permit is not granted twice when another claim takes it between the read and the join", async () => {
   const filename = join(directory(), "locks.db");
   const other = tables(undefined, filename).holders;
   const permit = (id: string) => request(id, { mode: "exclusive", limit: 2 });
-  await other.acquire(permit("first"), soon());
-  const takes = async () => expect((await other.acquire(permit("fast"), soon())).token).toBeDefined();
+  await other.acquire(permit("first"), limitsWithin());
+  const takes = async () => expect((await other.acquire(permit("fast"), limitsWithin())).token).toBeDefined();
   const { holders } = tables({ before: "SET claim = :group, owner = :owner, version", does: takes }, filename);
-  expect((await holders.acquire(permit("slow"), soon())).token).toBeUndefined();
+  expect((await holders.acquire(permit("slow"), limitsWithin())).token).toBeUndefined();
 });
 
 test("no permit operation scans all holders, and operations on known claims read only their rows", async () => {
   const filename = join(directory(), "locks.db");
-  await tables(undefined, filename).holders.acquire(request("first", { mode: "exclusive", limit: 2 }), soon());
+  await tables(undefined, filename).holders.acquire(request("first", { mode: "exclusive", limit: 2 }), limitsWithin());
   const side = foreign(filename);
   const planOf = (statement: string) =>
     JSON.stringify(side.prepare(`EXPLAIN QUERY PLAN ${putSchema(putGroupColumn(statement), "main")}`).all({}));

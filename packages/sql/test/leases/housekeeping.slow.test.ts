@@ -3,7 +3,7 @@ import { lockedTransaction, lockInTransaction, type Strategy } from "@dlock/sql"
 import { sleep, until } from "@dlock/testbed/kit";
 import type { Knex } from "knex";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { opened } from "../helpers/fresh-database.js";
+import { openProvider } from "../helpers/fresh-database.js";
 import { application, keyColumn, newTable, openServers } from "../helpers/server.js";
 
 interface Client {
@@ -47,7 +47,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
   describe.each(variants)("$strategy", ({ strategy, supported, suffixes }) => {
     async function openClient(): Promise<Client> {
       const table = newTable();
-      const provider = opened(database.url, { table, strategy });
+      const provider = openProvider(database.url, { table, strategy });
       await provider.createSchema();
       const locks = await createLocks(provider, { ttl: 600_000, connect: true });
       onTestFinished(() => locks.close());
@@ -95,7 +95,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
         const rows = Array.from({ length: 700 }, (_, index) => `('old${suffix}${index}'${otherColumns[suffix]})`);
         await database.query(`INSERT INTO ${table}${suffix} VALUES ${rows.join(", ")}`);
       }
-      await opened(database.url, { table, strategy }).connect();
+      await openProvider(database.url, { table, strategy }).connect();
       await until(() => hasNoKeys(table, "old"), 20_000);
     });
 

@@ -15,12 +15,12 @@ function createBatch() {
   });
   return { batch, open, asked };
 }
-const soon = (ms = 10_000): CallLimits => ({ deadline: monotonicNow() + ms });
+const limitsWithin = (ms = 10_000): CallLimits => ({ deadline: monotonicNow() + ms });
 
 test("the first item is sent immediately, and items that arrive meanwhile are batched by key", async () => {
   const { batch, open, asked } = createBatch();
-  const answers = ["a", "b", "c"].map((item) => batch.add("key", item, soon()));
-  const other = batch.add("other", "d", soon());
+  const answers = ["a", "b", "c"].map((item) => batch.add("key", item, limitsWithin()));
+  const other = batch.add("other", "d", limitsWithin());
   expect(asked).toEqual([["a"], ["d"]]);
   for (const question of open) question.answer();
   expect(await answers[0]).toBe("a!");
@@ -32,8 +32,8 @@ test("the first item is sent immediately, and items that arrive meanwhile are ba
 
 test("a missing reply does not block later batches", async () => {
   const { batch, open, asked } = createBatch();
-  void batch.add("key", "a", soon());
-  const next = batch.add("key", "b", soon());
+  void batch.add("key", "a", limitsWithin());
+  const next = batch.add("key", "b", limitsWithin());
   await expect.poll(() => asked).toEqual([["a"], ["b"]]);
   open[1]?.answer();
   expect(await next).toBe("b!");
@@ -41,8 +41,8 @@ test("a missing reply does not block later batches", async () => {
 
 test("an error fails only its own batch, and calls with very different deadlines are not batched", async () => {
   const { batch, open, asked } = createBatch();
-  const first = batch.add("key", "a", soon());
-  const [short, long] = [batch.add("key", "short", soon(2_000)), batch.add("key", "long", soon())];
+  const first = batch.add("key", "a", limitsWithin());
+  const [short, long] = [batch.add("key", "short", limitsWithin(2_000)), batch.add("key", "long", limitsWithin())];
   open[0]?.fail(new Error("no"));
   await expect(first).rejects.toThrow("no");
   await expect.poll(() => asked.length).toBe(2);

@@ -2,7 +2,7 @@ import type { LockProvider } from "@dlock/core";
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { describe, expect, test } from "vitest";
 import { application, keyColumn, newKey, openServers, provide } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 const servers = await openServers("postgres", "mariadb", "mysql");
 
@@ -11,7 +11,7 @@ describe.each(servers)("batched lease acquisitions on $name", (server) => {
   const takeAll = (provider: LockProvider, keys: readonly string[]) =>
     keys.map(async (key) => {
       const one = claim(provider, key);
-      const token = await ask(one);
+      const token = await tryAcquire(one);
       await one.release();
       return token;
     });
@@ -21,7 +21,7 @@ describe.each(servers)("batched lease acquisitions on $name", (server) => {
     const provider = provide(database.url);
     const first = await Promise.all(takeAll(provider, keys));
     const holder = claim(provide(database.url), keys[7] ?? "");
-    await ask(holder);
+    await tryAcquire(holder);
     const second = await Promise.all(takeAll(provider, keys));
     for (const [at, token] of first.entries()) {
       if (at === 7) expect(second[at]).toBeUndefined();
@@ -51,7 +51,7 @@ describe.each(servers)("batched lease renewals on $name", (server) => {
     const provider = provide(database.url);
     const keys = Array.from({ length: count }, newKey);
     const claims = keys.map((key) => claim(provider, key, 20_000) as LeaseClaim);
-    for (const one of claims) await ask(one);
+    for (const one of claims) await tryAcquire(one);
     return { provider, keys, claims };
   };
   const left = async (key: string): Promise<number> => {

@@ -2,7 +2,7 @@ import { schema } from "@dlock/sql";
 import { isSelected, startMariadb } from "@dlock/testbed";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { application, keyColumn, micros, newKey, newTable, openServers, provide } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 // Releases share this layout. Changing it makes a new layout, which old releases must reject, as new ones must reject
 // the old.
@@ -68,7 +68,7 @@ test.runIf(isSelected("mariadb"))("concurrent calls that find the tables missing
   const before = await created();
   const provider = provide(database.url, { strategy: "version", connections: 10 });
   const readers = Array.from({ length: 30 }, () => claim(provider, "key", 60_000, { mode: "shared" }));
-  const tokens = await Promise.all(readers.map((reader) => ask(reader, 20_000)));
+  const tokens = await Promise.all(readers.map((reader) => tryAcquire(reader, 20_000)));
   expect(tokens.filter((token) => token === undefined)).toEqual([]);
   expect(await created()).toBe(before + 2);
 });
@@ -85,14 +85,14 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
       .filter((statement) => statement.trim() !== "");
     for (const statement of [...printed, ...printed]) await database.query(statement);
     const provider = provide(database.url, { table });
-    await Promise.all([provider.createSchema(), provider.createSchema(), ask(claim(provider, "key"))]);
+    await Promise.all([provider.createSchema(), provider.createSchema(), tryAcquire(claim(provider, "key"))]);
     expect((await provider.inspect("key")).holders).toHaveLength(1);
     expect(await database.query(`SELECT version FROM ${table} WHERE ${keyColumn(server)} = ''`)).toHaveLength(1);
   });
 
   test("the first lock creates all tables, so permissions can be granted before any shared lock is used", async () => {
     const table = newTable();
-    await ask(claim(provide(database.url, { table }), "key"));
+    await tryAcquire(claim(provide(database.url, { table }), "key"));
     expect(await database.query(`SELECT * FROM ${table}_holders`)).toEqual([]);
   });
 
@@ -109,9 +109,9 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
         `INSERT INTO dlock_leases (${columns}) VALUES ('${key}', 'c1', 'host:1', ${2n ** 60n}, ${expires}, 0)`,
       );
     }
-    expect(await ask(claim(provider, held))).toBeUndefined();
+    expect(await tryAcquire(claim(provider, held))).toBeUndefined();
     expect((await provider.inspect(held)).holders).toMatchObject([{ owner: "host:1", fencingToken: 2n ** 60n }]);
-    expect(await ask(claim(provider, ended))).toBe(2n ** 60n + 1n);
+    expect(await tryAcquire(claim(provider, ended))).toBe(2n ** 60n + 1n);
   });
 
   test("what a claim writes is what other releases read", async () => {
@@ -119,7 +119,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     const key = newKey();
     const holder = claim(provider, key, 60_000, { id: "an id", owner: "host:2" });
     const before = Date.now() * 1_000;
-    const token = await ask(holder);
+    const token = await tryAcquire(holder);
     const after = (Date.now() + 1) * 1_000;
     const knex = application(database.url);
     const read = async () => {
@@ -152,7 +152,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     expect(String(made[0]?.["expires"]).trim()).toBe(String(2n ** 63n - 1n));
     for (const mode of ["exclusive", "shared"] as const) {
       const holder = claim(provider, newKey(), 60_000, { mode });
-      await ask(holder);
+      await tryAcquire(holder);
       expect(await holder.renew(60_000)).toBe(true);
       await holder.release();
     }

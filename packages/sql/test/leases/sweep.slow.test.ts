@@ -2,7 +2,7 @@ import { createLocks } from "@dlock/core";
 import { sqlProvider, type SqlProvider } from "@dlock/sql";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { keyColumn, micros, newTable, openServers } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 const kinds = [
   { title: "leases", strategy: "version", options: {} },
@@ -68,7 +68,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     const table = newTable();
     const provider = provideAdvisory(database.url, table);
     const holder = claim(provider, "long");
-    const token = (await ask(holder)) ?? 0n;
+    const token = (await tryAcquire(holder)) ?? 0n;
     const day = 86_400_000_000;
     await database.query(`UPDATE ${table} SET day = day - 5, version = version - 5 * ${day} WHERE version > ${day}`);
     expect(await holder.raise?.(token)).toBe(true);

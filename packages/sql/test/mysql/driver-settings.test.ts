@@ -1,7 +1,7 @@
 import { fencedUpdate, lockInTransaction, mysql2Executor, optimisticUpdate, StaleTokenError } from "@dlock/sql";
 import { createPool } from "mysql2/promise";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { locksOf, opened } from "../helpers/fresh-database.js";
+import { locksOf, openProvider } from "../helpers/fresh-database.js";
 import { startPooler } from "../helpers/pooler.js";
 import { application, newKey, newTable, openServers } from "../helpers/server.js";
 
@@ -16,7 +16,7 @@ describe.each(await openServers("mariadb", "mysql"))("the application's mysql2 o
 
     test("a rollback frees the key of lockInTransaction", async () => {
       const { pool, knex } = connect();
-      const [provider, key] = [opened(database.url), newKey()];
+      const [provider, key] = [openProvider(database.url), newKey()];
       const [locks, connection] = [await locksOf(provider), await pool.getConnection()];
       await connection.beginTransaction();
       const trx = await knex.transaction();
@@ -47,12 +47,12 @@ describe.each(await openServers("mariadb", "mysql"))("the application's mysql2 o
 
   test.each(["directly", "through a proxy"])("old rows are deleted despite sql_safe_updates, %s", async (route) => {
     const table = newTable();
-    await opened(database.url, { table }).createSchema();
+    await openProvider(database.url, { table }).createSchema();
     await database.query(`INSERT INTO ${table} VALUES ('a', '', '', 1, 0, 1), ('b', '', '', 1, 0, 1)`);
     const afterCreate = (raw: { query(sql: string, done: unknown): void }, done: unknown) =>
       raw.query("SET sql_safe_updates = 1", done);
     const url = route === "directly" ? database.url : await startPooler(database);
-    const locks = await locksOf(opened(application(url, { pool: { min: 0, afterCreate } }), { table }));
+    const locks = await locksOf(openProvider(application(url, { pool: { min: 0, afterCreate } }), { table }));
     for (const mode of ["exclusive", "shared"] as const) await locks.withLock("key", { mode }, () => {});
     await expect.poll(() => database.query(`SELECT 1 FROM ${table} WHERE day = 1`), { timeout: 10_000 }).toEqual([]);
   });

@@ -276,7 +276,7 @@ describe.each(families.filter(({ name }) => isSelected(name)))("a $name with TLS
         () => createLocks({ ...where, strategy }, { connect: true }),
       ]) {
         const beforeWatch = new Stopwatch();
-        const error = await ask().catch((failure: unknown) => failure);
+        const error = await send().catch((failure: unknown) => failure);
         expect(error).toBeInstanceOf(LockConfigError);
         for (const word of words) expect((error as LockError).message).toMatch(word);
         assertFasterThan(await beforeWatch.elapsed(), 4_000);

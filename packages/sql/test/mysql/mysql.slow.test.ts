@@ -5,7 +5,7 @@ import { sleep } from "@dlock/testbed/kit";
 import { createPool } from "mysql2/promise";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { application, newKey, newTable, openServers, provide } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 const servers = await openServers("mariadb", "mysql");
 
@@ -40,15 +40,15 @@ describe.each(servers)("strategy version on $name", ({ name, database }) => {
     const [east, west] = [inZone("+13:00", "ANSI_QUOTES,NO_BACKSLASH_ESCAPES"), inZone("-12:00", "PIPES_AS_CONCAT")];
     const holder = claim(east, key, 60_000, { owner: `it's "me" \\ 😀` });
     const sentAt = performance.now();
-    const token = (await ask(holder)) ?? 0n;
+    const token = (await tryAcquire(holder)) ?? 0n;
     expect(Math.abs(Number(token) / 1_000 - Date.now())).toBeLessThan(5_000);
-    expect(await ask(claim(west, key))).toBeUndefined();
+    expect(await tryAcquire(claim(west, key))).toBeUndefined();
     const [seen] = (await west.inspect(key)).holders;
     expect(seen?.owner).toBe(`it's "me" \\ 😀`);
     expect(seen?.expiresIn).toBeGreaterThan(60_000 - (performance.now() - sentAt) - 5);
     expect(seen?.expiresIn).toBeLessThanOrEqual(60_000);
     await holder.release();
-    expect(await ask(claim(west, key))).toBeGreaterThan(token);
+    expect(await tryAcquire(claim(west, key))).toBeGreaterThan(token);
   });
 
   test.each(["version", "for-update", "advisory"] as const)(
@@ -67,8 +67,8 @@ describe.each(servers)("strategy version on $name", ({ name, database }) => {
       });
       for (const key of ["straße", "k🍎"].map((name) => name + newKey())) {
         const [holder, ...others] = providers.map((provider) => claim(provider, key, 5_000, { owner: "Zoë 😀" }));
-        expect(await ask(holder!)).toBeTypeOf("bigint");
-        for (const other of others) expect(await ask(other)).toBeUndefined();
+        expect(await tryAcquire(holder!)).toBeTypeOf("bigint");
+        for (const other of others) expect(await tryAcquire(other)).toBeUndefined();
         await holder!.release();
         await Promise.all(others.map((other) => other.release()));
       }
@@ -106,7 +106,7 @@ describe.each(servers)("strategy version on $name", ({ name, database }) => {
     const provider = provide(database.url, { table });
     const [before, reader] = [1, 2].map(() => claim(provider, key, 60_000, { mode: "shared" }));
     if (!before || !reader) throw new Error();
-    const token = (await ask(before)) ?? 0n;
+    const token = (await tryAcquire(before)) ?? 0n;
     await before.release();
     // Simulate setting the clock back by a minute after the pending row was inserted.
     await database.query(
@@ -115,10 +115,10 @@ describe.each(servers)("strategy version on $name", ({ name, database }) => {
     // The lease is not held, and cannot be acquired yet.
     const busy = await application(database.url).transaction();
     await busy(table).where({ key }).forUpdate();
-    const asked = ask(reader);
+    const asked = tryAcquire(reader);
     await sleep(100);
     await busy.commit();
-    expect((await asked) ?? (await ask(reader))).toBeGreaterThan(token);
+    expect((await asked) ?? (await tryAcquire(reader))).toBeGreaterThan(token);
   });
 
   test.runIf(isSelected(name))("leases still work on a server whose clock is frozen during a statement", async () => {
@@ -127,13 +127,13 @@ describe.each(servers)("strategy version on $name", ({ name, database }) => {
     const provider = provide(still.url);
     const [key, dead] = [newKey(), newKey()];
     const holder = claim(provider, key, 30_000);
-    const [token] = [await ask(holder), await ask(claim(provider, dead, 200))];
+    const [token] = [await tryAcquire(holder), await tryAcquire(claim(provider, dead, 200))];
     expect(await holder.renew(60_000)).toBe(true);
     expect((await provider.inspect(key)).holders[0]?.expiresIn).toBeGreaterThan(30_000);
     await sleep(400);
-    expect(await ask(claim(provider, key))).toBeUndefined();
-    expect(await ask(claim(provider, dead))).toBeTypeOf("bigint");
-    expect(await ask(holder)).toBe(token);
+    expect(await tryAcquire(claim(provider, key))).toBeUndefined();
+    expect(await tryAcquire(claim(provider, dead))).toBeTypeOf("bigint");
+    expect(await tryAcquire(holder)).toBe(token);
   });
 });
 

@@ -1,7 +1,7 @@
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { createLocks } from "@dlock/core";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { locksOf, opened } from "../helpers/fresh-database.js";
+import { locksOf, openProvider } from "../helpers/fresh-database.js";
 import { refusal, startPooler } from "../helpers/pooler.js";
 import { application, newKey, newTable, openServers } from "../helpers/server.js";
 
@@ -25,7 +25,7 @@ describe.each(await openServers("mariadb", "mysql"))("a proxy in front of $name"
     ) => raw.query("SET autocommit = 0", done);
     const knex = application(await startPooler(database), { pool: { min: 0, max: 2, afterCreate } });
     const key = newKey();
-    for (const provider of [opened(knex, { table }), opened(database.url, { table })]) {
+    for (const provider of [openProvider(knex, { table }), openProvider(database.url, { table })]) {
       const locks = await locksOf(provider);
       expect(await locks.withLock(key, { waitTimeout: 3_000 }, () => "held")).toBe("held");
     }

@@ -5,7 +5,7 @@ import { sleep } from "@dlock/testbed/kit";
 import createKnex from "knex";
 import { expect, onTestFinished, test } from "vitest";
 import { newKey } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 // During such a statement, MySQL fails to list its sessions, and a connection needs that list to identify itself.
 test.runIf(isSelected("mysql")).each(["ON", "OFF"])(
@@ -48,11 +48,11 @@ test.runIf(isSelected("mysql"))(
     const [key, other] = [newKey(), sqlProvider({ url: database.url }, { strategy: "advisory" })];
     onTestFinished(() => other.close());
     const holder = claim(provider, key);
-    expect(await ask(holder)).toBeTypeOf("bigint");
+    expect(await tryAcquire(holder)).toBeTypeOf("bigint");
     link.freeze();
     port = Number(new URL(database.url).port);
     await holder.release();
-    expect(await ask(claim(other, key))).toBeTypeOf("bigint");
+    expect(await tryAcquire(claim(other, key))).toBeTypeOf("bigint");
     link.heal();
   },
 );

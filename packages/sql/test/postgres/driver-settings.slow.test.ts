@@ -7,7 +7,7 @@ import { until } from "@dlock/testbed/kit";
 import { Pool as NeonPool } from "@neondatabase/serverless";
 import { type Client, Pool } from "pg";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { opened } from "../helpers/fresh-database.js";
+import { openProvider } from "../helpers/fresh-database.js";
 import { application, newKey, newTable, openServers } from "../helpers/server.js";
 
 /** The libraries under test patch pg for the whole process, so they run in another one. */
@@ -17,7 +17,7 @@ async function runChild(name: string, ...args: string[]): Promise<string> {
 }
 
 async function lockOnce(source: SqlSource, backendTimeout = 10_000): Promise<string> {
-  await using locks = await createLocks(opened(source), { backendTimeout });
+  await using locks = await createLocks(openProvider(source), { backendTimeout });
   return await locks.withLock(newKey(), () => "held");
 }
 
@@ -59,7 +59,7 @@ describe.each(await openServers("postgres"))("the application's pg on $name", ({
     link.heal();
     link.freeze();
     const messages: string[] = [];
-    await using locks = await createLocks(opened(pool, { emit: ({ message }) => messages.push(message) }));
+    await using locks = await createLocks(openProvider(pool, { emit: ({ message }) => messages.push(message) }));
     await expect(locks.tryAcquire(newKey(), { backendTimeout: 1_500 })).rejects.toMatchObject({ code: "LOCK_BACKEND" });
     await until(() => messages.some((message) => message.includes("does not use the WebSocket")));
   });

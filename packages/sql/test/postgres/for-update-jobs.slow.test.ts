@@ -1,7 +1,7 @@
 import { createLocks, type ProviderNotice } from "@dlock/core";
 import { once, runNow } from "@dlock/core/recipes";
 import { describe, expect, test } from "vitest";
-import { opened } from "../helpers/fresh-database.js";
+import { openProvider } from "../helpers/fresh-database.js";
 import { newTable, openServers } from "../helpers/server.js";
 
 const daily = { every: 86_400_000 };
@@ -9,7 +9,7 @@ const daily = { every: 86_400_000 };
 describe.each(await openServers("postgres"))("jobs with for-update on $name", ({ database }) => {
   const table = newTable();
   const open = (warning: (notice: ProviderNotice) => void = () => {}) =>
-    createLocks(opened(database.url, { strategy: "for-update", table, connections: 4 }), { on: { warning } });
+    createLocks(openProvider(database.url, { strategy: "for-update", table, connections: 4 }), { on: { warning } });
 
   test("an operator who follows the advice of runNow can rerun a finished job", async () => {
     await using service = await open();

@@ -6,7 +6,7 @@ import { lockedTransaction, lockInTransaction, sqlProvider } from "@dlock/sql";
 import { until } from "@dlock/testbed/kit";
 import { Client } from "pg";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { opened } from "../helpers/fresh-database.js";
+import { openProvider } from "../helpers/fresh-database.js";
 import { application, newTable, openServers } from "../helpers/server.js";
 
 const numeric = { strategy: "advisory", keys: "numeric" } as const;
@@ -23,7 +23,7 @@ async function locksOf(provider: LockProvider): Promise<Locks> {
 
 describe.each(await openServers("postgres"))("numeric keys on $name", ({ database }) => {
   const table = newTable();
-  const provide = () => opened(database.url, { ...numeric, table });
+  const provide = () => openProvider(database.url, { ...numeric, table });
   const open = () => locksOf(provide());
 
   /** Opens a session of the code that does not use dlock. */
@@ -155,7 +155,7 @@ describe.each(await openServers("postgres"))("numeric keys on $name", ({ databas
 
   test("list shows a lock that only plain SQL has ever taken, and no hashed lock", async () => {
     const [locks, plain] = [await open(), await plainSession()];
-    await (await locksOf(opened(database.url, { strategy: "advisory", table }))).acquire("text");
+    await (await locksOf(openProvider(database.url, { strategy: "advisory", table }))).acquire("text");
     await locks.withLock("dlock:health", () => {});
     await locks.acquire(`dlock-doctor:${randomUUID()}`);
     for (const key of ["5,1", "51"]) await plain.call("pg_advisory_lock", key);

@@ -4,7 +4,7 @@ import { createLocks } from "@dlock/core";
 import { lockInTransaction, pgExecutor } from "@dlock/sql";
 import pg from "pg";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { freshDatabase, locksOf, opened } from "../helpers/fresh-database.js";
+import { freshDatabase, locksOf, openProvider } from "../helpers/fresh-database.js";
 import { openServers } from "../helpers/server.js";
 
 describe.each(await openServers("postgres"))("with a schema in the URL", (server) => {
@@ -25,16 +25,16 @@ describe.each(await openServers("postgres"))("with a schema in the URL", (server
     const locks = await createLocks(`${url}?schema=shop`);
     onTestFinished(() => locks.close());
     await locks.acquire("k");
-    expect(await (await locksOf(opened(`${url}?schema=shop`))).tryAcquire("k")).toBeUndefined();
+    expect(await (await locksOf(openProvider(`${url}?schema=shop`))).tryAcquire("k")).toBeUndefined();
     expect(await tables()).toEqual(["shop"]);
   });
 
   test("a table on the search path is reported, and that of another tenant is not", async () => {
     const { url, query } = await shop();
     await query("CREATE SCHEMA tenant");
-    await opened(url, { schema: "tenant" }).connect();
+    await openProvider(url, { schema: "tenant" }).connect();
     expect(await warningsOf(`${url}?schema=shop`)).toEqual([]);
-    await opened(url, { schema: "public" }).connect();
+    await openProvider(url, { schema: "public" }).connect();
     expect(await warningsOf(`${url}?schema=shop`)).toContain("TABLE_ELSEWHERE");
   });
 
@@ -43,10 +43,10 @@ describe.each(await openServers("postgres"))("with a schema in the URL", (server
     const codes: string[] = [];
     const emit = ({ code }: { code: string }) => void codes.push(code);
     const fromPool = () =>
-      opened(new pg.Pool({ connectionString: url }), { emit })
+      openProvider(new pg.Pool({ connectionString: url }), { emit })
         .connect()
         .catch(emit);
-    const fromUrl = () => opened(url, { emit }).connect();
+    const fromUrl = () => openProvider(url, { emit }).connect();
     if (first === "the pool") await fromPool().then(fromUrl);
     else if (first === "the URL") await fromUrl().then(fromPool);
     else await Promise.all([fromPool(), fromUrl()]);
@@ -55,7 +55,7 @@ describe.each(await openServers("postgres"))("with a schema in the URL", (server
 
   test("a provider without a listener warns the process of the second table", async () => {
     const { url } = await shop();
-    for (const schema of ["shop", "public"]) await opened(url, { schema, emit: () => {} }).connect();
+    for (const schema of ["shop", "public"]) await openProvider(url, { schema, emit: () => {} }).connect();
     // A process gives each warning only once.
     const program = `const provider = require("@dlock/sql").sqlProvider(new (require("pg").Pool)({ connectionString: process.argv[1] }));
       provider.connect().then(() => provider.close());`;
@@ -68,11 +68,11 @@ describe.each(await openServers("postgres"))("with a schema in the URL", (server
     const link = await server.database.link();
     onTestFinished(() => link.heal());
     const { url, name } = await shop();
-    await opened(url, { schema: "shop" }).connect();
+    await openProvider(url, { schema: "shop" }).connect();
     const client = new pg.Client(url);
     await client.connect();
     onTestFinished(() => client.end());
-    const provider = opened(link.url.replace(/[^/]*$/, name));
+    const provider = openProvider(link.url.replace(/[^/]*$/, name));
     link.delay(delayMs);
     await client.query("BEGIN");
     await expect(lockInTransaction(pgExecutor(client), "k", { locks: provider })).rejects.toMatchObject({

@@ -3,7 +3,7 @@ import { freePort } from "@dlock/testbed";
 import { PGlite } from "@electric-sql/pglite";
 import { PGLiteSocketServer } from "@electric-sql/pglite-socket";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { opened } from "../helpers/fresh-database.js";
+import { openProvider } from "../helpers/fresh-database.js";
 import { application } from "../helpers/server.js";
 
 const [db, port] = [await PGlite.create(), await freePort()];
@@ -58,7 +58,7 @@ test("the search path that the application sets decides where the table is", asy
   onTestFinished(async () => void (await db.exec("SET search_path = public")));
   const afterCreate = (client: { query(sql: string, done: () => void): void }, done: () => void) =>
     client.query("SET search_path = shop", done);
-  await opened(application(url, { pool: { afterCreate } }), { table: "own_locks" }).connect();
+  await openProvider(application(url, { pool: { afterCreate } }), { table: "own_locks" }).connect();
   const { rows } = await db.query("SELECT schemaname FROM pg_tables WHERE tablename = 'own_locks'");
   expect(rows).toEqual([{ schemaname: "shop" }]);
 });

@@ -2,7 +2,7 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { createLocks, type Locks } from "@dlock/core";
 import { isSelected, type Pgpool, type StartedDatabase, startPgpool, startPostgres } from "@dlock/testbed";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { opened } from "../helpers/fresh-database.js";
+import { openProvider } from "../helpers/fresh-database.js";
 import { newKey } from "../helpers/server.js";
 
 describe.runIf(isSelected("postgres"))("Pgpool-II", () => {
@@ -25,7 +25,7 @@ describe.runIf(isSelected("postgres"))("Pgpool-II", () => {
 
   test.each(["advisory", "for-update"] as const)("%s is refused, and the diagnosis says why", async (strategy) => {
     await expect(open(`${pgpool.url}?strategy=${strategy}`)).rejects.toMatchObject({ field: "strategy" });
-    const findings = await opened(pgpool.url, { strategy }).diagnose?.();
+    const findings = await openProvider(pgpool.url, { strategy }).diagnose?.();
     expect(findings).toContainEqual(expect.objectContaining({ check: "pooler", level: "fail" }));
   });
 

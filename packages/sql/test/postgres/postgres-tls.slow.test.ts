@@ -184,13 +184,13 @@ describe.each(answersToTls.map((answer, place) => [answer, place] as const))(
       setEnvironment("PGSSLNEGOTIATION", "postgres");
       const { port, received } = await sniff(answer);
       const url = `postgres://u:${password}@127.0.0.1:${port}/d${query}`;
-      const ask = async (strategy: (typeof strategies)[number]) => {
+      const tryConnecting = async (strategy: (typeof strategies)[number]) => {
         await using locks = await createLocks({ url, ...beside, strategy }, { backendTimeout: 300 });
         const error = await locks.tryAcquire("k").catch((failure: unknown) => failure);
         expect((error as LockError).code).toMatch(/^LOCK_(?:CONFIG|BACKEND)$/);
       };
       // On a busy machine, the call may time out before anything was sent.
-      while (received().length === 0) await Promise.all(strategies.map(ask));
+      while (received().length === 0) await Promise.all(strategies.map(tryConnecting));
       expect(received().includes(password)).toBe(false);
       // The user name, which is in the startup message, must not be sent either.
       expect(received().includes("user")).toBe(false);
@@ -308,7 +308,7 @@ describe.runIf(isSelected("postgres"))("a server with TLS", () => {
         () => createLocks({ ...where, strategy }, { connect: true }),
       ]) {
         const beforeWatch = new Stopwatch();
-        const error = await ask().catch((failure: unknown) => failure);
+        const error = await tryConnecting().catch((failure: unknown) => failure);
         expect(error).toBeInstanceOf(LockConfigError);
         for (const word of words) expect((error as LockError).message).toMatch(word);
         assertFasterThan(await beforeWatch.elapsed(), 4_000);

@@ -5,7 +5,7 @@ import { isSelected, startPgbouncer, startPostgres } from "@dlock/testbed";
 import { assertFasterThan, sleep, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { application, newKey, provide } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 const notify = { notify: true } as const;
 
@@ -27,13 +27,16 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
   test("a release commits asynchronously, but an acquisition and a renewal do not", async () => {
     const provider = provide(database.url);
     const [held, released] = [claim(provider, newKey()), claim(provider, newKey())];
-    await Promise.all([ask(held), ask(released)]);
+    await Promise.all([tryAcquire(held), tryAcquire(released)]);
     await setStandby("nobody");
     onTestFinished(() => setStandby(""));
     const watch = new Stopwatch();
     await released.release();
     assertFasterThan(await watch.elapsed(), 1_000);
-    await expect(ask(claim(provider, newKey()), 500)).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
+    await expect(tryAcquire(claim(provider, newKey()), 500)).rejects.toMatchObject({
+      code: "LOCK_BACKEND",
+      retryable: true,
+    });
     await expect(held.renew(1_200)).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
   });
 
@@ -41,7 +44,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
     const provider = provide(database.url);
     const key = newKey();
     const holder = claim(provider, key, 2_500);
-    const token = await ask(holder);
+    const token = await tryAcquire(holder);
     await holder.release();
     await database.server.restart({ keepData: true });
     // The crash only caused a delay.
@@ -55,7 +58,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
     const [here, there] = [provide(database.url, notify), provide(database.url, notify)];
     for (const key of [newKey(), "k".repeat(900)]) {
       const holder = claim(here, key);
-      await ask(holder);
+      await tryAcquire(holder);
       const waiter = claim(there, key);
       const turn = waiter.waitTurn?.(new AbortController().signal);
       await until(async () => (await database.sessions()).some(({ statement }) => statement.startsWith("LISTEN")));
@@ -74,7 +77,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
       await holder.release();
       await turn;
       assertFasterThan(await watch.elapsed(), 250);
-      expect(await ask(waiter)).toBeTypeOf("bigint");
+      expect(await tryAcquire(waiter)).toBeTypeOf("bigint");
       await waiter.release();
     }
   });
@@ -83,7 +86,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
     const [here, there] = [provide(database.url, notify), provide(database.url, notify)];
     const key = newKey();
     const holder = claim(here, key);
-    await ask(holder);
+    await tryAcquire(holder);
     await using locks = await createLocks(there);
     const next = locks.acquire(key);
     const listener = async () =>
@@ -101,7 +104,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
     onTestFinished(() => locks.close());
     const key = newKey();
     const holder = claim(provide(database.url, notify), key);
-    await ask(holder);
+    await tryAcquire(holder);
     const next = locks.acquire(key);
     const listeners = async () =>
       (await database.sessions()).filter(({ statement }) => statement.startsWith("LISTEN")).map(({ id }) => id);
@@ -122,7 +125,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
   test("with notify, a forced release also notifies waiters", async () => {
     const provider = provide(database.url, notify);
     const key = newKey();
-    await ask(claim(provider, key));
+    await tryAcquire(claim(provider, key));
     const turn = claim(provider, key).waitTurn?.(new AbortController().signal);
     await sleep(700);
     const watch = new Stopwatch();
@@ -142,7 +145,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
         /notify: true is not accepted.*LISTEN receives nothing through a transaction pooler/,
       );
       const key = newKey();
-      await ask(claim(provide(database.url), key));
+      await tryAcquire(claim(provide(database.url), key));
       const waiter = provide(pooler.url, notify);
       await using locks = await createLocks(waiter);
       await expect(locks.acquire(key)).rejects.toBeInstanceOf(LockConfigError);
@@ -156,7 +159,7 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
       onTestFinished(() => pooler.stop());
       const provider = provide(pooler.url);
       const holder = claim(provider, newKey());
-      await ask(holder);
+      await tryAcquire(holder);
       await holder.renew(1_000);
       await holder.release();
       const knex = application(pooler.url);

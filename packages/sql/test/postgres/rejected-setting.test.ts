@@ -1,6 +1,6 @@
 import pg from "pg";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { opened } from "../helpers/fresh-database.js";
+import { openProvider } from "../helpers/fresh-database.js";
 import { newTable, openServers } from "../helpers/server.js";
 
 const [server] = await openServers("postgres");
@@ -16,7 +16,7 @@ test.runIf(server)("a session gets its settings although the server rejects an o
     return query.call(this, { text: text.replace("'500ms'", "'invalid'") });
   });
   onTestFinished(() => spy.mockRestore());
-  await opened(server?.database.url ?? "", { table: newTable() }).connect();
+  await openProvider(server?.database.url ?? "", { table: newTable() }).connect();
   spy.mockRestore();
   const [client] = clients;
   const settings =

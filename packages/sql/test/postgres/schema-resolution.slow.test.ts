@@ -13,7 +13,7 @@ import {
   locksOf,
   newName,
   newRole,
-  opened,
+  openProvider,
 } from "../helpers/fresh-database.js";
 import { application, newKey, openServers, type Server } from "../helpers/server.js";
 
@@ -121,7 +121,7 @@ describe.runIf(postgres)("on postgres", () => {
     test.each(pairs)("$title: never both hold", async (pair) => {
       const database = await freshDatabase(server);
       const [one, two, of = {}, other = {}] = await pair.open(database, server);
-      const [first, second] = [opened(one, { strategy, ...of }), opened(two, { strategy, ...other })];
+      const [first, second] = [openProvider(one, { strategy, ...of }), openProvider(two, { strategy, ...other })];
       await expectNeverBoth(await locksOf(first), await locksOf(second), newKey());
       expect(await database.tables()).toHaveLength(1);
     });
@@ -129,7 +129,9 @@ describe.runIf(postgres)("on postgres", () => {
     test("an existing table wins, wherever it is on the path", async () => {
       const database = await freshDatabase(server);
       await database.query("CREATE SCHEMA a", schema("postgres", undefined, strategy, "public"));
-      const provider = opened(application(database.url, { searchPath: ["a", "nowhere", "public"] }), { strategy });
+      const provider = openProvider(application(database.url, { searchPath: ["a", "nowhere", "public"] }), {
+        strategy,
+      });
       await (await (await locksOf(provider)).acquire(newKey())).release();
       expect(await database.tables()).toEqual(["public"]);
     });
@@ -160,7 +162,7 @@ describe.runIf(postgres)("on postgres", () => {
         "CREATE FUNCTION evil.to_regclass(text) RETURNS regclass LANGUAGE sql AS $$SELECT 'pg_class'::regclass$$",
       );
       const options: SqlOptions = { strategy, schema: "locks", notify: strategy === "version" };
-      const [one, two] = [opened(as(role, database.url), options), opened(as(role, database.url), options)];
+      const [one, two] = [openProvider(as(role, database.url), options), openProvider(as(role, database.url), options)];
       const [a, b] = [await locksOf(one), await locksOf(two)];
       const key = newKey();
       const lock = await a.acquire(key);
@@ -190,7 +192,7 @@ describe.runIf(postgres)("on postgres", () => {
   });
 
   const refusal = async (database: FreshDatabase, where: string | Knex, options: SqlOptions = {}) => {
-    const error: unknown = await opened(where, options)
+    const error: unknown = await openProvider(where, options)
       .connect()
       .catch((reason: unknown) => reason);
     expect(error).toBeInstanceOf(LockConfigError);
@@ -202,10 +204,10 @@ describe.runIf(postgres)("on postgres", () => {
     const database = await freshDatabase(server);
     const url = as(role, database.url);
     await database.query(`CREATE SCHEMA ${role} AUTHORIZATION ${role}`, `GRANT ALL ON SCHEMA public TO ${role}`);
-    const own = opened(url, { schema: role });
+    const own = openProvider(url, { schema: role });
     await own.createSchema();
     const notices: ProviderNotice[] = [];
-    await opened(url, { emit: (notice) => notices.push(notice) }).connect();
+    await openProvider(url, { emit: (notice) => notices.push(notice) }).connect();
     expect(notices).toMatchObject([
       { code: "TABLE_OF_ROLE", message: expect.stringContaining(`?schema=${role}`) as string },
     ]);
@@ -214,16 +216,16 @@ describe.runIf(postgres)("on postgres", () => {
     await database.query(schema("postgres", undefined, "version", "public"));
     expect(await refusal(database, url)).toMatch(new RegExp(`one of (public, ${role}|${role}, public)`));
     // Either table works when its schema is named explicitly.
-    await opened(url, { schema: role }).connect();
+    await openProvider(url, { schema: role }).connect();
   });
 
   test("a table that is in two schemas of the path, or elsewhere, is refused, and both are named", async () => {
     const database = await freshDatabase(server);
     await database.query("CREATE SCHEMA a", "CREATE SCHEMA b", "CREATE SCHEMA c");
-    await opened(database.url, { schema: "a" }).connect();
+    await openProvider(database.url, { schema: "a" }).connect();
     expect(await refusal(database, database.url)).toMatch(/\?schema= to a to share .*to public for separate locks/);
     expect(await database.tables()).toEqual(["a"]);
-    await opened(database.url, { schema: "b" }).connect();
+    await openProvider(database.url, { schema: "b" }).connect();
     expect(await refusal(database, application(database.url, { searchPath: ["c", "b", "a"] }))).toMatch(/one of a, b/);
     expect(await database.tables()).toEqual(["a", "b"]);
   });
@@ -234,7 +236,7 @@ describe.runIf(postgres)("on postgres", () => {
     for (let round = 0; round < 5; round++) {
       const table = newName("t");
       const all = Array.from({ length: 10 }, (_, index) =>
-        opened(application(database.url, { searchPath: [index % 2 ? "a" : "b"] }), { table, connections: 1 }),
+        openProvider(application(database.url, { searchPath: [index % 2 ? "a" : "b"] }), { table, connections: 1 }),
       );
       await Promise.allSettled(all.map((provider) => provider.connect()));
       expect(await database.tables(table)).toHaveLength(1);
@@ -246,7 +248,7 @@ describe.runIf(postgres)("on postgres", () => {
     const database = await freshDatabase(server);
     await database.query("CREATE TEMP TABLE dlock_leases (a integer)");
     const notices: ProviderNotice[] = [];
-    await opened(database.url, { emit: (notice) => notices.push(notice) }).connect();
+    await openProvider(database.url, { emit: (notice) => notices.push(notice) }).connect();
     expect(notices).toEqual([]);
     expect(await database.tables()).toContain("public");
   });
@@ -254,10 +256,10 @@ describe.runIf(postgres)("on postgres", () => {
   test("a second table outside the search path is reported", async () => {
     const database = await freshDatabase(server);
     await database.query("CREATE SCHEMA a");
-    await opened(database.url, {}).connect();
-    await opened(database.url, { schema: "a" }).connect();
+    await openProvider(database.url, {}).connect();
+    await openProvider(database.url, { schema: "a" }).connect();
     const notices: ProviderNotice[] = [];
-    await opened(database.url, { emit: (notice) => notices.push(notice) }).connect();
+    await openProvider(database.url, { emit: (notice) => notices.push(notice) }).connect();
     expect(notices).toMatchObject([{ code: "TABLE_ELSEWHERE", message: expect.stringContaining("a too") as string }]);
   });
 
@@ -277,16 +279,16 @@ describe.runIf(postgres)("on postgres", () => {
     async (name) => {
       const database = await freshDatabase(server);
       await database.query(`CREATE SCHEMA "${name.replaceAll('"', '""')}"`);
-      const one = opened(`${database.url}`, { schema: name });
+      const one = openProvider(`${database.url}`, { schema: name });
       await (await (await locksOf(one)).acquire(newKey())).release();
       expect(await database.tables()).toEqual([name]);
-      await opened(application(database.url, { searchPath: name })).connect();
+      await openProvider(application(database.url, { searchPath: name })).connect();
     },
   );
 
   test("the schema is resolved once, so later changes to the path have no effect", async () => {
     const database = await freshDatabase(server);
-    const locks = await locksOf(opened(database.url, { connections: 1 }));
+    const locks = await locksOf(openProvider(database.url, { connections: 1 }));
     const key = newKey();
     const lock = await locks.acquire(key);
     await database.query("CREATE SCHEMA a", `ALTER DATABASE ${database.name} SET search_path TO a, public`);
@@ -310,10 +312,10 @@ describe.runIf(postgres)("on postgres", () => {
       await stranger.raw("SET search_path TO strange");
       const path = async () => ((await stranger.raw("SHOW search_path")) as { rows: unknown[] }).rows;
       const providers = [
-        opened(application(database.url, { searchPath: ["a"] })),
-        opened(application(database.url, { searchPath: ["a"] })),
-        opened(application(database.url, sets("a")), { schema: "a" }),
-        opened(database.url, { schema: "a" }),
+        openProvider(application(database.url, { searchPath: ["a"] })),
+        openProvider(application(database.url, { searchPath: ["a"] })),
+        openProvider(application(database.url, sets("a")), { schema: "a" }),
+        openProvider(database.url, { schema: "a" }),
       ];
       const locks = await Promise.all(providers.map(locksOf));
       const key = newKey();
@@ -329,7 +331,7 @@ describe.runIf(postgres)("on postgres", () => {
       const database = await freshDatabase(server, pgbouncer?.url);
       await database.query("CREATE SCHEMA strange");
       await application(database.url, { pool: { min: 0, max: 1 } }).raw("SET search_path TO strange");
-      const [behind, direct] = [opened(database.url), opened(inside(server.database.url, database.name))];
+      const [behind, direct] = [openProvider(database.url), openProvider(inside(server.database.url, database.name))];
       await expectNeverBoth(await locksOf(behind), await locksOf(direct), newKey());
       expect(await database.tables()).toEqual(["public"]);
     });
@@ -340,7 +342,10 @@ describe.each(servers.filter((server) => !server.postgres))("on $name", (server)
   describe.each(strategies)("strategy %s", (strategy) => {
     test("the database by name, and by default: never both hold", async () => {
       const [app, locks] = [await freshDatabase(server), await freshDatabase(server)];
-      const [byDefault, byName] = [opened(locks.url, { strategy }), opened(app.url, { strategy, schema: locks.name })];
+      const [byDefault, byName] = [
+        openProvider(locks.url, { strategy }),
+        openProvider(app.url, { strategy, schema: locks.name }),
+      ];
       await expectNeverBoth(await locksOf(byDefault), await locksOf(byName), newKey());
       const found = await app.tables();
       expect(found.filter((home) => home === app.name || home === locks.name)).toEqual([locks.name]);
@@ -352,12 +357,12 @@ describe.each(servers.filter((server) => !server.postgres))("on $name", (server)
         raw: { query(sql: string, done: (error: Error | null) => void): void },
         done: (error: Error | null) => void,
       ) => raw.query(`USE ${locks.name}`, done);
-      const moved = opened(application(app.url, { pool: { min: 0, max: 2, afterCreate } }), { strategy });
+      const moved = openProvider(application(app.url, { pool: { min: 0, max: 2, afterCreate } }), { strategy });
       const { hostname, port, username, password } = new URL(server.database.url);
       const connection = { host: hostname, port: Number(port), user: username, password };
-      const none = opened(application(app.url, { connection }), { strategy, schema: locks.name });
+      const none = openProvider(application(app.url, { connection }), { strategy, schema: locks.name });
       await expectNeverBoth(await locksOf(moved), await locksOf(none), newKey());
-      await expect(opened(application(app.url, { connection }), { strategy }).connect()).rejects.toThrow(
+      await expect(openProvider(application(app.url, { connection }), { strategy }).connect()).rejects.toThrow(
         /The connection has no default database\. Set the schema option/,
       );
     });
@@ -365,7 +370,7 @@ describe.each(servers.filter((server) => !server.postgres))("on $name", (server)
     test("sharing works in a database that is not the session's", async () => {
       if (strategy === "advisory") return;
       const [app, other] = [await freshDatabase(server), await freshDatabase(server)];
-      const [a, b] = [app.url, other.url].map((url) => opened(url, { strategy, schema: other.name }));
+      const [a, b] = [app.url, other.url].map((url) => openProvider(url, { strategy, schema: other.name }));
       if (!a || !b) throw new Error();
       const [one, two] = [await locksOf(a), await locksOf(b)];
       const key = newKey();
@@ -383,13 +388,15 @@ describe.each(servers.filter((server) => !server.postgres))("on $name", (server)
 
   test("a missing database is rejected, and unusual names work", async () => {
     const app = await freshDatabase(server);
-    await expect(opened(app.url, { schema: "nowhere" }).connect()).rejects.toThrow(/schema: "nowhere".*that exists/);
+    await expect(openProvider(app.url, { schema: "nowhere" }).connect()).rejects.toThrow(
+      /schema: "nowhere".*that exists/,
+    );
     const odd = `${newName("D")}-o\`dd:key {schema}.`;
     const quoted = `\`${odd.replaceAll("`", "``")}\``;
     await server.database.query(`CREATE DATABASE ${quoted}`);
     onTestFinished(async () => void (await server.database.query(`DROP DATABASE ${quoted}`)));
     for (const strategy of strategies) {
-      const locks = await locksOf(opened(app.url, { schema: odd, strategy }));
+      const locks = await locksOf(openProvider(app.url, { schema: odd, strategy }));
       await (await locks.acquire(newKey())).release();
     }
     expect(await app.tables()).toContain(odd);

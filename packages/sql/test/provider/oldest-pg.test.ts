@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createRequire } from "node:module";
 import { type AddressInfo, createServer } from "node:net";
 import { sqlProvider } from "@dlock/sql";
-import { requestFor, soon, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, requestFor, until } from "@dlock/testbed/kit";
 import type pg from "pg";
 import { expect, onTestFinished, test } from "vitest";
 import { postgresDriver } from "../../src/families/postgres/driver/driver.js";
@@ -30,10 +30,10 @@ test.runIf(postgres).each(["for-update", "advisory"] as const)(
       await link.close();
     });
     const key = newKey();
-    await win(silent!.claim(requestFor(key, { ttl: 1_000 })));
+    await acquireClaim(silent!.claim(requestFor(key, { ttl: 1_000 })));
     link.freeze();
     const next = other!.claim(requestFor(key));
-    await until(async () => (await next.tryAcquire(soon())) !== undefined);
+    await until(async () => (await next.tryAcquire(deadlineIn())) !== undefined);
     await next.release();
   },
 );

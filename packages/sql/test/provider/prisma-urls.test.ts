@@ -1,6 +1,6 @@
 import { createLocks } from "@dlock/core";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { locksOf, opened } from "../helpers/fresh-database.js";
+import { locksOf, openProvider } from "../helpers/fresh-database.js";
 import { newKey, openServers } from "../helpers/server.js";
 
 describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ postgres, database }) => {
@@ -10,7 +10,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     const key = `${newKey()} ü€`;
     await locks.acquire(key);
     for (const other of [url, database.url]) {
-      expect(await (await locksOf(opened(other))).tryAcquire(key)).toBeUndefined();
+      expect(await (await locksOf(openProvider(other))).tryAcquire(key)).toBeUndefined();
     }
   }
 

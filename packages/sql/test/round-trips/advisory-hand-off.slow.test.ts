@@ -2,10 +2,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { SessionClaim } from "@dlock/core/adapter";
 import type { SqlOptions } from "@dlock/sql";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { opened } from "../helpers/fresh-database.js";
+import { openProvider } from "../helpers/fresh-database.js";
 import { countRoundTrips } from "../helpers/round-trips.js";
 import { application, newTable, openServers } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 describe.each(await openServers("postgres", "mariadb"))("an advisory hand-off on $name", ({ database, postgres }) => {
   const { url } = database;
@@ -19,19 +19,19 @@ describe.each(await openServers("postgres", "mariadb"))("an advisory hand-off on
 
   async function contend(options: SqlOptions = {}, ttl = 60_000) {
     const table = newTable();
-    const open = () => opened(url, { ...options, strategy: "advisory", table });
+    const open = () => openProvider(url, { ...options, strategy: "advisory", table });
     const provider = open();
     const holder = claim(provider, key);
-    const token = (await ask(holder)) ?? 2n ** 63n;
+    const token = (await tryAcquire(holder)) ?? 2n ** 63n;
     const waiter = claim(open(), key, ttl, { join: true, owner: "waiter" }) as SessionClaim;
     const turn = waiter.waitTurn?.(AbortSignal.timeout(30_000));
     await expect.poll(waits, { timeout: 10_000 }).toHaveLength(1);
     const handOff = () => Promise.all([holder.release(), turn]);
     const expectHeldOnce = async () => {
-      expect(await ask(waiter)).toBeGreaterThan(token);
-      expect(await ask(claim(provider, key))).toBeUndefined();
+      expect(await tryAcquire(waiter)).toBeGreaterThan(token);
+      expect(await tryAcquire(claim(provider, key))).toBeUndefined();
       await waiter.release();
-      expect(await ask(claim(provider, key))).toBeTypeOf("bigint");
+      expect(await tryAcquire(claim(provider, key))).toBeTypeOf("bigint");
     };
     return { table, provider, waiter, handOff, expectHeldOnce };
   }
@@ -41,9 +41,9 @@ describe.each(await openServers("postgres", "mariadb"))("an advisory hand-off on
     async (options) => {
       const { provider, waiter, handOff, expectHeldOnce } = await contend(options);
       await handOff();
-      expect(await countRoundTrips(url, () => ask(waiter))).toBe(0);
+      expect(await countRoundTrips(url, () => tryAcquire(waiter))).toBe(0);
       expect((await provider.inspect(key)).holders).toMatchObject([
-        { owner: "waiter", fencingToken: await ask(waiter) },
+        { owner: "waiter", fencingToken: await tryAcquire(waiter) },
       ]);
       await expectHeldOnce();
     },
@@ -54,7 +54,7 @@ describe.each(await openServers("postgres", "mariadb"))("an advisory hand-off on
     await sleep(1_100);
     const releasedAt = performance.now();
     await handOff();
-    await ask(waiter);
+    await tryAcquire(waiter);
     expect(waiter.certainUntil()).toBeGreaterThan(releasedAt + 2_000);
   });
 

@@ -1,16 +1,16 @@
 import { describe, expect, onTestFinished, test } from "vitest";
-import { opened } from "../helpers/fresh-database.js";
+import { openProvider } from "../helpers/fresh-database.js";
 import { startPooler } from "../helpers/pooler.js";
 import { countRoundTrips } from "../helpers/round-trips.js";
 import { application, newKey, newTable, openServers } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 describe.each(await openServers("postgres", "mariadb", "mysql"))("new keys on $name", ({ name, database }) => {
   const { url } = database;
   async function open(table = newTable()) {
-    const provider = opened(url, { table, connections: 1 });
-    await ask(claim(provider, newKey()));
-    return (keys: readonly string[]) => Promise.all(keys.map((key) => ask(claim(provider, key), 20_000)));
+    const provider = openProvider(url, { table, connections: 1 });
+    await tryAcquire(claim(provider, newKey()));
+    return (keys: readonly string[]) => Promise.all(keys.map((key) => tryAcquire(claim(provider, key), 20_000)));
   }
 
   test("are acquired in one round trip", async () => {
@@ -19,7 +19,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("new keys on $n
   });
 
   test.runIf(name === "postgres")("share a statement", async () => {
-    const provider = opened(url, { table: newTable(), connections: 1 });
+    const provider = openProvider(url, { table: newTable(), connections: 1 });
     await provider.connect();
     const deadline = performance.now() + 20_000;
     const count = await countRoundTrips(url, async () => {
@@ -42,14 +42,14 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("new keys on $n
 
   test.skipIf(name === "postgres")("are granted behind a pooler, where a locked row is still skipped", async () => {
     const table = newTable();
-    const provider = opened(await startPooler(database), { table });
+    const provider = openProvider(await startPooler(database), { table });
     const first = claim(provider, "key");
-    expect(await ask(first, 20_000)).toBeTypeOf("bigint");
+    expect(await tryAcquire(first, 20_000)).toBeTypeOf("bigint");
     await first.release();
     const trx = await application(url).transaction();
     onTestFinished(async () => void (await trx.rollback()));
     await trx.raw(`UPDATE ${table} SET owner = 'transaction'`);
-    expect(await ask(claim(provider, "key"), 20_000)).toBeUndefined();
+    expect(await tryAcquire(claim(provider, "key"), 20_000)).toBeUndefined();
   });
 
   test("are granted beside a key that a transaction has inserted and not committed", async () => {

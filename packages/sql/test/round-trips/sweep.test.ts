@@ -1,16 +1,17 @@
 import { describe, expect, test } from "vitest";
-import { opened } from "../helpers/fresh-database.js";
+import { openProvider } from "../helpers/fresh-database.js";
 import { countRoundTrips } from "../helpers/round-trips.js";
 import { newTable, openServers } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 describe.each(await openServers("postgres", "mariadb", "mysql"))("the sweep on $name", ({ postgres, database }) => {
   const { url } = database;
 
   test("follows a new client's first lock without delaying it", async () => {
     const table = newTable();
-    await opened(url, { table }).createSchema();
-    const countFirstLock = (key: string) => countRoundTrips(url, () => ask(claim(opened(url, { table }), key)));
+    await openProvider(url, { table }).createSchema();
+    const countFirstLock = (key: string) =>
+      countRoundTrips(url, () => tryAcquire(claim(openProvider(url, { table }), key)));
     const withoutOldRows = await countFirstLock("one");
     await database.query(`INSERT INTO ${table} VALUES ('old', '', '', 1, 0, 1)`);
     expect(await countFirstLock("other")).toBe(withoutOldRows);
@@ -19,25 +20,25 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("the sweep on $
 
   test.each(["exclusive", "shared"] as const)("does not make a free key look held (%s)", async (mode) => {
     const table = newTable();
-    await opened(url, { table }).createSchema();
+    await openProvider(url, { table }).createSchema();
     await database.query(`INSERT INTO ${table} VALUES ('old', '', '', 1, 0, 1)`);
     // The trigger keeps the old row locked until the claim has opened a second connection.
     const pause = `CREATE FUNCTION ${table}_pause() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.5); RETURN OLD; END'`;
     if (postgres) await database.query(pause);
     const action = postgres ? `EXECUTE FUNCTION ${table}_pause()` : "SET @slept = SLEEP(0.5)";
     await database.query(`CREATE TRIGGER ${table}_slow BEFORE DELETE ON ${table} FOR EACH ROW ${action}`);
-    const provider = opened(url, { table });
+    const provider = openProvider(url, { table });
     await provider.connect();
-    expect(await ask(claim(provider, "old", 60_000, { mode }), 20_000)).toBeGreaterThan(1n);
+    expect(await tryAcquire(claim(provider, "old", 60_000, { mode }), 20_000)).toBeGreaterThan(1n);
   });
 
   test.each(["exclusive", "shared"] as const)("adds no round trip to any %s release", async (mode) => {
     // With one connection, a sweep has finished by the time that the next claim holds the lock.
-    const provider = opened(url, { table: newTable(), connections: 1 });
+    const provider = openProvider(url, { table: newTable(), connections: 1 });
     const counts: number[] = [];
     for (let round = 0; round < 101; round++) {
       const holder = claim(provider, "key", 60_000, { mode });
-      await ask(holder);
+      await tryAcquire(holder);
       counts.push(await countRoundTrips(url, () => holder.release()));
     }
     // The first release may have to prepare its statements.

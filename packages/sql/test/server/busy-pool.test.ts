@@ -1,4 +1,4 @@
-import { now, sleep, soon } from "@dlock/testbed/kit";
+import { deadlineIn, now, sleep } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { ConnectionPool } from "../../src/client/connection-pool.js";
 import { ConnectionQueue } from "../../src/client/connection-queue.js";
@@ -8,7 +8,7 @@ import { createProvider } from "../../src/index.js";
 import { PreparedTable } from "../../src/lock/leases/prepared-table.js";
 import { callTimeoutMs } from "../../src/lock/version/turn-wait.js";
 import { newKey, newTable, openServers, provide } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 describe.each(await openServers("postgres", "mariadb"))("a busy pool on $name", ({ database }) => {
   test("keeps releases queued beyond their timeout, and then sends them", async () => {
@@ -20,11 +20,11 @@ describe.each(await openServers("postgres", "mariadb"))("a busy pool on $name", 
       ...["a", "b", "c"].map((key) => claim(provider, key)),
       ...["d", "d", "d"].map((key) => claim(provider, key, 60_000, { mode: "shared" })),
     ];
-    for (const holder of holders) await ask(holder, 20_000);
+    for (const holder of holders) await tryAcquire(holder, 20_000);
 
     link.freeze("replies");
     const { touched } = link;
-    const blocker = ask(claim(provider, newKey()), 60_000);
+    const blocker = tryAcquire(claim(provider, newKey()), 60_000);
     await expect.poll(() => link.touched, { timeout: 20_000 }).toBeGreaterThan(touched);
     const releases = Promise.allSettled(holders.map((holder) => holder.release()));
     await sleep(callTimeoutMs + 100);
@@ -40,12 +40,12 @@ describe.each(await openServers("postgres", "mariadb"))("a busy pool on $name", 
 
   test("checks the table once for a burst of first calls", async () => {
     const table = newTable();
-    await ask(claim(provide(database.url, { table }), newKey()), 20_000);
+    await tryAcquire(claim(provide(database.url, { table }), newKey()), 20_000);
     const create = vi.spyOn(PreparedTable.prototype, "create");
     onTestFinished(() => create.mockRestore());
     const provider = createProvider({ url: database.url, table }, { emit() {} });
     onTestFinished(() => provider.close?.());
-    const tokens = await Promise.all(Array.from({ length: 20 }, () => ask(claim(provider, newKey()), 60_000)));
+    const tokens = await Promise.all(Array.from({ length: 20 }, () => tryAcquire(claim(provider, newKey()), 60_000)));
     expect(tokens).not.toContain(undefined);
     expect(create).toHaveBeenCalledTimes(1);
   });
@@ -54,7 +54,7 @@ describe.each(await openServers("postgres", "mariadb"))("a busy pool on $name", 
     const connector = new Connector(urlSource({ url: database.url }));
     onTestFinished(() => connector.close());
     const pool = new ConnectionPool(connector, 1);
-    const taken = await pool.acquire({ deadline: soon(20_000) });
+    const taken = await pool.acquire({ deadline: deadlineIn(20_000) });
     const wait = vi.spyOn(ConnectionQueue.prototype, "wait");
     onTestFinished(() => wait.mockRestore());
     const deadline = now() + 60_000;

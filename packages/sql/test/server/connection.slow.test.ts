@@ -21,10 +21,10 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     onTestFinished(() => connector.close());
     return connector;
   };
-  const soon = (ms = 5_000) => now() + ms;
+  const deadlineIn = (ms = 5_000) => now() + ms;
   const runOn = async (pool: ConnectionPool, sql: string) => {
-    const opened = await pool.acquire({ deadline: soon() });
-    return opened.connection.run(sql, [], soon()).finally(() => pool.release(opened));
+    const opened = await pool.acquire({ deadline: deadlineIn() });
+    return opened.connection.run(sql, [], deadlineIn()).finally(() => pool.release(opened));
   };
   const slow = postgres ? "SELECT pg_sleep(20)" : "SELECT SLEEP(20)";
   const running = async () => (await database.sessions()).filter(({ statement }) => statement === slow);
@@ -34,11 +34,11 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     "a statement that is interrupted by its %s settles then, stops on the server, and closes its connection",
     async (how) => {
       const pool = new ConnectionPool(connectorOf(), 1);
-      const opened = await pool.acquire({ deadline: soon() });
+      const opened = await pool.acquire({ deadline: deadlineIn() });
       const { connection } = opened;
       const aborter = new AbortController();
       const watch = new Stopwatch();
-      const outcome = connection.run(slow, [], how === "deadline" ? soon(200) : soon(), aborter.signal);
+      const outcome = connection.run(slow, [], how === "deadline" ? deadlineIn(200) : deadlineIn(), aborter.signal);
       if (how === "abort") setTimeout(() => aborter.abort(), 200);
       await expect(outcome).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true, noEffect: false });
       assertFasterThan(await watch.elapsed(), 1_000);
@@ -46,7 +46,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
       await until(async () => !(await isBusy()), 2_000);
       pool.release(opened);
       expect((await runOn(pool, "SELECT 1 AS one")).rows).toHaveLength(1);
-      await expect(connection.run("SELECT 1", [], soon())).rejects.toMatchObject({ noEffect: true });
+      await expect(connection.run("SELECT 1", [], deadlineIn())).rejects.toMatchObject({ noEffect: true });
     },
   );
 
@@ -57,9 +57,9 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     const insert = (value: string, ...values: number[]) => ({ text: `INSERT INTO ${table} VALUES (${value})`, values });
     // The second one is prepared before it is run.
     for (const statements of [[{ text: "SELECT 1", values: [] }, insert("1")], [insert("?", 2)]]) {
-      const { connection, id } = await connectorOf(link.url).open(soon());
+      const { connection, id } = await connectorOf(link.url).open(deadlineIn());
       link.freeze("replies");
-      const outcome = connection.runAll(statements, soon(200));
+      const outcome = connection.runAll(statements, deadlineIn(200));
       await expect(outcome).rejects.toMatchObject({ code: "LOCK_BACKEND", noEffect: false });
       // The first reply arrives before the session has been terminated.
       link.heal();
@@ -71,16 +71,16 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
   test("terminating a session leaves all others alone, including a later session with the same ID", async () => {
     const connector = connectorOf();
     const [one, other, third] = [
-      await connector.open(soon()),
-      await connector.open(soon()),
-      await connector.open(soon()),
+      await connector.open(deadlineIn()),
+      await connector.open(deadlineIn()),
+      await connector.open(deadlineIn()),
     ];
     await connector.terminateSession(one.id);
     await until(() => one.connection.lost.aborted);
     // Terminating a session that has already ended is not an error.
     await connector.terminateSession(one.id);
     await connector.terminateSession({ ...other.id, fingerprint: "1" });
-    for (const { connection } of [other, third]) await connection.run("SELECT 1", [], soon());
+    for (const { connection } of [other, third]) await connection.run("SELECT 1", [], deadlineIn());
   });
 
   test("a connection that breaks during a statement is reported and not returned to the pool", async () => {
@@ -105,7 +105,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     const before = (await database.sessions()).map(({ id }) => id);
     const pool = new ConnectionPool(connectorOf(), 1);
     await runOn(pool, "SELECT 1");
-    const opened = await pool.acquire({ deadline: soon() });
+    const opened = await pool.acquire({ deadline: deadlineIn() });
     const { connection } = opened;
     pool.release(opened);
     for (const { id } of await database.sessions()) if (!before.includes(id)) await database.terminate(id);
@@ -115,36 +115,38 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
 
   test("an extra connection is reserved for renewals, and a slow renewal does not block the next", async () => {
     const pool = new ConnectionPool(connectorOf(), 1);
-    const taken = await pool.acquire({ deadline: soon() });
-    const reserved = await pool.acquire({ deadline: soon(), slowAt: soon() });
-    await expect(pool.acquire({ deadline: soon(400), slowAt: soon() })).rejects.toMatchObject({ noEffect: true });
+    const taken = await pool.acquire({ deadline: deadlineIn() });
+    const reserved = await pool.acquire({ deadline: deadlineIn(), slowAt: deadlineIn() });
+    await expect(pool.acquire({ deadline: deadlineIn(400), slowAt: deadlineIn() })).rejects.toMatchObject({
+      noEffect: true,
+    });
     pool.release(reserved);
-    await expect(pool.acquire({ deadline: soon(50) })).rejects.toMatchObject({ noEffect: true });
-    expect(await pool.acquire({ deadline: soon(), slowAt: soon(50) })).toBe(reserved);
-    expect([taken, reserved]).not.toContain(await pool.acquire({ deadline: soon(), slowAt: soon() }));
+    await expect(pool.acquire({ deadline: deadlineIn(50) })).rejects.toMatchObject({ noEffect: true });
+    expect(await pool.acquire({ deadline: deadlineIn(), slowAt: deadlineIn(50) })).toBe(reserved);
+    expect([taken, reserved]).not.toContain(await pool.acquire({ deadline: deadlineIn(), slowAt: deadlineIn() }));
   });
 
   test("after the server refuses a connection, only a renewal tries to open another, and only once", async () => {
     const connector = connectorOf();
     const pool = new ConnectionPool(connector, 2);
-    await pool.acquire({ deadline: soon() });
+    await pool.acquire({ deadline: deadlineIn() });
     const refusal = new LockBackendError("refused", { retryable: true, noEffect: true });
     const open = vi.spyOn(connector, "open").mockRejectedValue(refusal);
     for (const limits of [{}, {}, { slowAt: now() }]) {
-      await expect(pool.acquire({ deadline: soon(100), ...limits })).rejects.toMatchObject({ noEffect: true });
+      await expect(pool.acquire({ deadline: deadlineIn(100), ...limits })).rejects.toMatchObject({ noEffect: true });
     }
     expect(open).toHaveBeenCalledTimes(2);
     open.mockRestore();
-    await pool.acquire({ deadline: soon(), slowAt: now() });
+    await pool.acquire({ deadline: deadlineIn(), slowAt: now() });
   });
 
   test("a statement keeps its position in the queue when the reserved connection is returned", async () => {
     const pool = new ConnectionPool(connectorOf(), 1);
-    const taken = await pool.acquire({ deadline: soon() });
-    const reserved = await pool.acquire({ deadline: soon(), slowAt: soon() });
+    const taken = await pool.acquire({ deadline: deadlineIn() });
+    const reserved = await pool.acquire({ deadline: deadlineIn(), slowAt: deadlineIn() });
     const served: string[] = [];
     const waits = ["first", "second"].map(async (place) => {
-      const opened = await pool.acquire({ deadline: soon() });
+      const opened = await pool.acquire({ deadline: deadlineIn() });
       served.push(place);
       pool.release(opened);
     });
@@ -161,7 +163,10 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     const before = (await database.sessions()).length;
     link.freeze();
     const watch = new Stopwatch();
-    await expect(connectorOf(link.url).open(soon(200))).rejects.toMatchObject({ retryable: true, noEffect: true });
+    await expect(connectorOf(link.url).open(deadlineIn(200))).rejects.toMatchObject({
+      retryable: true,
+      noEffect: true,
+    });
     assertFasterThan(await watch.elapsed(), 1_000);
     link.heal();
     await until(async () => (await database.sessions()).length <= before);
@@ -171,33 +176,35 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     const url = new URL(database.url);
     url.password = "wrong-and-secret";
     const refused = await connectorOf(url.href)
-      .open(soon())
+      .open(deadlineIn())
       .catch((error: unknown) => error);
     expect(refused).toMatchObject({ code: "LOCK_CONFIG" });
     expect(String(refused)).not.toContain("secret");
   });
 
   test("an error keeps the code that the server gave it", async () => {
-    const { connection } = await connectorOf().open(soon());
-    const refused = await connection.run("SELECT nothing_of_the_kind", [], soon()).catch((error: unknown) => error);
+    const { connection } = await connectorOf().open(deadlineIn());
+    const refused = await connection
+      .run("SELECT nothing_of_the_kind", [], deadlineIn())
+      .catch((error: unknown) => error);
     expect(refused).toMatchObject({ code: "LOCK_BACKEND", retryable: false, noEffect: true });
     expect(codeOf(refused)).toBe(postgres ? "42703" : 1054);
   });
 
   test("the server ends an idle session after its idle timeout, and not before", async () => {
-    const { connection } = await connectorOf().open(soon(), { idleTimeoutMs: 1_000 });
+    const { connection } = await connectorOf().open(deadlineIn(), { idleTimeoutMs: 1_000 });
     await sleep(700);
     const since = now();
-    await connection.run("SELECT 1", [], soon());
+    await connection.run("SELECT 1", [], deadlineIn());
     await until(() => connection.lost.aborted);
     expect(now() - since).toBeGreaterThanOrEqual(1_000);
     assertFasterThan(now() - since, 1_500);
   });
 
   test.runIf(postgres)("the kernel times out a dead link only after the holder considers its lock lost", async () => {
-    const { connection } = await connectorOf().open(soon(), { idleTimeoutMs: 60_000 });
+    const { connection } = await connectorOf().open(deadlineIn(), { idleTimeoutMs: 60_000 });
     const showSetting = async (setting: string) =>
-      (await connection.run(`SHOW ${setting}`, [], soon())).rows[0]?.[setting];
+      (await connection.run(`SHOW ${setting}`, [], deadlineIn())).rows[0]?.[setting];
     expect(Number(await showSetting("tcp_keepalives_idle"))).toBeGreaterThan(60);
     expect(Number(await showSetting("tcp_user_timeout"))).toBeGreaterThan(60_000);
     expect(await showSetting("idle_session_timeout")).toBe("1min");
@@ -207,8 +214,8 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
   test("an unused session is closed before the server would end it", async () => {
     const connector = connectorOf();
     const before = (await database.sessions()).map(({ id }) => id);
-    const session = new LockSession(connector.open(soon(), { idleTimeoutMs: 3_000 }), 3_000, connector, () => {});
-    await session.opened(soon());
+    const session = new LockSession(connector.open(deadlineIn(), { idleTimeoutMs: 3_000 }), 3_000, connector, () => {});
+    await session.opened(deadlineIn());
     session.markUnused();
     await until(async () => (await database.sessions()).every(({ id }) => before.includes(id)), 2_000);
   });
@@ -268,7 +275,7 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
         limit: 1,
         join: true,
       });
-      await claim.tryAcquire(soon());
+      await claim.tryAcquire(deadlineIn());
       expect(await claim.raise?.(floor)).toBe(true);
       await claim.release();
       expect((await locks.acquire(key)).fencingToken).toBe(floor + 1n);

@@ -3,7 +3,7 @@ import { createLocks, LockConfigError } from "@dlock/core";
 import { lockInTransaction, sqlProvider } from "@dlock/sql";
 import type pg from "pg";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { locksOf, newName, opened } from "../helpers/fresh-database.js";
+import { locksOf, newName, openProvider } from "../helpers/fresh-database.js";
 import { application, newTable, openServers, type Server } from "../helpers/server.js";
 import { connect, directory, foreign } from "../helpers/store.js";
 
@@ -38,7 +38,7 @@ describe.each(servers)("on $name, a database", (server) => {
       accepted: expect.stringContaining("ENCODING 'UTF8'") as string,
     };
     for (const strategy of ["version", "for-update", "advisory"] as const) {
-      const provider = opened(url, { strategy });
+      const provider = openProvider(url, { strategy });
       expect(await refusal(provider.connect())).toMatchObject(expected);
       const locks = await locksOf(provider);
       expect(await refusal(locks.acquire("a"))).toMatchObject(expected);
@@ -55,7 +55,7 @@ describe.each(servers)("on $name, a database", (server) => {
   });
 
   test.each(["UTF8", "SQL_ASCII"])("in %s keeps every key apart", async (encoding) => {
-    const locks = await locksOf(opened(await made(encoding)));
+    const locks = await locksOf(openProvider(await made(encoding)));
     const set = await locks.acquireAll(similarKeys, { waitTimeout: 10_000 });
     for (const key of similarKeys) expect(await locks.inspect(key)).toMatchObject({ key, holders: [{}] });
     await set.release();
@@ -70,7 +70,7 @@ test.runIf(servers.length > 0)("on postgres, a key is one lock whatever client_e
       raw.query(`SET client_encoding = '${encoding}'`, done);
     return application(database.url, { pool: { min: 0, max: 2, afterCreate } });
   });
-  const [holder, ...others] = await Promise.all(knexes.map((knex) => locksOf(opened(knex, { table }))));
+  const [holder, ...others] = await Promise.all(knexes.map((knex) => locksOf(openProvider(knex, { table }))));
   const held = await holder!.acquire("café");
   for (const other of others) expect(await other.tryAcquire("café")).toBeUndefined();
   await held.release();

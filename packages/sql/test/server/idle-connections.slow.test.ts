@@ -1,7 +1,7 @@
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { SqlOptions } from "@dlock/sql";
 import { until } from "@dlock/testbed/kit";
-import { opened } from "../helpers/fresh-database.js";
+import { openProvider } from "../helpers/fresh-database.js";
 import { startNat } from "../helpers/nat.js";
 import { newKey, openServers } from "../helpers/server.js";
 
@@ -21,7 +21,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("idle connectio
     // This comes first, so that the clock goes back only after the provider has closed.
     const skipTime = mockClock();
     const nat = await startNat(database);
-    const provider = opened(nat.url, options);
+    const provider = openProvider(nat.url, options);
     /** Makes a single attempt, which fails if it uses a dead connection. Core would hide that with a retry. */
     const acquire = async () => {
       const key = newKey();

@@ -2,9 +2,9 @@ import { createLocks } from "@dlock/core";
 import { sqlProvider } from "@dlock/sql";
 import { sleep } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { opened } from "../helpers/fresh-database.js";
+import { openProvider } from "../helpers/fresh-database.js";
 import { application, keyColumn, newKey, newTable, openServers } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 const servers = await openServers("postgres", "mariadb", "mysql");
 
@@ -18,7 +18,7 @@ describe.each(servers)("while another session has locked the whole table on $nam
     const [known, unknown, dead] = [newKey(), newKey(), newKey()];
     await locks.withLock(known, async () => {});
     // Its holder has died, and its lease has expired.
-    await ask(claim(provider, dead, 50));
+    await tryAcquire(claim(provider, dead, 50));
     await sleep(100);
     await application(database.url).transaction(async (backup) => {
       await backup.raw(postgres ? `LOCK TABLE ${table} IN SHARE MODE` : `LOCK TABLES ${table} READ`);
@@ -32,9 +32,9 @@ describe.each(servers)("while another session has locked the whole table on $nam
 
   test("a held advisory lock is still reported as held", async () => {
     const [key, table] = [newKey(), newTable()];
-    const open = () => opened(database.url, { table, strategy: "advisory" });
+    const open = () => openProvider(database.url, { table, strategy: "advisory" });
     const [holder, other] = [claim(open(), key), open()];
-    await ask(holder);
+    await tryAcquire(holder);
     await other.connect();
     await application(database.url).transaction(async (backup) => {
       await backup.raw(postgres ? `LOCK TABLE ${table} IN SHARE MODE` : `LOCK TABLES ${table} READ`);
@@ -45,7 +45,7 @@ describe.each(servers)("while another session has locked the whole table on $nam
       expect(outcome).toBeUndefined();
     });
     await holder.release();
-    expect(await ask(claim(other, key))).toBeTypeOf("bigint");
+    expect(await tryAcquire(claim(other, key))).toBeTypeOf("bigint");
   });
 
   test("a blocked attempt on a free lock does not lose other locks on the same connection", async () => {
@@ -76,12 +76,12 @@ describe.each(servers)("while another session has locked one row on $name", (ser
     const [key, table] = [newKey(), newTable()];
     const provider = sqlProvider({ url: database.url }, { table });
     onTestFinished(() => provider.close());
-    await ask(claim(provider, key, 50, { limit: 3 }));
+    await tryAcquire(claim(provider, key, 50, { limit: 3 }));
     await sleep(100);
     await application(database.url).transaction(async (busy) => {
       await busy.raw(`SELECT * FROM ${table} WHERE ${keyColumn(server)} = '${key}' FOR UPDATE`);
-      expect(await ask(claim(provider, key))).toBeUndefined();
+      expect(await tryAcquire(claim(provider, key))).toBeUndefined();
     });
-    expect(await ask(claim(provider, key))).toBeTypeOf("bigint");
+    expect(await tryAcquire(claim(provider, key))).toBeTypeOf("bigint");
   });
 });

@@ -4,9 +4,9 @@ import { lockInTransaction, type SqlOptions, sqlProvider, type Strategy } from "
 import createKnex from "knex";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { missingPermissionAdvice } from "../../src/client/server-failure.js";
-import { as, freshDatabase, inside, locksOf, newName, newRole, opened } from "../helpers/fresh-database.js";
+import { as, freshDatabase, inside, locksOf, newName, newRole, openProvider } from "../helpers/fresh-database.js";
 import { application, newTable, openServers, type Server } from "../helpers/server.js";
-import { ask, claim, directory, foreign, open } from "../helpers/store.js";
+import { claim, directory, foreign, open, tryAcquire } from "../helpers/store.js";
 
 const strategies = ["version", "for-update", "advisory"] as const satisfies readonly Strategy[];
 
@@ -168,22 +168,25 @@ describe.each(await openServers("postgres"))("on $name", (server) => {
       connection: () => ({ connectionString: as(login, inside(way, fresh.name)) }),
     });
     onTestFinished(() => knex.destroy());
-    const [provider, other] = [opened(knex, { strategy: "advisory" }), opened(fresh.url, { strategy: "advisory" })];
+    const [provider, other] = [
+      openProvider(knex, { strategy: "advisory" }),
+      openProvider(fresh.url, { strategy: "advisory" }),
+    ];
     const holder = claim(provider, "key", 60_000);
-    expect(await ask(holder)).toBeTypeOf("bigint");
+    expect(await tryAcquire(holder)).toBeTypeOf("bigint");
     link.freeze();
     way = database.url;
     await holder.release();
-    expect(await ask(claim(other, "key"))).toBeTypeOf("bigint");
+    expect(await tryAcquire(claim(other, "key"))).toBeTypeOf("bigint");
   });
 
   test("a table whose policies hide its rows is named, with what to do", async () => {
     const table = newTable();
-    const provider = opened(database.url, { table });
+    const provider = openProvider(database.url, { table });
     await provider.createSchema();
     const url = await roleWith(server, await tablesOf(server, table), all);
     await database.query(`ALTER TABLE ${table} ENABLE ROW LEVEL SECURITY`);
-    const locks = await locksOf(opened(url, { table }));
+    const locks = await locksOf(openProvider(url, { table }));
     const lockIt = () =>
       application(database.url).transaction(async (trx) => {
         await trx.raw(`SET LOCAL ROLE ${new URL(url).username}`);
@@ -237,7 +240,7 @@ test("on SQLite, locks keep working after each table is emptied or dropped", asy
   const use = async (provider = running) => {
     for (const request of [{}, { mode: "shared" }, { limit: 2 }] as const) {
       const one = claim(provider, JSON.stringify(request), 60_000, request);
-      expect(await ask(one)).toBeTypeOf("bigint");
+      expect(await tryAcquire(one)).toBeTypeOf("bigint");
       await one.release();
     }
   };

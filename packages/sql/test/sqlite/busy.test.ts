@@ -4,7 +4,7 @@ import { Stopwatch } from "@dlock/conformance";
 import { createLocks } from "@dlock/core";
 import { assertFasterThan, now, paced, sleep } from "@dlock/testbed/kit";
 import { expect, test } from "vitest";
-import { ask, claim, directory, foreign, open } from "../helpers/store.js";
+import { claim, directory, foreign, open, tryAcquire } from "../helpers/store.js";
 
 /** The longest time the event loop did not turn while `work` ran. */
 async function longestStall(work: () => Promise<unknown>): Promise<number> {
@@ -29,13 +29,15 @@ test(
     const file = join(directory(), "locks.db");
     const provider = open(file);
     const holder = claim(provider, "renewed");
-    await ask(holder);
+    await tryAcquire(holder);
     const writer = foreign(file);
     writer.exec("BEGIN IMMEDIATE");
     setTimeout(() => writer.exec("ROLLBACK"), pace * 900);
     const since = now();
     const stall = await longestStall(async () => {
-      const claims = Array.from({ length: 100 }, (_, index) => ask(claim(provider, `key ${index}`), pace * 5_000));
+      const claims = Array.from({ length: 100 }, (_, index) =>
+        tryAcquire(claim(provider, `key ${index}`), pace * 5_000),
+      );
       expect(await holder.renew(60_000)).toBe(true);
       for (const token of await Promise.all(claims)) expect(token).toBeTypeOf("bigint");
     });
@@ -52,7 +54,7 @@ test("a database that stays locked is a retryable LockBackendError at the deadli
   const writer = foreign(file);
   writer.exec("BEGIN IMMEDIATE");
   const since = now();
-  await expect(ask(claim(provider, "key"), 150)).rejects.toMatchObject({
+  await expect(tryAcquire(claim(provider, "key"), 150)).rejects.toMatchObject({
     code: "LOCK_BACKEND",
     retryable: true,
     noEffect: true,
@@ -86,7 +88,7 @@ test("a release immediately ends an attempt that is waiting for a locked databas
   const writer = foreign(file);
   writer.exec("BEGIN IMMEDIATE");
   const early = claim(provider, "key");
-  const attempt = ask(early);
+  const attempt = tryAcquire(early);
   await sleep(20);
   const released = early.release();
   const watch = new Stopwatch();
@@ -116,7 +118,7 @@ test("waiters can read during a write, and the first use also waits for a locked
   setTimeout(() => writer.exec("COMMIT"), 100);
   const provider = open(file);
   const holder = claim(provider, "key");
-  expect(await ask(holder)).toBeTypeOf("bigint");
+  expect(await tryAcquire(holder)).toBeTypeOf("bigint");
   writer.exec("BEGIN IMMEDIATE");
   const aborter = new AbortController();
   setTimeout(() => aborter.abort(), 60);
@@ -131,9 +133,9 @@ test("a lock that is acquired after waiting for a locked database is committed",
   await provider.connect();
   const writer = foreign(file);
   writer.exec("BEGIN IMMEDIATE");
-  await expect(ask(claim(provider, "given up"), 30)).rejects.toThrow();
+  await expect(tryAcquire(claim(provider, "given up"), 30)).rejects.toThrow();
   writer.exec("COMMIT");
-  expect(await ask(claim(provider, "key"))).toBeTypeOf("bigint");
+  expect(await tryAcquire(claim(provider, "key"))).toBeTypeOf("bigint");
   expect(writer.prepare("SELECT key FROM dlock_leases WHERE key <> ''").all()).toEqual([{ key: "key" }]);
   writer.exec("BEGIN IMMEDIATE; COMMIT");
 });

@@ -5,7 +5,7 @@ import createKnex from "knex";
 import type { Knex } from "knex";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { knexHasSqlite, Libsql } from "../helpers/application.js";
-import { ask, claim, directory } from "../helpers/store.js";
+import { claim, directory, tryAcquire } from "../helpers/store.js";
 
 const withDialect = test.runIf(knexHasSqlite);
 
@@ -29,7 +29,7 @@ withDialect("an application that fills its pool keeps its locks", async () => {
   const transaction = await knex.transaction();
   await expect(knex.raw("SELECT 1")).rejects.toThrow(/Timeout acquiring a connection/);
   const holder = claim(provider, "key");
-  expect(await ask(holder)).toBeTypeOf("bigint");
+  expect(await tryAcquire(holder)).toBeTypeOf("bigint");
   expect(await holder.renew(1_000)).toBe(true);
   await holder.release();
   await transaction.rollback();
@@ -65,7 +65,7 @@ withDialect("an in-memory knex is rejected, because other processes could not se
 withDialect("only the connection that was opened here is closed", async () => {
   const { knex } = application();
   const provider = fromKnex(knex);
-  await ask(claim(provider, "key"));
+  await tryAcquire(claim(provider, "key"));
   await provider.close();
   expect(await knex.raw("SELECT count(*) AS rows FROM dlock_leases WHERE key = 'key'")).toEqual([{ rows: 1 }]);
 });
@@ -78,7 +78,7 @@ withDialect("the application's naming, its integers and its async configuration 
     wrapIdentifier: (name, wrap) => wrap(name.toUpperCase()),
   });
   const provider = fromKnex(knex);
-  const token = await ask(claim(provider, "key"));
+  const token = await tryAcquire(claim(provider, "key"));
   const [seen] = (await provider.inspect("key")).holders;
   expect(seen).toEqual({
     owner: "test",
@@ -103,10 +103,12 @@ withDialect(
     });
     const first = fromKnex(knex);
     const holder = claim(first, "key");
-    await ask(holder);
+    await tryAcquire(holder);
     pages = 1;
     const second = fromKnex(knex);
-    const filler = Array.from({ length: 200 }, (_, index) => ask(claim(second, `${index} ${"x".repeat(900)}`), 60_000));
+    const filler = Array.from({ length: 200 }, (_, index) =>
+      tryAcquire(claim(second, `${index} ${"x".repeat(900)}`), 60_000),
+    );
     const failures = (await Promise.allSettled(filler)).filter((outcome) => outcome.status === "rejected");
     expect(failures.length).toBeGreaterThan(100);
     for (const { reason } of failures) {
@@ -114,7 +116,7 @@ withDialect(
     }
     expect(await holder.renew(1_000)).toBe(true);
     await holder.release();
-    expect(await ask(claim(second, "key"))).toBeTypeOf("bigint");
+    expect(await tryAcquire(claim(second, "key"))).toBeTypeOf("bigint");
   },
 );
 

@@ -3,14 +3,14 @@ import { Stopwatch } from "@dlock/conformance";
 import { LockBackendError, LockClosedError } from "@dlock/core";
 import { assertFasterThan, now, sleep } from "@dlock/testbed/kit";
 import { expect, test } from "vitest";
-import { ask, claim, directory, foreign, open } from "../helpers/store.js";
+import { claim, directory, foreign, open, tryAcquire } from "../helpers/store.js";
 
 test("a retry during the lease returns the same token and restarts the lease with the full ttl", async () => {
   const provider = open(join(directory(), "locks.db"));
   const holder = claim(provider, "key", 400);
-  const token = await ask(holder);
+  const token = await tryAcquire(holder);
   await sleep(250);
-  expect(await ask(holder)).toBe(token);
+  expect(await tryAcquire(holder)).toBe(token);
   const [seen] = (await provider.inspect("key")).holders;
   expect(seen?.expiresIn).toBeGreaterThan(350);
   expect(seen?.fencingToken).toBe(token);
@@ -18,20 +18,20 @@ test("a retry during the lease returns the same token and restarts the lease wit
 
 test("reacquiring an expired lease starts a new hold with a larger token, even without another holder in between", async () => {
   const holder = claim(open(join(directory(), "locks.db")), "key", 30);
-  const first = await ask(holder);
+  const first = await tryAcquire(holder);
   await sleep(40);
   expect(await holder.renew(1_000)).toBe(false);
-  expect(await ask(holder)).toBeGreaterThan(first ?? 0n);
+  expect(await tryAcquire(holder)).toBeGreaterThan(first ?? 0n);
 });
 
 test("a stale release leaves the successor's hold alone", async () => {
   const file = join(directory(), "locks.db");
   const [here, there] = [open(file), open(file)];
   const stale = claim(here, "key", 30);
-  const first = await ask(stale);
+  const first = await tryAcquire(stale);
   await sleep(40);
   const successor = claim(there, "key");
-  const second = await ask(successor);
+  const second = await tryAcquire(successor);
   expect(second).toBeGreaterThan(first ?? 0n);
   expect(await stale.renew(1_000)).toBe(false);
   await stale.release();
@@ -42,9 +42,9 @@ test("a stale release leaves the successor's hold alone", async () => {
 test("a claim that only waited writes nothing when it is released", async () => {
   const file = join(directory(), "locks.db");
   const provider = open(file);
-  await ask(claim(provider, "key"));
+  await tryAcquire(claim(provider, "key"));
   const waiter = claim(provider, "key");
-  expect(await ask(waiter)).toBeUndefined();
+  expect(await tryAcquire(waiter)).toBeUndefined();
   const writer = foreign(file);
   writer.exec("BEGIN IMMEDIATE");
   const watch = new Stopwatch();
@@ -56,12 +56,12 @@ test("a released claim acquires nothing, and a release during an attempt undoes 
   const provider = open(join(directory(), "locks.db"));
   for (let turns = 0; turns < 6; turns++) {
     const early = claim(provider, "key");
-    const attempt = ask(early);
+    const attempt = tryAcquire(early);
     for (let turn = 0; turn < turns; turn++) await new Promise((resolve) => setImmediate(resolve));
     await early.release();
     await attempt;
     expect((await provider.inspect("key")).holders).toEqual([]);
-    expect(await ask(early)).toBeUndefined();
+    expect(await tryAcquire(early)).toBeUndefined();
   }
 });
 
@@ -70,7 +70,7 @@ test("tokens are exact beyond 2^53", async () => {
   const provider = open(file);
   await provider.createSchema();
   foreign(file).exec(`INSERT INTO dlock_leases VALUES ('key', '', '', ${2n ** 53n + 2n}, 0)`);
-  expect(await ask(claim(provider, "key"))).toBe(2n ** 53n + 3n);
+  expect(await tryAcquire(claim(provider, "key"))).toBe(2n ** 53n + 3n);
   expect((await provider.inspect("key")).holders[0]?.fencingToken).toBe(2n ** 53n + 3n);
 });
 
@@ -78,11 +78,11 @@ test("a token exceeds the one before even when the clock went back", async () =>
   const file = join(directory(), "locks.db");
   const provider = open(file);
   const holder = claim(provider, "key");
-  await ask(holder);
+  await tryAcquire(holder);
   await holder.release();
   const ahead = BigInt(Date.now() + 3_600_000) * 1_000n;
   foreign(file).exec(`UPDATE dlock_leases SET version = ${ahead} WHERE key = 'key'`);
-  expect(await ask(claim(provider, "key"))).toBe(ahead + 1n);
+  expect(await tryAcquire(claim(provider, "key"))).toBe(ahead + 1n);
 });
 
 test("rows that were free for a day are deleted, those with a token ahead of the clock and those that are held are not", async () => {
@@ -108,7 +108,7 @@ test("rows that were free for a day are deleted, those with a token ahead of the
   const releaseOften = async () => {
     for (let release = 0; release < 100; release++) {
       const holder = claim(provider, "recent");
-      await ask(holder);
+      await tryAcquire(holder);
       await holder.release();
     }
   };
@@ -118,13 +118,13 @@ test("rows that were free for a day are deleted, those with a token ahead of the
 test("a forced release frees the lock and the next token is larger", async () => {
   const provider = open(join(directory(), "locks.db"));
   const evicted = claim(provider, "key");
-  const token = await ask(evicted);
+  const token = await tryAcquire(evicted);
   expect(await provider.forceRelease("key")).toBe(true);
   expect(await provider.forceRelease("key")).toBe(false);
   // The layout row cannot be locked.
   await expect(provider.forceRelease("")).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "key" });
   expect(await evicted.renew(1_000)).toBe(false);
-  expect(await ask(claim(provider, "key"))).toBeGreaterThan(token ?? 0n);
+  expect(await tryAcquire(claim(provider, "key"))).toBeGreaterThan(token ?? 0n);
 });
 
 test("keys are told apart byte by byte", async () => {
@@ -148,8 +148,8 @@ test("keys are told apart byte by byte", async () => {
     "k".repeat(1_023),
     "k".repeat(1_024),
   ];
-  for (const key of keys) expect(await ask(claim(provider, key))).toBeTypeOf("bigint");
-  for (const key of keys) expect(await ask(claim(provider, key))).toBeUndefined();
+  for (const key of keys) expect(await tryAcquire(claim(provider, key))).toBeTypeOf("bigint");
+  for (const key of keys) expect(await tryAcquire(claim(provider, key))).toBeUndefined();
   expect(() => claim(provider, "k".repeat(1_025))).toThrow(/^key: .* at most 1024 bytes/);
 });
 
@@ -163,10 +163,10 @@ test("waitTurn returns when the lease is released or expires, or when the wait i
   };
   assertFasterThan(await turn(), 3_000);
   const dead = claim(here, "key", 600);
-  await ask(dead);
+  await tryAcquire(dead);
   expect(await turn()).toBeGreaterThan(150);
   const holder = claim(here, "key");
-  await ask(holder);
+  await tryAcquire(holder);
   const aborter = new AbortController();
   setTimeout(() => aborter.abort(), 30);
   assertFasterThan(await turn(aborter), 3_000);
@@ -177,7 +177,7 @@ test("waitTurn returns when the lease is released or expires, or when the wait i
 
 test("an attempt that comes after its deadline has no effect", async () => {
   const provider = open(join(directory(), "locks.db"));
-  const late = ask(claim(provider, "key"), -1);
+  const late = tryAcquire(claim(provider, "key"), -1);
   await expect(late).rejects.toThrow(LockBackendError);
   expect((await provider.inspect("key")).holders).toEqual([]);
 });
@@ -185,13 +185,13 @@ test("an attempt that comes after its deadline has no effect", async () => {
 test("close is idempotent, and later calls are rejected", async () => {
   const provider = open(join(directory(), "locks.db"));
   const holder = claim(provider, "key");
-  await ask(holder);
+  await tryAcquire(holder);
   const waiter = claim(provider, "key");
-  await ask(waiter);
+  await tryAcquire(waiter);
   const turn = waiter.waitTurn?.(new AbortController().signal);
   await Promise.all([provider.close(), provider.close()]);
   await expect(turn).rejects.toThrow(LockClosedError);
-  await expect(ask(claim(provider, "other"))).rejects.toThrow(LockClosedError);
+  await expect(tryAcquire(claim(provider, "other"))).rejects.toThrow(LockClosedError);
   await expect(holder.renew(1_000)).rejects.toThrow(LockClosedError);
   await expect(holder.release()).rejects.toThrow(LockClosedError);
   await expect(provider.inspect("key")).rejects.toThrow(LockClosedError);
@@ -206,7 +206,7 @@ test("a tight loop of lock calls does not starve timers", async () => {
   const timer = setInterval(() => ticks++, 1);
   for (let round = 0; round < 300; round++) {
     const holder = claim(provider, "key");
-    await ask(holder);
+    await tryAcquire(holder);
     await holder.release();
   }
   clearInterval(timer);

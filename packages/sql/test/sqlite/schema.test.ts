@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { LockConfigError, type ProviderNotice } from "@dlock/core";
 import { schema, sqlProvider } from "@dlock/sql";
 import { expect, onTestFinished, test } from "vitest";
-import { ask, claim, directory, foreign, open } from "../helpers/store.js";
+import { claim, directory, foreign, open, tryAcquire } from "../helpers/store.js";
 
 // Releases share this layout. A change here is a new layout: old releases have to refuse it, and new ones the old layout.
 const layout1 = `CREATE TABLE IF NOT EXISTS "dlock_leases" (
@@ -43,16 +43,16 @@ test("the lease of a release that knows the same layout is honoured, and its tok
   other.exec(`INSERT INTO dlock_leases VALUES ('held', 'c1', 'host:1', ${2n ** 60n}, ${Date.now() + 60_000})`);
   other.exec(`INSERT INTO dlock_leases VALUES ('ended', 'c2', 'host:1', ${2n ** 60n}, ${Date.now() - 1})`);
   const provider = open(file);
-  expect(await ask(claim(provider, "held"))).toBeUndefined();
+  expect(await tryAcquire(claim(provider, "held"))).toBeUndefined();
   expect((await provider.inspect("held")).holders).toMatchObject([{ owner: "host:1", fencingToken: 2n ** 60n }]);
-  expect(await ask(claim(provider, "ended"))).toBe(2n ** 60n + 1n);
+  expect(await tryAcquire(claim(provider, "ended"))).toBe(2n ** 60n + 1n);
 });
 
 test("what a claim writes is what other releases read", async () => {
   const file = join(directory(), "locks.db");
   const holder = claim(open(file), "key", 60_000, { id: "an id", owner: "host:2" });
   const before = Date.now();
-  const token = await ask(holder);
+  const token = await tryAcquire(holder);
   const read = "SELECT key, claim, owner, CAST(version AS TEXT) version, expires FROM dlock_leases WHERE key <> ''";
   const side = foreign(file);
   const [row] = side.prepare(read).all() as { expires: number }[];
@@ -69,7 +69,11 @@ test("a table with another layout is rejected by whichever call comes first", as
   const other = foreign(file);
   other.exec(layout1.replace("of dlock', 1", "of dlock', 2"));
   const provider = open(file);
-  for (const use of [() => provider.connect(), () => provider.createSchema(), () => ask(claim(provider, "key"))]) {
+  for (const use of [
+    () => provider.connect(),
+    () => provider.createSchema(),
+    () => tryAcquire(claim(provider, "key")),
+  ]) {
     const refused = use();
     await expect(refused).rejects.toThrow(LockConfigError);
     await expect(refused).rejects.toThrow(/table: "dlock_leases" .* supports layout 2/);
@@ -84,11 +88,11 @@ test("a holders table that lacks a column is rejected by readers and by waiting 
   );
   const provider = open(file);
   const refusal = { code: "LOCK_CONFIG", field: "table" };
-  await expect(ask(claim(provider, "key", 60_000, { mode: "shared" }))).rejects.toMatchObject(refusal);
-  expect(await ask(claim(provider, "key"))).toBeTypeOf("bigint");
+  await expect(tryAcquire(claim(provider, "key", 60_000, { mode: "shared" }))).rejects.toMatchObject(refusal);
+  expect(await tryAcquire(claim(provider, "key"))).toBeTypeOf("bigint");
   side.exec("UPDATE dlock_leases SET claim = 'shared/somebody' WHERE key = 'key'");
   const writer = claim(provider, "key");
-  expect(await ask(writer)).toBeUndefined();
+  expect(await tryAcquire(writer)).toBeUndefined();
   await expect(writer.waitTurn?.(AbortSignal.timeout(10_000))).rejects.toMatchObject(refusal);
 });
 
@@ -96,7 +100,7 @@ test("the printed schema and createSchema may be run again and again", async () 
   const file = join(directory(), "locks.db");
   const other = foreign(file);
   const provider = open(file);
-  await Promise.all([provider.createSchema(), provider.createSchema(), ask(claim(provider, "key"))]);
+  await Promise.all([provider.createSchema(), provider.createSchema(), tryAcquire(claim(provider, "key"))]);
   other.exec(schema("sqlite"));
   await provider.createSchema();
   expect((await provider.inspect("key")).holders).toHaveLength(1);
@@ -110,18 +114,18 @@ test("different tables in one file are independent", async () => {
     return provider;
   });
   if (!one || !two) throw new Error();
-  expect(await ask(claim(one, "key"))).toBeTypeOf("bigint");
-  expect(await ask(claim(two, "key"))).toBeTypeOf("bigint");
+  expect(await tryAcquire(claim(one, "key"))).toBeTypeOf("bigint");
+  expect(await tryAcquire(claim(two, "key"))).toBeTypeOf("bigint");
 });
 
 test("a dropped table is recreated, and its holders learn of the loss", async () => {
   const file = join(directory(), "locks.db");
   const provider = open(file);
   const holder = claim(provider, "key");
-  const token = await ask(holder);
+  const token = await tryAcquire(holder);
   foreign(file).exec("DROP TABLE dlock_leases");
   expect(await holder.renew(1_000)).toBe(false);
-  expect(await ask(claim(provider, "key"))).toBeGreaterThan(token ?? 0n);
+  expect(await tryAcquire(claim(provider, "key"))).toBeGreaterThan(token ?? 0n);
 });
 
 test("a file that was replaced while it was in use is noticed: its holds are lost, and the new file is used", async () => {
@@ -130,11 +134,15 @@ test("a file that was replaced while it was in use is noticed: its holds are los
   const provider = sqlProvider({ filename }, { strategy: "version", emit: (notice) => notices.push(notice) });
   onTestFinished(() => provider.close());
   const holder = claim(provider, "key");
-  await ask(holder);
+  await tryAcquire(holder);
   for (const part of ["", "-wal", "-shm"]) rmSync(filename + part, { force: true });
   const other = open(filename);
-  expect(await ask(claim(other, "key"))).toBeTypeOf("bigint");
-  const both = await Promise.all([ask(claim(provider, "key")), holder.renew(1_000), ask(claim(provider, "key"))]);
+  expect(await tryAcquire(claim(other, "key"))).toBeTypeOf("bigint");
+  const both = await Promise.all([
+    tryAcquire(claim(provider, "key")),
+    holder.renew(1_000),
+    tryAcquire(claim(provider, "key")),
+  ]);
   expect(both).toEqual([undefined, false, undefined]);
   expect(notices).toMatchObject([{ code: "DATABASE_REPLACED" }]);
 });
@@ -163,14 +171,14 @@ test("a link in the path that leads to another folder, as after a deploy, is a f
   const provider = sqlProvider({ filename }, { strategy: "version", emit: (notice) => notices.push(notice) });
   onTestFinished(() => provider.close());
   const holder = claim(provider, "key");
-  await ask(holder);
+  await tryAcquire(holder);
   rmSync(link);
   symlinkSync("2", link);
   // No other process has created the new file yet.
   const next = claim(provider, "next");
-  expect(await ask(next)).toBeTypeOf("bigint");
-  expect(await ask(claim(open(filename), "next"))).toBeUndefined();
-  expect(await ask(claim(open(filename), "key"))).toBeTypeOf("bigint");
+  expect(await tryAcquire(next)).toBeTypeOf("bigint");
+  expect(await tryAcquire(claim(open(filename), "next"))).toBeUndefined();
+  expect(await tryAcquire(claim(open(filename), "key"))).toBeTypeOf("bigint");
   expect(await holder.renew(1_000)).toBe(false);
   expect(notices).toMatchObject([{ code: "DATABASE_REPLACED" }]);
 });
@@ -180,13 +188,13 @@ test("if a symlink in the path disappears, the open file stays in use", async ()
   const link = join(home, "link.db");
   const file = join(home, "locks.db");
   const other = claim(open(file), "theirs");
-  await ask(other);
+  await tryAcquire(other);
   symlinkSync("locks.db", link);
   const provider = open(link);
   const holder = claim(provider, "mine");
-  await ask(holder);
+  await tryAcquire(holder);
   rmSync(link);
-  expect(await ask(claim(provider, "theirs"))).toBeUndefined();
+  expect(await tryAcquire(claim(provider, "theirs"))).toBeUndefined();
   expect(await holder.renew(1_000)).toBe(true);
 });
 
@@ -206,7 +214,7 @@ test.each(["DROP TABLE", "DELETE FROM"])("a holder warns after %s has removed it
   const provider = sqlProvider({ filename }, { emit: (notice) => notices.push(notice) });
   onTestFinished(() => provider.close());
   const holder = claim(provider, "key");
-  await ask(holder);
+  await tryAcquire(holder);
   foreign(filename).exec(`${command} dlock_leases`);
   await holder.release();
   expect(notices).toMatchObject([{ code: "TABLE_RESET" }]);

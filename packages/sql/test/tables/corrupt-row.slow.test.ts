@@ -5,7 +5,7 @@ import { lockInTransaction, type SqlOptions, sqlProvider, type SqlProvider } fro
 import { sleep, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { application, openServers } from "../helpers/server.js";
-import { ask, claim, connect, directory } from "../helpers/store.js";
+import { claim, connect, directory, tryAcquire } from "../helpers/store.js";
 
 const largest = 2n ** 63n - 1n;
 const table = "dlock_leases";
@@ -136,7 +136,7 @@ describe.each(places)("$name", (place) => {
   ])("a version %s yields no token and is left unchanged", async (_, version) => {
     const { provider, side } = await place.open();
     const first = claim(provider(), "k");
-    await ask(first);
+    await tryAcquire(first);
     await first.release();
     await side.run(`UPDATE ${table} SET version = ${version} WHERE ${quote(place)} = 'k'`);
     const rows = `SELECT claim, owner, CAST(version AS CHAR(30)) AS version, expires FROM ${table} WHERE ${quote(place)} = 'k'`;
@@ -144,7 +144,7 @@ describe.each(places)("$name", (place) => {
     for (const kind of offered) {
       for (const join of [true, false]) {
         const one = claim(provider(), "k", 60_000, { ...kind, join });
-        expectDiagnosis(await failureOf(answer(() => ask(one))), "k", "version");
+        expectDiagnosis(await failureOf(answer(() => tryAcquire(one))), "k", "version");
         await one.release();
       }
     }
@@ -165,27 +165,27 @@ describe.each(places)("$name", (place) => {
   test("the largest possible token is issued and confirmed, and none follows it", async () => {
     const { provider, side } = await place.open();
     const first = claim(provider(), "k");
-    await ask(first);
+    await tryAcquire(first);
     await first.release();
     await side.run(`UPDATE ${table} SET version = ${largest - 1n} WHERE ${quote(place)} = 'k'`);
     const last = claim(provider(), "k");
-    expect(await ask(last)).toBe(largest);
-    expect(await ask(last)).toBe(largest);
+    expect(await tryAcquire(last)).toBe(largest);
+    expect(await tryAcquire(last)).toBe(largest);
     expect(await last.renew?.(60_000)).toBe(true);
     await last.release();
-    expectDiagnosis(await failureOf(answer(() => ask(claim(provider(), "k")))), "k", "version");
+    expectDiagnosis(await failureOf(answer(() => tryAcquire(claim(provider(), "k")))), "k", "version");
   });
 
   test("a floor that no token could exceed is refused, and raises nothing", async () => {
     const { provider } = await place.open();
     const holder = claim(provider(), "k");
-    const token = (await ask(holder)) as bigint;
+    const token = (await tryAcquire(holder)) as bigint;
     for (const floor of [largest, largest + 1n, 10n ** 30n]) {
       const error = await failureOf((holder.raise as NonNullable<Claim["raise"]>)(floor));
       expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: false, noEffect: true });
     }
     await holder.release();
-    const next = (await ask(claim(provider(), "k"))) as bigint;
+    const next = (await tryAcquire(claim(provider(), "k"))) as bigint;
     expect(next).toBeGreaterThan(token);
     expect(next).toBeLessThan(10n ** 17n);
   });
@@ -194,7 +194,7 @@ describe.each(places)("$name", (place) => {
     test("a NULL version yields no token and is reported as such", async () => {
       const { provider, side } = await place.open();
       const first = claim(provider(), "k");
-      await ask(first);
+      await tryAcquire(first);
       await side.run(
         place.postgres
           ? `ALTER TABLE ${table} ALTER COLUMN version DROP NOT NULL`
@@ -206,7 +206,11 @@ describe.each(places)("$name", (place) => {
       if (forceRelease) expectDiagnosis(await failureOf(forceRelease.call(provider(), "k")), "k", "version");
       await first.release();
       for (const kind of offered) {
-        expectDiagnosis(await failureOf(answer(() => ask(claim(provider(), "k", 60_000, kind)))), "k", "version");
+        expectDiagnosis(
+          await failureOf(answer(() => tryAcquire(claim(provider(), "k", 60_000, kind)))),
+          "k",
+          "version",
+        );
       }
       const rows = await side.rows(`SELECT version FROM ${table} WHERE ${quote(place)} = 'k'`);
       expect(JSON.stringify(rows)).toContain("null");
@@ -221,7 +225,7 @@ describe.each(places)("$name", (place) => {
         await side.run(`ALTER TABLE ${table} ALTER COLUMN version TYPE ${type} USING CAST(version AS ${type})`);
         await side.run(`UPDATE ${table} SET version = 'NaN' WHERE key = 'k'`);
         for (const kind of offered) {
-          const error = await failureOf(answer(() => ask(claim(provider(), "k", 60_000, kind))));
+          const error = await failureOf(answer(() => tryAcquire(claim(provider(), "k", 60_000, kind))));
           if ((error as LockError).code === "LOCK_BACKEND") expectDiagnosis(error, "k", "version");
           else expect(error).toMatchObject({ code: "LOCK_CONFIG", field: "table", value: own });
         }
@@ -236,7 +240,7 @@ describe.each(places)("$name", (place) => {
     ])("a maximum expiry, %s, keeps no waiter waiting forever and is left unchanged", async (_, holder) => {
       const { provider, side, url, own } = await place.open();
       const first = claim(provider(), "k");
-      await ask(first);
+      await tryAcquire(first);
       const locks = await createLocks(provider());
       onTestFinished(() => locks.close());
       // Two claims are already waiting, and the others arrive later.
@@ -248,7 +252,7 @@ describe.each(places)("$name", (place) => {
       for (const waiter of waiting) expectDiagnosis(await waiter, "k", "expires");
       for (const kind of offered) {
         const one = claim(provider(), "k", 60_000, kind);
-        expectDiagnosis(await failureOf(answer(() => ask(one))), "k", "expires");
+        expectDiagnosis(await failureOf(answer(() => tryAcquire(one))), "k", "expires");
         await one.release();
       }
       if (url !== undefined) {
@@ -260,30 +264,30 @@ describe.each(places)("$name", (place) => {
       expect(await side.rows(rows)).toEqual(before);
       // Apply the repair that the error suggests.
       await side.run(`UPDATE ${table} SET claim = '', expires = 0 WHERE ${quote(place)} = 'k'`);
-      expect(await ask(claim(provider(), "k"))).toBeGreaterThan(10n ** 15n);
+      expect(await tryAcquire(claim(provider(), "k"))).toBeGreaterThan(10n ** 15n);
     });
 
     test("a maximum expiry on a lease without remaining readers is cleared when a reader leaves", async () => {
       const { provider, side } = await place.open();
-      await ask(claim(provider(), "k"));
+      await tryAcquire(claim(provider(), "k"));
       await side.run(`UPDATE ${table} SET claim = 'shared/somebody', expires = ${largest} WHERE ${quote(place)} = 'k'`);
-      expectDiagnosis(await failureOf(answer(() => ask(claim(provider(), "k")))), "k", "expires");
+      expectDiagnosis(await failureOf(answer(() => tryAcquire(claim(provider(), "k")))), "k", "expires");
       const reader = claim(provider(), "k", 60_000, { mode: "shared" });
-      expectDiagnosis(await failureOf(answer(() => ask(reader))), "k", "expires");
+      expectDiagnosis(await failureOf(answer(() => tryAcquire(reader))), "k", "expires");
       await reader.release();
-      expect(await ask(claim(provider(), "k"))).toBeGreaterThan(10n ** 15n);
+      expect(await tryAcquire(claim(provider(), "k"))).toBeGreaterThan(10n ** 15n);
     });
 
     test("a maximum expiry on one of several readers keeps no writer waiting forever", async () => {
       const { provider, side, own } = await place.open();
       const permits = { limit: 2 } as const;
-      for (let held = 0; held < 2; held++) await ask(claim(provider(), "k", 60_000, permits));
+      for (let held = 0; held < 2; held++) await tryAcquire(claim(provider(), "k", 60_000, permits));
       await side.run(`UPDATE ${table}_holders SET expires = ${largest} WHERE ${quote(place)} = 'k'`);
-      const error = await failureOf(answer(() => ask(claim(provider(), "k", 60_000, permits))));
+      const error = await failureOf(answer(() => tryAcquire(claim(provider(), "k", 60_000, permits))));
       expectDiagnosis(error, "k", "expires", "one of its rows", `${own}_holders`);
       // Apply the repair that the error suggests.
       await side.run(`DELETE FROM ${table}_holders WHERE ${quote(place)} = 'k'`);
-      expect(await ask(claim(provider(), "k", 60_000, permits))).toBeGreaterThan(10n ** 15n);
+      expect(await tryAcquire(claim(provider(), "k", 60_000, permits))).toBeGreaterThan(10n ** 15n);
     });
 
     test.each([-1n, 0n, -largest - 1n])("a shared holder's token of %s is reported with its table", async (token) => {
@@ -291,17 +295,17 @@ describe.each(places)("$name", (place) => {
       for (const kind of [{ mode: "shared" }, { limit: 2 }] as const) {
         const key = kind.mode ?? "permits";
         const [one, other] = [claim(provider(), key, 60_000, kind), claim(provider(), key, 60_000, kind)];
-        await ask(one);
-        await ask(other);
+        await tryAcquire(one);
+        await tryAcquire(other);
         await side.run(`UPDATE ${table}_holders SET token = ${token} WHERE ${quote(place)} = '${key}'`);
         // A holder that retries is not given the corrupt token either.
-        for (const call of [() => provider().inspect(key), () => ask(one)]) {
+        for (const call of [() => provider().inspect(key), () => tryAcquire(one)]) {
           expectDiagnosis(await failureOf(call()), key, "token", "one of its rows", `${own}_holders`);
         }
         // Apply the repair that the error suggests.
         await side.run(`DELETE FROM ${table}_holders WHERE ${quote(place)} = '${key}'`);
         expect((await provider().inspect(key)).holders).toEqual([]);
-        expect(await ask(claim(provider(), key, 60_000, kind))).toBeGreaterThan(10n ** 15n);
+        expect(await tryAcquire(claim(provider(), key, 60_000, kind))).toBeGreaterThan(10n ** 15n);
       }
     });
 

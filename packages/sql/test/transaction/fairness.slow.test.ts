@@ -1,13 +1,13 @@
 import { lockInTransaction } from "@dlock/sql";
 import { sleep } from "@dlock/testbed/kit";
 import { describe, expect, test } from "vitest";
-import { opened } from "../helpers/fresh-database.js";
+import { openProvider } from "../helpers/fresh-database.js";
 import { application, newTable, openServers } from "../helpers/server.js";
 
 describe.each(await openServers("mariadb", "mysql"))("lockInTransaction on $name", ({ database: { url } }) => {
   test.each(["version", "for-update"] as const)("lets four workers take turns with %s", async (strategy) => {
     const [knex, table] = [application(url), newTable()];
-    const providers = [0, 1, 2, 3].map(() => opened(url, { table, strategy }));
+    const providers = [0, 1, 2, 3].map(() => openProvider(url, { table, strategy }));
     for (const locks of providers) await knex.transaction((trx) => lockInTransaction(trx, "account", { locks }));
     const overtakenCounts: number[] = [];
     const workers = providers.map(async (locks) => {

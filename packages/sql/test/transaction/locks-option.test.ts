@@ -3,7 +3,7 @@ import { observe, prefix, quorum, route } from "@dlock/core/combinators";
 import { lockInTransaction } from "@dlock/sql";
 import { describe, expect, test } from "vitest";
 import { applications } from "../helpers/application.js";
-import { opened } from "../helpers/fresh-database.js";
+import { openProvider } from "../helpers/fresh-database.js";
 import { newTable } from "../helpers/server.js";
 
 describe.each(await applications())("lockInTransaction with a Locks on $name", (application) => {
@@ -11,11 +11,11 @@ describe.each(await applications())("lockInTransaction with a Locks on $name", (
     const [knex, table] = [await application.knex(), newTable()];
     const routes = {
       "shop:*": prefix(
-        observe(opened(knex, { table }), () => {}),
+        observe(openProvider(knex, { table }), () => {}),
         "eu:",
       ),
     };
-    await using root = await createLocks(route({ routes, default: opened(knex) }), { prefix: "shop:" });
+    await using root = await createLocks(route({ routes, default: openProvider(knex) }), { prefix: "shop:" });
     const locks = root.prefixed("account:");
     const lock = (options: object) =>
       knex.transaction((trx) => lockInTransaction(trx, "7", { ...options, waitTimeout: 0 }));
@@ -37,7 +37,7 @@ describe.each(await applications())("lockInTransaction with a Locks on $name", (
 
   test("rejects locks that are not in one SQL database", async () => {
     const knex = await application.knex();
-    for (const where of ["memory:", quorum([0, 1, 2].map(() => opened(knex, { table: newTable() })))]) {
+    for (const where of ["memory:", quorum([0, 1, 2].map(() => openProvider(knex, { table: newTable() })))]) {
       await using locks = await createLocks(where);
       const locking = knex.transaction((trx) => lockInTransaction(trx, "7", { locks }));
       await expect(locking).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "locks" });

@@ -27,7 +27,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     );
     await sleep(300);
     await query();
-    ask();
+    send();
     const errors = (await Promise.all(ends)).filter((end) => end !== "done");
     expect(errors.length).toBeGreaterThan(0);
     expect(errors.length).toBeLessThan(size + 2);

@@ -5,7 +5,7 @@ import { until } from "@dlock/testbed/kit";
 import type { Knex } from "knex";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { knexOnFile } from "../helpers/application.js";
-import { as, freshDatabase, inside, locksOf, newRole, opened } from "../helpers/fresh-database.js";
+import { as, freshDatabase, inside, locksOf, newRole, openProvider } from "../helpers/fresh-database.js";
 import { application, newKey, openServers, type Server } from "../helpers/server.js";
 import { connect, directory } from "../helpers/store.js";
 
@@ -34,7 +34,7 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
         `GRANT ALL ON public.work TO ${role}`,
         `GRANT ${role} TO CURRENT_USER`,
       );
-      const provider = opened(inside(server.database.url, database.name), { strategy });
+      const provider = openProvider(inside(server.database.url, database.name), { strategy });
       await provider.createSchema();
       await database.query(
         schema("postgres", undefined, strategy, "tenant"),
@@ -131,7 +131,7 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
   test("a knex whose search path leads elsewhere is rejected before any work in the transaction", async () => {
     const database = await freshDatabase(server);
     await database.query("CREATE SCHEMA tenant");
-    const locks = await locksOf(opened(database.url));
+    const locks = await locksOf(openProvider(database.url));
     const key = newKey();
     const lock = await locks.acquire(key);
     const knex = application(database.url, { searchPath: ["tenant"] });
@@ -159,7 +159,7 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
   test("the lock is not looked up in another role's personal schema", async () => {
     const role = await newRole(server);
     const database = await freshDatabase(server);
-    const locks = await locksOf(opened(database.url));
+    const locks = await locksOf(openProvider(database.url));
     const key = newKey();
     const lock = await locks.acquire(key);
     await database.query(
@@ -236,8 +236,8 @@ describe.each(servers.filter((server) => !server.postgres))("in a transaction on
     "after USE, strategy %s still takes the provider's lock",
     async (strategy) => {
       const [app, tenant] = [await freshDatabase(server), await freshDatabase(server)];
-      await opened(tenant.url, { strategy }).createSchema();
-      const locks = await locksOf(opened(app.url, { strategy }));
+      await openProvider(tenant.url, { strategy }).createSchema();
+      const locks = await locksOf(openProvider(app.url, { strategy }));
       const knex = application(app.url, { pool: { min: 0, max: 1 } });
       const key = newKey();
       const lock = await locks.acquire(key);

@@ -1,7 +1,7 @@
 import { until } from "@dlock/testbed/kit";
 import { describe, expect, test } from "vitest";
 import { keyColumn, newKey, newTable, openServers, provide } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 describe.each(await openServers("mariadb", "mysql"))("on $name", (server) => {
   const { database } = server;
@@ -14,7 +14,7 @@ describe.each(await openServers("mariadb", "mysql"))("on $name", (server) => {
     const reader = claim(provider, key, 60_000, { mode: "shared" });
     // The first statement writes the row. The second, which makes the claim a holder, waits for that reply.
     link.delay(200, "replies");
-    const attempt = ask(reader);
+    const attempt = tryAcquire(reader);
     await until(async () => (await rows()).length === 1);
     const released = reader.release();
     link.heal();
@@ -30,11 +30,11 @@ describe.each(await openServers("mariadb", "mysql"))("on $name", (server) => {
     const [reader, writer] = [claim(provider, key, 60_000, { mode: "shared" }), claim(provider, key)];
     const lockWaitTimeout = "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1205";
     await database.query(`CREATE TRIGGER ${table}_busy BEFORE UPDATE ON ${table} FOR EACH ROW ${lockWaitTimeout}`);
-    await expect(ask(reader)).rejects.toMatchObject({ retryable: true, noEffect: true });
+    await expect(tryAcquire(reader)).rejects.toMatchObject({ retryable: true, noEffect: true });
     expect(await rows()).toHaveLength(1);
     await database.query(`DROP TRIGGER ${table}_busy`);
-    expect(await ask(writer)).toBeDefined();
-    expect(await ask(reader)).toBeUndefined();
+    expect(await tryAcquire(writer)).toBeDefined();
+    expect(await tryAcquire(reader)).toBeUndefined();
     await reader.release();
     expect(await rows()).toEqual([]);
   });

@@ -16,7 +16,7 @@ import {
 import { startPooler } from "../helpers/pooler.js";
 import { application, micros, newKey, newTable, provide } from "../helpers/server.js";
 import type { ServerName } from "../helpers/shared-database.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 const ttl = 60_000;
 /** The servers that are selected. */
@@ -63,9 +63,11 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
       claim(one, gone),
     ];
     const permits = [1, 2].map(() => claim(one, counted, ttl, { limit: 2 }));
-    const last = (await ask(before)) ?? 0n;
+    const last = (await tryAcquire(before)) ?? 0n;
     await before.release();
-    await Promise.all([holder, reader, ...permits].map(async (each) => expect(await ask(each)).toBeTypeOf("bigint")));
+    await Promise.all(
+      [holder, reader, ...permits].map(async (each) => expect(await tryAcquire(each)).toBeTypeOf("bigint")),
+    );
 
     const [fresh, again, thief] = [claim(other, free, ttl), claim(other, gone, ttl), claim(other, held, ttl)];
     const [second, writer, third] = [
@@ -75,7 +77,7 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
     ];
     const answers: Promise<unknown>[] = [];
     const resumedAt = await acrossChange(database, change, [enter(table), leave], () => {
-      answers.push(...[fresh, again, thief, second, writer, third].map((each) => ask(each)));
+      answers.push(...[fresh, again, thief, second, writer, third].map((each) => tryAcquire(each)));
       answers.push(...[holder, reader, ...permits].map((each) => each.renew(ttl)));
     });
     const [token, next, stolen, joined, written, admitted, ...renewed] = await Promise.all(answers);
@@ -95,10 +97,10 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
     // Every holder keeps its lock and still excludes other claims.
     const holders = [fresh, again, holder, reader, second, ...permits];
     for (const each of holders) expect(await each.renew(ttl)).toBe(true);
-    for (const key of [free, gone, held, read]) expect(await ask(claim(other, key))).toBeUndefined();
-    expect(await ask(claim(other, counted, ttl, { limit: 2 }))).toBeUndefined();
+    for (const key of [free, gone, held, read]) expect(await tryAcquire(claim(other, key))).toBeUndefined();
+    expect(await tryAcquire(claim(other, counted, ttl, { limit: 2 }))).toBeUndefined();
     await again.release();
-    expect(await ask(claim(one, gone, ttl))).toBeGreaterThan(next as bigint);
+    expect(await tryAcquire(claim(one, gone, ttl))).toBeGreaterThan(next as bigint);
   });
 
   moving.each(everyChange)("%s while a renewal waits for a row that a transaction has locked", async (change) => {
@@ -106,7 +108,7 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
     await setBefore(database, change, 5_000);
     const provider = provide(database.url, { table });
     const holder = claim(provider, key, ttl);
-    const token = await ask(holder);
+    const token = await tryAcquire(holder);
     let renewing = Promise.resolve(false);
     const lock = `SELECT * FROM ${table} WHERE \`key\` = '${key}' FOR UPDATE`;
     const trx = await application(database.url).transaction();
@@ -118,8 +120,8 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
     expect(await renewing).toBe(true);
     expect(await endOf(table, key)).toBeGreaterThan(resumedAt + ttl - 1);
     expect(await endOf(table, key)).toBeLessThanOrEqual((await timeOf(database)) + ttl);
-    expect(await ask(claim(provider, key))).toBeUndefined();
-    expect(await ask(holder)).toBe(token);
+    expect(await tryAcquire(claim(provider, key))).toBeUndefined();
+    expect(await tryAcquire(holder)).toBe(token);
   });
 
   moving.each(everyChange)("%s while short holds are renewed and waited for", async (change) => {
@@ -129,12 +131,12 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
     const locks = await createLocks(provider, { ttl: 900 });
     onTestFinished(() => locks.close());
     const keeping = await locks.acquire(kept);
-    const abandoned = (await ask(claim(provider, dead, 3_000))) ?? 0n;
+    const abandoned = (await tryAcquire(claim(provider, dead, 3_000))) ?? 0n;
     const since = performance.now();
     const taken = await locks.acquire(dead, { waitTimeout: 10_000 });
     expect(performance.now() - since).toBeGreaterThan(2_500);
     expect(taken.fencingToken).toBeGreaterThan(abandoned);
-    expect(await ask(claim(provider, kept))).toBeUndefined();
+    expect(await tryAcquire(claim(provider, kept))).toBeUndefined();
     await sleep(1_000);
     expect([keeping.signal.aborted, taken.signal.aborted]).toEqual([false, false]);
   });
@@ -151,17 +153,17 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
       await provider.createSchema();
       const [one, two] = [claim(provider, key, 5_000), claim(provider, key, 5_000)];
       const held = claim(provider, newKey(), 5_000);
-      await ask(held);
+      await tryAcquire(held);
       let asked: Promise<bigint | undefined> = Promise.resolve(undefined);
       const resumedAt = await acrossChange(database, change, [`LOCK TABLES ${table} READ`, "UNLOCK TABLES"], () => {
-        asked = ask(one);
+        asked = tryAcquire(one);
       });
       const token = (await asked) ?? 0n;
       expect(Number(token) / 1_000).toBeGreaterThan(resumedAt - 1);
       expect(Number(token) / 1_000).toBeLessThanOrEqual(await timeOf(database));
-      expect(await ask(two)).toBeUndefined();
+      expect(await tryAcquire(two)).toBeUndefined();
       await one.release();
-      expect(await ask(two)).toBeGreaterThan(token);
+      expect(await tryAcquire(two)).toBeGreaterThan(token);
     },
   );
 
@@ -181,24 +183,24 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
 
   moving("a free lock is granted at once after the clock was set far ahead", async () => {
     const provider = provide(database.url, { table: newTable() });
-    await ask(claim(provider, newKey()));
+    await tryAcquire(claim(provider, newKey()));
     database.server.clock?.move(60 * 60 * 1_000);
-    expect(await ask(claim(provider, newKey()), 500)).toBeTypeOf("bigint");
+    expect(await tryAcquire(claim(provider, newKey()), 500)).toBeTypeOf("bigint");
   });
 
   test("behind a pooler, a delayed statement also reads the clock when it resumes", async () => {
     const [key, table] = [newKey(), newTable()];
     const provider = provide(await startPooler(database), { table, connections: 1 });
     const [before, next] = [claim(provider, key), claim(provider, key, ttl)];
-    await ask(before);
+    await tryAcquire(before);
     await before.release();
     const again = claim(provider, key);
-    await ask(again);
+    await tryAcquire(again);
     await again.release();
     const { enter, leave } = obstacles["a table that is locked"];
     let answer: Promise<unknown> | undefined;
     const resumedAt = await acrossChange(database, undefined, [enter(table), leave], () => {
-      answer = ask(next);
+      answer = tryAcquire(next);
     });
     await answer;
     expect(await endOf(table, key)).toBeGreaterThan(resumedAt - 1 + ttl);
@@ -208,27 +210,27 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
     const [key, table] = [newKey(), newTable()];
     const provider = provide(database.url, { table });
     const holder = claim(provider, key, ttl);
-    const token = await ask(holder);
+    const token = await tryAcquire(holder);
     onTestFinished(async () => void (await database.query("SET GLOBAL time_zone = 'SYSTEM'")));
     for (const zone of ["+13:00", "-12:00", "SYSTEM"]) {
       await database.query(`SET GLOBAL time_zone = '${zone}'`);
       for (const url of [database.url, await startPooler(database)]) {
         const newcomer = provide(url, { table });
-        expect(await ask(claim(newcomer, key))).toBeUndefined();
+        expect(await tryAcquire(claim(newcomer, key))).toBeUndefined();
         const other = claim(newcomer, newKey(), ttl);
-        expect(Number(await ask(other)) / 1_000 - (await timeOf(database))).toBeLessThanOrEqual(0);
+        expect(Number(await tryAcquire(other)) / 1_000 - (await timeOf(database))).toBeLessThanOrEqual(0);
         expect(await other.renew(ttl)).toBe(true);
       }
       expect(await holder.renew(ttl)).toBe(true);
     }
-    expect(await ask(holder)).toBe(token);
+    expect(await tryAcquire(holder)).toBe(token);
   });
 
   test("the application's knex has frozen its session clock a month ahead and in another zone", async () => {
     const [key, table] = [newKey(), newTable()];
     const provider = provide(database.url, { table });
     const holder = claim(provider, key, ttl);
-    const token = (await ask(holder)) ?? 0n;
+    const token = (await tryAcquire(holder)) ?? 0n;
     // Make the row a day old, so that the sweep considers it.
     await database.query(`UPDATE ${table} SET day = day - 5`);
     const externalProvider = sqlProvider(stopped(database.url), { table });
@@ -237,11 +239,11 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
     await database.query(`INSERT INTO ${table} VALUES ('old', '', '', 1, 0, 1)`);
     await externalProvider.connect();
     await expect.poll(() => database.query(`SELECT 1 FROM ${table} WHERE day = 1`)).toEqual([]);
-    expect(await ask(claim(externalProvider, key))).toBeUndefined();
+    expect(await tryAcquire(claim(externalProvider, key))).toBeUndefined();
     expect(await holder.renew(ttl)).toBe(true);
     const other = claim(externalProvider, newKey(), ttl);
-    expect(Number(await ask(other)) / 1_000 - (await timeOf(database))).toBeLessThanOrEqual(0);
-    expect(await ask(holder)).toBe(token);
+    expect(Number(await tryAcquire(other)) / 1_000 - (await timeOf(database))).toBeLessThanOrEqual(0);
+    expect(await tryAcquire(holder)).toBe(token);
   });
 
   test.each(["version", "for-update"] as const)(
@@ -251,7 +253,7 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
       const provider = sqlProvider({ url: database.url }, { table, strategy });
       onTestFinished(() => provider.close());
       const before = claim(provider, key, 5_000);
-      const token = (await ask(before)) ?? 0n;
+      const token = (await tryAcquire(before)) ?? 0n;
       const knex = application(database.url);
       for (const time of ["1", "UNIX_TIMESTAMP('2037-07-01')"]) {
         const trx = await knex.transaction();
@@ -263,9 +265,9 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
         }
         await lockInTransaction(trx, key, { strategy, table });
         const rival = claim(provider, key, 5_000);
-        expect(await ask(rival)).toBeUndefined();
+        expect(await tryAcquire(rival)).toBeUndefined();
         await trx.commit();
-        expect(await ask(rival)).toBeGreaterThan(token);
+        expect(await tryAcquire(rival)).toBeGreaterThan(token);
         await rival.release();
       }
     },
@@ -278,10 +280,10 @@ describe.each(frozen)("$name whose clock stands still during a statement", ({ da
     await setBefore(database, change, 5_000);
     const provider = provide(database.url, { table, connections: 8 });
     const [holder, fresh] = [claim(provider, held, ttl), claim(provider, free, ttl)];
-    const token = await ask(holder);
+    const token = await tryAcquire(holder);
     let answers: Promise<unknown>[] = [];
     const resumedAt = await acrossChange(database, change, [`LOCK TABLES ${table} READ`, "UNLOCK TABLES"], () => {
-      answers = [holder.renew(ttl), ask(claim(provider, held)), ask(fresh)];
+      answers = [holder.renew(ttl), tryAcquire(claim(provider, held)), tryAcquire(fresh)];
     });
     expect(await Promise.all(answers)).toEqual([true, undefined, expect.any(BigInt)]);
     // Counted from the start of the statement, hence from after it was sent.
@@ -290,16 +292,16 @@ describe.each(frozen)("$name whose clock stands still during a statement", ({ da
       expect(Number(expires) / 1_000).toBeGreaterThan(resumedAt - 700 + ttl);
       expect(Number(expires) / 1_000).toBeLessThanOrEqual((await timeOf(database)) + ttl);
     }
-    expect(await ask(holder)).toBe(token);
+    expect(await tryAcquire(holder)).toBe(token);
   });
 
   test("the application's knex has frozen the clock permanently", async () => {
     const [key, table] = [newKey(), newTable()];
     const holder = claim(provide(database.url, { table }), key, ttl);
-    await ask(holder);
+    await tryAcquire(holder);
     const externalProvider = sqlProvider(stopped(database.url), { table });
     onTestFinished(() => externalProvider.close());
-    expect(await ask(claim(externalProvider, key))).toBeUndefined();
+    expect(await tryAcquire(claim(externalProvider, key))).toBeUndefined();
     expect(await holder.renew(ttl)).toBe(true);
   });
 });
@@ -311,7 +313,7 @@ describe.each(postgres)("$name in a zone with summer time", ({ database }) => {
     await setBefore(database, change, 5_000);
     const provider = provide(database.url, { table });
     const holder = claim(provider, held, ttl);
-    const token = await ask(holder);
+    const token = await tryAcquire(holder);
     await setBefore(database, change, 250);
     const trx = await application(database.url).transaction();
     await trx(table).where({ key: held }).forUpdate();
@@ -323,8 +325,8 @@ describe.each(postgres)("$name in a zone with summer time", ({ database }) => {
     const left = Number(row?.["expires"]) / 1_000 - (await timeOf(database));
     expect(left).toBeGreaterThan(ttl - 1_000);
     expect(left).toBeLessThanOrEqual(ttl);
-    expect(await ask(claim(provider, held))).toBeUndefined();
-    expect(await ask(holder)).toBe(token);
+    expect(await tryAcquire(claim(provider, held))).toBeUndefined();
+    expect(await tryAcquire(holder)).toBe(token);
   });
 });
 
@@ -345,9 +347,9 @@ describe.each([...servers, ...postgres])("$name whose clock was an hour ahead", 
     database.server.clock?.move(hour);
     const [doomed, living] = [provide(database.url, { table }), provide(database.url, { table })];
     const reader = claim(living, key, ttl, { mode: "shared" });
-    expect(await ask(reader)).toBeTypeOf("bigint");
+    expect(await tryAcquire(reader)).toBeTypeOf("bigint");
     const writer = claim(doomed, key, ttl);
-    expect(await ask(writer)).toBeUndefined();
+    expect(await tryAcquire(writer)).toBeUndefined();
     const over = new AbortController();
     const waiting = writer.waitTurn?.(over.signal).catch(() => {});
     await until(async () => (await rows(table)).includes("writer"));
@@ -365,7 +367,7 @@ describe.each([...servers, ...postgres])("$name whose clock was an hour ahead", 
     database.server.clock?.move(-hour);
     expect(await rows(table)).toEqual(["writer"]);
     const newcomer = claim(provide(database.url, { table }), key, ttl, { mode: "shared", join: false });
-    expect(await ask(newcomer)).toBeTypeOf("bigint");
+    expect(await tryAcquire(newcomer)).toBeTypeOf("bigint");
     expect(await rows(table)).toEqual(["shared"]);
     await newcomer.release();
     expect(await rows(table)).toEqual([]);
@@ -379,7 +381,7 @@ describe.each([...servers, ...postgres])("$name whose clock was an hour ahead", 
     const provider = provide(database.url, { table });
     for (let index = 0; index < 32; index++) {
       const other = claim(provider, newKey(), ttl, { limit: 2 });
-      expect(await ask(other)).toBeTypeOf("bigint");
+      expect(await tryAcquire(other)).toBeTypeOf("bigint");
       await other.release();
     }
     await expect.poll(() => rows(table)).toEqual([]);
@@ -391,21 +393,21 @@ describe.each([...servers, ...postgres])("$name whose clock was an hour ahead", 
     database.server.clock?.move(-hour);
     const [one, other] = [provide(database.url, { table }), provide(database.url, { table })];
     expect((await one.inspect(key)).holders).toHaveLength(1);
-    expect(await ask(claim(one, key))).toBeUndefined();
+    expect(await tryAcquire(claim(one, key))).toBeUndefined();
     const writer = claim(one, key, ttl);
-    expect(await ask(writer)).toBeUndefined();
+    expect(await tryAcquire(writer)).toBeUndefined();
     const over = new AbortController();
     const waiting = writer.waitTurn?.(over.signal);
     await until(async () => (await rows(table)).filter((group) => group === "writer").length === 2);
     const late = claim(other, key, ttl, { mode: "shared", join: false });
-    expect(await ask(late)).toBeUndefined();
+    expect(await tryAcquire(late)).toBeUndefined();
     expect(await rows(table)).toHaveLength(2);
     await reader.release();
     await waiting;
-    expect(await ask(writer)).toBeTypeOf("bigint");
+    expect(await tryAcquire(writer)).toBeTypeOf("bigint");
     over.abort();
     await writer.release();
-    expect(await ask(late)).toBeTypeOf("bigint");
+    expect(await tryAcquire(late)).toBeTypeOf("bigint");
   });
 });
 

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { LockBackendError } from "@dlock/core";
 import { isSelected, startMariadb, startMysql } from "@dlock/testbed";
-import { sleep, soon } from "@dlock/testbed/kit";
+import { deadlineIn, sleep } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { ServerDatabase } from "../../src/client/database/server-database.js";
 import type { Bindings, Database, Reply } from "../../src/families/contract/database.js";
@@ -55,7 +55,11 @@ describe.each(backends)("on $name", ({ name, url, isFrozen = false }) => {
     const prototype: Database = (url === undefined ? SqliteDatabase : ServerDatabase).prototype;
     const query: Database["query"] = Reflect.get(prototype, "query");
     const spy = vi.spyOn(prototype, "query").mockImplementation(function (this: Database, sql, bindings) {
-      const statement = { sql, bindings, deliver: () => query.call(this, sql, bindings, { deadline: soon(minute) }) };
+      const statement = {
+        sql,
+        bindings,
+        deliver: () => query.call(this, sql, bindings, { deadline: deadlineIn(minute) }),
+      };
       sent.push(statement);
       const due = trap;
       if (!due?.matches(statement)) return statement.deliver();

@@ -1,11 +1,11 @@
 import { acquireById, extendById, releaseById } from "@dlock/core/recipes";
 import { isSelected, startMariadb, startMysql } from "@dlock/testbed";
-import { sleep, soon, until } from "@dlock/testbed/kit";
+import { deadlineIn, sleep, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { locksOf } from "../helpers/fresh-database.js";
 import { startPooler } from "../helpers/pooler.js";
 import { application, micros, newKey, newTable, openServers, provide } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 const servers = (await openServers("postgres", "mariadb", "mysql")).map((server) => ({ ...server, clock: "running" }));
 for (const name of (["mariadb", "mysql"] as const).filter((one) => isSelected(one))) {
@@ -29,8 +29,8 @@ describe.each(servers)("on $name, whose clock is $clock during a statement", (se
     // Behind a pooler, a MySQL session has the server's time zone and lock timeout, and is never killed.
     const provider = provide(postgres ? link.url : await startPooler(database), { table });
     const holder = claim(provider, key);
-    await ask(holder);
-    expect(await holder.transfer?.({ ...lease, toTicket: "id" }, soon(10_000))).toBeTypeOf("bigint");
+    await tryAcquire(holder);
+    expect(await holder.transfer?.({ ...lease, toTicket: "id" }, deadlineIn(10_000))).toBeTypeOf("bigint");
     const running = () =>
       database.query(
         postgres
@@ -42,7 +42,7 @@ describe.each(servers)("on $name, whose clock is $clock during a statement", (se
     const trx = await application(database.url).transaction();
     onTestFinished(async () => void (trx.isCompleted() || (await trx.rollback())));
     await trx.raw(`UPDATE ${table} SET owner = 'stalling' WHERE claim = 'ticket/id'`);
-    const deadline = soon(600);
+    const deadline = deadlineIn(600);
     const outcome = claim(provider, key)
       .transfer?.({ ...lease, fromTicket: "id" }, deadline)
       .catch((error: unknown) => error);

@@ -1,12 +1,12 @@
 import { Socket } from "node:net";
 import { createLocks } from "@dlock/core";
 import { type SqlOptions, sqlProvider } from "@dlock/sql";
-import { until, win } from "@dlock/testbed/kit";
+import { acquireClaim, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { as } from "../helpers/fresh-database.js";
 import { servedOrder } from "../helpers/order.js";
 import { keyColumn, micros, newKey, newTable, openServers, provide } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (server) => {
   const { database, postgres } = server;
@@ -24,8 +24,8 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
   /** Sets up a held lease, and a queued claim that never polls again. */
   async function withSilentWaiter(key: string) {
     const [holder, silent] = [claim(open(), key), claim(open(), key)];
-    await ask(holder);
-    await ask(silent);
+    await tryAcquire(holder);
+    await tryAcquire(silent);
     const stop = new AbortController();
     const turn = silent.waitTurn!(stop.signal);
     await until(async () => (await waiting(key)) === 1);
@@ -47,7 +47,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
   test.runIf(postgres)("a notified waiter unsubscribes in a fast queue, and subscribes for a long hold", async () => {
     const key = newKey();
     const [holder, waiter] = [claim(open({ notify: true }), key), claim(open({ notify: true }), key)];
-    await ask(holder);
+    await tryAcquire(holder);
     const ends = `${micros(server)} + 19000000`;
     const ahead = Array.from({ length: 4 }, (_, at) => `('${key}', 'ahead ${at}', 'place', '', ${at + 1}, ${ends})`);
     await database.query(`INSERT INTO ${table}_holders VALUES ${ahead.join(", ")}`);
@@ -58,7 +58,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
       write.mock.calls
         .flatMap(([data]) => new RegExp(`(?:UN)?LISTEN(?= "${table}")`).exec(String(data))?.[0] ?? [])
         .filter((command, at, all) => command !== all[at - 1]);
-    const winning = win(waiter, 30_000);
+    const winning = acquireClaim(waiter, 30_000);
     await until(async () => (await waiting(key)) === 5 && commands().length > 0);
     expect(commands()).toEqual(["LISTEN"]);
 
@@ -74,8 +74,8 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
   test("a waiter is queued under its key, even if JSON would escape that key", async () => {
     const [key, table] = [`${newKey()} "a" \\ é 🔑`, newTable()];
     const [holder, waiter] = [claim(open({ table }), key), claim(open({ table }), key)];
-    await ask(holder);
-    const winning = win(waiter);
+    await tryAcquire(holder);
+    const winning = acquireClaim(waiter);
     const beside = `SELECT 1 FROM ${table}_holders AS place JOIN ${table} AS lease ON place.${column} = lease.${column}`;
     await until(async () => (await database.query(beside).catch(() => [])).length === 1, 5_000);
     await holder.release();
@@ -86,10 +86,10 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     const key = newKey();
     const { holder } = await withSilentWaiter(key);
     await holder.release();
-    expect(await ask(claim(open(), key))).toBeUndefined();
+    expect(await tryAcquire(claim(open(), key))).toBeUndefined();
     for (const other of [claim(open(), key, 60_000, { join: false }), claim(open({ queue: false }), key)]) {
       await database.query(`UPDATE ${table} SET day = -abs(day) WHERE ${column} = '${key}'`);
-      expect(await ask(other)).toBeDefined();
+      expect(await tryAcquire(other)).toBeDefined();
       await other.release();
     }
   });
@@ -102,7 +102,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     await database.query(`INSERT INTO ${table}_holders VALUES ${dead.join(", ")}`);
     await holder.release();
     const next = claim(open(), key);
-    await win(next, 8_000);
+    await acquireClaim(next, 8_000);
     await next.release();
     expect(await queueEntries(key)).toEqual([]);
   });
@@ -112,7 +112,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     const { holder, silent } = await withSilentWaiter(key);
     const [before] = await queueEntries(key);
     await database.query(`DELETE FROM ${table}_holders WHERE ${column} = '${key}'`);
-    const winning = win(silent);
+    const winning = acquireClaim(silent);
     await until(async () => (await queueEntries(key)).length === 1);
     expect(String((await queueEntries(key))[0]?.["token"])).toBe(String(before?.["token"]));
     await holder.release();
@@ -124,7 +124,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     const { holder, silent } = await withSilentWaiter(key);
     await Promise.all([silent.release(), holder.release()]);
     expect([await queueEntries(key), await isMarked(key)]).toEqual([[], true]);
-    expect(await ask(claim(open(), key))).toBeDefined();
+    expect(await tryAcquire(claim(open(), key))).toBeDefined();
     expect(await isMarked(key)).toBe(false);
   });
 
@@ -135,7 +135,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     await database.query(
       `UPDATE ${table}_holders SET token = token + ${hour}, expires = expires + ${hour} WHERE ${column} = '${key}'`,
     );
-    const winning = win(silent);
+    const winning = acquireClaim(silent);
     const plausibleEntries = `SELECT 1 FROM ${table}_holders WHERE ${column} = '${key}' AND token <= ${micros(server)}`;
     await until(async () => (await database.query(plausibleEntries)).length === 1);
     await holder.release();
@@ -147,8 +147,8 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     for (let round = 0; round < 8; round++) {
       const key = newKey();
       const [holder, waiter] = [claim(first, key), claim(second, key)];
-      await ask(holder);
-      const downgraded = win(waiter).then(() => waiter.downgrade!());
+      await tryAcquire(holder);
+      const downgraded = acquireClaim(waiter).then(() => waiter.downgrade!());
       await until(() => isMarked(key));
       await holder.release();
       expect(await downgraded).toBe(true);
@@ -159,16 +159,16 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
   test("waiters leave the lease of a transaction as it is", async () => {
     const key = newKey();
     const holder = claim(open(), key, 60_000, { owner: "host:1 in a transaction" });
-    await ask(holder);
+    await tryAcquire(holder);
     const provider = open();
-    const winning = win(claim(provider, key));
+    const winning = acquireClaim(claim(provider, key));
     await until(async () => (await queueEntries(key)).length === 1);
     // A provider's polls run one at a time, so the poll for the first key has finished once another key is marked.
     const other = newKey();
-    await ask(claim(open(), other));
+    await tryAcquire(claim(open(), other));
     const stop = new AbortController();
     const waiter = claim(provider, other);
-    await ask(waiter);
+    await tryAcquire(waiter);
     void waiter.waitTurn!(stop.signal);
     await until(() => isMarked(other));
     stop.abort();
@@ -195,24 +195,24 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     expect(await limited().inspect(key)).toMatchObject({ holders: [{}], waiters: [] });
     await expect(limited().inspect(key, { requireWaiters: true })).rejects.toThrow(/denied|GRANT/);
     const waiter = claim(limited(), key);
-    expect(await ask(waiter)).toBeUndefined();
+    expect(await tryAcquire(waiter)).toBeUndefined();
     await waiter.waitTurn!(new AbortController().signal);
-    const winning = win(waiter);
+    const winning = acquireClaim(waiter);
     await holder.release();
     await winning;
     await waiter.release();
     await database.query(`UPDATE ${table} SET day = -abs(day) WHERE ${column} = '${key}'`);
-    expect(await ask(claim(limited(), key))).toBeDefined();
+    expect(await tryAcquire(claim(limited(), key))).toBeDefined();
   });
 
   test("without the holders table, a waiter polls and does not create it", async () => {
     const [own, key] = [newTable(), newKey()];
     const [holder, waiter] = [claim(open({ table: own }), key), claim(open({ table: own }), key)];
-    await ask(holder);
-    await ask(waiter);
+    await tryAcquire(holder);
+    await tryAcquire(waiter);
     await database.query(`DROP TABLE ${own}_holders`);
     await waiter.waitTurn!(new AbortController().signal);
-    const winning = win(waiter);
+    const winning = acquireClaim(waiter);
     await holder.release();
     await winning;
     await expect(database.query(`SELECT 1 FROM ${own}_holders`)).rejects.toThrow(/exist/);

@@ -6,7 +6,7 @@ import { sqlProvider } from "@dlock/sql";
 import { sleep, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { application, keyColumn, newKey, openServers, provide } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 const servers = await openServers("postgres", "mariadb", "mysql");
 
@@ -26,14 +26,14 @@ describe.each(servers)("a forced release on $name", (server) => {
       const key = newKey();
       const others = provide(database.url);
       const holder = claim(others, key, 20_000, { mode });
-      await ask(holder);
+      await tryAcquire(holder);
       const [lease] = await database.query(`SELECT claim FROM dlock_leases WHERE ${keyColumn(server)} = '${key}'`);
       // Only the statement that ends the lease names its claim.
       const done = link.cutAnswer(new RegExp(String(lease?.["claim"])));
       await expect(provider.forceRelease(key)).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
       await done;
       const next = claim(others, key, 20_000);
-      await until(async () => (await ask(next)) !== undefined);
+      await until(async () => (await tryAcquire(next)) !== undefined);
       await sleep(300);
       expect(await (next as LeaseClaim).renew(20_000)).toBe(true);
       expect(await (holder as LeaseClaim).renew(20_000)).toBe(false);
@@ -43,7 +43,7 @@ describe.each(servers)("a forced release on $name", (server) => {
   test("that comes late, behind a row that another claim is about to take, ends only the hold that it saw", async () => {
     const provider = provide(database.url);
     const key = newKey();
-    await ask(claim(provider, key, 20_000));
+    await tryAcquire(claim(provider, key, 20_000));
     const trx = await application(database.url).transaction();
     await trx.raw(`UPDATE dlock_leases SET claim = 'next', version = version + 1 WHERE ${keyColumn(server)} = ?`, [
       key,
@@ -59,12 +59,12 @@ describe.each(servers)("a forced release on $name", (server) => {
     const provider = provide(database.url);
     const key = newKey();
     const holder = claim(provider, key, 20_000) as LeaseClaim;
-    const token = (await ask(holder)) ?? 0n;
+    const token = (await tryAcquire(holder)) ?? 0n;
     expect(await holder.raise?.(token + 1_000n)).toBe(true);
     expect(await provider.forceRelease(key)).toBe(true);
     expect(await holder.renew(20_000)).toBe(false);
     const readers = [1, 2, 3].map(() => claim(provider, key, 20_000, { mode: "shared" }) as LeaseClaim);
-    for (const reader of readers) await until(async () => (await ask(reader)) !== undefined);
+    for (const reader of readers) await until(async () => (await tryAcquire(reader)) !== undefined);
     expect(await provider.forceRelease(key)).toBe(true);
     for (const reader of readers) expect(await reader.renew(20_000)).toBe(false);
     expect(await provider.forceRelease(key)).toBe(false);
@@ -77,8 +77,8 @@ test("a forced release on SQLite ends the hold that it sees, and no other", asyn
   const provider = sqlProvider({ filename: join(folder, "locks.db") });
   onTestFinished(() => provider.close());
   const [first, second] = [claim(provider, "k", 20_000), claim(provider, "k", 20_000)];
-  await ask(first);
+  await tryAcquire(first);
   expect(await Promise.all([provider.forceRelease("k"), provider.forceRelease("k")])).toContain(true);
-  await ask(second);
+  await tryAcquire(second);
   expect(await (second as LeaseClaim).renew(20_000)).toBe(true);
 });

@@ -3,7 +3,7 @@ import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockConfigError } from "@dlock/core";
 import { sqlProvider } from "@dlock/sql";
 import { isSelected, startPgbouncer } from "@dlock/testbed";
-import { assertFasterThan, paced, sleep, soon, staysPending, until } from "@dlock/testbed/kit";
+import { assertFasterThan, deadlineIn, paced, sleep, staysPending, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import {
   application,
@@ -15,7 +15,7 @@ import {
   provide,
   type Server,
 } from "../helpers/server.js";
-import { ask, claim } from "../helpers/store.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 const servers = await openServers("postgres", "mariadb", "mysql");
 
@@ -35,9 +35,9 @@ describe.each(servers)("strategy version on $name", (server) => {
     const provider = provide(database.url);
     const key = newKey();
     const holder = claim(provider, key, 1_000);
-    const token = await ask(holder);
+    const token = await tryAcquire(holder);
     await sleep(300);
-    expect(await ask(holder)).toBe(token);
+    expect(await tryAcquire(holder)).toBe(token);
     const seen = (await provider.inspect(key)).holders[0];
     expect(seen?.expiresIn).toBeGreaterThan(800);
     expect(seen?.expiresIn).toBeLessThanOrEqual(1_000);
@@ -46,10 +46,10 @@ describe.each(servers)("strategy version on $name", (server) => {
 
   test("an attempt after the lease has expired starts a new hold with a higher token", async () => {
     const holder = claim(provide(database.url), newKey(), 50);
-    const first = await ask(holder);
+    const first = await tryAcquire(holder);
     await sleep(80);
     expect(await holder.renew(1_000)).toBe(false);
-    expect(await ask(holder)).toBeGreaterThan(first ?? 0n);
+    expect(await tryAcquire(holder)).toBeGreaterThan(first ?? 0n);
   });
 
   test("after a downgrade's reply is lost, the hold continues in either mode, and a retry completes the downgrade", async () => {
@@ -58,10 +58,10 @@ describe.each(servers)("strategy version on $name", (server) => {
     const key = newKey();
     const provider = provide(link.url);
     const first = claim(provider, newKey());
-    await ask(first);
+    await tryAcquire(first);
     await first.downgrade?.();
     const holder = claim(provider, key, 20_000);
-    const token = await ask(holder);
+    const token = await tryAcquire(holder);
     link.dropReplies();
     await expect(holder.downgrade?.()).rejects.toMatchObject({ retryable: true });
     link.cut();
@@ -69,21 +69,21 @@ describe.each(servers)("strategy version on $name", (server) => {
     expect(await holder.renew(20_000)).toBe(true);
     const reader = claim(provide(database.url), key, 20_000, { mode: "shared" });
     // On the other servers, the lost reply belonged to the first of two statements.
-    expect((await ask(reader)) !== undefined).toBe(postgres);
+    expect((await tryAcquire(reader)) !== undefined).toBe(postgres);
     expect(await holder.downgrade?.()).toBe(true);
-    expect(await ask(holder)).toBe(token);
-    expect(await ask(reader)).toBeTypeOf("bigint");
+    expect(await tryAcquire(holder)).toBe(token);
+    expect(await tryAcquire(reader)).toBeTypeOf("bigint");
     await Promise.all([holder.release(), reader.release()]);
-    expect(await ask(claim(provide(database.url), key))).toBeTypeOf("bigint");
+    expect(await tryAcquire(claim(provide(database.url), key))).toBeTypeOf("bigint");
   });
 
   test("a claim that only waited writes nothing when it is released", async () => {
     const provider = provide(database.url);
     const key = newKey();
     const holder = claim(provider, key);
-    await ask(holder);
+    await tryAcquire(holder);
     const waiter = claim(provider, key);
-    expect(await ask(waiter)).toBeUndefined();
+    expect(await tryAcquire(waiter)).toBeUndefined();
     await lockRow(server, key);
     const watch = new Stopwatch();
     await waiter.release();
@@ -123,8 +123,8 @@ describe.each(servers)("strategy version on $name", (server) => {
     );
     const random = randomBytes(511).toString("hex");
     keys.push(`${random}1`, `${random}2`, `${random}12`);
-    for (const key of keys) expect(await ask(claim(provider, key))).toBeTypeOf("bigint");
-    for (const key of keys) expect(await ask(claim(provider, key))).toBeUndefined();
+    for (const key of keys) expect(await tryAcquire(claim(provider, key))).toBeTypeOf("bigint");
+    for (const key of keys) expect(await tryAcquire(claim(provider, key))).toBeUndefined();
     for (const key of keys) expect(await provider.forceRelease(key)).toBe(true);
     expect(() => claim(provider, `${random}123`)).toThrow(/^key: .* at most 1024 bytes/);
   });
@@ -133,14 +133,14 @@ describe.each(servers)("strategy version on $name", (server) => {
     const provider = provide(database.url);
     const key = newKey();
     const holder = claim(provider, key);
-    await ask(holder);
+    await tryAcquire(holder);
     await holder.release();
     for (const ahead of [2n ** 53n + 2n, 2n ** 60n]) {
       await database.query(`UPDATE dlock_leases SET version = ${ahead} WHERE ${keyColumn(server)} = '${key}'`);
       const next = claim(provider, key);
-      expect(await ask(next)).toBe(ahead + 1n);
+      expect(await tryAcquire(next)).toBe(ahead + 1n);
       expect((await provider.inspect(key)).holders[0]?.fencingToken).toBe(ahead + 1n);
-      expect(await ask(next)).toBe(ahead + 1n);
+      expect(await tryAcquire(next)).toBe(ahead + 1n);
       await next.release();
     }
   });
@@ -149,38 +149,38 @@ describe.each(servers)("strategy version on $name", (server) => {
     const provider = provide(database.url);
     const key = newKey();
     const holder = claim(provider, key);
-    const token = (await ask(holder)) ?? 0n;
+    const token = (await tryAcquire(holder)) ?? 0n;
     for (const floor of [2n ** 60n, 2n ** 59n]) {
       expect(await holder.raise?.(floor)).toBe(true);
-      expect(await ask(holder)).toBe(token);
+      expect(await tryAcquire(holder)).toBe(token);
     }
     await holder.release();
     expect(await holder.raise?.(2n ** 61n)).toBe(false);
-    expect(await ask(claim(provider, key))).toBe(2n ** 60n + 1n);
+    expect(await tryAcquire(claim(provider, key))).toBe(2n ** 60n + 1n);
   });
 
   test("a row that a transaction has locked is not free, and waiters poll it instead of blocking on the server", async () => {
     const provider = provide(database.url);
     const key = newKey();
     const holder = claim(provider, key, 100);
-    await ask(holder);
+    await tryAcquire(holder);
     const end = await lockRow(server, key);
     await sleep(150);
     const watch = new Stopwatch();
-    expect(await ask(claim(provider, key))).toBeUndefined();
+    expect(await tryAcquire(claim(provider, key))).toBeUndefined();
     assertFasterThan(await watch.elapsed(), 800);
     const waiter = claim(provider, key);
     const aborter = new AbortController();
     let turns = 0;
     setTimeout(() => aborter.abort(), 1_000);
     while (!aborter.signal.aborted) {
-      expect(await ask(waiter)).toBeUndefined();
+      expect(await tryAcquire(waiter)).toBeUndefined();
       await waiter.waitTurn?.(aborter.signal);
       turns++;
     }
     expect(turns).toBeLessThan(40);
     await end();
-    expect(await ask(waiter)).toBeTypeOf("bigint");
+    expect(await tryAcquire(waiter)).toBeTypeOf("bigint");
   });
 
   test("a row that a transaction inserted and has yet to commit is not free", async () => {
@@ -192,7 +192,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     const columns = `${keyColumn(server)}, claim, owner, version, expires, day`;
     await trx.raw(`INSERT INTO dlock_leases (${columns}) VALUES (?, '', '', 1, 0, 0)`, [key]);
     const watch = new Stopwatch();
-    expect(await ask(claim(provider, key))).toBeUndefined();
+    expect(await tryAcquire(claim(provider, key))).toBeUndefined();
     assertFasterThan(await watch.elapsed(), 2_500);
   });
 
@@ -202,7 +202,7 @@ describe.each(servers)("strategy version on $name", (server) => {
       const provider = provide(database.url);
       const key = newKey();
       const dead = claim(provider, key, 50);
-      await ask(dead);
+      await tryAcquire(dead);
       const end = await lockRow(server, key);
       const unlocked = sleep(pace * 900).then(async () => {
         const unlockedAt = performance.now();
@@ -221,10 +221,10 @@ describe.each(servers)("strategy version on $name", (server) => {
   test("a holder that retries while its row is locked gets its token later or an error, but never a refusal", async () => {
     const [provider, key] = [provide(database.url), newKey()];
     const holder = claim(provider, key, 60_000);
-    const token = await ask(holder);
+    const token = await tryAcquire(holder);
     const end = await lockRow(server, key);
-    await expect(holder.tryAcquire(soon(200))).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
-    const again = ask(holder);
+    await expect(holder.tryAcquire(deadlineIn(200))).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
+    const again = tryAcquire(holder);
     expect(await staysPending(again, 100)).toBe(true);
     await end();
     expect(await again).toBe(token);
@@ -234,7 +234,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     const provider = provide(database.url);
     const key = newKey();
     const holder = claim(provider, key, 60_000);
-    await ask(holder);
+    await tryAcquire(holder);
     await lockRow(server, key);
     const watch = new Stopwatch();
     await expect(holder.renew(900)).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
@@ -266,7 +266,7 @@ describe.each(servers)("strategy version on $name", (server) => {
         const providers = Array.from({ length: 8 }, () => sqlProvider({ url }, { table, connections: 2 }));
         const tokens = await Promise.all(
           Array.from({ length: 10 }, (_, index) =>
-            Promise.all(providers.map((provider) => ask(claim(provider, `fresh ${index}`), 60_000))),
+            Promise.all(providers.map((provider) => tryAcquire(claim(provider, `fresh ${index}`), 60_000))),
           ),
         );
         for (const one of tokens) expect(one.filter((token) => token !== undefined)).toHaveLength(1);
@@ -310,7 +310,7 @@ describe.each(servers)("strategy version on $name", (server) => {
 
   test("a thousand waiters for one key cost one connection", async () => {
     const holder = claim(provide(database.url), "the one key");
-    await ask(holder);
+    await tryAcquire(holder);
     const before = (await database.sessions()).length;
     const provider = provide(database.url);
     await using locks = await createLocks(provider);
@@ -386,7 +386,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     if (rows[0]) await insert(rows[0]);
     for (let release = 0; release < 100; release++) {
       const holder = claim(provider, "recent");
-      await ask(holder);
+      await tryAcquire(holder);
       await holder.release();
     }
     await expect.poll(keys, { timeout: 10_000 }).toEqual(["", "ahead", "held", "recent"]);
@@ -394,18 +394,18 @@ describe.each(servers)("strategy version on $name", (server) => {
 
   test("neither the sweep nor an operation on another key waits for a row that a transaction has locked", async () => {
     const table = newTable();
-    await ask(claim(provide(database.url, { table }), "locked"));
+    await tryAcquire(claim(provide(database.url, { table }), "locked"));
     await lockRow(server, "locked", table);
     const watch = new Stopwatch();
     const provider = provide(database.url, { table });
     await provider.connect();
     // Operations on another key do not wait either.
     const other = claim(provider, "other");
-    expect(await ask(other)).toBeTypeOf("bigint");
+    expect(await tryAcquire(other)).toBeTypeOf("bigint");
     expect(await other.renew(1_000)).toBe(true);
     await other.release();
-    expect(await ask(other)).toBeUndefined();
-    expect(await ask(claim(provider, "other"))).toBeTypeOf("bigint");
+    expect(await tryAcquire(other)).toBeUndefined();
+    expect(await tryAcquire(claim(provider, "other"))).toBeTypeOf("bigint");
     assertFasterThan(await watch.elapsed(), 800);
   });
 
@@ -413,10 +413,10 @@ describe.each(servers)("strategy version on $name", (server) => {
     const table = newTable();
     const provider = provide(database.url, { table });
     const holder = claim(provider, "key");
-    const token = await ask(holder);
+    const token = await tryAcquire(holder);
     await database.query(`DROP TABLE ${table}`);
     expect(await holder.renew(1_000)).toBe(false);
-    expect(await ask(claim(provider, "key"))).toBeGreaterThan(token ?? 0n);
+    expect(await tryAcquire(claim(provider, "key"))).toBeGreaterThan(token ?? 0n);
   });
 
   test("a foreign table and a table with another layout are rejected", async () => {
@@ -429,7 +429,11 @@ describe.each(servers)("strategy version on $name", (server) => {
     await provide(database.url, { table: newer }).createSchema();
     await database.query(`UPDATE ${newer} SET version = 2 WHERE ${keyColumn(server)} = ''`);
     const provider = provide(database.url, { table: newer });
-    for (const use of [() => provider.connect(), () => provider.createSchema(), () => ask(claim(provider, "key"))]) {
+    for (const use of [
+      () => provider.connect(),
+      () => provider.createSchema(),
+      () => tryAcquire(claim(provider, "key")),
+    ]) {
       await expect(use()).rejects.toThrow(/supports layout 2/);
     }
   });
@@ -449,13 +453,17 @@ describe.each(servers)("strategy version on $name", (server) => {
   test("close is idempotent, and later calls are rejected", async () => {
     const provider = provide(database.url);
     const key = newKey();
-    await ask(claim(provider, key));
+    await tryAcquire(claim(provider, key));
     const turn = claim(provider, key)
       .waitTurn?.(new AbortController().signal)
       .catch((error: unknown) => error);
     await Promise.all([provider.close(), provider.close()]);
     expect(await turn).toMatchObject({ code: "LOCK_CLOSED" });
-    const late = await Promise.allSettled([ask(claim(provider, key)), provider.inspect(key), provider.connect()]);
+    const late = await Promise.allSettled([
+      tryAcquire(claim(provider, key)),
+      provider.inspect(key),
+      provider.connect(),
+    ]);
     for (const one of late) expect(one).toMatchObject({ status: "rejected", reason: { code: "LOCK_CLOSED" } });
   });
 });

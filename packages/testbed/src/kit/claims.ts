@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { TimingError } from "@dlock/conformance";
 import { isLockError } from "@dlock/core";
 import type { Claim, ClaimRequest } from "@dlock/core/adapter";
-import { sleep, soon } from "./time.js";
+import { deadlineIn, sleep } from "./time.js";
 
 /** Returns a lock name that no other test uses. */
 export function name(): string {
@@ -17,12 +17,12 @@ export function requestFor(key: string, overrides: Partial<ClaimRequest> = {}): 
 }
 
 /** Retries the claim until it holds the lock, and resolves with the fencing token. Rejects after `timeoutMs`. */
-export async function win(claim: Pick<Claim, "tryAcquire" | "waitTurn">, timeoutMs = 30_000): Promise<bigint> {
+export async function acquireClaim(claim: Pick<Claim, "tryAcquire" | "waitTurn">, timeoutMs = 30_000): Promise<bigint> {
   const aborter = new AbortController();
   const timer = setTimeout(() => aborter.abort(), timeoutMs);
   try {
     while (!aborter.signal.aborted) {
-      const token = await claim.tryAcquire(soon());
+      const token = await claim.tryAcquire(deadlineIn());
       if (token !== undefined) return token;
       await (claim.waitTurn ? claim.waitTurn(aborter.signal) : sleep(20));
     }

@@ -24,7 +24,7 @@ export function sleep(ms: number): Promise<void> {
 }
 
 /** Returns a deadline that is `ms` from now. */
-export function soon(ms = 5_000): number {
+export function deadlineIn(ms = 5_000): number {
   return now() + ms;
 }
 

@@ -1,6 +1,6 @@
 import { createServer, type AddressInfo, type Socket } from "node:net";
 import { isSelected, startZooKeeper } from "@dlock/testbed";
-import { assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, assertFasterThan, deadlineIn, name, sleep, took, until } from "@dlock/testbed/kit";
 import { zookeeperProvider } from "@dlock/zookeeper";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { ZooKeeperError } from "../../src/client/protocol/zookeeper-error.js";
@@ -21,8 +21,8 @@ describe.runIf(isSelected("zookeeper"))("releasing and closing", async () => {
     const { claim: other } = open(zookeeper.url);
     const key = name();
     const [mine, next] = [claim(key), other(key)];
-    await win(mine);
-    const served = win(next).then(() => ({ lost: mine.lost.aborted, certainUntil: mine.certainUntil() }));
+    await acquireClaim(mine);
+    const served = acquireClaim(next).then(() => ({ lost: mine.lost.aborted, certainUntil: mine.certainUntil() }));
     await until(async () => (await zookeeper.watches()).size > 0);
     // The reply to `close` arrives long after the servers have granted the lock to the other client.
     way.delay(300);
@@ -33,7 +33,7 @@ describe.runIf(isSelected("zookeeper"))("releasing and closing", async () => {
 
   test("a refused attempt leaves nothing behind, even without a release", async () => {
     const key = name();
-    await win(open(zookeeper.url).claim(key));
+    await acquireClaim(open(zookeeper.url).claim(key));
     const provider = providerOfSource({ url: zookeeper.url });
     onTestFinished(() => provider.close());
     await provider.connect();
@@ -49,7 +49,7 @@ describe.runIf(isSelected("zookeeper"))("releasing and closing", async () => {
     });
     const request = { owner: "b", ttl: 30_000, mode: "exclusive", limit: 1, join: false, key } as const;
     for (let n = 0; n < 20; n++) {
-      expect(await provider.claim({ id: `${n}`, ...request }).tryAcquire(soon())).toBeUndefined();
+      expect(await provider.claim({ id: `${n}`, ...request }).tryAcquire(deadlineIn())).toBeUndefined();
     }
     expect(listeners).toBe(0);
   });
@@ -60,12 +60,12 @@ describe.runIf(isSelected("zookeeper"))("releasing and closing", async () => {
     const key = name();
     const request = { id: "a", owner: "b", ttl: 30_000, mode: "exclusive", limit: 1, join: true, key } as const;
     const [mine, next] = [provider.claim(request), provider.claim(request)];
-    expect(await mine.tryAcquire(soon())).toBeDefined();
+    expect(await mine.tryAcquire(deadlineIn())).toBeDefined();
     const refused = new ZooKeeperError("OTHER", "delete (-127)", { noEffect: true });
     vi.spyOn(Session.prototype, "delete").mockRejectedValueOnce(refused);
     await expect(mine.release()).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
     await mine.release();
-    expect(await next.tryAcquire(soon())).toBeDefined();
+    expect(await next.tryAcquire(deadlineIn())).toBeDefined();
     await next.release();
   });
 });

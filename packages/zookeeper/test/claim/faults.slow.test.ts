@@ -7,7 +7,7 @@ import { migrate } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { leader } from "@dlock/core/recipes";
 import { isSelected, Proxy, startZooKeeper } from "@dlock/testbed";
-import { assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, assertFasterThan, deadlineIn, name, sleep, took, until } from "@dlock/testbed/kit";
 import { zookeeperProvider } from "@dlock/zookeeper";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { listening } from "../forwarder.js";
@@ -33,11 +33,11 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
       await provider.connect();
       const key = name();
       const before = claim(key);
-      await win(before);
+      await acquireClaim(before);
       await before.release();
       const mine = claim(key);
       way.dropReplies();
-      const attempt = mine.tryAcquire(soon(20_000));
+      const attempt = mine.tryAcquire(deadlineIn(20_000));
       await until(async () => (await nodesOf(key)).length === 1);
       way.heal();
       const token = await attempt;
@@ -54,14 +54,14 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
       await provider.connect();
       const key = name();
       const before = claim(key);
-      await win(before);
+      await acquireClaim(before);
       await before.release();
       way.dropReplies();
-      await expect(claim(key).tryAcquire(soon(300))).rejects.toMatchObject({ retryable: true, noEffect: false });
+      await expect(claim(key).tryAcquire(deadlineIn(300))).rejects.toMatchObject({ retryable: true, noEffect: false });
       await until(async () => (await nodesOf(key)).length === 1);
       way.heal();
       await until(async () => (await nodesOf(key)).length === 0);
-      await win(claim(key));
+      await acquireClaim(claim(key));
     });
 
     test("the release of a holder that has not heard of its eviction spares the next holder", async () => {
@@ -70,10 +70,10 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
       const { claim: other, provider } = open(zookeeper.url, { order, sessionTimeout: 20_000 });
       const key = name();
       const mine = claim(key);
-      await win(mine);
+      await acquireClaim(mine);
       way.freeze();
       await provider.forceRelease(key);
-      const fencingToken = await win(other(key));
+      const fencingToken = await acquireClaim(other(key));
       const released = mine.release();
       await sleep(20);
       way.heal();
@@ -87,14 +87,14 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
       const { claim: other } = open(zookeeper.url, { order });
       const key = name();
       const mine = claim(key);
-      await win(mine);
+      await acquireClaim(mine);
       way.dropReplies();
       const released = mine.release();
       const next = other(key);
-      const token = await win(next);
+      const token = await acquireClaim(next);
       way.heal();
       await released;
-      expect(await next.tryAcquire(soon())).toBe(token);
+      expect(await next.tryAcquire(deadlineIn())).toBe(token);
       expect(await nodesOf(key)).toHaveLength(1);
     });
 
@@ -104,15 +104,15 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
       const { claim: other } = open(zookeeper.url, { order });
       const key = name();
       const holder = other(key);
-      await win(holder);
+      await acquireClaim(holder);
       for (let round = 0; round < 5; round++) {
         const mine = claim(name());
         way.truncate();
-        await win(mine);
+        await acquireClaim(mine);
         await mine.release();
       }
       const waiter = claim(key);
-      const served = win(waiter);
+      const served = acquireClaim(waiter);
       await until(async () => (await zookeeper.watches()).size > 0);
       way.truncate();
       await holder.release();
@@ -125,8 +125,8 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
       const { claim, provider } = open(zookeeper.url, { order });
       const key = name();
       const [mine, next] = [claim(key), claim(key)];
-      await win(mine);
-      const served = win(next);
+      await acquireClaim(mine);
+      const served = acquireClaim(next);
       await until(async () => (await zookeeper.watches()).size > 0);
       expect(await provider.forceRelease(key)).toBe(true);
       const token = await served;
@@ -134,7 +134,7 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
       expect(await mine.renew(4_000)).toBe(false);
       expect(await mine.raise(1n)).toBe(false);
       await mine.release();
-      expect(await next.tryAcquire(soon())).toBe(token);
+      expect(await next.tryAcquire(deadlineIn())).toBe(token);
     });
   });
 
@@ -144,9 +144,9 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
       onTestFinished(() => link.close());
       const [ours, others] = [open(link.url), open(zookeeper.url)];
       const key = name();
-      await win(others.claim(key, { mode }));
+      await acquireClaim(others.claim(key, { mode }));
       const next = others.claim(key);
-      const served = win(next);
+      const served = acquireClaim(next);
       await until(async () => (await zookeeper.watches()).size > 0);
       const deletion = Buffer.from([0, 0, 0, 2, 0, 0, 0]).toString("latin1");
       const done = link.cutAnswer(new RegExp(`${deletion}.\\/.*lock-`, "s"));
@@ -155,7 +155,7 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
       const token = await served;
       await sleep(1_000);
       expect(next.lost.aborted).toBe(false);
-      expect(await next.tryAcquire(soon())).toBe(token);
+      expect(await next.tryAcquire(deadlineIn())).toBe(token);
     });
   }
 
@@ -165,9 +165,9 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
     const [slow, others] = [open(link.url, { sessionTimeout: 20_000 }), open(zookeeper.url)];
     await slow.provider.connect();
     const key = name();
-    await win(others.claim(key));
+    await acquireClaim(others.claim(key));
     const next = others.claim(key);
-    const served = win(next);
+    const served = acquireClaim(next);
     await until(async () => (await zookeeper.watches()).size > 0);
     link.delay(400, "replies");
     const late = slow.provider.forceRelease(key);
@@ -177,21 +177,21 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
     expect(await late).toBe(false);
     await sleep(100);
     expect(next.lost.aborted).toBe(false);
-    expect(await next.tryAcquire(soon())).toBe(token);
+    expect(await next.tryAcquire(deadlineIn())).toBe(token);
   });
 
   test("a waiter keeps its node through a brief disconnect, even if an attempt fails meanwhile", async () => {
     const way = await link();
     const { claim } = open(way.url, { sessionTimeout: 20_000 });
     const key = name();
-    await win(open(zookeeper.url).claim(key));
+    await acquireClaim(open(zookeeper.url).claim(key));
     const waiter = claim(key);
-    expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
     const before = await nodesOf(key);
     way.cut();
-    await expect(waiter.tryAcquire(soon(200))).rejects.toMatchObject({ retryable: true });
+    await expect(waiter.tryAcquire(deadlineIn(200))).rejects.toMatchObject({ retryable: true });
     way.heal();
-    expect(await waiter.tryAcquire(soon(10_000))).toBeUndefined();
+    expect(await waiter.tryAcquire(deadlineIn(10_000))).toBeUndefined();
     expect(await nodesOf(key)).toEqual(before);
   });
 
@@ -201,14 +201,14 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
     const key = name();
     const lock = await locks.acquire(key);
     const waiter = claim(key);
-    expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
     await zookeeper.server.restart({ keepData: true });
     await until(() => notices.some(({ code }) => code === "RECONNECTED"));
     await sleep(2_000);
     lock.throwIfLost();
-    expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
     expect(await lock.release()).toBe(true);
-    expect(await win(waiter)).toBeGreaterThan(lock.fencingToken);
+    expect(await acquireClaim(waiter)).toBeGreaterThan(lock.fencingToken);
   });
 
   test("after a longer outage, the holder is notified in time, and a new claim succeeds once the server is back", async () => {
@@ -235,7 +235,7 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
     const { provider, claim, notices } = open(zookeeper.url, { sessionTimeout: 1_000 });
     const key = name();
     const before = claim(key);
-    await win(before);
+    await acquireClaim(before);
     await before.release();
     const locks = await createLocks(provider);
     for (const end = performance.now() + 1_500; performance.now() < end;);
@@ -253,12 +253,12 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
     const attempts: Promise<unknown>[] = [];
     for (let round = 0; round < 10; round++) {
       const [before, wanted] = [claim(name()), Array.from({ length: 20 }, () => claim(key))];
-      await win(before);
+      await acquireClaim(before);
       way.cut();
       way.heal();
       for (const one of wanted) {
         await new Promise(setImmediate);
-        attempts.push(one.tryAcquire(soon(10_000)).then(() => one.release()));
+        attempts.push(one.tryAcquire(deadlineIn(10_000)).then(() => one.release()));
       }
     }
     await Promise.all(attempts);
@@ -272,7 +272,7 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
     const key = name();
     for (const ttl of [500, 500, 1_000]) {
       const mine = claim(key, { ttl });
-      await win(mine);
+      await acquireClaim(mine);
       expect(mine.ttl).toBe(1_000);
       await mine.release();
     }
@@ -284,7 +284,7 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
     await sleep(1_500);
     way.heal();
     await until(() => codes().includes("SESSION_LOST"));
-    await win(claim(key));
+    await acquireClaim(claim(key));
   });
 
   test("a waiter fails within backendTimeout when no server is reachable, however long the session timeout is", async () => {
@@ -292,7 +292,7 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
     const key = name();
     const { claim } = open(zookeeper.url, { sessionTimeout: 30_000 });
     const holder = claim(key);
-    await win(holder);
+    await acquireClaim(holder);
     const locks = await createLocks(open(way.url, { sessionTimeout: 30_000 }).provider, { backendTimeout: 1_000 });
     const waiting = locks.acquire(key);
     await until(async () => (await zookeeper.watches()).size > 0);
@@ -328,7 +328,7 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
 
   test("long-waiting claims read only the holders, not the other waiters", async () => {
     const key = name();
-    await win(open(zookeeper.url).claim(key));
+    await acquireClaim(open(zookeeper.url).claim(key));
     const waiters = 40;
     const all = await Promise.all(Array.from({ length: waiters }, () => createLocks(open(zookeeper.url).provider)));
     const aborter = new AbortController();
@@ -424,11 +424,11 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
     const { claim } = open(zookeeper.url, { order: "none" });
     const key = name();
     const mine = claim(key);
-    const token = await win(mine);
+    const token = await acquireClaim(mine);
     await tree.setData(`/${key}/lock-`, "__REVOKE__");
     await sleep(200);
     expect(mine.lost.aborted).toBe(false);
-    expect(await mine.tryAcquire(soon())).toBe(token);
+    expect(await mine.tryAcquire(deadlineIn())).toBe(token);
     await mine.release();
     expect(await nodesOf(key)).toEqual([]);
   });
@@ -437,16 +437,16 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
     const url = zookeeper.url.replace("//", "//user:secret@");
     const { claim } = open(`${url}/mine`, { acl: "creator" });
     const key = name();
-    await win(claim(key));
+    await acquireClaim(claim(key));
     const { claim: same, provider } = open(`${url}/mine`, { acl: "creator" });
-    expect(await same(key).tryAcquire(soon())).toBeUndefined();
+    expect(await same(key).tryAcquire(deadlineIn())).toBeUndefined();
     const { claim: stranger, provider: without } = open(`${zookeeper.url}/mine`);
     const refused = { code: "LOCK_BACKEND", retryable: false, message: expect.stringContaining("NO_AUTH") };
-    await expect(stranger(key).tryAcquire(soon())).rejects.toMatchObject(refused);
+    await expect(stranger(key).tryAcquire(deadlineIn())).rejects.toMatchObject(refused);
     await expect(without.forceRelease(key)).rejects.toMatchObject(refused);
     expect(await provider.forceRelease(key)).toBe(true);
     const { claim: below } = open(`${zookeeper.url}/mine/below`);
-    await expect(below(key).tryAcquire(soon())).rejects.toMatchObject(refused);
+    await expect(below(key).tryAcquire(deadlineIn())).rejects.toMatchObject(refused);
   });
 
   test("a foreign offset causes a non-retryable error", async () => {
@@ -454,7 +454,7 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
     const refused = { code: "LOCK_BACKEND", retryable: false, message: expect.stringContaining("/odd/%offset") };
     const { claim } = open(`${zookeeper.url}/odd`);
     const mine = claim("a");
-    await expect(mine.tryAcquire(soon())).rejects.toMatchObject(refused);
+    await expect(mine.tryAcquire(deadlineIn())).rejects.toMatchObject(refused);
     await mine.release();
     expect((await tree.paths("/odd")).filter((path) => path.includes("lock-"))).toEqual([]);
   });
@@ -462,9 +462,12 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
   test("close aborts a pending connect, and all later calls fail", async () => {
     const { claim, provider } = open(zookeeper.url);
     const key = name();
-    const attempt = claim(key).tryAcquire(soon());
+    const attempt = claim(key).tryAcquire(deadlineIn());
     await Promise.all([provider.close(), attempt.catch(() => {})]);
-    await expect(claim(name()).tryAcquire(soon())).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: false });
+    await expect(claim(name()).tryAcquire(deadlineIn())).rejects.toMatchObject({
+      code: "LOCK_BACKEND",
+      retryable: false,
+    });
     await zookeeperProvider({ url: zookeeper.url }).close();
     expect(await nodesOf(key)).toEqual([]);
   });

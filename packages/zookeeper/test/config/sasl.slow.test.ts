@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { inspect } from "node:util";
 import { createLocks } from "@dlock/core";
 import { isSelected, startZooKeeper, zookeeperKerberos, zookeeperSasl } from "@dlock/testbed";
-import { name, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, name, until } from "@dlock/testbed/kit";
 import { zookeeperProvider } from "@dlock/zookeeper";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { logInWithSasl } from "../../src/client/connection/sasl-login.js";
@@ -57,7 +57,7 @@ describe.runIf(isSelected("zookeeper"))("a server that requires SASL", async () 
   ] as const)("with acl %s, every node belongs to %o", async (acl, owner) => {
     const url = urlOf(zookeeper, "app:hunter2");
     const chroot = new URL(url).pathname;
-    await win(open(url, { sasl: "digest-md5", acl }).claim("key"));
+    await acquireClaim(open(url, { sasl: "digest-md5", acl }).claim("key"));
     const auth = [{ scheme: "digest", auth: "app:hunter2" }];
     const session = await openSession(zookeeper.port, { auth, sasl: true, timeoutMs: 10_000 });
     const { children } = await session.getChildren(`${chroot}/key`);
@@ -68,7 +68,7 @@ describe.runIf(isSelected("zookeeper"))("a server that requires SASL", async () 
 
   test("keeps another user away from the locks", async () => {
     const url = urlOf(zookeeper, "app:hunter2");
-    await win(open(url, { sasl: "digest-md5" }).claim("key"));
+    await acquireClaim(open(url, { sasl: "digest-md5" }).claim("key"));
     const { provider } = open(url.replace("app:hunter2", "other:secret"), { sasl: "digest-md5" });
     await expect(provider.forceRelease("key")).rejects.toThrow("NO_AUTH");
   });
@@ -93,7 +93,7 @@ describe.runIf(isSelected("zookeeper"))("a server that requires SASL", async () 
   ])("tells a second team which nodes to create (%s/billing%s)", async (above, below) => {
     const url = urlOf(zookeeper, "app:hunter2") + above;
     const parent = new URL(url).pathname;
-    await win(open(`${url}/shop`, { sasl: "digest-md5" }).claim("key"));
+    await acquireClaim(open(`${url}/shop`, { sasl: "digest-md5" }).claim("key"));
     const second = `${url.replace("app:hunter2", "other:secret")}/billing${below}?sasl=digest-md5`;
     const { message } = await refusalOf(second);
     expect(message).toContain(`create ${parent} "" sasl:<admin>:cdrwa,world:anyone:r`);

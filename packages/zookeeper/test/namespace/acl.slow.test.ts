@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { createLocks, LockConfigError } from "@dlock/core";
 import { isSelected, startZooKeeper, type StartedZooKeeper } from "@dlock/testbed";
-import { name, soon, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name, until } from "@dlock/testbed/kit";
 import driver from "node-zookeeper-client";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { Acl } from "../../src/client/protocol/acl.js";
@@ -73,7 +73,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
     const chroot = root();
     const { claim, notices } = here(`${chroot}/locks`);
     const held = claim("key");
-    await win(held);
+    await acquireClaim(held);
     const node = (await nodesIn(`${chroot}/locks/key`))[0] ?? "";
     expect(node).toContain("-lock-");
     const other = await stranger();
@@ -105,7 +105,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
       const { claim } = open(url(chroot), { acl: "creator", ...options });
       for (let time = 0; time < 2; time++) {
         const mine = claim("key", request);
-        const error: unknown = await mine.tryAcquire(soon()).catch((thrown: unknown) => thrown);
+        const error: unknown = await mine.tryAcquire(deadlineIn()).catch((thrown: unknown) => thrown);
         expect(error).toBeInstanceOf(LockConfigError);
         expect(error).toMatchObject({ code: "LOCK_CONFIG", field: "acl", key: "key" });
         expect((error as Error).message).toContain(`setAcl ${chroot}/key auth::cdrwa`);
@@ -114,7 +114,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
         expect(await nodesIn(`${chroot}/key`)).toEqual([]);
       }
       // Other locks still work.
-      await win(claim("other"));
+      await acquireClaim(claim("other"));
     });
 
     test("the token offset is rejected by name", async () => {
@@ -122,7 +122,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
       await plant(chroot, [user(me)]);
       await plant(`${chroot}/%offset`, acl, "1000000000000000");
       const { claim } = here(chroot);
-      await expect(claim("key").tryAcquire(soon())).rejects.toMatchObject({
+      await expect(claim("key").tryAcquire(deadlineIn())).rejects.toMatchObject({
         code: "LOCK_CONFIG",
         message: expect.stringContaining(`setAcl ${chroot}/%offset auth::cdrwa`),
       });
@@ -134,8 +134,8 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
       await plant(chroot, which === "chroot" ? [user(me)] : acl);
       await plant(`${chroot}/locks`, which === "parent" ? [user(me)] : acl);
       const { claim, notices } = here(`${chroot}/locks`);
-      await Promise.all(["a", "b", "c"].map((key) => win(claim(key))));
-      await win(claim("d"));
+      await Promise.all(["a", "b", "c"].map((key) => acquireClaim(claim(key))));
+      await acquireClaim(claim("d"));
       const [warning, ...more] = notices.filter(({ code }) => code === "ACL_OPEN");
       expect(more).toEqual([]);
       const isMentioned = (path: string) => warning?.message.includes(`${path}: `);
@@ -176,8 +176,8 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
 
   test("without a chroot, an open root causes one warning", async () => {
     const { claim, notices } = open(zookeeper.url.replace("//", `//${me}@`), { acl: "creator" });
-    await win(claim(name()));
-    await win(claim(name()));
+    await acquireClaim(claim(name()));
+    await acquireClaim(claim(name()));
     expect(notices.map(({ code }) => code)).toEqual(["ACL_OPEN"]);
     expect(notices[0]?.message).toContain("(/: world:anyone (write, create, delete, admin))");
   });
@@ -189,7 +189,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
     await plant(`${chroot}/key`, acl);
     await plant(`${chroot}/%offset`, acl, "1000000000000000");
     const { claim, notices } = here(chroot);
-    expect(await win(claim("key"))).toBeGreaterThan(1_000_000_000_000_000n);
+    expect(await acquireClaim(claim("key"))).toBeGreaterThan(1_000_000_000_000_000n);
     expect(notices).toEqual([]);
   });
 
@@ -200,8 +200,8 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
     const chroot = root();
     await plant(chroot, acl);
     const { claim, notices } = here(chroot);
-    await win(claim("key"));
-    await win(claim("other"));
+    await acquireClaim(claim("key"));
+    await acquireClaim(claim("other"));
     expect(notices.filter(({ code }) => code === "ACL_UNREADABLE")).toMatchObject([
       { message: expect.stringContaining(chroot) },
     ]);
@@ -212,15 +212,15 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
     await plant(chroot, [world(all)]);
     const { claim } = here(chroot);
     const first = claim("key");
-    await win(first);
+    await acquireClaim(first);
     await first.release();
     const other = await stranger();
     await other.delete(`${chroot}/key`, -1).catch(() => {});
     await other.create(`${chroot}/key`, bytes(""), { kind: "persistent" });
-    await expect(claim("key").tryAcquire(soon())).rejects.toMatchObject({ code: "LOCK_CONFIG" });
+    await expect(claim("key").tryAcquire(deadlineIn())).rejects.toMatchObject({ code: "LOCK_CONFIG" });
     expect(await nodesIn(`${chroot}/key`)).toEqual([]);
     await other.delete(`${chroot}/key`, -1);
-    await win(claim("key"));
+    await acquireClaim(claim("key"));
   });
 
   test("the ACL is also checked for a node that is found again after a lost reply", async () => {
@@ -229,10 +229,10 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
     const way = await zookeeper.link();
     onTestFinished(() => way.close());
     const { claim } = open(way.url.replace("//", `//${me}@`) + chroot, { acl: "creator", sessionTimeout: 20_000 });
-    await win(claim("other"));
+    await acquireClaim(claim("other"));
     await plant(`${chroot}/key`, [user(me), world(remove)]);
     way.dropReplies();
-    const attempt = claim("key").tryAcquire(soon(20_000));
+    const attempt = claim("key").tryAcquire(deadlineIn(20_000));
     attempt.catch(() => {});
     await until(async () => (await nodesIn(`${chroot}/key`)).length === 1);
     way.heal();
@@ -249,18 +249,18 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
       await plant(chroot, [world(all)]);
       const { claim, notices } = here(chroot);
       const first = claim("key");
-      const token = await win(first);
+      const token = await acquireClaim(first);
       await first.raise(token + 1_000_000n);
       await first.release();
       const second = claim("key");
-      const raised = await win(second);
+      const raised = await acquireClaim(second);
       expect(raised).toBeGreaterThan(token + 1_000_000n);
       await second.release();
       const other = await stranger();
       await other.delete(`${chroot}/%offset`, -1);
       await other.create(`${chroot}/%offset`, bytes("0"), { kind: "persistent", acl: acl() });
       const third = claim("key");
-      await expect(third.tryAcquire(soon())).rejects.toMatchObject({
+      await expect(third.tryAcquire(deadlineIn())).rejects.toMatchObject({
         code,
         message: expect.stringContaining(`${chroot}/%offset`),
       });
@@ -274,15 +274,15 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
       await plant(chroot, [world(all)]);
       const { claim } = here(chroot);
       const first = claim("key");
-      const token = await win(first);
+      const token = await acquireClaim(first);
       // An hour ahead of the clock.
       await first.raise(token + 3_600_000_000n);
       await first.release();
       const second = claim("key");
-      await win(second);
+      await acquireClaim(second);
       await second.release();
       await (await stranger()).delete(`${chroot}/%offset`, -1);
-      expect(await win(claim("key"))).toBeGreaterThan(token + 3_600_000_000n);
+      expect(await acquireClaim(claim("key"))).toBeGreaterThan(token + 3_600_000_000n);
     });
 
     test("other users can neither lower nor raise the tokens by writing the offset", async () => {
@@ -290,7 +290,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
       await plant(chroot, [world(all)]);
       const { claim } = here(chroot);
       const held = claim("key");
-      const token = await win(held);
+      const token = await acquireClaim(held);
       const other = await stranger();
       await expect(other.setData(`${chroot}/%offset`, bytes("0"), -1)).rejects.toMatchObject({ reason: "NO_AUTH" });
       await other.delete(`${chroot}/%offset`, -1);
@@ -307,7 +307,7 @@ describe.runIf(isSelected("zookeeper"))("acl: creator", () => {
     const requests = async ({ claim }: typeof mine): Promise<number> => {
       const once = async () => {
         const held = claim("key");
-        await win(held);
+        await acquireClaim(held);
         await held.release();
       };
       await once();

@@ -1,6 +1,6 @@
 import { createLocks, type Locks } from "@dlock/core";
 import { isSelected, startZooKeeper } from "@dlock/testbed";
-import { name, soon, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../open-provider.js";
 
@@ -53,11 +53,11 @@ describe.runIf(isSelected("zookeeper"))("empty lock nodes, on a server that neve
   test("a raised token stays raised after the lock node is deleted", async () => {
     const chroot = `/${name()}`;
     const claim = open(zookeeper.url + chroot).claim("key");
-    const floor = (await win(claim)) + 10n ** 12n;
+    const floor = (await acquireClaim(claim)) + 10n ** 12n;
     await claim.raise(floor);
     await claim.release();
     await expect.poll(() => keysIn(chroot)).toEqual([]);
-    expect(await win(open(zookeeper.url + chroot).claim("key"))).toBeGreaterThan(floor);
+    expect(await acquireClaim(open(zookeeper.url + chroot).claim("key"))).toBeGreaterThan(floor);
   });
 
   test("the creator deletes a lock node that another process was the last to use", async () => {
@@ -76,7 +76,7 @@ describe.runIf(isSelected("zookeeper"))("empty lock nodes, on a server that neve
     const chroot = `/${name()}`;
     const { claim, provider } = open(zookeeper.url + chroot);
     const lost = claim("key");
-    await win(lost);
+    await acquireClaim(lost);
     await provider.forceRelease("key");
     await until(() => lost.lost.aborted);
     await lost.release();
@@ -103,9 +103,9 @@ describe.runIf(isSelected("zookeeper"))("empty lock nodes, on a server that neve
     const chroot = `/${name()}`;
     const { claim, provider } = open(zookeeper.url + chroot);
     const [holder, waiter] = [claim("key"), claim("key")];
-    await win(holder);
+    await acquireClaim(holder);
     const foreign = await tree.create(`${chroot}/key/0f__lock__`, "", { sequential: true });
-    await waiter.tryAcquire(soon());
+    await waiter.tryAcquire(deadlineIn());
     await tree.remove(foreign);
     await Promise.all([holder.release(), waiter.release()]);
     await provider.close();

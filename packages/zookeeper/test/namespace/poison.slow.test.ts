@@ -1,6 +1,6 @@
 import { createLocks, LockBackendError } from "@dlock/core";
 import { startZooKeeper } from "@dlock/testbed";
-import { name, soon, until } from "@dlock/testbed/kit";
+import { deadlineIn, name, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { offsetName } from "../../src/lock/namespace/node-name.js";
 import { opener as sessionOpener } from "../session/open-session.js";
@@ -72,11 +72,11 @@ describe.each(poisons.map((text) => [JSON.stringify(text.slice(0, 40)), text] as
       const key = name();
       for (const terms of [{}, { join: false }, { mode: "shared" }, { limit: 3 }] as const) {
         const one = open(url).claim(key, terms);
-        expectDiagnosis(await failureOf(one.tryAcquire(soon())), path);
+        expectDiagnosis(await failureOf(one.tryAcquire(deadlineIn())), path);
         await one.release();
       }
       const sole = open(url, { order: "none" }).claim(key);
-      expectDiagnosis(await failureOf(sole.tryAcquire(soon())), path);
+      expectDiagnosis(await failureOf(sole.tryAcquire(deadlineIn())), path);
       await sole.release();
       const locks = await createLocks(open(url).provider);
       onTestFinished(() => locks.close());
@@ -93,7 +93,7 @@ describe.each(poisons.map((text) => [JSON.stringify(text.slice(0, 40)), text] as
       const { url, path } = await space();
       const key = name();
       const holder = open(url).claim(key);
-      await holder.tryAcquire(soon());
+      await holder.tryAcquire(deadlineIn());
       const locks = await createLocks(open(url).provider);
       onTestFinished(() => locks.close());
       const waiter = failureOf(locks.acquire(key));
@@ -111,7 +111,7 @@ test("a floor that no token could exceed is refused, and raises nothing", async 
   const { url, path } = await space();
   const key = name();
   const holder = open(url).claim(key);
-  const token = (await holder.tryAcquire(soon())) as bigint;
+  const token = (await holder.tryAcquire(deadlineIn())) as bigint;
   const before = await tree.data(path);
   for (const floor of [2n ** 63n - 1n, 2n ** 63n, 10n ** 30n]) {
     expect(await failureOf(holder.raise(floor))).toMatchObject({
@@ -122,14 +122,14 @@ test("a floor that no token could exceed is refused, and raises nothing", async 
   }
   expect(await tree.data(path)).toBe(before);
   await holder.release();
-  expect(await open(url).claim(key).tryAcquire(soon())).toBeGreaterThan(token);
+  expect(await open(url).claim(key).tryAcquire(deadlineIn())).toBeGreaterThan(token);
 });
 
 test("tokens are valid even if the server's clock was never set", async () => {
   const { url } = await space();
   const clock = vi.spyOn(Date, "now").mockReturnValue(5_000);
   onTestFinished(() => clock.mockRestore());
-  expect(await open(url).claim("k").tryAcquire(soon())).toBeGreaterThanOrEqual(10n ** 15n);
+  expect(await open(url).claim("k").tryAcquire(deadlineIn())).toBeGreaterThanOrEqual(10n ** 15n);
 });
 
 test("inspect shows the holder if there is no offset, as when only Curator has locked", async () => {
@@ -144,12 +144,12 @@ describe.each([{}, { acl: "creator" }] as const)("with %j, tokens never decrease
     const { url, chroot, path } = await space();
     const { claim } = open(url.replace("//", `//${credentials}`), options);
     const first = claim("k");
-    const token = (await first.tryAcquire(soon())) as bigint;
+    const token = (await first.tryAcquire(deadlineIn())) as bigint;
     // An hour ahead of the clock.
     await first.raise(token + 3_600_000_000n);
     await first.release();
     const second = claim("k");
-    expect(await second.tryAcquire(soon())).toBeGreaterThan(token + 3_600_000_000n);
+    expect(await second.tryAcquire(deadlineIn())).toBeGreaterThan(token + 3_600_000_000n);
     await second.release();
     const session = await openSession(
       zookeeper.port,
@@ -164,19 +164,19 @@ describe.each([{}, { acl: "creator" }] as const)("with %j, tokens never decrease
     await session.setData(path, Buffer.from(String(token)), -1);
     for (const terms of [{}, { join: false }, { mode: "shared" }, { limit: 3 }] as const) {
       const one = claim("k", terms);
-      const error = await failureOf(one.tryAcquire(soon()));
+      const error = await failureOf(one.tryAcquire(deadlineIn()));
       expect(error).toMatchObject({ code: "LOCK_BACKEND", retryable: false });
       expect((error as Error).message).toContain(`${path} went from ${before} to ${token}`);
       await one.release();
     }
     // Follow the advice in the error.
     await session.setData(path, Buffer.from(String(before)), -1);
-    expect(await claim("k").tryAcquire(soon())).toBeGreaterThan(token + 3_600_000_000n);
+    expect(await claim("k").tryAcquire(deadlineIn())).toBeGreaterThan(token + 3_600_000_000n);
   });
 
   test("tokens do not decrease when the offset is deleted", async () => {
     const { path, claim, token, session } = await raised();
     await session.delete(path, -1);
-    expect(await claim("k").tryAcquire(soon())).toBeGreaterThan(token + 3_600_000_000n);
+    expect(await claim("k").tryAcquire(deadlineIn())).toBeGreaterThan(token + 3_600_000_000n);
   });
 });

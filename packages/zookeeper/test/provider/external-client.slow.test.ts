@@ -1,7 +1,7 @@
 import { conformance } from "@dlock/conformance";
 import { createLocks } from "@dlock/core";
 import { isSelected, startZooKeeper } from "@dlock/testbed";
-import { name, requestFor, win } from "@dlock/testbed/kit";
+import { acquireClaim, name, requestFor } from "@dlock/testbed/kit";
 import { zookeeperProvider, type ZooKeeperOptions } from "@dlock/zookeeper";
 import driver, { type Client } from "node-zookeeper-client";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
@@ -30,7 +30,7 @@ describe.runIf(isSelected("zookeeper"))("a provider from a node-zookeeper-client
     await new Promise<void>((resolve) => client.once("connected", resolve));
     onTestFinished(() => client.close());
     const provider = providerOf(client);
-    await win(provider.claim(requestFor("key")));
+    await acquireClaim(provider.claim(requestFor("key")));
     expect((await open(`${zookeeper.url}${chroot}/a%2541%20b`).provider.inspect("key")).holders).toHaveLength(1);
     expect([...(await zookeeper.ephemerals()).keys()]).not.toContain(
       `0x${client.getSessionId().readBigUInt64BE().toString(16)}`,
@@ -50,13 +50,13 @@ describe.runIf(isSelected("zookeeper"))("a provider from a node-zookeeper-client
   ])("with the options %o has a session timeout of %i", async (options, expected) => {
     const client = driver.createClient(`${address}/${name()}`, { sessionTimeout: 7_000 });
     const claim = providerOf(client, options).claim(requestFor("key"));
-    await win(claim);
+    await acquireClaim(claim);
     expect(claim.ttl).toBe(expected);
   });
 
   test("uses the client's credentials, also those that were added after the provider was made", async () => {
     const chroot = `/${name()}`;
-    await win(open(`zookeeper://app:secret@${address}${chroot}`, { acl: "creator" }).claim("key"));
+    await acquireClaim(open(`zookeeper://app:secret@${address}${chroot}`, { acl: "creator" }).claim("key"));
     const client = driver.createClient(address + chroot);
     await expect(providerOf(client).inspect("key")).rejects.toThrow("NO_AUTH");
     const provider = providerOf(client);

@@ -1,6 +1,6 @@
 import { createLocks } from "@dlock/core";
 import { isSelected, openZooKeeper } from "@dlock/testbed";
-import { name, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, name, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { ZooKeeperError } from "../../src/client/protocol/zookeeper-error.js";
 import { QueueInspector } from "../../src/lock/queue/queue-inspector.js";
@@ -15,8 +15,8 @@ describe.runIf(isSelected("zookeeper"))("a forced release while the offset of th
     const [key, url] = [name(), `${zookeeper.url}/${name()}`];
     const { claim } = open(url, { sessionTimeout: 20_000 });
     const [holder, other] = [claim(key, { id: "1" }), claim(name(), { id: "2" })];
-    const fencingToken = await win(holder);
-    const floor = (await win(other)) + 1_000_000n;
+    const fencingToken = await acquireClaim(holder);
+    const floor = (await acquireClaim(other)) + 1_000_000n;
     const { provider } = open(url, { sessionTimeout: 20_000 });
     const operator = await createLocks(provider);
     return { key, holder, fencingToken, provider, operator, raise: () => other.raise(floor) };
@@ -46,7 +46,7 @@ describe.runIf(isSelected("zookeeper"))("a forced release while the offset of th
     const [holder, operator] = [await createLocks(here.provider), await createLocks(there.provider)];
     const [lock, other] = [await holder.acquire("k"), here.claim("other")];
     lock.signal.addEventListener("abort", () => void lock.release());
-    const floor = await win(other);
+    const floor = await acquireClaim(other);
     await other.raise(floor + 1_000_000n);
     const { fencingToken } = (await operator.inspect("k")).holders[0]!;
     expect(fencingToken).toBeGreaterThan(lock.fencingToken);

@@ -1,5 +1,5 @@
 import { isSelected, startZooKeeper, type StartedZooKeeper } from "@dlock/testbed";
-import { assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, assertFasterThan, deadlineIn, name, sleep, took, until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { Session } from "../../src/client/session.js";
 import { reaping } from "../harness.js";
@@ -47,12 +47,12 @@ describe.runIf(isSelected("zookeeper"))("foreign nodes in an open chroot", () =>
       await provider.connect();
       const key = name();
       const before = claim(key);
-      await win(before);
+      await acquireClaim(before);
       await before.release();
       const other = await stranger();
       const mine = claim(key);
       way.dropReplies();
-      const attempt = mine.tryAcquire(soon(20_000));
+      const attempt = mine.tryAcquire(deadlineIn(20_000));
       await until(async () => (await nodesOf(key)).length === 1);
       const [node = ""] = await nodesOf(key);
       await other.delete(node, -1);
@@ -61,11 +61,11 @@ describe.runIf(isSelected("zookeeper"))("foreign nodes in an open chroot", () =>
       way.heal();
       // The claim queues behind them with its own node.
       await attempt.catch(() => {});
-      await until(async () => (await mine.tryAcquire(soon())) === undefined);
+      await until(async () => (await mine.tryAcquire(deadlineIn())) === undefined);
       await mine.release();
       expect((await nodesOf(key)).toSorted()).toEqual(planted.toSorted());
       for (const path of planted) await other.delete(path, -1);
-      await win(claim(key));
+      await acquireClaim(claim(key));
     });
 
     test("a claim with order: none does not mistake another node for its own because of its data", async () => {
@@ -75,12 +75,12 @@ describe.runIf(isSelected("zookeeper"))("foreign nodes in an open chroot", () =>
       await provider.connect();
       const key = name();
       const before = claim(key);
-      await win(before);
+      await acquireClaim(before);
       await before.release();
       const other = await stranger();
       const mine = claim(key);
       way.dropReplies();
-      const attempt = mine.tryAcquire(soon(20_000));
+      const attempt = mine.tryAcquire(deadlineIn(20_000));
       await until(async () => (await nodesOf(key)).length === 1);
       const { data } = await other.getData(`/${key}/lock-`);
       await other.delete(`/${key}/lock-`, -1);
@@ -101,27 +101,27 @@ describe.runIf(isSelected("zookeeper"))("foreign nodes in an open chroot", () =>
       const holders = Array.from({ length: "limit" in request ? 2 : 1 }, () =>
         claim(key, "limit" in request ? request : {}),
       );
-      for (const holder of holders) await win(holder);
+      for (const holder of holders) await acquireClaim(holder);
       const mine = claim(key, request);
-      expect(await mine.tryAcquire(soon())).toBeUndefined();
+      expect(await mine.tryAcquire(deadlineIn())).toBeUndefined();
       const node = (await nodesOf(key)).toSorted((a, b) => a.slice(-10).localeCompare(b.slice(-10))).at(-1) ?? "";
       const other = await stranger();
       await other.delete(node, -1);
       await other.create(node, bytes("test"), { kind });
       for (const holder of holders) await holder.release();
-      const answer = await mine.tryAcquire(soon()).catch((error: unknown) => error);
+      const answer = await mine.tryAcquire(deadlineIn()).catch((error: unknown) => error);
       expect(answer).not.toBeTypeOf("bigint");
       await until(() => mine.lost.aborted);
       await mine.release();
       await other.delete(node, -1);
-      await win(claim(key, request));
+      await acquireClaim(claim(key, request));
     });
 
     test("a hold is lost when another node takes its node's name", async () => {
       const { claim } = open(zookeeper.url);
       const key = name();
       const mine = claim(key);
-      await win(mine);
+      await acquireClaim(mine);
       const [node = ""] = await nodesOf(key);
       const other = await stranger();
       await other.delete(node, -1);
@@ -136,9 +136,9 @@ describe.runIf(isSelected("zookeeper"))("foreign nodes in an open chroot", () =>
     const key = name();
     const once = async (): Promise<void> => {
       const held = claim(key);
-      await win(held);
+      await acquireClaim(held);
       const next = claim(key);
-      expect(await next.tryAcquire(soon())).toBeUndefined();
+      expect(await next.tryAcquire(deadlineIn())).toBeUndefined();
       await next.release();
       await held.release();
     };
@@ -167,14 +167,14 @@ describe.runIf(isSelected("zookeeper"))("foreign nodes in an open chroot", () =>
     const { claim } = open(zookeeper.url, { sessionTimeout: 20_000 });
     const key = name();
     const holder = claim(key);
-    await win(holder);
-    const ask = async (request: Parameters<typeof claim>[1]): Promise<void> => {
+    await acquireClaim(holder);
+    const tryClaim = async (request: Parameters<typeof claim>[1]): Promise<void> => {
       const mine = claim(key, { join: false, ...request });
-      expect(await mine.tryAcquire(soon())).toBeUndefined();
+      expect(await mine.tryAcquire(deadlineIn())).toBeUndefined();
       await mine.release();
     };
     const packets = async (request = {}) =>
-      (await zookeeper.count(() => ask(request)))["packets_received"] ?? Number.POSITIVE_INFINITY;
+      (await zookeeper.count(() => tryClaim(request)))["packets_received"] ?? Number.POSITIVE_INFINITY;
     const alone = await packets();
     const other = await stranger();
     const names = Array.from({ length: 1_000 }, (_, n) => `/${key}/x${n}-lock-0000000000`);
@@ -182,10 +182,10 @@ describe.runIf(isSelected("zookeeper"))("foreign nodes in an open chroot", () =>
     expect(await packets()).toBeLessThan(alone + 50);
     expect(await packets({ mode: "shared" })).toBeLessThan(alone + 50);
     const waiting = claim(key);
-    expect(await waiting.tryAcquire(soon())).toBeUndefined();
+    expect(await waiting.tryAcquire(deadlineIn())).toBeUndefined();
     await Promise.all(names.map((each) => other.delete(each, -1)));
     await holder.release();
-    await win(waiting);
+    await acquireClaim(waiting);
   });
 
   test.each([
@@ -200,38 +200,38 @@ describe.runIf(isSelected("zookeeper"))("foreign nodes in an open chroot", () =>
     const { claim, provider } = open(zookeeper.url);
     const key = name();
     const before = claim(key);
-    await win(before);
+    await acquireClaim(before);
     await before.release();
     const other = await stranger();
     await other.create(`/${key}/${planted}`, bytes("x"), { kind: "persistent" });
     for (let time = 0; time < 2; time++) {
       const mine = claim(key);
-      const answer = await mine.tryAcquire(soon()).catch((error: { code: string }) => error.code);
+      const answer = await mine.tryAcquire(deadlineIn()).catch((error: { code: string }) => error.code);
       expect(answer).toBe(code);
       await mine.release();
     }
     expect((await provider.inspect(key)).holders).toHaveLength(1);
     expect(await provider.forceRelease(key)).toBe(true);
-    await win(claim(key));
+    await acquireClaim(claim(key));
   });
 
   test("after a spurious watch event, a claim rereads the queue and keeps waiting", async () => {
     const { claim } = open(zookeeper.url);
     const key = name();
     const [holder, mine] = [claim(key), claim(key)];
-    await win(holder);
+    await acquireClaim(holder);
     const [node = ""] = await nodesOf(key);
-    expect(await mine.tryAcquire(soon())).toBeUndefined();
+    expect(await mine.tryAcquire(deadlineIn())).toBeUndefined();
     const other = await stranger();
     for (let time = 0; time < 10; time++) {
       const turn = mine.waitTurn(AbortSignal.timeout(2_000));
       await other.setData(node, bytes(`${time}`), -1);
       await turn;
-      expect(await mine.tryAcquire(soon())).toBeUndefined();
+      expect(await mine.tryAcquire(deadlineIn())).toBeUndefined();
     }
     expect(await holder.renew(1_000)).toBe(true);
     await holder.release();
     await sleep(1);
-    await win(mine);
+    await acquireClaim(mine);
   });
 });

@@ -1,5 +1,5 @@
 import { isSelected, startZooKeeper } from "@dlock/testbed";
-import { name, soon, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../open-provider.js";
 
@@ -20,8 +20,8 @@ describe.runIf(isSelected("zookeeper"))("layout", async () => {
     const { claim } = open(`${zookeeper.url}/app/locks`);
     const key = `a/b ${name()}`;
     const parent = `/app/locks/${key.replace("/", "%2F")}`;
-    const token = await win(claim(key, { owner: "the läbel" }));
-    await claim(key, { owner: "waits" }).tryAcquire(soon());
+    const token = await acquireClaim(claim(key, { owner: "the läbel" }));
+    await claim(key, { owner: "waits" }).tryAcquire(deadlineIn());
     const [holder = "", waiter = "", ...others] = await below(parent);
     const [first, second] = [holder, waiter].toSorted((one, other) => (one.slice(-10) < other.slice(-10) ? -1 : 1));
     expect(others).toEqual([]);
@@ -39,8 +39,8 @@ describe.runIf(isSelected("zookeeper"))("layout", async () => {
   test("with order: none, a hold is the sole node, which contains its guid and the owner label", async () => {
     const { claim } = open(zookeeper.url, { order: "none" });
     const key = name();
-    await win(claim(key, { owner: "the läbel" }));
-    await claim(key).tryAcquire(soon());
+    await acquireClaim(claim(key, { owner: "the läbel" }));
+    await claim(key).tryAcquire(deadlineIn());
     expect(await below(`/${key}`)).toEqual(["lock-"]);
     expect(await tree.data(`/${key}/lock-`)).toMatch(new RegExp(`^${guid} the läbel$`));
   });
@@ -49,9 +49,9 @@ describe.runIf(isSelected("zookeeper"))("layout", async () => {
     const { claim } = open(zookeeper.url);
     const { claim: writer } = open(zookeeper.url, { curator: "read-write" });
     const [read, limited] = [name(), name()];
-    await win(claim(read, { mode: "shared", owner: "reads" }));
-    await writer(read).tryAcquire(soon());
-    await win(claim(limited, { limit: 12, owner: "has a permit" }));
+    await acquireClaim(claim(read, { mode: "shared", owner: "reads" }));
+    await writer(read).tryAcquire(deadlineIn());
+    await acquireClaim(claim(limited, { limit: 12, owner: "has a permit" }));
     const [one = "", other = "", ...others] = (await below(`/${read}`)).toSorted((a, b) =>
       a.slice(-10) < b.slice(-10) ? -1 : 1,
     );
@@ -69,8 +69,8 @@ describe.runIf(isSelected("zookeeper"))("layout", async () => {
     const { claim, provider } = open(zookeeper.url);
     const key = name();
     const mine = claim(key, { owner: "the label" });
-    const token = await win(mine);
-    await claim(key).tryAcquire(soon());
+    const token = await acquireClaim(mine);
+    await claim(key).tryAcquire(deadlineIn());
     const [writer = ""] = (await below(`/${key}`)).filter((child) => child.endsWith("0"));
     await mine.downgrade?.();
     const czxid = token - BigInt(await tree.data("/%offset"));
@@ -86,15 +86,15 @@ describe.runIf(isSelected("zookeeper"))("layout", async () => {
     const { claim, provider, notices } = open(zookeeper.url, { curator: "kazoo" });
     const [key, reaped] = [name(), name()];
     const [writer, reader] = [claim(key), claim(key, { mode: "shared" })];
-    const token = await win(writer);
-    await reader.tryAcquire(soon());
+    const token = await acquireClaim(writer);
+    await reader.tryAcquire(deadlineIn());
     const ends = async () => (await below(`/${key}`)).map((node) => node.replace(/^.*-/, "")).toSorted();
     expect(await ends()).toEqual(["__lock__0000000000", "__rlock__0000000001"]);
     await writer.downgrade?.();
     expect(await ends()).toEqual(["__rlock__0000000000", "__rlock__0000000001"]);
     expect((await provider.inspect(key)).holders[0]?.fencingToken).toBe(token);
     const other = open(zookeeper.url).claim(reaped);
-    await win(other);
+    await acquireClaim(other);
     for (const one of [writer, reader, other]) await one.release();
     await expect.poll(() => tree.paths()).not.toContain(`/${reaped}`);
     expect(await tree.paths()).toContain(`/${key}`);
@@ -114,7 +114,7 @@ describe.runIf(isSelected("zookeeper"))("layout", async () => {
     const { claim, notices } = open(zookeeper.url, { curator });
     const key = name();
     await tree.create(`/${key}/${node}0000000000`, "");
-    expect(await claim(key, { join: false }).tryAcquire(soon())).toBeUndefined();
+    expect(await claim(key, { join: false }).tryAcquire(deadlineIn())).toBeUndefined();
     const named = notices.map(({ code, message }) => [code, /curator: "(.+?)"/.exec(message)?.[1]]);
     expect(named).toEqual(other === undefined ? [] : [["MIXED_NODE_NAMES", other]]);
   });
@@ -126,7 +126,7 @@ describe.runIf(isSelected("zookeeper"))("layout", async () => {
     const nodes = ["_c_0f-lock-0000000001", "_c_0f-__WRIT__0000000000", "0f__lock__0000000002", "lock-", "config"];
     for (const node of nodes) await tree.create(`/others/a/${node}`, `of ${node}`);
     const waiter = claim("a", { owner: "ours" });
-    expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
     const { holders, waiters } = await provider.inspect("a");
     expect([...holders, ...waiters].map(({ owner }) => owner)).toEqual([
       "of lock-",
@@ -136,7 +136,7 @@ describe.runIf(isSelected("zookeeper"))("layout", async () => {
       "ours",
     ]);
     for (const node of nodes) await tree.remove(`/others/a/${node}`);
-    const token = await win(waiter);
+    const token = await acquireClaim(waiter);
     expect((await provider.inspect("a")).holders).toMatchObject([{ owner: "ours", fencingToken: token }]);
     // A Curator writer that also reads, Curator and kazoo readers, and a writer behind them.
     const pair = ["_c_0f-__WRIT__0000000020", "_c_0f-__READ__0000000020"];

@@ -1,5 +1,15 @@
 import { isSelected, startZooKeeper } from "@dlock/testbed";
-import { assertFasterThan, assertNoOverlap, name, requestFor, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import {
+  acquireClaim,
+  assertFasterThan,
+  assertNoOverlap,
+  deadlineIn,
+  name,
+  requestFor,
+  sleep,
+  took,
+  until,
+} from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { Session } from "../../src/client/session.js";
 import { SessionValidity } from "../../src/client/session-validity.js";
@@ -25,16 +35,16 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
       const { claim } = open(way.url, { sessionTimeout: 30_000, order });
       const key = name();
       const [first, second] = [claim(key), claim(key)];
-      await win(first);
+      await acquireClaim(first);
       await first.release();
       way.delay(300);
       for (const [ask, trips] of [
-        [() => win(second), 1],
+        [() => acquireClaim(second), 1],
         [() => second.release(), releaseTrips],
       ] as const) {
         const from = performance.now();
         // A round trip takes 600 ms.
-        assertFasterThan(await took(ask()), trips * 600 + 550);
+        assertFasterThan(await took(send()), trips * 600 + 550);
         expect(performance.now() - from).toBeGreaterThan(trips * 595);
       }
     },
@@ -45,11 +55,11 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
     const key = name();
     const holder = providers[0]?.claim(key);
     if (holder === undefined) throw new Error("unreachable");
-    await win(holder);
+    await acquireClaim(holder);
     const waiters = Array.from({ length: size }, (_, n) => providers[n % 5]?.claim(key)).filter(
       (one) => one !== undefined,
     );
-    for (const waiter of waiters) expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    for (const waiter of waiters) expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
     const watched = [...(await zookeeper.watches()).keys()].filter((path) => path.startsWith(`/${key}/`));
     expect(watched).toHaveLength(size);
     let queue = [holder, ...waiters];
@@ -57,7 +67,7 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
       const [first, next, ...others] = queue;
       const counted = await zookeeper.count(async () => {
         await first?.release();
-        await win(next ?? holder);
+        await acquireClaim(next ?? holder);
       });
       expect(counted["sum_node_deleted_watch_count"]).toBe(1);
       expect(Object.keys(counted).filter((counter) => /^sum_.*watch_count$/.test(counter))).toEqual([
@@ -80,8 +90,8 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
       const claim = (key: string) => provider.claim(requestFor(key));
       const key = name();
       const [holder, waiter] = [claim(key), claim(key)];
-      const token = await win(holder);
-      expect(await waiter.tryAcquire(soon())).toBeUndefined();
+      const token = await acquireClaim(holder);
+      expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
       onTestFinished(() => void vi.restoreAllMocks());
       const writes = vi.spyOn(SessionValidity.prototype, "recordLeaderReply");
       await holder.release();
@@ -93,7 +103,7 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
         return performance.now() + this.timeoutMs * provenShare;
       });
       const checkNode = vi.spyOn(Session.prototype, "checkNode");
-      expect(await waiter.tryAcquire(soon())).toBeGreaterThan(token);
+      expect(await waiter.tryAcquire(deadlineIn())).toBeGreaterThan(token);
       expect(checkNode).toHaveBeenCalledTimes(checks);
     },
   );
@@ -103,14 +113,14 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
     const key = name();
     for (let round = 0; round < 5; round++) {
       const before = claim(key);
-      await win(before);
+      await acquireClaim(before);
       await before.release();
       const raiser = other(key);
-      const floor = (await win(raiser)) + 10n ** 9n;
+      const floor = (await acquireClaim(raiser)) + 10n ** 9n;
       expect(await raiser.raise(floor)).toBe(true);
       await raiser.release();
       const after = claim(key);
-      expect(await win(after)).toBeGreaterThan(floor);
+      expect(await acquireClaim(after)).toBeGreaterThan(floor);
       await after.release();
     }
   });
@@ -121,10 +131,10 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
       const keys = Array.from({ length: 5 }, name);
       const once = async (key: string) => {
         const mine = claim(key);
-        await win(mine);
+        await acquireClaim(mine);
         await mine.release();
         const passer = claim(key, { join: false });
-        if ((await passer.tryAcquire(soon())) !== undefined) await passer.release();
+        if ((await passer.tryAcquire(deadlineIn())) !== undefined) await passer.release();
       };
       await Promise.all(keys.flatMap((key) => [once(key), once(key), once(key)]));
       await provider.close();
@@ -140,7 +150,7 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
     const tokens: bigint[] = [];
     for (let round = 0; round < 3; round++) {
       const mine = claim(key);
-      tokens.push(await win(mine));
+      tokens.push(await acquireClaim(mine));
       await mine.release();
       await until(async () => !(await tree.paths()).includes(`/${key}`));
     }
@@ -155,12 +165,12 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
       const older = `_c_${used}`;
       await tree.create(`/${key}/${older}`, "older");
       const mine = claim(key, { owner: "ours" });
-      expect(await mine.tryAcquire(soon())).toBeUndefined();
+      expect(await mine.tryAcquire(deadlineIn())).toBeUndefined();
       await tree.create(`/${key}/_c_0-lock--2147483647`, "younger");
       const { holders, waiters } = await provider.inspect(key);
       expect([...holders, ...waiters].map(({ owner }) => owner).slice(0, 2), used).toEqual(["older", "ours"]);
       await tree.remove(`/${key}/${older}`);
-      await win(mine, 2_000);
+      await acquireClaim(mine, 2_000);
     }
   });
 
@@ -171,7 +181,7 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
       const { claim } = open(zookeeper.url, { order, sessionTimeout: 30_000 });
       for (let round = 0; round < 10; round++) {
         const mine = claim(key);
-        await win(mine);
+        await acquireClaim(mine);
         assertNoOverlap(++inside);
         await sleep(1);
         inside--;
@@ -187,13 +197,13 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
     const { claim } = open(zookeeper.url);
     const key = name();
     const [holder, first, second] = [claim(key), claim(key), claim(key)];
-    await win(holder);
-    await first.tryAcquire(soon());
-    await second.tryAcquire(soon());
+    await acquireClaim(holder);
+    await first.tryAcquire(deadlineIn());
+    await second.tryAcquire(deadlineIn());
     await holder.release();
-    expect(await second.tryAcquire(soon())).toBeUndefined();
+    expect(await second.tryAcquire(deadlineIn())).toBeUndefined();
     expect(first.certainUntil()).toBe(Number.NEGATIVE_INFINITY);
-    await win(first);
+    await acquireClaim(first);
     expect(first.certainUntil()).toBeGreaterThan(performance.now());
   });
 
@@ -201,11 +211,11 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
     const { claim } = open(`${zookeeper.url}/raised`);
     const key = name();
     const [holder, waiter] = [claim(key), claim(key)];
-    const token = await win(holder);
-    expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    const token = await acquireClaim(holder);
+    expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
     expect(await holder.raise(2n ** 60n)).toBe(true);
-    expect(await holder.tryAcquire(soon())).toBe(token);
+    expect(await holder.tryAcquire(deadlineIn())).toBe(token);
     await holder.release();
-    expect(await win(waiter)).toBeGreaterThan(2n ** 60n);
+    expect(await acquireClaim(waiter)).toBeGreaterThan(2n ** 60n);
   });
 });

@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { LockConfigError } from "@dlock/core";
 import { isSelected, startZooKeeper } from "@dlock/testbed";
-import { assertFasterThan, name, sleep, soon, took, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, assertFasterThan, deadlineIn, name, sleep, took, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { reaping } from "../harness.js";
 import { opener } from "../open-provider.js";
@@ -22,15 +22,15 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
       onTestFinished(() => way.close());
       const { claim, provider } = open(way.url, { sessionTimeout: 20_000 });
       const key = name();
-      await win(claim(name()));
+      await acquireClaim(claim(name()));
       const guid = vi.spyOn(crypto, "randomUUID").mockReturnValue(`00000000-0000-4000-8000-${digits}`);
       const [one, other] = [claim(key, { ...shared, id: "1" }), claim(key, { ...shared, id: "2" })];
       guid.mockRestore();
-      const first = await win(one);
+      const first = await acquireClaim(one);
       expect((await provider.inspect(key)).holders).toMatchObject([{ fencingToken: first }]);
       await one.release();
       way.dropReplies();
-      const attempt = other.tryAcquire(soon(20_000));
+      const attempt = other.tryAcquire(deadlineIn(20_000));
       await until(async () => (await nodesOf(key)).length === 1);
       way.heal();
       const second = (await attempt) ?? 0n;
@@ -38,7 +38,7 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
       expect(second).toBeGreaterThan(first);
       await other.release();
       // Such a token would collide with future tokens.
-      const third = await win(claim(key));
+      const third = await acquireClaim(claim(key));
       expect(third).toBeGreaterThan(second);
     },
   );
@@ -50,25 +50,25 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     const { claim: other } = open(zookeeper.url);
     const key = name();
     const mine = claim(key);
-    const token = await win(mine);
+    const token = await acquireClaim(mine);
     const writer = other(key);
-    expect(await writer.tryAcquire(soon())).toBeUndefined();
+    expect(await writer.tryAcquire(deadlineIn())).toBeUndefined();
     way.dropReplies();
     const downgraded = mine.downgrade?.();
     await until(async () => (await nodesOf(key)).some((path) => path.includes("__READ__")));
     way.heal();
     // The node is renamed while these calls are in flight.
-    const during = Promise.all([mine.renew(20_000), mine.tryAcquire(soon())]);
+    const during = Promise.all([mine.renew(20_000), mine.tryAcquire(deadlineIn())]);
     expect(await downgraded).toBe(true);
     expect(await during).toEqual([true, token]);
     expect((await nodesOf(key)).filter((path) => path.includes("__READ__"))).toHaveLength(1);
-    expect(await writer.tryAcquire(soon())).toBeUndefined();
+    expect(await writer.tryAcquire(deadlineIn())).toBeUndefined();
     await sleep(1_000);
     expect(mine.lost.aborted).toBe(false);
     const floor = token + 10n ** 9n;
     expect(await mine.raise(floor)).toBe(true);
     await mine.release();
-    expect(await win(writer)).toBeGreaterThan(floor);
+    expect(await acquireClaim(writer)).toBeGreaterThan(floor);
   });
 
   test("a downgrade can run concurrently with any other call on the claim", async () => {
@@ -76,18 +76,18 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     const keys = Array.from({ length: 50 }, name);
     for (const [round, key] of keys.entries()) {
       const mine = claim(key);
-      const token = await win(mine);
+      const token = await acquireClaim(mine);
       const asked = [
         () => mine.renew(20_000),
-        async () => (await mine.tryAcquire(soon())) === token,
+        async () => (await mine.tryAcquire(deadlineIn())) === token,
         () => mine.downgrade?.(),
         () => mine.renew(20_000),
-        async () => (await mine.tryAcquire(soon())) === token,
+        async () => (await mine.tryAcquire(deadlineIn())) === token,
         () => mine.downgrade?.(),
       ];
-      const answers = asked.map(async (ask, place) => {
+      const answers = asked.map(async (send, place) => {
         for (let ticks = (place * round) % 7; ticks > 0; ticks--) await Promise.resolve();
-        return ask();
+        return send();
       });
       expect(await Promise.all(answers)).toEqual(asked.map(() => true));
       const last = mine.downgrade?.();
@@ -101,10 +101,10 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     const { claim, provider } = open(zookeeper.url);
     const key = name();
     const [ended, mine] = [claim(key), claim(key)];
-    await win(ended);
+    await acquireClaim(ended);
     await provider.forceRelease(key);
     expect(await ended.downgrade?.()).toBe(false);
-    await win(mine);
+    await acquireClaim(mine);
     expect(await mine.downgrade?.()).toBe(true);
     expect(await provider.forceRelease(key)).toBe(true);
     await until(() => mine.lost.aborted);
@@ -115,7 +115,7 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     const key = name();
     await tree.create(`/${key}`);
     const mine = claim(key, { owner: "ours" });
-    const token = await win(mine);
+    const token = await acquireClaim(mine);
     // The numbers are equal, so the nodes' czxids decide.
     const number = (await nodesOf(key))[0]?.slice(-10);
     await tree.create(`/${key}/_c_0-lock-${number}`, "younger");
@@ -130,11 +130,11 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     const key = name();
     await tree.create(`/${key}/_c_0-lock--000000002`, "holder");
     const writer = claim(key);
-    expect(await writer.tryAcquire(soon())).toBeUndefined();
+    expect(await writer.tryAcquire(deadlineIn())).toBeUndefined();
     // Create the node as `downgrade` does, with the czxid of the node that it replaces.
     await tree.create(`/${key}/_c_00000000-0000-4000-8000-000000000000-1-__READ__-000000002`, "holder");
     await tree.remove(`/${key}/_c_0-lock--000000002`);
-    expect(await writer.tryAcquire(soon())).toBeUndefined();
+    expect(await writer.tryAcquire(deadlineIn())).toBeUndefined();
   });
 
   test("an unreachable waiter for a permit withholds only that permit from later waiters", async () => {
@@ -147,9 +147,9 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     const key = name();
     const limit = 2;
     const holders = [claim(key, { limit }), claim(key, { limit })];
-    for (const holder of holders) await win(holder);
-    expect(await cutOff.claim(key, { limit }).tryAcquire(soon())).toBeUndefined();
-    const next = win(claim(key, { limit }), 20_000);
+    for (const holder of holders) await acquireClaim(holder);
+    expect(await cutOff.claim(key, { limit }).tryAcquire(deadlineIn())).toBeUndefined();
+    const next = acquireClaim(claim(key, { limit }), 20_000);
     await until(async () => (await nodesOf(key)).length === 4);
     way.freeze();
     for (const holder of holders) await holder.release();
@@ -162,9 +162,9 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     const key = name();
     const limit = 3;
     const running = Array.from({ length: limit }, () => claim(key, { limit }));
-    for (const holder of running) await win(holder);
+    for (const holder of running) await acquireClaim(holder);
     const queue = Array.from({ length: size }, () => claim(key, { limit }));
-    for (const waiter of queue) expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    for (const waiter of queue) expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
     const over = new AbortController();
     setMaxListeners(0, over.signal);
     onTestFinished(() => over.abort());
@@ -174,7 +174,7 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
         await waiter.waitTurn(over.signal);
         woken += 1;
         // The cleanup wakes the claims that are still waiting at the end.
-        if ((await waiter.tryAcquire(soon()).catch(() => {})) !== undefined) return waiter;
+        if ((await waiter.tryAcquire(deadlineIn()).catch(() => {})) !== undefined) return waiter;
       }
       return undefined;
     });
@@ -194,13 +194,13 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     const key = name();
     const permit = () => claim(key, { limit: 2 });
     const [holders, first, second] = [[permit(), permit()], permit(), permit()];
-    for (const holder of holders) await win(holder);
-    for (const waiter of [first, second]) expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    for (const holder of holders) await acquireClaim(holder);
+    for (const waiter of [first, second]) expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
     const wakeUp = took(second.waitTurn(AbortSignal.timeout(20_000)));
     for (const holder of holders) await holder.release();
-    await win(first);
+    await acquireClaim(first);
     assertFasterThan(await wakeUp, 2_500);
-    await win(second);
+    await acquireClaim(second);
   });
 
   test("a waiter is woken even if its predecessor got a permit before the watch was set", async () => {
@@ -212,20 +212,20 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     const key = name();
     const limit = 2;
     const [first, second, waiter] = [claim(key, { limit }), claim(key, { limit }), claim(key, { limit })];
-    for (const holder of [first, second]) await win(holder);
-    expect(await waiter.tryAcquire(soon())).toBeUndefined();
+    for (const holder of [first, second]) await acquireClaim(holder);
+    expect(await waiter.tryAcquire(deadlineIn())).toBeUndefined();
     way.delay(150);
     const late = slow.claim(key, { limit });
-    const attempt = late.tryAcquire(soon());
+    const attempt = late.tryAcquire(deadlineIn());
     await until(async () => (await nodesOf(key)).length === 4);
     // This happens before the waiter has set its watch.
     await first.release();
-    await win(waiter);
+    await acquireClaim(waiter);
     expect(await attempt).toBeUndefined();
     const wakeUp = took(late.waitTurn(AbortSignal.timeout(3_000)));
     await second.release();
     assertFasterThan(await wakeUp, 2_000);
-    await win(late, 3_000);
+    await acquireClaim(late, 3_000);
   });
 
   test("a claim with a different limit leaves no trace, and makes no other claim fail", async () => {
@@ -233,20 +233,20 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     const key = name();
     const limit = 3;
     const holder = claim(key, { limit });
-    await win(holder);
+    await acquireClaim(holder);
     // Simulate a claim that has not yet noticed the conflict.
     const odd = "_c_0-limit-4-lock-0000000001";
     await tree.create(`/${key}/${odd}`, "odd");
     const next = claim(key, { limit });
-    expect(await next.tryAcquire(soon())).toBeUndefined();
-    await expect(claim(key, { limit: 4 }).tryAcquire(soon())).rejects.toEqual(refused);
-    await expect(claim(key, { limit: 1 }).tryAcquire(soon())).rejects.toBeInstanceOf(LockConfigError);
-    await expect(claim(key, shared).tryAcquire(soon())).rejects.toEqual(refused);
+    expect(await next.tryAcquire(deadlineIn())).toBeUndefined();
+    await expect(claim(key, { limit: 4 }).tryAcquire(deadlineIn())).rejects.toEqual(refused);
+    await expect(claim(key, { limit: 1 }).tryAcquire(deadlineIn())).rejects.toBeInstanceOf(LockConfigError);
+    await expect(claim(key, shared).tryAcquire(deadlineIn())).rejects.toEqual(refused);
     expect((await provider.inspect(key)).holders).toHaveLength(1);
     const woken = next.waitTurn(AbortSignal.timeout(5_000));
     await tree.remove(`/${key}/${odd}`);
     await woken;
-    await win(next);
+    await acquireClaim(next);
     expect(await nodesOf(key)).toHaveLength(2);
   });
 
@@ -255,14 +255,14 @@ describe.runIf(isSelected("zookeeper"))("readers and permits", async () => {
     const { claim: sole } = open(zookeeper.url, { order: "none" });
     const [read, limited] = [name(), name()];
     const reader = claim(read, shared);
-    await win(reader);
-    await win(claim(limited, { limit: 2 }));
+    await acquireClaim(reader);
+    await acquireClaim(claim(limited, { limit: 2 }));
     const mine = sole(read);
-    expect(await mine.tryAcquire(soon())).toBeUndefined();
-    await expect(sole(limited).tryAcquire(soon())).rejects.toBeInstanceOf(LockConfigError);
+    expect(await mine.tryAcquire(deadlineIn())).toBeUndefined();
+    await expect(sole(limited).tryAcquire(deadlineIn())).rejects.toBeInstanceOf(LockConfigError);
     for (const terms of [shared, { limit: 2 }]) expect(() => sole(name(), terms)).toThrow(LockConfigError);
     await reader.release();
-    await win(mine);
-    expect(await claim(read, { ...shared, join: false }).tryAcquire(soon())).toBeUndefined();
+    await acquireClaim(mine);
+    expect(await claim(read, { ...shared, join: false }).tryAcquire(deadlineIn())).toBeUndefined();
   });
 });

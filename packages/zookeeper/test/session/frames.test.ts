@@ -36,7 +36,7 @@ function sentBy(ask: (client: NodeClient) => unknown): Operation<unknown> {
       return new Promise(() => {});
     }
   }
-  ask(new Recorder());
+  send(new Recorder());
   if (sent[0] === undefined) throw new Error("nothing was sent");
   return sent[0];
 }

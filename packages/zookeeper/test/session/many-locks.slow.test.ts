@@ -1,5 +1,5 @@
 import { isSelected, startZooKeeper, startZooKeeperEnsemble, type ZooKeeper } from "@dlock/testbed";
-import { name, soon, until, win } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../open-provider.js";
 
@@ -32,7 +32,7 @@ describe.runIf(isSelected("zookeeper"))("a process with many locks", async () =>
       const pair = Math.floor(index / 2);
       return claim(String(pair).padEnd(330, "锁"), kinds[pair % kinds.length]);
     });
-    await Promise.all(claims.map((one) => one.tryAcquire(soon(60_000))));
+    await Promise.all(claims.map((one) => one.tryAcquire(deadlineIn(60_000))));
     const bytes = await sessionBytes(own);
     expect(bytes).toHaveLength(3);
     expect(Math.max(...bytes)).toBeLessThanOrEqual(1_000_000);
@@ -47,9 +47,9 @@ describe.runIf(isSelected("zookeeper"))("a process with many locks", async () =>
     const sessions = async (): Promise<number | undefined> => (await zookeeper.counters())["global_sessions"];
     const { claim, provider } = open(zookeeper.url + hugeChroot(), { sessionTimeout: 60_000 });
     const queue = Array.from({ length: 32 * 4 }, () => claim("key"));
-    for (const one of queue) await one.tryAcquire(soon(60_000));
+    for (const one of queue) await one.tryAcquire(deadlineIn(60_000));
     expect(await sessions()).toBe(32);
-    await expect(claim("other").tryAcquire(soon())).rejects.toMatchObject({
+    await expect(claim("other").tryAcquire(deadlineIn())).rejects.toMatchObject({
       code: "LOCK_BACKEND",
       retryable: false,
       noEffect: true,
@@ -58,10 +58,10 @@ describe.runIf(isSelected("zookeeper"))("a process with many locks", async () =>
 
     await queue.pop()?.release();
     const last = claim("key");
-    expect(await last.tryAcquire(soon(60_000))).toBeUndefined();
+    expect(await last.tryAcquire(deadlineIn(60_000))).toBeUndefined();
     for (const one of queue) await one.release();
     await expect.poll(sessions, { timeout: 60_000 }).toBe(2);
-    await win(last);
+    await acquireClaim(last);
     await provider.close();
     await expect.poll(sessions).toBe(0);
   });
@@ -69,18 +69,18 @@ describe.runIf(isSelected("zookeeper"))("a process with many locks", async () =>
   test("reclaims the budget of claims that were released, refused, lost or failed", async () => {
     const chroot = hugeChroot();
     const { claim, provider } = open(zookeeper.url + chroot, { sessionTimeout: 30_000 });
-    await win(claim("held"));
+    await acquireClaim(claim("held"));
     for (let round = 0; round < 5; round++) {
       const [released, lost] = [claim("released"), claim("lost")];
-      await win(released);
+      await acquireClaim(released);
       await released.release();
-      expect(await claim("held", { join: false }).tryAcquire(soon())).toBeUndefined();
-      await expect(claim("held", { limit: 2 }).tryAcquire(soon())).rejects.toMatchObject({ code: "LOCK_CONFIG" });
-      await win(lost);
+      expect(await claim("held", { join: false }).tryAcquire(deadlineIn())).toBeUndefined();
+      await expect(claim("held", { limit: 2 }).tryAcquire(deadlineIn())).rejects.toMatchObject({ code: "LOCK_CONFIG" });
+      await acquireClaim(lost);
       await provider.forceRelease("lost");
       expect(await lost.renew(30_000)).toBe(false);
     }
-    for (const key of ["a", "b", "c"]) await win(claim(key));
+    for (const key of ["a", "b", "c"]) await acquireClaim(claim(key));
     expect((await zookeeper.counters())["global_sessions"]).toBe(1);
   });
 });
@@ -92,11 +92,11 @@ describe.runIf(isSelected("zookeeper"))("on an ensemble", async () => {
   test("tokens of a key grow from one session of a provider to the next, also after a raise", async () => {
     const { claim } = open(ensemble.url + hugeChroot(), { sessionTimeout: 30_000 });
     const queue = Array.from({ length: 12 }, () => claim("key"));
-    for (const one of queue) await one.tryAcquire(soon(30_000));
+    for (const one of queue) await one.tryAcquire(deadlineIn(30_000));
     expect((await (await ensemble.leader()).counters())["global_sessions"]).toBe(3);
     let floor = 0n;
     for (const one of queue) {
-      const token = await win(one);
+      const token = await acquireClaim(one);
       expect(token).toBeGreaterThan(floor);
       floor = token + 10n ** 9n;
       expect(await one.raise(floor)).toBe(true);
@@ -108,11 +108,11 @@ describe.runIf(isSelected("zookeeper"))("on an ensemble", async () => {
   test("a token is the offset plus the czxid of the node, while other sessions write on every server", async () => {
     const chroot = `/${name()}`;
     const sides = ensemble.nodes.map(({ url }) => open(url + chroot, { sessionTimeout: 30_000 }));
-    for (const { claim } of sides) await win(claim(name()));
+    for (const { claim } of sides) await acquireClaim(claim(name()));
     const holds = sides.flatMap((side) => Array.from({ length: 200 }, () => ({ ...side, key: name() })));
     await Promise.all(
       holds.map(async ({ claim, provider, key }) => {
-        const token = await claim(key).tryAcquire(soon(60_000));
+        const token = await claim(key).tryAcquire(deadlineIn(60_000));
         expect((await provider.inspect(key)).holders).toMatchObject([{ fencingToken: token }]);
       }),
     );

@@ -54,7 +54,7 @@ async function outcomeOf(
   const asking = async (): Promise<unknown> => {
     const locks = await createLocks(typeof entry === "string" ? { url: entry } : entry, { backendTimeout, ...options });
     onTestFinished(() => locks.close());
-    return ask(locks);
+    return send(locks);
   };
   const outcome = await asking().catch((error: unknown) => error);
   const isSoon = (await watch.elapsed()) < soon;
