@@ -4,7 +4,7 @@ import { copyFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseEnv } from "node:util";
 import { createLocks } from "@dlock/core";
-import { PreparationError } from "../tools/scripts/prepare.mjs";
+import { PreparationError } from "../tools/scripts/launch/prepare.mjs";
 import { root, run } from "../tools/scripts/run.mjs";
 
 const folder = join(root, "docker");

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Application, Comment, Converter, ReflectionGroup, ReflectionKind } from "typedoc";
-import { update } from "../../tools/scripts/generated-file.mjs";
+import { update } from "../../tools/scripts/generate/generated-file.mjs";
 import { sections, subjects } from "./api-pages.mjs";
 import { CompactTheme } from "./api-theme.mjs";
 

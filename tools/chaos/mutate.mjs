@@ -103,7 +103,7 @@ function survivorsOf(file, report) {
 /** Resolves with the source and the mutants of each file, as Stryker reports them. */
 async function mutate(copy, home, sources, part, options) {
   writeChosenTests(copy, part);
-  writeFileSync(join(copy, "build.mjs"), `process.chdir("${home}"); await import("./tools/scripts/bundle.mjs");`);
+  writeFileSync(join(copy, "build.mjs"), `process.chdir("${home}"); await import("./tools/scripts/build/bundle.mjs");`);
   const config = {
     plugins: [join(tools, "node_modules/@stryker-mutator/vitest-runner/dist/src/index.js")],
     testRunner: "vitest",

@@ -82,7 +82,7 @@ function sabotage(copy, file, edits) {
   const write = (text) => {
     writeFileSync(path, text);
     const cwd = join(copy, ...file.split("/").slice(0, 2));
-    execFileSync(process.execPath, [join(copy, "tools/scripts/bundle.mjs")], { cwd });
+    execFileSync(process.execPath, [join(copy, "tools/scripts/build/bundle.mjs")], { cwd });
   };
   const whole = readFileSync(path, "utf8");
   let broken = whole;

@@ -3,7 +3,7 @@
 //   launch.mjs NAME [ARGS]      one of `commands`
 //   launch.mjs PROGRAM [ARGS]   any other program, such as node or turbo
 import { relative } from "node:path";
-import { build, checkNode, getPnpm, install, PreparationError, logStep } from "./prepare.mjs";
+import { build, checkNode, getPnpm, install, PreparationError, logStep } from "./launch/prepare.mjs";
 import { root, run } from "./run.mjs";
 
 const [name, ...args] = process.argv.slice(2);
@@ -11,9 +11,9 @@ const [name, ...args] = process.argv.slice(2);
 const commands = {
   demo: () => failOnUncaught((env) => run(process.execPath, ["examples/flash-sale/dist/main.js", ...args], { env })),
   "demo:docker": async () => (await import("../../docker/demo.mjs")).demoOnDocker(args),
-  example: async () => (await import("./example.mjs")).runExample(args),
-  test: async () => (await import("./test.mjs")).test(args, relative(root, process.cwd())),
-  check: async () => (await import("./check.mjs")).check(),
+  example: async () => (await import("./launch/example.mjs")).runExample(args),
+  test: async () => (await import("./launch/test.mjs")).test(args, relative(root, process.cwd())),
+  check: async () => (await import("./check/check.mjs")).check(),
 };
 
 /** These need no build, or build what they need themselves. They also have to work while the code does not compile. */

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { releaseFolder } from "@dlock/testbed";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { findUnassignable } from "../assignability.mjs";
+import { findUnassignable } from "../check/assignability.mjs";
 
 type Edit = readonly [file: string, before: string | RegExp, after: string];
 

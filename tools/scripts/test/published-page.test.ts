@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { publishedPage } from "../published-page.mjs";
-import { writtenPages } from "../snippets/printed.mjs";
+import { publishedPage } from "../generate/published-page.mjs";
+import { writtenPages } from "../check/snippets/printed.mjs";
 
 const published = (page: string): string => publishedPage(readFileSync(page, "utf8"));
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { releases } from "@dlock/testbed";
 import { expect, test } from "vitest";
-import { published } from "../tarballs.mjs";
+import { published } from "../build/tarballs.mjs";
 
 interface Manifest {
   readonly version: string;

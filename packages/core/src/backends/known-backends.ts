@@ -1,4 +1,4 @@
-// Written by tools/scripts/guarantees.mjs from the providers themselves: "npm run generate".
+// Written by tools/scripts/generate/guarantees.mjs from the providers themselves: "npm run generate".
 import type { Guarantees } from "../contract/guarantees.js";
 
 const table = [

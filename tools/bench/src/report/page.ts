@@ -17,7 +17,7 @@ export function writePage(): void {
   const root = new URL("..", docs);
   execFileSync("oxfmt", ["docs/performance.md"], { cwd: root });
   // The README also quotes the results.
-  execFileSync(process.execPath, ["tools/scripts/generate.mjs"], { cwd: root });
+  execFileSync(process.execPath, ["tools/scripts/generate/generate.mjs"], { cwd: root });
 }
 
 function page(results: readonly ComparisonResult[]): string {
