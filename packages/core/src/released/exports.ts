@@ -67,8 +67,10 @@ export {
 } from "../contract/text.js";
 export {
   /** @deprecated Use `asLockError` of `@dlock/core/adapter`. */
-  asLockError /** @deprecated Use `hadNoEffect` of `@dlock/core/adapter`. */,
-  hadNoEffect /** @deprecated Use `isRetryable` of `@dlock/core/adapter`. */,
+  asLockError,
+  /** @deprecated Use `hadNoEffect` of `@dlock/core/adapter`. */
+  hadNoEffect,
+  /** @deprecated Use `isRetryable` of `@dlock/core/adapter`. */
   isRetryable,
 } from "../errors/classify.js";
 export {

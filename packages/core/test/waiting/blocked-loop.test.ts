@@ -8,7 +8,7 @@ const block = (ms: number) => {
 };
 
 test("callers whose reply arrived while the event loop was blocked get the lock", async () => {
-  const answered = (ask: () => Promise<bigint | undefined>) => send().then((token) => stat(".").then(() => token));
+  const answered = (send: () => Promise<bigint | undefined>) => send().then((token) => stat(".").then(() => token));
   const locks = await createLocks(faulty({ tryAcquire: answered }), { backendTimeout: 100 });
   await locks.withLock("k", () => {});
   // After this phase of the event loop, timers come before answers.

@@ -115,8 +115,8 @@ test.each([90, 0])(
         faulty(
           {
             waitTurn: "left out",
-            tryAcquire: (ask) => sleep(90).then(ask),
-            release: (ask) => sleep(release).then(ask),
+            tryAcquire: (send) => sleep(90).then(send),
+            release: (send) => sleep(release).then(send),
           },
           inner,
         ),

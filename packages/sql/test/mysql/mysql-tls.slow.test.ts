@@ -270,7 +270,7 @@ describe.each(families.filter(({ name }) => isSelected(name)))("a $name with TLS
     const refuse = async (strategy: Strategy): Promise<void> => {
       const locks = await createLocks({ ...where, strategy });
       onTestFinished(() => locks.close());
-      for (const ask of [
+      for (const send of [
         () => locks.tryAcquire("k"),
         () => locks.acquire("k"),
         () => createLocks({ ...where, strategy }, { connect: true }),

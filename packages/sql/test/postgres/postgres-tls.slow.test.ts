@@ -302,7 +302,7 @@ describe.runIf(isSelected("postgres"))("a server with TLS", () => {
     const refuse = async (strategy: Strategy): Promise<void> => {
       const locks = await createLocks({ ...where, strategy });
       onTestFinished(() => locks.close());
-      for (const ask of [
+      for (const tryConnecting of [
         () => locks.tryAcquire("k"),
         () => locks.acquire("k"),
         () => createLocks({ ...where, strategy }, { connect: true }),

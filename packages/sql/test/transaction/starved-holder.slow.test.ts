@@ -18,7 +18,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
   };
 
   /** Makes a holder request a connection while all connections are in transactions that wait for its lock. */
-  const starve = async (request: () => Promise<unknown>, query: () => Promise<unknown>, ask: () => void) => {
+  const starve = async (request: () => Promise<unknown>, query: () => Promise<unknown>, send: () => void) => {
     const ends = Array.from({ length: size + 2 }, () =>
       request().then(
         () => "done",

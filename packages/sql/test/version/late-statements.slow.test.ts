@@ -8,7 +8,7 @@ import type { Bindings, Database, Reply } from "../../src/families/contract/data
 import { SqliteDatabase } from "../../src/families/sqlite/database.js";
 import { sqlProvider } from "../../src/index.js";
 import { newKey, openServers } from "../helpers/server.js";
-import { ask as tryAcquire, claim, directory } from "../helpers/store.js";
+import { claim, directory, tryAcquire } from "../helpers/store.js";
 
 const minute = 60_000;
 const modes = [{}, { mode: "shared" }, { limit: 2 }] as const;

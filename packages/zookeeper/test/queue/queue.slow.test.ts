@@ -38,7 +38,7 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
       await acquireClaim(first);
       await first.release();
       way.delay(300);
-      for (const [ask, trips] of [
+      for (const [send, trips] of [
         [() => acquireClaim(second), 1],
         [() => second.release(), releaseTrips],
       ] as const) {

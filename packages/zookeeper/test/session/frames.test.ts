@@ -28,7 +28,7 @@ function frame(code: string, name?: string, ...values: readonly unknown[]): Buff
 const watch = () => {};
 
 /** Captures the operation that a call sends. The call never gets a reply. */
-function sentBy(ask: (client: NodeClient) => unknown): Operation<unknown> {
+function sentBy(send: (client: NodeClient) => unknown): Operation<unknown> {
   const sent: Operation<unknown>[] = [];
   class Recorder extends NodeClient {
     protected call<Result>(operation: Operation<Result>): Promise<Result> {

@@ -47,7 +47,7 @@ type Locks = Awaited<ReturnType<typeof createLocks>>;
 
 async function outcomeOf(
   entry: Entry,
-  ask: (locks: Locks) => Promise<unknown>,
+  send: (locks: Locks) => Promise<unknown>,
   options: { readonly connect?: true } = {},
 ) {
   const watch = new Stopwatch();
