@@ -6,6 +6,7 @@ import { parseArgs } from "node:util";
 import { shareDataTemplates } from "@dlock/testbed";
 import { environmentNamed, environments, faultsOn } from "./environments/all-environments.js";
 import { type Environment, withAllDrivers } from "./environments/environment.js";
+import { onRelease } from "./environments/released-fleet.js";
 import { cellsFile, cellsFromCsv } from "./report/cells.js";
 import { oldBuildProblems, reportProblems } from "./report/problems.js";
 import { writeReport } from "./report/report.js";
@@ -39,6 +40,7 @@ const { values } = parseArgs({
     parallel: { type: "string", default: "1" },
     short: { type: "boolean", default: false },
     defect: { type: "string" },
+    release: { type: "string" },
     history: { type: "string" },
     // Copies the cells of the last report into the history folder, so that a run can continue on another machine.
     resume: { type: "boolean", default: false },
@@ -72,7 +74,8 @@ function cellsOn(environment: Environment): readonly Cell[] {
 }
 
 async function runOn(name: string): Promise<void> {
-  const open = environmentNamed(name);
+  const setup = environmentNamed(name);
+  const open = values.release === undefined ? setup : onRelease(setup, values.release);
   const options = {
     seed,
     commit,

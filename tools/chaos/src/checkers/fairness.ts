@@ -10,7 +10,10 @@ export function fairness(run: ObservedRun): readonly Violation[] {
   if (run.guarantees.order !== "fifo") return [];
   const subscribed = subscribedSince(run);
   const undisturbed = run.holds.filter(
-    (hold) => hold.hasOwnQueueEntry && !isNearFault(run.incidents, hold.invokedAt, endOf(hold), run.maxRecoveryMs),
+    (hold) =>
+      hold.hasOwnQueueEntry &&
+      !hold.wasForced &&
+      !isNearFault(run.incidents, hold.invokedAt, endOf(hold), run.maxRecoveryMs),
   );
   const check = (waiter: Hold, holds: readonly Hold[], maxOvertakes: number): readonly Violation[] =>
     waiter.waitingSince === undefined

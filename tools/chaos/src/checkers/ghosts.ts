@@ -22,7 +22,7 @@ export function ghosts(run: ObservedRun): readonly Violation[] {
     if (event.op !== "seen" || !hold || event.asked < endOf(hold)) return [];
     const first = firstSeenAt.get(hold.id) ?? event.asked;
     firstSeenAt.set(hold.id, first);
-    if (event.asked < mayBeListedUntil(run, hold, first)) return [];
+    if (event.asked < mayBeListedUntil(run, hold, first) + (hold.extendedTtl ?? 0)) return [];
     // A client that recently failed to reach the server may still be retrying its release.
     if (event.asked < (lastErrorAt.get(hold.proc) ?? 0) + maxRequestEffectMs(run)) return [];
     if (event.asked < sessionExpiryResumedAt(run, hold, event.asked) + maxRequestEffectMs(run)) return [];

@@ -1,4 +1,4 @@
-import { byKey, conflict, type Held } from "../history/hold.js";
+import { byKey, conflict, endedAt, type Held } from "../history/hold.js";
 import { mayBeForgotten, type ObservedRun, type Violation, wasCutOff } from "../history/observed-run.js";
 import { type Stall, stallsOf } from "../history/stalls.js";
 
@@ -33,11 +33,6 @@ function losersTo(next: Held, active: readonly Held[]): readonly Held[] {
   return active
     .toSorted((a, b) => a.certainUntil - b.certainUntil)
     .slice(0, Math.max(0, active.length - next.limit + 1));
-}
-
-/** Returns when the holder noticed its loss, started to release the lock, or was killed. */
-function endedAt({ lossNoticedAt, releaseStartedAt, killedAt }: Held): number {
-  return Math.min(...[lossNoticedAt, releaseStartedAt, killedAt].map((at) => at ?? Number.POSITIVE_INFINITY));
 }
 
 /**

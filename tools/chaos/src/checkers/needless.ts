@@ -18,7 +18,7 @@ export function needless(run: ObservedRun): readonly Violation[] {
   const wasStallFree = stallFreeCheck(run);
   return run.holds.flatMap((hold) => {
     const { lossNoticedAt, resolvedAt, renews } = hold;
-    if (!renews || lossNoticedAt === undefined || resolvedAt === undefined) return [];
+    if (!renews || hold.wasForced || lossNoticedAt === undefined || resolvedAt === undefined) return [];
     if (
       isNearFault(harmfulIncidents, hold.invokedAt, lossNoticedAt, maxRecoveryMs) ||
       !wasStallFree(hold, lossNoticedAt)

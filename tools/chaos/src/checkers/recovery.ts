@@ -1,4 +1,4 @@
-import { byKey, type Hold } from "../history/hold.js";
+import { byKey, endedAt, type Hold } from "../history/hold.js";
 import type { Incident } from "../history/incident.js";
 import type { ObservedRun, Violation } from "../history/observed-run.js";
 import { stalledBetween, stallsOf } from "../history/stalls.js";
@@ -33,10 +33,10 @@ export function recoveries({ holds, incidents }: ObservedRun): readonly Recovery
 export function recovery(run: ObservedRun): readonly Violation[] {
   const stalls = stallsOf(run).get("nemesis") ?? [];
   return recoveries(run)
-    .filter(({ durationMs, incident }) => {
+    .filter(({ key, durationMs, incident }) => {
       const from = incident.healedAt;
       const to = from + Math.min(durationMs, msUntilNextFault(run, incident));
-      return to - from - stalledBetween(stalls, from, to) > run.maxRecoveryMs;
+      return to - from - stalledBetween(stalls, from, to) > run.maxRecoveryMs + extendedTtlAt(run, key, from);
     })
     .map(({ key, incident, durationMs }) => ({
       checker: "recovery",
@@ -46,6 +46,13 @@ export function recovery(run: ObservedRun): readonly Violation[] {
       holds: [],
       announced: false,
     }));
+}
+
+/** Returns the longest ttl among the extended leases that may still block the key at this time, or 0. */
+function extendedTtlAt({ held }: ObservedRun, key: string, at: number): number {
+  const earlier = held.filter((hold) => hold.key === key && hold.grantedAt < at);
+  const mayRemain = earlier.filter((hold) => endedAt(hold) + (hold.extendedTtl ?? 0) > at);
+  return Math.max(0, ...mayRemain.map(({ extendedTtl = 0 }) => extendedTtl));
 }
 
 /** Returns the milliseconds until the next injected fault. A fault that found no target does not count. */

@@ -11,7 +11,9 @@ export function staleWrites(run: ObservedRun, register: RegisterName): readonly 
   return run.events.flatMap((event) => {
     if (event.op !== "take" || event.register !== register) return [];
     const { key, hold, ts } = event;
-    const at = granted.get(hold) ?? Number.NEGATIVE_INFINITY;
+    const at = granted.get(hold);
+    // A hold that was evicted before its first check has no known place in the order.
+    if (at === undefined) return [];
     const before = latest.get(key);
     if (!before || before.at <= at) {
       latest.set(key, { hold, at });

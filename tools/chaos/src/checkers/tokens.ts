@@ -1,14 +1,17 @@
 import { byKey, conflict, type Held } from "../history/hold.js";
 import { mayBeForgotten, type ObservedRun, type Violation } from "../history/observed-run.js";
 
+type Fenced = Held & { readonly token: bigint };
+
 /**
  * Finds fencing tokens that do not increase from one holder to the next. Readers are not ordered among themselves, and
  * neither are the holders of a semaphore.
  */
 export function tokens(run: ObservedRun): readonly Violation[] {
-  return byKey(run.held).flatMap((held) => {
-    let [highest, writer]: (Held | undefined)[] = [];
-    const byToken = new Map<bigint, Held>();
+  const fenced = run.held.filter((hold): hold is Fenced => hold.token !== undefined);
+  return byKey(fenced).flatMap((held) => {
+    let [highest, writer]: (Fenced | undefined)[] = [];
+    const byToken = new Map<bigint, Fenced>();
     return held.flatMap((hold) => {
       // Only an exclusive hold conflicts with itself.
       const before = conflict(hold, hold) ? highest : writer;
@@ -25,7 +28,7 @@ export function tokens(run: ObservedRun): readonly Violation[] {
   });
 }
 
-function violation(run: ObservedRun, before: Held, hold: Held): Violation {
+function violation(run: ObservedRun, before: Fenced, hold: Fenced): Violation {
   // This hold may really have been granted first and then forgotten by the backend. Its holder made its first check
   // only after the next holder had the lock.
   const mayBeOutOfOrder = hold.token < before.token && hold.invokedAt < before.grantedAt;
@@ -43,7 +46,7 @@ function violation(run: ObservedRun, before: Held, hold: Held): Violation {
 }
 
 /** Returns true if data was lost between the two grants and the clock was moved. Only then may a token repeat. */
-function lostWithClock(run: ObservedRun, before: Held, hold: Held): boolean {
+function lostWithClock(run: ObservedRun, before: Fenced, hold: Fenced): boolean {
   const { guarantees, incidents, tokenLosingFaults, clockMovingFaults, ttl } = run;
   // A process keeps handing off tokens that it reserved earlier, until it notices that its lease is gone.
   const issuedAt = before.grantedAt - (wasHandedOff(run, before) ? ttl : 0);
@@ -61,7 +64,7 @@ function lostWithClock(run: ObservedRun, before: Held, hold: Held): boolean {
  * The history does not record hand-offs. This infers one if the caller was waiting while its own process held the
  * preceding token.
  */
-function wasHandedOff({ localHandoffs, holds }: ObservedRun, { proc, key, token, invokedAt }: Held): boolean {
+function wasHandedOff({ localHandoffs, holds }: ObservedRun, { proc, key, token, invokedAt }: Fenced): boolean {
   const last = holds.find((hold) => hold.proc === proc && hold.key === key && hold.token === token - 1n);
   return localHandoffs !== undefined && last?.releaseStartedAt !== undefined && invokedAt < last.releaseStartedAt;
 }

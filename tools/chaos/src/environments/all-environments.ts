@@ -2,6 +2,7 @@ import { isSelected } from "@dlock/testbed";
 import type { Fault } from "../faults/fault.js";
 import { linkFaultsOn } from "../faults/link-faults.js";
 import { processFaults, killedInFlight } from "../faults/process-faults.js";
+import { surge } from "../faults/surge.js";
 import { twoAtOnce } from "../faults/together.js";
 import {
   withFewerCells,
@@ -102,10 +103,11 @@ export function environmentNamed(name: string): OpenEnvironment {
 
 /** Returns all faults that can be injected into an environment. */
 export function faultsOn(environment: Environment): readonly Fault[] {
-  const clientFaults = [
-    ...processFaults,
-    ...(environment.clientLinks.length > 0 ? [killedInFlight, ...linkFaultsOn(environment)] : []),
-  ];
-  const all = [...clientFaults, ...environment.faults, ...twoAtOnce(clientFaults, environment.faults)];
-  return all.filter(({ name }) => environment.onlyFaults?.includes(name) ?? true);
+  const { clientLinks, onlyFaults, skippedFaults } = environment;
+  const isKept = ({ name }: Fault): boolean => !skippedFaults?.includes(name);
+  const linkFaults = clientLinks.length > 0 ? [killedInFlight, ...linkFaultsOn(environment)] : [];
+  const clientFaults = [...processFaults, ...linkFaults].filter(isKept);
+  const serverFaults = [...environment.faults, surge].filter(isKept);
+  const all = [...clientFaults, ...serverFaults, ...twoAtOnce(clientFaults, serverFaults)];
+  return all.filter(({ name }) => onlyFaults?.includes(name) ?? true);
 }

@@ -16,6 +16,8 @@ export interface Environment extends FaultSite {
   readonly localHandoffs?: number;
   /** If true, workers pass each exclusive lock through a ticket, or hold it under an id. */
   readonly usesTickets?: boolean;
+  /** The number of workers, from the first, that only acquire and release. By default, all use the whole API. */
+  readonly basicWorkers?: number;
   /** How long after its first wait a process is certain to get queue entries for its claims. The default is 0. */
   readonly maxSubscribeMs?: number;
   /** True if this setup does not serve waiters in order, even though the current build guarantees that. */
@@ -30,6 +32,8 @@ export interface Environment extends FaultSite {
   readonly faults: readonly Fault[];
   /** Restricts the faults to these names. Names that the setup does not have are ignored. */
   readonly onlyFaults?: readonly string[];
+  /** The names of faults that are never injected, not even together with another. */
+  readonly skippedFaults?: readonly string[];
   /** The cells that `--nemesis each` runs. The default is one per fault, and one without faults. */
   readonly cells?: readonly string[];
   /** Resolves when the servers are ready to serve requests. */

@@ -9,6 +9,8 @@ import type { OpenEnvironment } from "./environment.js";
  * cannot guarantee how an earlier release handles the others.
  */
 const basicFaults = ["holder-paused", "holder-killed", "waiter-killed", "link-cut", "server-killed", "leader-killed"];
+/** The workers of earlier releases only acquire and release. */
+const firstWithWholeApi = "0.5.0";
 
 /** Returns a setup in which each release from `oldest` on runs in one worker, and this build in at least two more. */
 export function withReleases(open: OpenEnvironment, oldest: Release = releases[0]): OpenEnvironment {
@@ -31,6 +33,7 @@ export function withReleases(open: OpenEnvironment, oldest: Release = releases[0
         ...order,
         name: `${environment.name}-released`,
         entries,
+        basicWorkers: fleet.indexOf(firstWithWholeApi),
         onlyFaults: basicFaults,
         residue,
       };
@@ -38,6 +41,17 @@ export function withReleases(open: OpenEnvironment, oldest: Release = releases[0
       await environment.stop();
       throw error;
     }
+  };
+}
+
+/** Returns a setup in which all workers run one release. This shows whether a fault finds a defect that it had. */
+export function onRelease(open: OpenEnvironment, name: string): OpenEnvironment {
+  const supported = releases.slice(releases.indexOf(firstWithWholeApi));
+  const release = supported.find((candidate) => candidate === name);
+  if (!release) throw new Error(`Unknown --release "${name}". Use one of: ${supported.join(", ")}.`);
+  return async (workers, clock) => {
+    const environment = await open(workers, clock);
+    return { ...environment, entries: environment.entries.map((entry) => entryFor(release, entry)) };
   };
 }
 

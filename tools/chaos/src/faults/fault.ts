@@ -25,6 +25,8 @@ export interface Fault {
   readonly pausesSessionExpiry?: true;
   /** True if no automatically renewed hold may be lost, because every request gets its reply well within a ttl. */
   readonly mustKeepHolds?: true;
+  /** True if the fault makes calls that have to succeed, so that `two-at-once` must not add another fault. */
+  readonly runsAlone?: true;
   /** How long a waiter that dies during the fault may delay the others, if that exceeds the environment's value. */
   readonly deadWaiterDelayMs?: number;
   /** True if the fault is a single event, which the nemesis heals almost immediately. */
@@ -69,4 +71,6 @@ export interface FaultSite {
   readonly ttl: number;
   /** True if requests queue for a small pool of connections, each of which serves one request at a time. */
   readonly queuesRequests?: true;
+  /** The number of calls in a surge, if the default would not keep this backend busy for several seconds. */
+  readonly surgeCalls?: number;
 }

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Fault, FaultSite, ClientLink } from "./fault.js";
+import { requestsLate } from "./requests-late.js";
 
 const slowLinkDelayMs = 60;
 
@@ -70,6 +71,7 @@ export const linkFaultsOn = (environment: FaultSite): readonly Fault[] => [
   linkFault("replies-dropped", (link) => link.dropReplies(), { endsConnectionsOnHeal: true }),
   linkFault("reply-truncated", (link) => link.truncate(), { endsConnections: true }),
   lateThenFrozen,
+  requestsLate,
   answersSlow(environment),
   linkFault("link-slow", (link) => link.delay(slowLinkDelayMs)),
 ];

@@ -63,7 +63,7 @@ const excusingTraits = ["mayForgetHolds", "losesTokens", "endsConnections"] as c
  * out, because they would hide real ones.
  */
 export function twoAtOnce(clientFaults: readonly Fault[], serverFaults: readonly Fault[]): readonly Fault[] {
-  const pool = serverFaults.filter((fault) => !excusingTraits.some((trait) => fault[trait]));
+  const pool = serverFaults.filter((fault) => !fault.runsAlone && !excusingTraits.some((trait) => fault[trait]));
   if (pool.length === 0) return [];
   return [
     {

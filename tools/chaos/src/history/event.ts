@@ -27,19 +27,51 @@ export type Event =
       /** True if the hold is renewed automatically. */
       readonly renews: boolean;
     })
-  | (HoldEvent & { readonly op: "acquire"; readonly phase: "ok"; readonly token: string })
+  /** The lock of a transaction has no token. */
+  | (HoldEvent & { readonly op: "acquire"; readonly phase: "ok"; readonly token?: string })
   | (HoldEvent & { readonly op: "acquire"; readonly phase: "fail" | "info"; readonly why: string })
   /** The lock was contended, so the attempt is waiting from now on. */
   | (HoldEvent & { readonly op: "wait" })
   /** A check at `ts` showed that the hold was certain until `until`. */
   | (HoldEvent & { readonly op: "claim"; readonly until: number })
+  /** The holder is about to call `extend` or `downgrade`. */
+  | (HoldEvent & { readonly op: "extend"; readonly ttl: number })
+  | (HoldEvent & { readonly op: "downgrade" })
   | (HoldEvent & { readonly op: "lost"; readonly by: "signal" | "step"; readonly why?: string })
   | (HoldEvent & { readonly op: "release"; readonly phase: "invoke" | "ok" | "info" })
   | (HoldEvent & { readonly op: "write"; readonly phase: "invoke" | "ok" | "fail"; readonly register: RegisterName })
   /** A register accepted a write. The register records these events itself, so they are in its order. */
   | (HoldEvent & { readonly op: "take"; readonly register: RegisterName; readonly token: string })
   /** The server listed this hold in reply to a request that the monitor sent at `asked`. */
-  | (HoldEvent & { readonly op: "seen"; readonly asked: number })
+  | (HoldEvent & { readonly op: "seen"; readonly asked: number; readonly expiresBy?: number })
+  /** The server no longer listed a hold that the monitor had seen. */
+  | (HoldEvent & { readonly op: "gone"; readonly asked: number })
+  /** A call of `forceRelease`, for the holder that `inspect` showed. */
+  | (BaseEvent & {
+      readonly op: "force";
+      readonly phase: "invoke" | "certain" | "uncertain" | "info";
+      readonly key: string;
+      readonly token: string;
+      readonly owner: string;
+      readonly graceEnd: number;
+      readonly why?: string;
+    })
+  /** A call of `once`. The phase `run` is the start of the job. */
+  | (BaseEvent & {
+      readonly op: "tick";
+      readonly phase: "invoke" | "run" | "ok" | "skipped" | "info";
+      readonly key: string;
+      readonly tick: number;
+      readonly why?: string;
+    })
+  /** All calls of a burst on free keys, which began at `from`, have settled. */
+  | (BaseEvent & {
+      readonly op: "burst";
+      readonly from: number;
+      readonly calls: number;
+      readonly failed: number;
+      readonly why?: string;
+    })
   /** The monitor polled the server directly, without a proxy, at `asked`, and had all replies at `ts`. */
   | (BaseEvent & { readonly op: "look"; readonly asked: number })
   /** The event loop was blocked from `from` to `ts`. */

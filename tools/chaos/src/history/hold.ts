@@ -1,5 +1,6 @@
 import type { LockMode } from "@dlock/core";
 import type { Event } from "./event.js";
+import { type ForcedRelease, forcedReleasesOf } from "./forced-release.js";
 
 /** One attempt to acquire a lock and its result, reconstructed from the history. All times are event timestamps. */
 export interface Hold {
@@ -33,6 +34,13 @@ export interface Hold {
   releasedAt: number | undefined;
   /** When the process was killed. */
   killedAt: number | undefined;
+  downgradedAt?: number;
+  /** The longest ttl that the holder passed to `extend`. */
+  extendedTtl?: number;
+  /** True if a call of `forceRelease` may have revoked the hold. */
+  wasForced?: true;
+  /** When `forceRelease` may have evicted the hold. Its caller was warned, so the hold has no guarantee from then on. */
+  evictedAt?: number;
 }
 
 /** Returns all attempts, in the order in which they started. */
@@ -47,7 +55,24 @@ export function holdsOf(events: readonly Event[]): readonly Hold[] {
     else if (event.op === "acquire" && event.phase === "invoke") holds.set(event.hold, newHold(event));
   }
   for (const hold of holds.values()) hold.killedAt = killedAt.get(hold.proc);
+  for (const call of forcedReleasesOf(events)) {
+    for (const hold of holds.values()) if (mayBeTarget(hold, call)) applyForce(hold, call);
+  }
   return [...holds.values()];
+}
+
+/** On a quorum and after a hand-off, `inspect` can show another token than the holder's, so the owner counts too. */
+function mayBeTarget(hold: Hold, call: ForcedRelease): boolean {
+  if (hold.key !== call.key) return false;
+  if (hold.token === call.token || hold.id === call.owner) return true;
+  const isConcurrent = hold.invokedAt < call.endedAt && (hold.releasedAt ?? Number.POSITIVE_INFINITY) > call.invokedAt;
+  return hold.proc === call.owner && !hold.hasOwnQueueEntry && isConcurrent;
+}
+
+function applyForce(hold: Hold, call: ForcedRelease): void {
+  const { isCertain, graceEnd } = call;
+  hold.wasForced = true;
+  if (!isCertain && call.endedAt >= graceEnd) hold.evictedAt = Math.min(hold.evictedAt ?? graceEnd, graceEnd);
 }
 
 function newHold(event: Extract<Event, { op: "acquire"; phase: "invoke" }>): Hold {
@@ -89,13 +114,19 @@ function applyEvent(hold: Hold, event: Event): void {
     hold.grantedAt ??= event.ts;
     hold.certainUntil = Math.max(hold.certainUntil, event.until);
   }
+  if (event.op === "downgrade") hold.downgradedAt = event.ts;
+  if (event.op === "extend") {
+    hold.extendedTtl = Math.max(hold.extendedTtl ?? 0, event.ttl);
+    // A shorter ttl takes back what the earlier checks promised.
+    hold.certainUntil = Math.min(hold.certainUntil, event.ts);
+  }
   if (event.op === "lost") {
     hold.lossNoticedAt ??= event.ts;
     hold.lossReason ??= event.why;
   }
   if (event.op === "acquire" && event.phase === "ok") {
     hold.resolvedAt = event.ts;
-    hold.token = BigInt(event.token);
+    if (event.token !== undefined) hold.token = BigInt(event.token);
   } else if (event.op === "acquire") {
     hold.failedAt = event.ts;
   }
@@ -104,24 +135,34 @@ function applyEvent(hold: Hold, event: Event): void {
 }
 
 /** A hold that at least one check found certain. */
-export type Held = Hold & { readonly grantedAt: number; readonly token: bigint };
+export type Held = Hold & { readonly grantedAt: number };
 
 /** Returns the holds that at least one check found certain, in the order of their grants. */
 export function heldOf(holds: readonly Hold[]): readonly Held[] {
-  const held = holds.filter((hold): hold is Held => hold.grantedAt !== undefined && hold.token !== undefined);
+  const held = holds.filter(
+    (hold): hold is Held =>
+      hold.grantedAt !== undefined && hold.grantedAt < (hold.evictedAt ?? Number.POSITIVE_INFINITY),
+  );
   return held.toSorted((a, b) => a.grantedAt - b.grantedAt);
 }
 
 /** Returns the time until which the process considered itself the holder. */
 export function claimedUntil(hold: Hold): number {
-  return Math.min(
-    ...[hold.releaseStartedAt, hold.lossNoticedAt, hold.killedAt, hold.certainUntil].filter((end) => end !== undefined),
-  );
+  return Math.min(endedAt(hold), hold.certainUntil);
+}
+
+/** Returns when the holder noticed its loss, started to release the lock, or was killed or evicted. */
+export function endedAt({ lossNoticedAt, releaseStartedAt, killedAt, evictedAt }: Hold): number {
+  return Math.min(...[lossNoticedAt, releaseStartedAt, killedAt, evictedAt].filter((at) => at !== undefined));
 }
 
 /** Returns true if the two holds exclude each other. This is never the case for the permits of a semaphore. */
 export function conflict(a: Hold, b: Hold): boolean {
-  return a.limit === 1 && (a.mode === "exclusive" || b.mode === "exclusive");
+  return a.limit === 1 && (isExclusiveAt(a, b.grantedAt) || isExclusiveAt(b, a.grantedAt));
+}
+
+function isExclusiveAt({ mode, downgradedAt = Number.POSITIVE_INFINITY }: Hold, at = 0): boolean {
+  return mode === "exclusive" && at < downgradedAt;
 }
 
 export function byKey<Value extends { readonly key: string }>(values: readonly Value[]): readonly (readonly Value[])[] {

@@ -15,7 +15,7 @@ export interface ObservedRun extends RunConditions {
 
 /** The guarantees and time limits that the checkers apply to a run. */
 export interface RunConditions {
-  readonly guarantees: Pick<Guarantees, "order" | "fencing" | "alive">;
+  readonly guarantees: Pick<Guarantees, "order" | "fencing" | "alive"> & Partial<Guarantees>;
   readonly ttl: number;
   readonly maxRecoveryMs: number;
   /** How long a dead waiter may delay the waiters behind it. */

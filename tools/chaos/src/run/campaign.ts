@@ -69,6 +69,7 @@ export async function runCampaign(options: CampaignOptions): Promise<Outcome> {
       loops: localHandoffs === undefined ? loops : 2 * loops,
       localHandoffs,
       usesTickets: environment.usesTickets,
+      usesWholeApi: index >= (environment.basicWorkers ?? 0),
       defect,
     };
     return WorkerProcess.start(config, registers, record);

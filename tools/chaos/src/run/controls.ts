@@ -17,6 +17,9 @@ const controlCells: Readonly<Record<DefectName, Cell>> = {
   "blind-renewal": { nemesis: "late-then-frozen", seconds: 8 },
   "hasty-renewal": { nemesis: "answers-slow", seconds: 12 },
   "no-queue": { nemesis: "none", seconds: 6 },
+  "hidden-holder": { nemesis: "none", seconds: 6 },
+  "refused-job": { nemesis: "none", seconds: 3 },
+  "small-backlog": { nemesis: "surge", seconds: 1 },
   "left-timer": { nemesis: "none", seconds: 3 },
   "left-listener": { nemesis: "none", seconds: 3 },
   // This must run last, because later cells would find the holds that it leaves behind.

@@ -17,14 +17,25 @@ export async function monitorHolders(
 ): Promise<() => Promise<void>> {
   const { locks, close } = await openLocks(environment.directEntry, { backendTimeout: 1_000 });
   const all = [...keys.exclusive, ...keys.shared, ...keys.limited];
+  const lastOwners = new Map<string, readonly string[]>();
   let isStopped = false;
   const poll = async (key: string): Promise<void> => {
     const asked = now();
     const { holders } = await locks.inspect(key);
     // Only an attempt with its own queue entry has its own owner, such as "w2.5". The others use the process name.
-    for (const { owner } of holders.filter((holder) => holder.owner.includes("."))) {
-      record({ ts: now(), proc: "monitor", op: "seen", hold: owner, key, asked });
+    const known = holders.filter(({ owner }) => owner.includes("."));
+    const reply = { ts: now(), proc: "monitor", key, asked };
+    for (const { owner, expiresIn } of known) {
+      record({
+        ...reply,
+        op: "seen",
+        hold: owner,
+        ...(expiresIn !== undefined && { expiresBy: reply.ts + expiresIn }),
+      });
     }
+    const owners = known.map(({ owner }) => owner);
+    for (const hold of lastOwners.get(key) ?? []) if (!owners.includes(hold)) record({ ...reply, op: "gone", hold });
+    lastOwners.set(key, owners);
   };
   const polling = (async () => {
     while (!isStopped) {

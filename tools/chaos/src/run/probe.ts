@@ -3,6 +3,7 @@ import type { Environment } from "../environments/environment.js";
 import { now } from "../history/event.js";
 import type { Violation } from "../history/observed-run.js";
 import { openLocks } from "../workers/backend-entry.js";
+import { maxExtensionInTtls } from "../workers/plan.js";
 import { type Keys, limit } from "../workers/worker-config.js";
 
 const redisQueueTtlMs = 60_000;
@@ -21,13 +22,14 @@ export async function guaranteesOf(environment: Environment): Promise<Guarantees
 export async function probeKeys(environment: Environment, keys: Keys): Promise<readonly Violation[]> {
   const { locks, close } = await openLocks(environment.directEntry);
   try {
+    const waitTimeout = environment.maxRecoveryMs + maxExtensionInTtls * environment.ttl;
     const all = [...keys.exclusive, ...keys.shared, ...keys.limited];
     const checks = all.map(async (key): Promise<readonly Violation[]> => {
       try {
         // Pass the limit of a semaphore, because the permits of killed workers may not have expired yet.
         const options = {
           ttl: environment.ttl,
-          waitTimeout: environment.maxRecoveryMs,
+          waitTimeout,
           ...(keys.limited.includes(key) ? { limit } : {}),
         };
         // A dead writer in the queue might block only readers.
@@ -35,7 +37,7 @@ export async function probeKeys(environment: Environment, keys: Keys): Promise<r
         await (await locks.acquire(key, options)).release();
         return [];
       } catch (error) {
-        const what = `could not be acquired within ${environment.maxRecoveryMs} ms after all workers had exited: ${(error as Error).message}`;
+        const what = `could not be acquired within ${waitTimeout} ms after all workers had exited: ${(error as Error).message}`;
         return [{ checker: "afterwards", key, at: now(), what, holds: [], announced: false }];
       }
     });
@@ -50,12 +52,14 @@ export async function probeKeys(environment: Environment, keys: Keys): Promise<r
  * remains.
  */
 export async function checkResidue(environment: Environment, hadFaults: boolean): Promise<readonly Violation[]> {
-  const end = now() + (environment.queueEntryTtlMs ?? environment.ttl) + 3_000;
+  const end = now() + Math.max(environment.queueEntryTtlMs ?? 0, maxExtensionInTtls * environment.ttl) + 3_000;
   for (;;) {
     // A failed read counts as residue, because it does not prove that the backend is empty.
-    const residue = await environment
+    const contents = await environment
       .residue()
       .catch((error: unknown) => [`could not read the backend: ${String(error)}`]);
+    // The helper lock of an interrupted `forceRelease` takes 30 seconds to expire.
+    const residue = contents.filter((what) => !(hadFaults && what.includes("#forced:")));
     if (residue.length === 0) return [];
     // A waiter that was killed or disconnected stays in a quorum's queue until that expires or another waiter comes, and
     // `probeKeys` never has to wait.

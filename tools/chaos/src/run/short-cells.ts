@@ -6,11 +6,11 @@ import type { Cell } from "./cell.js";
 export const shortMinimum: CellMinimum = { sections: 200, faults: 3 };
 
 /** Only the long run injects these faults. The packages' own tests cover the same behaviour. */
-const skippedFaults = new Set(["read-only", "pooler-filled", "publish-denied"]);
+const skippedFaults = ["read-only", "pooler-filled", "publish-denied", "requests-late", "surge", "near-member-killed"];
 
 /** Returns the environment without the faults that the short run skips. */
 export function forShortRun(environment: Environment): Environment {
-  return { ...environment, faults: environment.faults.filter(({ name }) => !skippedFaults.has(name)) };
+  return { ...environment, skippedFaults };
 }
 
 /**

@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import { createLocks, type Locks, type LockProvider, type LocksOptions } from "@dlock/core";
 import type { ProviderEntry } from "@dlock/core/adapter";
+import { once } from "@dlock/core/recipes";
 import { type ApplicationPoolConfig, openPool } from "./application-pool.js";
 
 /**
@@ -22,6 +23,8 @@ interface PoolEntry {
 /** A `Locks` instance, and a function that closes it and its provider. */
 export interface OpenedLocks {
   readonly locks: Locks;
+  /** The recipe of the same release as `locks`. */
+  readonly once: typeof once;
   /** Keeps every connection of the application's pool busy for `ms`. Present only if there is such a pool. */
   readonly fill?: (ms: number) => Promise<void>;
   readonly close: () => Promise<void>;
@@ -38,8 +41,12 @@ export async function openLocks(
   if (provider) return withClose(await createLocks(provider, options), provider);
   if (entry.url !== undefined) return withClose(await createLocks(entry, options));
   if ("released" in entry) {
-    const old = createRequire(import.meta.url)(entry.released.core) as { readonly createLocks: typeof createLocks };
-    return withClose(await old.createLocks(entry.released.entry, options));
+    const require = createRequire(entry.released.core);
+    const old = require(entry.released.core) as { readonly createLocks: typeof createLocks };
+    // The first releases have no such entry point, and their workers run no job.
+    const recipes = () => require("@dlock/core/recipes") as { readonly once: typeof once };
+    const opened = withClose(await old.createLocks(entry.released.entry, options));
+    return { ...opened, once: (...args) => recipes().once(...args) };
   }
   const pool = await openPool(entry.pool);
   return { ...withClose(await createLocks(pool.provider, options), pool), fill: pool.fill };
@@ -50,5 +57,5 @@ function withClose(locks: Locks, owned?: Pick<LockProvider, "close">): OpenedLoc
     await locks.close();
     await owned?.close?.();
   };
-  return { locks, close };
+  return { locks, once, close };
 }

@@ -1,7 +1,8 @@
 import type { Lock } from "@dlock/core";
 
 /** The part of a `Lock` that a worker uses. */
-export type CheckedLock = Pick<Lock, "fencingToken" | "ttl" | "signal" | "certainFor" | "throwIfLost" | "release">;
+export type CheckedLock = Pick<Lock, "fencingToken" | "ttl" | "signal" | "certainFor" | "throwIfLost" | "release"> &
+  Partial<Pick<Lock, "extend" | "downgrade">>;
 
 /**
  * Returns for how many more milliseconds the hold is certain, or `undefined` if it is lost. This is a binary search for

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LockProvider } from "@dlock/core";
+import { LockBackendError, type LockProvider } from "@dlock/core";
 import type { Claim, ClaimRequest, ProviderFactory } from "@dlock/core/adapter";
 import type { BackendEntry } from "./backend-entry.js";
 
@@ -7,7 +7,9 @@ interface Defect {
   /** Changes the request before the backend receives it. */
   readonly request?: (request: ClaimRequest) => ClaimRequest;
   /** Returns replacements for members of the claim. */
-  readonly claim?: (claim: Claim) => Partial<Claim>;
+  readonly claim?: (claim: Claim, request: ClaimRequest) => Partial<Claim>;
+  /** Returns replacements for members of the provider. */
+  readonly provider?: (provider: LockProvider) => Partial<LockProvider>;
 }
 
 /** The values of `--defect`. */
@@ -17,6 +19,9 @@ export const defectNames = [
   "blind-renewal",
   "hasty-renewal",
   "no-queue",
+  "hidden-holder",
+  "refused-job",
+  "small-backlog",
   "eternal-lease",
   "left-timer",
   "left-listener",
@@ -24,6 +29,8 @@ export const defectNames = [
 export type DefectName = (typeof defectNames)[number];
 
 let fakeToken = 1n;
+let attemptsInFlight = 0;
+const maxAttemptsInFlight = 32;
 const ttlFactor = 60;
 function listen(): void {}
 
@@ -52,6 +59,27 @@ const defects: Readonly<Record<DefectName, Defect>> = {
   },
   /** Waiters poll instead of queuing, so they overtake each other. */
   "no-queue": { request: (request) => ({ ...request, join: false }), claim: () => ({ waitTurn: undefined }) },
+  /** A forced release finds no holder. */
+  "hidden-holder": {
+    provider: (provider) => ({
+      async inspect(key, options) {
+        const status = options?.holdersOnly ? undefined : await provider.inspect?.(key, options);
+        return status ?? { key, holders: [], waiters: [] };
+      },
+    }),
+  },
+  /** The key of the job seems taken although it is free. */
+  "refused-job": { claim: (_, { key }) => (key.endsWith("-job") ? { tryAcquire: async () => undefined } : {}) },
+  /** An attempt fails if many others are in flight. */
+  "small-backlog": {
+    claim: (claim) => ({
+      async tryAcquire(deadline) {
+        if (attemptsInFlight === maxAttemptsInFlight) throw new LockBackendError("Too busy.", { retryable: false });
+        attemptsInFlight += 1;
+        return claim.tryAcquire(deadline).finally(() => (attemptsInFlight -= 1));
+      },
+    }),
+  },
   /** The lease of a dead holder lasts far too long. */
   "eternal-lease": { request: (request) => ({ ...request, ttl: ttlFactor * request.ttl }) },
   /** Leaks a timer. */
@@ -72,22 +100,24 @@ const defects: Readonly<Record<DefectName, Defect>> = {
 
 export function addDefect(provider: LockProvider, name: DefectName): LockProvider {
   const defect = defects[name];
-  return {
-    guarantees: provider.guarantees,
-    close: provider.close?.bind(provider),
+  return withMembers(provider, {
+    ...defect.provider?.(provider),
     claim(request) {
       const claim = provider.claim(defect.request?.(request) ?? request);
-      const changed = defect.claim?.(claim) ?? {};
-      return new Proxy(claim, {
-        get(_, member) {
-          const holder = member in changed ? changed : claim;
-          const value: unknown = Reflect.get(holder, member, holder);
-          return typeof value === "function" ? (value as (...args: unknown[]) => unknown).bind(holder) : value;
-        },
-        has: (_, member) => member in changed || member in claim,
-      });
+      return withMembers(claim, defect.claim?.(claim, request) ?? {});
     },
-  };
+  });
+}
+
+function withMembers<Target extends object>(target: Target, changed: Partial<Target>): Target {
+  return new Proxy(target, {
+    get(_, member) {
+      const holder = member in changed ? changed : target;
+      const value: unknown = Reflect.get(holder, member, holder);
+      return typeof value === "function" ? (value as (...args: unknown[]) => unknown).bind(holder) : value;
+    },
+    has: (_, member) => member in changed || member in target,
+  });
 }
 
 /** Opens the provider that `createLocks` would open for the entry, so that a defect can be added. */

@@ -5,6 +5,9 @@ import { type WorkerConfig, limit } from "./worker-config.js";
 /** The `backendTimeout` of every attempt, as a multiple of the ttl. */
 export const backendTimeoutInTtls = 2;
 
+/** The longest extension, as a multiple of the ttl. A late renewal with the old ttl would expire before the next one. */
+export const maxExtensionInTtls = 6;
+
 /** The next attempt of a worker. */
 export interface AttemptPlan {
   readonly key: string;
@@ -61,4 +64,18 @@ export function planAttempt(
     writes,
     transfer,
   };
+}
+
+/**
+ * Plans more callers for the key of an attempt. They share the claim of their process and give up early, so that one
+ * of them often inherits a request that is still in flight.
+ */
+export function planRivals(random: Random, plan: AttemptPlan, timeScaleMs: number): readonly AttemptPlan[] {
+  if (plan.transfer !== undefined || random.chance(0.9)) return [];
+  return [0.02, 0.2, 1].map((maxWait) => ({
+    ...plan,
+    options: { ...plan.options, waitTimeout: random.between(0, maxWait) * timeScaleMs },
+    holdMs: random.between(0, 8),
+    hasOwnQueueEntry: false,
+  }));
 }

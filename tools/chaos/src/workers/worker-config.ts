@@ -19,6 +19,8 @@ export interface WorkerConfig {
   readonly localHandoffs?: number | undefined;
   /** If true, the worker passes each exclusive lock through a ticket, or holds it under an id. */
   readonly usesTickets?: boolean | undefined;
+  /** If true, the worker also extends, downgrades, forces releases, runs a job and locks in transactions. */
+  readonly usesWholeApi?: boolean | undefined;
   /** A deliberate bug to add to the provider. */
   readonly defect?: DefectName | undefined;
 }
@@ -30,6 +32,8 @@ export interface Keys {
   readonly shared: readonly string[];
   /** Used as semaphores. */
   readonly limited: readonly string[];
+  /** The key of the scheduled job. */
+  readonly job: string;
 }
 
 /** Creates unique keys, so that leftovers of an earlier campaign cannot affect this one. */
@@ -41,10 +45,22 @@ export function keysFor(modes: readonly string[], exclusive = 6): Keys {
     exclusive: createKeys("x", exclusive),
     shared: modes.includes("shared") ? createKeys("s", 2) : [],
     limited: modes.includes("semaphore") ? createKeys("l", 2) : [],
+    job: `${name}-job`,
   };
 }
 
+/** Returns true for the keys that workers compete for, and false for those of jobs, bursts and helper locks. */
+export function isContendedKey(key: string): boolean {
+  return /^[\da-f]{6}-[xsl]\d+$/.test(key);
+}
+
 export const limit = 3;
+
+/** Concurrent calls on free keys, each of which holds its lock for `holdMs`. */
+export interface Burst {
+  readonly calls: number;
+  readonly holdMs: number;
+}
 
 /** A command for a running worker. */
 export type WorkerCommand =
@@ -52,6 +68,8 @@ export type WorkerCommand =
   | { readonly command: "strike"; readonly selfFault: SelfFault; readonly target: "holder" | "waiter" }
   /** Cancels a pending `strike`. */
   | { readonly command: "spare" }
+  /** Starts the bursts in this order. The worker reports `settled` when all their calls have. */
+  | { readonly command: "burst"; readonly bursts: readonly Burst[] }
   /** Sets the fraction of long holds. */
   | { readonly command: "mix"; readonly longHoldFraction: number }
   /** Makes the worker finish its attempts and exit. */
@@ -74,7 +92,7 @@ export type SelfFault =
 
 /** A message from a worker. */
 export type WorkerMessage =
-  | { readonly report: "ready" | "left" }
+  | { readonly report: "ready" | "settled" | "left" }
   /** The worker is about to inject the fault into itself. */
   | { readonly report: "struck" }
   /** The worker has entered a critical section that does not write. */

@@ -4,11 +4,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { removeOnExit, UncaughtErrors } from "@dlock/testbed";
 import { type Event, now } from "../history/event.js";
 import type { Registers } from "./registers.js";
-import type { SelfFault, WorkerConfig, WorkerCommand, WorkerMessage } from "./worker-config.js";
+import type { Burst, SelfFault, WorkerConfig, WorkerCommand, WorkerMessage } from "./worker-config.js";
 
-const program = new URL("worker.js", import.meta.url);
+const program = new URL("worker-main.js", import.meta.url);
 /** How long a worker may take to exit after it has closed its locks. */
 const exitTimeoutMs = 5_000;
+const burstTimeoutMs = 180_000;
 
 /** Controls one worker process from the campaign's process. */
 export class WorkerProcess {
@@ -17,6 +18,7 @@ export class WorkerProcess {
   readonly #proc: string;
   readonly #record: (event: Event) => void;
   #onInjected: () => void = () => {};
+  #onSettled: () => void = () => {};
   #hasClosedLocks = false;
   /** True if the worker was killed deliberately. */
   #wasKilled = false;
@@ -39,6 +41,7 @@ export class WorkerProcess {
     });
     this.#child.on("message", (report: WorkerMessage) => {
       if (report.report === "struck") this.#onInjected();
+      if (report.report === "settled") this.#onSettled();
       if (report.report === "read") registers.read(report.hold);
       if (report.report === "left") this.#hasClosedLocks = true;
       if (report.report !== "write") return;
@@ -72,6 +75,15 @@ export class WorkerProcess {
     // The worker may have paused itself just before the cancellation arrived. If so, resume it.
     this.#onInjected = () => setTimeout(() => this.continue(), 50);
     return false;
+  }
+
+  /** Resolves with true when all calls have settled, and with false if the worker exits or takes too long. */
+  async runBursts(bursts: readonly Burst[]): Promise<boolean> {
+    const settled = new Promise<boolean>((resolve) => {
+      this.#onSettled = () => resolve(true);
+    });
+    this.#send({ command: "burst", bursts });
+    return Promise.race([settled, this.#exited.then(() => false), sleep(burstTimeoutMs, false, { ref: false })]);
   }
 
   setLongHoldFraction(longHoldFraction: number): void {

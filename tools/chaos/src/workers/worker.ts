@@ -1,31 +1,32 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { setFlagsFromString } from "node:v8";
-import type { LockError, LockProvider } from "@dlock/core";
 import { Random } from "@dlock/testbed/random";
 import { type Event, now, type RegisterName } from "../history/event.js";
-import { History } from "../history/history.js";
+import type { History } from "../history/history.js";
 import { StallMonitor } from "../history/stalls.js";
-import { type OpenedLocks, openLocks } from "./backend-entry.js";
+import { runBurst } from "./activities/burst.js";
+import { forceReleases } from "./activities/operator.js";
+import { runSchedule } from "./activities/scheduler.js";
+import { lockInTransactions } from "./activities/transactions.js";
+import type { OpenedLocks } from "./backend-entry.js";
 import { type CheckedLock, measureCertainMs, isExpiringSoon } from "./certainty.js";
-import { addDefect, openBackend } from "./defect.js";
 import { IdHolder } from "./ids.js";
-import { ListenerLeakDetector } from "./listener-leak-detector.js";
-import { type AttemptPlan, planAttempt } from "./plan.js";
+import { type AttemptPlan, maxExtensionInTtls, planAttempt, planRivals } from "./plan.js";
 import { passThroughTicket } from "./tickets.js";
 import type { SelfFault, WorkerConfig, WorkerCommand, WorkerMessage } from "./worker-config.js";
+import { hasCode, type WorkerContext, type WorkerEvent } from "./worker-context.js";
 
 type FaultCommand = Extract<WorkerCommand, { command: "strike" }>;
-type Body<Value> = Value extends Event ? Omit<Value, "proc" | "ts"> & { readonly ts?: number } : never;
 
 /**
  * The program of a worker process. It acquires locks, writes to the registers that they protect, and records every
  * event.
  */
-class Worker {
+export class Worker {
   readonly #config: WorkerConfig;
   readonly #random: Random;
   readonly #history: History;
   readonly #opened: OpenedLocks;
+  readonly #context: WorkerContext;
   readonly #writes = new Map<number, (accepted: boolean) => void>();
   /** One signal for the whole process, as in a typical application. dlock must remove the listeners that it adds. */
   readonly #signal: AbortSignal;
@@ -43,6 +44,13 @@ class Worker {
     this.#random = new Random(config.seed);
     this.#history = history;
     this.#opened = opened;
+    this.#context = {
+      config,
+      opened,
+      random: new Random(this.#random.fork()),
+      record: (event) => this.#record(event),
+      isStopping: () => this.#isStopping,
+    };
     this.#stalls = new StallMonitor(
       (from, ts) => this.#record({ op: "stall", from, ts }),
       () => [...this.#held].some(isExpiringSoon),
@@ -61,7 +69,9 @@ class Worker {
   }
 
   async work(): Promise<void> {
-    await Promise.all(Array.from({ length: this.#config.loops }, () => this.#loop()));
+    const loops = Array.from({ length: this.#config.loops }, () => this.#loop());
+    const activities = this.#config.usesWholeApi ? [runSchedule, forceReleases, lockInTransactions] : [];
+    await Promise.all([...loops, ...activities.map((run) => run(this.#context))]);
     this.#stalls.stop();
   }
 
@@ -70,6 +80,9 @@ class Worker {
       this.#isStopping = true;
     } else if (command.command === "strike") {
       this.#pendingFault = command;
+    } else if (command.command === "burst") {
+      const bursts = command.bursts.map((burst) => runBurst(this.#context, burst));
+      void Promise.all(bursts).then(() => sendToParent({ report: "settled" }));
     } else if (command.command === "mix") {
       this.#longHoldFraction = command.longHoldFraction;
     } else if (command.command === "spare") {
@@ -84,13 +97,15 @@ class Worker {
     const idHolder = new IdHolder(this.#opened.locks, crypto.randomUUID(), this.#config.ttl);
     while (!this.#isStopping) {
       const plan = planAttempt(this.#random, this.#config, this.#longHoldFraction);
-      this.#attempts += 1;
-      await this.#attempt(plan, `${this.#config.proc}.${this.#attempts}`, idHolder);
+      const rivals = this.#config.usesWholeApi ? planRivals(this.#random, plan, this.#config.timeScaleMs) : [];
+      await Promise.all([...rivals, plan].map((each) => this.#attempt(each, idHolder)));
       await sleep(this.#random.between(0, 10));
     }
   }
 
-  async #attempt(plan: AttemptPlan, hold: string, idHolder: IdHolder): Promise<void> {
+  async #attempt(plan: AttemptPlan, idHolder: IdHolder): Promise<void> {
+    this.#attempts += 1;
+    const hold = `${this.#config.proc}.${this.#attempts}`;
     const { key, options, hasOwnQueueEntry } = plan;
     const { mode, limit, waitTimeout } = options;
     const renews = options.autoRenew;
@@ -110,8 +125,7 @@ class Worker {
     try {
       lock = await (plan.transfer === "id" ? idHolder.acquire(plan) : this.#acquire(plan, owner));
     } catch (error) {
-      // Compare the code instead of using `instanceof`, because an earlier release has its own error classes.
-      const phase = (error as LockError).code === "LOCK_BACKEND" ? "info" : "fail";
+      const phase = hasCode(error, "LOCK_BACKEND") ? "info" : "fail";
       this.#record({ op: "acquire", phase, hold, key, why: (error as Error).message });
       return;
     }
@@ -141,6 +155,7 @@ class Worker {
   async #section({ key, holdMs, writes }: AttemptPlan, hold: string, lock: CheckedLock): Promise<void> {
     const end = now() + holdMs;
     let hasEntered = false;
+    let isWriter = writes;
     do {
       // Read the time before the check, so that a successful check proves that the hold was certain at `ts`.
       const ts = now();
@@ -154,9 +169,34 @@ class Worker {
       hasEntered = true;
       // A pause does the most harm here, between the check and the write that relies on it.
       if (this.#pendingFault?.target === "holder") await this.#injectPendingFault("holder");
-      if (writes) await this.#write(hold, key, lock);
+      if (isWriter) await this.#write(hold, key, lock);
+      if (this.#config.usesWholeApi) {
+        this.#maybeExtend(hold, key, lock);
+        if (isWriter && this.#maybeDowngrade(hold, key, lock)) isWriter = false;
+      }
       await sleep(Math.min(this.#random.between(5, 100), Math.max(0, end - now())));
     } while (now() < end && !lock.signal.aborted && !this.#isStopping);
+  }
+
+  /** Does not wait for the reply, so that the extension races with renewals, other extensions and the release. */
+  #maybeExtend(hold: string, key: string, lock: CheckedLock): void {
+    if (!lock.extend || this.#random.chance(0.9)) return;
+    const ttl = this.#random.pick([1, 2, maxExtensionInTtls]) * this.#config.ttl;
+    this.#record({ op: "extend", hold, key, ttl });
+    lock.extend(ttl).catch((error: unknown) => this.#recordUnknownOutcome(error));
+  }
+
+  /** Returns true if the holder is a reader from now on. */
+  #maybeDowngrade(hold: string, key: string, lock: CheckedLock): boolean {
+    if (!lock.downgrade || !this.#config.keys.shared.includes(key) || this.#random.chance(0.7)) return false;
+    this.#record({ op: "downgrade", hold, key });
+    lock.downgrade().catch((error: unknown) => this.#recordUnknownOutcome(error));
+    return true;
+  }
+
+  /** The other errors say that the lock has ended, or that the backend does not support the call. */
+  #recordUnknownOutcome(error: unknown): void {
+    if (hasCode(error, "LOCK_BACKEND")) this.#recordError(error);
   }
 
   async #write(hold: string, key: string, lock: CheckedLock): Promise<void> {
@@ -200,7 +240,7 @@ class Worker {
     this.#record({ op: "trouble", what: error instanceof Error ? error.message : String(error) });
   }
 
-  #record(body: Body<Event>): void {
+  #record(body: WorkerEvent): void {
     this.#history.record({ ts: now(), proc: this.#config.proc, ...body } as Event);
   }
 }
@@ -215,36 +255,7 @@ async function stutter({ ms, each }: { readonly ms: number; readonly each: numbe
   for (const end = now() + ms; now() < end; await sleep(each / 5)) block(each);
 }
 
-function sendToParent(report: WorkerMessage): void {
+export function sendToParent(report: WorkerMessage): void {
   // Ignore errors. Sending fails if the parent has exited, and then this process is about to exit too.
   process.send?.(report, () => {});
 }
-
-async function main(): Promise<void> {
-  const config = JSON.parse(process.argv[2] ?? "") as WorkerConfig;
-  const history = new History(config.folder, config.proc);
-  // A worker is of no use once its parent has exited.
-  const onDisconnect = (): void => process.exit(1);
-  process.on("disconnect", onDisconnect);
-  let worker: Worker | undefined;
-  process.on("message", (command: WorkerCommand) => worker?.handleCommand(command));
-  const end = new AbortController();
-  const listeners = await ListenerLeakDetector.of(end.signal);
-  const broken: LockProvider | undefined = config.defect && addDefect(await openBackend(config.entry), config.defect);
-  // The calls by id briefly hold an ordinary lock with the default ttl, which a killed worker leaves behind.
-  const opened = await openLocks(config.entry, config.usesTickets ? { ttl: config.ttl } : {}, broken);
-  // A worker lives only for seconds, so the optimizing compiler costs more CPU time than it saves. Set the flag only
-  // now, because with a V8 flag Node has to compile its built-in modules too.
-  setFlagsFromString("--no-opt");
-  worker = new Worker(config, history, opened, end.signal);
-  sendToParent({ report: "ready" });
-  await worker.work();
-  await opened.close();
-  const leaks = listeners.describeLeaks();
-  if (leaks !== undefined) history.record({ ts: now(), proc: config.proc, op: "end", how: "heard", why: leaks });
-  sendToParent({ report: "left" });
-  // From here on, only a leaked timer or socket can keep the process alive.
-  process.off("disconnect", onDisconnect).disconnect?.();
-}
-
-void main();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { lossNotice } from "../../src/checkers/loss-notice.js";
 import { overlap } from "../../src/checkers/overlap.js";
-import { fault, holdEvents, history, runOf } from "../history/history-builder.js";
+import { fault, history, holdEvents, runOf } from "../history/history-builder.js";
 import { first, second } from "./example-holds.js";
 
 describe("overlap", () => {
@@ -77,4 +77,17 @@ test("a fault that closes connections when it is healed excuses no earlier overl
   };
   expect(judge(290)).toEqual([true]);
   expect(judge(600)).toEqual([false]);
+});
+
+test.each([
+  ["shared", 250, 0],
+  ["shared", 150, 1],
+  ["exclusive", 250, 1],
+] as const)("beside a writer that downgrades at 200, a new %s hold at %d gives %d overlaps", (mode, from, count) => {
+  const run = runOf([
+    ...holdEvents({ hold: "a1", token: 1, from: 100, until: 500 }),
+    ...history([200, "a", { op: "downgrade", hold: "a1", key: "k" }]),
+    ...holdEvents({ hold: "b1", token: 2, from, until: 600, mode }),
+  ]);
+  expect(overlap(run)).toHaveLength(count);
 });

@@ -1,6 +1,7 @@
 import { startRedisQuorum } from "@dlock/testbed";
 import type { Fault } from "../../faults/fault.js";
 import { PasswordFile } from "../../faults/password-file.js";
+import { nearMemberKilled } from "../../faults/redis/near-member-killed.js";
 import { selectDenied } from "../../faults/redis/select-denied.js";
 import { serverFaults } from "../../faults/server-faults.js";
 import type { Environment } from "../environment.js";
@@ -41,6 +42,10 @@ export async function quorumEnvironment(workers: number): Promise<Environment> {
     faults: [
       ...serverFaults(() => nextNode().server, { loses: "holds" }),
       majorityPaused,
+      nearMemberKilled(
+        group.nodes.map(({ server }) => server),
+        clientLinks,
+      ),
       selectDenied(clients, application.user),
       redisRotation(clients, file),
     ],

@@ -58,6 +58,7 @@ export async function redisEnvironment(workers: number, clock: boolean): Promise
     clientLinks: links,
     directEntry: { url: `${redis.url}/${application.database}` },
     ttl: 400,
+    surgeCalls: 20_000,
     maxRecoveryMs: 4_000,
     deadWaiterDelayMs: 1_600,
     maxSubscribeMs,

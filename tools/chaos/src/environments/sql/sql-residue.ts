@@ -1,5 +1,6 @@
 import type { StartedDatabase } from "@dlock/testbed";
 import { type BackendEntry, openLocks } from "../../workers/backend-entry.js";
+import { isContendedKey } from "../../workers/worker-config.js";
 import type { Census } from "../environment.js";
 
 type Query = (sql: string) => Promise<readonly Readonly<Record<string, unknown>>[]>;
@@ -12,19 +13,24 @@ const isHeld = "claim <> '' and expires > 0";
 /**
  * Lists the rows that still belong to a client. `now` is an SQL expression for the time as these tables store it.
  *
- * An unreleased lease counts even if it has expired, because the probe acquired and released every key after the
- * workers exited. Shared holders and waiters count until they expire. Free leases remain for a day by design, because
- * the next tokens continue from them, and so do the expired rows of dead readers.
+ * An unreleased lease of a contended key counts even if it has expired, because the probe acquired and released those
+ * keys after the workers exited. All other rows count until they expire. Free leases remain for a day by design,
+ * because the next tokens continue from them, and so do the expired rows of dead readers.
  */
 export async function sqlResidue(query: Query, tables: string, now: string): Promise<readonly string[]> {
   const names = (await query(tables)).map(({ name }) => String(name));
   const results = names.map(async (name) => {
     const condition = name.endsWith("_leases") ? isHeld : name.endsWith("_holders") ? `expires > ${now}` : "";
     if (condition === "") return [];
-    const rows = await query(`select claim, owner, expires - ${now} as remaining from ${name} where ${condition}`);
-    return rows.map(
-      ({ claim, owner, remaining }) => `${name}: ${String(claim)} of ${String(owner)}, ${String(remaining)} left`,
+    const rows = await query(
+      `select t.key, claim, owner, expires - ${now} as remaining from ${name} t where ${condition}`,
     );
+    return rows
+      .filter(({ key, remaining }) => Number(remaining) > 0 || isContendedKey(String(key)))
+      .map(
+        ({ key, claim, owner, remaining }) =>
+          `${name} ${String(key)}: ${String(claim)} of ${String(owner)}, ${String(remaining)} left`,
+      );
   });
   return (await Promise.all(results)).flat();
 }

@@ -1,0 +1,36 @@
+import type { Event } from "./event.js";
+
+/** One call of `once`, reconstructed from the history. */
+export interface TickCall {
+  readonly key: string;
+  readonly proc: string;
+  readonly tick: number;
+  readonly invokedAt: number;
+  /** When the job started in this process. */
+  ranAt?: number;
+  /** When the call settled, or its process was killed. */
+  endedAt: number;
+  /** `info` means that the call rejected or never settled. */
+  outcome: "ok" | "skipped" | "info";
+}
+
+export function tickCallsOf(events: readonly Event[]): readonly TickCall[] {
+  const calls = new Map<string, TickCall>();
+  const exitedAt = new Map(events.filter(({ op }) => op === "end").map(({ proc, ts }) => [proc, ts]));
+  for (const event of events) {
+    if (event.op !== "tick") continue;
+    const { key, proc, tick, phase, ts } = event;
+    const name = `${proc} ${tick}`;
+    const call = calls.get(name);
+    if (call === undefined || phase === "invoke") {
+      const endedAt = exitedAt.get(proc) ?? Number.POSITIVE_INFINITY;
+      calls.set(name, { key, proc, tick, invokedAt: ts, endedAt, outcome: "info" });
+    } else if (phase === "run") {
+      call.ranAt = ts;
+    } else {
+      call.endedAt = ts;
+      call.outcome = phase;
+    }
+  }
+  return [...calls.values()];
+}
