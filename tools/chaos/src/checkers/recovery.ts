@@ -2,6 +2,7 @@ import { byKey, endedAt, type Hold } from "../history/hold.js";
 import type { Incident } from "../history/incident.js";
 import type { ObservedRun, Violation } from "../history/observed-run.js";
 import { stalledBetween, stallsOf } from "../history/stalls.js";
+import { isLongHeldKey } from "../workers/worker-config.js";
 
 /** How long one key took to recover from one fault. */
 export interface Recovery {
@@ -14,7 +15,8 @@ export interface Recovery {
 /** Returns the recovery time after each fault, for each key that had a waiter when the fault ended. */
 export function recoveries({ holds, incidents }: ObservedRun): readonly Recovery[] {
   const ended = incidents.filter(({ wasInjected, healedAt }) => wasInjected && Number.isFinite(healedAt));
-  return byKey(holds).flatMap((ofKey) => {
+  const shortHolds = holds.filter(({ key }) => !isLongHeldKey(key));
+  return byKey(shortHolds).flatMap((ofKey) => {
     const granted = ofKey.flatMap(({ grantedAt: at }) => (at === undefined ? [] : [at])).toSorted((a, b) => a - b);
     const last = ofKey.reduce((latest, hold) => Math.max(latest, triedUntil(hold)), 0);
     return ended.flatMap((incident) => {

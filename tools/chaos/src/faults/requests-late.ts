@@ -3,9 +3,6 @@ import type { Fault } from "./fault.js";
 
 /** Longer than the reply timeouts of Redis and ZooKeeper, so that the client has closed the connection by then. */
 const longStallMs = 5_000;
-/** More stalls would exhaust a worker's pool, and then no later request could overtake the stalled ones. */
-const maxStallsPerLink = 3;
-const stallChance = 0.05;
 
 /**
  * Stalls single connections with a request in them, as a lost TCP segment does. The worker continues on other
@@ -15,13 +12,18 @@ export const requestsLate: Fault = {
   name: "requests-late",
   async inject({ environment: { clientLinks, ttl }, random }) {
     const stalls: Promise<unknown>[] = [];
+    const countByLength = new Map<number, number>();
     for (const link of clientLinks) {
-      let stalled = 0;
-      link.intercept(() => {
-        if (stalled === maxStallsPerLink || !random.chance(stallChance)) return undefined;
-        stalled += 1;
-        const stallMs = random.chance(0.15) ? longStallMs : random.between(0.2, 3) * ttl;
-        const stall = sleep(stallMs).then(() => (stalled -= 1));
+      // A second stall could exhaust the worker's pool, and then no request would overtake the first.
+      let isStalled = false;
+      link.intercept(({ length }) => {
+        // Prefer rare kinds of requests, or nearly all stalls would hit polls. The length roughly identifies the kind.
+        const count = (countByLength.get(length) ?? 0) + 1;
+        countByLength.set(length, count);
+        if (isStalled || !random.chance(1 / (1 + count))) return undefined;
+        isStalled = true;
+        const stallMs = random.chance(0.1) ? longStallMs : random.between(0.5, 3) * ttl;
+        const stall = sleep(stallMs).then(() => (isStalled = false));
         stalls.push(stall);
         return stall;
       });

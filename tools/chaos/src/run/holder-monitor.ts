@@ -16,7 +16,7 @@ export async function monitorHolders(
   record: (event: Event) => void,
 ): Promise<() => Promise<void>> {
   const { locks, close } = await openLocks(environment.directEntry, { backendTimeout: 1_000 });
-  const all = [...keys.exclusive, ...keys.shared, ...keys.limited];
+  const all = [...keys.exclusive, ...keys.shared, ...keys.limited, ...keys.longHeld];
   const lastOwners = new Map<string, readonly string[]>();
   let isStopped = false;
   const poll = async (key: string): Promise<void> => {

@@ -79,3 +79,16 @@ export function planRivals(random: Random, plan: AttemptPlan, timeScaleMs: numbe
     hasOwnQueueEntry: false,
   }));
 }
+
+/** Plans a hold that lasts for many renewals. */
+export function planLongHold(random: Random, { keys, ttl }: PlanSettings): AttemptPlan {
+  const backendTimeout = backendTimeoutInTtls * ttl;
+  return {
+    key: random.pick(keys.longHeld),
+    options: { mode: "exclusive", limit: 1, ttl, autoRenew: true, waitTimeout: ttl, backendTimeout },
+    holdMs: random.between(10, 30) * ttl,
+    hasOwnQueueEntry: true,
+    writes: true,
+    transfer: undefined,
+  };
+}

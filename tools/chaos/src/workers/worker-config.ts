@@ -32,6 +32,8 @@ export interface Keys {
   readonly shared: readonly string[];
   /** Used as semaphores. */
   readonly limited: readonly string[];
+  /** Held for many ttls, so that a late renewal or extension finds its lock still held. */
+  readonly longHeld: readonly string[];
   /** The key of the scheduled job. */
   readonly job: string;
 }
@@ -45,6 +47,7 @@ export function keysFor(modes: readonly string[], exclusive = 6): Keys {
     exclusive: createKeys("x", exclusive),
     shared: modes.includes("shared") ? createKeys("s", 2) : [],
     limited: modes.includes("semaphore") ? createKeys("l", 2) : [],
+    longHeld: createKeys("long", 4),
     job: `${name}-job`,
   };
 }
@@ -52,6 +55,10 @@ export function keysFor(modes: readonly string[], exclusive = 6): Keys {
 /** Returns true for the keys that workers compete for, and false for those of jobs, bursts and helper locks. */
 export function isContendedKey(key: string): boolean {
   return /^[\da-f]{6}-[xsl]\d+$/.test(key);
+}
+
+export function isLongHeldKey(key: string): boolean {
+  return /-long\d+$/.test(key);
 }
 
 export const limit = 3;

@@ -10,7 +10,7 @@ import { lockInTransactions } from "./activities/transactions.js";
 import type { OpenedLocks } from "./backend-entry.js";
 import { type CheckedLock, measureCertainMs, isExpiringSoon } from "./certainty.js";
 import { IdHolder } from "./ids.js";
-import { type AttemptPlan, maxExtensionInTtls, planAttempt, planRivals } from "./plan.js";
+import { type AttemptPlan, maxExtensionInTtls, planAttempt, planLongHold, planRivals } from "./plan.js";
 import { passThroughTicket } from "./tickets.js";
 import type { SelfFault, WorkerConfig, WorkerCommand, WorkerMessage } from "./worker-config.js";
 import { hasCode, type WorkerContext, type WorkerEvent } from "./worker-context.js";
@@ -69,9 +69,17 @@ export class Worker {
   }
 
   async work(): Promise<void> {
-    const loops = Array.from({ length: this.#config.loops }, () => this.#loop());
-    const activities = this.#config.usesWholeApi ? [runSchedule, forceReleases, lockInTransactions] : [];
-    await Promise.all([...loops, ...activities.map((run) => run(this.#context))]);
+    const { loops, usesWholeApi } = this.#config;
+    const activities = Array.from({ length: loops }, () => this.#loop(() => this.#planAttempts()));
+    if (usesWholeApi) {
+      activities.push(
+        this.#loop(() => [planLongHold(this.#random, this.#config)]),
+        runSchedule(this.#context),
+        forceReleases(this.#context),
+        lockInTransactions(this.#context),
+      );
+    }
+    await Promise.all(activities);
     this.#stalls.stop();
   }
 
@@ -93,12 +101,15 @@ export class Worker {
     }
   }
 
-  async #loop(): Promise<void> {
+  #planAttempts(): readonly AttemptPlan[] {
+    const plan = planAttempt(this.#random, this.#config, this.#longHoldFraction);
+    return this.#config.usesWholeApi ? [...planRivals(this.#random, plan, this.#config.timeScaleMs), plan] : [plan];
+  }
+
+  async #loop(nextPlans: () => readonly AttemptPlan[]): Promise<void> {
     const idHolder = new IdHolder(this.#opened.locks, crypto.randomUUID(), this.#config.ttl);
     while (!this.#isStopping) {
-      const plan = planAttempt(this.#random, this.#config, this.#longHoldFraction);
-      const rivals = this.#config.usesWholeApi ? planRivals(this.#random, plan, this.#config.timeScaleMs) : [];
-      await Promise.all([...rivals, plan].map((each) => this.#attempt(each, idHolder)));
+      await Promise.all(nextPlans().map((plan) => this.#attempt(plan, idHolder)));
       await sleep(this.#random.between(0, 10));
     }
   }

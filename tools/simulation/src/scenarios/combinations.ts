@@ -60,9 +60,19 @@ export const combinations: Scenario = async (simulation) => {
     while (simulation.now < workMs) {
       const chosen = variations.filter((_, index) => own.chance(shares[index] ?? 0));
       const options: AcquireOptions = Object.assign({}, ...chosen.map((vary) => vary(own)));
-      await call(client, own, options).catch(ignore("LOCK_TIMEOUT", "LOCK_BACKEND", "LOCK_LOST"));
+      await call(client, own, options).catch(ignore("LOCK_TIMEOUT", "LOCK_BACKEND", "LOCK_LOST", "LOCK_CLOSED"));
       await sleep(own.next() * 50);
     }
+  }
+
+  /** Closes the locks in the middle of the work, and exits a little later, so that another client takes over. */
+  async function redeploy(client: Client): Promise<void> {
+    await sleep(client.random.next() * workMs);
+    const grace = client.random.pick([0, 200, 2 * ttl]);
+    await client.locks.close({ grace, timeout: client.random.pick([undefined, grace + 300]) });
+    await sleep(client.random.next() * ttl);
+    simulation.scheduler.director.after(0, () => simulation.crash(client));
+    await sleep(workMs);
   }
 
   await Promise.all([
@@ -70,7 +80,9 @@ export const combinations: Scenario = async (simulation) => {
     simulation.runClients(backend, 2, { ttl, backendTimeout: 3_000 }, async (client) => {
       // The first variation needs a larger share, because two others cancel it.
       const shares = variations.map((_, index) => client.random.pick(index === 0 ? [0, 1, 1] : [0, 0, 0, 0.2, 0.9]));
-      await Promise.all(Array.from({ length: 4 }, () => work(client, new Random(client.random.fork()), shares)));
+      const workers = Array.from({ length: 4 }, () => work(client, new Random(client.random.fork()), shares));
+      if (client.random.chance(0.25)) workers.push(redeploy(client));
+      await Promise.all(workers);
     }),
   ]);
 };
@@ -84,6 +96,6 @@ async function takeStep({ locks }: Client, random: Random, lock: Lock, step: Ste
   } else if (step === "reenter") {
     const options = { reentrant: true, mode: lock.mode, waitTimeout: ttl };
     const inner = locks.withLock(lock.key, options, () => sleep(random.next() * 100));
-    await inner.catch(ignore("LOCK_LOST", "LOCK_BACKEND", "LOCK_TIMEOUT", "LOCK_REENTRY"));
+    await inner.catch(ignore("LOCK_LOST", "LOCK_BACKEND", "LOCK_TIMEOUT", "LOCK_REENTRY", "LOCK_CLOSED"));
   }
 }

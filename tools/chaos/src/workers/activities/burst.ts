@@ -6,7 +6,7 @@ import type { WorkerContext } from "../worker-context.js";
 /** The ttl and the `backendTimeout` of a burst. They are long enough that a busy machine alone fails no call. */
 export const burstTtlMs = 3_000;
 /** Starting all calls in one turn of the event loop would block the renewals of this worker's other locks. */
-const callsPerTurn = 500;
+const callsPerTurn = 100;
 
 /** Calls `withLock` on many keys that no other caller uses, and records how many of the calls failed. */
 export async function runBurst({ opened, record }: WorkerContext, { calls, holdMs }: Burst): Promise<void> {
