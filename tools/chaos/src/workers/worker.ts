@@ -4,13 +4,14 @@ import { type Event, now, type RegisterName } from "../history/event.js";
 import type { History } from "../history/history.js";
 import { StallMonitor } from "../history/stalls.js";
 import { runBurst } from "./activities/burst.js";
+import { LockChanges } from "./activities/lock-changes.js";
 import { forceReleases } from "./activities/operator.js";
 import { runSchedule } from "./activities/scheduler.js";
 import { lockInTransactions } from "./activities/transactions.js";
 import type { OpenedLocks } from "./backend-entry.js";
 import { type CheckedLock, measureCertainMs, isExpiringSoon } from "./certainty.js";
 import { IdHolder } from "./ids.js";
-import { type AttemptPlan, maxExtensionInTtls, planAttempt, planLongHold, planRivals } from "./plan.js";
+import { type AttemptPlan, planAttempt, planLongHold, planRivals } from "./plan.js";
 import { passThroughTicket } from "./tickets.js";
 import type { SelfFault, WorkerConfig, WorkerCommand, WorkerMessage } from "./worker-config.js";
 import { hasCode, type WorkerContext, type WorkerEvent } from "./worker-context.js";
@@ -166,7 +167,7 @@ export class Worker {
   async #section({ key, holdMs, writes }: AttemptPlan, hold: string, lock: CheckedLock): Promise<void> {
     const end = now() + holdMs;
     let hasEntered = false;
-    let isWriter = writes;
+    const changes = new LockChanges(this.#context, lock, { hold, key, writes });
     do {
       // Read the time before the check, so that a successful check proves that the hold was certain at `ts`.
       const ts = now();
@@ -175,39 +176,15 @@ export class Worker {
         this.#record({ op: "lost", by: "step", hold, key });
         return;
       }
-      this.#record({ op: "claim", hold, key, ts, until: ts + certain });
+      this.#record({ op: "claim", hold, key, ts, until: changes.isExtending ? ts : ts + certain });
       if (!hasEntered && !writes) sendToParent({ report: "read", hold });
       hasEntered = true;
       // A pause does the most harm here, between the check and the write that relies on it.
       if (this.#pendingFault?.target === "holder") await this.#injectPendingFault("holder");
-      if (isWriter) await this.#write(hold, key, lock);
-      if (this.#config.usesWholeApi) {
-        this.#maybeExtend(hold, key, lock);
-        if (isWriter && this.#maybeDowngrade(hold, key, lock)) isWriter = false;
-      }
+      if (writes && !changes.hasDowngraded) await this.#write(hold, key, lock);
+      if (this.#config.usesWholeApi) changes.maybeChange();
       await sleep(Math.min(this.#random.between(5, 100), Math.max(0, end - now())));
     } while (now() < end && !lock.signal.aborted && !this.#isStopping);
-  }
-
-  /** Does not wait for the reply, so that the extension races with renewals, other extensions and the release. */
-  #maybeExtend(hold: string, key: string, lock: CheckedLock): void {
-    if (!lock.extend || this.#random.chance(0.9)) return;
-    const ttl = this.#random.pick([1, 2, maxExtensionInTtls]) * this.#config.ttl;
-    this.#record({ op: "extend", hold, key, ttl });
-    lock.extend(ttl).catch((error: unknown) => this.#recordUnknownOutcome(error));
-  }
-
-  /** Returns true if the holder is a reader from now on. */
-  #maybeDowngrade(hold: string, key: string, lock: CheckedLock): boolean {
-    if (!lock.downgrade || !this.#config.keys.shared.includes(key) || this.#random.chance(0.7)) return false;
-    this.#record({ op: "downgrade", hold, key });
-    lock.downgrade().catch((error: unknown) => this.#recordUnknownOutcome(error));
-    return true;
-  }
-
-  /** The other errors say that the lock has ended, or that the backend does not support the call. */
-  #recordUnknownOutcome(error: unknown): void {
-    if (hasCode(error, "LOCK_BACKEND")) this.#recordError(error);
   }
 
   async #write(hold: string, key: string, lock: CheckedLock): Promise<void> {
