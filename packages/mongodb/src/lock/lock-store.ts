@@ -1,7 +1,8 @@
 import { LockBackendError } from "@dlock/core";
 import { type ClaimRequest, monotonicNow } from "@dlock/core/adapter";
 import type { Document } from "mongodb";
-import type { Connection, RequestOptions } from "../client/connection.js";
+import type { Connection } from "../client/connection.js";
+import type { RequestOptions } from "../client/request-sender.js";
 import type { Now } from "../client/deployment.js";
 import {
   areRenewable,

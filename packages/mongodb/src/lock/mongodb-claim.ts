@@ -42,7 +42,7 @@ export class MongoDBClaim implements LeaseClaim {
   readonly #context: ClaimContext;
   readonly #request: ClaimRequest;
   /** Requests may overlap, because the server ignores an attempt that arrives after its deadline. */
-  readonly #steps = new ClaimSteps(() => this.#context.connection.timeoutError(), { pipelined: true });
+  readonly #steps = new ClaimSteps(() => this.#context.connection.sender.timeoutError(), { pipelined: true });
   readonly #wakeUp = new WakeUp();
   /** The number of attempts that left an entry in the queue, or may have. */
   #attemptsToUndo = 0;
@@ -75,7 +75,7 @@ export class MongoDBClaim implements LeaseClaim {
   }
 
   tryAcquire(callerDeadline: number): Promise<FencingToken | undefined> {
-    const deadline = this.#context.connection.attemptDeadline(callerDeadline);
+    const deadline = this.#context.connection.sender.attemptDeadline(callerDeadline);
     const isPoll = this.#isPollDue && monotonicNow() < this.#renewEntryAt;
     this.#isPollDue = false;
     return this.#steps.tryAcquire(deadline, () =>

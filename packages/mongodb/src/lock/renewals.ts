@@ -17,7 +17,7 @@ interface Renewal {
 /** This many batches overlap freely, so that one dead connection delays no other renewal. */
 const maxUnspacedBatches = 2;
 const gapsPerTtl = 6;
-const longestGapMs = 2_000;
+const maxBatchGapMs = 2_000;
 
 /**
  * Sends the renewals that are due together as one write. On a slow link it leaves gaps between the batches, so that a
@@ -38,7 +38,7 @@ export class Renewals {
 
   /** Restarts a lease. Rejects if the outcome is unknown. */
   renew({ key, id, ttl }: ClaimRequest, terms: RenewalTerms<number>, released: Signal): Promise<RenewalOutcome> {
-    const maxGapMs = Math.min(longestGapMs, Math.min(ttl, terms.ttlMs) / gapsPerTtl);
+    const maxGapMs = Math.min(maxBatchGapMs, Math.min(ttl, terms.ttlMs) / gapsPerTtl);
     return new Promise((resolve) => this.#batch.add({ key, id, terms, maxGapMs, released, resolve }));
   }
 
