@@ -18,7 +18,6 @@ const maxKeys = 100_000;
 const checkIntervalPerLockMs = 0.01;
 /** After this many keys, the next ones are probably free too, and are tried this many at a time. */
 const lookAheadKeys = 128;
-const maxLookAheadMs = 2_000;
 
 /** Acquires one key. `held` lists the locks that will not be released until this call finishes. */
 type Acquire = (key: string, options: AcquireOptions, held: readonly LockHandle[]) => Promise<LockHandle>;
@@ -40,6 +39,9 @@ export async function acquireAll(
   const sorted = sortedUniqueKeys(keys);
   const progress: SetProgress = { kind: "keys", keys: checkKeys(sorted) };
   const setOptions = { ...options, [partOfSet]: progress };
+  // Without automatic renewal, the leases could expire during the wait for a batch. A call that may not wait would fail
+  // on a key that one of its own late tries still holds.
+  const mayLookAhead = autoRenew && waitTimeout > 0;
   let nextCheckAt = 0;
   let lookAheadFrom = lookAheadKeys;
   try {
@@ -48,8 +50,7 @@ export async function acquireAll(
       const remainingMs = waitTimeout === 0 ? 0 : Math.max(deadline - monotonicNow(), 1);
       const newest = await acquireOne(key, { ...setOptions, waitTimeout: remainingMs });
       held.push(newest);
-      // Without automatic renewal, the leases could expire during the wait for a batch.
-      if (autoRenew && held.length >= lookAheadFrom) await lookAhead();
+      if (mayLookAhead && held.length >= lookAheadFrom) await lookAhead();
       if (held.length < sorted.length && monotonicNow() < nextCheckAt) continue;
       nextCheckAt = monotonicNow() + Math.min(held.length * checkIntervalPerLockMs, newest.ttl / 10);
       // Without this, acquiring many keys could take longer than the first leases last, and every restart would fail
@@ -70,10 +71,9 @@ export async function acquireAll(
 
   async function lookAhead(): Promise<void> {
     const next = sorted.slice(held.length, held.length + lookAheadKeys);
-    const timeoutMs = waitTimeout === 0 ? maxLookAheadMs : Math.min(maxLookAheadMs, deadline - monotonicNow());
-    if (next.length === 0 || timeoutMs <= 0) return;
+    if (next.length === 0 || monotonicNow() >= deadline) return;
     const tryOptions = { ...setOptions, waitTimeout: 0 };
-    const locks = await tryLeadingKeys(next, (key) => acquire(key, tryOptions, held), timeoutMs);
+    const locks = await tryLeadingKeys(next, (key) => acquire(key, tryOptions, held), deadline);
     held.push(...locks);
     if (locks.length < next.length) lookAheadFrom = held.length + lookAheadKeys;
   }

@@ -1,16 +1,20 @@
 import { awaitConfirmation } from "../claims/background-releases.js";
 import type { LockHandle } from "../holds/lock-handle.js";
 import { releaseAll } from "../holds/lock-set-handle.js";
+import { monotonicNow } from "../time/clock.js";
 import { settledWithin } from "../time/delay.js";
 
+/** A try that hangs must not keep the later keys from other callers for long. */
+const maxStallMs = 2_000;
+
 /**
- * Tries the keys concurrently, and resolves with the locks before the first key that it did not get within `timeoutMs`.
+ * Tries the keys concurrently, and resolves with the locks before the first key that it did not get in time.
  * It releases all others, because holding a later key while waiting for an earlier one could deadlock.
  */
 export async function tryLeadingKeys(
   keys: readonly string[],
   tryKey: (key: string) => Promise<LockHandle>,
-  timeoutMs: number,
+  deadline: number,
 ): Promise<readonly LockHandle[]> {
   const locks = new Map<string, LockHandle>();
   let isOver = false;
@@ -20,7 +24,11 @@ export async function tryLeadingKeys(
     if (isOver) await lock?.release();
     else if (lock !== undefined) locks.set(key, lock);
   });
-  await settledWithin(timeoutMs, tries);
+  let earlierCount: number;
+  do {
+    earlierCount = locks.size;
+    await settledWithin(Math.min(maxStallMs, deadline - monotonicNow()), tries);
+  } while (locks.size > earlierCount && locks.size < keys.length && monotonicNow() < deadline);
   isOver = true;
 
   const inOrder = keys.flatMap((key) => locks.get(key) ?? []);

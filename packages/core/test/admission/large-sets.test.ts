@@ -38,3 +38,19 @@ test("a large set keeps its waitTimeout in a stall, and releases the keys that a
   await sleep(8_000);
   for (const key of keys) expect((await locks.inspect(key)).holders).toEqual([]);
 });
+
+test("a large set that may not wait gets its free keys after a stall", async () => {
+  const server = new LimitedServer(100_000);
+  await using locks = await createLocks(server.provider);
+  locks.on("acquired", ({ key }) => {
+    if (key === keys[127]) server.freeze(3_000);
+  });
+  expect((await locks.acquireAll(keys, { waitTimeout: 0 })).locks).toHaveLength(keys.length);
+});
+
+test("on a slow server, a large set asks for each free key once", async () => {
+  const server = new LimitedServer(40);
+  await using locks = await createLocks(server.provider, { ttl: 600_000 });
+  await locks.acquireAll(keys);
+  expect(server.attempts).toHaveLength(keys.length);
+});
