@@ -4,20 +4,18 @@ import { asLockError } from "../errors/classify.js";
 import { LockBackendError } from "../errors/errors.js";
 
 /** Creates the error for a call that ran out of time behind other calls, without finding its key taken. */
-export function overloadError(request: LockRequest | undefined, calls: number, noEffect: boolean): LockBackendError {
-  const { key, waitTimeout = 0 } = request ?? {};
-  const lock = key === undefined ? "a lock" : `"${key}"`;
+export function overloadError({ key, waitTimeout }: LockRequest, calls: number, noEffect: boolean): LockBackendError {
   const limit = waitTimeout > 0 && Number.isFinite(waitTimeout) ? ` within ${Math.round(waitTimeout)} ms` : "";
   const backlog = calls === 1 ? "1 call" : `${calls} calls`;
-  const message = `Cannot acquire ${lock}${limit}: this process has a backlog of ${backlog} waiting for the backend. Lower the concurrency.`;
+  const message = `Cannot acquire "${printable(key)}"${limit}: this process has a backlog of ${backlog} waiting for the backend. Lower the concurrency.`;
   // In a surge most calls end here, and take CPU time from those that can succeed. Most of it would go into masking a
   // message that has no secret, and into the stack of whichever reply freed a slot.
   const { stackTraceLimit } = Error;
   Reflect.set(Error, "stackTraceLimit", 0);
   const error = new LockBackendError("", { key, retryable: true, noEffect });
   Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
-  error.message = printable(message);
-  error.stack = `${error.name}: ${error.message}`;
+  error.message = message;
+  error.stack = `${error.name}: ${message}`;
   return error;
 }
 

@@ -47,13 +47,15 @@ export class Admission {
 
   /** True if a new call would be dropped from the backlog anyway. */
   isHopeless({ waitTimeout }: LockRequest): boolean {
+    // During an outage, the speed of the backlog says nothing about a backend that may return at any moment.
+    if (this.#lastFailure !== undefined) return false;
     return waitTimeout > 0 && this.#estimate.isHopeless(this.#backlog.newCount, waitTimeout);
   }
 
   /** Rejects a call that may not join the backlog. */
   refuse(request: LockRequest): Promise<never> {
     this.#lastRefusalAt = monotonicNow();
-    return this.#refusals.refuse(request, this.#callCount);
+    return this.#refusals.refuse(this.overloadError(request, true));
   }
 
   /** Returns a slot if an attempt may be sent now. Return it with `answered`, `failed` or `free`. */

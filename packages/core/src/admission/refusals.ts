@@ -1,38 +1,24 @@
-import type { LockRequest } from "../api/lock-request.js";
-import { delay } from "../time/delay.js";
-import { overloadError } from "./admission-errors.js";
+import { DeadlineTimer } from "../time/deadline-timer.js";
+import { monotonicNow } from "../time/clock.js";
 
-/** Further refusals in one batch share an error, or creating errors would take all CPU time during a surge. */
-const maxOwnErrors = 32;
-
-interface RefusalBatch {
-  readonly due: Promise<void>;
-  size: number;
-  shared: Promise<never> | undefined;
+interface Refusal {
+  readonly error: Error;
+  readonly reject: (error: Error) => void;
 }
 
 /** Rejects calls after a turn of the event loop. A caller that retries in a loop would otherwise block all replies. */
 export class Refusals {
-  #batch: RefusalBatch | undefined;
+  readonly #pending: Refusal[] = [];
+  readonly #timer = new DeadlineTimer(() => this.#rejectPending(), { background: false });
 
-  refuse(request: LockRequest, backlog: number): Promise<never> {
-    const batch = this.#batch ?? this.#startBatch();
-    batch.size += 1;
-    if (batch.size <= maxOwnErrors) return rejectWhenDue(batch, request, backlog);
-    batch.shared ??= rejectWhenDue(batch, undefined, backlog);
-    return batch.shared;
-  }
-
-  #startBatch(): RefusalBatch {
-    const due = delay(1, { background: false }).then(() => {
-      this.#batch = undefined;
+  refuse(error: Error): Promise<never> {
+    if (this.#pending.length === 0) this.#timer.set(monotonicNow() + 1);
+    return new Promise((_, reject) => {
+      this.#pending.push({ error, reject });
     });
-    this.#batch = { due, size: 0, shared: undefined };
-    return this.#batch;
   }
-}
 
-async function rejectWhenDue({ due }: RefusalBatch, request: LockRequest | undefined, backlog: number): Promise<never> {
-  await due;
-  throw overloadError(request, backlog, true);
+  #rejectPending(): void {
+    for (const { error, reject } of this.#pending.splice(0)) reject(error);
+  }
 }

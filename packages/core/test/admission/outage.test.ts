@@ -1,7 +1,7 @@
 import { createLocks, LockBackendError, type Locks } from "@dlock/core";
 import { expect, test } from "vitest";
 import { never, sleep, useVirtualTime } from "../support.js";
-import { errorsOf, keysOf, LimitedServer } from "./limited-server.js";
+import { callAtRates, errorsOf, keysOf, LimitedServer } from "./limited-server.js";
 
 useVirtualTime();
 
@@ -73,4 +73,14 @@ test("keys whose requests hang do not block the other keys of their backend", as
   const keys = keysOf(150).flatMap((key) => [key, `dead:${key}`]);
   const errors = await errorsOf(keys.map((key) => locks.acquire(key)));
   expect(errors.filter(({ key }) => !key?.startsWith("dead"))).toEqual([]);
+});
+
+test("a steady load on a silent backend is never told to lower its concurrency", async () => {
+  const server = new LimitedServer(1_000);
+  await using locks = await createLocks(server.provider, { waitTimeout: 2_000, on: { warning() {} } });
+  await locks.withLock("first", () => {});
+  server.outage = "silent";
+  const { errors } = await callAtRates([100, 100, 100, 100, 100], (index) => locks.acquire(`${index}`));
+  expect(errors).toHaveLength(500);
+  expect(errors.find(({ message }) => message.includes("backlog"))).toBeUndefined();
 });

@@ -22,7 +22,7 @@ test("a call that misses a short waitTimeout does not get patient calls refused"
   expect(await burst).toEqual([]);
 });
 
-test("a flood of refused calls shares one error, and each call still emits abandoned", async () => {
+test("in a flood of refusals, each call gets an error with its own key, and emits abandoned", async () => {
   await using locks = await createLocks(new LimitedServer(100).provider, { waitTimeout: 2_000 });
   const surge = callAtRates([300, 300, 300, 300], (index) => locks.withLock(`${index}`, () => {}));
   await sleep(3_050);
@@ -30,8 +30,8 @@ test("a flood of refused calls shares one error, and each call still emits aband
   locks.on("abandoned", ({ key }) => abandoned.add(key));
   const errors = await errorsOf(keysOf(300).map((key) => locks.acquire(key)));
   expect(errors.length).toBeGreaterThan(250);
-  expect(new Set(errors).size).toBeLessThan(100);
-  expect(errors.at(-1)).toMatchObject({ code: "LOCK_BACKEND", key: undefined, retryable: true, noEffect: true });
+  expect(new Set(errors.map(({ key }) => key)).size).toBe(errors.length);
+  expect(errors.at(-1)).toMatchObject({ code: "LOCK_BACKEND", key: "key:299", retryable: true, noEffect: true });
   expect([...abandoned].filter((key) => key.startsWith("key:"))).toHaveLength(errors.length);
   await surge;
 });
