@@ -134,24 +134,35 @@ for (const [there, back] of [
   );
 }
 
-test(
-  "a lock lasts as long as was requested, even after a request for a longer lease failed",
-  paced(async (pace, { onTestFinished }: TestContext) => {
-    const { links, provider } = await one(onTestFinished);
-    await using locks = await createLocks(provider);
-    await locks.withLock(name(), { ttl: pace * 60 }, () => sleep(pace * 50));
-    const key = name();
-    const lock = await locks.acquire(key, { ttl: pace * ttl, autoRenew: false });
-    const cut = links[0]!.cutAnswer(/evalsha/i);
-    await expect(lock.extend(20 * lock.ttl)).rejects.toMatchObject({ code: "LOCK_BACKEND" });
-    await cut;
-    expect(await servers[0]!.client.pttl(`dlock:${key}`)).toBeGreaterThan(pace * 18 * ttl);
-    expect(await lock.expireIn(pace * 2 * ttl)).toBe(true);
-    expect(await servers[0]!.client.pttl(`dlock:${key}`)).toBeLessThanOrEqual(pace * 2 * ttl);
-    await locks.close();
-    await provider.close();
-  }),
-);
+test("a lock lasts as long as was requested, even after a request for a longer lease failed", async ({
+  onTestFinished,
+}) => {
+  const { links, provider } = await one(onTestFinished);
+  await using locks = await createLocks(provider);
+  const key = name();
+  const lock = await locks.acquire(key, { ttl: 60_000, autoRenew: false });
+  // This loads the script, so that the reply that is cut is the script's and not NOSCRIPT.
+  await lock.extend();
+  const cut = links[0]!.cutAnswer(/evalsha/i);
+  await expect(lock.extend(1_200_000)).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+  await cut;
+  expect(await servers[0]!.client.pttl(`dlock:${key}`)).toBeGreaterThan(1_000_000);
+  expect(await lock.expireIn(120_000)).toBe(true);
+  expect(await servers[0]!.client.pttl(`dlock:${key}`)).toBeLessThanOrEqual(120_000);
+  await locks.close();
+  await provider.close();
+});
+
+test("the error for a connection that ends before the reply says what to check", async ({ onTestFinished }) => {
+  const { links, provider } = await one(onTestFinished);
+  onTestFinished(() => provider.close());
+  await using locks = await createLocks(provider);
+  const lock = await locks.acquire(name(), { ttl: 60_000, autoRenew: false });
+  await lock.extend();
+  const cut = links[0]!.cutAnswer(/evalsha/i);
+  await expect(lock.extend()).rejects.toThrow(/ended before the server replied .* Check the server/);
+  await cut;
+});
 
 test(
   "a downgrade whose reply arrives after the timeout does not lose the hold",

@@ -73,7 +73,9 @@ export class ConnectionPool {
       const hasRoom = this.#hasRoomFor(request);
       if (limits.failFast) {
         if (hasRoom) this.#addWhenOpen(this.#opener.open(request.deadline));
-        throw noConnectionError("no connection is available right now");
+        throw noConnectionError(
+          `${this.#serverLabel} has not answered the previous renewal, and no connection is free for another. Check the server and the network`,
+        );
       }
       if (hasRoom) {
         const opened = await this.#openFor(request);

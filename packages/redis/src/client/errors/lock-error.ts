@@ -12,6 +12,8 @@ import { tlsLockError } from "./tls-error.js";
 
 const permissionsAdvice =
   "grant the permissions listed in the README of @dlock/redis, including ~dlock:* ~{*}?dlock:* &dlock2.*";
+/** What ioredis and node-redis say when a connection ends, which reads as if the application had closed it. */
+const closedMessages = ["Connection is closed.", "Socket closed unexpectedly"];
 
 /** Converts a driver error to a `LockError`. */
 export function toLockError(error: unknown, key?: string): LockError {
@@ -19,19 +21,24 @@ export function toLockError(error: unknown, key?: string): LockError {
   const tlsError = tlsLockError(error, key);
   if (tlsError) return tlsError;
   const subject = key === undefined ? "" : ` for "${key}"`;
-  const serverMessage = shortMessageOf(error);
   if (isAuthFailure(error)) return authError(error, "password", key);
   // Redis does not roll back a failed script. Its earlier writes remain, unless the error (such as OOM or READONLY)
   // prevented all writes.
   const isPartlyApplied = failedMidScript(error) && !isTransient(error);
   const noEffect = isErrorReply(error) && !isPartlyApplied && !isProxyError(error);
-  const remedy = isNotPermitted(error) ? `; ${permissionsAdvice}` : "";
-  return new LockBackendError(`redis failed${subject}: ${serverMessage}${remedy}`, {
+  return new LockBackendError(`redis failed${subject}: ${explain(error)}`, {
     key,
     cause: redactCommand(error),
     retryable: isTransient(error),
     noEffect,
   });
+}
+
+function explain(error: unknown): string {
+  const message = shortMessageOf(error);
+  if (isNotPermitted(error)) return `${message}; ${permissionsAdvice}`;
+  if (!closedMessages.includes(message)) return message;
+  return `the connection ended before the server replied (${message}). Check the server, the network and any proxy between them.`;
 }
 
 /** Returns the error for a failed login. `field` is the option that holds the password. */
