@@ -41,9 +41,11 @@ function newKey(): string {
 export async function runStep({ kind, url, size, peerOf }: Step, onReady: () => void): Promise<StepResult> {
   const locks = peerOf === undefined ? await createLocks(url, { on: { warning() {} } }) : undefined;
   const bystander = await locks?.acquire(newKey());
-  const options = kind === "surge" || kind === "freeze" ? { waitTimeout: 2_000 } : {};
+  const options: { waitTimeout?: number } = {};
   const cycle = locks ? () => locks.withLock(newKey(), options, () => {}) : await openPeer(peerOf, url);
   await capacity(cycle, 2_000);
+  // The warm-up has no timeout, because opening a whole pool can take longer on a busy machine.
+  if (kind === "surge" || kind === "freeze") options.waitTimeout = 2_000;
   onReady();
   const measure: Record<Step["kind"], () => Promise<Figures>> = {
     capacity: () => capacity(cycle, 3_000),
