@@ -68,15 +68,11 @@ test("close releases the locks of many keys in batches", async () => {
   expect(await client.db().collection(collection).countDocuments({ queue: [] })).toBe(260);
 });
 
-test("a key refuses more than 5,000 holders, until one has left", async () => {
-  const [locks, key] = [await locksFor(url), await keyWithReaders(4_999)];
-  const last = await locks.acquire(key, { mode: "shared" });
-  const refusal = { message: expect.stringMatching(/already has 5000 holders/), retryable: false };
-  await expect(locks.acquire(key, { mode: "shared" })).rejects.toMatchObject(refusal);
-  await expect(locks.tryAcquire(key, { mode: "shared" })).rejects.toMatchObject(refusal);
-  expect(await locks.tryAcquire(key)).toBeUndefined();
-  await last.release();
-  expect(await locks.tryAcquire(key, { mode: "shared" })).toBeDefined();
+test("a key takes more than 5,000 holders and waiters", async () => {
+  const [provider, key] = [providerFor({ url }), await keyWithReaders(5_000)];
+  const reader = provider.claim(requestFor(key, { mode: "shared" }));
+  expect(await reader.tryAcquire(deadlineIn(10_000))).toBeDefined();
+  expect(await provider.claim(requestFor(key, { join: true })).tryAcquire(deadlineIn(10_000))).toBeUndefined();
 });
 
 test("the replies to a waiter do not contain the queue", async () => {

@@ -17,8 +17,8 @@ export interface RenewalTerms<Time = Date> {
   readonly heldUntil: Time;
 }
 
-/** Every write processes the whole queue of its key, so a longer one would make renewals too slow. */
-export const maxQueueLength = 5_000;
+/** `$slice` takes a 32-bit integer. */
+const maxSliceLength = 2 ** 31 - 1;
 // A waiter's entry is a lease too. The upper bound limits how long crashed waiters, however many, block the queue.
 const minWaiterTtlMs = 1_000;
 const maxWaiterTtlMs = 5_000;
@@ -101,8 +101,7 @@ export function acquire(requests: readonly [ClaimRequest, ...ClaimRequest[]]): C
   const known = { $filter: { input: "$queue", cond: isEntryOf(ids) } };
   const isNew = { $not: { $in: ["$$this.id", "$$known.id"] } };
   const newcomers = bind({ known }, { $filter: { input: { $literal: [...entries.values()] }, cond: isNew } });
-  const room = { $max: [0, { $subtract: [maxQueueLength, { $size: "$queue" }] }] };
-  const all = { $concatArrays: ["$queue", { $slice: [newcomers, room] }] };
+  const all = { $concatArrays: ["$queue", newcomers] };
 
   const admittedCount =
     mode === "shared"
@@ -147,7 +146,7 @@ export function areRenewable(ids: ClaimIds, queue: Document | string): Document 
 
 /** True if fewer than `limit` unexpired entries are ahead of the claim's own. */
 export function isAtFront({ id, limit }: ClaimRequest, now: Now): Document {
-  const front = { $slice: [liveQueue(now), Math.min(limit, maxQueueLength)] };
+  const front = { $slice: [liveQueue(now), Math.min(limit, maxSliceLength)] };
   return { $in: [text(id), { $map: { input: front, in: "$$this.id" } }] };
 }
 

@@ -1,4 +1,4 @@
-import { type FencingToken, LockBackendError, type Signal } from "@dlock/core";
+import { type FencingToken, type Signal } from "@dlock/core";
 import {
   checkFloor,
   type ClaimRequest,
@@ -14,7 +14,7 @@ import {
   WakeUp,
 } from "@dlock/core/adapter";
 import type { Connection } from "../client/connection.js";
-import { acquire, type Change, downgrade, isAtFront, maxQueueLength, raise, transfer, waiterTtl } from "./changes.js";
+import { acquire, type Change, downgrade, isAtFront, raise, transfer, waiterTtl } from "./changes.js";
 import { tokenOf } from "./lock-document.js";
 import type { LockReader } from "./lock-reader.js";
 import type { LockStore } from "./lock-store.js";
@@ -163,9 +163,7 @@ export class MongoDBClaim implements LeaseClaim {
     if (entry === undefined) this.#attemptsToUndo -= 1;
     if (limit !== request.limit) throw limitConflict(request, limit);
 
-    const isPastLimit = (entry?.position ?? view.length) >= maxQueueLength;
     this.#blockers = countBlockers(view, request);
-    if (isPastLimit && (request.join || this.#blockers === 0)) throw queueFullError(request.key);
     const token = tokenOf(entry);
     if (token !== undefined) return token;
     this.#holder = view.holder;
@@ -219,9 +217,4 @@ export class MongoDBClaim implements LeaseClaim {
     const holds = await this.#context.store.update(this.#request.key, change, [this.#request.id]);
     return holds.length > 0;
   }
-}
-
-function queueFullError(key: string): LockBackendError {
-  const message = `Cannot acquire "${key}": it already has ${maxQueueLength} holders and waiters, which is the limit on MongoDB. Share one lock between the tasks of a process, or spread them over several keys.`;
-  return new LockBackendError(message, { key, noEffect: true });
 }
