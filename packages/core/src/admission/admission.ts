@@ -121,10 +121,18 @@ export class Admission {
     this.free(slot);
   }
 
+  /**
+   * Replaces `answered` for an attempt whose caller has left. An adapter may end such an attempt without a request, so
+   * its result does not show that the backend is alive.
+   */
+  abandoned(slot: Slot): void {
+    this.failed(slot, undefined);
+  }
+
   /** Returns the slot when the reply settles. */
-  track(slot: Slot, reply: Promise<unknown>): void {
+  track(slot: Slot, reply: Promise<unknown>, isAbandoned?: () => boolean): void {
     reply.then(
-      () => this.answered(slot),
+      () => (isAbandoned?.() ? this.abandoned(slot) : this.answered(slot)),
       (error: unknown) => this.failed(slot, error),
     );
   }

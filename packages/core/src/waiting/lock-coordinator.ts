@@ -339,7 +339,8 @@ export class LockCoordinator {
     };
     attempt.reply.then((grant) => {
       const now = monotonicNow();
-      admission.answered(slot, now);
+      if (waiter.isWaiting) admission.answered(slot, now);
+      else admission.abandoned(slot);
       if (grant === undefined || !isOnFastPath() || now >= waiter.deadline) return fallBackToQueue();
       try {
         tracked.checkCertain(grant);

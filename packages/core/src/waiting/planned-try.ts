@@ -80,7 +80,7 @@ export class PlannedTry {
   }
 
   #track<Reply>(reply: Promise<Reply>): Promise<Reply> {
-    if (this.#slot !== undefined) this.#admission.track(this.#slot, reply);
+    if (this.#slot !== undefined) this.#admission.track(this.#slot, reply, () => !this.#waiter.isWaiting);
     this.#slot = undefined;
     return reply;
   }

@@ -31,7 +31,8 @@ export async function tryOnce(holds: HoldRegistry, waiter: Waiter, admission: Ad
         throw error;
       });
     });
-    admission.answered(slot);
+    if (waiter.isWaiting) admission.answered(slot);
+    else admission.abandoned(slot);
     if (grant === undefined) {
       waiter.reportContended(holds.emitter);
       // After a clear refusal, the claim has no hold and no queue entry, so it needs no release.

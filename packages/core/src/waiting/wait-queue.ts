@@ -198,7 +198,7 @@ export class WaitQueue {
 
   #send({ lastDeadline, request }: WaiterGroup, claim: QueuedClaim, slot: Slot): Promise<Grant | undefined> {
     const reply = claim.tracked.tryAcquireFresh(Math.min(lastDeadline, slot.sentAt + request.backendTimeout));
-    this.#admission.track(slot, reply);
+    this.#admission.track(slot, reply, () => claim.isStopped);
     return reply;
   }
 

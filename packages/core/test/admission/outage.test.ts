@@ -1,6 +1,6 @@
 import { createLocks, LockBackendError, type Locks } from "@dlock/core";
 import { expect, test } from "vitest";
-import { never, sleep, useVirtualTime } from "../support.js";
+import { faulty, never, sleep, useVirtualTime } from "../support.js";
 import { callAtRates, errorsOf, keysOf, LimitedServer } from "./limited-server.js";
 
 useVirtualTime();
@@ -83,4 +83,30 @@ test("a steady load on a silent backend is never told to lower its concurrency",
   const { errors } = await callAtRates([100, 100, 100, 100, 100], (index) => locks.acquire(`${index}`));
   expect(errors).toHaveLength(500);
   expect(errors.find(({ message }) => message.includes("backlog"))).toBeUndefined();
+});
+
+test.each<[string, (locks: Locks, key: string, signal: AbortSignal) => Promise<unknown>]>([
+  ["acquire", (locks, key, signal) => locks.acquire(key, { signal })],
+  ["tryAcquire", (locks, key, signal) => locks.tryAcquire(key, { signal })],
+  [
+    "acquire, twice per key",
+    (locks, key, signal) => Promise.any([key, key].map((same) => locks.acquire(same, { signal }))),
+  ],
+])("a cancelled %s does not make a silent backend look alive", async (_, call) => {
+  // Like the real adapters, this ends an attempt that still waits for a connection when its claim is released.
+  const pending = new Map<string, (token: undefined) => void>();
+  const provider = faulty({
+    tryAcquire: (_inner, _deadline, { id }) => new Promise((resolve) => pending.set(id, resolve)),
+    release: async (_inner, { id }) => pending.get(id)?.(undefined),
+  });
+  await using locks = await createLocks(provider, { backendTimeout: 1_000, on: { warning() {} } });
+  const cancelled = keysOf(200).map((key, index) => {
+    const controller = new AbortController();
+    setTimeout(() => controller.abort(), 500 + 4 * index);
+    return call(locks, key, controller.signal).catch(() => {});
+  });
+  const since = performance.now();
+  await expect(locks.acquire("queued")).rejects.toThrow("did not answer");
+  expect(performance.now() - since).toBe(1_000);
+  await Promise.all(cancelled);
 });
