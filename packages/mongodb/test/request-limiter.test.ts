@@ -13,9 +13,9 @@ test("only the requests that a lost primary leaves unanswered are aborted, and t
   const limiter = RequestLimiter.of(client as unknown as MongoClient, 1);
   const request = () => {
     const [aborter, onGranted] = [new AbortController(), vi.fn()];
-    const { granted, free } = limiter.request(true, aborter);
-    void granted.then(onGranted);
-    return { free, onGranted, signal: aborter.signal };
+    const slot = limiter.request(true, aborter);
+    void slot.granted.then(onGranted);
+    return { slot, onGranted, signal: aborter.signal };
   };
   const reportPrimary = (address: string) =>
     client.emit("topologyDescriptionChanged", {
@@ -31,7 +31,7 @@ test("only the requests that a lost primary leaves unanswered are aborted, and t
   reportPrimary("db2");
   await vi.advanceTimersByTimeAsync(1_500);
   expect(queued.onGranted).toHaveBeenCalled();
-  late.free(true);
+  late.slot.free(true);
   await vi.advanceTimersByTimeAsync(1_000);
   expect([hung, late, queued].map(({ signal }) => signal.aborted)).toEqual([true, false, false]);
 });
