@@ -103,6 +103,11 @@ export class Hold implements KeepAliveListener {
     return this.#isOverdue;
   }
 
+  /** True while this process keeps the lock of an overdue job, which is not a lease, for the rest of its tick. */
+  get isKeptForTick(): boolean {
+    return this.#tickTimer !== undefined;
+  }
+
   /** Throws `LockConfigError` if the caller needs a lock that outlives its process and this hold is not a lease. */
   checkAlive(alive: LockRequest["alive"]): void {
     if (alive === undefined || this.keepAlive.leased) return;
@@ -181,7 +186,7 @@ export class Hold implements KeepAliveListener {
 
   /** Ends the hold as lost because `Locks.close` was called. A hold without handles is already being released. */
   loseOnClose(): void {
-    if (this.#revocationTimer !== undefined || this.#tickTimer !== undefined) this.#abandon();
+    if (this.#revocationTimer !== undefined || this.isKeptForTick) this.#abandon();
     else if (this.handleCount > 0) this.keepAlive.lose("was ended by close()");
   }
 
@@ -216,6 +221,7 @@ export class Hold implements KeepAliveListener {
    */
   #abandon(): void {
     this.#tickTimer?.clear();
+    this.#tickTimer = undefined;
     this.#revocationTimer?.clear();
     this.#revocationTimer = undefined;
     this.#end();

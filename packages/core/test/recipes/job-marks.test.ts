@@ -400,12 +400,25 @@ describe("a job that hangs beyond maxHold", () => {
     expect(isAborted()).toBe(true);
   });
 
-  test("can be rerun only after its task has ended", async () => {
-    const { locks, ended } = await startHungJob(memoryProvider());
+  test("gives up a connection's lock on a forced release, long after it was told", async () => {
+    const provider = withoutLeases();
+    const { holders } = await startHungJob(provider);
+    await sleep(10_000);
+    const operator = await createLocks(provider);
+    expect(await operator.forceRelease("job", { any: true })).toMatchObject({ certain: true });
+    expect(await holders("job")).toEqual([]);
+  });
+
+  test.for([
+    ["a lease", memoryProvider],
+    ["a connection", withoutLeases],
+  ] as const)("can be rerun only after its task has ended, on %s", async ([, create]) => {
+    const { locks, ended } = await startHungJob(create());
     await sleep(10_000);
     await expect(runNow(locks, "job", () => "ran")).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
     await ended;
     expect(await runNow(locks, "job", () => "ran")).toBe("ran");
+    await locks.close();
   });
 
   test("frees its tick with retryFailed", async () => {

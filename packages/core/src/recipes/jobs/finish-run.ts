@@ -14,6 +14,7 @@ import { monotonicNow } from "../../time/clock.js";
 import { onAbort } from "../../time/on-abort.js";
 import { noReplyError, withDeadline } from "../../time/with-deadline.js";
 import { occupyConnection } from "./occupied-connections.js";
+import { releaseOverdueRun } from "./overdue-run.js";
 import { markLabel, readMark, type RunSpan } from "./finished-mark.js";
 
 /** Bounds the retries for writing a mark. Giving up is harmless, except that the run cannot be replaced early. */
@@ -55,6 +56,9 @@ function hasLeaseMarks({ context: { provider } }: Hold): boolean {
  * another caller revokes the mark. Neither promise rejects.
  */
 export function keepFinished(lock: Lock, span: RunSpan): { marked: Promise<void>; over: Promise<void> } {
+  if (lock instanceof LockHandle && lock.hold.isKeptForTick) {
+    return { marked: markOverdueRun(lock.hold, span), over: Promise.resolve() };
+  }
   const ended = new AbortController();
   const stopListening = onAbort(lock.signal, () => ended.abort());
   const over = delay(span.until - monotonicNow(), { background: false, signal: ended.signal }).then(stopListening);
@@ -71,6 +75,17 @@ export function keepFinished(lock: Lock, span: RunSpan): { marked: Promise<void>
   if (provider.revoke === undefined) return { marked: Promise.resolve(), over };
   const marked = retry((deadline) => holdMark(hold, span, deadline, () => ended.abort()));
   return { marked, over };
+}
+
+async function markOverdueRun(hold: Hold, span: RunSpan): Promise<void> {
+  const { provider } = hold.context;
+  const canMark = provider.inspect && provider.revoke && provider.capacityFor?.(hold.key) === undefined;
+  // If a critical section started by the task still shares the hold, the run has not finished.
+  if (!canMark || hold.handleCount > 1) return;
+  const onRevoked = (): void => {
+    void releaseOverdueRun(hold);
+  };
+  await retry((deadline) => holdMark(hold, span, deadline, onRevoked));
 }
 
 /**
@@ -129,7 +144,7 @@ async function writeLeaseMark(
  * its mark yet.
  */
 async function holdMark(hold: Hold, span: RunSpan, deadline: number, onRevoked: () => void): Promise<boolean> {
-  if (hold.keepAlive.checkEnded()) return true;
+  if (hold.keepAlive.checkEnded() && !hold.isKeptForTick) return true;
   const { provider, releases } = hold.context;
   const { backendTimeout } = hold.request;
   // A session has a single timeout for all its locks, so a shorter ttl would only trigger a warning.

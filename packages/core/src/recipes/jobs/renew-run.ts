@@ -3,6 +3,7 @@ import type { Signal } from "../../contract/signal.js";
 import { LockHandle } from "../../holds/lock-handle.js";
 import { monotonicNow } from "../../time/clock.js";
 import { delay } from "../../time/delay.js";
+import { watchOverdueRun } from "./overdue-run.js";
 
 /**
  * Renews a running job's lock so that it lasts until `until`, the end of its tick, or for `ttl` if that is longer.
@@ -31,5 +32,7 @@ export async function renewRun(
 
 async function abortAfter(delayMs: number, lock: Lock, until: number, taskEnded: Signal): Promise<void> {
   await delay(delayMs, { background: true, signal: taskEnded });
-  if (!taskEnded.aborted && lock instanceof LockHandle) lock.hold.loseAsOverdue(until);
+  if (taskEnded.aborted || !(lock instanceof LockHandle)) return;
+  lock.hold.loseAsOverdue(until);
+  await watchOverdueRun(lock.hold);
 }
