@@ -21,6 +21,7 @@ import { onAbort } from "../time/on-abort.js";
 import { BackloggedCall } from "./backlogged-call.js";
 import { watchCapacity } from "./capacity.js";
 import { enclosingHolds, enclosingSection, isInAnySection, type Section } from "./section.js";
+import { countLockCall } from "../warnings/idle-check.js";
 import { hasReservedKey, reservedKeyWarning } from "../warnings/reserved-key.js";
 import { minSafeTtlMs, shortTtlWarning } from "../warnings/short-ttl.js";
 import { warnIfNotReleased } from "../warnings/not-released.js";
@@ -83,6 +84,7 @@ export class LockCoordinator {
     const waiter = new Waiter(request, () => this.#holds.timeoutError(request));
     this.#waiters.set(waiter.order, waiter);
     beginCall();
+    countLockCall();
     const noReplyWarning = this.#holds.claims.latency.isKnown ? undefined : this.#holds.claims.noReplyWarning;
     noReplyWarning?.callStarted();
     if (request.ttl < minSafeTtlMs && !this.#hasWarnedOfShortTtl) {

@@ -31,6 +31,27 @@ test.each([
     `await provider.claim({ key: "other", id: "1", owner: "other", ttl: 1_500, mode: "exclusive", limit: 1 }).tryAcquire(Infinity);
      await locks.withLock("other", () => {})`,
   ],
+  [
+    "several locks of other processes, each only briefly",
+    `for (const key of "abcdefgh") {
+       await provider.claim({ key, id: key, owner: "other", ttl: 300, mode: "exclusive", limit: 1 }).tryAcquire(Infinity);
+       await locks.withLock(key, () => {});
+     }`,
+  ],
+  [
+    "a slow backend",
+    `const claim = (request) => {
+       const inner = provider.claim(request);
+       const send = inner.tryAcquire.bind(inner);
+       return Object.assign(inner, { tryAcquire: (deadline) => sleep(300, deadline, { ref: false }).then(send) });
+     };
+     const slow = await createLocks({ ...provider, claim });
+     for (const key of "abcdefgh") await slow.withLock(key, () => {})`,
+  ],
+  [
+    "a timer in a runtime without CPU statistics",
+    `process.cpuUsage = () => { throw new Error("not implemented"); }; await sleep(1_500)`,
+  ],
 ])("a holder that waits for %s causes no warning", async (_, work) => {
   const program = `${prelude}
     const lock = await locks.acquire("k");
