@@ -1,6 +1,5 @@
-import { AsyncResource } from "node:async_hooks";
 import type { Admission } from "../admission/admission.js";
-import { backlogOfProcess, type Priority, type Turn } from "../admission/backlog.js";
+import { backlogOfProcess } from "../admission/backlog.js";
 import type { Slot } from "../admission/request-window.js";
 import type { Emitter } from "../api/emitter.js";
 import { callInfo, type LockRequest } from "../api/lock-request.js";
@@ -11,26 +10,23 @@ import type { HoldCapacity, LockProvider } from "../contract/provider.js";
 import { TransientMap } from "../collections/transient-map.js";
 import { asLockError } from "../errors/classify.js";
 import { LockClosedError } from "../errors/errors.js";
-import type { LockError } from "../errors/lock-error.js";
 import { HoldRegistry } from "../holds/hold-registry.js";
 import type { LockHandle } from "../holds/lock-handle.js";
 import { monotonicNow } from "../time/clock.js";
 import { settledOrAborted } from "../time/delay.js";
 import { beginCall, endCall } from "../time/keep-process-alive.js";
-import { onAbort } from "../time/on-abort.js";
-import { BackloggedCall } from "./backlogged-call.js";
 import { watchCapacity } from "./capacity.js";
-import { enclosingHolds, enclosingSection, isInAnySection, type Section } from "./section.js";
+import { enclosingHolds, enclosingSection, type Section } from "./section.js";
 import { countLockCall } from "../warnings/idle-check.js";
 import { hasReservedKey, reservedKeyWarning } from "../warnings/reserved-key.js";
 import { minSafeTtlMs, shortTtlWarning } from "../warnings/short-ttl.js";
 import { warnIfNotReleased } from "../warnings/not-released.js";
 import { StatusLookup } from "../warnings/status-lookup.js";
+import { enqueue, priorityOf } from "./enqueue.js";
+import { KeyQueues } from "./key-queues.js";
 import { PlannedTry } from "./planned-try.js";
-import type { FastPathAttempt } from "./queued-claim.js";
 import { SetReservations } from "./set-reservations.js";
 import { tryOnce } from "./try-once.js";
-import { WaitQueue } from "./wait-queue.js";
 import { Waiter } from "./waiter.js";
 
 /**
@@ -43,15 +39,9 @@ export class LockCoordinator {
   readonly emitter: Emitter;
   readonly #holds: HoldRegistry;
   readonly #lookup: StatusLookup;
-  /** For each key with waiters: its queue, or the single attempt on the fast path. */
-  readonly #queues = new TransientMap<string, WaitQueue | FastPathAttempt>();
+  readonly #queues: KeyQueues;
   /** All pending calls, keyed by `Waiter.order`. */
   readonly #waiters = new TransientMap<number, Waiter>();
-  /**
-   * The async context in which queues send requests. It cannot be the caller's, because a queue outlives the call that
-   * created it and serves other calls.
-   */
-  readonly #queueContext = new AsyncResource("LOCK_QUEUE");
   readonly #reservations = new WeakMap<HoldCapacity, SetReservations>();
   #state: "open" | "closing" | "closed" = "open";
   #hasWarnedOfShortTtl = false;
@@ -59,8 +49,9 @@ export class LockCoordinator {
   constructor(provider: LockProvider, emitter: Emitter) {
     this.provider = provider;
     this.emitter = emitter;
-    this.#holds = new HoldRegistry(provider, emitter, (key) => this.#queues.get(key) !== undefined);
+    this.#holds = new HoldRegistry(provider, emitter, (key) => this.#queues.hasWaiters(key));
     this.#lookup = new StatusLookup(provider);
+    this.#queues = new KeyQueues(this.#holds, this.#lookup);
   }
 
   /**
@@ -214,7 +205,8 @@ export class LockCoordinator {
     if (backlogOfProcess() === 0 || this.#state !== "open" || signal?.aborted) return undefined;
     const admission = this.admissionFor(key);
     // A call for a key that is in use here may share a claim, or find the key taken.
-    const isHopeless = admission.isHopeless(request) && priorityOf(request, held) === "new" && !this.#isInUse(key);
+    const isHopeless =
+      admission.isHopeless(request) && priorityOf(request, held) === "new" && !this.#queues.isInUse(key);
     const hasNoRoom = admission.isFull && !this.isInsideSection(key);
     if (!isHopeless && !hasNoRoom) return undefined;
     const refusal = admission.refuse(request);
@@ -223,10 +215,6 @@ export class LockCoordinator {
       this.emitter.emit("abandoned", { ...callInfo(request), waited: 0, reason });
       throw reason;
     });
-  }
-
-  #isInUse(key: string): boolean {
-    return this.#queues.get(key) !== undefined || this.#holds.has(key);
   }
 
   /** Picks the path for a call: re-entry, a job's attempt, a non-blocking attempt, the fast path, or the queue. */
@@ -243,26 +231,16 @@ export class LockCoordinator {
       // has just been aborted.
       if (!waiter.isWaiting) return;
       if (set?.keys) {
-        return this.#reservationsOf(capacity).enter(set, waiter, held, () => this.#startWait(waiter, held));
+        return this.#reservationsOf(capacity).enter(set, waiter, held, () => this.#queues.startWait(waiter, held));
       }
     }
-    this.#startWait(waiter, held);
+    this.#queues.startWait(waiter, held);
   }
 
   #reservationsOf(capacity: HoldCapacity): SetReservations {
     const reservations = this.#reservations.get(capacity) ?? new SetReservations(capacity, this.#holds);
     this.#reservations.set(capacity, reservations);
     return reservations;
-  }
-
-  #startWait(waiter: Waiter, held: readonly LockHandle[]): void {
-    const { key } = waiter.request;
-    if (!this.#isInUse(key)) return this.#startUncontended(waiter, held);
-    // Adopting a call can fail it, which ends the new queue.
-    this.#queueOf(key);
-    const queue = this.#queueOf(key);
-    queue.join(waiter, priorityOf(waiter.request, held) === "holder");
-    this.#queueContext.runInAsyncScope(() => queue.openClaims());
   }
 
   #startTry(waiter: Waiter, held: readonly LockHandle[]): void {
@@ -277,103 +255,4 @@ export class LockCoordinator {
     if (slot === undefined) enqueue(admission, waiter, held, send);
     else send(slot);
   }
-
-  #startUncontended(waiter: Waiter, held: readonly LockHandle[]): void {
-    const { key } = waiter.request;
-    const admission = this.#holds.admissionFor(key);
-    const attempt: FastPathAttempt = { waiter };
-    const send = (slot: Slot): void => {
-      try {
-        this.#queueContext.runInAsyncScope(() => this.#acquireUncontended(attempt, admission, slot));
-      } finally {
-        if (attempt.reply === undefined) admission.free(slot);
-      }
-    };
-    const slot = admission.tryAdmit(waiter.request);
-    if (slot !== undefined) return send(slot);
-    attempt.turn = enqueue(admission, waiter, held, send);
-    // A later call for this key must find this one, or it could overtake it.
-    this.#queues.set(key, attempt);
-    waiter.setCallbacks(
-      () => admission.drop(waiter),
-      () => this.#queues.delete(key),
-    );
-  }
-
-  /**
-   * The fast path for a key that no other call in this process holds or wants. It sends the first attempt without
-   * creating a `WaitQueue`, and handles only a timely, valid grant itself. On any other result, and as soon as a second
-   * call arrives, a queue adopts the attempt.
-   */
-  #acquireUncontended(attempt: FastPathAttempt, admission: Admission, slot: Slot): void {
-    const { waiter, turn } = attempt;
-    const { request } = waiter;
-    const { key, backendTimeout } = request;
-    const isOnFastPath = (): boolean => this.#queues.get(key) === attempt;
-    const fallBackToQueue = (): void => {
-      if (isOnFastPath()) this.#queueOf(key);
-    };
-    this.#queues.set(key, attempt);
-    const createTimeoutError = (): LockError => {
-      // Only the queue can tell contention from an outage. Adopting the waiter replaces this function with the queue's.
-      fallBackToQueue();
-      return waiter.createTimeoutError();
-    };
-    waiter.setCallbacks(createTimeoutError, (didAcquire) => {
-      this.#queues.delete(key);
-      attempt.unsubscribe?.();
-      if (!didAcquire && attempt.tracked) this.#holds.releases.abandon(attempt.tracked, backendTimeout);
-    });
-    const tracked = this.#holds.claims.open(request, { join: true });
-    // The provider may have called a listener that ended this wait or started another. The claim has not sent anything
-    // yet, so it needs no release.
-    if (!isOnFastPath()) return;
-    attempt.tracked = tracked;
-    const { lost } = tracked.claim;
-    if (lost) attempt.unsubscribe = onAbort(lost, fallBackToQueue);
-    if (!isOnFastPath()) return;
-    const sentAt = monotonicNow();
-    attempt.unansweredSince = turn === undefined ? sentAt : admission.silentSince(turn.since);
-    attempt.reply = tracked.tryAcquireFresh(Math.min(waiter.deadline, sentAt + backendTimeout));
-    const onFailure = (error: unknown): void => {
-      admission.failed(slot, error);
-      fallBackToQueue();
-    };
-    attempt.reply.then((grant) => {
-      const now = monotonicNow();
-      admission.answered(slot, now);
-      if (grant === undefined || !isOnFastPath() || now >= waiter.deadline) return fallBackToQueue();
-      try {
-        tracked.checkCertain(grant);
-        waiter.take(() => this.#holds.grant(request, tracked, grant));
-      } catch {
-        fallBackToQueue();
-      }
-    }, onFailure);
-  }
-
-  /** Returns the key's queue, creating it if necessary. A new queue adopts the attempt on the fast path, if any. */
-  #queueOf(key: string): WaitQueue {
-    const existing = this.#queues.get(key);
-    if (existing instanceof WaitQueue) return existing;
-    const queue = new WaitQueue(key, this.#holds, this.#lookup, () => this.#queues.delete(key));
-    this.#queues.set(key, queue);
-    if (existing !== undefined) this.#queueContext.runInAsyncScope(() => queue.adopt(existing));
-    return queue;
-  }
-}
-
-function enqueue(admission: Admission, waiter: Waiter, held: readonly LockHandle[], send: (slot: Slot) => void): Turn {
-  const call = new BackloggedCall(admission, waiter, priorityOf(waiter.request, held), send);
-  waiter.backlogged = call;
-  return call.turn;
-}
-
-/** Call this in the caller's async context. */
-function priorityOf({ plan, claim, idStep, set, waitTimeout }: LockRequest, held: readonly LockHandle[]): Priority {
-  if (plan !== undefined) return "due";
-  if (idStep === "acquire") return "holder";
-  const hasTicket = claim !== undefined;
-  const hasGate = set?.kind === "permits" && waitTimeout > 0;
-  return held.length > 0 || hasTicket || hasGate || isInAnySection() ? "holder" : "new";
 }
