@@ -2,7 +2,8 @@ import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import { monotonicNow } from "../../time/clock.js";
 import { delay } from "../../time/delay.js";
-import { type Awaited, Round, type RoundContext } from "./round.js";
+import type { RoundContext } from "./round-context.js";
+import { type Awaited, Round } from "./round.js";
 
 /**
  * The maximum number of retries when competing claims split the vote. Retries use exponential backoff with full jitter.

@@ -8,7 +8,8 @@ import { Attempt } from "./attempt.js";
 import type { QueueDirectory } from "./queue-directory.js";
 import { QueuePlace } from "./queue-place.js";
 import type { QuorumMembers } from "./quorum-members.js";
-import type { Round, RoundContext } from "./round.js";
+import type { RoundContext } from "./round-context.js";
+import type { Round } from "./round.js";
 
 /**
  * A claim that a majority of the members must grant, as in the Redlock algorithm. Each `Attempt` runs one or more

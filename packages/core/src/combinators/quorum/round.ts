@@ -1,18 +1,15 @@
-import type { ClaimRequest } from "../../contract/claim-request.js";
 import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import { monotonicNow } from "../../time/clock.js";
-import { DeadlineTimer } from "../../time/deadline-timer.js";
 import { settledWithin } from "../../time/delay.js";
 import type { MemberClaim } from "../member-claim.js";
 import { PendingReleases } from "../pending-releases.js";
 import { countVotes, type VoteCount } from "./count-votes.js";
+import { LateMembers } from "./late-members.js";
 import { MemberSlot } from "./member-slot.js";
 import { Proposal, tokenToPropose } from "./proposal.js";
-import { lastsLongEnough, majorityHolder, noMajorityError, type QuorumMember } from "./quorum-members.js";
-
-/** The pauses before a hold asks again for the members that refused it. The loser of a race soon frees them. */
-const retryDelaysMs: readonly number[] = [50, 100, 200, 400, 800];
+import { lastsLongEnough, majorityHolder, noMajorityError } from "./quorum-members.js";
+import type { RoundContext } from "./round-context.js";
 
 /**
  * The hold's token, `"split"` if competing claims each won a minority, or `undefined` if the lock was denied. A split
@@ -22,26 +19,6 @@ export type Outcome = FencingToken | "split" | "undecided" | undefined;
 
 /** The members that a round still waits for, once a majority has voted without agreeing. */
 export type Awaited = "all" | "responsive" | "none";
-
-/** What the rounds of one quorum claim share. It offers no way to reach another round's claims. */
-export interface RoundContext {
-  readonly request: ClaimRequest;
-  readonly members: readonly QuorumMember[];
-  /** The size of a majority. */
-  readonly needed: number;
-  /** The timeout for one request to one member. */
-  readonly callTimeoutMs: number;
-  /** True if the members' leases are renewed here, because core does not renew a session claim. */
-  readonly renewsLeases: boolean;
-  /** `undefined` if no member can report a lost hold. */
-  readonly lost: AbortController | undefined;
-  /** By member. The entries are created on first use, because the fast path needs none. */
-  readonly releases: PendingReleases[];
-  /** True once the claim has met another client, on any member or in the queue. */
-  isContended: boolean;
-  /** The holder that a majority reported in the most recent lost round. */
-  holder: string | undefined;
-}
 
 /**
  * One vote of all members and, if it is won, the hold that results. A round opens its own claims and can release no
@@ -54,6 +31,8 @@ export class Round {
   /** Set while the round is on the fast path, which ends when the slots are created. */
   #proposal: Proposal | undefined;
   #createdSlots: readonly MemberSlot[] | undefined;
+  /** Created together with the slots. */
+  #lateMembers: LateMembers | undefined;
   /** By member. Each promise resolves with true if its member grants the lock. */
   #votes: readonly Promise<boolean>[] = [];
   /** The token that the majority's grants have given the round. It is valid only once the round is won. */
@@ -64,7 +43,6 @@ export class Round {
   #winners: readonly MemberClaim[] = [];
   #isWon = false;
   #isClosed = false;
-  #retryTimer: DeadlineTimer | undefined;
 
   constructor(context: RoundContext) {
     this.#context = context;
@@ -74,6 +52,22 @@ export class Round {
   /** The hold's token, or `undefined` if the lock is not held. */
   get token(): FencingToken | undefined {
     return this.#isWon && !this.#isClosed ? this.#token : undefined;
+  }
+
+  get agreedToken(): FencingToken {
+    return this.#token;
+  }
+
+  get floor(): FencingToken {
+    return this.#floor;
+  }
+
+  get ttl(): number {
+    return this.#ttl;
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
   }
 
   get isRevoked(): boolean {
@@ -135,9 +129,7 @@ export class Round {
     const isAlive = !this.isRevoked && (await this.#sendToHolders((slot) => slot.renew(ttl))) && !this.isRevoked;
     // Reacquire the lock on members that lost it. Otherwise every transient failure would shrink the majority
     // permanently.
-    if (isAlive) {
-      for (const slot of this.#slots) this.#rejoin(slot);
-    }
+    if (isAlive) this.#lateMembers?.rejoinAll();
     return isAlive;
   }
 
@@ -149,7 +141,7 @@ export class Round {
   /** Releases the claims on all members in the background. */
   close(): void {
     this.#isClosed = true;
-    this.#retryTimer?.clear();
+    this.#lateMembers?.cancelRetry();
     for (const slot of this.#slots) slot.close();
   }
 
@@ -190,11 +182,12 @@ export class Round {
       return new MemberSlot(member, request.key, options, releases[index]);
     });
     this.#createdSlots = slots;
+    this.#lateMembers = new LateMembers(this.#context, this, slots);
     this.#votes = this.#proposal?.transferTo(slots, request, !this.#isWon) ?? [];
     this.#proposal = undefined;
     // `release` may already have resolved on a majority, so the remaining members have to be released from here.
     if (this.#isClosed) this.close();
-    else if (this.#isWon) this.#awaitLateVotes();
+    else if (this.#isWon) this.#lateMembers?.awaitVotes(this.#votes);
     return slots;
   }
 
@@ -227,7 +220,7 @@ export class Round {
     const token = this.#winners.reduce((max, { token: issued = 0n }) => (issued > max ? issued : max), 0n);
     this.#token = token;
     this.#floor = token;
-    this.#awaitLateVotes();
+    this.#lateMembers?.awaitVotes(this.#votes);
     const slots = this.#slots.filter((slot) => slot.held);
     const raises = slots.map((slot) => slot.raise(token, deadline));
     const votes = await countVotes(raises, needed);
@@ -241,59 +234,6 @@ export class Round {
       for (const claim of this.#heldClaims) claim.stopRenewing();
     }
     return this.token;
-  }
-
-  /** Lets the other members join, because a hold on a bare majority would not survive the loss of one member. */
-  #awaitLateVotes(): void {
-    for (const [index, slot] of this.#slots.entries()) {
-      const vote = this.#votes[index];
-      if (vote === undefined || slot.held) continue;
-      this.#join(slot, vote).catch(async () => {
-        // A healthy member misses the vote if the caller's deadline was near, or if earlier rounds were in the way.
-        // The release only has to be over: the next attempt has its own claim, which a late release cannot end.
-        await slot.released().catch(() => {});
-        if (!slot.isFailing) this.#rejoin(slot);
-      });
-    }
-  }
-
-  #scheduleRetry(retries: number): void {
-    const delayMs = retryDelaysMs[retries];
-    if (delayMs === undefined || this.#isClosed || this.#slots.every((slot) => slot.held)) return;
-    const next = (): void => this.#scheduleRetry(retries + 1);
-    const retry = (): void => {
-      this.#retryMissing().then(next, next);
-    };
-    this.#retryTimer = new DeadlineTimer(retry, { background: true });
-    this.#retryTimer.set(monotonicNow() + delayMs);
-  }
-
-  async #retryMissing(): Promise<void> {
-    const missing = this.#slots.filter((slot) => slot.canRejoin && !slot.isFailing);
-    if (missing.length === 0 || this.token === undefined) return;
-    // A hold that was ended by force must not regain a majority. Unlike a renewal, `raise` leaves the lease as it is.
-    const checks = await Promise.all(this.holding.map(async ({ claim }) => claim.raise?.(this.#floor)));
-    if (checks.includes(false) || this.isRevoked || this.checkMajorityDeadline() <= monotonicNow()) return;
-    for (const slot of missing) this.#rejoin(slot);
-  }
-
-  #rejoin(slot: MemberSlot): void {
-    if (!slot.canRejoin) return;
-    const { request, callTimeoutMs } = this.#context;
-    const vote = slot.tryAcquire({ ...request, ttl: this.#ttl }, monotonicNow() + callTimeoutMs);
-    // The majority holds the lock without this member, so a failure to join is not an error.
-    this.#join(slot, vote).catch(() => {});
-  }
-
-  async #join(slot: MemberSlot, vote: Promise<boolean>): Promise<void> {
-    // A larger token may follow that of another holder, unless a majority has kept the lock all along.
-    await slot.join(vote, (token) => token <= this.#token || this.checkMajorityDeadline() > monotonicNow());
-    if (!slot.held) {
-      this.#context.isContended = true;
-      if (this.#retryTimer === undefined) this.#scheduleRetry(0);
-    }
-    if (!this.#context.renewsLeases) slot.held?.stopRenewing();
-    await slot.raise(this.#floor);
   }
 
   #onMemberUncertain(reason: unknown): void {
