@@ -8,6 +8,8 @@ import { isJob } from "./jobs.js";
  */
 const requests = new AsyncLocalStorage<{ readonly name: string | symbol; isConsumed: boolean }>();
 
+/** Makes TypeScript infer the members of `this`, whose own type is generic and has no known method names. */
+type Members<Provider> = { [Name in keyof Provider]: Provider[Name] };
 type MethodName<Provider> = {
   [Name in keyof Provider]: Provider[Name] extends (...args: never[]) => unknown ? Name : never;
 }[keyof Provider];
@@ -31,6 +33,16 @@ type ResultOf<Method> = Method extends (...args: never[]) => infer Result ? Awai
  * await runNow(reports, "send");
  * ```
  */
+export function runNow<Provider extends object, Name extends MethodName<Provider>>(
+  provider: Members<Provider>,
+  name: Name,
+  ...args: ArgumentsOf<Provider[Name]>
+): Promise<ResultOf<Provider[Name]>>;
+export function runNow<Provider extends object, Name extends MethodName<Provider>>(
+  provider: Provider,
+  name: Name,
+  ...args: ArgumentsOf<Provider[Name]>
+): Promise<ResultOf<Provider[Name]>>;
 export async function runNow<Provider extends object, Name extends MethodName<Provider>>(
   provider: Provider,
   name: Name,

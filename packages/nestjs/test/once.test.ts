@@ -189,6 +189,30 @@ describe("runNow", () => {
     expect(await jobs.send("ada", "succeeds")).toBeUndefined();
   });
 
+  test("accepts this, and checks the method's name and arguments", async () => {
+    class Invoices {
+      @Once("invoices", { every: hour })
+      async send(count: number) {
+        return count;
+      }
+
+      async resend() {
+        const sent: number = await runNow(this, "send", 2);
+        // @ts-expect-error The argument is not a number.
+        await runNow(this, "send", "2");
+        // @ts-expect-error There is no such method.
+        await expect(runNow(this, "missing")).rejects.toMatchObject({ field: "runNow" });
+        return sent;
+      }
+
+      retry() {
+        return runNow(this, "send", 3);
+      }
+    }
+    const invoices = (await start({ providers: [Invoices] })).get(Invoices);
+    expect([await invoices.resend(), await invoices.retry()]).toEqual([2, 3]);
+  });
+
   test("rejects while the job is running", async () => {
     const jobs = await reports();
     const running = jobs.send("ada", "waits");
