@@ -2,15 +2,30 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createLocks } from "@dlock/core";
-import { releaseById } from "@dlock/core/recipes";
+import { acquireById, createTicket, leader, once as runOnce, releaseById } from "@dlock/core/recipes";
 
-const [url, activity] = process.argv.slice(2);
+const [backend, activity] = process.argv.slice(2);
 const warnings = [];
 const on = { warning: ({ code }) => warnings.push(code) };
-const locks = await createLocks(url, { prefix: `${process.pid}:`, ttl: 600_000, backendTimeout: 60_000, on });
+const locks = await createLocks(JSON.parse(backend), {
+  prefix: `${process.pid}:`,
+  ttl: 600_000,
+  backendTimeout: 60_000,
+  on,
+});
 const [released, extended] = [await locks.acquire("released"), await locks.acquire("extended")];
+const transferred = await locks.acquire("transferred");
+const inputEnded = once(process.stdin.resume(), "end");
+if (activity === "busy") {
+  await new Promise((onStart, onError) => {
+    runOnce(locks, "finishing job", { every: 3_600_000 }, () => {
+      onStart();
+      return inputEnded;
+    }).catch(onError);
+  });
+}
 console.log("ready");
-await once(process.stdin.resume(), "end");
+await inputEnded;
 
 if (activity === "busy") {
   void Promise.allSettled([
@@ -19,6 +34,11 @@ if (activity === "busy") {
     locks.acquire("new"),
     locks.tryAcquire("tried"),
     locks.inspect("inspected"),
+    locks.forceRelease("forced", { any: true }),
+    runOnce(locks, "new job", { every: 3_600_000 }, () => {}),
+    leader(locks, "leader").terms().next(),
+    createTicket(transferred, { ttl: 60_000 }),
+    acquireById(locks, "new cart", "checkout", { ttl: 60_000 }),
     releaseById(locks, "cart", "checkout"),
   ]);
   await sleep(100);
