@@ -165,13 +165,18 @@ function nestApp(version, schedule) {
 
 /** A service with HTTP, BullMQ, a schedule and an ORM, which gets SIGTERM under traffic. */
 function nestShutdownApp(version, schedule) {
-  const modules = ["common", "core", "platform-express", "bullmq", "typeorm", "mongoose"];
+  const modules = ["common", "core", "platform-express", "bullmq", "typeorm", "mongoose", "sequelize"];
   const nest = Object.fromEntries(modules.map((name) => [`@nestjs/${name}`, version]));
-  const clients = { bullmq: "5", typeorm: "0.3", mongoose: "8", pg: "8" };
+  const clients = { bullmq: "5", typeorm: "0.3", mongoose: "8", sequelize: "6", "sequelize-typescript": "2", pg: "8" };
+  // MikroORM 6 does not support Nest 12, and MikroORM 7 needs Node 22.
+  const mikroOrmVersion = version === "latest" ? "7" : "6.6.17";
+  // Its core and its driver must have exactly the same version.
+  for (const name of ["core", "postgresql"]) clients[`@mikro-orm/${name}`] = mikroOrmVersion;
+  clients["@mikro-orm/nestjs"] = mikroOrmVersion.split(".")[0];
   return {
-    with: { ...nest, ...clients, "@nestjs/schedule": schedule, "reflect-metadata": "0.2", rxjs: "7" },
+    with: { ...nest, ...clients, node: "22", "@nestjs/schedule": schedule, "reflect-metadata": "0.2", rxjs: "7" },
     files: ["tools/scripts/compatibility/apps/nest-shutdown"],
-    steps: ["node deploy.mjs"],
+    steps: ["node_modules/.bin/node deploy.mjs"],
     says: "no work failed",
     shows: true,
     needsAllServers: true,

@@ -10,7 +10,7 @@ import { Queue } from "bullmq";
 const { REDIS_URL, POSTGRES_URL, MONGODB_URL } = process.env;
 
 for (const place of ["first", "last"]) {
-  await deploy("typeorm", place, POSTGRES_URL);
+  for (const orm of ["typeorm", "sequelize", "mikroorm"]) await deploy(orm, place, POSTGRES_URL);
   await deploy("mongoose", place, MONGODB_URL);
 }
 console.log("no work failed");
@@ -41,6 +41,8 @@ async function deploy(orm, place, lockUrl) {
   assert.deepEqual(await closed, [null, "SIGTERM"]);
 
   assert.equal(count("ended"), count("began"), `${name}: work was cut off`);
+  assert.equal(count("disconnected"), 1, `${name}: the ORM did not disconnect`);
+  assert.equal(lines.at(-1), "disconnected", `${name}: the ORM disconnected before the work ended`);
   const jobs = await queue.getJobCounts("completed", "failed", "active");
   assert.deepEqual(jobs, { completed: count("ended job"), failed: 0, active: 0 });
   const locks = await createLocks(lockUrl);

@@ -3,11 +3,14 @@ import "reflect-metadata";
 import { setTimeout as sleep } from "node:timers/promises";
 import { mongodbProvider } from "@dlock/mongodb";
 import { DlockModule, Once, WithLock } from "@dlock/nestjs";
+import { MikroOrmModule } from "@mikro-orm/nestjs";
+import { MikroORM, PostgreSqlDriver } from "@mikro-orm/postgresql";
 import { BullModule, Processor, WorkerHost } from "@nestjs/bullmq";
 import { Controller, Module, Post } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
 import { getConnectionToken, MongooseModule } from "@nestjs/mongoose";
 import { Interval, ScheduleModule } from "@nestjs/schedule";
+import { getConnectionToken as getSequelizeToken, SequelizeModule } from "@nestjs/sequelize";
 import { getDataSourceToken, TypeOrmModule } from "@nestjs/typeorm";
 
 const [ormName, place, name] = process.argv.slice(2);
@@ -18,6 +21,23 @@ const orm = {
     token: getDataSourceToken(),
     backend: () => POSTGRES_URL,
     query: (source) => source.query("SELECT 1"),
+  },
+  sequelize: {
+    module: () => SequelizeModule.forRoot({ dialect: "postgres", uri: POSTGRES_URL, logging: false }),
+    token: getSequelizeToken(),
+    backend: () => POSTGRES_URL,
+    query: (sequelize) => sequelize.query("SELECT 1"),
+  },
+  mikroorm: {
+    module: () =>
+      MikroOrmModule.forRoot({
+        driver: PostgreSqlDriver,
+        clientUrl: POSTGRES_URL,
+        discovery: { warnWhenNoEntities: false },
+      }),
+    token: MikroORM,
+    backend: () => POSTGRES_URL,
+    query: ({ em }) => em.getConnection().execute("SELECT 1"),
   },
   mongoose: {
     module: () => MongooseModule.forRoot(MONGODB_URL),
@@ -82,6 +102,14 @@ Module({
 })(App);
 
 const app = await NestFactory.create(App, { logger: ["error"] });
+// Some ORMs reconnect on demand, so a successful query does not prove that the disconnect came last.
+const client = app.get(orm.token);
+const method = ormName === "typeorm" ? "destroy" : "close";
+const disconnect = client[method].bind(client);
+client[method] = (...args) => {
+  console.log("disconnected");
+  return disconnect(...args);
+};
 app.getHttpServer().on("request", (_, response) => {
   // Nest would wait until an idle connection times out.
   response.setHeader("connection", "close");
