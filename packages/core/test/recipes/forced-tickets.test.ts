@@ -28,7 +28,9 @@ test("a release does not mistake a ticket that is between two attempts for a rev
   const memory = memoryProvider();
   const inspect: typeof memory.inspect = async (key) => {
     await sleep(200);
-    return memory.inspect!(key).finally(() => sleep(200));
+    const status = await memory.inspect!(key);
+    await sleep(200);
+    return status;
   };
   await using worker = await createLocks(memory);
   await using slow = await createLocks({ ...memory, inspect });

@@ -71,8 +71,8 @@ export class LateMembers {
     if (missing.length === 0 || this.#round.token === undefined) return;
     // A hold that was ended by force must not regain a majority. Unlike a renewal, `raise` leaves the lease as it is.
     const checks = await Promise.all(this.#round.holding.map(async ({ claim }) => claim.raise?.(this.#round.floor)));
-    if (checks.includes(false) || this.#round.isRevoked || this.#round.checkMajorityDeadline() <= monotonicNow())
-      return;
+    const wasEnded = checks.includes(false) || this.#round.isRevoked;
+    if (wasEnded || this.#round.checkMajorityDeadline() <= monotonicNow()) return;
     for (const slot of missing) this.#rejoin(slot);
   }
 
