@@ -100,7 +100,7 @@ export const ticketRetries: Scenario = async (simulation) => {
       stopListening();
     }
     const [hold] = client.servers[0]?.holdsOf(key) ?? [];
-    const token = hold?.claimant.request.owner.startsWith(`ticket from ${client.name} (`) ? hold.token : undefined;
+    const token = hold?.claimant.request.owner === `ticket from ${client.name}` ? hold.token : undefined;
     if (isConfirmed) await relyOn(simulation, client, key, token, failedAt + certainMs);
     return true;
   }

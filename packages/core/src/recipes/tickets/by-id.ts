@@ -10,9 +10,10 @@ import { checkText, prefixedKey } from "../../contract/text.js";
 import { LockConfigError } from "../../errors/config-error.js";
 import { ticketLabel } from "../../holds/ticket-transfer.js";
 import { acquireForId } from "./acquire-for-id.js";
-import { releaseHeld } from "./release-held.js";
+import { releaseForId } from "./release-for-id.js";
 import type { TicketCall } from "./takeover.js";
 import {
+  allowWhileClosing,
   checkScope,
   checkTtlOptions,
   extendHeld,
@@ -120,8 +121,8 @@ export async function inspectById(
  * ```
  */
 export async function releaseById(locks: Locks, key: string, id: string, options?: ReleaseOptions): Promise<boolean> {
-  const call = openId(locks, key, id, options, releaseFields);
-  return releaseHeld(call, (label) => label.startsWith(call.publicName));
+  const call = allowWhileClosing(openId(locks, key, id, options, releaseFields));
+  return call.coordinator.releases.trackTicketRelease(call.request.key, releaseForId(call, call.publicName));
 }
 
 interface IdCall extends TicketCall {

@@ -15,7 +15,6 @@ import { noReplyError, withDeadline } from "../../time/with-deadline.js";
 import { withRetries } from "../../time/with-retries.js";
 import type { LockCoordinator } from "../../waiting/lock-coordinator.js";
 import { markTicketFinished, newTicketId, restOfTickMs } from "./job-ticket.js";
-import { labelSuffix } from "./ticket-format.js";
 
 /** One call about a ticket. */
 export interface TicketCall {
@@ -155,7 +154,7 @@ export class Takeover {
     const { request } = this.#call;
     await this.settle(true);
     if (!this.#mayHold) return;
-    const transfer = { toTicket: ticketId, owner: ticketLabel(request.owner) + labelSuffix(ticketId), ttl };
+    const transfer = { toTicket: ticketId, owner: ticketLabel(request.owner), ttl };
     try {
       const token = await this.#claim.transfer?.(transfer, monotonicNow() + request.backendTimeout);
       if (token !== undefined && ticketId !== this.#call.ticketId) await markTicketFinished(this.#hold, token);

@@ -23,9 +23,3 @@ export function parseTicket(ticket: unknown): { readonly key: string; readonly t
     message,
   });
 }
-
-/** Ends the label of a ticket's hold, so that the ticket can recognize it. The hash gives no access to the lock. */
-export function labelSuffix(ticketId: string): string {
-  const digest = process.getBuiltinModule("node:crypto").createHash("sha256").update(ticketId).digest("hex");
-  return ` (${digest.slice(0, 16)})`;
-}

@@ -7,20 +7,21 @@ import { LockConfigError } from "../../errors/config-error.js";
 import { LockHandle } from "../../holds/lock-handle.js";
 import { ticketLabel } from "../../holds/ticket-transfer.js";
 import { newTicketId, restOfTickMs, tickUntilOf } from "./job-ticket.js";
-import { releaseHeld } from "./release-held.js";
 import { runWithTicket } from "./run-with-ticket.js";
 import { Takeover, type TicketCall } from "./takeover.js";
 import {
+  allowWhileClosing,
   checkScope,
   checkTtlOptions,
   extendHeld,
   openClaim,
+  release,
   releaseFields,
   type ReleaseOptions,
   requestFields,
   type RequestOptions,
 } from "./ticket-calls.js";
-import { formatTicket, labelSuffix, parseTicket } from "./ticket-format.js";
+import { formatTicket, parseTicket } from "./ticket-format.js";
 
 /** The options of `resumeTicket`. They apply to the resumed lock, as they do in `tryAcquire`. */
 export type ResumeOptions = Pick<
@@ -68,8 +69,7 @@ export async function createTicket(lock: Lock, options: TicketOptions): Promise<
   checkTtlOptions(options, ["ttl"], lock.key);
   const ticketId = newTicketId(lock.hold.tickUntil);
   const ttlMs = Math.max(options.ttl, restOfTickMs(lock.hold.tickUntil));
-  const owner = ticketLabel(lock.hold.owner) + labelSuffix(ticketId);
-  await lock.transferToTicket({ ticketId, owner, ttlMs, isSecret: true });
+  await lock.transferToTicket({ ticketId, owner: ticketLabel(lock.hold.owner), ttlMs, isSecret: true });
   return formatTicket(lock.key, ticketId);
 }
 
@@ -167,7 +167,7 @@ export async function extendTicket(
 
 /**
  * Consumes a ticket and releases its lock. Resolves with false, and changes nothing, where `resumeTicket` would
- * resolve with `undefined`. Unlike the other ticket calls, it also works during a forced release or a migration.
+ * resolve with `undefined`. Unlike the other ticket calls, it also works during a migration between backends.
  *
  * @example
  * ```ts
@@ -180,8 +180,8 @@ export async function extendTicket(
  */
 export async function releaseTicket(locks: Locks, ticket: string, options: ReleaseOptions = {}): Promise<boolean> {
   checkFields("options", options, releaseFields);
-  const call = openTicket(locks, ticket, options);
-  return releaseHeld(call, (label) => label.endsWith(labelSuffix(call.ticketId)));
+  const call = allowWhileClosing(openTicket(locks, ticket, options));
+  return call.coordinator.releases.trackTicketRelease(call.request.key, release(call));
 }
 
 function checkRetryTtl(ttl: number, key: string): number {
