@@ -102,6 +102,9 @@ describe.concurrent.each(places)(
         const [key, others] = [newKey(), (await slow(onTestFinished)).locks];
         await others.withLock(newKey(), { mode: "shared" }, async () => {});
         const lock = await locks.acquire(key, { ttl: pace * ttl });
+        // The downgrade and the renewal behind it need three quarters of a lease. On a busy server, this first
+        // acquisition can use up more than the rest, because its lease counts from before the connection was opened.
+        await lock.extend();
         link.delay((pace * roundTrip) / 2);
         // The call may time out while the downgrade takes effect, which is checked below.
         await lock.downgrade().catch(() => {});
