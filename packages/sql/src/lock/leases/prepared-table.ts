@@ -158,6 +158,11 @@ export class PreparedTable {
     return new LockConfigError({ field: "table", value: this.name, accepted, cause: error });
   }
 
+  /** The server's address, or the path of the file. */
+  get location(): string {
+    return this.#database.location;
+  }
+
   close(signal?: Signal): Promise<void> {
     return this.#database.close(signal);
   }
@@ -203,7 +208,11 @@ export class PreparedTable {
     let deletedCount = reply.affected;
     if (keys.length > 0) {
       if (deleteOld !== undefined) deletedCount = (await this.querySweep(deleteOld, { keys })).affected;
-      for (const table of this.#relatedTables) await table.deleteKeys?.(keys);
+      // A key that was spared may be in use, and locking its other rows would make it look taken. The sweeps below
+      // find the rest of such a batch.
+      if (deletedCount === keys.length) {
+        for (const table of this.#relatedTables) await table.deleteKeys?.(keys);
+      }
     }
     this.#isRelatedSweepDue ||= deletedCount > 0;
     if (this.#isRelatedSweepDue && deletedCount < sweepBatchSize) {
