@@ -1,4 +1,4 @@
-import { LockBackendError } from "@dlock/core";
+import { isLockError, LockBackendError } from "@dlock/core";
 import { messageOf } from "@dlock/core/adapter";
 import { serverErrorOf } from "./executors/prisma.js";
 import { keepsSavepoints } from "../families/mysql/transaction-check.js";
@@ -53,6 +53,16 @@ export async function checkCommittable(trx: Transaction, key: string, age?: Tran
     throw isPrismaTimeout(error) ? rolledBackError(key, cause) : probeFailure(key, cause);
   }
   throw isNested ? nestedTransactionError() : endedEarlyError(key);
+}
+
+/** Whether the transaction is known to have ended, so that a ROLLBACK would not undo the task's work. Never rejects. */
+export async function hasEndedEarly(trx: Transaction, key: string): Promise<boolean> {
+  try {
+    await checkCommittable(trx, key);
+    return trx.hasCommittedEarly?.() === true;
+  } catch (error) {
+    return isLockError(error) && error.transactionOutcome === "unknown";
+  }
 }
 
 /** Whether Prisma rolled the transaction back because it timed out. */

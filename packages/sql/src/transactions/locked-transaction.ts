@@ -1,6 +1,6 @@
-import { type AcquireOptions, type Lock, LockConfigError, LockLostError, type Locks } from "@dlock/core";
+import { type AcquireOptions, isLockError, type Lock, LockConfigError, LockLostError, type Locks } from "@dlock/core";
 import { ReplyTimeout } from "./reply-timeout.js";
-import { checkCommittable } from "./commit-check.js";
+import { checkCommittable, hasEndedEarly } from "./commit-check.js";
 import type { Transaction as KnownTransaction } from "./libraries/library.js";
 import { recognizeDatabase } from "./libraries/recognize.js";
 import type { TransactionLibrary, TransactionOf } from "./libraries/transaction-of.js";
@@ -113,6 +113,7 @@ export async function lockedTransaction<Result>(
       replyTimeout.stop();
       // The lock may have been lost while the transaction waited for a connection.
       lock.throwIfLost();
+      outcome.recordTaskStart();
       let result: Result;
       try {
         result = await task(trx as never, lock);
@@ -122,6 +123,9 @@ export async function lockedTransaction<Result>(
       } catch (error) {
         if (known.isOpen?.() === false) outcome.recordPossibleCommit();
         replyTimeout.start(() => error);
+        onTaskDone();
+        // Only a dlock error reports an outcome, so other errors are spared the round trip.
+        if (isLockError(error) && (await hasEndedEarly(known, key))) outcome.recordPossibleCommit();
         throw error;
       }
       onTaskDone();

@@ -9,16 +9,24 @@ export function withOutcome<Failure extends LockError>(outcome: Outcome, error: 
   return error;
 }
 
+/** The errors with which a call of `lockedTransaction` has rejected. Their outcome is about that call's transaction. */
+const reportedErrors = new WeakSet<LockError>();
+
 /** Tracks how far one call of `lockedTransaction` got, so that its error can say so. */
 export class TransactionOutcome {
   #outcome: Outcome = "rolled-back";
   #hasTaskReturned = false;
+  #mayHaveCommittedEarlier = false;
+
+  /** Some libraries run the task again after a COMMIT that failed, but that may have taken effect. */
+  recordTaskStart(): void {
+    this.#mayHaveCommittedEarlier = this.#outcome === "unknown";
+  }
 
   recordTaskReturn(): void {
     this.#hasTaskReturned = true;
   }
 
-  /** This lasts even if a library runs the task again, because the earlier COMMIT may have taken effect. */
   recordPossibleCommit(): void {
     this.#outcome = "unknown";
   }
@@ -29,13 +37,19 @@ export class TransactionOutcome {
 
   /** Adds the outcome to a dlock error. Errors of the application and of its driver stay unchanged. */
   label(error: unknown): unknown {
-    return isLockError(error) ? withOutcome(this.#outcomeOf(error), error) : error;
+    if (!isLockError(error)) return error;
+    withOutcome(this.#outcomeOf(error), error);
+    reportedErrors.add(error);
+    return error;
   }
 
-  #outcomeOf({ code, transactionOutcome = this.#outcome }: LockError): Outcome {
-    // The task passed on the error of an inner `lockedTransaction`, so only a part of its work may be committed.
-    if (!this.#hasTaskReturned) return transactionOutcome === this.#outcome ? transactionOutcome : "unknown";
+  #outcomeOf(error: LockError): Outcome {
+    const { code, transactionOutcome = this.#outcome } = error;
+    // A task or a hook can pass on the error of another transaction. One field then has to be true of both.
+    if (reportedErrors.has(error) && transactionOutcome !== this.#outcome) return "unknown";
     // The transaction is nested or was ended by the task, so other code decides what becomes of it.
-    return code === "LOCK_CONFIG" ? "unknown" : transactionOutcome;
+    if (code === "LOCK_CONFIG" && this.#hasTaskReturned) return "unknown";
+    if (transactionOutcome === "rolled-back" && this.#mayHaveCommittedEarlier) return "unknown";
+    return transactionOutcome;
   }
 }

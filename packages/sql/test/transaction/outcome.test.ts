@@ -1,6 +1,8 @@
-import { createLocks, type Lock } from "@dlock/core";
+import { createLocks, type Lock, LockBackendError } from "@dlock/core";
 import { lockedTransaction } from "@dlock/sql";
 import type { Knex } from "knex";
+import mysql from "mysql2/promise";
+import pg from "pg";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { application, newTable, openServers } from "../helpers/server.js";
 
@@ -23,7 +25,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("the outcome on
         await trx(table).insert({ id: 1 });
         await task?.(trx, lock);
       });
-    return { knex, locks, table, pay, countRows: async () => (await knex(table)).length };
+    return { knex, wrapper, locks, table, pay, countRows: async () => (await knex(table)).length };
   }
   const tooLittleLeft = { ttl: 60_000, margin: 120_000 };
 
@@ -57,6 +59,57 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("the outcome on
     const { pay } = await setUp(() => Promise.reject(Object.assign(new Error("reset"), { code: "ECONNRESET" })));
     await expect(pay()).rejects.toMatchObject({ code: "LOCK_BACKEND", transactionOutcome: "unknown" });
   });
+
+  test("is not taken over from another transaction that fails after the COMMIT", async () => {
+    const other = await setUp();
+    const failure = new LockBackendError("refused", { noEffect: true });
+    const { pay, countRows } = await setUp(() => other.pay(() => Promise.reject(failure)));
+    await expect(pay()).rejects.toMatchObject({ transactionOutcome: "unknown" });
+    expect(await countRows()).toBe(1);
+  });
+
+  test.runIf(postgres)("stays unknown if a wrapper repeats the task after a COMMIT, and that run fails", async () => {
+    const { knex, locks, table, countRows } = await setUp();
+    const repeating = {
+      transaction: <Result>(scope: (trx: Knex.Transaction) => Promise<Result>) =>
+        knex.transaction(scope).then(() => knex.transaction(scope)),
+    };
+    const paying = lockedTransaction(locks, repeating, table, (trx) =>
+      Promise.allSettled([trx(table).insert({ id: 1 })]),
+    );
+    await expect(paying).rejects.toMatchObject({ transactionOutcome: "unknown" });
+    expect(await countRows()).toBe(1);
+  });
+
+  test.each(["knex", "a wrapper", "a pool"])(
+    "tells whether DDL had committed when the task throws: %s",
+    async (library) => {
+      const { knex, wrapper, locks, table, countRows } = await setUp();
+      const pool = postgres ? new pg.Pool({ connectionString: database.url }) : mysql.createPool(database.url);
+      onTestFinished(() => pool.end());
+      const failAfter = (sql: string) => {
+        const task = async (run: (text: string) => Promise<unknown>, lock: Lock) => {
+          await run(`INSERT INTO ${table} VALUES (1)`);
+          await run(sql);
+          lock.throwIfLost(2 * lock.ttl);
+        };
+        return library === "a pool"
+          ? lockedTransaction(locks, pool as pg.Pool, table, (client, lock) => task((text) => client.query(text), lock))
+          : lockedTransaction(locks, library === "knex" ? knex : wrapper, table, (trx: Knex.Transaction, lock) =>
+              task((text) => trx.raw(text), lock),
+            );
+      };
+      await expect(failAfter("SELECT 1")).rejects.toMatchObject({
+        code: "LOCK_LOST",
+        transactionOutcome: "rolled-back",
+      });
+      await expect(failAfter(`CREATE TABLE ${newTable()} (id int)`)).rejects.toMatchObject({
+        code: "LOCK_LOST",
+        transactionOutcome: postgres ? "rolled-back" : "unknown",
+      });
+      expect(await countRows()).toBe(postgres ? 0 : 1);
+    },
+  );
 
   test("is not added to the task's own error", async () => {
     const { pay } = await setUp();
