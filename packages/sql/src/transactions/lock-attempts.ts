@@ -21,6 +21,8 @@ export interface TransactionWait {
   /** When the wait times out. It is infinite for a single attempt, which only the attempt timeout limits. */
   readonly deadline: number;
   readonly signal: Signal | undefined;
+  /** Whether the caller passed a signal. dlock adds its own to `signal`, which aborts only if the pool is exhausted. */
+  readonly isAbortable: boolean;
 }
 
 /** Limits one attempt, and also how long a failing database is retried, as in core. */

@@ -1,4 +1,4 @@
-import { LockBackendError, LockConfigError, type Locks, type LockStatus, type Signal } from "@dlock/core";
+import { LockBackendError, type Locks, type LockStatus, type Signal } from "@dlock/core";
 import { checkDuration, checkFields, checkKey, checkOneOf, monotonicNow } from "@dlock/core/adapter";
 import { checkKeysOption, defaultTable, type SqlOptions } from "../config/options.js";
 import { type Strategy } from "../families/contract/database.js";
@@ -14,7 +14,7 @@ import { lockLease } from "./transaction-lease.js";
 import { lockRow } from "./transaction-row-lock.js";
 import { TransactionRunner } from "./transaction-runner.js";
 import { guardPgPool } from "./executors/pg-errors.js";
-import { resolveLocksOption } from "./locks-option.js";
+import { checkSameFile, resolveLocksOption } from "./locks-option.js";
 
 /** The options of `lockInTransaction`. */
 export interface TransactionLockOptions {
@@ -83,16 +83,14 @@ export async function lockInTransaction(
 ): Promise<void> {
   checkFields("options", options, ["waitTimeout", "signal", "locks", "strategy", "table", "schema", "keys"]);
   const { waitTimeout = Number.POSITIVE_INFINITY, signal, locks, ...tableOptions } = options;
-  const { fullKey, parts, fileTable } = resolveLocksOption(locks, key);
+  const { fullKey, parts, fileProvider } = resolveLocksOption(locks, key);
   // The provider already determines the strategy, table and schema.
   if (locks !== undefined) checkFields("options beside locks", tableOptions, []);
-  const { strategy = "version", table = fileTable ?? defaultTable, schema } = parts?.settings ?? tableOptions;
+  const { strategy = "version", table = fileProvider?.table ?? defaultTable, schema } = parts?.settings ?? tableOptions;
   // A transaction may have begun since the executor was last used.
   if (isExecutor(trx) && trx.transaction === undefined) await trx.checkTransaction?.();
   const runner = new TransactionRunner(trx, parts);
-  if (fileTable !== undefined && runner.server !== undefined) {
-    throw new LockConfigError("locks", "on SQLite", "locks on the server of the transaction");
-  }
+  if (fileProvider !== undefined) await checkSameFile(runner, fileProvider);
   checkOneOf("strategy", strategy, runner.family.strategies);
   const keys = parts?.settings.keys ?? checkKeysOption(tableOptions.keys, strategy);
   if (schema !== undefined) runner.family.checkSchema(schema);
@@ -100,7 +98,8 @@ export async function lockInTransaction(
   const deadline = waitTimeout === 0 ? Number.POSITIVE_INFINITY : monotonicNow() + waitTimeout;
   const locked = lockedKeys.get(runner.outermost) ?? new Set();
   lockedKeys.set(runner.outermost, locked);
-  const wait = { key: fullKey, table: checkTable(table), schema, keys, waitTimeout, deadline, signal };
+  const isAbortable = signal !== undefined;
+  const wait = { key: fullKey, table: checkTable(table), schema, keys, waitTimeout, deadline, signal, isAbortable };
   const take = (until: Signal | undefined) => acquireByStrategy[strategy](runner, { ...wait, signal: until });
   const { pool } = runner;
   // The executors that report the end of a transaction have an error listener already.

@@ -19,8 +19,11 @@ import { sweepLockRows } from "../lock/connection-locks/row-sweep.js";
 import { type Sweep, SweepWait } from "../lock/leases/sweep.js";
 
 const recordHolderTimeoutMs = 1_000;
-/** An aborted call leaves its statement waiting for this long, which delays the transaction's rollback. */
-const maxBlockMs = 1_000;
+/**
+ * Each new statement joins the end of the server's queue, so the waits double until one is long enough to reach the
+ * front. They stay short for a caller that can abort, because a waiting statement delays the transaction's rollback.
+ */
+const firstBlockMs = 1_000;
 /** Waits are multiples of this, because some libraries keep a prepared statement for each distinct text. */
 const blockStepMs = 50;
 
@@ -60,14 +63,16 @@ async function lockWithCompanion(
   lockedRows.set(trx.outermost, lockedByTransaction);
   const isNew = !lockedByTransaction.has(name);
   let hasBlocked = false;
+  let maxBlockMs = firstBlockMs;
   const attempt = async (deadline: number) => {
     // Skip the check for a row that this transaction has already locked, because the companion would see it as taken.
     const isOwn = lockedByTransaction.has(name);
     if (isOwn) await rows.ensure(wait.key, sql, deadline);
     const state = isOwn ? "own" : await rows.ensureAndProbe(wait, sql, deadline);
     // Some libraries use one object for consecutive transactions, so an "own" row may have another holder by now.
-    const blockMs = state === "free" ? 0 : await chooseBlockMs(trx, wait, deadline);
+    const blockMs = state === "free" ? 0 : Math.min(maxBlockMs, await allowedBlockMs(trx, wait, deadline));
     hasBlocked = blockMs > 0;
+    if (hasBlocked && !wait.isAbortable) maxBlockMs *= 2;
     if (state === "held" && !hasBlocked) return false;
     const statement = hasBlocked ? sql.wait(blockMs) : sql.take;
     if (mustStop(wait, deadline)) return false;
@@ -95,10 +100,10 @@ async function lockWithCompanion(
 }
 
 /** Resolves with how long the next statement may wait for the row, or with 0 if it must not wait. */
-async function chooseBlockMs(trx: TransactionRunner, wait: TransactionWait, deadline: number): Promise<number> {
+async function allowedBlockMs(trx: TransactionRunner, wait: TransactionWait, deadline: number): Promise<number> {
   if (wait.waitTimeout === 0 || mustStop(wait, deadline) || !(await mayBlock(trx))) return 0;
   const remainingMs = Math.max(0, deadline - monotonicNow());
-  return Math.min(maxBlockMs, Math.floor(remainingMs / blockStepMs) * blockStepMs);
+  return Math.floor(remainingMs / blockStepMs) * blockStepMs;
 }
 
 /**

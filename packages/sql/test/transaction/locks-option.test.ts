@@ -35,6 +35,16 @@ describe.each(await applications())("lockInTransaction with a Locks on $name", (
     });
   });
 
+  test.runIf(application.name === "sqlite")(
+    "rejects locks in another file, whose holders it would not exclude",
+    async () => {
+      const [knex, otherFile] = [await application.knex(), await application.knex()];
+      await using locks = await createLocks(openProvider(otherFile));
+      const locking = knex.transaction((trx) => lockInTransaction(trx, "7", { locks }));
+      await expect(locking).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "locks" });
+    },
+  );
+
   test("rejects locks that are not in one SQL database", async () => {
     const knex = await application.knex();
     for (const where of ["memory:", quorum([0, 1, 2].map(() => openProvider(knex, { table: newTable() })))]) {

@@ -85,6 +85,11 @@ export class LeaseProvider implements VersionProvider {
     return this.#context.leases.table.name;
   }
 
+  /** The server's address, or the path of the file. */
+  get location(): string {
+    return this.#context.leases.table.location;
+  }
+
   claim(request: ClaimRequest): LeaseClaim {
     checkRequest(this.guarantees, request);
     return new VersionClaim(this.#context, request);
