@@ -10,6 +10,7 @@ import { KeyBatch } from "./key-batch.js";
 import { LeaseBatch } from "./lease-batch.js";
 import type { LeaseTable } from "./lease-table.js";
 import { type AcquireResult, type HoldTable, revokedId } from "./hold-table.js";
+import type { Occupancy } from "./occupancy.js";
 import { mergeRenewals, renewalGroup } from "./renewal-batch.js";
 
 /** If this many joins fail while the lease stays unchanged, a transaction must have locked its row. */
@@ -21,8 +22,7 @@ interface HolderRenewal extends ClaimKey {
 }
 
 /**
- * Implements shared locks and semaphores. Each holder has a row with its own expiry time. The lease belongs to the
- * holder group and lasts as long as its last member, so an exclusive claim only has to check the lease.
+ * Implements shared locks and semaphores. `HolderStatements` explains the protocol, and why a limit is never exceeded.
  *
  * Joins, renewals and releases from one process for the same key are batched.
  */
@@ -92,7 +92,7 @@ export class HolderTable implements HoldTable {
     if (group !== undefined) await this.rows.end(action, key, group, token, limits);
   }
 
-  /** Admits a batch of claims that have the same key and options, in order. */
+  /** Admits a batch of claims that have the same key and options, in order. It repeats steps 1 to 4 while there is room. */
   async #joinAll(requests: readonly ClaimRequest[], limits: CallLimits): Promise<readonly AcquireResult[]> {
     const tokens = new Map<string, FencingToken>();
     // A claim may retry before it gets a reply, so it can appear in the batch twice.
@@ -107,26 +107,21 @@ export class HolderTable implements HoldTable {
       const snapshot = await this.rows.read(waiting, limits);
       this.rows.check(snapshot, first.key);
       if (snapshot.presentCount > 0) {
-        // An earlier attempt took effect although its reply was lost.
-        const found = await this.rows.tokens(waiting, limits);
-        const present = waiting.filter(({ id }) => found.has(id));
-        const renewed = present.length > 0 && (await this.rows.lengthen(present, first.ttl, snapshot, limits));
-        if (renewed) {
-          for (const [id, token] of found) tokens.set(id, token);
-        }
+        const recovered = await this.#recoverHolds(waiting, first.ttl, snapshot, limits);
+        for (const [id, token] of recovered) tokens.set(id, token);
         continue;
       }
-      const { join } = decideAdmission(first, snapshot);
+      const { join: group } = decideAdmission(first, snapshot);
       const state = `${snapshot.version} ${snapshot.expires}`;
       failedJoins = state === previousState ? failedJoins + 1 : 0;
       previousState = state;
-      if (join === undefined || failedJoins === maxFailedJoins || monotonicNow() >= limits.deadline) {
+      if (group === undefined || failedJoins === maxFailedJoins || monotonicNow() >= limits.deadline) {
         if (hasTried) await this.rows.deletePending(waiting, limits);
         break;
       }
       hasTried = true;
       for (const request of waiting) this.#attempted.add(request);
-      const admitted = await this.rows.join(waiting, join, snapshot, limits);
+      const admitted = await this.rows.join(waiting, group, snapshot, limits);
       for (const [id, token] of admitted) tokens.set(id, token);
       if (admitted.size > 0) {
         const isSweepDue = this.#leases.recordAcquisition();
@@ -139,6 +134,20 @@ export class HolderTable implements HoldTable {
       }
     }
     return requests.map(({ id }) => ({ token: tokens.get(id) }));
+  }
+
+  /** Gives a full ttl to the claims whose earlier join took effect without a reply, and resolves with their tokens. */
+  async #recoverHolds(
+    claims: readonly ClaimKey[],
+    ttl: number,
+    snapshot: Occupancy,
+    limits: CallLimits,
+  ): Promise<ReadonlyMap<string, FencingToken>> {
+    const tokens = await this.rows.tokens(claims, limits);
+    const members = claims.filter(({ id }) => tokens.has(id));
+    if (members.length === 0) return new Map();
+    const isLengthened = await this.rows.lengthen(members, ttl, snapshot, limits);
+    return isLengthened ? tokens : new Map();
   }
 
   /** Removes claims for one key from their group. The lease then expires with the last remaining member. */

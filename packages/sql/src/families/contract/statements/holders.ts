@@ -2,15 +2,39 @@ import type { Bindings, Row } from "../database.js";
 import type { LeaseStatements, RunStatement } from "./leases.js";
 
 /**
- * One dialect's statements for shared locks and semaphores under the `version` strategy. The holders of a key form a
- * group that shares one lease: the lease's `claim` column contains the group's name, and each holder has a row in the
- * holders table.
+ * One dialect's statements for shared locks and semaphores under the `version` strategy. Start reading here.
  *
- * The bindings are those of `LeaseStatements`, plus `:claims` and `:group` (the group's name). Statements that write to
- * both tables do so atomically.
+ * A claim is one call's request for a lock. The readers or permit holders of a key form a group, which holds the key's
+ * lease in place of a single claim. Each member has a row in the holders table, with its own token and expiry:
  *
- * Every join and renewal must change the lease row. Earlier dlock versions count the holders first, and then admit a
- * claim only if the lease row has not changed since.
+ *     lease    key "export"   claim "limit=2/a"                        version 8   expires 12:00:40
+ *     holders  key "export"   claim "a"   holder_group "limit=2/a"     token 7     expires 12:00:30
+ *              key "export"   claim "b"   holder_group "limit=2/a"     token 8     expires 12:00:40
+ *
+ * A row is a live member only if it has not expired and its group is the one that the lease names. The lease lasts as
+ * long as its last member, so an exclusive claim checks only the lease. `HolderTable` takes these steps:
+ *
+ * 1. Read the lease and count its live members (`readOccupancy`). `decideAdmission` chooses to wait, to join the current
+ *    group, or to start a group if the lease is free. It rejects a limit other than the one in the group's name. This
+ *    read locks nothing, so it may be out of date at once.
+ * 2. Lock the lease row. Go on only if it still names the group, or is exactly as step 1 saw it.
+ * 3. Count the live members again, under that lock. The limit minus this count is the number of free permits.
+ * 4. Admit at most that many claims, and write their rows and the lease. Steps 2 to 4 are one transaction (`join`).
+ * 5. To renew, lock the lease row, and extend both it and the member's row, if that is still live (`renew`).
+ * 6. To release, delete the member's row (`leave`), and then shorten the lease to the remaining members (`syncLease`).
+ *
+ * A semaphore therefore never exceeds its limit:
+ * - Only step 4 adds a permit holder. The row lock makes joins run one at a time, so each counts all earlier ones.
+ * - A key never has two live groups. Every join and renewal changes the lease row, so of two claims that saw a free
+ *   lease, the second fails step 2. Earlier dlock versions, which have no step 3, rely on that change too.
+ * - A permit that step 3 counts as expired is no longer in use. Its holder counts the ttl from before it sent its
+ *   request, so it stops first, and step 5 refuses an expired row.
+ * - A repeated request takes no second permit, because a claim has at most one row.
+ *
+ * Readers take the same steps without a limit. The table also has rows for waiters, whose groups no lease ever names.
+ *
+ * The bindings are those of `LeaseStatements`, plus `:claims`, `:group` (the group's name) and those of `JoinBindings`.
+ * In the SQL, `mine` is the row of a calling claim, and `other` is any row of the group.
  */
 export interface HolderStatements {
   /** Idempotent DDL that creates the holders table. */
@@ -85,9 +109,27 @@ export interface HolderStatements {
   readonly sweep: string;
 }
 
-/** `entering` is a JSON array of `JoiningClaim` objects, and `owner` is the label to store in the lease row. */
-type JoinBindings = Bindings &
-  Readonly<Record<"key" | "owner" | "group" | "seen" | "entering", string>> & { readonly claims: readonly string[] };
+/** The bindings of `join`, for a batch of claims with the same key and options. */
+interface JoinBindings extends Bindings {
+  readonly key: string;
+  readonly group: string;
+  /** The label to store in the lease row. */
+  readonly owner: string;
+  /** The ids of the claims, in order. */
+  readonly claims: readonly string[];
+  /** The same claims, as a JSON array of `JoiningClaim` objects. */
+  readonly entering: string;
+  /** The number of claims. */
+  readonly count: number;
+  /** The limit: the most members that the group may have. */
+  readonly room: number;
+  /** The lease's `claim` in step 1. */
+  readonly seen: string;
+  /** The lease's `version` in step 1. */
+  readonly version: string;
+  /** The lease's `expires` in step 1. */
+  readonly until: string;
+}
 
 /** A claim that is trying to join a holder group. */
 export interface JoiningClaim {

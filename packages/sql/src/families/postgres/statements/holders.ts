@@ -12,9 +12,12 @@ import { isStaleQueueEntry, queueGroup } from "../../contract/statements/queue.j
 import { inSchema } from "../../tables/schema-prefix.js";
 import { dayAgo, notifying, beforeDeadline, mayRenew, now, setLocal, tableExists, today, ttl } from "./leases.js";
 
+const upsert = `ON CONFLICT (key, claim) DO UPDATE SET ${group} = excluded.${group}, owner = excluded.owner,
+  token = excluded.token, expires = excluded.expires`;
+
 /**
- * The statements for shared leases on PostgreSQL. Statements separated by a semicolon and a newline run in one
- * transaction.
+ * The statements for readers and permits on PostgreSQL. `HolderStatements` explains the numbered steps. Statements
+ * separated by a semicolon and a newline run in one transaction.
  */
 export function postgresHolders(
   name: string,
@@ -26,40 +29,12 @@ export function postgresHolders(
   // Only rows of waiting claims can be stale, because a live waiter keeps rewriting its row. A hold that was granted
   // while the clock was ahead is still valid.
   const maxWriterTtlUs = maxWriterTtlMs * 1_000;
-  const stale = `${group} = '${writerGroup}' AND expires > ${now} + ${maxWriterTtlUs}`;
+  const isStaleWaiter = `${group} = '${writerGroup}' AND expires > ${now} + ${maxWriterTtlUs}`;
   // Reuse `lease.clock`, because reading the clock costs more than everything else that is done for a row.
   const isAlive = `holder.${group} = lease.claim AND holder.expires > lease.clock`;
   const isWriter = `holder.${group} = '${writerGroup}'`;
-  const isUnchanged = "claim = :seen AND version = CAST(:version AS bigint) AND expires = CAST(:until AS bigint)";
-  const upsert = `ON CONFLICT (key, claim) DO UPDATE SET ${group} = excluded.${group}, owner = excluded.owner,
-  token = excluded.token, expires = excluded.expires`;
   const withNotify = (statement: string) => notifying(name, notify, statement);
-  // Lock a group's lease in a separate statement, so that the next statement's snapshot includes the changes of any
-  // writer that it waited for. Waiting is safe because only dlock's own statements lock a group's lease, whereas an
-  // application transaction may keep a free lease locked.
-  const lockIf = (condition: string) => `WITH ${setLocal("lock_timeout", "1s")}
-SELECT 1 FROM ${leases} AS lease, setting WHERE key = :key AND ${condition} FOR UPDATE OF lease;
-`;
-  // A claim that is a member already is skipped, or a late join would replace the token and expiry of its hold.
-  const join = `${lockIf("claim = :group")}WITH free AS (
-  SELECT greatest(version + 1, ${now}) AS next, ${now} + ${ttl} AS ends FROM ${leases}
-  WHERE key = :key AND (${isUnchanged} OR claim = :group AND expires > ${now}) AND ${beforeDeadline} FOR UPDATE SKIP LOCKED
-), entering AS (
-  SELECT wanted.claim, wanted.owner, free.next + wanted.place AS token, free.ends
-  FROM free, pg_catalog.json_to_recordset(CAST(:entering AS json)) AS wanted (claim text, owner text, place bigint)
-  WHERE wanted.place < CAST(:room AS bigint) - (SELECT pg_catalog.count(*)
-    FROM (SELECT ${now} AS clock LIMIT 1) AS moment, ${holders} AS other
-    WHERE other.key = :key AND other.${group} = :group AND other.expires > moment.clock)
-    AND (SELECT 1 FROM ${holders} AS mine WHERE mine.key = :key AND mine.claim = wanted.claim
-      AND mine.${group} = :group AND mine.expires > ${now}) IS NULL
-), lease AS (
-  UPDATE ${leases} AS lease SET claim = :group, owner = :owner, version = entered.version,
-    expires = greatest(lease.expires + 1, entered.ends), day = ${today}
-  FROM (SELECT pg_catalog.max(token) AS version, pg_catalog.max(ends) AS ends FROM entering) AS entered
-  WHERE lease.key = :key AND entered.version IS NOT NULL
-)
-INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
-SELECT :key, claim, :group, owner, token, ends FROM entering ${upsert} RETURNING claim, CAST(token AS text) AS token`;
+  const join = joinGroup(leases, holders);
   const downgrade = `WITH ${setLocal("lock_timeout", "1s")}, lease AS (
   UPDATE ${leases} AS held SET claim = :group FROM setting WHERE key = :key AND claim = :claim AND expires > ${now}
   RETURNING key, owner, version, expires
@@ -125,7 +100,7 @@ FROM ${holders} AS mine WHERE lease.key = :key AND ${isLiveHolder(":claim")}`,
 DELETE FROM ${holders} AS mine USING setting WHERE key = :key AND claim IN (:claims)`)}`,
     // If the first statement did not lock the lease, another session may have changed it. The update then does nothing,
     // and that session syncs the lease instead.
-    syncLease: `${lockIf(isGroupClaim("claim"))}WITH ${setLocal("synchronous_commit", "off")}, seen AS (
+    syncLease: `${lockLeaseIf(leases, isGroupClaim("claim"))}WITH ${setLocal("synchronous_commit", "off")}, seen AS (
   SELECT claim, version, expires, (SELECT pg_catalog.max(other.expires) FROM ${holders} AS other
     WHERE other.key = lease.key AND other.${group} = lease.claim HAVING pg_catalog.max(other.expires) > ${now}) AS last
   FROM ${leases} AS lease WHERE key = :key AND ${isGroupClaim("claim")}
@@ -141,9 +116,54 @@ WHERE mine.${group} IN ('${writerGroup}', '${queueGroup}')`,
 WHERE key = :key AND ${group} = :group AND expires > ${now} ORDER BY token`,
     evict: `WITH ${setLocal("lock_timeout", "1s")}${withNotify(`
 DELETE FROM ${holders} USING setting WHERE key = :key AND claim = :claim AND token = CAST(:token AS bigint)`)}`,
-    deleteStale: `DELETE FROM ${holders} WHERE key IN (:keys) AND ${stale}`,
+    deleteStale: `DELETE FROM ${holders} WHERE key IN (:keys) AND ${isStaleWaiter}`,
     sweep: `DELETE FROM ${holders} AS old USING (SELECT key, claim FROM ${holders}
-WHERE expires < ${dayAgo} OR (${stale}) OR (${isStaleQueueEntry(now)})
+WHERE expires < ${dayAgo} OR (${isStaleWaiter}) OR (${isStaleQueueEntry(now)})
   LIMIT 128 FOR UPDATE SKIP LOCKED) AS dead WHERE old.key = dead.key AND old.claim = dead.claim`,
   };
+}
+
+/**
+ * Locks a group's lease in a separate statement, so that the next statement's snapshot includes the changes of any
+ * writer that it waited for. Waiting is safe because only dlock's own statements lock a group's lease, whereas an
+ * application transaction may keep a free lease locked.
+ */
+function lockLeaseIf(leases: string, condition: string): string {
+  return `WITH ${setLocal("lock_timeout", "1s")}
+SELECT 1 FROM ${leases} AS lease, setting WHERE key = :key AND ${condition} FOR UPDATE OF lease;
+`;
+}
+
+/** Steps 2 to 4, as one transaction. */
+function joinGroup(leases: string, holders: string): string {
+  // 2. Lock the lease, if it is as the caller saw it or still belongs to the group.
+  const isUnchanged = "claim = :seen AND version = CAST(:version AS bigint) AND expires = CAST(:until AS bigint)";
+  const isHeldByGroup = `claim = :group AND expires > ${now}`;
+  const lockLease = `SELECT greatest(version + 1, ${now}) AS first_token, ${now} + ${ttl} AS ends FROM ${leases}
+  WHERE key = :key AND (${isUnchanged} OR ${isHeldByGroup}) AND ${beforeDeadline} FOR UPDATE SKIP LOCKED`;
+
+  // 3. Count the members.
+  const freePermits = `CAST(:room AS bigint) - (SELECT pg_catalog.count(*)
+    FROM (SELECT ${now} AS clock LIMIT 1) AS moment, ${holders} AS other
+    WHERE other.key = :key AND other.${group} = :group AND other.expires > moment.clock)`;
+
+  // 4. Admit the first claims of the batch, one for each free permit. A claim that is a member already is skipped, or
+  // a late join would replace the token and expiry of its hold.
+  const isNewMember = `(SELECT 1 FROM ${holders} AS mine WHERE mine.key = :key AND mine.claim = wanted.claim
+      AND mine.${group} = :group AND mine.expires > ${now}) IS NULL`;
+  return `${lockLeaseIf(leases, "claim = :group")}WITH admission AS (
+  ${lockLease}
+), entering AS (
+  SELECT wanted.claim, wanted.owner, admission.first_token + wanted.place AS token, admission.ends
+  FROM admission, pg_catalog.json_to_recordset(CAST(:entering AS json)) AS wanted (claim text, owner text, place bigint)
+  WHERE wanted.place < ${freePermits} AND ${isNewMember}
+), lease AS (
+  UPDATE ${leases} AS lease SET claim = :group, owner = :owner, version = entered.version,
+    expires = greatest(lease.expires + 1, entered.ends), day = ${today}
+  FROM (SELECT pg_catalog.max(token) AS version, pg_catalog.max(ends) AS ends FROM entering) AS entered
+  WHERE lease.key = :key AND entered.version IS NOT NULL
+)
+INSERT INTO ${holders} (key, claim, ${group}, owner, token, expires)
+SELECT :key, claim, :group, owner, token, ends FROM entering ${upsert}
+RETURNING claim, CAST(token AS text) AS token`;
 }

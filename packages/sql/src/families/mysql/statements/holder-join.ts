@@ -1,0 +1,128 @@
+import { groupColumn as group, type HolderStatements } from "../../contract/statements/holders.js";
+import { queueGroup } from "../../contract/statements/queue.js";
+import { type HolderTables, lockLeaseThenHolders } from "./holder-tables.js";
+import { beforeDeadline, hexColumn, now, today, ttl } from "./leases.js";
+
+/**
+ * The group name in the row of a claim that has not joined a group yet. It never equals a lease's `claim`, not even the
+ * empty `claim` of a free lease.
+ */
+export const pendingGroup = "nobody";
+
+/**
+ * The statements with which a claim becomes a member of a group. One MySQL statement cannot insert into one table and
+ * update another. So the claim first inserts a pending row, which holds nothing, and then one UPDATE changes that row
+ * and the lease together.
+ */
+export function joinStatements(
+  tables: HolderTables,
+): Pick<HolderStatements, "join" | "tokens" | "downgrade" | "deletePending"> {
+  const insertPending = insertPendingRows(tables);
+  // It is safe to wait for a group's lease, because only dlock's own statements lock that row. A free lease must be
+  // skipped if it is locked, because an application transaction may keep it locked for a long time.
+  const joinGroup = admitPendingRows(tables, "FOR UPDATE");
+  const startGroup = admitPendingRows(tables, "FOR UPDATE SKIP LOCKED");
+  const tokens = selectTokens(tables);
+  return {
+    async join(run, bindings) {
+      const { key, claims } = bindings;
+      const isExistingGroup = bindings.group === bindings.seen;
+      await run(insertPending, bindings);
+      const { affected, insertId } = await run(isExistingGroup ? joinGroup : startGroup, bindings);
+      if (affected === 0) return [];
+      // An UPDATE can return only one value, as its insert ID.
+      if (claims.length === 1) return [{ claim: claims[0], token: insertId }];
+      return (await run(tokens, { key, claims })).rows;
+    },
+    tokens,
+    async downgrade(run, bindings) {
+      await run(insertPendingRowForDowngrade(tables), bindings);
+      return (await run(moveLeaseToGroup(tables), bindings)).affected > 0;
+    },
+    deletePending: `DELETE FROM ${tables.holders}
+WHERE \`key\` = :key AND claim IN (:claims) AND ${group} = '${pendingGroup}'`,
+  };
+}
+
+/** An unexpired row is left unchanged, because another attempt of the same claim may have joined already. */
+function insertPendingRows({ holders }: HolderTables): string {
+  // MySQL applies assignments from left to right. `expires` must come last, because every condition reads it.
+  const overwriteIfExpired = ["owner", "token", group, "expires"].map(
+    (column) => `${column} = IF(expires <= ${now}, VALUES(${column}), ${column})`,
+  );
+  return `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
+SELECT :key, id, '${pendingGroup}', CONVERT(UNHEX(label) USING utf8mb4), place, ${now}
+FROM JSON_TABLE(:entering, '$[*]' COLUMNS (
+  id VARCHAR(100) CHARACTER SET utf8mb4 PATH '$.claim',
+  ${hexColumn("label", "owner")},
+  place INT PATH '$.place'
+)) AS wanted
+ON DUPLICATE KEY UPDATE ${overwriteIfExpired.join(", ")}`;
+}
+
+/** Steps 2 to 4 of the protocol in `HolderStatements`, as one statement. */
+function admitPendingRows(tables: HolderTables, lockClause: string): string {
+  // 2. Lock the lease, if it is as the caller saw it or still belongs to the group.
+  const isUnchanged = "claim = :seen AND version = CAST(:version AS SIGNED) AND expires = CAST(:until AS SIGNED)";
+  const isHeldByGroup = `claim = :group AND expires > ${now}`;
+  const fromLockedLease = `FROM ${tables.leases}
+  WHERE \`key\` = :key AND (${isUnchanged} OR ${isHeldByGroup}) AND ${beforeDeadline}
+  LIMIT 1 ${lockClause}`;
+
+  // 3. Count the members. A statement that writes reads the latest committed rows, so this includes those of a join
+  // for whose lock it has waited.
+  const memberCount = `(SELECT COUNT(*) FROM ${tables.holders} AS other
+      WHERE other.\`key\` = :key AND other.${group} = :group AND other.expires > ${now})`;
+
+  // 4. Admit the first claims of the batch, one for each free permit. The index in a pending row's `token` is not
+  // used: a late insert from an earlier batch can overwrite it, and two claims would then share one permit and token.
+  const indexInBatch = "(FIELD(mine.claim, :claims) - 1)";
+  return `UPDATE (
+  SELECT \`key\`,
+    GREATEST(version + 1, ${now}) AS first_token,
+    ${now} + ${ttl} AS ends,
+    CAST(:room AS SIGNED) - ${memberCount} AS free_permits
+  ${fromLockedLease}
+) AS admission
+${lockLeaseThenHolders(tables, "admission.`key`", ":claims")}
+  AND mine.${group} = '${pendingGroup}'
+  AND ${indexInBatch} < admission.free_permits
+SET lease.version = admission.first_token + CAST(:count AS SIGNED) - 1,
+  lease.claim = :group,
+  lease.owner = :owner,
+  lease.expires = GREATEST(lease.expires + 1, admission.ends),
+  lease.day = ${today},
+  mine.token = LAST_INSERT_ID(admission.first_token + ${indexInBatch}),
+  mine.${group} = :group,
+  mine.expires = admission.ends`;
+}
+
+function selectTokens({ leases, holders }: HolderTables): string {
+  return `SELECT mine.claim, CAST(mine.token AS CHAR) AS token
+FROM ${leases} AS lease JOIN ${holders} AS mine ON mine.\`key\` = lease.\`key\`
+WHERE lease.\`key\` = :key AND mine.claim IN (:claims) AND mine.${group} = lease.claim AND mine.expires > ${now}`;
+}
+
+/**
+ * Converts the claim's queue entry, if it has one, into the pending row. Otherwise, the deletion of that entry could
+ * remove the row between this statement and the next.
+ */
+function insertPendingRowForDowngrade({ holders }: HolderTables): string {
+  return `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
+VALUES (:key, :claim, '${pendingGroup}', '', 0, ${now})
+ON DUPLICATE KEY UPDATE
+  expires = IF(${group} = '${queueGroup}', ${now}, expires),
+  ${group} = IF(${group} = '${queueGroup}', '${pendingGroup}', ${group})`;
+}
+
+/** Makes the exclusive holder the only member of a new group, with the same token and expiry. */
+function moveLeaseToGroup(tables: HolderTables): string {
+  return `UPDATE (SELECT 1 AS one LIMIT 1) AS moment
+${lockLeaseThenHolders(tables, ":key", ":claim")}
+SET lease.claim = :group,
+  mine.${group} = :group,
+  mine.owner = lease.owner,
+  mine.token = lease.version,
+  mine.expires = lease.expires
+WHERE lease.claim = :claim AND lease.expires > ${now}`;
+}
