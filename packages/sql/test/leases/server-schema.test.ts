@@ -7,12 +7,12 @@ import { claim, tryAcquire } from "../helpers/store.js";
 // Releases share this layout. Changing it makes a new layout, which old releases must reject, as new ones must reject
 // the old.
 const postgresLayout1 = `CREATE TABLE IF NOT EXISTS "dlock_leases" (
-  key text COLLATE "C" PRIMARY KEY, -- the lock (the row without a key tells the layout)
-  claim text NOT NULL,              -- who has the lease (empty once it was given up)
-  owner text NOT NULL,              -- the label of that claim, for people
-  version bigint NOT NULL,          -- the fencing token
-  expires bigint NOT NULL,          -- when the lease ends, in microseconds since 1970
-  day integer NOT NULL              -- of the last acquisition, in days since 1970
+  key text COLLATE "C" PRIMARY KEY, -- lock name (the row with an empty key stores the schema version)
+  claim text NOT NULL,              -- ID of the holder or holder group, empty after release
+  owner text NOT NULL,              -- client label for diagnostics, by default host and PID
+  version bigint NOT NULL,          -- fencing token, increases with each acquisition
+  expires bigint NOT NULL,          -- lease expiry, Unix time in microseconds
+  day integer NOT NULL              -- day of last use since 1970, for purging (negative while clients wait)
 ) WITH (fillfactor = 50);
 
 CREATE INDEX IF NOT EXISTS "dlock_leases_day" ON "dlock_leases" (day);
@@ -21,22 +21,22 @@ INSERT INTO "dlock_leases" (key, claim, owner, version, expires, day)
 VALUES ('', '', 'layout of dlock', 1, 9223372036854775807, 2147483647) ON CONFLICT DO NOTHING;
 
 CREATE TABLE IF NOT EXISTS "dlock_leases_holders" (
-  key text COLLATE "C",    -- the lock, of a lease that several share
-  claim text COLLATE "C",  -- one of those who share it
-  holder_group text NOT NULL,   -- what the lease has in place of a claim while they do ("writer": it waits to write)
-  owner text NOT NULL,     -- the label of that claim, for people
-  token bigint NOT NULL,   -- its fencing token
-  expires bigint NOT NULL, -- when its time ends, in microseconds since 1970 (the lease lasts as long as the last one)
+  key text COLLATE "C",       -- lock name, as in the lease table
+  claim text COLLATE "C",     -- unique ID of the holder or waiter
+  holder_group text NOT NULL, -- equals claim in the lease table for a holder, other values mark waiters
+  owner text NOT NULL,        -- client label for diagnostics, by default host and PID
+  token bigint NOT NULL,      -- fencing token, or arrival time of a queued waiter
+  expires bigint NOT NULL,    -- row expiry, Unix time in microseconds
   PRIMARY KEY (key, claim)
 ) WITH (fillfactor = 50);
 `;
 const mysqlLayout1 = `CREATE TABLE IF NOT EXISTS \`dlock_leases\` (
-  \`key\` VARBINARY(515) NOT NULL PRIMARY KEY, -- the lock (the row without a key tells the layout)
-  claim VARBINARY(255) NOT NULL,             -- who has the lease (empty once it was given up)
-  owner TEXT CHARACTER SET utf8mb4 NOT NULL, -- the label of that claim, for people
-  version BIGINT NOT NULL,                   -- the fencing token
-  expires BIGINT NOT NULL,                   -- when the lease ends, in microseconds since 1970
-  day INT NOT NULL,                          -- of the last acquisition, in days since 1970
+  \`key\` VARBINARY(515) NOT NULL PRIMARY KEY, -- lock name (the row with an empty key stores the schema version)
+  claim VARBINARY(255) NOT NULL,             -- ID of the holder or holder group, empty after release
+  owner TEXT CHARACTER SET utf8mb4 NOT NULL, -- client label for diagnostics, by default host and PID
+  version BIGINT NOT NULL,                   -- fencing token, increases with each acquisition
+  expires BIGINT NOT NULL,                   -- lease expiry, Unix time in microseconds
+  day INT NOT NULL,                          -- day of last use since 1970, for purging (negative while clients wait)
   KEY (day)
 ) ENGINE=InnoDB;
 
@@ -44,12 +44,12 @@ INSERT INTO \`dlock_leases\` (\`key\`, claim, owner, version, expires, day)
 VALUES ('', '', 'layout of dlock', 1, 9223372036854775807, 2147483647) ON DUPLICATE KEY UPDATE day = 2147483647;
 
 CREATE TABLE IF NOT EXISTS \`dlock_leases_holders\` (
-  \`key\` VARBINARY(515) NOT NULL,             -- the lock, of a lease that several share
-  claim VARBINARY(100) NOT NULL,             -- one of those who share it
-  holder_group VARBINARY(255) NOT NULL,           -- what the lease has in place of a claim while they do ("writer": it waits to write)
-  owner TEXT CHARACTER SET utf8mb4 NOT NULL, -- the label of that claim, for people
-  token BIGINT NOT NULL,                     -- its fencing token
-  expires BIGINT NOT NULL,                   -- when its time ends, in microseconds since 1970 (the lease lasts as long as the last one)
+  \`key\` VARBINARY(515) NOT NULL,             -- lock name, as in the lease table
+  claim VARBINARY(100) NOT NULL,             -- unique ID of the holder or waiter
+  holder_group VARBINARY(255) NOT NULL,      -- equals claim in the lease table for a holder, other values mark waiters
+  owner TEXT CHARACTER SET utf8mb4 NOT NULL, -- client label for diagnostics, by default host and PID
+  token BIGINT NOT NULL,                     -- fencing token, or arrival time of a queued waiter
+  expires BIGINT NOT NULL,                   -- row expiry, Unix time in microseconds
   PRIMARY KEY (\`key\`, claim)
 ) ENGINE=InnoDB;
 `;

@@ -9,11 +9,11 @@ import { claim, directory, foreign, open, tryAcquire } from "../helpers/store.js
 
 // Releases share this layout. A change here is a new layout: old releases have to refuse it, and new ones the old layout.
 const layout1 = `CREATE TABLE IF NOT EXISTS "dlock_leases" (
-  key TEXT NOT NULL COLLATE BINARY PRIMARY KEY, -- the lock (the row without a key tells the layout)
-  claim TEXT NOT NULL,                          -- who has the lease (empty once it was given up)
-  owner TEXT NOT NULL,                          -- the label of that claim, for people
-  version INTEGER NOT NULL,                     -- the fencing token
-  expires INTEGER NOT NULL                      -- when the lease ends, in Unix ms
+  key TEXT NOT NULL COLLATE BINARY PRIMARY KEY, -- lock name (the row with an empty key stores the schema version)
+  claim TEXT NOT NULL,                          -- ID of the holder or holder group, empty after release
+  owner TEXT NOT NULL,                          -- client label for diagnostics, by default host and PID
+  version INTEGER NOT NULL,                     -- fencing token, increases with each acquisition
+  expires INTEGER NOT NULL                      -- lease expiry, Unix time in milliseconds
 ) STRICT, WITHOUT ROWID;
 
 CREATE INDEX IF NOT EXISTS "dlock_leases_version" ON "dlock_leases" (version);
@@ -22,12 +22,12 @@ INSERT INTO "dlock_leases" (key, claim, owner, version, expires)
 VALUES ('', '', 'layout of dlock', 1, 9223372036854775807) ON CONFLICT DO NOTHING;
 
 CREATE TABLE IF NOT EXISTS "dlock_leases_holders" (
-  key TEXT NOT NULL COLLATE BINARY,   -- the lock, of a lease that several share
-  claim TEXT NOT NULL COLLATE BINARY, -- one of those who share it
-  holder_group TEXT NOT NULL,              -- what the lease has in place of a claim while they do ("writer": it waits to write)
-  owner TEXT NOT NULL,                -- the label of that claim, for people
-  token INTEGER NOT NULL,             -- its fencing token
-  expires INTEGER NOT NULL,           -- when its time ends, in Unix ms (the lease lasts as long as the last one)
+  key TEXT NOT NULL COLLATE BINARY,   -- lock name, as in the lease table
+  claim TEXT NOT NULL COLLATE BINARY, -- unique ID of the holder or waiter
+  holder_group TEXT NOT NULL,         -- equals claim in the lease table for a holder, other values mark waiters
+  owner TEXT NOT NULL,                -- client label for diagnostics, by default host and PID
+  token INTEGER NOT NULL,             -- fencing token
+  expires INTEGER NOT NULL,           -- row expiry, Unix time in milliseconds
   PRIMARY KEY (key, claim)
 ) STRICT, WITHOUT ROWID;
 `;

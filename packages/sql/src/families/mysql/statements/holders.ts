@@ -41,12 +41,12 @@ export function mysqlHolders(name: string): HolderStatements {
   return {
     schema: [
       `CREATE TABLE IF NOT EXISTS ${holders} (
-  \`key\` VARBINARY(${storedKeyLength}) NOT NULL,             -- the lock, of a lease that several share
-  claim VARBINARY(100) NOT NULL,             -- one of those who share it
-  holder_group VARBINARY(255) NOT NULL,           -- what the lease has in place of a claim while they do ("${writerGroup}": it waits to write)
-  owner TEXT CHARACTER SET utf8mb4 NOT NULL, -- the label of that claim, for people
-  token BIGINT NOT NULL,                     -- its fencing token
-  expires BIGINT NOT NULL,                   -- when its time ends, in microseconds since 1970 (the lease lasts as long as the last one)
+  \`key\` VARBINARY(${storedKeyLength}) NOT NULL,             -- lock name, as in the lease table
+  claim VARBINARY(100) NOT NULL,             -- unique ID of the holder or waiter
+  holder_group VARBINARY(255) NOT NULL,      -- equals claim in the lease table for a holder, other values mark waiters
+  owner TEXT CHARACTER SET utf8mb4 NOT NULL, -- client label for diagnostics, by default host and PID
+  token BIGINT NOT NULL,                     -- fencing token, or arrival time of a queued waiter
+  expires BIGINT NOT NULL,                   -- row expiry, Unix time in microseconds
   PRIMARY KEY (\`key\`, claim)
 ) ENGINE=InnoDB`,
     ],

@@ -107,12 +107,12 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
     stored: storedKey,
     schema: [
       `CREATE TABLE IF NOT EXISTS ${table} (
-  \`key\` VARBINARY(${storedKeyLength}) NOT NULL PRIMARY KEY, -- the lock (the row without a key tells the layout)
-  claim VARBINARY(255) NOT NULL,             -- who has the lease (empty once it was given up)
-  owner TEXT CHARACTER SET utf8mb4 NOT NULL, -- the label of that claim, for people
-  version BIGINT NOT NULL,                   -- the fencing token
-  expires BIGINT NOT NULL,                   -- when the lease ends, in microseconds since 1970
-  day INT NOT NULL,                          -- of the last acquisition, in days since 1970
+  \`key\` VARBINARY(${storedKeyLength}) NOT NULL PRIMARY KEY, -- lock name (the row with an empty key stores the schema version)
+  claim VARBINARY(255) NOT NULL,             -- ID of the holder or holder group, empty after release
+  owner TEXT CHARACTER SET utf8mb4 NOT NULL, -- client label for diagnostics, by default host and PID
+  version BIGINT NOT NULL,                   -- fencing token, increases with each acquisition
+  expires BIGINT NOT NULL,                   -- lease expiry, Unix time in microseconds
+  day INT NOT NULL,                          -- day of last use since 1970, for purging (negative while clients wait)
   KEY (day)
 ) ENGINE=InnoDB`,
       insertLayout,

@@ -20,7 +20,7 @@ export function mysqlLockRows(table: string): LockRowStatements {
     name: `${table}_rows`,
     schema: [
       `CREATE TABLE IF NOT EXISTS ${rows} (
-  \`key\` VARBINARY(${storedKeyLength}) NOT NULL PRIMARY KEY -- the lock (never written again: whoever has the row locked, holds)
+  \`key\` VARBINARY(${storedKeyLength}) NOT NULL PRIMARY KEY -- lock name (rows are locked with SELECT and never updated)
 ) ENGINE=InnoDB`,
     ],
     begin: [],

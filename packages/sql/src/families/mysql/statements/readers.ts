@@ -11,10 +11,10 @@ export function mysqlReaders(table: string): ReaderStatements {
     name,
     schema: [
       `CREATE TABLE IF NOT EXISTS ${readers} (
-  \`key\` VARBINARY(${storedKeyLength}) NOT NULL,             -- the lock
-  claim VARBINARY(255) NOT NULL,             -- who reads
-  owner TEXT CHARACTER SET utf8mb4 NOT NULL, -- the label of that claim, for people
-  token BIGINT NOT NULL,                     -- the fencing token
+  \`key\` VARBINARY(${storedKeyLength}) NOT NULL,             -- lock name
+  claim VARBINARY(255) NOT NULL,             -- unique ID of the shared lock holder
+  owner TEXT CHARACTER SET utf8mb4 NOT NULL, -- client label for diagnostics, by default host and PID
+  token BIGINT NOT NULL,                     -- fencing token, increases with each acquisition
   PRIMARY KEY (\`key\`, claim)
 ) ENGINE=InnoDB`,
     ],

@@ -52,12 +52,12 @@ UPDATE ${holders} AS mine SET expires = ${expires} FROM lease WHERE ${isLiveHold
   return {
     schema: [
       `CREATE TABLE IF NOT EXISTS ${holders} (
-  key text COLLATE "C",    -- the lock, of a lease that several share
-  claim text COLLATE "C",  -- one of those who share it
-  holder_group text NOT NULL,   -- what the lease has in place of a claim while they do ("${writerGroup}": it waits to write)
-  owner text NOT NULL,     -- the label of that claim, for people
-  token bigint NOT NULL,   -- its fencing token
-  expires bigint NOT NULL, -- when its time ends, in microseconds since 1970 (the lease lasts as long as the last one)
+  key text COLLATE "C",       -- lock name, as in the lease table
+  claim text COLLATE "C",     -- unique ID of the holder or waiter
+  holder_group text NOT NULL, -- equals claim in the lease table for a holder, other values mark waiters
+  owner text NOT NULL,        -- client label for diagnostics, by default host and PID
+  token bigint NOT NULL,      -- fencing token, or arrival time of a queued waiter
+  expires bigint NOT NULL,    -- row expiry, Unix time in microseconds
   PRIMARY KEY (key, claim)
 ) WITH (fillfactor = 50)`,
     ],

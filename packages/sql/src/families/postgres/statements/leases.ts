@@ -165,12 +165,12 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
     stored: storedKey,
     schema: [
       `CREATE TABLE IF NOT EXISTS ${table} (
-  key text COLLATE "C" PRIMARY KEY, -- the lock (the row without a key tells the layout)
-  claim text NOT NULL,              -- who has the lease (empty once it was given up)
-  owner text NOT NULL,              -- the label of that claim, for people
-  version bigint NOT NULL,          -- the fencing token
-  expires bigint NOT NULL,          -- when the lease ends, in microseconds since 1970
-  day integer NOT NULL              -- of the last acquisition, in days since 1970
+  key text COLLATE "C" PRIMARY KEY, -- lock name (the row with an empty key stores the schema version)
+  claim text NOT NULL,              -- ID of the holder or holder group, empty after release
+  owner text NOT NULL,              -- client label for diagnostics, by default host and PID
+  version bigint NOT NULL,          -- fencing token, increases with each acquisition
+  expires bigint NOT NULL,          -- lease expiry, Unix time in microseconds
+  day integer NOT NULL              -- day of last use since 1970, for purging (negative while clients wait)
 ) WITH (fillfactor = 50)`,
       `CREATE INDEX IF NOT EXISTS "${name}_day" ON ${table} (day)`,
       insertLayout,

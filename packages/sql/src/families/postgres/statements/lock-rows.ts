@@ -20,7 +20,7 @@ export function postgresLockRows(table: string): LockRowStatements {
     name: `${table}_rows`,
     schema: [
       `CREATE TABLE IF NOT EXISTS ${rows} (
-  key text COLLATE "C" PRIMARY KEY -- the lock (never written again: whoever has the row locked, holds)
+  key text COLLATE "C" PRIMARY KEY -- lock name (rows are locked with SELECT and never updated)
 )`,
     ],
     // At a higher isolation level, a concurrently inserted row would cause an error. READ WRITE is left to the

@@ -9,11 +9,11 @@ export function postgresReaders(table: string): ReaderStatements {
     name,
     schema: [
       `CREATE TABLE IF NOT EXISTS ${readers} (
-  key text COLLATE "C" NOT NULL, -- the lock
-  claim text NOT NULL,           -- who reads
-  owner text NOT NULL,           -- the label of that claim, for people
-  token bigint NOT NULL,         -- the fencing token
-  backend integer NOT NULL,      -- advisory: the process of the session
+  key text COLLATE "C" NOT NULL, -- lock name
+  claim text NOT NULL,           -- unique ID of the shared lock holder
+  owner text NOT NULL,           -- client label for diagnostics, by default host and PID
+  token bigint NOT NULL,         -- fencing token, increases with each acquisition
+  backend integer NOT NULL,      -- backend PID of the holder (advisory strategy only)
   PRIMARY KEY (key, claim)
 )`,
     ],

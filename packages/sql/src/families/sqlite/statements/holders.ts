@@ -67,12 +67,12 @@ WHERE lease.key = :key AND ${isLiveMember} AND mine.claim IN ${boundClaims} AND 
   return {
     schema: [
       `CREATE TABLE IF NOT EXISTS ${holders} (
-  key TEXT NOT NULL COLLATE BINARY,   -- the lock, of a lease that several share
-  claim TEXT NOT NULL COLLATE BINARY, -- one of those who share it
-  holder_group TEXT NOT NULL,              -- what the lease has in place of a claim while they do ("${writerGroup}": it waits to write)
-  owner TEXT NOT NULL,                -- the label of that claim, for people
-  token INTEGER NOT NULL,             -- its fencing token
-  expires INTEGER NOT NULL,           -- when its time ends, in Unix ms (the lease lasts as long as the last one)
+  key TEXT NOT NULL COLLATE BINARY,   -- lock name, as in the lease table
+  claim TEXT NOT NULL COLLATE BINARY, -- unique ID of the holder or waiter
+  holder_group TEXT NOT NULL,         -- equals claim in the lease table for a holder, other values mark waiters
+  owner TEXT NOT NULL,                -- client label for diagnostics, by default host and PID
+  token INTEGER NOT NULL,             -- fencing token
+  expires INTEGER NOT NULL,           -- row expiry, Unix time in milliseconds
   PRIMARY KEY (key, claim)
 ) STRICT, WITHOUT ROWID`,
     ],

@@ -51,11 +51,11 @@ FROM ${table} WHERE key = :key`;
     stored: (key) => key,
     schema: [
       `CREATE TABLE IF NOT EXISTS ${table} (
-  key TEXT NOT NULL COLLATE BINARY PRIMARY KEY, -- the lock (the row without a key tells the layout)
-  claim TEXT NOT NULL,                          -- who has the lease (empty once it was given up)
-  owner TEXT NOT NULL,                          -- the label of that claim, for people
-  version INTEGER NOT NULL,                     -- the fencing token
-  expires INTEGER NOT NULL                      -- when the lease ends, in Unix ms
+  key TEXT NOT NULL COLLATE BINARY PRIMARY KEY, -- lock name (the row with an empty key stores the schema version)
+  claim TEXT NOT NULL,                          -- ID of the holder or holder group, empty after release
+  owner TEXT NOT NULL,                          -- client label for diagnostics, by default host and PID
+  version INTEGER NOT NULL,                     -- fencing token, increases with each acquisition
+  expires INTEGER NOT NULL                      -- lease expiry, Unix time in milliseconds
 ) STRICT, WITHOUT ROWID`,
       `CREATE INDEX IF NOT EXISTS ${inSchema}"${name}_version" ON "${name}" (version)`,
       insertLayout,
