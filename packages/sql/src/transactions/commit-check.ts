@@ -41,10 +41,11 @@ export async function checkCommittable(trx: Transaction, key: string, age?: Tran
   if (trx.checkCommittable) return trx.checkCommittable(key);
   const { statements } = trx;
   if (statements === undefined) return;
-  let isNested: boolean;
+  let isNested = false;
   try {
     const row = firstRow(await statements.run(probeSql, [])) ?? {};
-    isNested = unnamedInPostgres in row && (await age?.isOlder(statements)) === true;
+    const isPostgres = unnamedInPostgres in row;
+    if (isPostgres && age !== undefined) isNested = await age.detectNesting(statements);
     if (!isNested && (!("is_mysql" in row) || (await keepsSavepoints(statements)))) return;
   } catch (error) {
     const cause = driverErrorOf(serverErrorOf(error));

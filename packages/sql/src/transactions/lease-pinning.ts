@@ -3,35 +3,13 @@ import { hostname } from "node:os";
 import { type FencingToken, LockBackendError, type Signal } from "@dlock/core";
 import { delay, type LeaseClaim } from "@dlock/core/adapter";
 import { transactionOwnerSuffix } from "../families/contract/statements/queue.js";
+import { clusterNodeCondition } from "./cluster-node.js";
 import type { CompanionLeases } from "./companion-leases.js";
 import { mustStop, createBackoff, type TransactionWait } from "./lock-attempts.js";
 import { type TransactionPin, pinTtlMs, staleSnapshotError, rowWaitPrefix } from "./transaction-pin.js";
 import { isRolledBack } from "./rollback-watch.js";
 import { RowWait } from "./row-wait.js";
 import type { TransactionRunner } from "./transaction-runner.js";
-
-/** Caches, for each database, whether it is a multi-primary cluster. */
-const clusters = new WeakMap<object, boolean>();
-
-/**
- * In a multi-primary cluster, resolves with an SQL condition that is true only on the transaction's node. Otherwise
- * resolves with `undefined`.
- */
-async function clusterNodeCondition(trx: TransactionRunner): Promise<string | undefined> {
-  const { nodes } = trx.family;
-  if (nodes === undefined) return undefined;
-  if (!clusters.has(trx.databaseId)) {
-    const rows = [];
-    for (const sql of nodes.find) rows.push(...(await trx.rows(sql, [])));
-    clusters.set(
-      trx.databaseId,
-      rows.some(({ Value }) => !["0", "ON"].includes(String(Value))),
-    );
-  }
-  if (!clusters.get(trx.databaseId)) return undefined;
-  const [row] = await trx.rows(`SELECT ${nodes.name} AS node`, []);
-  return `${nodes.name} = '${String(row?.["node"]).replaceAll("'", "''")}'`;
-}
 
 /**
  * The lease ttl in a multi-primary cluster. Other nodes cannot see the row lock, so until the COMMIT only the lease
@@ -129,15 +107,28 @@ export class LeasePinning {
     const pin = this.#pin;
     // Evaluate this on every attempt, because an earlier check of the pin may have failed.
     const mayHold = !this.#hasCheckedPin || (pin.claim !== undefined && pin.claim !== this.#id);
-    if (mayHold && (await pin.isHeld(deadline))) return "without lease";
+    if (mayHold) {
+      const isRepinned = await pin.repinIfHeld(deadline);
+      if (isRepinned) return "without lease";
+    }
     this.#hasCheckedPin = true;
     const schema = await this.#leases.locate(deadline);
     const token = await this.#takeLease(deadline);
-    if (token !== undefined) return (await this.#pinLease(token, schema, deadline)) ? "pinned" : undefined;
-    const holds = this.#isPinnedByOther
-      ? await pin.isHeld(deadline)
-      : this.#rowWait.isDue && (await this.#isRowLocked(deadline)) && (await this.#waitForRow(schema));
-    return holds ? "without lease" : undefined;
+    if (token !== undefined) {
+      const isPinned = await this.#pinLease(token, schema, deadline);
+      return isPinned ? "pinned" : undefined;
+    }
+    const isHeld = await this.#tryWithoutLease(schema, deadline);
+    return isHeld ? "without lease" : undefined;
+  }
+
+  /** Uses the pin of a concurrent call in this transaction, or waits for the row behind another transaction. */
+  async #tryWithoutLease(schema: string, deadline: number): Promise<boolean> {
+    if (this.#isPinnedByOther) return this.#pin.repinIfHeld(deadline);
+    if (!this.#rowWait.isDue) return false;
+    const isStillLocked = await this.#probeRowLock(deadline);
+    if (!isStillLocked) return false;
+    return this.#waitForRow(schema);
   }
 
   /**
@@ -165,7 +156,7 @@ export class LeasePinning {
       : pinning);
     if (isPinned) return true;
     if (mustStop(this.#wait, deadline)) return false;
-    this.#pin.claim = undefined;
+    this.#pin.forgetClaim();
     const next = await this.#claim.tryAcquire(deadline);
     // The lease had not expired, yet the transaction could not see it, so its snapshot must be too old.
     if (next === token) throw staleSnapshotError(this.#wait.key);
@@ -178,7 +169,7 @@ export class LeasePinning {
     if (mustStop(this.#wait, deadline)) return false;
     // Record the pin before sending it. If the reply is late, the next call must not make the transaction wait for
     // itself.
-    this.#pin.claim = this.#id;
+    this.#pin.recordClaim(this.#id);
     // Check permissions only after the lease is acquired: above READ COMMITTED, the first statement fixes the snapshot.
     if (!this.#hasPermissions) await this.#trx.checkPermissions(schema, this.#wait.table, this.#wait.key);
     this.#hasPermissions = true;
@@ -207,7 +198,7 @@ export class LeasePinning {
    * Whether the same transaction held the lock at this check and at the previous one. The sign of that is a free lease
    * whose row is locked.
    */
-  async #isRowLocked(deadline: number): Promise<boolean> {
+  async #probeRowLock(deadline: number): Promise<boolean> {
     const { provider } = this.#leases;
     const { key } = this.#wait;
     const previousVersion = this.#lockedVersion;
@@ -222,12 +213,12 @@ export class LeasePinning {
   async #waitForRow(schema: string): Promise<boolean> {
     const { family } = this.#trx;
     const { key, table } = this.#wait;
-    this.#pin.claim = rowWaitPrefix + this.#id;
+    this.#pin.recordClaim(rowWaitPrefix + this.#id);
     const sql = `UPDATE ${this.#trx.tableIn(schema, table)} SET claim = ${family.empty}, owner = ?, expires = 0
 WHERE ${family.quote("key")} = ? AND ${family.rowWait?.isExpired}`;
     const count = await this.#rowWait.run(sql, [rowWaitPrefix + this.#id, family.stored(key)]);
     if (count === 1) return true;
-    this.#pin.claim = undefined;
+    this.#pin.forgetClaim();
     // Another claim got the lease first. InnoDB keeps the row locked anyway, so that holder cannot renew until this
     // transaction rolls back.
     if (count === 0) throw overtakenError(key);

@@ -136,11 +136,11 @@ export async function lockedTransaction<Result>(
       replyTimeout.start(lostError("during a COMMIT that got no reply: whether it took effect is not known"));
       return result;
     };
-    await age?.beforeBegin();
+    await age?.waitBeforeBegin();
     try {
       const result = await replyTimeout.race(workInScope(begin, work, key));
       outcome.recordCommit();
-      if (!age?.hasSuspect || isEndReported) return result;
+      if (!age?.isUndecided || isEndReported) return result;
       // After a timeout, `withLock` reports the lost lock together with the result.
       if (await replyTimeout.race(isStillOpen(begin, age)).catch(() => false)) throw nestedTransactionError();
       return result;

@@ -81,7 +81,7 @@ export async function isStillOpen(library: Begin, age: TransactionAge): Promise<
   try {
     await library(async (trx) => {
       const { statements } = recognizeTransaction(trx);
-      isSame = statements !== undefined && (await age.isSuspect(statements));
+      isSame = statements !== undefined && (await age.isSameTransaction(statements));
       // A COMMIT would repeat whatever the wrapper itself writes.
       throw new Error("dlock rolls back this empty transaction, with which it checked for nesting.");
     });

@@ -3,10 +3,7 @@ import { setTimeout } from "node:timers";
 import type { UncertainTransaction } from "../families/contract/transaction-family.js";
 import { firstRow } from "../families/transport/first-row.js";
 
-/**
- * The minimum time between the call and its BEGIN. The gap distinguishes the call's own transaction from one that began
- * just before the call.
- */
+/** The minimum time between the call and its BEGIN. */
 const minGapMs = 5;
 /** The server's clock may count in whole milliseconds, and NTP may slew each of the two clocks by 0.05 %. */
 const resolutionMs = 1;
@@ -22,57 +19,73 @@ const realSetTimeout = setTimeout;
  */
 const realNow = (): number => process.uptime() * 1_000;
 
-const age = `SELECT CAST(1000 * extract(epoch FROM pg_catalog.clock_timestamp() - pg_catalog.transaction_timestamp()) AS text) AS ms,
+/** A session and a start time together identify a transaction. */
+const selectAge = `SELECT
+  CAST(1000 * extract(epoch FROM pg_catalog.clock_timestamp() - pg_catalog.transaction_timestamp()) AS text) AS ms,
   pg_catalog.concat(pg_catalog.pg_backend_pid(), ' ', extract(epoch FROM pg_catalog.transaction_timestamp())) AS id`;
 
 /**
- * Detects on PostgreSQL that a transaction is older than the call that was supposed to begin it. That means the call
- * only created a savepoint or joined an open transaction, whichever library or wrapper was used.
+ * Detects on PostgreSQL that `lockedTransaction` runs inside an outer transaction, whichever library or wrapper it uses.
+ * An outer transaction began before the call, and the call's own transaction after it:
+ *
+ *     outer BEGIN ... call ... gap ... own BEGIN ... task ... probe sent ... reply
+ *
+ * 1. `waitBeforeBegin` leaves the gap, so that the two cases differ by more than the resolution of the clocks.
+ * 2. `detectNesting` asks the server for the age of the transaction, and compares it with the time that has passed here.
+ * 3. A slow reply, or clock drift during a long task, can hide the gap. The caller then begins another transaction after
+ *    the COMMIT. If `isSameTransaction` says that it is still the first, that one was an outer transaction.
  */
 export class TransactionAge {
   readonly #calledAt = realNow();
   #begunAt = this.#calledAt;
-  /** Identifies a transaction that seemed older than the call, but by no more than drift or a slow reply explains. */
-  #suspectId: unknown;
+  /** Identifies the transaction about which step 2 could not decide. */
+  #undecidedId: unknown;
 
-  /** True if `isOlder` could not decide. */
-  get hasSuspect(): boolean {
-    return this.#suspectId !== undefined;
+  /** Whether step 3 is needed. */
+  get isUndecided(): boolean {
+    return this.#undecidedId !== undefined;
   }
 
-  /** Must be awaited before BEGIN. It often resolves immediately, because acquiring the lock took long enough. */
-  async beforeBegin(): Promise<void> {
+  /** This often resolves immediately, because acquiring the lock took long enough. */
+  async waitBeforeBegin(): Promise<void> {
     const remainingMs = this.#calledAt + minGapMs - realNow();
     if (remainingMs > 0) await new Promise((resolve) => realSetTimeout(resolve, remainingMs));
     this.#begunAt = realNow();
   }
 
   /**
-   * Call this only after the task. An earlier query would fix the snapshot and make the task's own SET TRANSACTION
-   * fail.
+   * Resolves with true if the transaction is certainly an outer one. Call this only after the task: an earlier query
+   * would fix the snapshot and make the task's own SET TRANSACTION fail.
    */
-  async isOlder(trx: UncertainTransaction): Promise<boolean> {
+  async detectNesting(trx: UncertainTransaction): Promise<boolean> {
     for (let probes = 0; probes < maxProbes; probes++) {
       const sentAt = realNow();
-      const row = await readAge(trx);
-      const elapsedMs = realNow() - this.#begunAt;
-      const ageMs = Number(row.ms);
-      if (ageMs > elapsedMs * (1 + maxDrift) + resolutionMs) return true;
-      // The server read its clock at some point between request and reply, so a slow reply is inconclusive and needs
-      // another probe.
-      const isNew = ageMs < sentAt - this.#calledAt && ageMs <= elapsedMs + resolutionMs;
-      this.#suspectId = isNew ? undefined : row.id;
-      if (isNew) return false;
+      const { ms, id } = await readAge(trx);
+      const verdict = this.#classify(Number(ms), sentAt, realNow());
+      if (verdict === "outer") return true;
+      if (verdict === "own") {
+        this.#undecidedId = undefined;
+        return false;
+      }
+      this.#undecidedId = id;
     }
     return false;
   }
 
-  /** Resolves with true if `trx` is the very transaction about which `isOlder` could not decide. */
-  async isSuspect(trx: UncertainTransaction): Promise<boolean> {
-    return (await readAge(trx)).id === this.#suspectId;
+  async isSameTransaction(trx: UncertainTransaction): Promise<boolean> {
+    return (await readAge(trx)).id === this.#undecidedId;
+  }
+
+  /** The server measured `ageMs` at an unknown moment between `sentAt` and `repliedAt`. */
+  #classify(ageMs: number, sentAt: number, repliedAt: number): "own" | "outer" | "undecided" {
+    const maxOwnAgeMs = repliedAt - this.#begunAt;
+    const minOuterAgeMs = sentAt - this.#calledAt;
+    if (ageMs > maxOwnAgeMs * (1 + maxDrift) + resolutionMs) return "outer";
+    if (ageMs < minOuterAgeMs && ageMs <= maxOwnAgeMs + resolutionMs) return "own";
+    return "undecided";
   }
 }
 
 async function readAge(trx: UncertainTransaction): Promise<{ readonly ms?: unknown; readonly id?: unknown }> {
-  return firstRow(await trx.run(age, [])) ?? {};
+  return firstRow(await trx.run(selectAge, [])) ?? {};
 }

@@ -3,7 +3,7 @@ import { Heartbeat } from "./heartbeat.js";
 import { LeasePinning } from "./lease-pinning.js";
 import { createBackoff, type TransactionWait, retryUntilAcquired } from "./lock-attempts.js";
 import { tryLockDirectly } from "./direct-lock.js";
-import { notify, TransactionPin } from "./transaction-pin.js";
+import { notifyOnCommit, TransactionPin } from "./transaction-pin.js";
 import { findSchema } from "./table-schema.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
@@ -22,7 +22,7 @@ export async function lockLease(trx: TransactionRunner, wait: TransactionWait): 
   };
   if (inTransactionLocks !== undefined && (await tryLockDirectly(trx, wait, find))) {
     recordDirectLock(trx, wait);
-    await notify(trx, wait);
+    await notifyOnCommit(trx, wait);
   } else {
     await pinLease(trx, wait);
   }
@@ -35,14 +35,15 @@ async function pinLease(trx: TransactionRunner, wait: TransactionWait): Promise<
   const pin = new TransactionPin(trx, wait, leases);
   // On SQLite, an earlier lock has made this transaction the only writer. No other connection can acquire a lease now,
   // not even the companion, so it is enough to check that the key is free.
-  if (singleWriter !== undefined && pin.hasAny) {
-    const isFree = async (deadline: number) => {
-      if (await pin.isHeld(deadline)) return true;
+  if (singleWriter !== undefined && pin.hasPinnedAnyKey) {
+    const tryAcquire = async (deadline: number) => {
+      const isHeld = await pin.repinIfHeld(deadline);
+      if (isHeld) return true;
       const schema = await leases.locate(deadline);
       await singleWriter.takeWriteLock(await trx.client.acquireConnection(), trx.tableIn(schema, table), deadline);
       return (await trx.count(singleWriter.findHolder(table), [key])) === 0;
     };
-    await retryUntilAcquired(wait, isFree, createBackoff()).finally(release);
+    await retryUntilAcquired(wait, tryAcquire, createBackoff()).finally(release);
     return;
   }
   const pinning = new LeasePinning(trx, wait, leases, pin);

@@ -1,7 +1,8 @@
 import { LockConfigError, type Signal } from "@dlock/core";
-import { monotonicNow, onAbort, withAnySignal } from "@dlock/core/adapter";
+import { monotonicNow } from "@dlock/core/adapter";
 import type { CompanionLeases } from "./companion-leases.js";
 import { mustStop, type TransactionWait } from "./lock-attempts.js";
+import { PinnedClaims } from "./pinned-claims.js";
 import type { TransactionRunner } from "./transaction-runner.js";
 
 /**
@@ -12,60 +13,53 @@ export const pinTtlMs = 2_000;
 /** Prefixes the claim id of a transaction that got the lock by waiting for the row, and so never had a lease. */
 export const rowWaitPrefix = "row/";
 
-/** The leases that one transaction has pinned. */
-interface Pins {
-  /** For each lease, the last claim that pinned it or is about to. */
-  readonly claims: Map<string, string>;
-  /** Aborts when another pin is added. */
-  added: AbortController;
-}
-
-const pins = new WeakMap<object, Pins>();
-
 /**
- * Tracks a transaction's pin on one lease (see `LeasePinning`), across all calls in that transaction. Without this, a
- * second call for the same key would wait for its own transaction.
+ * Pins one lease in a transaction, on behalf of one call of `lockInTransaction`. To pin a lease is to release it with
+ * an UPDATE that stays uncommitted. The row lock then excludes all other claims until the transaction ends.
+ *
+ * A second call for the same key must not wait for its own transaction, so each call takes these steps:
+ *
+ * 1. `repinIfHeld` finds out whether an earlier call has pinned the lease. If so, this call is done.
+ * 2. Otherwise the call acquires the lease (see `LeasePinning`). Meanwhile, `nextPin` wakes it if a concurrent call in
+ *    the transaction gets there first, and it returns to step 1.
+ * 3. `recordClaim` tells the other calls, and `pin` sends the UPDATE.
  */
 export class TransactionPin {
   readonly #trx: TransactionRunner;
   readonly #wait: TransactionWait;
   readonly #leases: CompanionLeases;
-  readonly #pins: Pins;
-  /** The lease's key in `Pins.claims`. It is set once `isHeld` has found the schema. */
-  #name = "";
-  /** The claim that `isHeld` checked last. */
+  readonly #pinned: PinnedClaims;
+  /** Identifies the lease by schema, table and key. It is set in step 1, which finds the schema. */
+  #leaseId = "";
+  /** The claim that step 1 checked last. */
   #checkedClaim: string | undefined;
 
   constructor(trx: TransactionRunner, wait: TransactionWait, leases: CompanionLeases) {
     this.#trx = trx;
     this.#wait = wait;
     this.#leases = leases;
-    this.#pins = pins.get(trx.outermost) ?? { claims: new Map(), added: new AbortController() };
-    pins.set(trx.outermost, this.#pins);
+    this.#pinned = PinnedClaims.of(trx.outermost);
   }
 
   /** Whether the transaction has pinned a lease for any key. */
-  get hasAny(): boolean {
-    return this.#pins.claims.size > 0;
+  get hasPinnedAnyKey(): boolean {
+    return !this.#pinned.isEmpty;
   }
 
   /** The claim that pinned this lease last, or is about to. */
   get claim(): string | undefined {
-    return this.#pins.claims.get(this.#name);
+    return this.#pinned.get(this.#leaseId);
   }
 
-  set claim(claim: string | undefined) {
-    const { claims, added } = this.#pins;
-    if (claim === undefined) {
-      claims.delete(this.#name);
-    } else {
-      claims.set(this.#name, claim);
-      this.#pins.added = new AbortController();
-      added.abort();
-    }
+  recordClaim(claim: string): void {
+    this.#pinned.add(this.#leaseId, claim);
   }
 
-  /** Whether a different call in this transaction may have acquired the lock since the last `isHeld` check. */
+  forgetClaim(): void {
+    this.#pinned.delete(this.#leaseId);
+  }
+
+  /** Whether a different call in this transaction may have acquired the lock since step 1. */
   isChangedByOtherCall(ownClaim: string): boolean {
     const { claim } = this;
     return claim !== undefined && claim !== ownClaim && claim !== this.#checkedClaim;
@@ -73,34 +67,29 @@ export class TransactionPin {
 
   /** Resolves when the transaction pins another lease, or when the signal aborts. */
   nextPin(signal: Signal): Promise<void> {
-    return withAnySignal([signal, this.#pins.added.signal], (any) => new Promise((resolve) => onAbort(any, resolve)));
+    return this.#pinned.nextAddition(signal);
   }
 
   /**
-   * Whether the transaction already holds the lock. This queries the database, because rolling back to a savepoint
-   * undoes pins.
+   * Resolves with true if an earlier call of the transaction still has the lease. It pins the lease again, because a
+   * rollback to a savepoint may have undone the UPDATE.
    */
-  async isHeld(deadline: number): Promise<boolean> {
+  async repinIfHeld(deadline: number): Promise<boolean> {
     const { key, table } = this.#wait;
-    const { family } = this.#trx;
     const schema = await this.#leases.locate(deadline);
-    this.#name = JSON.stringify([schema, table, key]);
-    const pinnedClaim = this.claim;
-    this.#checkedClaim = pinnedClaim;
-    if (pinnedClaim === undefined) return false;
-    // Some libraries use the same object for consecutive transactions, so the lease may have a new holder by now. Check
-    // from outside first, because InnoDB would lock that holder's row even if it does not match.
-    const isKnown = family.singleWriter !== undefined || pinnedClaim.startsWith(rowWaitPrefix);
-    if (!isKnown && (await this.#leases.provider.lastAcquisition(key, deadline))?.claim !== pinnedClaim) return false;
+    this.#leaseId = JSON.stringify([schema, table, key]);
+    const { claim } = this;
+    this.#checkedClaim = claim;
+    if (claim === undefined) return false;
+    if (await this.#isSuperseded(claim, deadline)) return false;
     if (mustStop(this.#wait, deadline)) return false;
     await this.#trx.checkPermissions(schema, table, key);
-    if (family.singleWriter !== undefined) return this.pin(schema, pinnedClaim);
-    // Use SKIP LOCKED, because an UPDATE would block if another transaction has the row.
-    const sql = `SELECT 1 AS pinned FROM ${this.#trx.tableIn(schema, table)} WHERE ${this.#pinCondition} FOR UPDATE SKIP LOCKED`;
-    const isOurs = await this.#matchesLease(sql, [family.stored(key), pinnedClaim, pinnedClaim]);
+    if (!this.#hasRowLocks) return this.pin(schema, claim);
+
+    const isLocked = await this.#tryLockRow(schema, claim);
     // Ignore the result: some connections do not count a row that an UPDATE leaves unchanged.
-    if (isOurs) await this.pin(schema, pinnedClaim);
-    return isOurs;
+    if (isLocked) await this.pin(schema, claim);
+    return isLocked;
   }
 
   /**
@@ -117,9 +106,33 @@ export class TransactionPin {
     );
     const sql = `UPDATE ${table} SET claim = ${trx.family.empty}, owner = ?, expires = 0
 WHERE ${this.#pinCondition}`;
-    const pinned = await this.#matchesLease(sql, [claim, trx.family.stored(this.#wait.key), claim, claim]);
-    if (pinned) await notify(trx, this.#wait);
-    return pinned;
+    const isPinned = await this.#runOnLease(sql, [claim, trx.family.stored(this.#wait.key), claim, claim]);
+    if (isPinned) await notifyOnCommit(trx, this.#wait);
+    return isPinned;
+  }
+
+  /** SQLite has one write lock for the whole file instead. */
+  get #hasRowLocks(): boolean {
+    return this.#trx.family.singleWriter === undefined;
+  }
+
+  /**
+   * Some libraries use the same object for consecutive transactions, so the lease may have a new holder by now. This
+   * checks from outside the transaction, because InnoDB would lock that holder's row even if it does not match.
+   */
+  async #isSuperseded(claim: string, deadline: number): Promise<boolean> {
+    const neverHadLease = claim.startsWith(rowWaitPrefix);
+    if (!this.#hasRowLocks || neverHadLease) return false;
+    const last = await this.#leases.provider.lastAcquisition(this.#wait.key, deadline);
+    return last?.claim !== claim;
+  }
+
+  /** Locks the claim's row without waiting. An UPDATE would block if another transaction has the row. */
+  #tryLockRow(schema: string, claim: string): Promise<boolean> {
+    const { key, table } = this.#wait;
+    const sql = `SELECT 1 AS pinned FROM ${this.#trx.tableIn(schema, table)}
+WHERE ${this.#pinCondition} FOR UPDATE SKIP LOCKED`;
+    return this.#runOnLease(sql, [this.#trx.family.stored(key), claim, claim]);
   }
 
   /** An SQL condition that matches the key's lease if the claim holds it or has already pinned it. */
@@ -129,10 +142,10 @@ WHERE ${this.#pinCondition}`;
   }
 
   /**
-   * Whether the statement found or updated the lease. Rejects with `LockConfigError` if the transaction's snapshot is
-   * too old.
+   * Resolves with true if the statement found or updated the lease. Rejects with `LockConfigError` if the transaction's
+   * snapshot is too old.
    */
-  async #matchesLease(sql: string, bindings: readonly unknown[]): Promise<boolean> {
+  async #runOnLease(sql: string, bindings: readonly unknown[]): Promise<boolean> {
     try {
       return (await this.#trx.count(sql, bindings)) === 1;
     } catch (error) {
@@ -142,7 +155,7 @@ WHERE ${this.#pinCondition}`;
 }
 
 /** Queues a NOTIFY for the commit that frees the lock. Waiters that rely on notifications poll only rarely. */
-export async function notify(trx: TransactionRunner, { key, table }: TransactionWait): Promise<void> {
+export async function notifyOnCommit(trx: TransactionRunner, { key, table }: TransactionWait): Promise<void> {
   const { family, locks } = trx;
   if (family.notify !== undefined && locks?.settings.notify) {
     await trx.count(family.notify, [table, family.stored(key)]);

@@ -1,24 +1,16 @@
-import { monotonicNow, withDeadline } from "@dlock/core/adapter";
-import { resolveSettings } from "../config/options.js";
-import { defaultDeadline, TokenTable } from "../lock/connection-locks/token-table.js";
-import type { LockRowStatements, TransactionRowStatements } from "../families/contract/statements/lock-rows.js";
-import { TableLocation } from "../client/database/table-location.js";
-import { Connector } from "../client/connector.js";
-import type { ServerSource } from "../client/server-source.js";
+import { monotonicNow } from "@dlock/core/adapter";
+import type { TransactionRowStatements } from "../families/contract/statements/lock-rows.js";
 import { putSchema } from "../families/tables/schema-prefix.js";
-import { storedKey } from "../families/tables/stored-key.js";
 import { hasCode } from "../families/transport/error-code.js";
 import { Heartbeat } from "./heartbeat.js";
-import { mustStop, createBackoff, type TransactionWait, retryUntilAcquired, noReplyError } from "./lock-attempts.js";
+import { mustStop, createBackoff, type TransactionWait, retryUntilAcquired } from "./lock-attempts.js";
 import { lockDirectly } from "./direct-lock.js";
 import { mayBlock } from "./row-wait.js";
 import { resourceName, type SharedResource, shareResource } from "./shared-resource.js";
 import { findSchema } from "./table-schema.js";
 import type { TransactionRunner } from "./transaction-runner.js";
-import { sweepLockRows } from "../lock/connection-locks/row-sweep.js";
-import { type Sweep, SweepWait } from "../lock/leases/sweep.js";
+import { CompanionRows } from "./companion-rows.js";
 
-const recordHolderTimeoutMs = 1_000;
 /**
  * Each new statement joins the end of the server's queue, so the waits double until one is long enough to reach the
  * front. They stay short for a caller that can abort, because a waiting statement delays the transaction's rollback.
@@ -104,103 +96,4 @@ async function allowedBlockMs(trx: TransactionRunner, wait: TransactionWait, dea
   if (wait.waitTimeout === 0 || mustStop(wait, deadline) || !(await mayBlock(trx))) return 0;
   const remainingMs = Math.max(0, deadline - monotonicNow());
   return Math.floor(remainingMs / blockStepMs) * blockStepMs;
-}
-
-/**
- * Inserts lock rows on a companion connection. A row inserted inside the transaction would block all other sessions
- * until it ends.
- */
-class CompanionRows {
-  readonly #location: TableLocation;
-  readonly #tokens: TokenTable;
-  readonly #sql: LockRowStatements;
-  readonly #sweep: Sweep;
-  readonly #ensuring = new Map<string, Promise<void>>();
-
-  constructor(source: ServerSource, { table, schema }: TransactionWait, sql: LockRowStatements) {
-    this.#location = new TableLocation(source, resolveSettings({ table, schema }));
-    this.#tokens = new TokenTable(new Connector(source), this.#location, [sql]);
-    this.#sql = sql;
-    this.#sweep = sweepLockRows(this.#tokens, sql);
-  }
-
-  get schema(): string {
-    return this.#location.schema;
-  }
-
-  /** Makes sure that the table exists, and resolves with its schema. */
-  async locate(deadline: number, key: string): Promise<string> {
-    const find = () => this.#tokens.query(this.#sql.find, { key: storedKey(key) }, defaultDeadline());
-    await withDeadline(find, deadline, () => noReplyError(key), { background: false });
-    return this.schema;
-  }
-
-  /**
-   * Makes sure that the key's row exists, and that no later sweep deletes it. Locking a missing row would take a gap
-   * lock, which blocks every session from inserting it.
-   */
-  ensure(key: string, sql: TransactionRowStatements, deadline: number): Promise<void> {
-    return withDeadline(
-      () => this.#ensure(key, sql),
-      deadline,
-      () => noReplyError(key),
-      { background: false },
-    );
-  }
-
-  /** Like `ensure`, and finds out whether the lock is held. It waits for a sweep that is already deleting the row. */
-  async ensureAndProbe(
-    { key, signal }: TransactionWait,
-    sql: TransactionRowStatements,
-    deadline: number,
-  ): Promise<"free" | "held"> {
-    const bindings = { key: storedKey(key) };
-    const sweepWait = new SweepWait({ deadline, signal });
-    for (;;) {
-      await this.ensure(key, sql, deadline);
-      if ((await this.#tokens.query(this.#sql.take.exclusive, bindings, deadline)).rows.length > 0) return "free";
-      const [row] = (await this.#tokens.query(this.#sql.explain.exclusive, bindings, deadline)).rows;
-      if (row === undefined) continue;
-      if (Number(row["may_be_swept"]) === 0 || sweepWait.isOver) return "held";
-      await sweepWait.pause();
-    }
-  }
-
-  /**
-   * Inserts the row if it is missing. Concurrent calls for a key share one insert, because on MySQL a second insert
-   * would block on the transaction that locks the new row. Each caller applies its own deadline.
-   */
-  #ensure(key: string, sql: TransactionRowStatements): Promise<void> {
-    const inFlight = this.#ensuring.get(key);
-    if (inFlight !== undefined) return inFlight;
-    const ensuring = this.#insert(key, sql, defaultDeadline()).finally(() => this.#ensuring.delete(key));
-    this.#ensuring.set(key, ensuring);
-    return ensuring;
-  }
-
-  /**
-   * Issues a token, because `inspect` shows the last token's owner as the holder. Never rejects, because the lock does
-   * not depend on it.
-   */
-  async recordHolder(key: string): Promise<void> {
-    const holder = { key, claim: "", owner: "a transaction" };
-    await this.#tokens.nextToken(holder, monotonicNow() + recordHolderTimeoutMs).catch(() => {});
-    this.#tokens.leases.recordAcquisition();
-    this.#sweep.recordUse();
-  }
-
-  async #insert(key: string, sql: TransactionRowStatements, deadline: number): Promise<void> {
-    const bindings = { key: storedKey(key) };
-    if ((await this.#tokens.query(sql.findKept, bindings, deadline)).rows.length > 0) return;
-    // The lock does not depend on the token row, and the role may not be allowed to write it.
-    await this.#tokens.query(sql.keep, bindings, deadline).catch(() => {});
-    if ((await this.#tokens.query(this.#sql.find, bindings, deadline)).rows.length > 0) return;
-    await this.#tokens.query(this.#sql.insert, bindings, deadline).catch((error: unknown) => {
-      if (!hasCode(error, this.#sql.insertConflicts)) throw error;
-    });
-  }
-
-  close(): Promise<void> {
-    return this.#tokens.leases.table.close();
-  }
 }

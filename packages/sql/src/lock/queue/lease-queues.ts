@@ -17,11 +17,24 @@ const pollInterval = { minMs: 2_000, maxMs: 2_000 };
 const disableMs = 60_000;
 const leaveTimeoutMs = 1_000;
 
+interface QueueHooks {
+  /** If this throws, the poll fails with that error. */
+  readonly onBeforePoll: () => void;
+  /** Called when `isFast` changes. */
+  readonly onPaceChange: () => void;
+}
+
 /**
- * Manages this process's entries in the wait queues of leases. One poll serves all entries that are due. It also writes
- * their rows, and flags the leases as having a queue.
+ * Lets this process's claims wait for exclusive leases in order of arrival. A claim whose attempt has failed calls
+ * `wait` with its `QueueEntry`. One poll then serves all entries that are due:
  *
- * The queue only provides fairness. After any error the entry is dropped, and its claim falls back to plain polling.
+ * 1. It writes a row for each new entry, and refreshes the older rows. The rows of a crashed process expire.
+ * 2. It reads each lease with its queue.
+ * 3. It flags each lease as having waiters, so that a newcomer's attempt fails even when the lease becomes free.
+ * 4. Each entry decides from its position whether its claim makes an attempt now, or when to poll again.
+ *
+ * The claim calls `leave` when it has the lease or gives up. The queue only provides fairness, so after any error the
+ * entry is dropped, and its claim falls back to plain polling.
  */
 export class LeaseQueues {
   readonly poller: LeasePoller<QueueSnapshot>;
@@ -33,16 +46,12 @@ export class LeaseQueues {
   #isSubscribed = false;
   #disabledUntil = 0;
 
-  /**
-   * `beforePoll` is called before each poll. If it throws, the waits fail with that error. `onPaceChange` is called
-   * when `isFast` changes.
-   */
-  constructor(rows: QueueRows, beforePoll: () => void, onPaceChange: () => void) {
+  constructor(rows: QueueRows, { onBeforePoll, onPaceChange }: QueueHooks) {
     this.#rows = rows;
     this.#onPaceChange = onPaceChange;
     this.poller = new LeasePoller((keys, deadline) => {
-      beforePoll();
-      return this.#trackFailure(this.#poll(keys, { deadline }));
+      onBeforePoll();
+      return this.#disableOnPermanentError(this.#poll(keys, { deadline }));
     }, pollInterval);
   }
 
@@ -50,32 +59,37 @@ export class LeaseQueues {
     return this.#disabledUntil === 0 || monotonicNow() >= this.#disabledUntil;
   }
 
-  /** Becomes true when this process waits in a single queue that moves fast, and false when any queue moves slowly. */
+  /** Whether the lease changes hands so often that the provider should pause release notifications and only poll. */
   get isFast(): boolean {
     return this.#isFast;
   }
 
-  /** Set this to true once the poller receives a notification for every release. */
-  set isSubscribed(isSubscribed: boolean) {
+  /** Records whether every release arrives as a notification, and polls for any release that was missed. */
+  setSubscribed(isSubscribed: boolean): void {
     this.#isSubscribed = isSubscribed;
     this.poller.wake();
   }
 
-  /** Like `LeasePoller.wait`, but resolves when it is the entry's turn. */
+  /**
+   * Resolves when it is the entry's turn, or when the signal aborts. The result is false if the lease looked free all
+   * along, in which case the caller backs off, because a transaction may have locked its row.
+   */
   async wait(entry: QueueEntry, signal: Signal): Promise<boolean> {
     const entries = this.#waiting.get(entry.key) ?? new Set();
-    this.#waiting.set(entry.key, entries.add(entry));
+    entries.add(entry);
+    this.#waiting.set(entry.key, entries);
     try {
-      const timeLeft = (snapshot: QueueSnapshot) => {
-        const delayMs = entry.update(snapshot, this.#isSubscribed);
-        this.#recordPace(entry);
-        return delayMs;
-      };
-      const wasHeld = await this.poller.wait(entry.key, signal, timeLeft, () => entry.onReleaseNotification());
+      const wasHeld = await this.poller.wait(
+        entry.key,
+        signal,
+        (snapshot) => this.#updateEntry(entry, snapshot),
+        () => entry.onReleaseNotification(),
+      );
       return wasHeld || entry.turn === turns.early;
     } catch (error) {
       void this.leave(entry);
       if (isRetryable(error)) throw error;
+      // The error may concern only the queue. Otherwise the claim's next attempt reports it.
       return true;
     } finally {
       const wasWaiting = entries.delete(entry);
@@ -85,7 +99,8 @@ export class LeaseQueues {
 
   /** Updates the entry from one read of its queue, without writing its row. Never rejects. */
   async peek(entry: QueueEntry, deadline: number): Promise<void> {
-    const snapshots = await this.#trackFailure(this.#rows.read([entry.key], { deadline })).catch(() => {
+    const snapshots = await this.#disableOnPermanentError(this.#rows.read([entry.key], { deadline })).catch(() => {
+      // The claim can still acquire the lease without the queue.
       void this.leave(entry);
     });
     const snapshot = snapshots?.get(entry.key);
@@ -97,7 +112,8 @@ export class LeaseQueues {
    * deleted too. Never rejects, because entries expire anyway.
    */
   leave(entry: QueueEntry, holdsLease: boolean = false): Promise<void> {
-    entry.leaving ??= this.#delete(entry, holdsLease && entry.ahead > 0);
+    const hasOvertaken = holdsLease && entry.ahead > 0;
+    entry.leaving ??= this.#deleteRows(entry, hasOvertaken);
     return entry.leaving;
   }
 
@@ -106,39 +122,53 @@ export class LeaseQueues {
     if (!this.#isSubscribed) this.poller.wake(key);
   }
 
-  #recordPace({ pace }: QueueEntry): void {
-    const isFast = this.#isFast ? pace !== "slow" : pace === "fast" && this.#waiting.size === 1;
+  /** Steps 1 to 3. */
+  async #poll(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, QueueSnapshot>> {
+    const entries = keys.flatMap((key) => [...(this.#waiting.get(key) ?? [])]);
+    const entriesToWrite = entries.filter((entry) => entry.needsWrite);
+    if (entriesToWrite.length > 0) await this.#writeRows(entriesToWrite, limits);
+
+    const snapshots = await this.#rows.read(keys, limits);
+
+    const keysToFlag = keys.filter((key) => snapshots.get(key)?.isUnflagged && this.#waiting.has(key));
+    if (keysToFlag.length > 0) await this.#rows.flag(keysToFlag, limits);
+    return snapshots;
+  }
+
+  #writeRows(entries: readonly QueueEntry[], limits: CallLimits): Promise<unknown> {
+    const writing = this.#rows.upsert(entries, limits);
+    for (const entry of entries) entry.recordWrite(writing);
+    return writing;
+  }
+
+  /** Step 4. Returns the milliseconds until the entry's next poll, or 0 if it is the entry's turn. */
+  #updateEntry(entry: QueueEntry, snapshot: QueueSnapshot): number {
+    const delayMs = entry.update(snapshot, this.#isSubscribed);
+    const { pace } = entry;
+    // Notifications are paused for all keys at once, so a fast queue counts only if it is the only one.
+    const isOnlyQueue = this.#waiting.size === 1;
+    if (pace === "slow") this.#setFast(false);
+    else if (pace === "fast" && isOnlyQueue) this.#setFast(true);
+    return delayMs;
+  }
+
+  #setFast(isFast: boolean): void {
     if (isFast === this.#isFast) return;
     this.#isFast = isFast;
     this.#onPaceChange();
   }
 
-  async #poll(keys: readonly string[], limits: CallLimits): Promise<ReadonlyMap<string, QueueSnapshot>> {
-    const due = keys.flatMap((key) => [...(this.#waiting.get(key) ?? [])].filter((entry) => entry.needsWrite));
-    if (due.length > 0) {
-      const writing = this.#rows.upsert(due, limits);
-      for (const entry of due) entry.recordWrite(writing);
-      await writing;
-    }
-    const snapshots = await this.#rows.read(keys, limits);
-    const unflagged = keys.filter((key) => snapshots.get(key)?.isUnflagged && this.#waiting.has(key));
-    if (unflagged.length > 0) await this.#rows.flag(unflagged, limits);
-    return snapshots;
-  }
-
-  async #delete(entry: QueueEntry, hasOvertaken: boolean): Promise<void> {
+  async #deleteRows(entry: QueueEntry, hasOvertaken: boolean): Promise<void> {
     if (entry.lastWrite === undefined) return;
     const limits = { deadline: monotonicNow() + leaveTimeoutMs };
+    // A write that is still in flight would bring the row back.
     await entry.lastWrite;
-    const deletions = [
-      this.#rows.leave(entry, limits),
-      ...(hasOvertaken ? [this.#rows.deleteAhead(entry, limits)] : []),
-    ];
-    await Promise.allSettled(deletions.map((deletion) => this.#trackFailure(deletion)));
+    const deletions = [this.#rows.leave(entry, limits)];
+    if (hasOvertaken) deletions.push(this.#rows.deleteAhead(entry, limits));
+    await Promise.allSettled(deletions.map((deletion) => this.#disableOnPermanentError(deletion)));
   }
 
-  /** Passes on the outcome of the call, and disables queueing for a while after a permanent error. */
-  async #trackFailure<Result>(call: Promise<Result>): Promise<Result> {
+  async #disableOnPermanentError<Result>(call: Promise<Result>): Promise<Result> {
     try {
       return await call;
     } catch (error) {

@@ -72,11 +72,10 @@ export class LeaseProvider implements VersionProvider {
       }, pollInterval),
       queues:
         queueRows &&
-        new LeaseQueues(
-          queueRows,
-          () => this.#listen(),
-          () => this.#pauseWhileQueueIsFast(),
-        ),
+        new LeaseQueues(queueRows, {
+          onBeforePoll: () => this.#listen(),
+          onPaceChange: () => this.#pauseWhileQueueIsFast(),
+        }),
     };
   }
 
@@ -204,7 +203,7 @@ export class LeaseProvider implements VersionProvider {
         const interval = isListening ? listeningInterval : this.#pollInterval;
         groupPoller.pollInterval = interval;
         leasePoller.pollInterval = interval;
-        if (queues) queues.isSubscribed = isListening;
+        queues?.setSubscribed(isListening);
       },
     });
   }

@@ -1,0 +1,44 @@
+import type { Signal } from "@dlock/core";
+import { onAbort, withAnySignal } from "@dlock/core/adapter";
+
+const byTransaction = new WeakMap<object, PinnedClaims>();
+
+/**
+ * Remembers, for each lease, the claim with which one transaction has pinned it or is about to. This is only a hint for
+ * the transaction's other calls: `TransactionPin` checks it against the database.
+ */
+export class PinnedClaims {
+  readonly #byLease = new Map<string, string>();
+  /** Aborts, and is replaced, whenever a claim is added. */
+  #added = new AbortController();
+
+  static of(transaction: object): PinnedClaims {
+    const claims = byTransaction.get(transaction) ?? new PinnedClaims();
+    byTransaction.set(transaction, claims);
+    return claims;
+  }
+
+  get isEmpty(): boolean {
+    return this.#byLease.size === 0;
+  }
+
+  get(leaseId: string): string | undefined {
+    return this.#byLease.get(leaseId);
+  }
+
+  add(leaseId: string, claim: string): void {
+    this.#byLease.set(leaseId, claim);
+    const added = this.#added;
+    this.#added = new AbortController();
+    added.abort();
+  }
+
+  delete(leaseId: string): void {
+    this.#byLease.delete(leaseId);
+  }
+
+  /** Resolves when a claim is added, or when the signal aborts. */
+  nextAddition(signal: Signal): Promise<void> {
+    return withAnySignal([signal, this.#added.signal], (either) => new Promise((resolve) => onAbort(either, resolve)));
+  }
+}
