@@ -21,7 +21,7 @@ const searches = {
   "redis failover": /^\/docs\/redis#failover/,
   LOCK_LOST: /^\/docs\/errors#lock_lost/,
   "postgres permissions": /^\/docs\/production#permissions/,
-  "prisma transaction": /^\/docs\/transactions/,
+  "prisma transaction": /^\/docs\/(transactions|lock-in-transaction)/,
   "add a backend": /^\/docs\/writing-an-adapter/,
   ECONNREFUSED: /^\/docs\/errors/,
   fencing: /^\/docs\/fencing/,
