@@ -1,3 +1,4 @@
+import { TimingError } from "@dlock/conformance";
 import { createLocks, type Locks } from "@dlock/core";
 import { type SqlOptions, sqlProvider } from "@dlock/sql";
 import type { UrlLink } from "@dlock/testbed";
@@ -84,7 +85,13 @@ describe.concurrent.each(places)(
           other.link.delay(Math.min(pace, 3) * 60);
           const lock = await other.locks[call](newKey(), { ttl: pace * ttl });
           expect(lock).toBeDefined();
-          lock!.throwIfLost(lock!.ttl / 2);
+          lock!.throwIfLost();
+          try {
+            lock!.throwIfLost(lock!.ttl / 2);
+          } catch (error) {
+            // The lock is held, so this says only that the last request took too long, which a stall can cause too.
+            throw new TimingError(String(error));
+          }
           await sleep(2 * lock!.ttl);
           lock!.throwIfLost();
           expect(await lock!.release()).toBe(true);
