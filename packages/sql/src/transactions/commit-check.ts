@@ -1,4 +1,4 @@
-import { LockBackendError } from "@dlock/core";
+import { isLockError, LockBackendError } from "@dlock/core";
 import { messageOf } from "@dlock/core/adapter";
 import { serverErrorOf } from "./executors/prisma.js";
 import { keepsSavepoints } from "../families/mysql/transaction-check.js";
@@ -41,10 +41,11 @@ export async function checkCommittable(trx: Transaction, key: string, age?: Tran
   if (trx.checkCommittable) return trx.checkCommittable(key);
   const { statements } = trx;
   if (statements === undefined) return;
-  let isNested: boolean;
+  let isNested = false;
   try {
     const row = firstRow(await statements.run(probeSql, [])) ?? {};
-    isNested = unnamedInPostgres in row && (await age?.isOlder(statements)) === true;
+    const isPostgres = unnamedInPostgres in row;
+    if (isPostgres && age !== undefined) isNested = await age.detectNesting(statements);
     if (!isNested && (!("is_mysql" in row) || (await keepsSavepoints(statements)))) return;
   } catch (error) {
     const cause = driverErrorOf(serverErrorOf(error));
@@ -53,6 +54,16 @@ export async function checkCommittable(trx: Transaction, key: string, age?: Tran
     throw isPrismaTimeout(error) ? rolledBackError(key, cause) : probeFailure(key, cause);
   }
   throw isNested ? nestedTransactionError() : endedEarlyError(key);
+}
+
+/** Whether the transaction is known to have ended, so that a ROLLBACK would not undo the task's work. Never rejects. */
+export async function hasEndedEarly(trx: Transaction, key: string): Promise<boolean> {
+  try {
+    await checkCommittable(trx, key);
+    return trx.hasCommittedEarly?.() === true;
+  } catch (error) {
+    return isLockError(error) && error.transactionOutcome === "unknown";
+  }
 }
 
 /** Whether Prisma rolled the transaction back because it timed out. */

@@ -1,6 +1,6 @@
-import { type AcquireOptions, type Lock, LockConfigError, LockLostError, type Locks } from "@dlock/core";
+import { type AcquireOptions, isLockError, type Lock, LockConfigError, LockLostError, type Locks } from "@dlock/core";
 import { ReplyTimeout } from "./reply-timeout.js";
-import { checkCommittable } from "./commit-check.js";
+import { checkCommittable, hasEndedEarly } from "./commit-check.js";
 import type { Transaction as KnownTransaction } from "./libraries/library.js";
 import { recognizeDatabase } from "./libraries/recognize.js";
 import type { TransactionLibrary, TransactionOf } from "./libraries/transaction-of.js";
@@ -113,6 +113,7 @@ export async function lockedTransaction<Result>(
       replyTimeout.stop();
       // The lock may have been lost while the transaction waited for a connection.
       lock.throwIfLost();
+      outcome.recordTaskStart();
       let result: Result;
       try {
         result = await task(trx as never, lock);
@@ -122,6 +123,9 @@ export async function lockedTransaction<Result>(
       } catch (error) {
         if (known.isOpen?.() === false) outcome.recordPossibleCommit();
         replyTimeout.start(() => error);
+        onTaskDone();
+        // Only a dlock error reports an outcome, so other errors are spared the round trip.
+        if (isLockError(error) && (await hasEndedEarly(known, key))) outcome.recordPossibleCommit();
         throw error;
       }
       onTaskDone();
@@ -132,11 +136,11 @@ export async function lockedTransaction<Result>(
       replyTimeout.start(lostError("during a COMMIT that got no reply: whether it took effect is not known"));
       return result;
     };
-    await age?.beforeBegin();
+    await age?.waitBeforeBegin();
     try {
       const result = await replyTimeout.race(workInScope(begin, work, key));
       outcome.recordCommit();
-      if (!age?.hasSuspect || isEndReported) return result;
+      if (!age?.isUndecided || isEndReported) return result;
       // After a timeout, `withLock` reports the lost lock together with the result.
       if (await replyTimeout.race(isStillOpen(begin, age)).catch(() => false)) throw nestedTransactionError();
       return result;

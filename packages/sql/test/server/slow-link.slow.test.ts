@@ -1,3 +1,4 @@
+import { TimingError } from "@dlock/conformance";
 import { createLocks, type Locks } from "@dlock/core";
 import { type SqlOptions, sqlProvider } from "@dlock/sql";
 import type { UrlLink } from "@dlock/testbed";
@@ -84,7 +85,13 @@ describe.concurrent.each(places)(
           other.link.delay(Math.min(pace, 3) * 60);
           const lock = await other.locks[call](newKey(), { ttl: pace * ttl });
           expect(lock).toBeDefined();
-          lock!.throwIfLost(lock!.ttl / 2);
+          lock!.throwIfLost();
+          try {
+            lock!.throwIfLost(lock!.ttl / 2);
+          } catch (error) {
+            // The lock is held, so this says only that the last request took too long, which a stall can cause too.
+            throw new TimingError(String(error));
+          }
           await sleep(2 * lock!.ttl);
           lock!.throwIfLost();
           expect(await lock!.release()).toBe(true);
@@ -102,6 +109,9 @@ describe.concurrent.each(places)(
         const [key, others] = [newKey(), (await slow(onTestFinished)).locks];
         await others.withLock(newKey(), { mode: "shared" }, async () => {});
         const lock = await locks.acquire(key, { ttl: pace * ttl });
+        // The downgrade and the renewal behind it need three quarters of a lease. On a busy server, this first
+        // acquisition can use up more than the rest, because its lease counts from before the connection was opened.
+        await lock.extend();
         link.delay((pace * roundTrip) / 2);
         // The call may time out while the downgrade takes effect, which is checked below.
         await lock.downgrade().catch(() => {});

@@ -72,17 +72,21 @@ export class LeaseProvider implements VersionProvider {
       }, pollInterval),
       queues:
         queueRows &&
-        new LeaseQueues(
-          queueRows,
-          () => this.#listen(),
-          () => this.#pauseWhileQueueIsFast(),
-        ),
+        new LeaseQueues(queueRows, {
+          onBeforePoll: () => this.#listen(),
+          onPaceChange: () => this.#pauseWhileQueueIsFast(),
+        }),
     };
   }
 
   /** The name of the lease table. */
   get table(): string {
     return this.#context.leases.table.name;
+  }
+
+  /** The server's address, or the path of the file. */
+  get location(): string {
+    return this.#context.leases.table.location;
   }
 
   claim(request: ClaimRequest): LeaseClaim {
@@ -199,7 +203,7 @@ export class LeaseProvider implements VersionProvider {
         const interval = isListening ? listeningInterval : this.#pollInterval;
         groupPoller.pollInterval = interval;
         leasePoller.pollInterval = interval;
-        if (queues) queues.isSubscribed = isListening;
+        queues?.setSubscribed(isListening);
       },
     });
   }
