@@ -11,7 +11,7 @@ import type { LockCoordinator } from "../waiting/lock-coordinator.js";
 const maxReleaseWaitMs = 10_000;
 
 /** Closes the backend that `createLocks` opened. The signal aborts when the time limit of `close` is reached. */
-export type CloseProvider = (options: ProviderCloseOptions) => Promise<void>;
+export type CloseProvider = (options?: ProviderCloseOptions) => Promise<void>;
 
 /** Implements `Locks.close`. All calls share one shutdown, in which the earliest grace and time limit apply. */
 export class Shutdown {
@@ -19,6 +19,7 @@ export class Shutdown {
   readonly #releaseWaitMs: number;
   readonly #closeProvider: CloseProvider;
   readonly #timedOut = new AbortController();
+  #hasTimeLimit = false;
   #finished: Promise<void> | undefined;
 
   constructor(coordinator: LockCoordinator, backendTimeout: number, closeProvider: CloseProvider) {
@@ -36,6 +37,7 @@ export class Shutdown {
     // The timer outlives the call, because a closed provider may still have a login in progress.
     const timer = new DeadlineTimer(() => this.#timedOut.abort(), { background: true });
     timer.set(monotonicNow() + timeoutMs);
+    this.#hasTimeLimit ||= Number.isFinite(timeoutMs);
     if (this.#finished === undefined) this.#finished = this.#close(graceMs);
     else void this.#coordinator.endHolds(graceMs, this.#timedOut.signal);
     await this.#finished;
@@ -44,7 +46,9 @@ export class Shutdown {
   async #close(graceMs: number): Promise<void> {
     const { signal } = this.#timedOut;
     await this.#coordinator.close(graceMs, this.#releaseWaitMs, signal);
-    await waitUnlessAborted(this.#closeProvider({ signal }), signal);
+    // An adapter for an earlier release expects no argument, and `pool.end.bind(pool)` would take one for a callback.
+    const options = this.#hasTimeLimit ? { signal } : undefined;
+    await waitUnlessAborted(this.#closeProvider(options), signal);
   }
 }
 
