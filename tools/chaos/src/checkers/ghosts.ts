@@ -1,6 +1,7 @@
 import type { Hold } from "../history/hold.js";
 import { mayBeForgotten, type ObservedRun, type Violation } from "../history/observed-run.js";
 import { backendTimeoutInTtls } from "../workers/plan.js";
+import { isLongHeldKey } from "../workers/worker-config.js";
 
 /** How late a poll of the server may be. */
 const slackMs = 200;
@@ -12,7 +13,7 @@ const slackMs = 200;
 export function ghosts(run: ObservedRun): readonly Violation[] {
   // While the lock is held, these backends list the client that took the last token, which may be a former holder.
   if (run.guarantees.alive === "connection") return [];
-  const holds = new Map(run.holds.map((hold) => [hold.id, hold]));
+  const holds = new Map(run.holds.filter(({ key }) => !isLongHeldKey(key)).map((hold) => [hold.id, hold]));
   const firstSeenAt = new Map<string, number>();
   const reported = new Set<string>();
   const lastErrorAt = new Map<string, number>();

@@ -58,8 +58,7 @@ export async function checkResidue(environment: Environment, hadFaults: boolean)
     const contents = await environment
       .residue()
       .catch((error: unknown) => [`could not read the backend: ${String(error)}`]);
-    // The helper lock of an interrupted `forceRelease` takes 30 seconds to expire.
-    const residue = contents.filter((what) => !(hadFaults && what.includes("#forced:")));
+    const residue = contents.filter((what) => !(hadFaults && expiresLate(what)));
     if (residue.length === 0) return [];
     // A waiter that was killed or disconnected stays in a quorum's queue until that expires or another waiter comes, and
     // `probeKeys` never has to wait.
@@ -69,6 +68,11 @@ export async function checkResidue(environment: Environment, hadFaults: boolean)
     }
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
+}
+
+/** After a fault, a long hold or the helper lock of a `forceRelease` can take up to 30 seconds to expire. */
+function expiresLate(residue: string): boolean {
+  return /#forced:|-long\d/.test(residue);
 }
 
 function isQuorumQueue(key: string): boolean {

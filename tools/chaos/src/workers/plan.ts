@@ -5,8 +5,10 @@ import { type WorkerConfig, limit } from "./worker-config.js";
 /** The `backendTimeout` of every attempt, as a multiple of the ttl. */
 export const backendTimeoutInTtls = 2;
 
-/** The longest extension, as a multiple of the ttl. A late renewal with the old ttl would expire before the next one. */
-export const maxExtensionInTtls = 6;
+/** The longest extension, as a multiple of the ttl. */
+export const maxExtensionInTtls = 3;
+/** With this ttl, a lock survives a renewal that gets no reply. */
+const longHoldTtlMs = 5_000;
 
 /** The next attempt of a worker. */
 export interface AttemptPlan {
@@ -14,6 +16,7 @@ export interface AttemptPlan {
   readonly options: AcquireOptions & {
     readonly mode: "exclusive" | "shared";
     readonly limit: number;
+    readonly ttl: number;
     readonly autoRenew: boolean;
     readonly waitTimeout: number;
   };
@@ -85,8 +88,8 @@ export function planLongHold(random: Random, { keys, ttl }: PlanSettings): Attem
   const backendTimeout = backendTimeoutInTtls * ttl;
   return {
     key: random.pick(keys.longHeld),
-    options: { mode: "exclusive", limit: 1, ttl, autoRenew: true, waitTimeout: ttl, backendTimeout },
-    holdMs: random.between(10, 30) * ttl,
+    options: { mode: "exclusive", limit: 1, ttl: longHoldTtlMs, autoRenew: true, waitTimeout: ttl, backendTimeout },
+    holdMs: random.between(4, 12) * longHoldTtlMs,
     hasOwnQueueEntry: true,
     writes: true,
     transfer: undefined,

@@ -164,10 +164,10 @@ export class Worker {
     return plan.transfer === undefined ? lock : passThroughTicket(locks, lock, plan, owner);
   }
 
-  async #section({ key, holdMs, writes }: AttemptPlan, hold: string, lock: CheckedLock): Promise<void> {
+  async #section({ key, options, holdMs, writes }: AttemptPlan, hold: string, lock: CheckedLock): Promise<void> {
     const end = now() + holdMs;
     let hasEntered = false;
-    const changes = new LockChanges(this.#context, lock, { hold, key, writes });
+    const changes = new LockChanges(this.#context, lock, { hold, key, ttl: options.ttl, writes });
     do {
       // Read the time before the check, so that a successful check proves that the hold was certain at `ts`.
       const ts = now();

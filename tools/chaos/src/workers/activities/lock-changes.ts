@@ -5,6 +5,8 @@ import { hasCode, type WorkerContext } from "../worker-context.js";
 interface Section {
   readonly hold: string;
   readonly key: string;
+  /** The ttl that the lock was acquired with. */
+  readonly ttl: number;
   readonly writes: boolean;
 }
 
@@ -35,7 +37,7 @@ export class LockChanges {
     const { config, random, record } = this.#context;
     const { hold, key, writes } = this.#section;
     if (this.#lock.extend && random.chance(0.1)) {
-      const ttl = random.pick([1, 2, maxExtensionInTtls]) * config.ttl;
+      const ttl = random.pick([1, maxExtensionInTtls]) * this.#section.ttl;
       record({ op: "extend", hold, key, ttl });
       this.#pendingExtensions += 1;
       void this.#settle(this.#lock.extend(ttl)).then(() => (this.#pendingExtensions -= 1));
