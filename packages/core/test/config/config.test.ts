@@ -353,6 +353,19 @@ describe("a third party's adapter", () => {
   });
 });
 
+test.for([
+  [undefined, undefined],
+  [5_000, { signal: expect.any(AbortSignal) }],
+] as const)("with a timeout of %s, an adapter's close gets %o", async ([timeout, expected]) => {
+  const close = vi.fn(async (_options: unknown) => {});
+  vi.stubGlobal("closeAdapter", close);
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const source = "export const createProvider = () => ({ guarantees: {}, claim() {}, close: closeAdapter });";
+  const locks = await createLocks({ url: "xx:1", adapter: await write("closing.mjs", source) });
+  await locks.close({ timeout });
+  expect(close.mock.calls).toEqual([[expected]]);
+});
+
 describe("a backend that a configuration opens", () => {
   /** An adapter of a backend that is down, and which of its providers were closed. */
   async function adapter(): Promise<{ readonly file: string; readonly closed: readonly string[] }> {
