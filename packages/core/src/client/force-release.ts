@@ -1,6 +1,6 @@
 import type { ForceReleaseOptions, ForceReleaseResult } from "../api/force-release.js";
+import { maxHandoffs } from "../api/lock-request.js";
 import { withJson } from "../api/with-json.js";
-import type { ForcedInspectOptions } from "../combinators/forced-release.js";
 import { checkDuration, checkFields } from "../contract/check.js";
 import type { HolderStatus } from "../contract/lock-status.js";
 import { LockConfigError } from "../errors/config-error.js";
@@ -43,7 +43,7 @@ export async function forceRelease(
     return callBackend(call, backendTimeout, key);
   };
   const knownTokens = fencingToken === undefined ? [] : [fencingToken];
-  const inspectOptions: ForcedInspectOptions = { holdersOnly: true, keepTokens: true, knownTokens };
+  const inspectOptions = { holdersOnly: true, keepTokens: true, knownTokens };
   const readHolders = (): Promise<readonly HolderStatus[]> =>
     send(async () => (await provider.inspect?.(key, inspectOptions))?.holders ?? []);
   const evict = (holders: readonly HolderStatus[]): Promise<unknown> =>
@@ -52,7 +52,7 @@ export async function forceRelease(
   const currentHolders = await readHolders();
   const targets = currentHolders.filter((holder) => any ?? holder.fencingToken === fencingToken);
   if (targets.length === 0 && fencingToken !== undefined) {
-    return { ended: [], certain: !currentHolders.some((holder) => holder.tokenMayDiffer) };
+    return { ended: [], certain: !mayHaveToken(currentHolders, fencingToken) };
   }
   for (const target of targets) knownTokens.push(target.fencingToken);
   const ended = targets.map(withJson);
@@ -104,6 +104,16 @@ export async function forceRelease(
   } finally {
     await Promise.all(holds.map(({ receipt }) => receipt.close()));
   }
+}
+
+/** True if a holder may have this token, although none is listed with it. */
+function mayHaveToken(holders: readonly HolderStatus[], token: bigint): boolean {
+  if (holders.some(({ tokenMayDiffer }) => tokenMayDiffer)) return true;
+  // The backend does not see local hand-offs, whose tokens directly follow the listed one.
+  const [sole, ...others] = holders;
+  if (sole === undefined || others.length > 0) return false;
+  const handoffs = token - sole.fencingToken;
+  return handoffs > 0n && handoffs <= maxHandoffs;
 }
 
 function wasHiddenBy(targets: readonly HolderStatus[], { owner, fencingToken }: HolderStatus): boolean {

@@ -1,7 +1,7 @@
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { HolderStatus, LockStatus } from "../contract/lock-status.js";
 import { queueTag } from "../contract/mark-key.js";
-import type { InspectOptions, LockProvider } from "../contract/provider.js";
+import type { LockProvider } from "../contract/provider.js";
 
 /** The status of a lock on one member. */
 export interface MemberStatus {
@@ -11,12 +11,6 @@ export interface MemberStatus {
 
 /** A member, and its own token for its part of a composite hold. */
 export type HoldPart = readonly [LockProvider, FencingToken];
-
-/** The options with which a forced release inspects a lock. */
-export interface ForcedInspectOptions extends InspectOptions {
-  /** A quorum cannot always tell which member's token a holder has. It prefers these, if they are possible. */
-  readonly knownTokens?: readonly FencingToken[];
-}
 
 /**
  * Builds `revoke` and `evict` for a composite lock, which consists of one hold on each member. A method is included

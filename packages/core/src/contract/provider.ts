@@ -96,6 +96,11 @@ export interface InspectOptions {
    * `evict` for as long as the holds last. A backend that stores its tokens meets this automatically.
    */
   readonly keepTokens?: boolean | undefined;
+  /**
+   * The tokens that a forced release is looking for. If one of them may belong to a holder that is listed under another
+   * token, the provider sets `tokenMayDiffer` on that holder.
+   */
+  readonly knownTokens?: readonly FencingToken[] | undefined;
 }
 
 /** A limit on the number of locks that this process can hold or wait for at the same time. */

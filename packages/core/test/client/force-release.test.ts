@@ -194,3 +194,14 @@ test("on a quorum whose members issue different tokens, any evicts every reader 
   expect((await operator.forceRelease("k", { any: true, grace: 0 })).ended).toHaveLength(3);
   expect(await operator.tryAcquire("k")).toBeDefined();
 });
+
+test("the token of a local hand-off, which the backend does not list, gives an uncertain result", async () => {
+  await using locks = await createLocks("memory:");
+  const options = { handoff: { local: 5 } };
+  const first = await locks.acquire("k", options);
+  const waiting = locks.acquire("k", options);
+  await first.extend();
+  await first.release();
+  const { fencingToken } = await waiting;
+  expect(await locks.forceRelease("k", { fencingToken })).toEqual({ ended: [], certain: false });
+});

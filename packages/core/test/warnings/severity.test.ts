@@ -5,7 +5,7 @@ import { Notices } from "@dlock/core/adapter";
 import { memoryProvider } from "@dlock/core/memory";
 import { once, runNow } from "@dlock/core/recipes";
 import { expect, test } from "vitest";
-import { request, sleep, useVirtualTime } from "../support.js";
+import { faulty, request, sleep, useVirtualTime } from "../support.js";
 
 useVirtualTime();
 
@@ -74,4 +74,13 @@ test("a job that is blocked for a day is critical, but an outage during the chec
   const instances = [await open(backend), await open({ ...backend, inspect })];
   for (const { locks } of instances) await once(locks, "job", { every: 2_000 }, () => {});
   expect(instances.map(({ warnings }) => warnings)).toEqual([["JOB_BLOCKED critical"], ["JOB_BLOCKED info"]]);
+});
+
+test.each([
+  [100, []],
+  [3_500, ["NO_ANSWER warning", "JOB_BLOCKED info"]],
+])("a job with a period of three seconds that is refused after %d ms emits %j", async (delayMs, expected) => {
+  const { locks, warnings } = await open(faulty({ tryAcquire: () => sleep(delayMs).then(() => undefined) }));
+  expect(await once(locks, "report", { every: 3_000 }, () => {})).toBeUndefined();
+  expect(warnings).toEqual(expected);
 });

@@ -1,8 +1,8 @@
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { HolderStatus } from "../../contract/lock-status.js";
 import { queueTag } from "../../contract/mark-key.js";
-import type { LockProvider } from "../../contract/provider.js";
-import type { ForcedInspectOptions, HoldPart, MemberStatus } from "../forced-release.js";
+import type { InspectOptions, LockProvider } from "../../contract/provider.js";
+import type { HoldPart, MemberStatus } from "../forced-release.js";
 import type { QuorumMembers } from "./quorum-members.js";
 
 /** One member's part of a hold. */
@@ -17,7 +17,7 @@ interface Report extends HolderStatus {
 export function mergeHolders(
   { members, needed }: QuorumMembers,
   statuses: readonly MemberStatus[],
-  { holdersOnly, keepTokens, knownTokens = [] }: ForcedInspectOptions = {},
+  { holdersOnly, keepTokens, knownTokens = [] }: InspectOptions = {},
 ): readonly HolderStatus[] {
   // A forced release passes both options. It must not overlook a hold whose majority includes a silent member.
   const silentCount = holdersOnly && keepTokens ? members.length - statuses.length : 0;

@@ -29,6 +29,8 @@ export function readableDuration(ms: number): string {
 const sameTickMs = 300_000;
 /** Latency in writing or reading a mark can make it seem to outlast its lock by up to this long. */
 const markLatencyMs = 5_000;
+/** A call that is late in its tick has little time left, so a faster reply than this does not suggest an outage. */
+const minSlowReplyMs = 1_000;
 /** The default ttl of `runNow`, whose run can last across a tick of any schedule. */
 export const runNowTtlMs = 30_000;
 /** Up to this long, a lock without a mark is more likely a run in progress than one that needs an operator. */
@@ -57,11 +59,22 @@ export class TickPlan implements TryPlan {
 
   async onRefusal(refusal: Refusal): Promise<boolean> {
     const { provider, key } = refusal;
+    this.#warnIfTickIsOver(refusal);
     if (provider.inspect && isDecidedByVote(guaranteesOfKey(provider, key))) {
       const status = await refusal.send(async () => provider.inspect?.(key, { holdersOnly: true }));
       if (status?.holders.length === 0) return this.#retrySplitVote(key);
     }
     return this.#replaceOrWarn(refusal);
+  }
+
+  /** A slow request may have kept the other processes out, only to be refused because of the next tick's run. */
+  #warnIfTickIsOver(refusal: Refusal): void {
+    const { key } = refusal;
+    const { periodMs, minTickGapMs } = this.#settings;
+    const tookMs = monotonicNow() - this.#calledAt;
+    if (periodMs === undefined || tookMs < Math.max(minTickGapMs, minSlowReplyMs)) return;
+    const message = `"${key}" was skipped, but the backend took ${readableDuration(tookMs)} to refuse its lock, so this tick may not have run anywhere. Check the server and the network.`;
+    refusal.warn({ code: "JOB_BLOCKED", severity: "info", message, key });
   }
 
   /** A quorum can refuse every process. If they all skipped the tick, the job would be missed without an error. */

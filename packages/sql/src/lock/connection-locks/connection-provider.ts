@@ -3,9 +3,10 @@ import {
   checkKey,
   checkRequest,
   type ClaimRequest,
+  type InspectOptions,
   keepProcessAlive,
-  type ProviderCloseOptions,
   listLocks,
+  type ProviderCloseOptions,
   type SessionClaim,
   waitUnlessAborted,
 } from "@dlock/core/adapter";
@@ -20,6 +21,7 @@ import { Revocations } from "./revocations.js";
 import { RowLock } from "./row-lock.js";
 import { SessionPool } from "./session-pool.js";
 import { bindingsOf, defaultDeadline, TokenTable } from "./token-table.js";
+import { markRaisedTokens } from "../strategy/raised-tokens.js";
 
 const guarantees: Omit<Guarantees, "modes" | "waiting"> = {
   exclusion: "server",
@@ -85,8 +87,8 @@ export class ConnectionProvider implements SqlProvider {
     return new ConnectionClaim(this.#context, request, this.#effectiveTtl(request));
   }
 
-  inspect(key: string): Promise<LockStatus> {
-    return keepProcessAlive(this.#inspect(key));
+  async inspect(key: string, options?: InspectOptions): Promise<LockStatus> {
+    return markRaisedTokens(await keepProcessAlive(this.#inspect(key)), options);
   }
 
   /** The table only supplies the keys. Whether each lock is held takes another query to the server. */

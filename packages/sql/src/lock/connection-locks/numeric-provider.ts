@@ -2,6 +2,7 @@ import { type FencingToken, type HolderStatus, LockBackendError, type LockStatus
 import {
   checkKey,
   type ClaimRequest,
+  type InspectOptions,
   keepProcessAlive,
   listLocks,
   type SessionClaim,
@@ -17,6 +18,7 @@ import { numericLockId } from "./numeric-key.js";
 import { NumericLock } from "./numeric-lock.js";
 import { ReaderTable } from "./reader-table.js";
 import { defaultDeadline, TokenTable } from "./token-table.js";
+import { markRaisedTokens } from "../strategy/raised-tokens.js";
 
 /** The token that `inspect` shows for a holder that has none. */
 const noToken = 0n;
@@ -46,10 +48,10 @@ class NumericProvider extends ConnectionProvider {
     return super.claim(isProbe ? { ...request, key: "0" } : request);
   }
 
-  override async inspect(key: string): Promise<LockStatus> {
+  override async inspect(key: string, options?: InspectOptions): Promise<LockStatus> {
     const bindings = { id: numericLockId(this.#table, checkKey(key)), key };
     const { rows } = await keepProcessAlive(this.#tokens.query(holdersQuery(this.#table), bindings, defaultDeadline()));
-    return { key, holders: rows.map((row) => this.#holderOf(row, key)), waiters: [] };
+    return markRaisedTokens({ key, holders: rows.map((row) => this.#holderOf(row, key)), waiters: [] }, options);
   }
 
   override list(pattern: string): AsyncIterable<LockStatus> {

@@ -23,6 +23,7 @@ import type { QueueRows } from "../queue/queue-rows.js";
 import type { ReleaseListener } from "./release-listener.js";
 import type { LeaseContext } from "./turn-wait.js";
 import { VersionClaim } from "./version-claim.js";
+import { markRaisedTokens } from "../strategy/raised-tokens.js";
 
 /** While notifications arrive, polling is only a fallback and can be slow. */
 const listeningInterval: PollInterval = { minMs: 2_000, maxMs: 2_000 };
@@ -129,7 +130,9 @@ export class LeaseProvider implements VersionProvider {
   }
 
   async inspect(key: string, options?: InspectOptions): Promise<LockStatus> {
-    return this.#inspect(checkKey(key), options);
+    // SQLite's clock counts milliseconds, so a token that is larger by one usually belongs to the next holder.
+    const minRaise = this.guarantees.exclusion === "host" ? 2n : 1n;
+    return markRaisedTokens(await this.#inspect(checkKey(key), options), options, minRaise);
   }
 
   async #inspect(key: string, options: InspectOptions = {}): Promise<LockStatus> {

@@ -24,10 +24,17 @@ async function runTick({ config, opened, record }: WorkerContext, tick: number, 
   const call = { op: "tick", key: config.keys.job, tick } as const;
   const job = (): void => record({ ...call, phase: "run" });
   record({ ...call, phase: "invoke" });
+  let warning: string | undefined;
+  const stopListening = opened.locks.on("warning", ({ message }) => {
+    if (message.includes("may not have run anywhere")) warning = message;
+  });
   try {
     const ran = await opened.once(opened.locks, call.key, { every, ttl: config.ttl }, job);
-    record({ ...call, phase: ran ? "ok" : "skipped" });
+    if (!ran && warning !== undefined) record({ ...call, phase: "info", why: warning });
+    else record({ ...call, phase: ran ? "ok" : "skipped" });
   } catch (error) {
     record({ ...call, phase: "info", why: String(error) });
+  } finally {
+    stopListening();
   }
 }
