@@ -104,3 +104,16 @@ test("a waiter retries while the new password has not reached the process yet", 
   });
   expect(await locks.withLock("k", () => "done")).toBe("done");
 });
+
+test("single attempts that need new connections succeed after a rotation", async () => {
+  const user = await createUser(["find", "insert", "update"]);
+  let current = password;
+  const locks = await locksFor({ url: mongodb.url.replace("//", `//${user}@`), password: () => current });
+  await locks.withLock("k", () => {});
+
+  await root.db().command({ updateUser: user, pwd: "rotated" });
+  current = "rotated";
+  const keys = Array.from({ length: 20 }, (_, index) => `rotated:${index}`);
+  const results = await Promise.all(keys.map((key) => locks.tryWithLock(key, () => key)));
+  expect(results).toEqual(keys.map((result) => ({ result })));
+});

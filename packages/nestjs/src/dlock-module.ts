@@ -8,7 +8,7 @@ import { MethodRunner } from "./method-runner.js";
 import { enclosingModules } from "./shutdown-order.js";
 import { Shutdown } from "./shutdown.js";
 
-/** The options of `DlockModule`: those of `createLocks`, plus `backend`, `grace` and `afterClose`. */
+/** The options of `DlockModule`: those of `createLocks`, plus `backend`, `grace`, `timeout` and `afterClose`. */
 export interface DlockOptions extends LocksOptions {
   /** The first argument of `createLocks`, usually a URL. Default: `DLOCK_URL`, or the configuration file. */
   readonly backend?: BackendSource | undefined;
@@ -17,6 +17,11 @@ export interface DlockOptions extends LocksOptions {
    * Default: 20,000.
    */
   readonly grace?: number | undefined;
+  /**
+   * The milliseconds from the start of a shutdown until the locks are closed at the latest. It must exceed `grace`, at
+   * whose end waiting and new calls then reject with `LOCK_CLOSED`. Default: no limit.
+   */
+  readonly timeout?: number | undefined;
   /** The last step of a shutdown, which awaits its result. Close a client here if locked work needs it to the end. */
   readonly afterClose?: (() => unknown) | undefined;
 }
@@ -31,6 +36,7 @@ export interface DlockAsyncOptions {
   readonly useFactory: (...injected: never[]) => DlockOptions | Promise<DlockOptions>;
 }
 
+const defaultGraceMs = 20_000;
 const optionsToken = Symbol("DlockOptions");
 
 /**
@@ -67,15 +73,15 @@ export class DlockModule {
         provide: Locks,
         inject: [optionsToken],
         useFactory: (options: DlockOptions) => {
-          const { backend, grace: _grace, afterClose: _afterClose, ...rest } = options;
+          const { backend, grace: _grace, timeout: _timeout, afterClose: _afterClose, ...rest } = options;
           return createLocks(backend, rest);
         },
       },
       {
         provide: MethodRunner,
         inject: [Locks, ModulesContainer, optionsToken],
-        useFactory: (locks: Locks, modules: ModulesContainer, { grace = 20_000 }: DlockOptions) =>
-          new MethodRunner(locks, modules, grace),
+        useFactory: (locks: Locks, modules: ModulesContainer, { grace = defaultGraceMs, timeout }: DlockOptions) =>
+          new MethodRunner(locks, modules, grace, timeout),
       },
       {
         provide: Shutdown,
@@ -100,7 +106,11 @@ function checkOptions(options: DlockOptions): DlockOptions {
   if (typeof options !== "object" || options === null) {
     throw new LockConfigError("options", typeof options, "an object, such as { backend: url }");
   }
-  checkDuration("grace", options.grace ?? 0, 0);
+  const { timeout } = options;
+  const grace = checkDuration("grace", options.grace ?? defaultGraceMs, 0);
+  if (timeout !== undefined && checkDuration("timeout", timeout, 1) < grace + 1) {
+    throw new LockConfigError("timeout", timeout, `more than grace (${grace}), to leave time for the releases`);
+  }
   if (options.afterClose !== undefined && typeof options.afterClose !== "function") {
     throw new LockConfigError("afterClose", options.afterClose, "a function, such as () => pool.end()");
   }

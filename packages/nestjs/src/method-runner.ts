@@ -13,16 +13,18 @@ export class MethodRunner implements OnModuleInit, OnModuleDestroy {
   readonly #locks: Locks;
   readonly #modules: ModulesContainer;
   readonly #graceMs: number;
+  readonly #timeoutMs: number | undefined;
   readonly #jobs = new Set<Promise<unknown>>();
   readonly #lockedCalls = new Set<Promise<unknown>>();
   #lockedCallsDrained: Promise<void> | undefined;
   /** The monotonic time at which the grace period ends. `undefined` until shutdown begins. */
   #deadline: number | undefined;
 
-  constructor(locks: Locks, modules: ModulesContainer, grace: number) {
+  constructor(locks: Locks, modules: ModulesContainer, grace: number, timeout?: number) {
     this.#locks = locks;
     this.#modules = modules;
     this.#graceMs = grace;
+    this.#timeoutMs = timeout;
   }
 
   async withLock(key: string, options: AcquireOptions, body: () => unknown): Promise<unknown> {
@@ -85,10 +87,19 @@ export class MethodRunner implements OnModuleInit, OnModuleDestroy {
     await delay(this.#remainingGraceMs(), { background: false, signal: drained.signal });
   }
 
+  /** With a `timeout`, the locks close when the grace period ends, even if Nest still waits for requests or workers. */
+  async closeLocksAfterGrace(signal: AbortSignal): Promise<void> {
+    if (this.#timeoutMs === undefined) return;
+    await delay(this.#remainingGraceMs(), { background: true, signal });
+    if (!signal.aborted) await this.closeLocks();
+  }
+
   /** Closes the locks. Their holders get the rest of the grace period. */
   async closeLocks(): Promise<void> {
+    const grace = this.#remainingGraceMs();
+    const limit = this.#timeoutMs === undefined ? {} : { timeout: grace + this.#timeoutMs - this.#graceMs };
     // A test's mock may have no `close`.
-    await this.#locks.close?.({ grace: this.#remainingGraceMs() });
+    await this.#locks.close?.({ grace, ...limit });
   }
 
   #remainingGraceMs(): number {

@@ -17,9 +17,9 @@ export class Shutdown {
   readonly #backend: BackendSource | undefined;
   /** The steps that run once the locks are closed. */
   readonly #disconnects: (() => unknown)[] = [];
+  readonly #finished = new AbortController();
   #firstModule: object | undefined;
   #locksClosed: Promise<void> | undefined;
-  #isFinished = false;
 
   constructor(runner: MethodRunner, modules: ModulesContainer, backend?: BackendSource, afterClose?: () => unknown) {
     this.#runner = runner;
@@ -32,6 +32,8 @@ export class Shutdown {
   begin(module: object): void {
     if (this.#firstModule !== undefined) return;
     this.#firstModule = module;
+    // `finish` closes the locks again, and reports the same error.
+    this.#runner.closeLocksAfterGrace(this.#finished.signal).catch(() => {});
     // Nest may disconnect an ORM before it stops a queue's workers. Hooks run in sequence, so waiting would not help.
     for (const orm of findProviders(this.#modules, ({ name }) => ormModules.has(name))) {
       this.#intercept(orm, "onApplicationShutdown", (disconnect) => {
@@ -47,7 +49,7 @@ export class Shutdown {
   async finish(module: object): Promise<void> {
     if (module === this.#firstModule) return;
     const results = await Promise.allSettled([this.#closeLocks(this.#disconnects.length > 0)]);
-    this.#isFinished = true;
+    this.#finished.abort();
     const disconnects = await Promise.allSettled(this.#disconnects.splice(0).map(async (disconnect) => disconnect()));
     const failure = [...results, ...disconnects].find((result) => result.status === "rejected");
     if (failure !== undefined) throw failure.reason;
@@ -78,7 +80,7 @@ export class Shutdown {
     const intercepted = new Proxy(original, {
       apply: (_, self, args): unknown => {
         const call = (): unknown => Reflect.apply(original, self, args);
-        return this.#isFinished ? call() : schedule(call);
+        return this.#finished.signal.aborted ? call() : schedule(call);
       },
     });
     Reflect.set(Object(target), method, intercepted);

@@ -137,3 +137,26 @@ test.for([
     expect(steps).toEqual([...before, "disconnected"]);
   },
 );
+
+test("with a timeout, neither a waiting call nor a silent backend holds up the shutdown", async () => {
+  const memory = memoryProvider();
+  const never = () => new Promise<void>(() => {});
+  const claim: typeof memory.claim = (request) => Object.assign(memory.claim(request), { release: never });
+  const codes: unknown[] = [];
+  @Injectable()
+  class Server {
+    constructor(readonly locks: Locks) {}
+    async beforeApplicationShutdown(): Promise<void> {
+      await this.locks.acquire("k").catch(({ code }) => codes.push(code));
+    }
+  }
+  const on = { warning: ({ code }: { code: string }) => codes.push(code) };
+  const app = await start({ providers: [Server] }, { backend: { ...memory, claim }, grace: 20, timeout: 50, on });
+  await app.get(Locks).acquire("k");
+  await app.close();
+  expect(codes).toEqual(["LOCK_CLOSED", "NOT_RELEASED"]);
+});
+
+test("a timeout that does not exceed the grace period is rejected at startup", async () => {
+  await expect(start({}, { backend: "memory:", timeout: 5_000 })).rejects.toMatchObject({ field: "timeout" });
+});

@@ -117,7 +117,10 @@ export class LockClosedError extends LockError {
   declare readonly code: "LOCK_CLOSED";
 
   constructor(key?: string) {
-    const about = key === undefined ? "" : ` before "${key}" was acquired: await each call before close()`;
+    const about =
+      key === undefined
+        ? ""
+        : ` before "${key}" was acquired: await each call before close(), or retry it on another instance`;
     super("LOCK_CLOSED", `these locks were closed${about}`, key);
   }
 }

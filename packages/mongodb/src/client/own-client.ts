@@ -5,7 +5,7 @@ import type { Db, MongoClient, MongoClientOptions } from "mongodb";
 import { type DatabaseSource, expectsReplication } from "./database-source.js";
 import { DriverSockets } from "./driver-sockets.js";
 import { HandshakeWatch } from "./handshake-watch.js";
-import { isLoginRejected, transientError } from "./lock-error.js";
+import { errorName, isLoginRejected, transientError } from "./lock-error.js";
 
 /** Finds the driver that the application has installed. */
 export const driverModules: DriverModules = new DriverModules();
@@ -23,6 +23,10 @@ export class OwnClient implements DatabaseSource {
   readonly #readPassword: ReadSecret | undefined;
   readonly #options: MongoClientOptions;
   readonly #maxPoolSize: number;
+  readonly #inFlight = new Set<Promise<unknown>>();
+  /** Replaced clients that still have requests in flight. */
+  readonly #retired = new Set<Promise<MongoClient> | undefined>();
+  #isClosed = false;
   #client: Promise<MongoClient> | undefined;
   #database: Promise<Db> | undefined;
 
@@ -42,31 +46,50 @@ export class OwnClient implements DatabaseSource {
     return new OwnClient(this.#url, this.#readPassword, { minPoolSize, maxConnecting: renewalConnections });
   }
 
-  async use<Reply>(request: (database: Db) => Promise<Reply>): Promise<Reply> {
+  async use<Reply>(request: (database: Db) => Promise<Reply>, mayRepeat = true): Promise<Reply> {
     this.#database ??= this.#connect();
     const opening = this.#database;
     const database = await opening;
+    const reply = request(database);
+    this.#inFlight.add(reply);
     try {
-      return await request(database);
+      return await reply;
     } catch (error) {
       // This client has logged in before, so its password may have been rotated. The next client reads it again.
       const isPasswordStale = this.#readPassword !== undefined && isLoginRejected(error);
-      if (isPasswordStale && this.#database === opening) void this.close();
-      const wasInterrupted = this.#database !== opening && !isLoginRejected(error);
-      throw wasInterrupted ? transientError(error) : error;
+      if (isPasswordStale && this.#database === opening) void this.#retire();
+      const isReplaced = this.#database !== opening;
+      if (mayRepeat && isReplaced && !this.#isClosed && gotNoConnection(error)) return this.use(request, false);
+      throw isReplaced && !isLoginRejected(error) ? transientError(error) : error;
+    } finally {
+      this.#inFlight.delete(reply);
     }
   }
 
   async close(): Promise<void> {
-    const opening = this.#client;
-    this.#client = undefined;
-    this.#database = undefined;
-    // A client that could not be created or closed has no connection that is still in use.
-    await opening?.then((client) => client.close()).catch(() => {});
+    this.#isClosed = true;
+    await Promise.all([this.#detach(), ...this.#retired].map(closeClient));
   }
 
   destroy(): void {
     this.#sockets.destroy();
+  }
+
+  /** Makes the next request open a new client, and returns the current one. */
+  #detach(): Promise<MongoClient> | undefined {
+    const client = this.#client;
+    this.#client = undefined;
+    this.#database = undefined;
+    return client;
+  }
+
+  /** Its open connections still work, and interrupting their requests would leave the outcomes unknown. */
+  async #retire(): Promise<void> {
+    const client = this.#detach();
+    this.#retired.add(client);
+    await Promise.allSettled(this.#inFlight);
+    this.#retired.delete(client);
+    await closeClient(client);
   }
 
   async #connect(): Promise<Db> {
@@ -85,7 +108,7 @@ export class OwnClient implements DatabaseSource {
       return client.db();
     } catch (error) {
       // The driver does not repeat a first connection that failed, so the next request needs a new client.
-      if (this.#client === opening) await this.close();
+      if (this.#client === opening) await closeClient(this.#detach());
       throw error;
     }
   }
@@ -98,7 +121,7 @@ export class OwnClient implements DatabaseSource {
     const check = async (): Promise<void> => {
       // A file that is missing during its renewal is read again after the next failure.
       const current = await readCertificates(client).catch(() => certificates);
-      if (current !== certificates && this.#client === opening) await this.close();
+      if (current !== certificates && this.#client === opening) await closeClient(this.#detach());
     };
     client.on("serverHeartbeatFailed", () => {
       void check();
@@ -113,6 +136,16 @@ export class OwnClient implements DatabaseSource {
     const password = encodeURIComponent(await this.#readPassword());
     return createClient(this.#url.replace(/:?@/, `:${password}@`), this.#options);
   }
+}
+
+async function closeClient(opening: Promise<MongoClient> | undefined): Promise<void> {
+  // A client that could not be created or closed has no connection that is still in use.
+  await opening?.then((client) => client.close()).catch(() => {});
+}
+
+/** After a rejected login, the driver also fails the requests that wait for a connection of the same pool. */
+function gotNoConnection(error: unknown): boolean {
+  return isLoginRejected(error) || errorName(error) === "MongoPoolClearedError";
 }
 
 /** Returns dlock's defaults for the driver. They would override the URL, so they yield to its options. */

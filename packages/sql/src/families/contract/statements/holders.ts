@@ -25,10 +25,12 @@ import type { LeaseStatements, RunStatement } from "./leases.js";
  *
  * A semaphore therefore never exceeds its limit:
  * - Only step 4 adds a permit holder. The row lock makes joins run one at a time, so each counts all earlier ones.
+ *   dlock's sessions use READ COMMITTED (`session.ts`), in which the count sees every earlier commit.
  * - A key never has two live groups. Every join and renewal changes the lease row, so of two claims that saw a free
  *   lease, the second fails step 2. Earlier dlock versions, which have no step 3, rely on that change too.
  * - A permit that step 3 counts as expired is no longer in use. Its holder counts the ttl from before it sent its
- *   request, so it stops first, and step 5 refuses an expired row.
+ *   request, so it stops first, and step 5 refuses an expired row. Only fencing tokens protect against a holder that
+ *   is paused, or a server clock that jumps forward.
  * - A repeated request takes no second permit, because a claim has at most one row.
  *
  * Readers take the same steps without a limit. The table also has rows for waiters, whose groups no lease ever names.
