@@ -56,11 +56,11 @@ export class OwnClient implements DatabaseSource {
       return await reply;
     } catch (error) {
       // This client has logged in before, so its password may have been rotated. The next client reads it again.
-      const isPasswordStale = this.#readPassword !== undefined && isLoginRejected(error);
+      const isPasswordStale = this.#readPassword !== undefined && isLoginFailure(error);
       if (isPasswordStale && this.#database === opening) void this.#retire();
-      const isReplaced = this.#database !== opening;
-      if (mayRepeat && isReplaced && !this.#isClosed && gotNoConnection(error)) return this.use(request, false);
-      throw isReplaced && !isLoginRejected(error) ? transientError(error) : error;
+      if (mayRepeat && isPasswordStale && !this.#isClosed) return this.use(request, false);
+      const wasInterrupted = this.#database !== opening && !isLoginRejected(error);
+      throw wasInterrupted ? transientError(error) : error;
     } finally {
       this.#inFlight.delete(reply);
     }
@@ -144,8 +144,8 @@ async function closeClient(opening: Promise<MongoClient> | undefined): Promise<v
 }
 
 /** After a rejected login, the driver also fails the requests that wait for a connection of the same pool. */
-function gotNoConnection(error: unknown): boolean {
-  return isLoginRejected(error) || errorName(error) === "MongoPoolClearedError";
+function isLoginFailure(error: unknown): boolean {
+  return isLoginRejected(errorName(error) === "MongoPoolClearedError" ? (error as Error).cause : error);
 }
 
 /** Returns dlock's defaults for the driver. They would override the URL, so they yield to its options. */
