@@ -6,6 +6,7 @@ import { DeadlineTimer } from "../time/deadline-timer.js";
 import { defaultBackendTimeout, withDeadline } from "../time/with-deadline.js";
 import { onAbort } from "../time/on-abort.js";
 import { type HoldStart, HoldValidity } from "./hold-validity.js";
+import type { RenewalPace } from "./renewal-pace.js";
 import { Renewal, renewalTime, resendDelay } from "./renewal.js";
 import type { LeaseOptions } from "./requested-lease.js";
 
@@ -36,6 +37,9 @@ export class KeepAlive extends HoldValidity {
    */
   unanswered: readonly Promise<unknown>[] = noRequests;
   readonly #listener: KeepAliveListener;
+  readonly #pace: RenewalPace | undefined;
+  /** True until the scheduled renewal has its turn. Retries need none. */
+  #needsTurn = false;
   readonly #backendTimeoutMs: number;
   /** Created at the first renewal, or up front if no renewal is scheduled. Most holds end before they need it. */
   #expiryTimer: DeadlineTimer | undefined;
@@ -50,9 +54,16 @@ export class KeepAlive extends HoldValidity {
   #queueTail = emptyQueue;
   readonly #unsubscribe: (() => void) | undefined;
 
-  constructor(claim: Claim, start: HoldStart, options: KeepAliveTerms, listener: KeepAliveListener = {}) {
+  constructor(
+    claim: Claim,
+    start: HoldStart,
+    options: KeepAliveTerms,
+    listener: KeepAliveListener = {},
+    pace?: RenewalPace,
+  ) {
     super(claim, start, options);
     this.#listener = listener;
+    this.#pace = pace;
     this.#backendTimeoutMs = options.backendTimeout ?? defaultBackendTimeout;
     this.#setTimers(start.asked.at, this.ttl);
     const { lost } = claim;
@@ -118,6 +129,7 @@ export class KeepAlive extends HoldValidity {
 
   #scheduleRenewal(renewAt: number): void {
     this.#renewAt = renewAt;
+    this.#needsTurn = this.leased;
     this.#renewalTimer.set(renewAt);
   }
 
@@ -135,7 +147,11 @@ export class KeepAlive extends HoldValidity {
     if (this.checkLoss() !== undefined) return;
     this.#watchExpiry();
     // The lock of a set may have scheduled this renewal before its `maxHold` began.
-    if (monotonicNow() >= this.requested.renewUntil) return;
+    const now = monotonicNow();
+    if (now >= this.requested.renewUntil) return;
+    const sendAt = this.#needsTurn ? this.#pace?.reserve(now, this.deadline - this.ttl / 3) : undefined;
+    this.#needsTurn = false;
+    if (sendAt !== undefined && sendAt > now) return this.#renewalTimer.set(sendAt);
     void this.#enqueue(async (deadline) => {
       if (this.checkEnded()) return;
       const renewal = this.#beginRenewal(this.requested.ttl);

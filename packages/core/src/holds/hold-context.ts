@@ -1,6 +1,7 @@
 import type { Admission } from "../admission/admission.js";
 import type { Emitter } from "../api/emitter.js";
 import type { BackgroundReleases } from "../claims/background-releases.js";
+import type { RenewalPace } from "../claims/renewal-pace.js";
 import type { LockProvider } from "../contract/provider.js";
 import type { Successors } from "./successor.js";
 
@@ -12,6 +13,7 @@ export interface HoldContext {
   readonly provider: LockProvider;
   readonly emitter: Emitter;
   readonly releases: BackgroundReleases;
+  readonly renewalPace: RenewalPace;
   readonly successors: Successors;
   /** Returns true if a call of the same `Locks` is waiting for the key. */
   readonly hasWaiters: (key: string) => boolean;

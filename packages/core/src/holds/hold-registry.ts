@@ -13,6 +13,7 @@ import { Hold } from "./hold.js";
 import { LockHandle } from "./lock-handle.js";
 import { addHoldsOfProcess } from "./process-holds.js";
 import { Successors } from "./successor.js";
+import { RenewalPace } from "../claims/renewal-pace.js";
 
 /**
  * Turns grants into holds and tracks the active holds of one `Locks`. It also carries the objects that these holds and
@@ -23,6 +24,7 @@ export class HoldRegistry implements HoldContext {
   readonly emitter: Emitter;
   readonly claims: ClaimFactory;
   readonly releases: BackgroundReleases = new BackgroundReleases();
+  readonly renewalPace: RenewalPace = new RenewalPace();
   readonly successors: Successors = new Successors();
   readonly hasWaiters: HoldContext["hasWaiters"];
   readonly #holds = new TransientMap<string, Set<Hold>>();

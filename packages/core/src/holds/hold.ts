@@ -70,7 +70,7 @@ export class Hold implements KeepAliveListener {
     this.handoff = grant.handoff;
     this.tracked = tracked;
     this.#since = grant.since ?? grant.asked.at;
-    this.keepAlive = new KeepAlive(tracked.claim, grant, request, this);
+    this.keepAlive = new KeepAlive(tracked.claim, grant, request, this, context.renewalPace);
   }
 
   /** The milliseconds since the hold began. */
