@@ -8,9 +8,13 @@ export const shortMinimum: CellMinimum = { sections: 200, faults: 3 };
 /** Only the long run injects these faults. The packages' own tests cover the same behaviour. */
 const skippedFaults = ["read-only", "pooler-filled", "publish-denied", "requests-late", "surge", "near-member-killed"];
 
-/** Returns the environment without the faults that the short run skips. */
+/** On the other setups, workers only acquire and release, which completes more sections in the few seconds of a cell. */
+const wholeApiSetups = new Set(["postgres", "redis-handoff", "sqlite"]);
+
+/** Returns the environment without the faults and calls that the short run skips. */
 export function forShortRun(environment: Environment): Environment {
-  return { ...environment, skippedFaults };
+  const basicWorkers = wholeApiSetups.has(environment.name) ? 0 : environment.entries.length;
+  return { ...environment, skippedFaults, basicWorkers };
 }
 
 /**
