@@ -30,3 +30,23 @@ test("a command whose lock is released by force gets SIGTERM, and exits before t
   expect(running.output.stdout).toBe("began\ntidied\n");
   expect(await running.ended).toMatchObject({ status: 124, stderr: expect.stringContaining("was released by force") });
 });
+
+test("dlock release is not certain of a token that may belong to a local hand-off", async () => {
+  const url = sqlite();
+  await using locks = await createLocks(url, { owner: "web:1", ttl: 600_000 });
+  const options = { handoff: { local: 5 } };
+  const first = await locks.acquire("k", options);
+  const waiting = locks.acquire("k", options);
+  await first.extend();
+  await first.release();
+  const { stdout } = await dlock(
+    url,
+    "release",
+    "k",
+    "--token",
+    String((await waiting).fencingToken),
+    "--yes",
+    "--json",
+  );
+  expect(JSON.parse(stdout)).toEqual({ key: "k", ended: [], certain: false });
+});

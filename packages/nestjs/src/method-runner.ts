@@ -24,7 +24,7 @@ export class MethodRunner implements OnModuleInit, OnModuleDestroy {
     this.#locks = locks;
     this.#modules = modules;
     this.#graceMs = grace;
-    this.#timeoutMs = timeout;
+    this.#timeoutMs = Number.isFinite(timeout) ? timeout : undefined;
   }
 
   async withLock(key: string, options: AcquireOptions, body: () => unknown): Promise<unknown> {

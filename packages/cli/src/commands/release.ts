@@ -24,8 +24,10 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
   return withLocks(options, async (locks) => {
     const status = await locks.inspect(key);
     const holders = status.holders.filter(({ fencingToken }) => token === undefined || fencingToken === token);
-    if (holders.length === 0) return reportNoMatch(status, options);
-    if (!(yes && json)) {
+    // Only `forceRelease` can tell whether an unlisted token may belong to a local hand-off.
+    const mayBeHandoff = token !== undefined && status.holders.length === 1 && !status.holders[0]?.tokenMayDiffer;
+    if (holders.length === 0 && !(yes && mayBeHandoff)) return reportNoMatch(status, options);
+    if (holders.length > 0 && !(yes && json)) {
       const lines = [...statusLines({ ...status, holders, waiters: [] }), describePlan(holders, grace)];
       process.stderr.write(`${lines.join("\n")}\n`);
     }
@@ -33,8 +35,15 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
 
     const results = await endHolds(locks, key, holders, options);
     const ended = results.flatMap((result) => result.ended);
-    if (ended.length === 0) return reportNoMatch({ ...status, holders: [] }, options);
-    if (json) await print(toJson({ key, ended, certain: results.every(({ certain }) => certain) }));
+    const certain = results.every((result) => result.certain);
+    if (ended.length === 0) {
+      const remaining = certain ? [] : (await locks.inspect(key)).holders;
+      return reportNoMatch(
+        { ...status, holders: remaining.map((holder) => ({ ...holder, tokenMayDiffer: true })) },
+        options,
+      );
+    }
+    if (json) await print(toJson({ key, ended, certain }));
     else await print(results.flatMap((result) => describeOutcome(key, result)).join("\n"));
     return exitStatus.ok;
   });
@@ -46,7 +55,7 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
  */
 async function reportNoMatch({ key, holders }: LockStatus, { token, json }: ReleaseOptions): Promise<number> {
   const candidates = holders
-    .filter(({ tokenMayDiffer }) => tokenMayDiffer && token !== undefined)
+    .filter(({ tokenMayDiffer }) => tokenMayDiffer)
     .map(({ owner, fencingToken }) => `the hold of ${owner}, which shows token ${fencingToken} now`);
   if (json) {
     await print(toJson({ key, ended: [], certain: candidates.length === 0 }));
@@ -54,7 +63,7 @@ async function reportNoMatch({ key, holders }: LockStatus, { token, json }: Rele
     report(`"${key}" has no hold ${token === undefined ? "to end" : `with token ${token}`}`, json);
   } else {
     report(
-      `nothing was released, but token ${token} may be ${candidates.join(", or ")}: use that token, or --any`,
+      `nothing was released, but ${token === undefined ? "the listed hold" : `token ${token}`} may be ${candidates.join(", or ")}: use that token, or --any`,
       json,
     );
   }
@@ -68,11 +77,14 @@ async function endHolds(
   holders: readonly HolderStatus[],
   { token, grace }: ReleaseOptions,
 ): Promise<readonly ForceReleaseResult[]> {
+  const tokens = token === undefined ? holders.map(({ fencingToken }) => fencingToken) : [token];
   try {
-    return await Promise.all(holders.map(({ fencingToken }) => locks.forceRelease(key, { fencingToken, grace })));
+    return await Promise.all(tokens.map((fencingToken) => locks.forceRelease(key, { fencingToken, grace })));
   } catch (error) {
     // A third-party adapter may not support release by token. With `--any`, fall back to ending all holds.
-    if (token !== undefined || !isLockError(error) || error.code !== "LOCK_CONFIG") throw error;
+    const isUnsupported = isLockError(error, "LOCK_CONFIG");
+    if (isUnsupported && holders.length === 0) return [];
+    if (token !== undefined || !isUnsupported) throw error;
     return [await locks.forceRelease(key, { any: true, grace })];
   }
 }

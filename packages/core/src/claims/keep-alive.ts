@@ -149,7 +149,8 @@ export class KeepAlive extends HoldValidity {
     // The lock of a set may have scheduled this renewal before its `maxHold` began.
     const now = monotonicNow();
     if (now >= this.requested.renewUntil) return;
-    const sendAt = this.#needsTurn ? this.#pace?.reserve(now, this.deadline - this.ttl / 3) : undefined;
+    const latest = Math.min(this.deadline, this.requested.renewUntil) - this.ttl / 3;
+    const sendAt = this.#needsTurn ? this.#pace?.reserve(now, latest) : undefined;
     this.#needsTurn = false;
     if (sendAt !== undefined && sendAt > now) return this.#renewalTimer.set(sendAt);
     void this.#enqueue(async (deadline) => {

@@ -88,8 +88,8 @@ export class OwnClient implements DatabaseSource {
     const client = this.#detach();
     this.#retired.add(client);
     await Promise.allSettled(this.#inFlight);
-    this.#retired.delete(client);
     await closeClient(client);
+    this.#retired.delete(client);
   }
 
   async #connect(): Promise<Db> {

@@ -1,5 +1,6 @@
 import type { Event } from "../history/event.js";
 import { claimedUntil } from "../history/hold.js";
+import { isNearFault } from "../history/incident.js";
 import { mayBeForgotten, type ObservedRun, type Violation } from "../history/observed-run.js";
 
 type Claim = Extract<Event, { op: "claim" }>;
@@ -23,6 +24,9 @@ export function shortLease(run: ObservedRun): readonly Violation[] {
     const expiresBy = event.op === "gone" ? event.ts : event.expiresBy;
     if (!hold || !claim || expiresBy === undefined) return [];
     if (claim.until <= expiresBy || claimedUntil(hold) <= event.ts) return [];
+    // A deposed primary still answers reads, with old data.
+    if (run.guarantees.exclusion === "consensus" && isNearFault(run.incidents, event.asked, event.ts, run.ttl))
+      return [];
 
     unreported.delete(hold.id);
     const what = `${hold.id} was certain for ${(claim.until - expiresBy).toFixed(0)} ms longer than its lease lasted`;

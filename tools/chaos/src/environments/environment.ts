@@ -1,4 +1,5 @@
 import type { Fault, FaultSite } from "../faults/fault.js";
+import { maxHandoffs } from "../history/hold.js";
 import type { BackendEntry } from "../workers/backend-entry.js";
 
 /** A running setup: its servers, the configuration of its workers, and its faults. */
@@ -67,7 +68,7 @@ export function withFewerCells(open: OpenEnvironment, ...extraFaults: readonly s
 export function withHandoffs(open: OpenEnvironment): OpenEnvironment {
   return async (workers, clock) => {
     const environment = await open(workers, clock);
-    return { ...environment, name: `${environment.name}-handoff`, localHandoffs: 5 };
+    return { ...environment, name: `${environment.name}-handoff`, localHandoffs: maxHandoffs };
   };
 }
 

@@ -2,6 +2,9 @@ import type { LockMode } from "@dlock/core";
 import type { Event } from "./event.js";
 import { type ForcedRelease, forcedReleasesOf } from "./forced-release.js";
 
+/** The number of consecutive hand-offs in the setups that use them. */
+export const maxHandoffs = 5;
+
 /** One attempt to acquire a lock and its result, reconstructed from the history. All times are event timestamps. */
 export interface Hold {
   readonly id: string;
@@ -56,17 +59,25 @@ export function holdsOf(events: readonly Event[]): readonly Hold[] {
   }
   for (const hold of holds.values()) hold.killedAt = killedAt.get(hold.proc);
   for (const call of forcedReleasesOf(events)) {
-    for (const hold of holds.values()) if (mayBeTarget(hold, call)) applyForce(hold, call);
+    for (const hold of targetsOf(call, [...holds.values()])) applyForce(hold, call);
   }
   return [...holds.values()];
 }
 
-/** On a quorum and after a hand-off, `inspect` can show another token than the holder's, so the owner counts too. */
-function mayBeTarget(hold: Hold, call: ForcedRelease): boolean {
-  if (hold.key !== call.key) return false;
-  if (hold.token === call.token || hold.id === call.owner) return true;
-  const isConcurrent = hold.invokedAt < call.endedAt && (hold.releasedAt ?? Number.POSITIVE_INFINITY) > call.invokedAt;
-  return hold.proc === call.owner && !hold.hasOwnQueueEntry && isConcurrent;
+/** Returns the holds that the call may have ended. Their token can differ from the one that `inspect` showed. */
+function targetsOf(call: ForcedRelease, holds: readonly Hold[]): readonly Hold[] {
+  const ofKey = holds.filter(({ key }) => key === call.key);
+  const ofOwner = ofKey.filter(({ proc, hasOwnQueueEntry }) => proc === call.owner && !hasOwnQueueEntry);
+  const named = ofKey.filter(({ token, id }) => token === call.token || id === call.owner);
+  // A process keeps handing off its claim until it notices the loss.
+  const handedOff = ofOwner.filter(
+    ({ token }) => token !== undefined && Math.abs(Number(token - call.token)) <= maxHandoffs,
+  );
+  if (named.length + handedOff.length > 0) return [...named, ...handedOff];
+  // On a quorum and on ZooKeeper, only the owner may match.
+  return ofOwner.filter(
+    ({ invokedAt, releasedAt = Number.POSITIVE_INFINITY }) => invokedAt < call.endedAt && releasedAt > call.invokedAt,
+  );
 }
 
 function applyForce(hold: Hold, call: ForcedRelease): void {

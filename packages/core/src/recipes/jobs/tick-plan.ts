@@ -59,19 +59,20 @@ export class TickPlan implements TryPlan {
 
   async onRefusal(refusal: Refusal): Promise<boolean> {
     const { provider, key } = refusal;
-    this.#warnIfTickIsOver(refusal);
+    const tookMs = monotonicNow() - this.#calledAt;
     if (provider.inspect && isDecidedByVote(guaranteesOfKey(provider, key))) {
       const status = await refusal.send(async () => provider.inspect?.(key, { holdersOnly: true }));
       if (status?.holders.length === 0) return this.#retrySplitVote(key);
     }
-    return this.#replaceOrWarn(refusal);
+    const shouldRetry = await this.#replaceOrWarn(refusal);
+    if (!shouldRetry) this.#warnIfTickIsOver(refusal, tookMs);
+    return shouldRetry;
   }
 
   /** A slow request may have kept the other processes out, only to be refused because of the next tick's run. */
-  #warnIfTickIsOver(refusal: Refusal): void {
+  #warnIfTickIsOver(refusal: Refusal, tookMs: number): void {
     const { key } = refusal;
     const { periodMs, minTickGapMs } = this.#settings;
-    const tookMs = monotonicNow() - this.#calledAt;
     if (periodMs === undefined || tookMs < Math.max(minTickGapMs, minSlowReplyMs)) return;
     const message = `"${key}" was skipped, but the backend took ${readableDuration(tookMs)} to refuse its lock, so this tick may not have run anywhere. Check the server and the network.`;
     refusal.warn({ code: "JOB_BLOCKED", severity: "info", message, key });

@@ -24,9 +24,11 @@ async function runTick({ config, opened, record }: WorkerContext, tick: number, 
   const call = { op: "tick", key: config.keys.job, tick } as const;
   const job = (): void => record({ ...call, phase: "run" });
   record({ ...call, phase: "invoke" });
+  // An earlier warning belongs to the call of another tick.
+  const lateFrom = now() + 0.9 * every;
   let warning: string | undefined;
   const stopListening = opened.locks.on("warning", ({ message }) => {
-    if (message.includes("may not have run anywhere")) warning = message;
+    if (now() >= lateFrom && message.includes("may not have run anywhere")) warning = message;
   });
   try {
     const ran = await opened.once(opened.locks, call.key, { every, ttl: config.ttl }, job);
