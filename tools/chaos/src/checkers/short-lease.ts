@@ -25,8 +25,9 @@ export function shortLease(run: ObservedRun): readonly Violation[] {
     if (!hold || !claim || expiresBy === undefined) return [];
     if (claim.until <= expiresBy || claimedUntil(hold) <= event.ts) return [];
     // A deposed primary still answers reads, with old data.
-    if (run.guarantees.exclusion === "consensus" && isNearFault(run.incidents, event.asked, event.ts, run.ttl))
+    if (run.guarantees.exclusion === "consensus" && isNearFault(run.incidents, event.asked, event.ts, run.ttl)) {
       return [];
+    }
 
     unreported.delete(hold.id);
     const what = `${hold.id} was certain for ${(claim.until - expiresBy).toFixed(0)} ms longer than its lease lasted`;
