@@ -26,17 +26,18 @@ export function repeatedTicks(run: ObservedRun): readonly Violation[] {
   });
 }
 
-/** Finds ticks that every process skipped without an error, although no other run could have had the lock. */
+/** Finds ticks that every process skipped without an error, although no other run could have kept one of them out. */
 export function skippedTicks(run: ObservedRun): readonly Violation[] {
   const calls = tickCallsOf(run.events);
   const possibleHolders = calls.filter(({ outcome }) => outcome !== "skipped");
-  const lastCallOfTick = new Map(calls.map((call) => [call.tick, call]));
-  return [...lastCallOfTick.values()]
-    .filter((last) => !possibleHolders.some((holder) => holder.tick === last.tick || mayBlock(run, holder, last)))
-    .map(({ key, tick, invokedAt }) => {
-      const what = `all processes skipped tick ${tick}, and none got an error`;
-      return { checker: "skipped-tick", key, at: invokedAt, what, holds: [], announced: false };
-    });
+  const unexplained = calls.filter(
+    (call) => !possibleHolders.some((holder) => holder.tick === call.tick || mayBlock(run, holder, call)),
+  );
+  const onePerTick = new Map(unexplained.map((call) => [call.tick, call]));
+  return [...onePerTick.values()].map(({ key, proc, tick, invokedAt }) => {
+    const what = `all processes skipped tick ${tick} without an error, although the lock was free for ${proc}`;
+    return { checker: "skipped-tick", key, at: invokedAt, what, holds: [], announced: false };
+  });
 }
 
 function mayBlock(run: ObservedRun, holder: TickCall, skipped: TickCall): boolean {

@@ -35,6 +35,11 @@ describe("skipped-tick", () => {
     expect(skippedTicks(run)).toMatchObject([{ announced: false }]);
   });
 
+  test("reports it although the next tick's run explains why the last process skipped it", () => {
+    const run = runOf([...skipped, ...once("a", 3, "ok"), ...once("c", 2, "skipped", periodMs + 10)]);
+    expect(skippedTicks(run)).toMatchObject([{ announced: false }]);
+  });
+
   test("accepts it if one process got an error", () => {
     expect(skippedTicks(runOf([...skipped, ...once("c", 2, "info")]))).toEqual([]);
   });
