@@ -2,6 +2,7 @@ import { createRequire } from "node:module";
 import { createLocks, type Locks, type LockProvider, type LocksOptions } from "@dlock/core";
 import type { ProviderEntry } from "@dlock/core/adapter";
 import { once } from "@dlock/core/recipes";
+import type * as Sql from "@dlock/sql";
 import { type ApplicationPoolConfig, openPool } from "./application-pool.js";
 
 /**
@@ -25,6 +26,8 @@ export interface OpenedLocks {
   readonly locks: Locks;
   /** The recipe of the same release as `locks`. */
   readonly once: typeof once;
+  /** Loads `@dlock/sql` of the same release as `locks`. Most workers do not need it. */
+  readonly loadSql: () => Promise<typeof Sql>;
   /** Keeps every connection of the application's pool busy for `ms`. Present only if there is such a pool. */
   readonly fill?: (ms: number) => Promise<void>;
   readonly close: () => Promise<void>;
@@ -46,7 +49,8 @@ export async function openLocks(
     // The first releases have no such entry point, and their workers run no job.
     const recipes = () => require("@dlock/core/recipes") as { readonly once: typeof once };
     const opened = withClose(await old.createLocks(entry.released.entry, options));
-    return { ...opened, once: (...args) => recipes().once(...args) };
+    const loadSql = async () => require("@dlock/sql") as typeof Sql;
+    return { ...opened, once: (...args) => recipes().once(...args), loadSql };
   }
   const pool = await openPool(entry.pool);
   return { ...withClose(await createLocks(pool.provider, options), pool), fill: pool.fill };
@@ -57,5 +61,5 @@ function withClose(locks: Locks, owned?: Pick<LockProvider, "close">): OpenedLoc
     await locks.close();
     await owned?.close?.();
   };
-  return { locks, once, close };
+  return { locks, once, loadSql: () => import("@dlock/sql"), close };
 }

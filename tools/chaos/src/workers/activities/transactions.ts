@@ -1,10 +1,12 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { SqlExecutor } from "@dlock/sql";
+import type { Locks } from "@dlock/core";
+import type { SqlExecutor, SqlProvider } from "@dlock/sql";
 import { now } from "../../history/event.js";
+import type { BackendEntry, OpenedLocks } from "../backend-entry.js";
 import { hasCode, type WorkerContext } from "../worker-context.js";
 
-type SqlEntry = Readonly<Partial<Record<"url" | "passwordFile" | "strategy", string>>>;
+type SqlEntry = { readonly url: string; readonly passwordFile?: string; readonly strategy?: string };
 
 /** A connection of the application. It takes the same link as dlock's connections. */
 interface Connection {
@@ -13,18 +15,22 @@ interface Connection {
   end(): Promise<void>;
 }
 
-/** Competes for the exclusive keys with `lockInTransaction`, if the worker has the URL of an SQL server. */
+/** Competes for the exclusive keys with `lockInTransaction`, if the worker's locks are on an SQL server. */
 export async function lockInTransactions(context: WorkerContext): Promise<void> {
-  const { config, random, record } = context;
-  const { url = "", passwordFile, strategy } = config.entry as SqlEntry;
+  const { config, opened, random, record } = context;
+  const sqlEntry = sqlEntryOf(config.entry);
+  const { url, passwordFile, strategy } = sqlEntry;
   // The advisory locks of MySQL and MariaDB cannot belong to a transaction.
   const isSupported = url.startsWith("postgres") || (/^(?:mysql|mariadb)/.test(url) && strategy !== "advisory");
   if (!isSupported) return;
+  const { createProvider } = await opened.loadSql();
+  // 0.5.0 accepts only a provider as `locks`.
+  const provider = "released" in config.entry ? createProvider(sqlEntry, { emit() {} }) : undefined;
   let connection: Connection | undefined;
   for (let attempt = 1; !context.isStopping(); attempt++) {
     try {
-      connection ??= await connect(url, passwordFile);
-      await runTransaction(context, connection, `${config.proc}.t${attempt}`);
+      connection ??= await connect(opened, url, passwordFile);
+      await runTransaction(context, connection, provider ?? opened.locks, `${config.proc}.t${attempt}`);
     } catch (error) {
       record({ op: "trouble", what: String(error) });
       // A broken connection may also fail to close.
@@ -34,6 +40,14 @@ export async function lockInTransactions(context: WorkerContext): Promise<void> 
     await sleep(random.between(0, config.timeScaleMs));
   }
   await Promise.allSettled([connection?.end()]);
+  await provider?.close();
+}
+
+function sqlEntryOf(entry: BackendEntry): SqlEntry {
+  if (entry.url !== undefined) return entry;
+  if ("released" in entry) return entry.released.entry;
+  // The setup with a search path has so few sessions that waiting transactions would take them all.
+  return entry.pool.searchPath === undefined ? entry.pool : { url: "" };
 }
 
 /**
@@ -43,16 +57,17 @@ export async function lockInTransactions(context: WorkerContext): Promise<void> 
 async function runTransaction(
   { config, random, opened, record }: WorkerContext,
   connection: Connection,
+  locks: Locks | SqlProvider,
   hold: string,
 ): Promise<void> {
-  const { lockInTransaction } = await import("@dlock/sql");
+  const { lockInTransaction } = await opened.loadSql();
   const key = random.pick([...config.keys.exclusive, ...config.keys.shared]);
   const waitTimeout = random.between(0, 2) * config.timeScaleMs;
   const request = { mode: "exclusive", limit: 1, waitTimeout, alone: false, renews: false } as const;
   await connection.query("begin");
   record({ op: "acquire", phase: "invoke", hold, key, ...request });
   try {
-    await lockInTransaction(connection.executor(), key, { locks: opened.locks, waitTimeout });
+    await lockInTransaction(connection.executor(), key, { locks, waitTimeout });
     const grantedAt = now();
     await sleep(random.chance(0.9) ? random.between(0, 30) : random.between(0.5, 3.5) * config.timeScaleMs);
     const committingAt = now();
@@ -68,8 +83,8 @@ async function runTransaction(
 }
 
 /** Loads the libraries only now, because most workers need none of them. */
-async function connect(address: string, passwordFile: string | undefined): Promise<Connection> {
-  const { mysql2Executor, pgExecutor } = await import("@dlock/sql");
+async function connect(opened: OpenedLocks, address: string, passwordFile: string | undefined): Promise<Connection> {
+  const { mysql2Executor, pgExecutor } = await opened.loadSql();
   const url = new URL(address);
   url.search = "";
   if (passwordFile !== undefined) url.password = readFileSync(passwordFile, "utf8");
