@@ -1,6 +1,6 @@
 import { Rotation, supports } from "./run/rotation.js";
 import { checkFilter, isSelected, readSettings, type Settings } from "./run/settings.js";
-import { readVersions } from "./run/versions.js";
+import { describeRun } from "./run/versions.js";
 import { writePage } from "./report/page.js";
 import { printTable } from "./report/print-table.js";
 import { type Measurement, summarize } from "./report/measurement.js";
@@ -12,8 +12,7 @@ import type { Comparison } from "./subjects/comparison.js";
 import { workloads } from "./workloads/all-workloads.js";
 import type { Workload } from "./workloads/workload.js";
 
-const args = process.argv.slice(2);
-const settings = readSettings(args);
+const settings = readSettings(process.argv.slice(2));
 const selected = settings.report ? [] : comparisons.filter(({ name }) => isSelected(name, settings.only));
 if (!settings.report) {
   checkFilter(
@@ -58,18 +57,8 @@ async function run(comparison: Comparison, { write }: Settings): Promise<void> {
       printTable(`${comparison.title}: ${workload.title}`, workloadTable(measured));
     }
     if (!write) return;
-    // Keep local paths out of the stored results.
-    const command = ["pnpm --filter bench start", ...args].join(" ").replace(/(--against[= ])\S+/g, "$1…");
-    const date = new Date().toISOString().slice(0, 10);
-    const { environment, packages } = readVersions(await server.version?.());
-    const names = chosen.map(({ name }) => name).join(" ");
-    const about = {
-      workloads: names,
-      date,
-      command,
-      environment: environment.join("; "),
-      packages: packages.join("; "),
-    };
+    const names = chosen.map(({ name }) => name);
+    const about = describeRun("start", names, await server.version?.());
     writeResult(comparison.name, about, summarize(measurements));
   } finally {
     rotation.stop();

@@ -4,6 +4,8 @@ import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { freezeMs, observedRecoveryMs, runStep, type Step, type StepResult } from "./overload/steps.js";
+import { readRows, writeResult, writeTable } from "./report/results.js";
+import { describeRun } from "./run/versions.js";
 import { type BenchServer, startServer } from "./servers/start-server.js";
 import { comparisons } from "./subjects/all-comparisons.js";
 
@@ -14,19 +16,43 @@ const backends = ["redis", "redis-quorum", ...sql, "zookeeper", "mongodb"];
 const maxStepMs = 300_000;
 
 const { values } = parseArgs({
-  options: { only: { type: "string" }, large: { type: "boolean" }, step: { type: "string" } },
+  options: {
+    only: { type: "string" },
+    large: { type: "boolean" },
+    write: { type: "boolean" },
+    step: { type: "string" },
+  },
 });
+if (values.write && values.large) throw new Error("--write stores only the default run. Leave out --large.");
 if (values.step === undefined) {
   const names = values.only?.split(",") ?? (values.large ? ["redis", "postgres-version"] : backends);
-  const last = values.large ? ["acquireAll"] : ["surge", "after the surge", "after a freeze"];
-  const columns = ["backend", "capacity", "burst", "peer's burst", ...last, "held lock"];
+  const last = values.large ? columnsOf("acquireAll") : ["surge", "after the surge", "after a freeze"];
+  const columns = ["backend", "capacity", ...columnsOf("burst"), ...columnsOf("peer"), ...last, "held lock"];
   printRow(columns);
   printRow(columns.map(() => "---"));
-  for (const name of names) printRow(await measureBackend(name));
+  for (const name of names) {
+    const row = await measureBackend(name);
+    printRow(row);
+    if (values.write && row.length === columns.length) store(columns, row);
+  }
+  // The steps run this file too, and the chart library would count towards their memory.
+  if (values.write) (await import("./report/page.js")).writePage();
 } else {
   process.on("disconnect", () => process.exit());
   const result = await runStep(JSON.parse(values.step) as Step, () => process.send?.("ready"));
   process.send?.(result, () => process.exit());
+}
+
+function columnsOf(step: string): readonly string[] {
+  return [step, `${step} failures`, `${step} MB`];
+}
+
+/** Replaces the stored row of a backend, and records how it was measured. */
+function store(columns: readonly string[], row: readonly string[]): void {
+  const [backend = ""] = row;
+  const rows = [row, ...readRows("overload")];
+  writeTable("overload", [columns, ...backends.flatMap((name) => rows.filter(([each]) => each === name).slice(0, 1))]);
+  writeResult("overload", describeRun("overload", [backend], undefined), []);
 }
 
 function printRow(cells: readonly string[]): void {
@@ -48,13 +74,13 @@ async function measureBackend(name: string): Promise<readonly string[]> {
   try {
     const { rate: capacity } = await run("capacity", 0);
     const share = ({ rate }: StepResult): string => (rate / capacity).toFixed(2);
-    const summary = (result: StepResult): string =>
-      `${share(result)}, ${result.failures} failed, ${result.megabytes} MB`;
+    const summary = (result: StepResult): string[] => [share(result), `${result.failures}`, `${result.megabytes}`];
     const size = values.large ? 100_000 : 10_000;
-    cells.push(`${Math.round(capacity)}/s`, summary(await run("burst", size)));
-    cells.push(await runInChild(server, { kind: "burst", url: server.url, size, peerOf: name }).then(summary, String));
+    cells.push(`${Math.round(capacity)}`, ...summary(await run("burst", size)));
+    const peer = runInChild(server, { kind: "burst", url: server.url, size, peerOf: name });
+    cells.push(...(await peer.then(summary, (error: unknown) => [String(error), "", ""])));
     if (values.large) {
-      cells.push(summary(await run("set", size)));
+      cells.push(...summary(await run("set", size)));
     } else {
       const surge = await run("surge", capacity);
       cells.push(share(surge), recovery(surge), recovery(await run("freeze", capacity)));
@@ -62,7 +88,7 @@ async function measureBackend(name: string): Promise<readonly string[]> {
     return [...cells, hasLostLock ? "LOST" : "kept"];
   } catch (error) {
     process.exitCode = 1;
-    return [...cells, String(error)];
+    return [name, String(error)];
   } finally {
     await server.stop();
   }

@@ -5,6 +5,19 @@ import { type ComparisonResult, summariesOf } from "./results.js";
 import { titleOf } from "./titles.js";
 import type { Table } from "./workload-table.js";
 
+/** Returns dlock's figures from the rows of overload.csv. */
+export function overloadTable(overload: Table): Table {
+  const rows = overload.map(([name = "", capacity, burst = "", failures = "", , , , , ...afterBurst]) => [
+    titleOf(name),
+    columns.rate.format(Number(capacity)),
+    burst,
+    failures,
+    ...afterBurst,
+  ]);
+  const recoveries = ["Recovery after the surge", "Recovery after a freeze"];
+  return [["Backend", "Capacity", "Burst", "Failed calls", "Surge", ...recoveries, "Held lock"], ...rows];
+}
+
 /** Returns the results of one subject under a workload. */
 type Lookup = (workload: string) => Summary | undefined;
 

@@ -3,7 +3,16 @@ import { writeFileSync } from "node:fs";
 import { comparisons } from "../subjects/all-comparisons.js";
 import { formatFigure } from "./format-figure.js";
 import { medianOf, ratioOf } from "./measurement.js";
-import { figure, handOffTrips, lookUp, scalingTable, subjectTable, summaryTable, throughput } from "./page-tables.js";
+import {
+  figure,
+  handOffTrips,
+  lookUp,
+  overloadTable,
+  scalingTable,
+  subjectTable,
+  summaryTable,
+  throughput,
+} from "./page-tables.js";
 import { plotSubjects } from "./plots.js";
 import { type ComparisonResult, readResult, readRows } from "./results.js";
 import type { Table } from "./workload-table.js";
@@ -21,7 +30,7 @@ export function writePage(): void {
 }
 
 function page(results: readonly ComparisonResult[]): string {
-  return [summary, uncontended, contended, flushes, loopback, advice, method]
+  return [summary, uncontended, contended, overload, flushes, loopback, advice, method]
     .map((section) => section(results))
     .join("\n\n");
 }
@@ -85,6 +94,20 @@ ${chart("redis-p99", "The p99 latency of a contended lock on Redis", plotSubject
 A queue costs the most when holds are short. Here the 16 clients hold the key for 1 ms each, on loopback.
 
 ${markdown(subjectTable(results, "clients-16", [...throughput("Throughput", "clients-16"), figure("Longest wait", "clients-16", "maxWait")]), 2)}`;
+}
+
+function overload(): string {
+  return `## Overload
+
+This table from \`pnpm --filter bench overload\` shows what happens when one process [makes more calls than it can complete](production.md#overload). Every call has a new key, the server is on loopback, and each figure comes from one run.
+
+${markdown(overloadTable(readRows("overload")), 1)}
+
+- _Capacity_ is the throughput with 64 callers. _Burst_ and _Surge_ are shares of it.
+- The burst makes 10,000 calls at once, without a \`waitTimeout\`. _Failed calls_ counts those that rejected.
+- The surge offers three times the capacity for ten seconds, with \`waitTimeout: 2_000\`, so the excess calls reject. The table shows its worst two seconds after the first two.
+- The freeze pauses the server for five seconds, at half the capacity. A backend has recovered once all new calls succeed within a second.
+- _Held lock_ shows whether a lock that the process held throughout survived all of this.`;
 }
 
 function flushes(results: readonly ComparisonResult[]): string {
