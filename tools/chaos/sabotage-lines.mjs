@@ -391,6 +391,13 @@ export const lines = [
     title: "a waiter can downgrade at once",
   },
   {
+    name: "transaction: a second key on SQLite is free",
+    file: "packages/sql/src/transactions/transaction-lease.ts",
+    edits: [["(await trx.count(singleWriter.findHolder(table), [key])) === 0", "true"]],
+    test: "packages/sql/test/transaction/transactions.slow.test.ts",
+    title: "sqlite.* excludes a transaction's second key",
+  },
+  {
     name: "transaction: no commit after a loss",
     file: "packages/sql/src/transactions/locked-transaction.ts",
     edits: [["lock.throwIfLost(margin ?? Math.min(1_000, lock.ttl / 4));", ""]],

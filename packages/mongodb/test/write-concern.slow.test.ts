@@ -83,6 +83,17 @@ test.for([
   for (const { command } of writes) expect(command["writeConcern"]).toMatchObject({ w: "majority", j: true });
 });
 
+// The driver resends only writes that have a transaction number. A copy could take effect after a later request.
+test("the driver resends no write, although the client has retryWrites", async () => {
+  const { client, commands } = clientFor(replicaSet.url, { retryWrites: true });
+  const locks = await locksFor(providerFor(client));
+  await locks.withLock(name(), (lock) => lock.extend());
+
+  const writes = commands.filter(({ commandName }) => ["findAndModify", "update"].includes(commandName));
+  expect(writes.length).toBeGreaterThanOrEqual(3);
+  expect(writes.filter(({ command }) => "txnNumber" in command)).toEqual([]);
+});
+
 test("a member that was reached before its replica set was initiated gets majority writes", async () => {
   const { member, initiate } = await startMember();
   const { client, commands } = clientFor(`${member.url}?directConnection=true`);

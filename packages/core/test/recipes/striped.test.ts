@@ -15,6 +15,14 @@ describe("striped", () => {
     expect(await striped(locks, "stock", 1_000_000_000).withLock("sku", () => "sold")).toBe("sold");
   });
 
+  // Other values would give a key two holders during a rolling upgrade.
+  test("keys have the stripes, and stripes have the keys, that every release gives them", async () => {
+    await using locks = await createLocks("memory:");
+    const stock = striped(locks, "stock", 1_000);
+    expect(["sku-1", "größe", "🔒"].map((key) => stock.stripeOf(key))).toEqual([780, 906, 110]);
+    expect(stock.keyOf(3)).toBe("stock#3/1000");
+  });
+
   test("a key has one stripe, everywhere, and its section excludes those of the same stripe only", async () => {
     const [here, there] = (await fleet(2)).map((locks) => striped(locks, "stock", 4));
     const keys = Array.from({ length: 64 }, (_, index) => `sku-${index}`);

@@ -80,6 +80,21 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
       expect(await knex("public.work").select()).toHaveLength(1);
     });
 
+    test("with the searchPath of knex, it excludes the holders in that schema", async () => {
+      const { database, key } = await setUp();
+      const knex = application(database.url, { searchPath: "tenant" });
+      const tenant = await locksOf(
+        openProvider(inside(server.database.url, database.name), { strategy, schema: "tenant" }),
+      );
+      await knex.transaction(async (trx) => {
+        await lockInTransaction(trx, key, { strategy, waitTimeout: 20_000 });
+        expect(await tenant.tryAcquire(key)).toBeUndefined();
+      });
+      await using _holder = await tenant.acquire(key, { waitTimeout: 20_000 });
+      const refused = knex.transaction((trx) => lockInTransaction(trx, key, { strategy, waitTimeout: 0 }));
+      await expect(refused).rejects.toThrow(LockTimeoutError);
+    });
+
     // An advisory lock writes nothing.
     test.runIf(strategy !== "advisory")(
       "that is read-only, the lock is rejected and the transaction stays usable",

@@ -132,6 +132,19 @@ describe.each(variants)("$title", (variant) => {
     assertFasterThan(await watch.elapsed(), 600);
   });
 
+  // On SQLite, a transaction that already has a lock checks further keys in another way.
+  test.each(["exclusive", "shared"] as const)(
+    "a holder in %s mode excludes a transaction's second key",
+    async (mode) => {
+      const { knex, lock, locks, key } = await setUp(variant);
+      await using _holder = await locks.acquire(key, { mode, ttl: 60_000 });
+      await knex.transaction(async (trx) => {
+        await lock(trx, newKey());
+        await expect(lock(trx, key, { waitTimeout: 0 })).rejects.toThrow(LockTimeoutError);
+      });
+    },
+  );
+
   test("a holder excludes transactions, which time out and stay usable, and the holder keeps its lock", async () => {
     const { knex, table, value, lock, locks, key } = await setUp(variant);
     const held = await locks.acquire(key);
