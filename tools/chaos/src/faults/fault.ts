@@ -49,6 +49,8 @@ export interface Heal {
   (): Promise<unknown>;
   /** Describes the variant of the fault, if it was chosen at random. */
   readonly variant?: string;
+  /** The names of the workers whose links the fault leaves alone, so that it excuses none of their overlaps. */
+  readonly spared?: readonly string[];
 }
 
 /** Everything that a fault needs in order to choose its target. */

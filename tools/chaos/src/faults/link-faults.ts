@@ -19,11 +19,13 @@ function linkFault(name: string, disturb: (link: ClientLink) => void, traits: Pa
   return {
     name,
     ...traits,
-    async inject({ environment, random }) {
+    async inject({ environment, random, workers }) {
       const clientLinks = random.chance(0.5) ? environment.clientLinks : [random.pick(environment.clientLinks)];
       const before = affectedCount(clientLinks);
       for (const link of clientLinks) disturb(link);
-      return async () => healLinks(clientLinks, before);
+      const isSpared = environment.clientLinks.map((link) => !clientLinks.includes(link));
+      const spared = workers.processes.filter((_, index) => isSpared[index]).map(({ proc }) => proc);
+      return Object.assign(async () => healLinks(clientLinks, before), { spared });
     },
   };
 }

@@ -92,6 +92,8 @@ export type Event =
       readonly fault: string;
       /** True if the fault had no effect. */
       readonly missed?: boolean;
+      /** The workers whose links the fault left alone. */
+      readonly spared?: readonly string[] | undefined;
       readonly why?: string;
     });
 

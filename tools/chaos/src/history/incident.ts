@@ -11,6 +11,8 @@ export interface Incident {
   wasInjected: boolean;
   /** True if the injection failed, or if healing showed that the fault had had no effect. */
   hadNoEffect: boolean;
+  /** The workers whose links the fault left alone. */
+  spared?: readonly string[] | undefined;
 }
 
 /** Returns all faults of a history. */
@@ -31,6 +33,7 @@ export function incidentsOf(events: readonly Event[]): readonly Incident[] {
       });
     } else if (phase === "ok") {
       incident.wasInjected = true;
+      incident.spared = event.spared;
     } else {
       incident.healedAt = ts;
       incident.hadNoEffect = event.missed ?? phase === "fail";

@@ -76,8 +76,8 @@ export function wasCutOff(
   if (endedAt - stalledBetween(stallsOf(run).get(proc) ?? [], nextGrantAt, endedAt) > nextGrantAt + maxNoticeDelayMs) {
     return false;
   }
-  return incidents.some(({ fault, startedAt, healedAt }) => {
-    if (healedAt < grantedAt) return false;
+  return incidents.some(({ fault, startedAt, healedAt, spared }) => {
+    if (healedAt < grantedAt || spared?.includes(proc)) return false;
     if (disconnectingFaults.includes(fault)) return startedAt <= nextGrantAt;
     // The nemesis records the end of a fault slightly after it happens.
     return disconnectingOnHealFaults.includes(fault) && healedAt - maxNoticeDelayMs <= nextGrantAt;

@@ -38,7 +38,7 @@ export async function injectFaults(
     const durationMs = fault.isInstant ? 20 : random.between(0.3, 2.5) * (fault.scalesWithTtl ? ttl : timeScaleMs);
     const recordPhase = (
       phase: "invoke" | "ok" | "fail" | "healed",
-      details: { why?: string; missed?: boolean } = {},
+      details: { why?: string; missed?: boolean; spared?: readonly string[] | undefined } = {},
     ): void => record({ ts: now(), proc: "nemesis", op: "fault", phase, id, fault: fault.name, ...details });
     recordPhase("invoke");
     try {
@@ -46,7 +46,7 @@ export async function injectFaults(
       if (!heal) {
         recordPhase("fail");
       } else {
-        recordPhase("ok", heal.variant === undefined ? {} : { why: heal.variant });
+        recordPhase("ok", { spared: heal.spared, ...(heal.variant !== undefined && { why: heal.variant }) });
         injected += 1;
         await sleep(durationMs);
         const missed = (await healWithRetries(heal)) === false;

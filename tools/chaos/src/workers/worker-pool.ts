@@ -15,7 +15,7 @@ const burstTimeoutMs = 180_000;
 export class WorkerProcess {
   readonly #child: ChildProcess;
   readonly #exited: Promise<unknown>;
-  readonly #proc: string;
+  readonly proc: string;
   readonly #record: (event: Event) => void;
   #onInjected: () => void = () => {};
   #onSettled: () => void = () => {};
@@ -24,7 +24,7 @@ export class WorkerProcess {
   #wasKilled = false;
 
   private constructor(config: WorkerConfig, registers: Registers, record: (event: Event) => void) {
-    this.#proc = config.proc;
+    this.proc = config.proc;
     this.#record = record;
     const errors = UncaughtErrors.watch();
     this.#child = fork(program, [JSON.stringify(config)], { execArgv: [], env: { ...process.env, ...errors.env } });
@@ -98,7 +98,7 @@ export class WorkerProcess {
   kill(): void {
     this.#wasKilled = true;
     this.#child.kill("SIGKILL");
-    this.#record({ ts: now(), proc: this.#proc, op: "end", how: "killed" });
+    this.#record({ ts: now(), proc: this.proc, op: "end", how: "killed" });
   }
 
   continue(): void {

@@ -66,6 +66,17 @@ test("after a cut connection, an overlap is allowed only for the short time that
   expect(judge(390, "connection", "link-slow")).toEqual([false, false]);
 });
 
+test.each([
+  ["a", false],
+  ["b", true],
+])("if a cut spares the link of %s, an overlap of a's hold is allowed: %s", (spared, announced) => {
+  const loser = { hold: "a1", token: 1, from: 100, until: 800, lossNoticedAt: 350 };
+  const cut = fault("link-cut", 280, 290).map((event) => ({ ...event, spared: [spared] }));
+  const guarantees = { order: "none", fencing: "always", alive: "connection" } as const;
+  const events = [...holdEvents(loser), ...holdEvents(second), ...cut];
+  expect(overlap(runOf(events, { guarantees, disconnectingFaults: ["link-cut"] }))).toMatchObject([{ announced }]);
+});
+
 test("a fault that closes connections when it is healed excuses no earlier overlap", () => {
   const judge = (healed: number) => {
     const loser = { hold: "a1", token: 1, from: 100, until: 800, lossNoticedAt: 350 };
