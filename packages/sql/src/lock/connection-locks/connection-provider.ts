@@ -88,7 +88,7 @@ export class ConnectionProvider implements SqlProvider {
   }
 
   async inspect(key: string, options?: InspectOptions): Promise<LockStatus> {
-    return markRaisedTokens(await keepProcessAlive(this.#inspect(key)), options);
+    return markRaisedTokens(await keepProcessAlive(this.#inspect(key, options)), options);
   }
 
   /** The table only supplies the keys. Whether each lock is held takes another query to the server. */
@@ -115,13 +115,20 @@ export class ConnectionProvider implements SqlProvider {
     await waitUnlessAborted(this.#connector.close(options?.signal), options?.signal);
   }
 
-  async #inspect(key: string): Promise<LockStatus> {
+  async #inspect(key: string, { knownTokens = [] }: InspectOptions = {}): Promise<LockStatus> {
     const { primitive, tokens } = this.#context;
     const bindings = bindingsOf({ id: primitive.idOf(checkKey(key)), key, claim: "", owner: "" });
     const { rows } = await tokens.query(primitive.heldQuery, bindings, defaultDeadline());
-    const holder = rows.length > 0 ? await tokens.lastTokenOwner(key) : undefined;
-    const holders = holder === undefined ? await primitive.listReaders(key, defaultDeadline()) : [holder];
-    return { key, holders, waiters: [] };
+    const writer = rows.length > 0 ? await tokens.lastTokenOwner(key) : undefined;
+    // There may be readers all the same: the writer may have downgraded since, and on MySQL a writer that waits behind
+    // readers looks like a holder.
+    const readers = await primitive.listReaders(key, defaultDeadline());
+    if (writer === undefined) return { key, holders: readers, waiters: [] };
+    if (readers.length === 0) return { key, holders: [writer], waiters: [] };
+    // A reader is listed while it deletes its row, when a writer may have the lock. A forced release must not miss that.
+    const mayBeTarget =
+      knownTokens.length > 0 && readers.every((reader) => reader.fencingToken !== writer.fencingToken);
+    return { key, holders: mayBeTarget ? [...readers, { ...writer, tokenMayDiffer: true }] : readers, waiters: [] };
   }
 
   /** Rounds the ttl up to whole seconds on servers whose idle timeout has no finer resolution. */

@@ -48,7 +48,7 @@ export interface LockPrimitive {
   release(step: LockStep): Promise<void>;
   /** Atomically converts an exclusive lock to a shared lock. */
   readonly downgrade?: ((step: LockStep, token: FencingToken) => Promise<void>) | undefined;
-  /** A query, for any connection, that returns a row if the lock is held exclusively. */
+  /** A query, for any connection, that returns a row if the lock is held exclusively, and perhaps if a writer waits. */
   readonly heldQuery: string;
   /**
    * `remove` deletes a reader's row, as `release` does, and never rejects. Undefined if the server has no shared locks
