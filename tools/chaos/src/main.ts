@@ -4,9 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { shareDataTemplates } from "@dlock/testbed";
-import { environmentNamed, environments, faultsOn } from "./environments/all-environments.js";
+import { environmentNamed, environments, faultsOn, surgeSetups } from "./environments/all-environments.js";
 import { type Environment, withAllDrivers } from "./environments/environment.js";
 import { onRelease } from "./environments/released-fleet.js";
+import { surge } from "./faults/surge.js";
 import { cellsFile, cellsFromCsv } from "./report/cells.js";
 import { oldBuildProblems, reportProblems } from "./report/problems.js";
 import { writeReport } from "./report/report.js";
@@ -73,6 +74,17 @@ function cellsOn(environment: Environment): readonly Cell[] {
   return (nemesis === "each" ? each : [nemesis]).map((name) => ({ nemesis: name, seconds, stopsAtMinimum }));
 }
 
+function forThisRun(environment: Environment): Environment {
+  if (values.short) return forShortRun(environment);
+  return withAllDrivers(nemesis === "each" ? { ...environment, skippedFaults: [surge.name] } : environment);
+}
+
+/** A surge needs all processors, so `each` runs these cells last, and one at a time. Resolves like `runInParallel`. */
+function runSurges(names: readonly string[], args: readonly string[]): Promise<readonly string[]> {
+  const chosen = nemesis === "each" ? names.filter((name) => surgeSetups.includes(name)) : [];
+  return runInParallel(chosen, 1, [...args, "--nemesis", surge.name]);
+}
+
 async function runOn(name: string): Promise<void> {
   const setup = environmentNamed(name);
   const open = values.release === undefined ? setup : onRelease(setup, values.release);
@@ -88,7 +100,7 @@ async function runOn(name: string): Promise<void> {
   // A server with an adjustable clock needs much more CPU time, so only the cells that move the clock get one.
   for (const hasClock of [false, true]) {
     if (!nemeses.some((cellName) => cellName === "each" || movesClock(cellName) === hasClock)) continue;
-    const environment = (values.short ? forShortRun : withAllDrivers)(await open(Number(values.workers), hasClock));
+    const environment = forThisRun(await open(Number(values.workers), hasClock));
     try {
       const cells = cellsOn(environment).filter((cell) => movesClock(cell.nemesis) === hasClock);
       // Reject an unknown fault name before any cell has run.
@@ -132,10 +144,11 @@ async function main(): Promise<void> {
   const args = [...process.argv.slice(2), "--seed", String(seed), "--history", history, "--commit", commit];
   const crashed = names.length > 1 ? await runInParallel(names, Number(values.parallel), args) : [];
   if (names.length === 1) await runOn(only);
+  const crashedInSurge = await runSurges(names, args);
   removeTemplates();
   const summaries = readSummaries(history);
   const problems = [
-    ...crashed.map((name) => `${name}: exited without a result`),
+    ...[...crashed, ...crashedInSurge].map((name) => `${name}: exited without a result`),
     ...minimumProblems(summaries, minimum),
   ];
   if (values.report !== undefined) {

@@ -94,6 +94,24 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   "mariadb-pool": databaseEnvironment("mariadb", "version", { usesApplicationPool: true }),
 };
 
+/** The setups in which `--nemesis each` injects a surge: one for each server, strategy and way to connect. */
+export const surgeSetups: readonly string[] = [
+  "redis",
+  "redis-quorum",
+  "redis-cluster",
+  "postgres",
+  "postgres-for-update",
+  "postgres-advisory",
+  "postgres-pgbouncer",
+  "mariadb",
+  "mariadb-for-update",
+  "mariadb-advisory",
+  "mysql",
+  "mongodb",
+  "zookeeper",
+  "sqlite",
+];
+
 /** Returns the function that starts the named setup. Throws if the name is unknown. */
 export function environmentNamed(name: string): OpenEnvironment {
   const open = environments[name];
