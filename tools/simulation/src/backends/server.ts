@@ -157,14 +157,17 @@ export class Server {
     const timer = this.#sessions.get(session);
     if (timer === "expired") return false;
     timer?.cancel();
-    const expire = (): void => {
-      this.#sessions.set(session, "expired");
-      for (const claimant of this.claimants) {
-        if (claimant.session === session) this.remove(claimant, "expired");
-      }
-    };
+    const expire = (): void => this.expire(session);
     this.#sessions.set(session, this.machine.after(this.options.sessionTimeoutMs, expire));
     return true;
+  }
+
+  /** Ends the session, with all its holds and queue entries. */
+  expire(session: object): void {
+    this.#sessions.set(session, "expired");
+    for (const claimant of this.claimants) {
+      if (claimant.session === session) this.remove(claimant, "expired");
+    }
   }
 
   #grant(state: KeyState, claimant: Claimant, proposed: FencingToken | undefined): Hold {

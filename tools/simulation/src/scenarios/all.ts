@@ -7,7 +7,7 @@ import { setScripts } from "../scripts/sets.js";
 import { ticketScripts } from "../scripts/tickets.js";
 import { waitingScripts } from "../scripts/waiting.js";
 import type { Scenario } from "../world/scenario.js";
-import { combinations } from "./combinations.js";
+import { changedHandoffs, combinations, nestedCalls } from "./combinations.js";
 import { handoff, mutex, readers, semaphore } from "./contention.js";
 import { election } from "./election.js";
 import { extensions } from "./extensions.js";
@@ -30,6 +30,8 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   semaphore,
   handoff,
   combinations,
+  changedHandoffs,
+  nestedCalls,
   extensions,
   resentRenewals,
   slowLink,

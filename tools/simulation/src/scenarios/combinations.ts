@@ -1,64 +1,103 @@
-import type { AcquireOptions, Lock } from "@dlock/core";
+import { type AcquireOptions, type Lock, LockTimeoutError } from "@dlock/core";
 import { withLocks } from "@dlock/core/recipes";
 import { Random } from "@dlock/testbed/random";
 import { sleep } from "../time/globals.js";
-import { allBackends, startBackend } from "../world/backend.js";
+import { allBackends, type BackendKind, startBackend } from "../world/backend.js";
 import { injectFaults } from "../world/faults.js";
+import { RandomSection, type Step } from "../world/random-section.js";
 import { ignore, type Scenario } from "../world/scenario.js";
-import type { Client } from "../world/simulation.js";
+import type { Client, Simulation } from "../world/simulation.js";
 
 const ttl = 1_000;
 const workMs = 4_000;
 const keys = ["a", "b"];
 
-type Step = "work" | "extend" | "downgrade" | "reenter";
-
 /** Each returns options to add. Where two conflict, the later one replaces the earlier. */
-const variations: readonly ((random: Random) => AcquireOptions)[] = [
-  () => ({ handoff: { local: 3 } }),
-  () => ({ mode: "shared", handoff: undefined }),
-  () => ({ autoRenew: false, handoff: undefined }),
-  (random) => ({ ttl: random.pick([400, 3_000]) }),
-  (random) => ({ maxHold: random.pick([100, 1_500]) }),
-  () => ({ backendTimeout: 300 }),
-  () => ({ reentrant: true }),
-];
+const variations = {
+  handoff: () => ({ handoff: { local: 3 } }),
+  shared: () => ({ mode: "shared", handoff: undefined }),
+  autoRenew: () => ({ autoRenew: false, handoff: undefined }),
+  ttl: (random) => ({ ttl: random.pick([400, 3_000]) }),
+  maxHold: (random) => ({ maxHold: random.pick([100, 1_500]) }),
+  backendTimeout: () => ({ backendTimeout: 300 }),
+  reentrant: () => ({ reentrant: true }),
+  signal: (random) => ({ signal: abortAfter(random.pick([5, 500]) * random.next()) }),
+} satisfies Record<string, (random: Random) => AcquireOptions>;
+
+/** What the workers choose from. A few features meet much more often if the others are left out. */
+interface Mix {
+  readonly backends: readonly BackendKind[];
+  /** The probabilities with which a client may use each option, where they differ from `usualShares`. */
+  readonly shares: Partial<Record<keyof typeof variations, readonly number[]>>;
+  readonly calls: readonly ("wait" | "try" | "set" | "permit")[];
+  readonly steps: readonly Step[];
+}
+
+const usualShares = [0, 0, 0, 0.2, 0.9];
+
+/** All features together. */
+export const combinations: Scenario = combine({
+  // A single server supports the most calls.
+  backends: ["lease", "lease", "lease", "session", ...allBackends],
+  // Two other options cancel a hand-off.
+  shares: { handoff: [0, 1, 1] },
+  calls: ["wait", "wait", "wait", "wait", "try", "set", "permit"],
+  steps: ["work", "extend", "downgrade", "reenter"],
+});
+
+/** A claim passes to a waiter that has other options, or after its holder has changed it. */
+export const changedHandoffs: Scenario = combine({
+  backends: ["lease"],
+  shares: { handoff: [1], shared: [0, 0.2], autoRenew: [0], ttl: [0, 0.4], backendTimeout: [0], signal: [0] },
+  calls: ["wait"],
+  steps: ["work", "work", "extend", "downgrade"],
+});
+
+/** Nested calls rely on a lock while its holder downgrades or releases it. */
+export const nestedCalls: Scenario = combine({
+  backends: ["lease", "session"],
+  shares: { shared: [0, 0.2], signal: [0] },
+  calls: ["wait"],
+  steps: ["reenter", "downgrade"],
+});
+
+/** The reason is an error that the workers expect anyway. */
+function abortAfter(ms: number): AbortSignal {
+  const controller = new AbortController();
+  setTimeout(() => controller.abort(new LockTimeoutError("any key", ms)), ms);
+  return controller.signal;
+}
 
 /**
  * Workers combine options, ways to acquire and calls on the lock at random. Each client uses an option never, sometimes
  * or nearly always, because calls with equal options share claims, and so reach states that different ones do not.
  */
-export const combinations: Scenario = async (simulation) => {
-  const { random, monitor } = simulation;
-  // A single server supports the most calls.
-  const backend = startBackend(
-    simulation,
-    random.pick(["lease", "lease", "lease", "session", ...allBackends] as const),
-  );
+function combine(mix: Mix): Scenario {
+  return (simulation) => runMix(simulation, mix);
+}
 
-  async function runSection(client: Client, own: Random, lock: Lock): Promise<void> {
-    const leave = monitor.enter({ holder: client, lock, owner: client.name, limit: 1 });
-    for (let left = own.pick([1, 1, 3]); left > 0; left--) {
-      const step = takeStep(client, own, lock, own.pick(["work", "extend", "downgrade", "reenter"] as const));
-      if (own.chance(0.5)) await step;
-      await sleep(own.next() ** 4 * ttl);
-    }
-    leave();
-  }
+async function runMix(simulation: Simulation, mix: Mix): Promise<void> {
+  const backend = startBackend(simulation, simulation.random.pick(mix.backends));
 
-  function call(client: Client, own: Random, options: AcquireOptions): Promise<unknown> {
+  async function call(client: Client, own: Random, options: AcquireOptions): Promise<unknown> {
     const { locks } = client;
-    const task = (lock: Lock): Promise<void> => runSection(client, own, lock);
+    const task = (lock: Lock, used = options): Promise<void> =>
+      new RandomSection(simulation, client, own, lock, used).run(mix.steps);
     const waiting = { ...options, waitTimeout: own.pick([100, 3_000, 3_000]) };
-    const kind = own.pick(["wait", "wait", "wait", "wait", "try", "set"] as const);
+    const kind = own.pick(mix.calls);
     if (kind === "try") return locks.tryWithLock(own.pick(keys), options, task);
-    if (kind === "set") return withLocks(locks, keys, waiting, (set) => Promise.all(set.locks.map(task)));
-    return locks.withLock(own.pick(keys), waiting, task);
+    if (kind === "set")
+      return withLocks(locks, keys, waiting, (set) => Promise.all(set.locks.map((lock) => task(lock))));
+    if (kind === "wait" || !locks.guarantees.modes.includes("semaphore")) {
+      return locks.withLock(own.pick(keys), waiting, task);
+    }
+    const permit = { ...waiting, limit: 2, mode: "exclusive", handoff: undefined } as const;
+    return locks.withLock("permits", permit, (lock) => task(lock, permit));
   }
 
   async function work(client: Client, own: Random, shares: readonly number[]): Promise<void> {
     while (simulation.now < workMs) {
-      const chosen = variations.filter((_, index) => own.chance(shares[index] ?? 0));
+      const chosen = Object.values(variations).filter((_, index) => own.chance(shares[index] ?? 0));
       const options: AcquireOptions = Object.assign({}, ...chosen.map((vary) => vary(own)));
       await call(client, own, options).catch(ignore("LOCK_TIMEOUT", "LOCK_BACKEND", "LOCK_LOST", "LOCK_CLOSED"));
       await sleep(own.next() * 50);
@@ -78,24 +117,11 @@ export const combinations: Scenario = async (simulation) => {
   await Promise.all([
     injectFaults(simulation, { from: 0, until: workMs, scaleMs: ttl }),
     simulation.runClients(backend, 2, { ttl, backendTimeout: 3_000 }, async (client) => {
-      // The first variation needs a larger share, because two others cancel it.
-      const shares = variations.map((_, index) => client.random.pick(index === 0 ? [0, 1, 1] : [0, 0, 0, 0.2, 0.9]));
+      const names = Object.keys(variations) as (keyof typeof variations)[];
+      const shares = names.map((name) => client.random.pick(mix.shares[name] ?? usualShares));
       const workers = Array.from({ length: 4 }, () => work(client, new Random(client.random.fork()), shares));
       if (client.random.chance(0.25)) workers.push(redeploy(client));
       await Promise.all(workers);
     }),
   ]);
-};
-
-async function takeStep({ locks }: Client, random: Random, lock: Lock, step: Step): Promise<void> {
-  if (step === "extend") {
-    await lock.extend(random.pick([300, ttl, 3_000])).catch(ignore("LOCK_LOST", "LOCK_BACKEND"));
-  } else if (step === "downgrade") {
-    // Quorums, migrations and re-entered holds refuse it.
-    await lock.downgrade().catch(ignore("LOCK_LOST", "LOCK_BACKEND", "LOCK_CONFIG"));
-  } else if (step === "reenter") {
-    const options = { reentrant: true, mode: lock.mode, waitTimeout: ttl };
-    const inner = locks.withLock(lock.key, options, () => sleep(random.next() * 100));
-    await inner.catch(ignore("LOCK_LOST", "LOCK_BACKEND", "LOCK_TIMEOUT", "LOCK_REENTRY", "LOCK_CLOSED"));
-  }
 }

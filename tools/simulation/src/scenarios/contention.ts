@@ -55,6 +55,7 @@ function contention(workload: Workload): Scenario {
         const lock = await acquire(simulation, client, own, { ...options, owner });
         if (lock !== undefined) {
           const leave = simulation.monitor.enter({ holder: client, lock, owner, limit: options.limit ?? 1 });
+          if (lock.certainFor() === 0) simulation.fail("certainty", `${owner} gets a lock that has expired`, lock.key);
           for (let left = own.pick([1, 1, 2, 4]); left > 0; left--) {
             void takeStep(lock, own.pick(steps), own);
             await sleep(own.next() ** 2 * maxStepMs);

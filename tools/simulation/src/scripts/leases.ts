@@ -100,6 +100,16 @@ const losses = scripted(leaseBackends, async (script, holder, waiter) => {
   await sleep(30_000);
 });
 
+/** The server ends a session before its timeout, as it does when an operator closes it. */
+const endedSessions = scripted(["session"], async (script, holder) => {
+  const lock = await script.acquire(holder, key);
+  await sleep(script.random.next() * defaultTtl);
+  for (const server of script.backend.servers) {
+    for (const session of server.claimants.flatMap((claimant) => claimant.session ?? [])) server.expire(session);
+  }
+  await script.expectAfter("the next heartbeat finds an ended session", script.aborted(lock.signal), 0, defaultTtl / 3);
+});
+
 const cooldowns = scripted(["lease"], async (script, holder) => {
   const [shortMs, longMs] = script.durations();
   await script.call(holder, (locks) =>
@@ -131,5 +141,6 @@ export const leaseScripts: Readonly<Record<string, Scenario>> = {
   leaseLengths,
   holdLimits,
   losses,
+  endedSessions,
   cooldowns,
 };

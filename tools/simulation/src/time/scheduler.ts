@@ -112,6 +112,11 @@ export class Machine {
     return this.#hasCrashed;
   }
 
+  /** Converts a duration on this machine's clock to true time. */
+  toTrueMs(ms: number): number {
+    return ms / this.#error.rate;
+  }
+
   /** Runs the callback on this machine after `ms` of its own time, or at the end of a pause. */
   after(ms: number, callback: () => void): Timer {
     let isCancelled = false;
@@ -124,7 +129,7 @@ export class Machine {
         this.#backlog.push(fire);
       }
     };
-    const unschedule = this.#scheduler.schedule(ms / this.#error.rate, fire);
+    const unschedule = this.#scheduler.schedule(this.toTrueMs(ms), fire);
     return {
       cancel() {
         isCancelled = true;

@@ -4,8 +4,9 @@ import type { Server } from "../backends/server.js";
 import type { Machine } from "../time/scheduler.js";
 import type { Trace } from "../time/trace.js";
 
-/** The part of a `Lock` that the monitor reads. A leader's term has it too. */
-export type WatchedLock = Pick<Lock, "key" | "mode" | "fencingToken" | "signal" | "throwIfLost">;
+/** The part of a `Lock` that the monitor reads. A leader's term has it too, except for `certainFor`. */
+export type WatchedLock = Pick<Lock, "key" | "mode" | "fencingToken" | "signal" | "throwIfLost"> &
+  Partial<Pick<Lock, "certainFor">>;
 
 /** A client, and the servers on which its locks rest. */
 export interface Holder {
@@ -21,6 +22,8 @@ export interface Section {
   readonly lock: WatchedLock;
   readonly owner: string;
   readonly limit: number;
+  /** True if the call may have re-entered another section, whose hold and token it then shares. */
+  readonly isNested?: boolean;
 }
 
 /** Ends the run. `check` names the kind of violation. */
@@ -82,15 +85,20 @@ export class Monitor {
     const isKnownAsLost = holder.machine.isResuming && !isCertain(lock);
     if (!isKnownAsLost && this.#reliesOnLock(section)) {
       this.#checkBacking(section);
-      this.#checkExclusion(section);
-      this.#checkToken(section);
+      if (!section.isNested) {
+        this.#checkExclusion(section);
+        this.#checkToken(section);
+      }
+      this.#checkPromisedTime(section);
     }
     this.#sections.add(section);
     lock.signal.addEventListener("abort", () => {
       if (this.#sections.has(section)) this.#trace.add(`${owner} is told: ${lock.signal.reason}`, lock.key);
     });
     return () => {
-      if (this.#sections.delete(section)) this.#trace.add(`${owner} leaves`, lock.key);
+      if (!this.#sections.delete(section)) return;
+      if (this.#reliesOnLock(section)) this.#checkPromisedTime(section);
+      this.#trace.add(`${owner} leaves`, lock.key);
     };
   }
 
@@ -141,8 +149,20 @@ export class Monitor {
     this.#fail("certainty", `the backend does not give ${owner} its lock, and its signal has not aborted`, lock.key);
   }
 
+  /** Finds a lease that the client overestimates, even if no outage lets it expire. Runs on the client's machine. */
+  #checkPromisedTime(section: Section): void {
+    const { holder, lock, owner } = section;
+    const promisedMs = holder.machine.toTrueMs(lock.certainFor?.() ?? 0);
+    const leaseMs = remainingLeaseMs(section);
+    if (promisedMs <= leaseMs) return;
+    const times = `${promisedMs.toFixed(0)} ms, but its lease ends in ${leaseMs.toFixed(0)} ms`;
+    this.#fail("certainty", `${owner} is certain for ${times}`, lock.key);
+  }
+
   #checkExclusion({ lock, owner, limit }: Section): void {
-    const others = [...this.#sections].filter((other) => other.lock.key === lock.key && this.#reliesOnLock(other));
+    const others = [...this.#sections].filter(
+      (other) => other.lock.key === lock.key && !other.isNested && this.#reliesOnLock(other),
+    );
     const fits = lock.mode === "shared" ? others.every((one) => one.lock.mode === "shared") : others.length < limit;
     if (!fits) this.#fail("exclusion", `${owner} enters beside ${others.map((one) => one.owner).join()}`, lock.key);
   }
@@ -168,6 +188,16 @@ function isBacked({ holder, lock, owner }: Section): boolean {
   const givesLock = (server: Server): boolean =>
     holdsOfOwner(server, lock.key, owner).some(({ mode }) => mode === "exclusive" || lock.mode === "shared");
   return holder.servers.filter(givesLock).length >= holder.needed;
+}
+
+/** Returns the true time for which enough servers keep the lock without a renewal. A session sets no limit. */
+function remainingLeaseMs({ holder, lock, owner }: Section): number {
+  const perServer = holder.servers.map((server) => {
+    const { machine } = server;
+    const expiries = holdsOfOwner(server, lock.key, owner).map(({ expiresAt = Infinity }) => expiresAt);
+    return machine.toTrueMs(Math.max(machine.now, ...expiries) - machine.now);
+  });
+  return perServer.toSorted((one, other) => other - one)[holder.needed - 1] ?? 0;
 }
 
 /** Reads the clock, so it has to run on the machine of the holder. */
