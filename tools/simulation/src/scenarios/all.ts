@@ -1,4 +1,5 @@
 import { electionScripts } from "../scripts/election.js";
+import { handoffScripts } from "../scripts/handoffs.js";
 import { idScripts } from "../scripts/ids.js";
 import { jobScripts } from "../scripts/jobs.js";
 import { leaseScripts } from "../scripts/leases.js";
@@ -48,6 +49,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   reruns,
   ...leaseScripts,
   ...waitingScripts,
+  ...handoffScripts,
   ...sectionScripts,
   ...setScripts,
   ...ticketScripts,

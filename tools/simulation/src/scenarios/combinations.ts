@@ -10,7 +10,6 @@ import type { Client, Simulation } from "../world/simulation.js";
 
 const ttl = 1_000;
 const workMs = 4_000;
-const keys = ["a", "b"];
 
 /** Each returns options to add. Where two conflict, the later one replaces the earlier. */
 const variations = {
@@ -27,6 +26,7 @@ const variations = {
 /** What the workers choose from. A few features meet much more often if the others are left out. */
 interface Mix {
   readonly backends: readonly BackendKind[];
+  readonly keys: readonly string[];
   /** The probabilities with which a client may use each option, where they differ from `usualShares`. */
   readonly shares: Partial<Record<keyof typeof variations, readonly number[]>>;
   readonly calls: readonly ("wait" | "try" | "set" | "permit")[];
@@ -39,6 +39,7 @@ const usualShares = [0, 0, 0, 0.2, 0.9];
 export const combinations: Scenario = combine({
   // A single server supports the most calls.
   backends: ["lease", "lease", "lease", "session", ...allBackends],
+  keys: ["a", "b"],
   // Two other options cancel a hand-off.
   shares: { handoff: [0, 1, 1] },
   calls: ["wait", "wait", "wait", "wait", "try", "set", "permit"],
@@ -48,7 +49,8 @@ export const combinations: Scenario = combine({
 /** A claim passes to a waiter that has other options, or after its holder has changed it. */
 export const changedHandoffs: Scenario = combine({
   backends: ["lease"],
-  shares: { handoff: [1], shared: [0, 0.2], autoRenew: [0], ttl: [0, 0.4], backendTimeout: [0], signal: [0] },
+  keys: ["a"],
+  shares: { handoff: [1], shared: [0, 0.2], autoRenew: [0], ttl: [0, 0.2, 0.5], backendTimeout: [0], signal: [0] },
   calls: ["wait"],
   steps: ["work", "work", "extend", "downgrade"],
 });
@@ -56,6 +58,7 @@ export const changedHandoffs: Scenario = combine({
 /** Nested calls rely on a lock while its holder downgrades or releases it. */
 export const nestedCalls: Scenario = combine({
   backends: ["lease", "session"],
+  keys: ["a", "b"],
   shares: { shared: [0, 0.2], signal: [0] },
   calls: ["wait"],
   steps: ["reenter", "downgrade"],
@@ -81,6 +84,7 @@ async function runMix(simulation: Simulation, mix: Mix): Promise<void> {
 
   async function call(client: Client, own: Random, options: AcquireOptions): Promise<unknown> {
     const { locks } = client;
+    const { keys } = mix;
     const task = (lock: Lock, used = options): Promise<void> =>
       new RandomSection(simulation, client, own, lock, used).run(mix.steps);
     const waiting = { ...options, waitTimeout: own.pick([100, 3_000, 3_000]) };
