@@ -31,9 +31,9 @@ if (values.step === undefined) {
   printRow(columns);
   printRow(columns.map(() => "---"));
   for (const name of names) {
-    const row = await measureBackend(name);
-    printRow(row);
-    if (values.write && row.length === columns.length) store(columns, row);
+    const { cells, version } = await measureBackend(name);
+    printRow(cells);
+    if (values.write) store(columns, cells, version);
   }
   // The steps run this file too, and the chart library would count towards their memory.
   if (values.write) (await import("./report/page.js")).writePage();
@@ -47,19 +47,19 @@ function columnsOf(step: string): readonly string[] {
   return [step, `${step} failures`, `${step} MB`];
 }
 
-/** Replaces the stored row of a backend, and records how it was measured. */
-function store(columns: readonly string[], row: readonly string[]): void {
+/** Replaces the stored row of a backend, even with that of a failed run, and records how it was measured. */
+function store(columns: readonly string[], row: readonly string[], version: string | undefined): void {
   const [backend = ""] = row;
   const rows = [row, ...readRows("overload")];
   writeTable("overload", [columns, ...backends.flatMap((name) => rows.filter(([each]) => each === name).slice(0, 1))]);
-  writeResult("overload", describeRun("overload", [backend], undefined), []);
+  writeResult("overload", describeRun("overload", [backend], version), []);
 }
 
 function printRow(cells: readonly string[]): void {
   console.log(`| ${cells.join(" | ")} |`);
 }
 
-async function measureBackend(name: string): Promise<readonly string[]> {
+async function measureBackend(name: string): Promise<{ cells: readonly string[]; version: string | undefined }> {
   const comparison = comparisons.find((each) => each.name === name);
   if (comparison === undefined || !backends.includes(name)) throw new Error(`--only takes ${backends.join(", ")}.`);
   const server = await startServer(comparison.server);
@@ -71,6 +71,7 @@ async function measureBackend(name: string): Promise<readonly string[]> {
     return result;
   };
   const cells = [name];
+  const version = await server.version?.();
   try {
     const { rate: capacity } = await run("capacity", 0);
     const share = ({ rate }: StepResult): string => (rate / capacity).toFixed(2);
@@ -85,10 +86,10 @@ async function measureBackend(name: string): Promise<readonly string[]> {
       const surge = await run("surge", capacity);
       cells.push(share(surge), recovery(surge), recovery(await run("freeze", capacity)));
     }
-    return [...cells, hasLostLock ? "LOST" : "kept"];
+    return { cells: [...cells, hasLostLock ? "LOST" : "kept"], version };
   } catch (error) {
     process.exitCode = 1;
-    return [name, String(error)];
+    return { cells: [...cells, String(error)], version };
   } finally {
     await server.stop();
   }

@@ -1,4 +1,4 @@
-import { createLocks } from "@dlock/core";
+import { createLocks, type ForceReleaseResult } from "@dlock/core";
 import { until } from "@dlock/testbed/kit";
 import { describe, expect, test } from "vitest";
 import { openProvider } from "../helpers/fresh-database.js";
@@ -9,27 +9,36 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("with for-updat
   const openLocks = (table: string) =>
     createLocks(openProvider(database.url, { strategy: "for-update", table }), { ttl: 3_000 });
 
-  test("a waiting writer hides no reader from inspect or from a forced release", async () => {
+  test.each([
+    ["older", "newer"],
+    ["newer", "older"],
+  ] as const)("while a writer waits, inspect lists both readers, and the %s can be forced", async (forced, other) => {
     const table = newTable();
     await using locks = await openLocks(table);
     await using operator = await openLocks(table);
-    const first = await locks.acquire("k", { mode: "shared", owner: "first" });
-    const second = await locks.acquire("k", { mode: "shared", owner: "second" });
+    const readers = {
+      older: await locks.acquire("k", { mode: "shared", owner: "older" }),
+      newer: await locks.acquire("k", { mode: "shared", owner: "newer" }),
+    };
     const writing = locks.acquire("k");
-    const isWaitingWriter = (statement = ""): boolean => statement.includes(table) && statement.endsWith("FOR UPDATE");
-    await until(async () => (await database.sessions()).some(({ statement }) => isWaitingWriter(statement)));
+    // MySQL shows only running statements, and does not refresh `waits` while it is polled.
+    const isWaitingWriter = ({ statement, waits }: { statement: string; waits: boolean }) =>
+      statement.includes(`${table}_rows`) && (server.postgres ? waits : statement.endsWith("FOR UPDATE"));
+    await until(async () => (await database.sessions()).some(isWaitingWriter));
+    const listed = async () => (await operator.inspect("k")).holders.map(({ owner, mode }) => `${owner} ${mode}`);
+    expect((await listed()).toSorted()).toEqual(["newer shared", "older shared"]);
 
-    const { holders } = await operator.inspect("k");
-    expect(holders.map(({ owner, mode }) => `${owner} ${mode}`).toSorted()).toEqual(["first shared", "second shared"]);
-    first.signal.addEventListener("abort", () => void first.release());
-    const result = await operator.forceRelease("k", { fencingToken: first.fencingToken });
-    expect(result.ended).toMatchObject([{ owner: "first" }]);
-    expect([first.signal.aborted, second.signal.aborted]).toEqual([true, false]);
-    await second.release();
+    const { signal, fencingToken } = readers[forced];
+    signal.addEventListener("abort", () => void readers[forced].release());
+    const result = await operator.forceRelease("k", { fencingToken, grace: 10_000 });
+    expect(result.ended).toMatchObject([{ owner: forced }]);
+    expect([signal.aborted, readers[other].signal.aborted]).toEqual([true, false]);
+    expect(await listed()).toEqual([`${other} shared`]);
+    await readers[other].release();
     await (await writing).release();
   });
 
-  test("a reader that is still deleting its row hides no writer from a forced release", async () => {
+  test.each(["token", "any"])("a reader that is deleting its row hides no writer from a release by %s", async (by) => {
     const table = newTable();
     await using locks = await openLocks(table);
     await using operator = await openLocks(table);
@@ -39,11 +48,14 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("with for-updat
     const backend = server.postgres ? { backend: 0 } : {};
     await knex(`${table}_readers`).insert({ key: "k", claim: "gone", owner: "reader", token: 1, ...backend });
 
+    let forcing: Promise<ForceReleaseResult> | undefined;
     await knex.transaction(async (trx) => {
       await trx(`${table}_readers`).where({ key: "k", claim: "gone" }).delete();
-      const result = await operator.forceRelease("k", { fencingToken: writer.fencingToken });
-      expect(result.ended).toMatchObject([{ owner: "writer" }]);
+      expect((await operator.inspect("k")).holders).toMatchObject([{ owner: "writer" }]);
+      const selector = by === "any" ? ({ any: true } as const) : { fencingToken: writer.fencingToken };
+      forcing = operator.forceRelease("k", selector);
+      await until(() => writer.signal.aborted);
     });
-    expect(writer.signal.aborted).toBe(true);
+    expect((await forcing)?.ended).toContainEqual(expect.objectContaining({ owner: "writer" }));
   });
 });

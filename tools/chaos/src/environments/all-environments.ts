@@ -94,7 +94,7 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   "mariadb-pool": databaseEnvironment("mariadb", "version", { usesApplicationPool: true }),
 };
 
-/** The setups in which `--nemesis each` injects a surge: one for each server, strategy and way to connect. */
+/** The setups in which `--nemesis each` injects a surge. Each needs the whole machine for up to a minute. */
 export const surgeSetups: readonly string[] = [
   "redis",
   "redis-quorum",

@@ -90,8 +90,9 @@ async function runMix(simulation: Simulation, mix: Mix): Promise<void> {
     const waiting = { ...options, waitTimeout: own.pick([100, 3_000, 3_000]) };
     const kind = own.pick(mix.calls);
     if (kind === "try") return locks.tryWithLock(own.pick(keys), options, task);
-    if (kind === "set")
+    if (kind === "set") {
       return withLocks(locks, keys, waiting, (set) => Promise.all(set.locks.map((lock) => task(lock))));
+    }
     if (kind === "wait" || !locks.guarantees.modes.includes("semaphore")) {
       return locks.withLock(own.pick(keys), waiting, task);
     }

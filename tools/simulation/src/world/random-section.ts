@@ -16,8 +16,9 @@ export class RandomSection {
   readonly #random: Random;
   readonly #lock: Lock;
   readonly #limit: number;
-  /** The mode that the task may rely on. The lock's own `mode` would hide a defect that changes it. */
-  #mode: LockMode;
+  readonly #requestedMode: LockMode;
+  /** Until then, the lock's own `mode` would hide a defect that changes it. */
+  #hasCalledDowngrade = false;
   /** The locks of the nested writers whose tasks are running. */
   readonly #nestedWriters = new Set<Lock>();
 
@@ -27,11 +28,12 @@ export class RandomSection {
     this.#random = random;
     this.#lock = lock;
     this.#limit = options.limit ?? 1;
-    this.#mode = options.mode ?? "exclusive";
+    this.#requestedMode = options.mode ?? "exclusive";
   }
 
   async run(steps: readonly Step[]): Promise<void> {
-    const leave = this.#enter(this.#lock, () => this.#mode, false);
+    const modeOf = (): LockMode => (this.#hasCalledDowngrade ? this.#lock.mode : this.#requestedMode);
+    const leave = this.#enter(this.#lock, modeOf, false);
     for (let left = this.#random.pick([1, 1, 3]); left > 0; left--) {
       const step = this.#takeStep(this.#random.pick(steps));
       if (this.#random.chance(0.5)) await step;
@@ -48,7 +50,7 @@ export class RandomSection {
     if (step === "extend") {
       await this.#lock.extend(this.#random.pick([300, scaleMs, 3_000])).catch(ignore("LOCK_LOST", "LOCK_BACKEND"));
     } else if (step === "downgrade") {
-      this.#mode = "shared";
+      this.#hasCalledDowngrade = true;
       // Semaphores, quorums, migrations and re-entered holds refuse it.
       await this.#lock.downgrade().catch(ignore("LOCK_LOST", "LOCK_BACKEND", "LOCK_CONFIG"));
     } else if (step === "reenter") {

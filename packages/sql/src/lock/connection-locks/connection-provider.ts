@@ -1,4 +1,4 @@
-import { type FencingToken, type Guarantees, type LockProvider, type LockStatus } from "@dlock/core";
+import { type FencingToken, type Guarantees, type HolderStatus, type LockProvider, type LockStatus } from "@dlock/core";
 import {
   checkKey,
   checkRequest,
@@ -115,20 +115,15 @@ export class ConnectionProvider implements SqlProvider {
     await waitUnlessAborted(this.#connector.close(options?.signal), options?.signal);
   }
 
-  async #inspect(key: string, { knownTokens = [] }: InspectOptions = {}): Promise<LockStatus> {
+  async #inspect(key: string, { knownTokens }: InspectOptions = {}): Promise<LockStatus> {
     const { primitive, tokens } = this.#context;
     const bindings = bindingsOf({ id: primitive.idOf(checkKey(key)), key, claim: "", owner: "" });
     const { rows } = await tokens.query(primitive.heldQuery, bindings, defaultDeadline());
-    const writer = rows.length > 0 ? await tokens.lastTokenOwner(key) : undefined;
+    const last = rows.length > 0 ? await tokens.lastTokenOwner(key) : undefined;
     // There may be readers all the same: the writer may have downgraded since, and on MySQL a writer that waits behind
     // readers looks like a holder.
     const readers = await primitive.listReaders(key, defaultDeadline());
-    if (writer === undefined) return { key, holders: readers, waiters: [] };
-    if (readers.length === 0) return { key, holders: [writer], waiters: [] };
-    // A reader is listed while it deletes its row, when a writer may have the lock. A forced release must not miss that.
-    const mayBeTarget =
-      knownTokens.length > 0 && readers.every((reader) => reader.fencingToken !== writer.fencingToken);
-    return { key, holders: mayBeTarget ? [...readers, { ...writer, tokenMayDiffer: true }] : readers, waiters: [] };
+    return { key, holders: holdersAmong(last, readers, knownTokens !== undefined), waiters: [] };
   }
 
   /** Rounds the ttl up to whole seconds on servers whose idle timeout has no finer resolution. */
@@ -142,4 +137,20 @@ export class ConnectionProvider implements SqlProvider {
     }
     return roundedMs;
   }
+}
+
+/** Decides who holds a lock. `last` is the owner of the last token, if the lock seems to be held exclusively. */
+function holdersAmong(
+  last: HolderStatus | undefined,
+  readers: readonly HolderStatus[],
+  isForcedRelease: boolean,
+): readonly HolderStatus[] {
+  if (last === undefined) return readers;
+  const writer = { ...last, mode: "exclusive" } as const;
+  if (readers.length === 0) return [writer];
+  const isReader = last.mode === "shared" || readers.some(({ fencingToken }) => fencingToken === last.fencingToken);
+  if (isReader) return readers;
+  // A former reader is listed while its row is being deleted. But `last` may also be a reader of an earlier release,
+  // which does not record the mode. A forced release must miss neither.
+  return isForcedRelease ? [...readers, { ...writer, tokenMayDiffer: true }] : [writer];
 }

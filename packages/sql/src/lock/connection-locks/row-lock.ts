@@ -6,7 +6,7 @@ import { type Sweep, SweepWait } from "../leases/sweep.js";
 import type { LockPrimitive, LockStep, AcquiredLock } from "./lock-primitive.js";
 import type { ReaderTable } from "./reader-table.js";
 import { sweepLockRows } from "./row-sweep.js";
-import type { TokenTable } from "./token-table.js";
+import { readerPrefix, type TokenTable } from "./token-table.js";
 
 /**
  * A row lock held by an open transaction. A transaction cannot weaken a row lock, so there is no downgrade.
@@ -79,7 +79,8 @@ export class RowLock implements LockPrimitive {
    */
   async nextToken(step: LockStep): Promise<FencingToken> {
     const { session, target, deadline } = step;
-    const token = await this.#tokens.nextToken(target, deadline);
+    const claim = target.mode === "shared" ? readerPrefix + target.claim : target.claim;
+    const token = await this.#tokens.nextToken({ ...target, claim }, deadline);
     if (target.mode === "exclusive") {
       await session.run("SELECT 1", [], deadline);
     } else {

@@ -14,6 +14,9 @@ import type { LockStep, LockTarget } from "./lock-primitive.js";
 /** The pool for statements outside the lock sessions can be small, because they are few and short. */
 const connections = 2;
 
+/** Begins the `claim` of a token that was issued to a reader. This is a stored format: see LAYOUT.md. */
+export const readerPrefix = "reader/";
+
 type TokenRequest = Pick<LockTarget, "key" | "claim" | "owner">;
 
 /** Uses the lease table only as a counter of fencing tokens, for the strategies whose locks are not stored in it. */
@@ -142,7 +145,8 @@ export class TokenTable {
     const [row] = (await this.query(this.statements.last, { key: storedKey(key) }, defaultDeadline())).rows;
     if (row === undefined) return undefined;
     const fencingToken = this.leases.tokenIn(row["token"], key);
-    return { owner: String(row["owner"]), mode: "exclusive", fencingToken, since: tokenTime(fencingToken) };
+    const mode = textOf(row["claim"]).startsWith(readerPrefix) ? "shared" : "exclusive";
+    return { owner: String(row["owner"]), mode, fencingToken, since: tokenTime(fencingToken) };
   }
 
   #next(run: RunStatement, { key, claim, owner }: TokenRequest, deadline: number): Promise<FencingToken> {
