@@ -48,6 +48,20 @@ export async function probeKeys(environment: Environment, keys: Keys): Promise<r
 }
 
 /**
+ * Frees the job's lock and its mark, as an operator would after correcting the server's clock. A run that finished
+ * while the clock was ahead keeps both for that much longer.
+ */
+export async function releaseFinishedJob(environment: Environment, { job }: Keys): Promise<void> {
+  const { locks, close } = await openLocks(environment.directEntry);
+  try {
+    if (locks.guarantees.alive !== "lease") return;
+    for (const key of [job, `${job}#dlock:finished`]) await locks.forceRelease(key, { any: true, grace: 0 });
+  } finally {
+    await close();
+  }
+}
+
+/**
  * Waits for the backend to become empty after all workers have exited. Resolves with a violation for each item that
  * remains.
  */
