@@ -3,6 +3,7 @@ import { asLockError } from "../errors/classify.js";
 import { LockBackendError, type LockLostError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
+import { settledWithin } from "../time/delay.js";
 import { defaultBackendTimeout, withDeadline } from "../time/with-deadline.js";
 import { onAbort } from "../time/on-abort.js";
 import { type HoldStart, HoldValidity } from "./hold-validity.js";
@@ -80,14 +81,18 @@ export class KeepAlive extends HoldValidity {
   }
 
   /**
-   * Runs an operation on the claim, such as a downgrade, between two renewals. Rejects with `LockLostError` if the lock
-   * is lost before or after it.
+   * Runs an operation on the claim, such as a downgrade, between two renewals. A slow one holds up the next renewal for
+   * only a tenth of the ttl. Rejects with `LockLostError` if the lock is lost before or after it.
    */
   change(step: () => Promise<void>): Promise<void> {
     const createTimeoutError = () => this.#timeoutError("a change");
-    return this.#runWhileHeld((deadline) =>
+    const turn = this.#queueTail;
+    const done = this.#runWhileHeld((deadline) =>
       withDeadline(() => this.#track(step()), deadline, createTimeoutError, { background: false }),
     );
+    // On a slow link, a renewal that waited for this reply as well would come too late.
+    this.#queueTail = turn.then(() => settledWithin(this.ttl / 10, [done]));
+    return done;
   }
 
   /**
