@@ -50,7 +50,7 @@ dlock is tested under failures on real servers. Worker processes compete for loc
 ## Results
 
 - **${total((cell) => cell.sections)} critical sections** ran under **${total((cell) => cell.effective)} faults** that took effect, in ${summaries.length} cells. A cell tests one kind of fault, or a mix of all kinds, on one [setup](../tools/chaos/README.md#setups). A setup is a server with a particular strategy, deployment or mix of dlock versions.
-- **The checkers found ${total(unannounced)} violations that the guarantees forbid.**
+- **The checkers found ${total(unannounced)} violations that the guarantees forbid.**${failedCellsNote(summaries)}
 - They found ${total((cell) => cell.announced)} violations that the guarantees allow. In these cases, the backend forgot a lock or expired it early, fencing tokens went backwards after both data loss and a clock jump, or the server noticed a closed connection milliseconds before the holder did.
 - A resource that checks fencing tokens accepted **${total((cell) => cell.violations["stale"] ?? 0)} stale writes** from former holders, and rejected ${total((cell) => cell.refused)}. A resource without that check accepted ${total((cell) => cell.unfenced)}.
 - As a control, the checkers caught ${controls.filter(({ caughtBy }) => caughtBy.length > 0).length} of ${controls.length} deliberately broken providers.
@@ -80,6 +80,16 @@ function missingSetupsNote(missing: readonly string[]): string {
   const shortRunNote =
     inShortRun.length === 0 ? "" : ` Of those, the short fault-injection run in CI covers ${formatNames(inShortRun)}.`;
   return `\n**The figures do not include these setups:** ${formatNames(missing)}.${shortRunNote}\n`;
+}
+
+/** Returns a sentence that names the checkers and the cells of the forbidden violations. */
+function failedCellsNote(summaries: readonly CellSummary[]): string {
+  const failures = summaries.flatMap(({ backend, fault, violations, announcedBy }) =>
+    Object.entries(violations)
+      .filter(([checker, count]) => count > (announcedBy[checker] ?? 0))
+      .map(([checker]) => `\`${checker}\` in \`${backend}\` × \`${fault}\``),
+  );
+  return failures.length === 0 ? "" : ` They are ${failures.join(", and ")}.`;
 }
 
 function serverOf({ backend }: CellSummary): string {
