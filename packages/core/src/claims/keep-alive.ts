@@ -81,8 +81,8 @@ export class KeepAlive extends HoldValidity {
   }
 
   /**
-   * Runs an operation on the claim, such as a downgrade, between two renewals. A slow one holds up the next renewal for
-   * only a tenth of the ttl. Rejects with `LockLostError` if the lock is lost before or after it.
+   * Runs an operation on the claim, such as a downgrade, after the earlier requests. It holds up later ones for at most
+   * a tenth of the ttl. Rejects with `LockLostError` if the lock is lost before or after it.
    */
   change(step: () => Promise<void>): Promise<void> {
     const createTimeoutError = () => this.#timeoutError("a change");
@@ -191,7 +191,10 @@ export class KeepAlive extends HoldValidity {
     }
   }
 
-  /** Serializes requests: each starts when the previous one has settled or timed out. `call` receives its deadline. */
+  /**
+   * Serializes requests: each starts when the previous one has settled or timed out, or sooner after a slow `change`.
+   * `call` receives its deadline.
+   */
   #enqueue(call: (deadline: number) => Promise<void>): Promise<void> {
     // Time out after a third of the ttl, to leave time for retries before the lease expires.
     const timeoutMs = () => Math.min(this.#backendTimeoutMs, Math.max(this.ttl / 3, 5));

@@ -24,6 +24,9 @@ const probeTimeoutMs = 5_000;
  * 2. It takes an idle connection, if there is one.
  * 3. Otherwise it opens a connection, if the pool has room.
  * 4. Otherwise it waits in a queue, in which renewals go first.
+ *
+ * While calls are queued, a new call other than a renewal starts with step 4. Otherwise a steady stream of new calls
+ * could make a queued one wait until its deadline.
  */
 export class ConnectionPool {
   readonly #serverLabel: string;
@@ -32,6 +35,8 @@ export class ConnectionPool {
   readonly #opener: ConnectionOpener;
   readonly #busy: BusyConnections;
   readonly #idle = new IdleConnections();
+  /** The calls that wait in a full pool, including those that have been woken but have not run yet. */
+  #queuedCount = 0;
 
   constructor(connector: Connector, size: number, onWarmUpFailed: (error: unknown) => void = () => {}) {
     this.#serverLabel = connector.source.label;
@@ -58,6 +63,7 @@ export class ConnectionPool {
   /** Resolves with a connection that the caller must release. Rejects with a dlock error that has `noEffect`. */
   async acquire(limits: CallLimits): Promise<OpenConnection> {
     const request = new ConnectionRequest(limits);
+    if (this.#queuedCount > 0 && !request.isRenewal) await this.#yieldToQueuedCalls(request);
     for (;;) {
       if (limits.signal?.aborted) throw noConnectionError("the call was aborted");
       if (this.#idle.needsProbe) {
@@ -83,11 +89,7 @@ export class ConnectionPool {
         if (this.#mayTakeConnection(request)) return this.#checkOut(opened, limits);
         this.release(opened);
       } else {
-        if (request.isOutOfTime) {
-          throw noConnectionError(`all ${this.#size} connections stayed in use until the deadline`);
-        }
-        await this.#queue.wait(request.fullPoolWaitOptions());
-        request.restartStep();
+        await this.#waitForTurn(request);
       }
     }
   }
@@ -109,7 +111,7 @@ export class ConnectionPool {
       void this.#opener.warmUp(opened);
       this.#idle.add({ opened, idleSince: idleSince ?? now, usedAt });
     }
-    // Wake only a call that can use the connection. Any other call would lose its position in the queue.
+    // Wake only a call that can use the connection.
     this.#queue.wakeNext({ onlyUrgent: this.#isOnlyReserveLeft });
   }
 
@@ -142,6 +144,25 @@ export class ConnectionPool {
     if (this.#isAtServerLimit && !mayIgnoreBackoff) return false;
     const maxConnections = mayUseReserve ? this.#sizeWithReserve : this.#size;
     return this.#responsiveCount + openingCount < maxConnections;
+  }
+
+  async #waitForTurn(request: ConnectionRequest): Promise<void> {
+    if (request.isOutOfTime) throw noConnectionError(`all ${this.#size} connections stayed in use until the deadline`);
+    this.#queuedCount += 1;
+    try {
+      await this.#queue.wait(request.fullPoolWaitOptions());
+    } finally {
+      this.#queuedCount -= 1;
+    }
+    request.recordQueued();
+  }
+
+  /** Queues a new call. If it could have had a connection, the first call in the queue gets that chance instead. */
+  #yieldToQueuedCalls(request: ConnectionRequest): Promise<void> {
+    const turn = this.#waitForTurn(request);
+    const hasIdleConnection = this.#mayTakeConnection(request) && !this.#idle.isEmpty;
+    if (hasIdleConnection || this.#hasRoomFor(request)) this.#queue.wakeNext();
+    return turn;
   }
 
   #checkOut(opened: OpenConnection, { slowAt }: CallLimits): OpenConnection {

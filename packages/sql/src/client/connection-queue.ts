@@ -20,11 +20,14 @@ export interface ConnectionWait {
   readonly opened?: Signal | undefined;
   /** Urgent calls are served before all others. */
   readonly urgent?: boolean | undefined;
+  /** The call was woken and could not use its turn. It returns to the place that `since` gives it. */
+  readonly keepsPlace?: boolean | undefined;
   /** A background wait does not keep the process alive. */
   readonly background: boolean;
 }
 
 interface WaitingCall {
+  readonly since: number;
   /** Wakes the call so that it checks the pool again. */
   resolve(): void;
   reject(error: unknown): void;
@@ -38,6 +41,8 @@ interface WaitingCall {
  */
 export class ConnectionQueue {
   readonly #urgent = new Set<WaitingCall>();
+  /** The calls that keep their place. They go before the normal ones, and the oldest goes first. */
+  readonly #returning = new Set<WaitingCall>();
   readonly #normal = new Set<WaitingCall>();
   readonly #emit: ProviderContext["emit"];
   readonly #message: string;
@@ -52,7 +57,7 @@ export class ConnectionQueue {
   }
 
   get isEmpty(): boolean {
-    return this.#urgent.size + this.#normal.size === 0;
+    return this.#urgent.size + this.#returning.size + this.#normal.size === 0;
   }
 
   /** Whether the server refused a connection recently. */
@@ -70,15 +75,16 @@ export class ConnectionQueue {
    * Resolves when a connection may be available, when the deadline passes or when a signal aborts. Rejects with the
    * error that is passed to `reject`.
    */
-  async wait({ deadline, since, signal, opened, urgent = false, background }: ConnectionWait): Promise<void> {
-    const calls = urgent ? this.#urgent : this.#normal;
+  async wait({ deadline, since, signal, opened, urgent, keepsPlace, background }: ConnectionWait): Promise<void> {
+    const ordinaryCalls = keepsPlace ? this.#returning : this.#normal;
+    const calls = urgent ? this.#urgent : ordinaryCalls;
     // A call may wait several times in a row, so a briefly empty queue must not re-enable the warning.
     if (this.isEmpty && monotonicNow() - this.#lastWaitEndedAt > warnAfterMs) this.#hasWarned = false;
     const warningTimer = new DeadlineTimer(() => this.#warn(), { background: true });
     if (since !== undefined && !this.#hasWarned) warningTimer.set(since + warnAfterMs);
     let cleanUp = () => {};
     await new Promise<void>((resolve, reject) => {
-      const call: WaitingCall = { resolve, reject: opened === undefined ? reject : () => {} };
+      const call: WaitingCall = { since: since ?? Infinity, resolve, reject: opened === undefined ? reject : () => {} };
       calls.add(call);
       const timer = new DeadlineTimer(resolve, { background });
       timer.set(deadline);
@@ -97,16 +103,14 @@ export class ConnectionQueue {
 
   /** Wakes the first queued call so that it checks the pool again. */
   wakeNext({ onlyUrgent = false }: { readonly onlyUrgent?: boolean } = {}): void {
-    const calls = onlyUrgent || this.#urgent.size > 0 ? this.#urgent : this.#normal;
-    const [first] = calls;
-    if (first === undefined) return;
-    calls.delete(first);
-    first.resolve();
+    if (onlyUrgent || this.#urgent.size > 0) wake(this.#urgent, firstOf(this.#urgent));
+    else if (this.#returning.size > 0) wake(this.#returning, oldestOf(this.#returning));
+    else wake(this.#normal, firstOf(this.#normal));
   }
 
   /** Fails the calls that are waiting now, because no connection will become available. */
   reject(error: unknown): void {
-    for (const call of [...this.#urgent, ...this.#normal]) call.reject(error);
+    for (const call of [...this.#urgent, ...this.#returning, ...this.#normal]) call.reject(error);
   }
 
   #warn(): void {
@@ -114,4 +118,18 @@ export class ConnectionQueue {
     this.#hasWarned = true;
     this.#emit({ code: "CONNECTIONS_TAKEN", message: this.#message });
   }
+}
+
+function wake(calls: Set<WaitingCall>, call: WaitingCall | undefined): void {
+  if (call === undefined) return;
+  calls.delete(call);
+  call.resolve();
+}
+
+function firstOf([first]: ReadonlySet<WaitingCall>): WaitingCall | undefined {
+  return first;
+}
+
+function oldestOf(calls: ReadonlySet<WaitingCall>): WaitingCall {
+  return [...calls].reduce((oldest, call) => (call.since < oldest.since ? call : oldest));
 }

@@ -20,6 +20,7 @@ export class ConnectionRequest {
   #deadline: number;
   #mayUseReserve = false;
   #hasTriedReserve = false;
+  #hasQueued = false;
 
   constructor(limits: CallLimits) {
     this.#limits = limits;
@@ -57,7 +58,8 @@ export class ConnectionRequest {
   }
 
   /** Time in the queue does not count against `stepTimeoutMs`. */
-  restartStep(): void {
+  recordQueued(): void {
+    this.#hasQueued = true;
     this.#deadline = stepDeadline(this.#limits);
   }
 
@@ -68,7 +70,7 @@ export class ConnectionRequest {
   /** Describes the wait in a full pool. A renewal wakes up early, to open the reserved connection. */
   fullPoolWaitOptions(): ConnectionWait {
     const deadline = this.#mayUseReserve ? this.#giveUpAt : Math.min(this.#giveUpAt, this.#reserveAt);
-    return { urgent: this.isRenewal, since: this.#since, deadline, signal: this.#limits.signal, background: true };
+    return { ...this.waitOptions(deadline), since: this.#since, keepsPlace: this.#hasQueued };
   }
 
   get #reserveAt(): number {

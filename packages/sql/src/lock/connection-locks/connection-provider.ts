@@ -147,6 +147,7 @@ function holdersAmong(
 ): readonly HolderStatus[] {
   if (last === undefined) return readers;
   const writer = { ...last, mode: "exclusive" } as const;
+  // A locked row must not look free, even if its holder has no token or no reader's row yet.
   if (readers.length === 0) return [writer];
   const isReader = last.mode === "shared" || readers.some(({ fencingToken }) => fencingToken === last.fencingToken);
   if (isReader) return readers;

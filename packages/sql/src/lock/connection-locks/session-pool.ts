@@ -90,7 +90,10 @@ export class SessionPool {
       }
       const found = yieldToWaiters && waits === 0 && this.hasWaiters ? undefined : find();
       if (found !== undefined || monotonicNow() >= deadline) return found;
-      await this.#queue.wait({ since, deadline, signal, background: false });
+      // With `for-update`, any session will do, so a claim misses its turn only while a session is being replaced. With
+      // `advisory`, or while the server refuses connections, the next claim may be able to use what this one cannot.
+      const keepsPlace = waits > 0 && this.#strategy === "for-update" && !this.#queue.isBackingOff;
+      await this.#queue.wait({ since, deadline, signal, keepsPlace, background: false });
     }
   }
 

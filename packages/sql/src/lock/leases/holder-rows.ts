@@ -152,7 +152,7 @@ export class HolderRows {
    * claim does not hold the lease.
    */
   downgrade(claim: ClaimKey, group: string, limits: CallLimits): Promise<boolean> {
-    // Avoid a query for the column name. Renewals wait for the downgrade, so on a slow network each extra round trip
+    // Avoid a query for the column name. A downgrade can delay a renewal, so on a slow network each extra round trip
     // could lose the lock.
     this.#groupColumn ??= groupColumnOf(this.#leases.table.existsRow);
     return this.#withTable(limits, (run) => this.#statements.downgrade(run, { ...this.#bindings(claim), group }));
