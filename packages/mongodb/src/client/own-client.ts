@@ -24,6 +24,8 @@ export class OwnClient implements DatabaseSource {
   readonly #options: MongoClientOptions;
   readonly #maxPoolSize: number;
   readonly #inFlight = new Set<Promise<unknown>>();
+  /** Each function rejects one unsettled call of `use`. */
+  readonly #rejecters = new Set<(error: unknown) => void>();
   /** Replaced clients that still have requests in flight. */
   readonly #retired = new Set<Promise<MongoClient> | undefined>();
   #isClosed = false;
@@ -46,7 +48,28 @@ export class OwnClient implements DatabaseSource {
     return new OwnClient(this.#url, this.#readPassword, { minPoolSize, maxConnecting: renewalConnections });
   }
 
-  async use<Reply>(request: (database: Db) => Promise<Reply>, mayRepeat = true): Promise<Reply> {
+  use<Reply>(request: (database: Db) => Promise<Reply>): Promise<Reply> {
+    return new Promise((resolve, reject) => {
+      this.#rejecters.add(reject);
+      void this.#run(request)
+        .then(resolve, reject)
+        .finally(() => this.#rejecters.delete(reject));
+    });
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all([this.#detach(), ...this.#retired].map(closeClient));
+  }
+
+  destroy(): void {
+    this.#sockets.destroy();
+    // The driver never settles a command that it wrote to a socket just as that broke, and a call that still waits
+    // keeps the process alive.
+    for (const reject of this.#rejecters) reject(transientError(new Error("The provider was closed.")));
+  }
+
+  async #run<Reply>(request: (database: Db) => Promise<Reply>, mayRepeat = true): Promise<Reply> {
     this.#database ??= this.#connect();
     const opening = this.#database;
     const database = await opening;
@@ -58,21 +81,12 @@ export class OwnClient implements DatabaseSource {
       // This client has logged in before, so its password may have been rotated. The next client reads it again.
       const isPasswordStale = this.#readPassword !== undefined && isLoginFailure(error);
       if (isPasswordStale && this.#database === opening) void this.#retire();
-      if (mayRepeat && isPasswordStale && !this.#isClosed) return this.use(request, false);
+      if (mayRepeat && isPasswordStale && !this.#isClosed) return this.#run(request, false);
       const wasInterrupted = this.#database !== opening && !isLoginRejected(error);
       throw wasInterrupted ? transientError(error) : error;
     } finally {
       this.#inFlight.delete(reply);
     }
-  }
-
-  async close(): Promise<void> {
-    this.#isClosed = true;
-    await Promise.all([this.#detach(), ...this.#retired].map(closeClient));
-  }
-
-  destroy(): void {
-    this.#sockets.destroy();
   }
 
   /** Makes the next request open a new client, and returns the current one. */
