@@ -19,6 +19,8 @@ export interface KeepAliveTerms extends LeaseOptions {
 
 /** Receives the renewal and loss events of a hold. Durations are in milliseconds. */
 export interface KeepAliveListener {
+  /** A renewal has been sent. `reply` settles as the claim's `renew` does. */
+  renewing?(reply: Promise<boolean>): void;
   /** A renewal succeeded. `took` is its round-trip time. */
   renewed?(took: number): void;
   /** A renewal failed. The lock is still known to be held for `remaining` milliseconds. */
@@ -251,7 +253,9 @@ export class KeepAlive extends HoldValidity {
   /** Sends one request and waits for the reply until `deadline`. A reply that arrives later still extends the lease. */
   #send(renewal: Renewal, deadline: number, background: boolean): Promise<void> {
     const send = async (): Promise<void> => {
-      const isHeld = await this.#track(renewal.send(this.claim));
+      const reply = this.#track(renewal.send(this.claim));
+      this.#listener.renewing?.(reply);
+      const isHeld = await reply;
       if (!isHeld) {
         this.loseAtBackend();
         return;

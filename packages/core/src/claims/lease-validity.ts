@@ -63,12 +63,17 @@ export class LeaseValidity {
 
   /**
    * `sent` is when the request that started the lease was sent. Earlier attempts to start it may still take effect
-   * until `doubtfulUntil`.
+   * until `doubtfulUntil`. So may the unanswered renewals of `previous`, which is an earlier lease of the same claim.
    */
-  constructor(sent: Instant, ttl: number, doubtfulUntil: number = Number.NEGATIVE_INFINITY) {
+  constructor(sent: Instant, ttl: number, doubtfulUntil: number = Number.NEGATIVE_INFINITY, previous?: LeaseValidity) {
     this.#lastAcknowledged = sent;
     this.#end = leaseEnd(sent.at, ttl);
-    if (doubtfulUntil > sent.at) this.#uncertain.set(ttl, doubtfulUntil);
+    if (previous !== undefined) {
+      // The maps are shared, because those renewals report their outcomes to `previous`.
+      this.#inFlightMap = previous.#inFlight;
+      this.#uncertainMap = previous.#uncertain;
+    }
+    if (doubtfulUntil > sent.at) this.#stayCautious(ttl, doubtfulUntil);
   }
 
   // The maps are created lazily, because most leases are released before their first renewal.
@@ -135,11 +140,14 @@ export class LeaseValidity {
     if (!this.#inFlight.has(restart)) return;
     this.#inFlight.delete(restart);
     const { asked, ttl } = restart;
-    const until = asked.at + Math.max(ttl, minCautionMs);
+    this.#stayCautious(ttl, asked.at + Math.max(ttl, minCautionMs));
+  }
+
+  #stayCautious(ttl: number, until: number): void {
     this.#uncertain.set(ttl, Math.max(this.#uncertain.get(ttl) ?? until, until));
   }
 
-  /** Records that the request had no effect and never will. */
+  /** Records that the request proves nothing, and will have no effect from now on. */
   hadNoEffect(restart: LeaseRestart): void {
     this.#inFlight.delete(restart);
   }

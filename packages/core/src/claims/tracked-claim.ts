@@ -153,12 +153,18 @@ export class TrackedClaim {
     const { ttl } = this.#claimOptions;
     return this.tryAcquire(deadline).then((first) => {
       if (first === undefined || this.#isGivenUp) return first;
-      if (!isFresh(this.claim, first.asked, ttl)) return this.#restartLease(first, deadline);
-      // A session can stay valid however slow the reply was. But without `autoRenew`, core ends a hold one ttl after it
-      // begins, so let it begin now.
-      const isLate = !isLease(this.claim) && monotonicNow() - first.asked.at > ttl / 2;
-      return isLate ? { ...first, since: monotonicNow() } : first;
+      if (isFresh(this.claim, first.asked, ttl)) return this.#beginNowIfLate(first);
+      return this.#restartLease(first, deadline).then((grant) => grant && this.#beginNowIfLate(grant));
     });
+  }
+
+  /**
+   * A session can stay valid however slow the reply was. But without `autoRenew`, core ends a hold one ttl after it
+   * begins, so a late one has to begin now.
+   */
+  #beginNowIfLate(grant: Grant): Grant {
+    const isLate = !isLease(this.claim) && monotonicNow() - grant.asked.at > this.#claimOptions.ttl / 2;
+    return isLate ? { ...grant, since: monotonicNow() } : grant;
   }
 
   async #restartLease(first: Grant, deadline: number): Promise<Grant | undefined> {

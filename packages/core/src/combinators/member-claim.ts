@@ -7,6 +7,7 @@ import type { Claim } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { LockProvider } from "../contract/provider.js";
 import type { Signal } from "../contract/signal.js";
+import { hadNoEffect } from "../errors/classify.js";
 import { LockBackendError } from "../errors/errors.js";
 import { backoff, delay } from "../time/delay.js";
 import { monotonicNow } from "../time/clock.js";
@@ -154,10 +155,12 @@ export class MemberClaim {
     if (grant.token > this.#floor) this.#floor = grant.token;
     const { key, ttl } = this.#request;
     const { asked, doubtfulUntil } = grant;
-    this.#validity = new LeaseValidity(asked, ttl, doubtfulUntil);
+    const validity = new LeaseValidity(asked, ttl, doubtfulUntil, this.#validity);
+    this.#validity = validity;
     if (keepAlive) {
       const { callTimeoutMs: backendTimeout, onUncertain } = this.#options;
-      this.#keepAlive = new KeepAlive(this.claim, grant, { key, ttl, backendTimeout }, { lost: onUncertain });
+      const listener = { lost: onUncertain, renewing: (reply: Promise<boolean>) => trackRenewal(validity, ttl, reply) };
+      this.#keepAlive = new KeepAlive(this.claim, grant, { key, ttl, backendTimeout }, listener);
     }
     return grant.token;
   }
@@ -233,6 +236,16 @@ export class MemberClaim {
     const sentAt = monotonicNow();
     return withDeadline(call, sentAt + callTimeout, () => noReplyError(this.#request.key, sentAt), { background });
   }
+}
+
+/** A background renewal can outlive its `KeepAlive`, and then cut short a later renewal with a longer ttl. */
+function trackRenewal(validity: LeaseValidity, ttl: number, reply: Promise<boolean>): void {
+  const restart = validity.sending(ttl);
+  reply.then(
+    // The request has been executed. Only the `KeepAlive` draws conclusions from its reply.
+    () => validity.hadNoEffect(restart),
+    (error: unknown) => (hadNoEffect(error) ? validity.hadNoEffect(restart) : validity.unanswered(restart)),
+  );
 }
 
 /**

@@ -7,7 +7,7 @@ export async function downgrade(hold: Hold): Promise<void> {
   const { key, keepAlive } = hold;
   if (!canDowngrade(hold)) {
     const accepted = "a lock without a limit, on a backend that supports atomic downgrades";
-    const message = `Cannot downgrade "${key}": that requires ${accepted}. Release the lock and acquire it with mode "shared" instead.`;
+    const message = `Cannot downgrade "${key}": that requires ${accepted}, which excludes the SQL strategy "for-update", quorums and migrations. Release the lock and acquire it with mode "shared" instead.`;
     throw new LockConfigError({ field: "downgrade", value: hold.mode, accepted, key, message });
   }
   await keepAlive.change(async () => {

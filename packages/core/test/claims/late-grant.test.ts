@@ -1,7 +1,8 @@
 import { createLocks } from "@dlock/core";
+import { monotonicNow } from "@dlock/core/adapter";
 import { memoryProvider } from "@dlock/core/memory";
 import { beforeEach, describe, expect, test, vi } from "vitest";
-import { faulty, left, useVirtualTime } from "../support.js";
+import { faulty, left, sleep, useVirtualTime } from "../support.js";
 
 useVirtualTime();
 // These tests move the time themselves.
@@ -167,6 +168,31 @@ describe("a grant whose lease is half over when its reply arrives", () => {
     await lock.release();
   });
 });
+
+test.each(["fails", "is slow too"])(
+  "a late grant on a session gets its ttl without autoRenew, even if the second attempt %s",
+  async (second) => {
+    let attempts = 0;
+    const slowProvider = faulty({
+      async tryAcquire(send) {
+        attempts += 1;
+        if (attempts > 1 && second === "fails") throw Object.assign(new Error("cut"), { retryable: true });
+        await sleep(1_100);
+        return send();
+      },
+    });
+    // The session is certain for less than half of the ttl, which causes the second attempt.
+    const session = { lost: new AbortController().signal, certainUntil: () => monotonicNow() + 400 };
+    const locks = await createLocks({
+      guarantees: { ...slowProvider.guarantees, alive: "session" },
+      claim: (request) => Object.assign(slowProvider.claim(request), session),
+    });
+    const acquiring = locks.acquire("k", { ttl: 1_000, autoRenew: false });
+    await vi.advanceTimersByTimeAsync(second === "fails" ? 1_100 : 2_200);
+    const lock = await acquiring;
+    expect([attempts, Math.round(lock.certainFor())]).toEqual([2, 400]);
+  },
+);
 
 function withAbort() {
   const controller = new AbortController();

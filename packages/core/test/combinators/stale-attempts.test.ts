@@ -1,7 +1,7 @@
 import { createLocks, LockBackendError, type LockProvider } from "@dlock/core";
 import { migrate, quorum } from "@dlock/core/combinators";
 import { expect, test } from "vitest";
-import { sleep, useVirtualTime } from "../support.js";
+import { faulty, never, sleep, useVirtualTime } from "../support.js";
 import { claimOf, deadlineIn, member } from "./member.js";
 
 useVirtualTime();
@@ -70,4 +70,29 @@ test.each(Object.entries(backends))("%s: an attempt that is still running cannot
   await sleep(2_000);
   expect(await claimOf(rival, { join: false }).tryAcquire(deadlineIn())).toBeUndefined();
   await claim.release();
+});
+
+/** Acquires a migration's lock after a wait for its second backend, during which the first is renewed. */
+async function acquireAfterRenewal(firstRenewal: (send: () => Promise<boolean>) => Promise<boolean>) {
+  let renewals = 0;
+  const from = faulty({ renew: (send) => (renewals++ === 0 ? firstRenewal(send) : send()) });
+  const to = member("b");
+  await claimOf(to, { ttl: 500 }).tryAcquire(deadlineIn());
+  const locks = await createLocks(migrate({ from, to, names: { from: "a", to: "b" } }));
+  const lock = await locks.acquire("k", { ttl: 1_000 });
+  expect(renewals).toBe(1);
+  return lock;
+}
+
+test("an unanswered renewal from the wait for a migration's lock limits a longer lease", async () => {
+  await using lock = await acquireAfterRenewal(never);
+  await expect(lock.extend(5_000)).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
+  expect(lock.certainFor()).toBeLessThan(1_000);
+});
+
+test("a renewal from the wait for a migration's lock limits nothing once it has been answered", async () => {
+  await using lock = await acquireAfterRenewal((send) => sleep(300).then(() => send()));
+  await sleep(200);
+  await lock.extend(5_000);
+  expect(lock.certainFor()).toBeGreaterThan(4_000);
 });
