@@ -1,5 +1,6 @@
 import { Stopwatch } from "@dlock/conformance";
 import { createLocks } from "@dlock/core";
+import { pollDelay } from "@dlock/core/adapter";
 import type { StartedRedis } from "@dlock/testbed";
 import { acquireClaim, assertFasterThan, deadlineIn, name, paced, sleep, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -78,6 +79,8 @@ describe("the release notification", () => {
   });
 
   test("resumes when SUBSCRIBE is permitted, and until then claims poll within the process's rate limit", async () => {
+    // Earlier test files in this process may have reserved the next seconds of its rate limit.
+    await until(() => pollDelay(0) < 100);
     const redis = await start();
     await redis.client.acl("SETUSER", "mute", "reset", "on", ">secret", "~*", "&*", "+@all", "-subscribe");
     const holder = open(redis.url);
