@@ -66,9 +66,9 @@ export class Connection {
     return this.#lastReplyAt;
   }
 
-  /** Calls the listener when the connection ends, even if it has already ended. */
-  onLost(listener: () => void): void {
-    onAbort(this.lost, listener);
+  /** Calls the listener when the connection ends, even if it has already ended. Returns a function that removes it. */
+  onLost(listener: () => void): () => void {
+    return onAbort(this.lost, listener);
   }
 
   /** Calls the listener for every notification from `LISTEN`. PostgreSQL only. */

@@ -1,6 +1,7 @@
 import { LockBackendError, LockClosedError, LockConfigError, LockError, type Signal } from "@dlock/core";
 import {
   ConnectBackoff,
+  defaultBackendTimeout,
   isError,
   monotonicNow,
   onAbort,
@@ -10,6 +11,7 @@ import {
 import type { DriverConnection } from "../families/contract/driver/driver-connection.js";
 import type { ServerVersion, SessionId, SessionIdentity, SessionSettings } from "../families/contract/session.js";
 import type { Row, Strategy } from "../families/contract/database.js";
+import { noConnectionError } from "./connection-queue.js";
 import { Connection } from "./connection.js";
 import { logIn } from "./log-in.js";
 import { hasDedicatedSessions } from "./dedicated-sessions.js";
@@ -80,6 +82,20 @@ export class Connector {
   open(deadline: number, settings: SessionSettings = {}): Promise<OpenConnection> {
     const attempt = (failed: AbortSignal) => this.#attempt(settings, failed);
     return this.#afterBackoff(deadline, attempt, () => this.#isClosed);
+  }
+
+  /** Applies other settings to a direct session that has no open transaction. A failure destroys the connection. */
+  async reconfigure(opened: OpenConnection, settings: SessionSettings): Promise<OpenConnection> {
+    const { connection } = opened;
+    const apply = () => this.#applySettings(connection, settings, opened);
+    const timeoutError = () => noConnectionError(`${this.source.label} did not answer in time`);
+    try {
+      await withDeadline(apply, monotonicNow() + defaultBackendTimeout, timeoutError, { background: true });
+      return opened;
+    } catch (error) {
+      await connection.destroy(error);
+      throw error;
+    }
   }
 
   /** Terminates a session. Resolves when the server confirms that the session is gone, and with it all its locks. */

@@ -20,4 +20,19 @@ describe.each(await openServers("postgres", "mariadb"))("a new client on $name",
     });
     expect(count - login).toBe(postgres ? 6 : 18);
   });
+
+  test("checks the tables of for-update once for a burst of first calls", async () => {
+    const table = newTable();
+    await openProvider(url, { table, strategy: "for-update" }).createSchema();
+    const countForBurst = (calls: number) => {
+      const provider = openProvider(url, { table, strategy: "for-update", connections: 1 });
+      // After the check, all other calls wait for the only connection.
+      return countRoundTrips(url, async () => {
+        const attempts = Array.from({ length: calls }, () => tryAcquire(claim(provider, newKey())));
+        await Promise.any(attempts);
+      });
+    };
+    // A call that has waited for long may ask once whether its key is held. Checking the tables takes two round trips.
+    expect(await countForBurst(30)).toBeLessThan((await countForBurst(1)) + 30);
+  });
 });

@@ -5,12 +5,13 @@ import type { Settings } from "../../config/options.js";
 import { waitSliceMs } from "../../families/contract/session.js";
 import { noConnectionError } from "../../client/connection-queue.js";
 import { isConnectionLimit } from "../../client/server-failure.js";
+import type { HeldChecks } from "./held-checks.js";
 import type { LockPrimitive, AcquiredLock, LockTarget } from "./lock-primitive.js";
 import type { LockSession } from "./lock-session.js";
 import { waitInQueue } from "./queued-wait.js";
 import type { Revocations } from "./revocations.js";
 import type { SessionPool } from "./session-pool.js";
-import { bindingsOf, defaultDeadline, type TokenTable } from "./token-table.js";
+import { defaultDeadline, type TokenTable } from "./token-table.js";
 
 /** If a release gets no reply in this time, its session is terminated from another connection. */
 const releaseTimeoutMs = 1_000;
@@ -26,6 +27,7 @@ export interface ConnectionContext {
   readonly pool: SessionPool;
   readonly primitive: LockPrimitive;
   readonly tokens: TokenTable;
+  readonly heldChecks: HeldChecks;
   readonly revocations: Revocations;
   readonly waiting: Settings["waiting"];
 }
@@ -80,16 +82,8 @@ export class ClaimSessions {
     await this.#context.tokens.prepare({ deadline });
     const session = await this.#findSession(deadline);
     if (session !== undefined) return this.#tryOn(session, deadline);
-    if (!this.#released.aborted) this.#lacksSlot = !(await this.#isHeld());
+    if (!this.#released.aborted) this.#lacksSlot = !(await this.#context.heldChecks.isKnownHeld(this.target, deadline));
     return undefined;
-  }
-
-  /** This needs no session, so a caller that times out on a full pool still learns whether its key was taken. */
-  async #isHeld(): Promise<boolean> {
-    const { pool, primitive, tokens } = this.#context;
-    if (pool.hasLock(this.target.id)) return true;
-    const { rows } = await tokens.query(primitive.heldQuery, bindingsOf(this.target), defaultDeadline());
-    return rows.length > 0;
   }
 
   async #tryOn(session: LockSession, deadline: number, signal?: Signal): Promise<SessionLock | undefined> {
@@ -184,8 +178,8 @@ export class ClaimSessions {
 
   async #findSession(deadline: number): Promise<LockSession | undefined> {
     const { pool, primitive } = this.#context;
-    const find = () =>
-      primitive.sharesSessions ? pool.getShared(this.target.id, this.#ttl) : pool.getDedicated(this.#ttl);
+    const find = (skipsNew: boolean) =>
+      primitive.sharesSessions ? pool.getShared(this.target.id, this.#ttl) : pool.getDedicated(this.#ttl, skipsNew);
     // Do not queue behind claims that need a dedicated session if this lock can share one.
     const yieldToWaiters = this.#willWait && !primitive.sharesSessions;
     const now = monotonicNow();

@@ -15,6 +15,7 @@ import type { Connector } from "../../client/connector.js";
 import { AdvisoryLock } from "./advisory-lock.js";
 import type { ConnectionContext } from "./claim-sessions.js";
 import { ConnectionClaim } from "./connection-claim.js";
+import { HeldChecks } from "./held-checks.js";
 import type { LockPrimitive } from "./lock-primitive.js";
 import { ReaderTable } from "./reader-table.js";
 import { Revocations } from "./revocations.js";
@@ -72,10 +73,12 @@ export class ConnectionProvider implements SqlProvider {
     this.capacityFor = () => capacity;
     this.#connector = connector;
     this.guarantees = { ...guarantees, waiting: waiting === "poll" ? "poll" : "push", modes: primitive.modes };
+    const pool = new SessionPool(connector, size, strategy);
     this.#context = {
-      pool: new SessionPool(connector, size, strategy),
+      pool,
       primitive,
       tokens,
+      heldChecks: new HeldChecks(pool, tokens, primitive.heldQuery),
       revocations: new Revocations(tokens),
       waiting,
     };

@@ -28,6 +28,7 @@ export class LockSession {
   #wasPrimary = false;
   #pendingHeartbeat: Promise<unknown> | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
+  #stopWatching: (() => void) | undefined;
   /** Whether one claim needs the session to itself, because it is blocked in a wait or has a transaction open. */
   isDedicated = false;
 
@@ -40,7 +41,7 @@ export class LockSession {
       (ready) => {
         this.#opened = ready;
         const { connection } = ready;
-        connection.onLost(() => {
+        this.#stopWatching = connection.onLost(() => {
           this.#end(connection.lost.reason);
           // The connection counts against the server's limit until the server knows that it is closed.
           void connection.destroy().then(onClosed);
@@ -80,6 +81,10 @@ export class LockSession {
   get certainUntil(): number {
     const sentAt = this.#opened?.connection.lastConfirmedSendAt ?? Number.NEGATIVE_INFINITY;
     return this.#hasEnded ? Number.NEGATIVE_INFINITY : sentAt + this.idleTimeoutMs - driftMargin(this.idleTimeoutMs);
+  }
+
+  get lastReplyAt(): number {
+    return this.#opened?.connection.lastReplyAt ?? Number.NEGATIVE_INFINITY;
   }
 
   get isHeartbeatDue(): boolean {
@@ -212,6 +217,13 @@ export class LockSession {
   close(): void {
     this.#end(new Error("the connection was closed"));
     this.#ready.then(({ connection }) => connection.close()).catch(() => {});
+  }
+
+  /** Ends this session, which must be open and unused, and leaves its connection to a new one. */
+  detach(): Promise<OpenConnection> {
+    this.#stopWatching?.();
+    this.#end(new Error("the session was replaced"));
+    return this.#ready;
   }
 
   #end(reason: unknown): void {

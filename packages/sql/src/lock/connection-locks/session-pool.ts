@@ -1,6 +1,6 @@
 import { LockClosedError, LockConfigError, type Signal } from "@dlock/core";
 import { isRetryable, monotonicNow, defaultBackendTimeout } from "@dlock/core/adapter";
-import { waitSliceMs } from "../../families/contract/session.js";
+import { type SessionSettings, waitSliceMs } from "../../families/contract/session.js";
 import type { Strategy } from "../../families/contract/database.js";
 import { ConnectionQueue } from "../../client/connection-queue.js";
 import type { Connector, OpenConnection } from "../../client/connector.js";
@@ -48,16 +48,20 @@ export class SessionPool {
     return session;
   }
 
-  /** Returns a session for the caller's exclusive use, or `undefined` if none is available. */
-  getDedicated(idleTimeoutMs: number): LockSession | undefined {
+  /**
+   * Returns a session for the caller's exclusive use, or `undefined` if none is available. With `skipsNew`, the caller
+   * does not get a session that still has to connect. That one goes to the claim that is first when it is open.
+   */
+  getDedicated(idleTimeoutMs: number, skipsNew = false): LockSession | undefined {
     if (this.#isClosed) throw new LockClosedError();
     const unused = [...this.#sessions].filter((session) => !session.isDedicated && session.isEmpty);
-    const found =
-      unused.find((session) => session.idleTimeoutMs === idleTimeoutMs && !session.isStale) ??
-      this.#openAnother(idleTimeoutMs);
+    const isAcceptable = (session: LockSession) => !session.isStale && (session.wasOpened || !skipsNew);
+    let found = unused.find((session) => session.idleTimeoutMs === idleTimeoutMs && isAcceptable(session));
+    found ??= this.#openAnother(idleTimeoutMs);
+    if (found === undefined || !isAcceptable(found)) found = this.#reconfigureOneOf(unused, idleTimeoutMs);
     if (found === undefined) {
-      // Close the unused sessions, which are stale or have a different idle timeout, to make room for a new one.
-      for (const session of unused) session.close();
+      // Make room for a new session.
+      for (const session of unused) if (session.isStale) session.close();
       return undefined;
     }
     found.isDedicated = true;
@@ -66,6 +70,10 @@ export class SessionPool {
 
   hasLock(id: string): boolean {
     return [...this.#sessions].some((session) => session.hasLock(id));
+  }
+
+  hasReplySince(time: number): boolean {
+    return [...this.#sessions].some((session) => session.lastReplyAt >= time);
   }
 
   get hasWaiters(): boolean {
@@ -77,7 +85,7 @@ export class SessionPool {
    * With `yieldToWaiters`, the caller does not overtake claims that are already queued.
    */
   async wait(
-    find: () => LockSession | undefined,
+    find: (skipsNew: boolean) => LockSession | undefined,
     deadline: number,
     signal: Signal,
     yieldToWaiters = false,
@@ -88,11 +96,13 @@ export class SessionPool {
         if (waits > 0) this.#queue.wakeNext();
         return undefined;
       }
-      const found = yieldToWaiters && waits === 0 && this.hasWaiters ? undefined : find();
-      if (found !== undefined || monotonicNow() >= deadline) return found;
-      // With `for-update`, any session will do, so a claim misses its turn only while a session is being replaced. With
+      // With `for-update`, any session will do, so a claim misses its turn only while a session is connecting. With
       // `advisory`, or while the server refuses connections, the next claim may be able to use what this one cannot.
       const keepsPlace = waits > 0 && this.#strategy === "for-update" && !this.#queue.isBackingOff;
+      // A claim that has already waited may have too little time left to connect to a busy server.
+      const skipsNew = keepsPlace && this.hasUsableSession;
+      const found = yieldToWaiters && waits === 0 && this.hasWaiters ? undefined : find(skipsNew);
+      if (found !== undefined || monotonicNow() >= deadline) return found;
       await this.#queue.wait({ since, deadline, signal, keepsPlace, background: false });
     }
   }
@@ -113,19 +123,34 @@ export class SessionPool {
     if (this.#sessions.size >= this.size) return undefined;
     if (this.hasUsableSession && this.#queue.isBackingOff) return undefined;
     const opened = this.#open(idleTimeoutMs, monotonicNow() + defaultBackendTimeout);
-    opened.then(
-      // The server accepted this connection, so wake a claim that may be queued because an earlier one was refused.
-      () => this.#queue.wakeNext(),
-      (error: unknown) => {
-        // While an open session is usable, treat the pool as full, so that claims queue for the existing sessions.
-        if (this.hasUsableSession && isRetryable(error)) this.#queue.startBackoff();
-      },
-    );
+    opened.catch((error: unknown) => {
+      // While an open session is usable, treat the pool as full, so that claims queue for the existing sessions.
+      if (this.hasUsableSession && isRetryable(error)) this.#queue.startBackoff();
+    });
+    return this.#add(opened, idleTimeoutMs);
+  }
+
+  /** Changes the idle timeout in one round trip, which is much faster than replacing the connection. */
+  #reconfigureOneOf(unused: readonly LockSession[], idleTimeoutMs: number): LockSession | undefined {
+    const previous = unused.find((session) => session.wasOpened && !session.isStale);
+    if (previous === undefined) return undefined;
+    this.#sessions.delete(previous);
+    const settings = this.#settingsFor(idleTimeoutMs);
+    const opened = previous.detach().then((open) => this.#connector.reconfigure(open, settings));
+    return this.#add(opened, idleTimeoutMs);
+  }
+
+  #add(opened: Promise<OpenConnection>, idleTimeoutMs: number): LockSession {
     const session = new LockSession(opened, idleTimeoutMs, this.#connector, () => {
       this.#sessions.delete(session);
       this.#queue.wakeNext();
     });
     this.#sessions.add(session);
+    opened.then(
+      // A queued claim may be waiting for this session, or because the server refused an earlier connection.
+      () => this.#queue.wakeNext(),
+      () => {},
+    );
     return session;
   }
 
@@ -133,14 +158,18 @@ export class SessionPool {
     return [...this.#sessions].some((session) => session.wasOpened && !session.isStale);
   }
 
-  async #open(idleTimeoutMs: number, deadline: number): Promise<OpenConnection> {
-    const opened = await this.#connector.open(deadline, {
+  #settingsFor(idleTimeoutMs: number): SessionSettings {
+    return {
       idleTimeoutMs,
       lockTimeoutMs: waitSliceMs,
       needsOwnSession: true,
       holdsLocks: true,
       locksRows: this.#strategy === "for-update",
-    });
+    };
+  }
+
+  async #open(idleTimeoutMs: number, deadline: number): Promise<OpenConnection> {
+    const opened = await this.#connector.open(deadline, this.#settingsFor(idleTimeoutMs));
     const { connection, dialect, version, isDirect } = opened;
     const minimum = this.#connector.source.family.session.minVersions[dialect]?.sessions;
     if (isDirect && (minimum === undefined || version >= minimum.version)) return opened;

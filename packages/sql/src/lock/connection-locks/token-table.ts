@@ -7,6 +7,7 @@ import { ServerDatabase } from "../../client/database/server-database.js";
 import type { TableLocation } from "../../client/database/table-location.js";
 import { storedKey, textOf } from "../../families/tables/stored-key.js";
 import { LeaseTable } from "../leases/lease-table.js";
+import { SharedSetup } from "../leases/shared-setup.js";
 import type { Connector } from "../../client/connector.js";
 import { hasCode } from "../../families/transport/error-code.js";
 import type { LockStep, LockTarget } from "./lock-primitive.js";
@@ -27,7 +28,7 @@ export class TokenTable {
   readonly #database: ServerDatabase;
   readonly statements: ServerLeaseStatements;
   readonly #extraTables: readonly AuxiliaryTable[];
-  #isReady = false;
+  readonly #setup = new SharedSetup((limits) => this.#prepareNow(limits));
 
   /** `extraTables` are the tables that the strategy needs in addition to the lease table. */
   constructor(connector: Connector, location: TableLocation, extraTables: readonly AuxiliaryTable[] = []) {
@@ -43,24 +44,27 @@ export class TokenTable {
   /** Creates any missing tables. */
   async create(limits: CallLimits): Promise<void> {
     await this.leases.table.create(limits);
-    this.#isReady = false;
+    this.#setup.isDone = false;
     await this.prepare(limits);
   }
 
   /** Makes sure that the tables exist. It queries the server only if that is not already known. */
   async prepare(limits: CallLimits): Promise<void> {
-    if (this.#isReady) return;
+    if (this.#setup.isDone) return;
+    await this.#setup.ensure(limits);
+    this.leases.table.startFirstSweep();
+  }
+
+  async #prepareNow(limits: CallLimits): Promise<void> {
     await this.leases.table.prepare(limits);
     for (const { name, schema } of this.#extraTables) {
       await this.leases.table.ensure({ schema, exists: this.family.leases(name).exists }, limits);
     }
-    this.#isReady = true;
-    this.leases.table.startFirstSweep();
   }
 
   /** If the error reports a missing table, makes the next `prepare` check the tables again. */
   recheckIfMissing(error: unknown): void {
-    if (this.#database.isMissingTable(error)) this.#isReady = false;
+    if (this.#database.isMissingTable(error)) this.#setup.isDone = false;
   }
 
   /** Runs an autocommit statement on a connection that holds no locks. */
@@ -162,7 +166,7 @@ export class TokenTable {
    * different one.
    */
   async #withTables<Value>(work: () => Promise<Value>, deadline: number): Promise<Value> {
-    if (!this.#isReady) await this.prepare({ deadline });
+    if (!this.#setup.isDone) await this.prepare({ deadline });
     try {
       return await work();
     } catch (error) {

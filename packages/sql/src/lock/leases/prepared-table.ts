@@ -1,8 +1,9 @@
 import { LockConfigError, type Signal } from "@dlock/core";
-import { delay, monotonicNow, type ProviderContext, ServerClock } from "@dlock/core/adapter";
+import { monotonicNow, type ProviderContext, ServerClock } from "@dlock/core/adapter";
 import type { Bindings, CallLimits, Database, Reply, Row } from "../../families/contract/database.js";
 import type { LeaseStatements, RunStatement } from "../../families/contract/statements/leases.js";
 import { textOf } from "../../families/tables/stored-key.js";
+import { SharedSetup } from "./shared-setup.js";
 import { Sweep, sweepBatchSize, SweepWait } from "./sweep.js";
 
 type CreatedTable = Pick<LeaseStatements, "exists" | "schema">;
@@ -38,9 +39,7 @@ export class PreparedTable {
   #hasSeenLayout = false;
   #resetReportedAt = Number.NEGATIVE_INFINITY;
   #resetCheck: Promise<void> | undefined;
-  /** The first call that is still preparing the table. Never rejects. */
-  #preparing: Promise<void> | undefined;
-  #isReady = false;
+  readonly #setup = new SharedSetup((limits) => this.#prepareNow(limits));
   #mayHaveOldRows = false;
   #existsRow: Row | undefined;
 
@@ -92,31 +91,18 @@ export class PreparedTable {
   }
 
   /** Makes sure that the table exists. It queries the database only if that is not already known. */
-  async prepare(limits: CallLimits): Promise<void> {
-    const { deadline, signal, slowAt } = limits;
-    // A burst of first calls would fill the pool with the same statements. The first call may be stuck, so the others
-    // keep half of their time for an attempt of their own, and renewals do not wait at all.
-    if (!this.#isReady && this.#preparing !== undefined && slowAt === undefined) {
-      await Promise.race([this.#preparing, delay((deadline - monotonicNow()) / 2, { signal, background: true })]);
-    }
-    if (this.#isReady) return;
-    const preparing = this.#prepareNow(limits);
-    const forget = (): void => {
-      this.#preparing = undefined;
-    };
-    this.#preparing ??= preparing.then(forget, forget);
-    await preparing;
+  prepare(limits: CallLimits): Promise<void> {
+    return this.#setup.ensure(limits);
   }
 
   async #prepareNow(limits: CallLimits): Promise<void> {
     await this.create(limits);
     await this.#database.finishSetup?.(limits);
-    this.#isReady = true;
   }
 
   /** Like `prepare`, but always queries the database, which proves that it is reachable. */
   async verify(limits: CallLimits): Promise<void> {
-    this.#isReady = false;
+    this.#setup.isDone = false;
     await this.prepare(limits);
     this.startFirstSweep();
   }
@@ -142,7 +128,7 @@ export class PreparedTable {
       } catch (error) {
         if (!this.#database.isMissingTable(error)) throw this.translateError(error);
         // The SQLite file may have been deleted, or this may be a different server.
-        this.#isReady = false;
+        this.#setup.isDone = false;
         // Without related tables, the lease table is the missing one. Warn now, because another process may create it
         // again before this one looks for it.
         if (create === undefined) this.#warnReset("dropped");
@@ -272,7 +258,7 @@ export class PreparedTable {
     const [row] = (await this.#queryUnprepared(this.statements.readLayout, limits)).rows;
     if (row === undefined) return false;
     this.#hasSeenLayout = true;
-    if (!this.#isReady) this.#mayHaveOldRows = Number(row["has_old"] ?? 1) === 1;
+    if (!this.#setup.isDone) this.#mayHaveOldRows = Number(row["has_old"] ?? 1) === 1;
     if (row["clock"] !== undefined) this.clock.learn(Number(row["clock"]), sentAt);
     const [storedLayout, { layout }] = [Number(row["layout"]), this.statements];
     if (storedLayout === layout) return true;
