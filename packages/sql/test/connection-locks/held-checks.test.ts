@@ -1,37 +1,57 @@
-import { setImmediate } from "node:timers/promises";
 import { deadlineIn } from "@dlock/testbed/kit";
-import { expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { HeldChecks } from "../../src/lock/connection-locks/held-checks.js";
 
-function checksWithManualReplies() {
+beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] }));
+afterEach(() => void vi.useRealTimers());
+
+/** Each query finds its key held, once the test calls its entry in `replies`. */
+function openChecks({ isServerAnswering = true } = {}) {
   const replies: (() => void)[] = [];
-  const pool = { hasLock: () => false, hasReplySince: () => true };
+  const results: Record<string, boolean> = {};
+  const pool = { hasLock: () => false, hasReplySince: () => isServerAnswering };
   const tokens = { query: () => new Promise((resolve) => replies.push(() => resolve({ rows: [{}] }))) };
   const checks = new HeldChecks(pool as never, tokens as never, "SELECT 1");
-  const check = (key: string, timeoutMs: number) =>
-    checks.isKnownHeld({ id: key, key, claim: key, owner: "", mode: "exclusive" }, deadlineIn(timeoutMs));
-  return { check, replies };
+  const check = async (key: string, timeoutMs: number) => {
+    const target = { id: key, key, claim: key, owner: "", mode: "exclusive" } as const;
+    results[key] = await checks.isKnownHeld(target, deadlineIn(timeoutMs));
+  };
+  return { check, replies, results };
 }
 
 test("simultaneous checks use one connection", async () => {
-  const { check, replies } = checksWithManualReplies();
-  const results = [check("first", 60_000), check("second", 60_000)];
+  const { check, replies, results } = openChecks();
+  const checks = [check("first", 10_000), check("second", 10_000)];
   for (const sent of [1, 2]) {
-    await setImmediate();
+    await vi.advanceTimersByTimeAsync(500);
     expect(replies).toHaveLength(sent);
     replies.at(-1)!();
   }
-  expect(await Promise.all(results)).toEqual([true, true]);
+  await Promise.all(checks);
+  expect(results).toEqual({ first: true, second: true });
 });
 
-test("a check whose attempt is over is not sent", async () => {
-  const { check, replies } = checksWithManualReplies();
-  const first = check("first", 60_000);
-  const late = check("late", 0);
-  await setImmediate();
+test("a stuck check delays the next one by a second", async () => {
+  const { check, replies } = openChecks();
+  for (const key of ["stuck", "next"]) void check(key, 10_000);
+  await vi.advanceTimersByTimeAsync(1_001);
+  expect(replies).toHaveLength(2);
+});
+
+test("on a busy server, a check ends before its deadline and is not sent afterwards", async () => {
+  const { check, replies, results } = openChecks();
+  void check("slow", 10_000);
+  void check("queued", 500);
+  await vi.advanceTimersByTimeAsync(450);
+  expect(results).toEqual({ queued: false });
   replies[0]!();
-  await first;
-  await setImmediate();
+  await vi.advanceTimersByTimeAsync(1);
   expect(replies).toHaveLength(1);
-  expect(await late).toBe(false);
+});
+
+test("on a silent server, a check misses its deadline", async () => {
+  const { check, results } = openChecks({ isServerAnswering: false });
+  void check("unanswered", 500);
+  await vi.advanceTimersByTimeAsync(600);
+  expect(results).toEqual({});
 });

@@ -4,7 +4,7 @@ import { sleep } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { newKey, openServers } from "../helpers/server.js";
 
-const backendTimeout = 3_000;
+const backendTimeout = 6_000;
 
 describe.each(await openServers("postgres"))("a call for a free key with for-update on $name", ({ database }) => {
   /** Holds a lock on the only session, and extends it so often that the server keeps answering there. */

@@ -1,6 +1,8 @@
 import { createConnection } from "mysql2/promise";
 import pg from "pg";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { sqlProvider } from "../../src/index.js";
+import { PreparedTable } from "../../src/lock/leases/prepared-table.js";
 import { openProvider } from "../helpers/fresh-database.js";
 import { countRoundTrips } from "../helpers/round-trips.js";
 import { newKey, newTable, openServers } from "../helpers/server.js";
@@ -24,15 +26,15 @@ describe.each(await openServers("postgres", "mariadb"))("a new client on $name",
   test("checks the tables of for-update once for a burst of first calls", async () => {
     const table = newTable();
     await openProvider(url, { table, strategy: "for-update" }).createSchema();
-    const countForBurst = (calls: number) => {
-      const provider = openProvider(url, { table, strategy: "for-update", connections: 1 });
-      // After the check, all other calls wait for the only connection.
-      return countRoundTrips(url, async () => {
-        const attempts = Array.from({ length: calls }, () => tryAcquire(claim(provider, newKey())));
-        await Promise.any(attempts);
-      });
-    };
-    // A call that has waited for long may ask once whether its key is held. Checking the tables takes two round trips.
-    expect(await countForBurst(30)).toBeLessThan((await countForBurst(1)) + 30);
+    // This provider comes from the source, so that the spy sees its calls.
+    const provider = sqlProvider({ url }, { table, strategy: "for-update" });
+    onTestFinished(() => provider.close());
+    const ensure = vi.spyOn(PreparedTable.prototype, "ensure");
+    onTestFinished(() => ensure.mockRestore());
+
+    const tokens = await Promise.all([1, 2, 3].map(() => tryAcquire(claim(provider, newKey()), 60_000)));
+    expect(tokens).not.toContain(undefined);
+    // The strategy has two tables besides the lease table.
+    expect(ensure).toHaveBeenCalledTimes(2);
   });
 });

@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { deadlineIn } from "@dlock/testbed/kit";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { ConnectionPool } from "../../src/client/connection-pool.js";
 import { Connector } from "../../src/client/connector.js";
 import { urlSource } from "../../src/client/server-source.js";
@@ -88,7 +88,7 @@ describe.each(await openServers("postgres", "mariadb"))(
         session.unregister("lock");
         pool.release(session);
       };
-      return { take, release };
+      return { pool, take, release };
     }
 
     test("gives a queued claim a session that is open, and keeps its place until there is one", async () => {
@@ -110,10 +110,24 @@ describe.each(await openServers("postgres", "mariadb"))(
       ]);
     });
 
+    test("lets queued claims fill a pool that has room, after a single wake-up", async () => {
+      const { pool, take } = openSessions(4);
+      const held = await take(60_000);
+      await held.opened(deadlineIn(20_000));
+      // The claims queue although there is room, as they do while the server refuses connections.
+      const refusal = vi.spyOn(pool, "getDedicated").mockReturnValue(undefined);
+      const served = new Set<LockSession>();
+      for (let claims = 0; claims < 3; claims += 1) void take(60_000).then((session) => served.add(session));
+      refusal.mockRestore();
+
+      pool.release(held);
+      await expect.poll(() => served.size, { timeout: 10_000 }).toBe(3);
+    });
+
     test("reuses the connection for a claim with another ttl, and changes its idle timeout on the server", async () => {
       const { take, release } = openSessions(1);
       const query = postgres
-        ? "SELECT pg_backend_pid() AS id, setting AS ms FROM pg_settings WHERE name = 'idle_in_transaction_session_timeout'"
+        ? "SELECT DISTINCT pg_backend_pid() AS id, setting AS ms FROM pg_settings WHERE name LIKE 'idle%session_timeout'"
         : "SELECT CONNECTION_ID() AS id, @@SESSION.wait_timeout * 1000 AS ms";
       const seen = [];
       for (const ttl of [60_000, 120_000, 30_000]) {

@@ -42,7 +42,8 @@ describe.each(pairs)("a planned change of the primary on $name, which leaves ses
     return { url: url.href, change };
   }
   const locksAt = async (url: string, strategy: Strategy, options = {}) => {
-    const locks = await createLocks(`${url}?strategy=${strategy}`, options);
+    // MySQL has not cached the password of a new user, and these servers have no TLS.
+    const locks = await createLocks(`${url}?strategy=${strategy}&allowPublicKeyRetrieval=true`, options);
     onTestFinished(() => locks.close({ grace: 0 }));
     return locks;
   };
@@ -70,6 +71,20 @@ describe.each(pairs)("a planned change of the primary on $name, which leaves ses
       lock.throwIfLost();
       // Then another server becomes the primary.
       await database.query("SET GLOBAL read_only = 1");
+      await until(() => lock.signal.aborted, 3_000);
+    },
+  );
+
+  test.each(["for-update", "advisory"] as const)(
+    "%s: a connection that is reused for another ttl still notices the change",
+    async (strategy) => {
+      // This user may write to a standby.
+      const [database] = servers;
+      await using locks = await createLocks(`${database.url}?strategy=${strategy}&connections=1`);
+      await locks.withLock(newKey(), { ttl: 30_000 }, async () => {});
+      await database.query("SET GLOBAL read_only = 1");
+      onTestFinished(async () => void (await database.query("SET GLOBAL read_only = 0")));
+      const lock = await locks.acquire(newKey(), { ttl: 3_000 });
       await until(() => lock.signal.aborted, 3_000);
     },
   );

@@ -20,6 +20,8 @@ const role = "@@GLOBAL.read_only";
 const isSessionReadOnly = "(0 /*!80000 + @@SESSION.transaction_read_only */ /*M! + @@SESSION.tx_read_only */)";
 /** The session variable that stores the server's role at the start of the session. */
 const initialRole = "@dlock_role";
+/** A session that is configured again must not forget that its server was the primary. */
+const recordRole = `${initialRole} = IF(CONCAT(${initialRole}) IN ('0', 'OFF'), '0', CONCAT(${role}))`;
 const identity = "SELECT CONNECTION_ID() AS backend, VERSION() AS version, @@GLOBAL.performance_schema AS instrumented";
 
 /**
@@ -73,7 +75,7 @@ export const mysqlSession: SessionStatements = {
         : { max_execution_time: 0 }),
     };
     const assignments = Object.entries(settings).map(([name, value]) => `SESSION ${name} = ${value}`);
-    return `SET ${[...assignments, `${initialRole} = ${role}`].join(", ")}`;
+    return `SET ${[...assignments, recordRole].join(", ")}`;
   },
   optionalSettings: ({ dialect }) => [
     "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED",

@@ -1,12 +1,14 @@
-import { monotonicNow, withDeadline } from "@dlock/core/adapter";
+import { DeadlineTimer, monotonicNow } from "@dlock/core/adapter";
 import type { LockTarget } from "./lock-primitive.js";
 import type { SessionPool } from "./session-pool.js";
 import { bindingsOf, defaultDeadline, type TokenTable } from "./token-table.js";
 
 /** The share of an attempt's remaining time that a check may take on a busy server. */
-const maxShareOfTime = 0.9;
+const maxShareOfTime = 0.8;
 /** An older reply does not show that the server is still reachable. */
 const recentReplyMs = 1_000;
+/** A check that takes longer may be stuck on a dead connection, so the next one starts without it. */
+const maxTurnMs = 1_000;
 
 /**
  * Checks whether a lock is held, for attempts that got no session. A caller that times out on a full pool thus still
@@ -19,7 +21,7 @@ export class HeldChecks {
   readonly #pool: SessionPool;
   readonly #tokens: TokenTable;
   readonly #query: string;
-  #lastCheck: Promise<unknown> = Promise.resolve();
+  #lastTurn: Promise<unknown> = Promise.resolve();
 
   constructor(pool: SessionPool, tokens: TokenTable, query: string) {
     this.#pool = pool;
@@ -30,25 +32,41 @@ export class HeldChecks {
   /** Also resolves with false if the server is too busy to answer by `deadline`, which must not fail the call. */
   async isKnownHeld(target: LockTarget, deadline: number): Promise<boolean> {
     if (this.#pool.hasLock(target.id)) return true;
-    const check = this.#lastCheck.then(() => monotonicNow() < deadline && this.#isHeld(target));
-    this.#lastCheck = check.catch(() => {});
-    return !(await this.#isDelayedByLoad(check, deadline)) && check;
-  }
-
-  /** Core takes an attempt that misses its deadline for an outage, which is only right if no session gets replies. */
-  async #isDelayedByLoad(check: Promise<unknown>, deadline: number): Promise<boolean> {
     const startedAt = monotonicNow();
     const giveUpAt = startedAt + maxShareOfTime * (deadline - startedAt);
-    try {
-      await withDeadline(() => Promise.allSettled([check]), giveUpAt, Error, { background: true });
-      return false;
-    } catch {
-      return this.#pool.hasReplySince(Math.max(startedAt, giveUpAt - recentReplyMs));
-    }
+    let isWanted = true;
+    const check = this.#runInTurn(async () => {
+      if (!isWanted || monotonicNow() >= deadline) return false;
+      return this.#isHeld(target);
+    });
+    if (await settlesBy(check, giveUpAt)) return check;
+    // Core treats a missed deadline as an outage, which is only right if no session gets replies.
+    if (!this.#pool.hasReplySince(Math.max(startedAt, giveUpAt - recentReplyMs))) return check;
+    isWanted = false;
+    return false;
+  }
+
+  #runInTurn(check: () => Promise<boolean>): Promise<boolean> {
+    const result = this.#lastTurn.then(check);
+    this.#lastTurn = this.#lastTurn.then(() => settlesBy(result, monotonicNow() + maxTurnMs));
+    return result;
   }
 
   async #isHeld(target: LockTarget): Promise<boolean> {
     const { rows } = await this.#tokens.query(this.#query, bindingsOf(target), defaultDeadline());
     return rows.length > 0;
   }
+}
+
+/** Unlike `withDeadline`, this never waits for pending replies, so it settles before the attempt's own timeout. */
+function settlesBy(promise: Promise<unknown>, deadline: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = new DeadlineTimer(() => resolve(false), { background: true });
+    const onSettled = (): void => {
+      timer.clear();
+      resolve(true);
+    };
+    timer.set(deadline);
+    promise.then(onSettled, onSettled);
+  });
 }

@@ -1,11 +1,15 @@
 import { LockBackendError, type Signal } from "@dlock/core";
 import { driftMargin, monotonicNow, withDeadline } from "@dlock/core/adapter";
 import type { BoundStatement, Reply } from "../../families/contract/database.js";
+import type { Connection } from "../../client/connection.js";
 import type { Connector, OpenConnection } from "../../client/connector.js";
 
 const maxUnusedMs = 10_000;
 /** A session that is still opening after this long is not worth waiting for. */
 const maxOpeningMs = 3_000;
+
+/** The connections whose server has ever been seen to accept writes. A connection can outlive its session. */
+const toPrimary = new WeakSet<Connection>();
 
 /**
  * A connection that holds locks.
@@ -24,8 +28,6 @@ export class LockSession {
   readonly #createdAt = monotonicNow();
   #opened: OpenConnection | undefined;
   #hasEnded = false;
-  /** Whether the server has ever been seen to accept writes. */
-  #wasPrimary = false;
   #pendingHeartbeat: Promise<unknown> | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #stopWatching: (() => void) | undefined;
@@ -178,8 +180,8 @@ export class LockSession {
     const { heartbeat } = this.#connector.source.family.session;
     const [role] = await connection.queryRows(heartbeat, monotonicNow() + this.idleTimeoutMs);
     const [isWritable, wasWritable] = [Number(role?.["writes"]) === 1, Number(role?.["wrote"]) === 1];
-    this.#wasPrimary ||= isWritable || wasWritable;
-    if (isWritable || !this.#wasPrimary) return;
+    if (isWritable || wasWritable) toPrimary.add(connection);
+    if (isWritable || !toPrimary.has(connection)) return;
     const replaced = new LockBackendError("the server does not accept writes any more", { retryable: true });
     await connection.destroy(replaced);
     throw replaced;

@@ -1,5 +1,5 @@
 import { LockClosedError, LockConfigError, type Signal } from "@dlock/core";
-import { isRetryable, monotonicNow, defaultBackendTimeout } from "@dlock/core/adapter";
+import { monotonicNow, defaultBackendTimeout } from "@dlock/core/adapter";
 import { type SessionSettings, waitSliceMs } from "../../families/contract/session.js";
 import type { Strategy } from "../../families/contract/database.js";
 import { ConnectionQueue } from "../../client/connection-queue.js";
@@ -50,7 +50,7 @@ export class SessionPool {
 
   /**
    * Returns a session for the caller's exclusive use, or `undefined` if none is available. With `skipsNew`, the caller
-   * does not get a session that still has to connect. That one goes to the claim that is first when it is open.
+   * does not get a session that still has to connect. That one joins the pool as an unused session.
    */
   getDedicated(idleTimeoutMs: number, skipsNew = false): LockSession | undefined {
     if (this.#isClosed) throw new LockClosedError();
@@ -102,6 +102,8 @@ export class SessionPool {
       // A claim that has already waited may have too little time left to connect to a busy server.
       const skipsNew = keepsPlace && this.hasUsableSession;
       const found = yieldToWaiters && waits === 0 && this.hasWaiters ? undefined : find(skipsNew);
+      // This claim may have used up the wake-up with which the next one would have opened another session.
+      if (found !== undefined && skipsNew && this.#sessions.size < this.size) this.#queue.wakeNext();
       if (found !== undefined || monotonicNow() >= deadline) return found;
       await this.#queue.wait({ since, deadline, signal, keepsPlace, background: false });
     }
@@ -123,14 +125,14 @@ export class SessionPool {
     if (this.#sessions.size >= this.size) return undefined;
     if (this.hasUsableSession && this.#queue.isBackingOff) return undefined;
     const opened = this.#open(idleTimeoutMs, monotonicNow() + defaultBackendTimeout);
-    opened.catch((error: unknown) => {
+    opened.catch(() => {
       // While an open session is usable, treat the pool as full, so that claims queue for the existing sessions.
-      if (this.hasUsableSession && isRetryable(error)) this.#queue.startBackoff();
+      if (this.hasUsableSession) this.#queue.startBackoff();
     });
     return this.#add(opened, idleTimeoutMs);
   }
 
-  /** Changes the idle timeout in one round trip, which is much faster than replacing the connection. */
+  /** Changes the idle timeout of a connection, which is much faster than replacing it. */
   #reconfigureOneOf(unused: readonly LockSession[], idleTimeoutMs: number): LockSession | undefined {
     const previous = unused.find((session) => session.wasOpened && !session.isStale);
     if (previous === undefined) return undefined;
