@@ -41,7 +41,7 @@ export class ConnectionPool {
   constructor(connector: Connector, size: number, onWarmUpFailed: (error: unknown) => void = () => {}) {
     this.#serverLabel = connector.source.label;
     this.#size = size;
-    const message = `statements are waiting for one of ${size} connections, because the server is slow or accepts no more connections. Check the server's load, or raise the "connections" option`;
+    const message = `statements are waiting for one of ${size} connections, because the server is slow or accepts no more connections. Check the server's load. With the strategy "version", you can also raise the "connections" option`;
     this.#queue = new ConnectionQueue(connector.emit, message);
     this.#busy = new BusyConnections(this.#sizeWithReserve, () => this.#queue.wakeNext());
     this.#opener = new ConnectionOpener(connector, {

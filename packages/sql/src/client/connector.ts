@@ -301,7 +301,7 @@ export class Connector {
     const isNew = monotonicNow() - this.#writeRejectedAt > readOnlyQuietMs;
     this.#writeRejectedAt = monotonicNow();
     if (!isNew) return;
-    const message = `${this.source.label} does not accept writes: it is a standby, or the server or database is set to read-only. No lock can be acquired there, and held locks expire after their ttl. Connect to the primary`;
+    const message = `${this.source.label} does not accept writes: it is a standby, or the server or database is set to read-only. No lock can be acquired there, and held locks are lost within their ttl. Connect to the primary`;
     this.emit({ code: "READ_ONLY", message });
   }
 }
