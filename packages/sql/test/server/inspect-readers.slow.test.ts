@@ -1,10 +1,12 @@
 import { createLocks, type ForceReleaseResult } from "@dlock/core";
 import { until } from "@dlock/testbed/kit";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { openProvider } from "../helpers/fresh-database.js";
-import { application, newTable, openServers } from "../helpers/server.js";
+import { application, keyColumn, newTable, openServers } from "../helpers/server.js";
 
-describe.each(await openServers("postgres", "mariadb", "mysql"))("with for-update on $name", (server) => {
+const servers = await openServers("postgres", "mariadb", "mysql");
+
+describe.each(servers)("with for-update on $name", (server) => {
   const { database } = server;
   const openLocks = (table: string) =>
     createLocks(openProvider(database.url, { strategy: "for-update", table }), { ttl: 3_000 });
@@ -57,5 +59,39 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("with for-updat
       await until(() => writer.signal.aborted);
     });
     expect((await forcing)?.ended).toContainEqual(expect.objectContaining({ owner: "writer" }));
+  });
+});
+
+const placesWithReaders = servers.flatMap((server) =>
+  (server.postgres ? (["for-update", "advisory"] as const) : (["for-update"] as const)).map((strategy) => ({
+    ...server,
+    strategy,
+  })),
+);
+
+describe.each(placesWithReaders)("with $strategy on $name", (server) => {
+  const { database, strategy } = server;
+
+  test("a reader that a forced release could not list yet does not use its token", async () => {
+    const table = newTable();
+    const link = await database.link();
+    onTestFinished(() => link.close());
+    await using operator = await createLocks(openProvider(database.url, { strategy, table }));
+    await using locks = await createLocks(openProvider(link.url, { strategy, table }), { backendTimeout: 60_000 });
+    // Hold back the reader's row, which it writes after it has got its token.
+    let sendRow: (() => void) | undefined;
+    link.intercept((data) => {
+      const isRow = /INSERT INTO \S+_readers/.test(Buffer.from(data).toString());
+      return isRow && sendRow === undefined ? new Promise<void>((resolve) => (sendRow = resolve)) : undefined;
+    });
+    const reading = locks.acquire("k", { mode: "shared" });
+    await until(() => sendRow !== undefined);
+    const [row] = await database.query(`SELECT version FROM ${table} WHERE ${keyColumn(server)} = 'k'`);
+    const fencingToken = BigInt(String(row!["version"]));
+
+    expect(await operator.forceRelease("k", { fencingToken })).toEqual({ ended: [], certain: true });
+    sendRow!();
+    await using reader = await reading;
+    expect(reader.fencingToken).toBeGreaterThan(fencingToken);
   });
 });

@@ -158,6 +158,10 @@ export class ConnectionClaim implements SessionClaim {
     this.#mayHaveReaderRow ||= target.mode === "shared";
     try {
       const token = issuedToken ?? (await this.#context.primitive.nextToken({ session, target, deadline }));
+      // A forced release could not list this reader until now, and may have reported that nobody has the token.
+      if (target.mode === "shared" && (await this.#context.revocations.isWithdrawn(target.key, token, deadline))) {
+        throw new LockBackendError("a forced release ended the attempt", { retryable: true });
+      }
       if (session.certainUntil === Number.NEGATIVE_INFINITY) throw connectionEndedError(undefined);
       session.register(target.id, (reason) => this.#onSessionLost(reason));
       this.#token = token;

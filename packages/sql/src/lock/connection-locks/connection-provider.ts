@@ -119,14 +119,21 @@ export class ConnectionProvider implements SqlProvider {
   }
 
   async #inspect(key: string, { knownTokens }: InspectOptions = {}): Promise<LockStatus> {
-    const { primitive, tokens } = this.#context;
+    const { primitive, tokens, revocations } = this.#context;
     const bindings = bindingsOf({ id: primitive.idOf(checkKey(key)), key, claim: "", owner: "" });
     const { rows } = await tokens.query(primitive.heldQuery, bindings, defaultDeadline());
     const last = rows.length > 0 ? await tokens.lastTokenOwner(key) : undefined;
     // There may be readers all the same: the writer may have downgraded since, and on MySQL a writer that waits behind
     // readers looks like a holder.
-    const readers = await primitive.listReaders(key, defaultDeadline());
-    return { key, holders: holdersAmong(last, readers, knownTokens !== undefined), waiters: [] };
+    const listHolders = async () =>
+      holdersAmong(last, await primitive.listReaders(key, defaultDeadline()), knownTokens !== undefined);
+    const holders = await listHolders();
+    const unlisted = knownTokens?.filter((token) => !holders.some(({ fencingToken }) => fencingToken === token)) ?? [];
+    if (unlisted.length === 0 || primitive.readerTable === undefined) return { key, holders, waiters: [] };
+    // A reader gets its token before it is listed, and then checks whether the token was withdrawn. So either the second
+    // list has that reader, or the reader never uses the token.
+    await Promise.all(unlisted.map((token) => revocations.withdraw(key, token)));
+    return { key, holders: await listHolders(), waiters: [] };
   }
 
   /** Rounds the ttl up to whole seconds on servers whose idle timeout has no finer resolution. */

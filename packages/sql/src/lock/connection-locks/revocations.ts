@@ -26,14 +26,28 @@ export class Revocations {
     this.#tokens = tokens;
   }
 
-  async revoke(key: string, token: FencingToken): Promise<void> {
-    const run = (sql: string, bindings: Bindings) => this.#tokens.query(sql, bindings, defaultDeadline());
-    await this.#tokens.statements.nextToken(run, { key: revocationKey(key, token), claim: "", owner: "revocation" });
+  revoke(key: string, token: FencingToken): Promise<void> {
+    return this.#write(rowKey("revoked", key, token));
+  }
+
+  /** Stops an attempt that has the token from turning into a hold. Unlike `revoke`, it affects no current holder. */
+  withdraw(key: string, token: FencingToken): Promise<void> {
+    return this.#write(rowKey("withdrawn", key, token));
   }
 
   /** Checks in the background whether the hold with this token was revoked, and calls `onRevoked` if so. */
   check(key: string, token: FencingToken, onRevoked: () => void): void {
-    this.#checks.add({ row: revocationKey(key, token), onRevoked });
+    this.#checks.add({ row: rowKey("revoked", key, token), onRevoked });
+  }
+
+  async isWithdrawn(key: string, token: FencingToken, deadline: number): Promise<boolean> {
+    const row = rowKey("withdrawn", key, token);
+    return (await this.#tokens.leases.remaining([row], { deadline })).has(row);
+  }
+
+  async #write(row: string): Promise<void> {
+    const run = (sql: string, bindings: Bindings) => this.#tokens.query(sql, bindings, defaultDeadline());
+    await this.#tokens.statements.nextToken(run, { key: row, claim: "", owner: "revocation" });
   }
 
   async #runChecks(checks: readonly RevocationCheck[]): Promise<void> {
@@ -44,6 +58,6 @@ export class Revocations {
   }
 }
 
-function revocationKey(key: string, token: FencingToken): string {
-  return reservedKey(`revoked/${createHash("sha256").update(`${token} ${key}`).digest("hex")}`);
+function rowKey(kind: "revoked" | "withdrawn", key: string, token: FencingToken): string {
+  return reservedKey(`${kind}/${createHash("sha256").update(`${token} ${key}`).digest("hex")}`);
 }
