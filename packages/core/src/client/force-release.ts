@@ -109,8 +109,9 @@ export async function forceRelease(
 /** True if a holder may have this token, although none is listed with it. */
 function mayHaveToken(holders: readonly HolderStatus[], token: bigint): boolean {
   if (holders.some(({ tokenMayDiffer }) => tokenMayDiffer)) return true;
-  // The backend does not see local hand-offs, whose tokens directly follow the listed one.
-  const [sole, ...others] = holders;
+  // The backend does not see local hand-offs, whose tokens directly follow the listed one. Readers that have joined
+  // after a downgrade have larger tokens.
+  const [sole, ...others] = holders.filter(({ fencingToken }) => fencingToken < token);
   if (sole === undefined || others.length > 0) return false;
   const handoffs = token - sole.fencingToken;
   return handoffs > 0n && handoffs <= maxHandoffs;

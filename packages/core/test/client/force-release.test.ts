@@ -205,3 +205,17 @@ test("the token of a local hand-off, which the backend does not list, gives an u
   const { fencingToken } = await waiting;
   expect(await locks.forceRelease("k", { fencingToken })).toEqual({ ended: [], certain: false });
 });
+
+test("the token of a local hand-off also gives an uncertain result after a downgrade, beside another reader", async () => {
+  await using locks = await createLocks("memory:");
+  const options = { handoff: { local: 5 } };
+  const first = await locks.acquire("k", options);
+  const waiting = locks.acquire("k", options);
+  await first.extend();
+  await first.release();
+  const downgraded = await waiting;
+  await downgraded.downgrade();
+  await locks.acquire("k", { mode: "shared" });
+  const { fencingToken } = downgraded;
+  expect(await locks.forceRelease("k", { fencingToken })).toEqual({ ended: [], certain: false });
+});
