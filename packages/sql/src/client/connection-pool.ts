@@ -1,4 +1,4 @@
-import { isRetryable, monotonicNow } from "@dlock/core/adapter";
+import { isError, isRetryable, monotonicNow } from "@dlock/core/adapter";
 import type { BoundStatement, CallLimits } from "../families/contract/database.js";
 import { BusyConnections } from "./busy-connections.js";
 import { ConnectionOpener } from "./connection-opener.js";
@@ -15,6 +15,15 @@ const suspectAfterMs = 2_500;
 /** How long a call waits for the probe of an idle connection before it opens another one. */
 const maxProbeWaitMs = 500;
 const probeTimeoutMs = 5_000;
+/** An older reply does not show that the server is still reachable. */
+const recentReplyMs = 1_000;
+
+const crowdedOutErrors = new WeakSet<Error>();
+
+/** True if a statement failed only because others used all connections, while the server kept answering them. */
+export function wasCrowdedOut(error: unknown): boolean {
+  return isError(error) && crowdedOutErrors.has(error);
+}
 
 /**
  * Decides which call gets which connection. The pool has at most `size` connections, plus one that is reserved for
@@ -37,6 +46,7 @@ export class ConnectionPool {
   readonly #idle = new IdleConnections();
   /** The calls that wait in a full pool, including those that have been woken but have not run yet. */
   #queuedCount = 0;
+  #lastReplyAt = Number.NEGATIVE_INFINITY;
 
   constructor(connector: Connector, size: number, onWarmUpFailed: (error: unknown) => void = () => {}) {
     this.#serverLabel = connector.source.label;
@@ -98,6 +108,7 @@ export class ConnectionPool {
   release(opened: OpenConnection, idleSince?: number): void {
     const now = monotonicNow();
     const usedAt = this.#busy.remove(opened) ?? now;
+    this.#lastReplyAt = Math.max(this.#lastReplyAt, opened.connection.lastReplyAt);
     const isSurplus = this.#responsiveCount > this.#sizeWithReserve && !this.#idle.isEmpty && this.#queue.isEmpty;
     if (opened.connection.lost.aborted) {
       // If the server's host has vanished, the idle connections are dead too, and each would make another call time
@@ -147,7 +158,7 @@ export class ConnectionPool {
   }
 
   async #waitForTurn(request: ConnectionRequest): Promise<void> {
-    if (request.isOutOfTime) throw noConnectionError(`all ${this.#size} connections stayed in use until the deadline`);
+    if (request.isOutOfTime) throw this.#fullPoolError(request);
     this.#queuedCount += 1;
     try {
       await this.#queue.wait(request.fullPoolWaitOptions());
@@ -155,6 +166,12 @@ export class ConnectionPool {
       this.#queuedCount -= 1;
     }
     request.recordQueued();
+  }
+
+  #fullPoolError({ since }: ConnectionRequest): Error {
+    const error = noConnectionError(`all ${this.#size} connections stayed in use until the deadline`);
+    if (this.#lastReplyAt > Math.max(since, monotonicNow() - recentReplyMs)) crowdedOutErrors.add(error);
+    return error;
   }
 
   /** Queues a new call. If it could have had a connection, the first call in the queue gets that chance instead. */

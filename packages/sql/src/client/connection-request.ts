@@ -16,7 +16,7 @@ export function stepDeadline({ deadline, stepTimeoutMs }: CallLimits): number {
 /** The time limits of one call while it waits for a connection from the pool. */
 export class ConnectionRequest {
   readonly #limits: CallLimits;
-  readonly #since = monotonicNow();
+  readonly since: number = monotonicNow();
   #deadline: number;
   #mayUseReserve = false;
   #hasTriedReserve = false;
@@ -70,13 +70,13 @@ export class ConnectionRequest {
   /** Describes the wait in a full pool. A renewal wakes up early, to open the reserved connection. */
   fullPoolWaitOptions(): ConnectionWait {
     const deadline = this.#mayUseReserve ? this.#giveUpAt : Math.min(this.#giveUpAt, this.#reserveAt);
-    return { ...this.waitOptions(deadline), since: this.#since, keepsPlace: this.#hasQueued };
+    return { ...this.waitOptions(deadline), since: this.since, keepsPlace: this.#hasQueued };
   }
 
   get #reserveAt(): number {
     const { slowAt, failFast } = this.#limits;
     if (slowAt === undefined) return Number.POSITIVE_INFINITY;
-    return failFast ? this.#since : Math.min(slowAt, this.#since + reserveAfterMs);
+    return failFast ? this.since : Math.min(slowAt, this.since + reserveAfterMs);
   }
 
   /**
@@ -85,8 +85,8 @@ export class ConnectionRequest {
    */
   get #giveUpAt(): number {
     const { deadline, stepTimeoutMs } = this.#limits;
-    if (stepTimeoutMs !== undefined) return this.#since + maxQueuedMs;
+    if (stepTimeoutMs !== undefined) return this.since + maxQueuedMs;
     if (this.isRenewal) return deadline;
-    return deadline - Math.min(maxReplyMarginMs, (deadline - this.#since) / 4);
+    return deadline - Math.min(maxReplyMarginMs, (deadline - this.since) / 4);
   }
 }

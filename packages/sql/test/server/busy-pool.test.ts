@@ -38,6 +38,39 @@ describe.each(await openServers("postgres", "mariadb"))("a busy pool on $name", 
     for (const key of "abcd") expect((await provider.inspect?.(key))?.holders).toEqual([]);
   });
 
+  describe("with a long queue for its only connection", () => {
+    async function openCrowdedProvider() {
+      const link = await database.link();
+      onTestFinished(() => link.close());
+      const provider = provide(link.url, { table: newTable(), connections: 1 });
+      await tryAcquire(claim(provider, newKey()), 20_000);
+      link.delay(50);
+      for (let calls = 0; calls < 200; calls += 1) provider.inspect?.(newKey()).catch(() => {});
+      await sleep(0);
+      return { link, provider };
+    }
+
+    test("reports an overload to a waiting call, and no outage", async () => {
+      const { provider } = await openCrowdedProvider();
+      const waiting = claim(provider, newKey(), 60_000, { join: true });
+      expect(await tryAcquire(waiting, 2_000)).toBeUndefined();
+      expect(waiting).toHaveProperty("lacksSlot", true);
+    });
+
+    test("rejects a call that does not wait, because its key may be free", async () => {
+      const { provider } = await openCrowdedProvider();
+      const trying = claim(provider, newKey(), 60_000, { join: false });
+      await expect(tryAcquire(trying, 2_000)).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+    });
+
+    test("rejects a waiting call if the server is silent", async () => {
+      const { link, provider } = await openCrowdedProvider();
+      link.freeze();
+      const waiting = claim(provider, newKey(), 60_000, { join: true });
+      await expect(tryAcquire(waiting, 3_000)).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+    });
+  });
+
   test("checks the table once for a burst of first calls", async () => {
     const table = newTable();
     await tryAcquire(claim(provide(database.url, { table }), newKey()), 20_000);

@@ -4,7 +4,7 @@ import { type SqlOptions, sqlProvider } from "@dlock/sql";
 import type { UrlLink } from "@dlock/testbed";
 import { paced, sleep } from "@dlock/testbed/kit";
 import { describe, expect, test, type TestContext } from "vitest";
-import { newKey, openServers } from "../helpers/server.js";
+import { newKey, openServers, provide } from "../helpers/server.js";
 
 const servers = await openServers("postgres", "mariadb", "mysql");
 const places = servers.flatMap((server) =>
@@ -149,4 +149,17 @@ describe.each(servers.filter(({ postgres }) => postgres))("on $name", ({ databas
       await provider.close();
     }),
   );
+});
+
+describe.each(servers.filter(({ postgres }) => !postgres))("over a slow link to $name", ({ database }) => {
+  test("a burst waits its turn, although its first calls need the pool for longer than backendTimeout", async (context) => {
+    const link = await database.link();
+    context.onTestFinished(() => link.close());
+    await using locks = await createLocks(provide(link.url, { connections: 1 }), { backendTimeout: 3_000 });
+    await locks.withLock(newKey(), { backendTimeout: 60_000 }, () => {});
+    // A new key takes several statements, and each of them queues behind those of the other 63 calls in flight.
+    link.delay(15);
+    const results = await Promise.all(Array.from({ length: 80 }, () => locks.withLock(newKey(), () => "ran")));
+    expect(new Set(results)).toEqual(new Set(["ran"]));
+  });
 });

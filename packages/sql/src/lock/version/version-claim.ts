@@ -9,6 +9,7 @@ import {
   monotonicNow,
   type Transfer,
 } from "@dlock/core/adapter";
+import { wasCrowdedOut } from "../../client/connection-pool.js";
 import { statementTimeoutMs } from "../../client/database/server-database.js";
 import type { CallLimits, Row } from "../../families/contract/database.js";
 import { textOf } from "../../families/tables/stored-key.js";
@@ -40,6 +41,8 @@ function releaseLimits(): CallLimits {
  */
 export class VersionClaim implements LeaseClaim {
   revoked = false;
+  /** True if the last attempt got no connection from a pool that was busy with other calls. */
+  lacksSlot = false;
   readonly #context: LeaseContext;
   readonly #request: ClaimRequest;
   readonly #turnWait: TurnWait;
@@ -79,7 +82,8 @@ export class VersionClaim implements LeaseClaim {
   }
 
   waitTurn(signal: Signal): Promise<void> {
-    return this.#turnWait.wait(signal);
+    // The key may be free, and a poll would need a connection too.
+    return this.lacksSlot ? Promise.resolve() : this.#turnWait.wait(signal);
   }
 
   async renew(ttl: number): Promise<boolean> {
@@ -163,6 +167,7 @@ export class VersionClaim implements LeaseClaim {
   }
 
   async #attempt(deadline: number): Promise<FencingToken | undefined> {
+    this.lacksSlot = false;
     try {
       const waitersAhead = this.#context.readsQueueFirst ? await this.#turnWait.peekAtQueue(deadline) : 0;
       if (waitersAhead > 0) return undefined;
@@ -176,6 +181,9 @@ export class VersionClaim implements LeaseClaim {
       // unresponsive server.
       this.#mayHold ||= !isRetryable(error);
       if (this.#steps.released.aborted) return undefined;
+      // Core would count the error as an outage. A refusal is only true if the claim cannot hold the lease.
+      this.lacksSlot = this.#request.join && wasCrowdedOut(error) && !this.#mayHold && !this.#isOutcomeUnknown;
+      if (this.lacksSlot) return undefined;
       throw error;
     }
   }
