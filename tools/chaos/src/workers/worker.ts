@@ -180,7 +180,7 @@ export class Worker {
       if (!hasEntered && !writes) sendToParent({ report: "read", hold });
       hasEntered = true;
       // A pause does the most harm here, between the check and the write that relies on it.
-      if (this.#pendingFault?.target === "holder") await this.#injectPendingFault("holder");
+      if (this.#isFaultDue(key)) await this.#injectPendingFault("holder");
       if (writes && !changes.hasDowngraded) await this.#write(hold, key, lock);
       if (this.#config.usesWholeApi) changes.maybeChange();
       await sleep(Math.min(this.#random.between(5, 100), Math.max(0, end - now())));
@@ -198,6 +198,13 @@ export class Worker {
       this.#record({ op: "write", phase: (await accepted) ? "ok" : "fail", hold, key, register });
     };
     await Promise.all([write("fenced"), write("unfenced")]);
+  }
+
+  /** A long hold outlasts every pause. It is nearly always in its section, so it would attract most of them. */
+  #isFaultDue(key: string): boolean {
+    const strike = this.#pendingFault;
+    if (strike?.target !== "holder") return false;
+    return strike.selfFault.how !== "stop" || !this.#config.keys.longHeld.includes(key);
   }
 
   async #injectPendingFault(target: FaultCommand["target"]): Promise<void> {
