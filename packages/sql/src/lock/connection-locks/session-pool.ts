@@ -1,5 +1,5 @@
 import { LockClosedError, LockConfigError, type Signal } from "@dlock/core";
-import { monotonicNow, defaultBackendTimeout } from "@dlock/core/adapter";
+import { isRetryable, monotonicNow, defaultBackendTimeout } from "@dlock/core/adapter";
 import { type SessionSettings, waitSliceMs } from "../../families/contract/session.js";
 import type { Strategy } from "../../families/contract/database.js";
 import { ConnectionQueue } from "../../client/connection-queue.js";
@@ -125,9 +125,9 @@ export class SessionPool {
     if (this.#sessions.size >= this.size) return undefined;
     if (this.hasUsableSession && this.#queue.isBackingOff) return undefined;
     const opened = this.#open(idleTimeoutMs, monotonicNow() + defaultBackendTimeout);
-    opened.catch(() => {
+    opened.catch((error: unknown) => {
       // While an open session is usable, treat the pool as full, so that claims queue for the existing sessions.
-      if (this.hasUsableSession) this.#queue.startBackoff();
+      if (this.hasUsableSession && isRetryable(error)) this.#queue.startBackoff();
     });
     return this.#add(opened, idleTimeoutMs);
   }
