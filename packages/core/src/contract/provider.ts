@@ -98,7 +98,8 @@ export interface InspectOptions {
   readonly keepTokens?: boolean | undefined;
   /**
    * The tokens that a forced release is looking for. If one of them may belong to a holder that is listed under another
-   * token, the provider sets `tokenMayDiffer` on that holder.
+   * token, the provider sets `tokenMayDiffer` on that holder. A provider that issues a token before it can list the
+   * holder must keep an unlisted token from being used, and may write to the backend to do so.
    */
   readonly knownTokens?: readonly FencingToken[] | undefined;
 }

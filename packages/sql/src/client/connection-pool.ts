@@ -16,7 +16,7 @@ const suspectAfterMs = 2_500;
 const maxProbeWaitMs = 500;
 const probeTimeoutMs = 5_000;
 /** An older reply does not show that the server is still reachable. */
-const recentReplyMs = 1_000;
+export const recentReplyMs = 1_000;
 
 const crowdedOutErrors = new WeakSet<Error>();
 

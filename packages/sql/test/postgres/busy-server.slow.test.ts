@@ -13,6 +13,7 @@ describe.each(await openServers("postgres"))("a call for a free key with for-upd
     const provider = sqlProvider({ url: link.url }, { strategy: "for-update", connections: 1 });
     const locks = await createLocks(provider, { ttl: 120_000 });
     const holder = await locks.acquire(newKey());
+    // These calls only keep the server replying, so their results do not matter.
     const timer = setInterval(() => void holder.extend().catch(() => {}), 20);
     onTestFinished(async () => {
       clearInterval(timer);

@@ -45,6 +45,7 @@ describe.each(await openServers("postgres", "mariadb"))("a busy pool on $name", 
       const provider = provide(link.url, { table: newTable(), connections: 1 });
       await tryAcquire(claim(provider, newKey()), 20_000);
       link.delay(50);
+      // These calls only fill the pool's queue, so their results do not matter.
       for (let calls = 0; calls < 200; calls += 1) provider.inspect?.(newKey()).catch(() => {});
       await sleep(0);
       return { link, provider };

@@ -158,7 +158,7 @@ export class ConnectionClaim implements SessionClaim {
     this.#mayHaveReaderRow ||= target.mode === "shared";
     try {
       const token = issuedToken ?? (await this.#context.primitive.nextToken({ session, target, deadline }));
-      // A forced release could not list this reader until now, and may have reported that nobody has the token.
+      // A forced release could not list this reader until now, and may have reported the token as unused.
       if (target.mode === "shared" && (await this.#context.revocations.isWithdrawn(target.key, token, deadline))) {
         throw new LockBackendError("a forced release ended the attempt", { retryable: true });
       }

@@ -1,12 +1,11 @@
 import { DeadlineTimer, monotonicNow } from "@dlock/core/adapter";
+import { recentReplyMs } from "../../client/connection-pool.js";
 import type { LockTarget } from "./lock-primitive.js";
 import type { SessionPool } from "./session-pool.js";
 import { bindingsOf, defaultDeadline, type TokenTable } from "./token-table.js";
 
 /** The share of an attempt's remaining time that a check may take on a busy server. */
 const maxShareOfTime = 0.8;
-/** An older reply does not show that the server is still reachable. */
-const recentReplyMs = 1_000;
 /** A check that takes longer may be stuck on a dead connection, so the next one starts without it. */
 const maxTurnMs = 1_000;
 

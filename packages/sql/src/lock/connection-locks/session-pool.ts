@@ -151,6 +151,7 @@ export class SessionPool {
     opened.then(
       // A queued claim may be waiting for this session, or because the server refused an earlier connection.
       () => this.#queue.wakeNext(),
+      // The session reports the failure to its own claims.
       () => {},
     );
     return session;
