@@ -50,3 +50,20 @@ test("dlock release is not certain of a token that may belong to a local hand-of
   );
   expect(JSON.parse(stdout)).toEqual({ key: "k", ended: [], certain: false });
 });
+
+test("dlock release is not certain of a downgraded hand-off beside another reader, with or without --yes", async () => {
+  const url = sqlite();
+  await using locks = await createLocks(url, { owner: "web:1", ttl: 600_000 });
+  const options = { handoff: { local: 5 } };
+  const first = await locks.acquire("k", options);
+  const waiting = locks.acquire("k", options);
+  await first.extend();
+  await first.release();
+  const downgraded = await waiting;
+  await downgraded.downgrade();
+  await locks.acquire("k", { mode: "shared" });
+  const command = ["release", "k", "--token", String(downgraded.fencingToken), "--json"];
+  for (const { stdout } of await Promise.all([dlock(url, ...command, "--yes"), dlock(url, ...command)])) {
+    expect(JSON.parse(stdout)).toEqual({ key: "k", ended: [], certain: false });
+  }
+});

@@ -1,5 +1,5 @@
 import { createInterface } from "node:readline";
-import { type ForceReleaseResult, type HolderStatus, isLockError, type Locks, type LockStatus } from "@dlock/core";
+import { type ForceReleaseResult, type HolderStatus, isLockError, type Locks } from "@dlock/core";
 import { printable } from "@dlock/core/adapter";
 import { formatDuration } from "../terminal/duration.js";
 import { exitStatus } from "../terminal/exit-status.js";
@@ -18,15 +18,23 @@ export interface ReleaseOptions extends BackendOptions {
   readonly grace: number;
 }
 
+interface NoMatch {
+  /** The holders whose real token may be the requested one, although the backend shows another token. */
+  readonly candidates: readonly HolderStatus[];
+  readonly certain: boolean;
+}
+
 /** Displays the matching holds, prompts for confirmation, and ends them. Resolves with the exit status. */
 export function release(key: string, options: ReleaseOptions): Promise<number> {
   const { token, yes, grace, json } = options;
   return withLocks(options, async (locks) => {
     const status = await locks.inspect(key);
     const holders = status.holders.filter(({ fencingToken }) => token === undefined || fencingToken === token);
-    // Only `forceRelease` can tell whether an unlisted token may belong to a local hand-off.
-    const mayBeHandoff = token !== undefined && status.holders.length === 1 && !status.holders[0]?.tokenMayDiffer;
-    if (holders.length === 0 && !(yes && mayBeHandoff)) return reportNoMatch(status, options);
+    const ambiguous = status.holders.filter(({ tokenMayDiffer }) => tokenMayDiffer);
+    // Only `forceRelease` can tell whether an unlisted token is in use, and it must not run without confirmation.
+    if (holders.length === 0 && !(yes && token !== undefined)) {
+      return reportNoMatch(key, { candidates: ambiguous, certain: token === undefined }, options);
+    }
     if (holders.length > 0 && !(yes && json)) {
       const lines = [...statusLines({ ...status, holders, waiters: [] }), describePlan(holders, grace)];
       process.stderr.write(`${lines.join("\n")}\n`);
@@ -34,14 +42,14 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
     if (!yes && !(await confirm())) return exitStatus.no;
 
     const results = await endHolds(locks, key, holders, options);
+    if (results.length === 0) {
+      return reportNoMatch(key, { candidates: ambiguous, certain: ambiguous.length === 0 }, options);
+    }
     const ended = results.flatMap((result) => result.ended);
     const certain = results.every((result) => result.certain);
     if (ended.length === 0) {
-      const remaining = certain ? [] : (await locks.inspect(key)).holders;
-      return reportNoMatch(
-        { ...status, holders: remaining.map((holder) => ({ ...holder, tokenMayDiffer: true })) },
-        options,
-      );
+      const candidates = certain ? [] : (await locks.inspect(key)).holders;
+      return reportNoMatch(key, { candidates, certain }, options);
     }
     if (json) await print(toJson({ key, ended, certain }));
     else await print(results.flatMap((result) => describeOutcome(key, result)).join("\n"));
@@ -49,28 +57,32 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
   });
 }
 
-/**
- * Reports that no hold matches, and lists the holders whose real token may be the requested one although the backend
- * shows another token. Resolves with the exit status.
- */
-async function reportNoMatch({ key, holders }: LockStatus, { token, json }: ReleaseOptions): Promise<number> {
-  const candidates = holders
-    .filter(({ tokenMayDiffer }) => tokenMayDiffer)
-    .map(({ owner, fencingToken }) => `the hold of ${owner}, which shows token ${fencingToken} now`);
+/** Reports that no hold matches. Resolves with the exit status. */
+async function reportNoMatch(
+  key: string,
+  { candidates, certain }: NoMatch,
+  { token, json }: ReleaseOptions,
+): Promise<number> {
+  const holds = candidates.map(
+    ({ owner, fencingToken }) => `the hold of ${owner}, which shows token ${fencingToken} now`,
+  );
   if (json) {
-    await print(toJson({ key, ended: [], certain: candidates.length === 0 }));
-  } else if (candidates.length === 0) {
+    await print(toJson({ key, ended: [], certain }));
+  } else if (holds.length === 0) {
     report(`"${key}" has no hold ${token === undefined ? "to end" : `with token ${token}`}`, json);
   } else {
     report(
-      `nothing was released, but ${token === undefined ? "the listed hold" : `token ${token}`} may be ${candidates.join(", or ")}: use that token, or --any`,
+      `nothing was released, but ${token === undefined ? "the listed hold" : `token ${token}`} may be ${holds.join(", or ")}: use that token, or --any`,
       json,
     );
   }
   return exitStatus.no;
 }
 
-/** Ends each hold by its token, because another client may have acquired the lock while the prompt was open. */
+/**
+ * Ends each hold by its token, because another client may have acquired the lock while the prompt was open. Resolves
+ * with no results if no hold matches and the backend cannot release by token.
+ */
 async function endHolds(
   locks: Locks,
   key: string,

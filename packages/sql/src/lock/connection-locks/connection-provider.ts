@@ -131,7 +131,7 @@ export class ConnectionProvider implements SqlProvider {
     const unlisted = knownTokens?.filter((token) => !holders.some(({ fencingToken }) => fencingToken === token)) ?? [];
     if (unlisted.length === 0 || primitive.readerTable === undefined) return { key, holders, waiters: [] };
     // A reader gets its token before it is listed, and then checks whether the token was withdrawn. So either the second
-    // list has that reader, or the reader never uses the token.
+    // list has that reader, or the reader never uses the token. Readers of releases before 0.6.0 do not check.
     await Promise.all(unlisted.map((token) => revocations.withdraw(key, token)));
     return { key, holders: await listHolders(), waiters: [] };
   }

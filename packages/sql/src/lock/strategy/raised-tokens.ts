@@ -13,7 +13,13 @@ export function markRaisedTokens(status: LockStatus, { knownTokens }: InspectOpt
   if (knownTokens === undefined) return status;
   const mayBeRaised = ({ fencingToken }: HolderStatus): boolean =>
     knownTokens.some((known) => fencingToken >= known + minRaise && fencingToken <= known + maxRaise);
-  const [sole, ...others] = status.holders;
-  if (sole === undefined || others.length > 0 || !mayBeRaised(sole)) return status;
-  return { ...status, holders: [{ ...sole, tokenMayDiffer: true }] };
+  // A downgrade keeps the raised token, and the readers that join afterwards have larger ones.
+  const isOldest = ({ fencingToken }: HolderStatus): boolean =>
+    status.holders.every((other) => other.fencingToken >= fencingToken);
+  const raised = status.holders.find((holder) => mayBeRaised(holder) && isOldest(holder));
+  if (raised === undefined) return status;
+  const holders = status.holders.map((holder): HolderStatus =>
+    holder === raised ? { ...holder, tokenMayDiffer: true } : holder,
+  );
+  return { ...status, holders };
 }
