@@ -14,6 +14,8 @@ export class SessionPool {
   readonly #sessions = new Set<LockSession>();
   readonly #queue: ConnectionQueue;
   #isClosed = false;
+  /** True if the last attempt to connect failed in a way that a retry does not fix, such as a garbled reply. */
+  #failsPermanently = false;
 
   constructor(connector: Connector, size: number, strategy: Strategy) {
     this.#connector = connector;
@@ -100,7 +102,8 @@ export class SessionPool {
       // `advisory`, or while the server refuses connections, the next claim may be able to use what this one cannot.
       const keepsPlace = waits > 0 && this.#strategy === "for-update" && !this.#queue.isBackingOff;
       // A claim that has already waited may have too little time left to connect to a busy server.
-      const skipsNew = keepsPlace && this.hasUsableSession;
+      // But it must take the new session if connecting fails permanently, because only that gives it the error.
+      const skipsNew = keepsPlace && this.hasUsableSession && !this.#failsPermanently;
       const found = yieldToWaiters && waits === 0 && this.hasWaiters ? undefined : find(skipsNew);
       // This claim may have used up the wake-up with which the next one would have opened another session.
       if (found !== undefined && skipsNew && this.#sessions.size < this.size) this.#queue.wakeNext();
@@ -125,10 +128,16 @@ export class SessionPool {
     if (this.#sessions.size >= this.size) return undefined;
     if (this.hasUsableSession && this.#queue.isBackingOff) return undefined;
     const opened = this.#open(idleTimeoutMs, monotonicNow() + defaultBackendTimeout);
-    opened.catch((error: unknown) => {
-      // While an open session is usable, treat the pool as full, so that claims queue for the existing sessions.
-      if (this.hasUsableSession && isRetryable(error)) this.#queue.startBackoff();
-    });
+    opened.then(
+      () => {
+        this.#failsPermanently = false;
+      },
+      (error: unknown) => {
+        this.#failsPermanently = !isRetryable(error);
+        // While an open session is usable, treat the pool as full, so that claims queue for the existing sessions.
+        if (this.hasUsableSession && !this.#failsPermanently) this.#queue.startBackoff();
+      },
+    );
     return this.#add(opened, idleTimeoutMs);
   }
 
