@@ -30,6 +30,25 @@ describe("migrate", () => {
     }
   });
 
+  test.each(["from", "to"])(
+    "reports that the %s side lacks a slot, so that it is not taken for contention",
+    async (side) => {
+      const full: LockProvider = {
+        ...member("full"),
+        claim: () => ({
+          lacksSlot: true,
+          tryAcquire: async () => undefined,
+          renew: async () => false,
+          release: async () => {},
+        }),
+      };
+      const claim = claimOf(migrate({ from: member("a"), to: member("b"), [side]: full, names }));
+      expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
+      expect(claim).toHaveProperty("lacksSlot", true);
+      await claim.release();
+    },
+  );
+
   test("serializes clients that migrate in opposite directions", async () => {
     const { there, back } = moving();
     const fleets = await Promise.all([there(), back(), there(), back()].map((provider) => createLocks(provider)));

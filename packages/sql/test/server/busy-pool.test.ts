@@ -1,3 +1,4 @@
+import { lockInTransaction } from "@dlock/sql";
 import { deadlineIn, now, sleep } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { ConnectionPool } from "../../src/client/connection-pool.js";
@@ -7,10 +8,10 @@ import { urlSource } from "../../src/client/server-source.js";
 import { createProvider } from "../../src/index.js";
 import { PreparedTable } from "../../src/lock/leases/prepared-table.js";
 import { callTimeoutMs } from "../../src/lock/version/turn-wait.js";
-import { newKey, newTable, openServers, provide } from "../helpers/server.js";
+import { application, newKey, newTable, openServers, provide } from "../helpers/server.js";
 import { claim, tryAcquire } from "../helpers/store.js";
 
-describe.each(await openServers("postgres", "mariadb"))("a busy pool on $name", ({ database }) => {
+describe.each(await openServers("postgres", "mariadb"))("a busy pool on $name", ({ database, postgres }) => {
   test("keeps releases queued beyond their timeout, and then sends them", async () => {
     const link = await database.link();
     onTestFinished(() => link.close());
@@ -62,6 +63,14 @@ describe.each(await openServers("postgres", "mariadb"))("a busy pool on $name", 
       const { provider } = await openCrowdedProvider();
       const trying = claim(provider, newKey(), 60_000, { join: false });
       await expect(tryAcquire(trying, 2_000)).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+    });
+
+    // On PostgreSQL, a transaction takes a free key without the pool.
+    test.skipIf(postgres)("rejects a transaction with a backend error, because its key may be free", async () => {
+      const { provider } = await openCrowdedProvider();
+      const options = { locks: provider, waitTimeout: 3_000 };
+      const locked = application(database.url).transaction((trx) => lockInTransaction(trx, newKey(), options));
+      await expect(locked).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
     });
 
     test("rejects a waiting call if the server is silent", async () => {

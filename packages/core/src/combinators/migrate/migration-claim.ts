@@ -11,7 +11,7 @@ import { onAbort } from "../../time/on-abort.js";
 import { withDeadline } from "../../time/with-deadline.js";
 import { MemberClaim, newClaim } from "../member-claim.js";
 import { PendingReleases } from "../pending-releases.js";
-import type { LockProvider } from "../../contract/provider.js";
+import { lacksSlot, type LockProvider } from "../../contract/provider.js";
 
 /** One value for each of the two backends. */
 export type Pair<Value> = readonly [Value, Value];
@@ -88,6 +88,10 @@ export abstract class MigrationClaim {
 
   get silentSince(): number | undefined {
     return this.#claims.map(({ claim }) => claim.silentSince).find((since) => since !== undefined);
+  }
+
+  get lacksSlot(): boolean {
+    return this.#claims.some(({ claim }) => lacksSlot(claim));
   }
 
   protected get claims(): Pair<MemberClaim> {

@@ -25,6 +25,8 @@ export interface LeaseContext {
   readonly queues: LeaseQueues | undefined;
   /** Whether a claim looks for waiters itself, instead of relying on the flag of the lease. */
   readonly readsQueueFirst?: boolean;
+  /** Whether the claim's caller takes every refusal for a held key, so that a crowded pool must be an error. */
+  readonly ignoresLackOfSlot?: boolean;
 }
 
 /** The timeout for a call that has no deadline of its own. Core retries after it. */

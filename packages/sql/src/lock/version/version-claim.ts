@@ -182,7 +182,8 @@ export class VersionClaim implements LeaseClaim {
       this.#mayHold ||= !isRetryable(error);
       if (this.#steps.released.aborted) return undefined;
       // Core would count the error as an outage. A refusal is only true if the claim cannot hold the lease.
-      this.lacksSlot = this.#request.join && wasCrowdedOut(error) && !this.#mayHold && !this.#isOutcomeUnknown;
+      const waitsForSlot = this.#request.join && !this.#context.ignoresLackOfSlot;
+      this.lacksSlot = waitsForSlot && wasCrowdedOut(error) && !this.#mayHold && !this.#isOutcomeUnknown;
       if (this.lacksSlot) return undefined;
       throw error;
     }
