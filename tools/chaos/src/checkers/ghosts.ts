@@ -45,8 +45,13 @@ function mayBeListedUntil(run: ObservedRun, hold: Hold, first: number): number {
   const isLate = first > endOf(hold) + maxRequestEffectMs(run);
   // The server may grant the lock to a waiter whose process has died, even through a request that was still in flight.
   // The other waiters are then blocked until that hold expires.
-  if (hold.waitingSince !== undefined || !isLate) return first + run.ttl + run.deadWaiterDelayMs + slackMs;
+  if (mayHaveQueued(hold) || !isLate) return first + run.ttl + run.deadWaiterDelayMs + slackMs;
   return first;
+}
+
+/** A process that is killed before the first reply cannot record that its attempt has joined the queue. */
+function mayHaveQueued({ waitingSince, resolvedAt, failedAt, invokedAt, waitDeadline }: Hold): boolean {
+  return waitingSince !== undefined || ((resolvedAt ?? failedAt) === undefined && waitDeadline > invokedAt);
 }
 
 /** Returns the end of the last fault that paused session expiry between the end of the hold and `polledAt`, or 0. */

@@ -14,6 +14,15 @@ test("reports a hold that is listed long after its process was killed, but not w
   expect(ghosts(runOf([...events, ...seen(1_600), ...seen(2_300)]))).toHaveLength(1);
 });
 
+test("treats an attempt whose process was killed before the reply as a waiter, which gets one ttl when its turn comes", () => {
+  const seen = (sentAt: number) => history([sentAt, "monitor", { op: "seen", hold: "a1", key: "k", asked: sentAt }]);
+  const killed = history([300, "a", { op: "end", how: "killed" }]);
+  const unanswered = [...holdEvents(first).slice(0, 1), ...killed, ...seen(5_000)];
+  expect(ghosts(runOf(unanswered))).toEqual([]);
+  expect(ghosts(runOf([...unanswered, ...seen(5_700)]))).toHaveLength(1);
+  expect(ghosts(runOf([...holdEvents(first), ...killed, ...seen(5_000)]))).toHaveLength(1);
+});
+
 test("allows extra time while sessions cannot expire because there is no leader", () => {
   const seen = history([3_000, "monitor", { op: "seen", hold: "a1", key: "k", asked: 3_000 }]);
   const events = [...holdEvents(first), ...history([300, "a", { op: "end", how: "killed" }]), ...seen];
