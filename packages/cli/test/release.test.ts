@@ -61,9 +61,21 @@ test("dlock release is not certain of a downgraded hand-off beside another reade
   await first.release();
   const downgraded = await waiting;
   await downgraded.downgrade();
-  await locks.acquire("k", { mode: "shared" });
-  const command = ["release", "k", "--token", String(downgraded.fencingToken), "--json"];
-  for (const { stdout } of await Promise.all([dlock(url, ...command, "--yes"), dlock(url, ...command)])) {
+  await locks.acquire("k", { mode: "shared", owner: "web:2" });
+  const release = (...args: string[]) => dlock(url, "release", "k", "--token", `${downgraded.fencingToken}`, ...args);
+  for (const { stdout } of await Promise.all([release("--json", "--yes"), release("--json")])) {
     expect(JSON.parse(stdout)).toEqual({ key: "k", ended: [], certain: false });
   }
+  expect((await release()).stderr).toContain("may belong to a local hand-off: add --yes");
+  const { stderr } = await release("--yes");
+  expect(stderr).toContain("may be the hold of web:1");
+  expect(stderr).not.toContain("web:2");
+});
+
+test("dlock release is certain that a lock is free only after a forced release", async () => {
+  const url = sqlite();
+  const confirmed = await dlock(url, "release", "k", "--any", "--json", "--yes");
+  const unconfirmed = await dlock(url, "release", "k", "--any", "--json");
+  expect([confirmed.status, JSON.parse(confirmed.stdout)]).toEqual([1, { key: "k", ended: [], certain: true }]);
+  expect([unconfirmed.status, JSON.parse(unconfirmed.stdout)]).toEqual([1, { key: "k", ended: [], certain: false }]);
 });

@@ -10,7 +10,7 @@ import { type BackendOptions, withLocks } from "./backend-options.js";
 /** A longer `--grace` is never suggested: such a lease usually belongs to a finished job, which no longer renews it. */
 const maxAdvisedGraceMs = 600_000;
 
-/** The options of `dlock release`. Without a token, the command ends all the holds that it displays. */
+/** The options of `dlock release`. Without a token, the command ends all holds. */
 export interface ReleaseOptions extends BackendOptions {
   readonly token?: bigint | undefined;
   readonly yes?: boolean | undefined;
@@ -30,10 +30,9 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
   return withLocks(options, async (locks) => {
     const status = await locks.inspect(key);
     const holders = status.holders.filter(({ fencingToken }) => token === undefined || fencingToken === token);
-    const ambiguous = status.holders.filter(({ tokenMayDiffer }) => tokenMayDiffer);
-    // Only `forceRelease` can tell whether an unlisted token is in use, and it must not run without confirmation.
-    if (holders.length === 0 && !(yes && token !== undefined)) {
-      return reportNoMatch(key, { candidates: ambiguous, certain: token === undefined }, options);
+    // Only `forceRelease` can tell whether there is an unlisted hold, and it must not run without confirmation.
+    if (holders.length === 0 && !yes) {
+      return reportNoMatch(key, { candidates: status.holders.filter(hasAmbiguousToken), certain: false }, options);
     }
     if (holders.length > 0 && !(yes && json)) {
       const lines = [...statusLines({ ...status, holders, waiters: [] }), describePlan(holders, grace)];
@@ -43,12 +42,13 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
 
     const results = await endHolds(locks, key, holders, options);
     if (results.length === 0) {
-      return reportNoMatch(key, { candidates: ambiguous, certain: ambiguous.length === 0 }, options);
+      const candidates = status.holders.filter(hasAmbiguousToken);
+      return reportNoMatch(key, { candidates, certain: status.holders.length === 0 }, options);
     }
     const ended = results.flatMap((result) => result.ended);
     const certain = results.every((result) => result.certain);
     if (ended.length === 0) {
-      const candidates = certain ? [] : (await locks.inspect(key)).holders;
+      const candidates = certain ? [] : candidatesAmong((await locks.inspect(key)).holders);
       return reportNoMatch(key, { candidates, certain }, options);
     }
     if (json) await print(toJson({ key, ended, certain }));
@@ -57,17 +57,32 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
   });
 }
 
+function hasAmbiguousToken({ tokenMayDiffer }: HolderStatus): boolean {
+  return tokenMayDiffer === true;
+}
+
+/** Unless the backend marks some holders, only the oldest can be a local hand-off, because readers join after it. */
+function candidatesAmong(holders: readonly HolderStatus[]): readonly HolderStatus[] {
+  if (holders.some(hasAmbiguousToken)) return holders.filter(hasAmbiguousToken);
+  return holders.filter((holder) => holders.every(({ fencingToken }) => fencingToken >= holder.fencingToken));
+}
+
 /** Reports that no hold matches. Resolves with the exit status. */
 async function reportNoMatch(
   key: string,
   { candidates, certain }: NoMatch,
-  { token, json }: ReleaseOptions,
+  { token, yes, json }: ReleaseOptions,
 ): Promise<number> {
   const holds = candidates.map(
     ({ owner, fencingToken }) => `the hold of ${owner}, which shows token ${fencingToken} now`,
   );
   if (json) {
     await print(toJson({ key, ended: [], certain }));
+  } else if (holds.length === 0 && !yes && token !== undefined) {
+    report(
+      `"${key}" lists no hold with token ${token}, but it may belong to a local hand-off: add --yes to check`,
+      json,
+    );
   } else if (holds.length === 0) {
     report(`"${key}" has no hold ${token === undefined ? "to end" : `with token ${token}`}`, json);
   } else {
@@ -91,10 +106,12 @@ async function endHolds(
 ): Promise<readonly ForceReleaseResult[]> {
   const tokens = token === undefined ? holders.map(({ fencingToken }) => fencingToken) : [token];
   try {
+    // A quorum with a silent member may have a hold that `inspect` does not show.
+    if (tokens.length === 0) return [await locks.forceRelease(key, { any: true, grace })];
     return await Promise.all(tokens.map((fencingToken) => locks.forceRelease(key, { fencingToken, grace })));
   } catch (error) {
     // A third-party adapter may not support release by token. With `--any`, fall back to ending all holds.
-    const isUnsupported = isLockError(error, "LOCK_CONFIG");
+    const isUnsupported = isLockError(error, "LOCK_CONFIG") && error.field === "forceRelease";
     if (isUnsupported && holders.length === 0) return [];
     if (token !== undefined || !isUnsupported) throw error;
     return [await locks.forceRelease(key, { any: true, grace })];
