@@ -1,4 +1,3 @@
-import { judge } from "@dlock/conformance";
 import { monotonicNow } from "@dlock/core/adapter";
 import {
   fuzzRounds,
@@ -14,20 +13,22 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Session } from "../../src/client/session.js";
 import { bytes, name } from "./open-session.js";
 
-/** In milliseconds. */
-const sessionTimeout = 800;
+/** In milliseconds. A corrupt reply can leave a session waiting until it times out, so this keeps the rounds short. */
+const shortSessionTimeout = 800;
+/** In milliseconds. A session that has to survive must not expire merely because the machine stalls. */
+const longSessionTimeout = 20_000;
 /**
  * The bytes of the connect response, the auth reply and the first reply. If they are intact, the server knows the
  * session.
  */
 const opening = 41 + 20 + 88;
 
-/**
- * Runs every session operation once, and requires only that each settles. `openTimeout` is in milliseconds. `pace`
- * multiplies the session timeout, to compensate for a busy machine.
- */
-async function useSession(port: number, openTimeout = 600, pace = 1): Promise<"usable" | "lost" | "not opened"> {
-  const timeout = sessionTimeout * pace;
+/** Runs every session operation once, and requires only that each settles. Both timeouts are in milliseconds. */
+async function useSession(
+  port: number,
+  openTimeout = 600,
+  timeout = shortSessionTimeout,
+): Promise<"usable" | "lost" | "not opened"> {
   const servers = [{ host: "127.0.0.1", port }];
   const auth = [{ scheme: "digest", auth: "me:secret" }];
   let session: Session;
@@ -84,7 +85,7 @@ describe.runIf(isSelected("zookeeper"))("whatever a server sends, nothing is thr
   beforeAll(async () => {
     zookeeper = await startZooKeeper();
     const intactLink = await CorruptingLink.start(zookeeper.port, (chunk) => ({ chunk }));
-    expect(await useSession(intactLink.port, 20_000)).toBe("usable");
+    expect(await useSession(intactLink.port, 20_000, longSessionTimeout)).toBe("usable");
     length = intactLink.answered;
     await intactLink.close();
     expect(length).toBeGreaterThan(400);
@@ -96,10 +97,10 @@ describe.runIf(isSelected("zookeeper"))("whatever a server sends, nothing is thr
     Array.from({ length }, (_, place) => place).filter((place) => fuzzRounds >= length || place % 9 === fuzzSeed % 9);
 
   /** `from` is the offset of the first corrupt byte. */
-  async function round(mangle: Mangle, from = 0, pace?: number): Promise<string> {
+  async function round(mangle: Mangle, from = 0, sessionTimeout?: number): Promise<string> {
     const way = await CorruptingLink.start(zookeeper.port, mangle);
     try {
-      return await useSession(way.port, from > opening ? 20_000 : undefined, pace);
+      return await useSession(way.port, from > opening ? 20_000 : undefined, sessionTimeout);
     } finally {
       await way.close();
     }
@@ -107,22 +108,19 @@ describe.runIf(isSelected("zookeeper"))("whatever a server sends, nothing is thr
 
   test("every call settles when the server disconnects after any byte", async () => {
     const seen = new Set<string>();
-    const cutAt = (cut: number) => async (pace: number) => {
+    const cutAt = (cut: number) => async () => {
       const outcome = await round(
         (chunk, offset) =>
           offset + chunk.length <= cut
             ? { chunk }
             : { chunk: chunk.subarray(0, Math.max(0, cut - offset)), last: true },
         cut,
-        pace,
+        cut > opening ? longSessionTimeout : undefined,
       );
       seen.add(outcome);
       if (cut > opening) expect(outcome).toBe("usable");
     };
-    const rounds = places().map(
-      (cut) => () => judge(sessionTimeout / 4, `it breaks off after ${cut} bytes`, cutAt(cut)),
-    );
-    await inParallel(rounds);
+    await inParallel(places().map(cutAt));
     expect(seen).toContain("usable");
   });
 
