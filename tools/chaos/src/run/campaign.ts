@@ -15,7 +15,7 @@ import { WorkerPool, WorkerProcess } from "../workers/worker-pool.js";
 import { type CellMinimum, longHoldFractionFor } from "./cell-minimum.js";
 import { monitorHolders } from "./holder-monitor.js";
 import { injectFaults } from "./nemesis.js";
-import { guaranteesOf, checkResidue, probeKeys, releaseFinishedJob } from "./probe.js";
+import { guaranteesOf, checkResidue, probeKeys, releaseProlongedHolds } from "./probe.js";
 
 export interface CampaignOptions {
   readonly environment: Environment;
@@ -106,7 +106,7 @@ export async function runCampaign(options: CampaignOptions): Promise<Outcome> {
     stalls.stop();
   }
   if (stuck > 0) record({ ts: now(), proc: "pool", op: "end", how: "stuck", why: `${stuck} workers` });
-  if (faults.some(({ movesClock }) => movesClock)) await releaseFinishedJob(environment, keys);
+  if (faults.some(({ movesClock }) => movesClock)) await releaseProlongedHolds(environment, keys);
   const finalViolations = [
     ...(await probeKeys(environment, keys)),
     ...(await checkResidue(environment, faults.length > 0)),

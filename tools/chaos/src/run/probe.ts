@@ -7,6 +7,8 @@ import { maxExtensionInTtls } from "../workers/plan.js";
 import { type Keys, limit } from "../workers/worker-config.js";
 
 const redisQueueTtlMs = 60_000;
+/** No worker asks for a lease this long, so only a clock that was an hour ahead explains one. */
+const minProlongedMs = 1_800_000;
 
 export async function guaranteesOf(environment: Environment): Promise<Guarantees> {
   const { locks, close } = await openLocks(environment.directEntry);
@@ -48,14 +50,20 @@ export async function probeKeys(environment: Environment, keys: Keys): Promise<r
 }
 
 /**
- * Frees the job's lock and its mark, as an operator would after correcting the server's clock. A run that finished
- * while the clock was ahead keeps both for that much longer.
+ * Frees what was written while the server's clock was ahead and therefore lasts that much longer, as an operator would
+ * after correcting the clock: the job's lock and mark, and the holds whose release failed.
  */
-export async function releaseFinishedJob(environment: Environment, { job }: Keys): Promise<void> {
+export async function releaseProlongedHolds(environment: Pick<Environment, "directEntry">, keys: Keys): Promise<void> {
   const { locks, close } = await openLocks(environment.directEntry);
   try {
     if (locks.guarantees.alive !== "lease") return;
-    for (const key of [job, `${job}#dlock:finished`]) await locks.forceRelease(key, { any: true, grace: 0 });
+    for (const key of [keys.job, `${keys.job}#dlock:finished`]) await locks.forceRelease(key, { any: true, grace: 0 });
+    for (const key of [...keys.exclusive, ...keys.shared, ...keys.limited]) {
+      for (const { fencingToken, expiresIn = 0 } of (await locks.inspect(key)).holders) {
+        const isProlonged = expiresIn > minProlongedMs && Number.isFinite(expiresIn);
+        if (isProlonged) await locks.forceRelease(key, { fencingToken, grace: 0 });
+      }
+    }
   } finally {
     await close();
   }
