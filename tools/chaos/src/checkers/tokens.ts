@@ -1,5 +1,5 @@
 import { byKey, conflict, type Held } from "../history/hold.js";
-import { mayBeForgotten, type ObservedRun, type Violation } from "../history/observed-run.js";
+import { mayBeForgotten, type ObservedRun, type Violation, wasCutOff } from "../history/observed-run.js";
 
 type Fenced = Held & { readonly token: bigint };
 
@@ -29,9 +29,10 @@ export function tokens(run: ObservedRun): readonly Violation[] {
 }
 
 function violation(run: ObservedRun, before: Fenced, hold: Fenced): Violation {
-  // This hold may really have been granted first and then forgotten by the backend. Its holder made its first check
-  // only after the next holder had the lock.
+  // This hold may really have been granted first, and then have been forgotten or have lost its connection. Its holder
+  // made its first check only after the next holder had the lock.
   const mayBeOutOfOrder = hold.token < before.token && hold.invokedAt < before.grantedAt;
+  const mayHaveEnded = mayBeForgotten(run, hold.invokedAt, hold.grantedAt) || wasCutOff(run, hold, before.grantedAt);
   return {
     checker: "tokens",
     key: hold.key,
@@ -39,9 +40,7 @@ function violation(run: ObservedRun, before: Fenced, hold: Fenced): Violation {
     what: `${hold.id} has token ${hold.token} after ${before.id} had ${before.token}`,
     holds: [before.id, hold.id],
     announced:
-      run.guarantees.fencing === "best-effort" ||
-      (mayBeOutOfOrder && mayBeForgotten(run, hold.invokedAt, hold.grantedAt)) ||
-      lostWithClock(run, before, hold),
+      run.guarantees.fencing === "best-effort" || (mayBeOutOfOrder && mayHaveEnded) || lostWithClock(run, before, hold),
   };
 }
 

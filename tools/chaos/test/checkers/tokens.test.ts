@@ -30,6 +30,23 @@ describe("tokens", () => {
     expect(judge(98, [])).toMatchObject([{ announced: false }]);
   });
 
+  test("may be lower for a hold whose connection closed before its first check, if it notices that promptly", () => {
+    const judge = (noticedAt: number, alive: "connection" | "lease") => {
+      const cutOff = history(
+        attemptStart(98, 9),
+        [290, "a", { op: "acquire", phase: "ok", hold: "a1", key: "k", token: "1" }],
+        [310, "a", { op: "claim", hold: "a1", key: "k", until: 800 }],
+        [noticedAt, "a", { op: "lost", by: "signal", hold: "a1", key: "k" }],
+      );
+      const events = [...cutOff, ...holdEvents(second), ...fault("link-cut", 280, 400)];
+      const guarantees = { order: "none", fencing: "always", alive } as const;
+      return tokens(runOf(events, { guarantees, disconnectingFaults: ["link-cut"] }));
+    };
+    expect(judge(340, "connection")).toMatchObject([{ announced: true }]);
+    expect(judge(410, "connection")).toMatchObject([{ announced: false }]);
+    expect(judge(340, "lease")).toMatchObject([{ announced: false }]);
+  });
+
   test("may repeat only if data was lost in between and the clock was moved", () => {
     const again = [...holdEvents({ ...first, releaseStartedAt: 200 }), ...holdEvents({ ...second, token: 1 })];
     const judge = (events: ReturnType<typeof fault>) =>
