@@ -14,7 +14,7 @@ test("after a clock fault, frees the holds with an hour left and keeps ordinary 
   await locks.acquire("read", { mode: "shared" });
   await locks.acquire("ordinary", { ttl: 60_000 });
 
-  const keys = { exclusive: ["prolonged", "ordinary"], shared: ["read"], limited: [], job: "job" };
+  const keys = { exclusive: ["prolonged", "ordinary"], shared: ["read"], limited: [], longHeld: [], job: "job" };
   await releaseProlongedHolds({ directEntry: { url } }, keys);
   await using other = await createLocks(url);
   expect(await other.tryAcquire("prolonged")).toBeTruthy();
