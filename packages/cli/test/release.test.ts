@@ -66,16 +66,23 @@ test("dlock release is not certain of a downgraded hand-off beside another reade
   for (const { stdout } of await Promise.all([release("--json", "--yes"), release("--json")])) {
     expect(JSON.parse(stdout)).toEqual({ key: "k", ended: [], certain: false });
   }
-  expect((await release()).stderr).toContain("may belong to a local hand-off: add --yes");
+  expect((await release()).stderr).toContain("an unlisted one may exist: add --yes");
   const { stderr } = await release("--yes");
   expect(stderr).toContain("may be the hold of web:1");
   expect(stderr).not.toContain("web:2");
 });
 
-test("dlock release is certain that a lock is free only after a forced release", async () => {
+test.each([
+  ["a free lock", ["free", "--any"], '"free" has no hold to end'],
+  ["a token of a free lock", ["free", "--token", "1"], '"free" has no hold with token 1'],
+  ["an old token of a held lock", ["held", "--token", "1"], '"held" has no hold with token 1'],
+])("dlock release is certain of %s, with or without --yes", async (_, args, message) => {
   const url = sqlite();
-  const confirmed = await dlock(url, "release", "k", "--any", "--json", "--yes");
-  const unconfirmed = await dlock(url, "release", "k", "--any", "--json");
-  expect([confirmed.status, JSON.parse(confirmed.stdout)]).toEqual([1, { key: "k", ended: [], certain: true }]);
-  expect([unconfirmed.status, JSON.parse(unconfirmed.stdout)]).toEqual([1, { key: "k", ended: [], certain: false }]);
+  await using locks = await createLocks(url, { ttl: 600_000 });
+  await locks.acquire("held");
+  const release = (...flags: string[]) => dlock(url, "release", ...args, ...flags);
+  for (const { status, stdout } of await Promise.all([release("--json"), release("--json", "--yes")])) {
+    expect([status, JSON.parse(stdout)]).toEqual([1, { key: args[0], ended: [], certain: true }]);
+  }
+  expect(await release()).toMatchObject({ status: 1, stderr: `dlock: ${message}\n` });
 });

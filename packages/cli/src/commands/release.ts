@@ -6,11 +6,12 @@ import { exitStatus } from "../terminal/exit-status.js";
 import { print, report, toJson } from "../terminal/output.js";
 import { statusLines } from "../terminal/status-lines.js";
 import { type BackendOptions, withLocks } from "./backend-options.js";
+import { mayHaveUnlistedHold } from "./unlisted-hold.js";
 
 /** A longer `--grace` is never suggested: such a lease usually belongs to a finished job, which no longer renews it. */
 const maxAdvisedGraceMs = 600_000;
 
-/** The options of `dlock release`. Without a token, the command ends all holds. */
+/** The options of `dlock release`. Without a token, every hold matches. */
 export interface ReleaseOptions extends BackendOptions {
   readonly token?: bigint | undefined;
   readonly yes?: boolean | undefined;
@@ -30,10 +31,8 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
   return withLocks(options, async (locks) => {
     const status = await locks.inspect(key);
     const holders = status.holders.filter(({ fencingToken }) => token === undefined || fencingToken === token);
-    // Only `forceRelease` can tell whether there is an unlisted hold, and it must not run without confirmation.
-    if (holders.length === 0 && !yes) {
-      return reportNoMatch(key, { candidates: status.holders.filter(hasAmbiguousToken), certain: false }, options);
-    }
+    // `forceRelease` would find an unlisted hold, but it must not run without confirmation.
+    if (holders.length === 0 && !yes) return reportUnlisted(locks, key, status.holders, options);
     if (holders.length > 0 && !(yes && json)) {
       const lines = [...statusLines({ ...status, holders, waiters: [] }), describePlan(holders, grace)];
       process.stderr.write(`${lines.join("\n")}\n`);
@@ -41,10 +40,7 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
     if (!yes && !(await confirm())) return exitStatus.no;
 
     const results = await endHolds(locks, key, holders, options);
-    if (results.length === 0) {
-      const candidates = status.holders.filter(hasAmbiguousToken);
-      return reportNoMatch(key, { candidates, certain: status.holders.length === 0 }, options);
-    }
+    if (results.length === 0) return reportUnlisted(locks, key, status.holders, options);
     const ended = results.flatMap((result) => result.ended);
     const certain = results.every((result) => result.certain);
     if (ended.length === 0) {
@@ -67,6 +63,17 @@ function candidatesAmong(holders: readonly HolderStatus[]): readonly HolderStatu
   return holders.filter((holder) => holders.every(({ fencingToken }) => fencingToken >= holder.fencingToken));
 }
 
+/** Reports that no listed hold matches, when there is no result of a forced release to take the certainty from. */
+async function reportUnlisted(
+  locks: Locks,
+  key: string,
+  listed: readonly HolderStatus[],
+  options: ReleaseOptions,
+): Promise<number> {
+  const certain = !(await mayHaveUnlistedHold(locks, key, options.token));
+  return reportNoMatch(key, { candidates: listed.filter(hasAmbiguousToken), certain }, options);
+}
+
 /** Reports that no hold matches. Resolves with the exit status. */
 async function reportNoMatch(
   key: string,
@@ -78,11 +85,8 @@ async function reportNoMatch(
   );
   if (json) {
     await print(toJson({ key, ended: [], certain }));
-  } else if (holds.length === 0 && !yes && token !== undefined) {
-    report(
-      `"${key}" lists no hold with token ${token}, but it may belong to a local hand-off: add --yes to check`,
-      json,
-    );
+  } else if (holds.length === 0 && !certain && !yes) {
+    report(`"${key}" lists no matching hold, but an unlisted one may exist: add --yes to try to end it`, json);
   } else if (holds.length === 0) {
     report(`"${key}" has no hold ${token === undefined ? "to end" : `with token ${token}`}`, json);
   } else {
