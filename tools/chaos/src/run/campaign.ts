@@ -106,7 +106,9 @@ export async function runCampaign(options: CampaignOptions): Promise<Outcome> {
     stalls.stop();
   }
   if (stuck > 0) record({ ts: now(), proc: "pool", op: "end", how: "stuck", why: `${stuck} workers` });
-  if (faults.some(({ movesClock }) => movesClock)) await releaseProlongedHolds(environment, keys);
+  if (faults.some(({ movesClock }) => movesClock)) {
+    await releaseProlongedHolds(environment, keys, readHistory(folder));
+  }
   const finalViolations = [
     ...(await probeKeys(environment, keys)),
     ...(await checkResidue(environment, faults.length > 0)),

@@ -1,6 +1,7 @@
 import type { Guarantees } from "@dlock/core";
 import type { Environment } from "../environments/environment.js";
-import { now } from "../history/event.js";
+import { type Event, now } from "../history/event.js";
+import { type Hold, holdsOf } from "../history/hold.js";
 import type { Violation } from "../history/observed-run.js";
 import { openLocks } from "../workers/backend-entry.js";
 import { maxExtensionInTtls } from "../workers/plan.js";
@@ -51,9 +52,15 @@ export async function probeKeys(environment: Environment, keys: Keys): Promise<r
 
 /**
  * Frees what was written while the server's clock was ahead and therefore lasts that much longer, as an operator would
- * after correcting the clock: the job's lock and mark, and the holds whose release failed.
+ * after correcting the clock: the job's lock and mark, and the holds without a confirmed release. A hold that
+ * outlives its confirmed release is a defect, so it stays for the final checks.
  */
-export async function releaseProlongedHolds(environment: Pick<Environment, "directEntry">, keys: Keys): Promise<void> {
+export async function releaseProlongedHolds(
+  environment: Pick<Environment, "directEntry">,
+  keys: Keys,
+  events: readonly Event[],
+): Promise<void> {
+  const released = releasedHolds(events);
   const { locks, close } = await openLocks(environment.directEntry);
   try {
     if (locks.guarantees.alive !== "lease") return;
@@ -61,12 +68,22 @@ export async function releaseProlongedHolds(environment: Pick<Environment, "dire
     for (const key of [...keys.exclusive, ...keys.shared, ...keys.limited]) {
       for (const { fencingToken, expiresIn = 0 } of (await locks.inspect(key)).holders) {
         const isProlonged = expiresIn > minProlongedMs && Number.isFinite(expiresIn);
-        if (isProlonged) await locks.forceRelease(key, { fencingToken, grace: 0 });
+        const wasReleased = released.some((hold) => hold.key === key && hold.token === fencingToken);
+        if (isProlonged && !wasReleased) await locks.forceRelease(key, { fencingToken, grace: 0 });
       }
     }
   } finally {
     await close();
   }
+}
+
+/** Returns the holds whose release was confirmed. A hand-off keeps the claim, so its release does not count. */
+function releasedHolds(events: readonly Event[]): readonly Hold[] {
+  const ids = new Set(events.flatMap((event) => (event.op === "release" && event.phase === "ok" ? event.hold : [])));
+  const holds = holdsOf(events);
+  const wasHandedOff = ({ proc, key, token }: Hold): boolean =>
+    token !== undefined && holds.some((next) => next.proc === proc && next.key === key && next.token === token + 1n);
+  return holds.filter((hold) => ids.has(hold.id) && !wasHandedOff(hold));
 }
 
 /**

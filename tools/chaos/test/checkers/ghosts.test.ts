@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ghosts } from "../../src/checkers/ghosts.js";
 import { fault, holdEvents, history, runOf } from "../history/history-builder.js";
-import { first } from "./example-holds.js";
+import { attemptStart, first } from "./example-holds.js";
 
 test("reports a hold that is listed long after its process was killed, but not within its ttl", () => {
   const seen = (sentAt: number) => history([sentAt, "monitor", { op: "seen", hold: "a1", key: "k", asked: sentAt }]);
@@ -21,6 +21,7 @@ test("treats an attempt whose process was killed before the reply as a waiter, w
   expect(ghosts(runOf(unanswered))).toEqual([]);
   expect(ghosts(runOf([...unanswered, ...seen(5_700)]))).toHaveLength(1);
   expect(ghosts(runOf([...holdEvents(first), ...killed, ...seen(5_000)]))).toHaveLength(1);
+  expect(ghosts(runOf([...history(attemptStart(98, 0)), ...killed, ...seen(5_000)]))).toHaveLength(1);
 });
 
 test("allows extra time while sessions cannot expire because there is no leader", () => {

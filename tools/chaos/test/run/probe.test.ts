@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { createLocks } from "@dlock/core";
 import { expect, onTestFinished, test } from "vitest";
 import { releaseProlongedHolds } from "../../src/run/probe.js";
+import { history, holdEvents } from "../history/history-builder.js";
 
-test("after a clock fault, frees the holds with an hour left and keeps ordinary ones for the checks", async () => {
+test("after a clock fault, frees the holds with an hour left and keeps ordinary and leaked ones", async () => {
   const folder = mkdtempSync(join(tmpdir(), "dlock-probe-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const url = `sqlite:${join(folder, "locks.db")}`;
@@ -13,11 +14,17 @@ test("after a clock fault, frees the holds with an hour left and keeps ordinary 
   await locks.acquire("prolonged");
   await locks.acquire("read", { mode: "shared" });
   await locks.acquire("ordinary", { ttl: 60_000 });
+  const leaked = await locks.acquire("k");
+  const events = [
+    ...holdEvents({ hold: "a1", token: Number(leaked.fencingToken), from: 100, until: 500 }),
+    ...history([200, "a", { op: "release", phase: "ok", hold: "a1", key: "k" }]),
+  ];
 
-  const keys = { exclusive: ["prolonged", "ordinary"], shared: ["read"], limited: [], longHeld: [], job: "job" };
-  await releaseProlongedHolds({ directEntry: { url } }, keys);
+  const keys = { exclusive: ["prolonged", "ordinary", "k"], shared: ["read"], limited: [], longHeld: [], job: "job" };
+  await releaseProlongedHolds({ directEntry: { url } }, keys, events);
   await using other = await createLocks(url);
   expect(await other.tryAcquire("prolonged")).toBeTruthy();
   expect(await other.tryAcquire("read")).toBeTruthy();
   expect((await other.inspect("ordinary")).holders).toHaveLength(1);
+  expect((await other.inspect("k")).holders).toHaveLength(1);
 });
