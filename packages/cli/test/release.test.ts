@@ -1,4 +1,5 @@
 import { createLocks } from "@dlock/core";
+import { until } from "@dlock/testbed/kit";
 import { expect, test } from "vitest";
 import { dlock, sqlite, start } from "./dlock.js";
 
@@ -66,10 +67,10 @@ test("dlock release is not certain of a downgraded hand-off beside another reade
   for (const { stdout } of await Promise.all([release("--json", "--yes"), release("--json")])) {
     expect(JSON.parse(stdout)).toEqual({ key: "k", ended: [], certain: false });
   }
-  expect((await release()).stderr).toContain("an unlisted one may exist: add --yes");
-  const { stderr } = await release("--yes");
-  expect(stderr).toContain("may be the hold of web:1");
-  expect(stderr).not.toContain("web:2");
+  for (const { stderr } of await Promise.all([release("--yes"), release()])) {
+    expect(stderr).toContain("may be the hold of web:1");
+    expect(stderr).not.toContain("web:2");
+  }
 });
 
 test.each([
@@ -85,4 +86,17 @@ test.each([
     expect([status, JSON.parse(stdout)]).toEqual([1, { key: args[0], ended: [], certain: true }]);
   }
   expect(await release()).toMatchObject({ status: 1, stderr: `dlock: ${message}\n` });
+});
+
+test("dlock release is not certain of a token that SQLite has raised by one for a hand-off", async () => {
+  const url = sqlite();
+  await using locks = await createLocks(url, { ttl: 600_000 });
+  const options = { handoff: { local: 1 } };
+  const first = await locks.acquire("k", options);
+  const waiting = locks.acquire("k", options);
+  await until(async () => (await locks.inspect("k")).holders[0]?.fencingToken === first.fencingToken + 1n);
+  const { stdout } = await dlock(url, "release", "k", "--token", `${first.fencingToken}`, "--yes", "--json");
+  await first.release();
+  await waiting;
+  expect(JSON.parse(stdout)).toEqual({ key: "k", ended: [], certain: false });
 });

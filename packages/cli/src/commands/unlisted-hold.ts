@@ -1,32 +1,54 @@
 import type { HolderStatus, Locks } from "@dlock/core";
 import { defaultBackendTimeout, type KeyTarget, monotonicNow, resolveKey, withDeadline } from "@dlock/core/adapter";
 
-/** The limit of `handoff.local`. A backend lists the first or the last token of a series of hand-offs. */
+/** The limit of `handoff.local`. */
 const maxHandoffs = 100n;
 
-/**
- * Resolves with true if the lock may have a hold that `locks.inspect` does not show, or does not show with `token`.
- * Unlike a forced release, this only reads.
- */
-export async function mayHaveUnlistedHold(locks: Locks, key: string, token: bigint | undefined): Promise<boolean> {
-  const target = resolveKey(locks, key);
-  if (target === undefined) return true;
-  // With `for-update` and `advisory`, a reader gets its token before it is listed.
-  if (token !== undefined && target.provider.guarantees.alive === "connection") return true;
+export interface UnlistedHolds {
+  /** The holders that may match, with the tokens that the backend shows for them. */
+  readonly candidates: readonly HolderStatus[];
+  /** False if a matching hold may exist that is not among the candidates. */
+  readonly isComplete: boolean;
+}
 
-  const holders = await readPossibleHolders(target);
-  return holders?.some((holder) => token === undefined || mayHaveToken(holder, token)) ?? true;
+/**
+ * Looks for the holds that `locks.inspect` did not show, or did not show with `token`. It ends none of them.
+ * `mayWrite` lets the backend withdraw the token, as it does for a forced release.
+ */
+export async function findUnlistedHolds(
+  locks: Locks,
+  key: string,
+  { token, mayWrite }: { readonly token: bigint | undefined; readonly mayWrite: boolean },
+): Promise<UnlistedHolds> {
+  const target = resolveKey(locks, key);
+  if (target === undefined) return { candidates: [], isComplete: false };
+  const { alive, exclusion } = target.provider.guarantees;
+  // With `for-update` and `advisory`, a reader gets its token before it is listed, and only a write rules that out.
+  const canCheckToken = mayWrite || alive !== "connection";
+  const holders = await readHolders(target, token !== undefined && canCheckToken ? [token] : []);
+  if (holders === undefined) return { candidates: [], isComplete: false };
+  if (token === undefined) return { candidates: holders, isComplete: true };
+
+  // The tokens of local hand-offs directly follow the listed one. Readers that joined later have larger tokens.
+  const hasOneOlder = holders.filter(({ fencingToken }) => fencingToken < token).length === 1;
+  const candidates = holders.filter(({ fencingToken, tokenMayDiffer = false }) => {
+    const mayBeHandoff = hasOneOlder && fencingToken < token && token <= fencingToken + maxHandoffs;
+    // SQLite does not mark a token that hand-offs may have raised by one.
+    const mayBeRaised = exclusion === "host" && fencingToken === token + 1n;
+    return fencingToken === token || tokenMayDiffer || mayBeHandoff || mayBeRaised;
+  });
+  return { candidates, isComplete: canCheckToken };
 }
 
 /** Resolves with `undefined` if the request fails, which only leaves the result uncertain. */
-async function readPossibleHolders({ provider, key }: KeyTarget): Promise<readonly HolderStatus[] | undefined> {
-  // With both options, a quorum includes the holds whose majority may depend on a silent member.
-  const read = async () => (await provider.inspect?.(key, { holdersOnly: true, keepTokens: true }))?.holders;
+function readHolders(
+  { provider, key }: KeyTarget,
+  knownTokens: readonly bigint[],
+): Promise<readonly HolderStatus[] | undefined> {
+  // With these options, a quorum includes the holds whose majority may depend on a silent member.
+  const options = { holdersOnly: true, keepTokens: true, knownTokens };
+  const read = async () => (await provider.inspect?.(key, options))?.holders;
   const deadline = monotonicNow() + defaultBackendTimeout;
   const timeoutError = (): Error => new Error("the backend did not answer");
   return withDeadline(read, deadline, timeoutError, { background: false }).catch(() => undefined);
-}
-
-function mayHaveToken({ fencingToken, tokenMayDiffer }: HolderStatus, token: bigint): boolean {
-  return tokenMayDiffer === true || (token >= fencingToken - maxHandoffs && token <= fencingToken + maxHandoffs);
 }
