@@ -20,7 +20,8 @@ export async function runSchedule(context: WorkerContext): Promise<void> {
   await Promise.all(calls);
 }
 
-async function runTick({ config, opened, record }: WorkerContext, tick: number, every: number): Promise<void> {
+/** Calls `once`, and records whether the job ran, was skipped silently, or ended with an error or a warning. */
+export async function runTick({ config, opened, record }: WorkerContext, tick: number, every: number): Promise<void> {
   const call = { op: "tick", key: config.keys.job, tick } as const;
   const job = (): void => record({ ...call, phase: "run" });
   record({ ...call, phase: "invoke" });
@@ -29,6 +30,9 @@ async function runTick({ config, opened, record }: WorkerContext, tick: number, 
   let warning: string | undefined;
   const stopListening = opened.locks.on("warning", ({ message }) => {
     if (now() >= lateFrom && message.includes("may not have run anywhere")) warning = message;
+    // A run keeps its lock for an hour if the server's clock was that far ahead. Without a clock fault, `residue`
+    // reports such a lock.
+    if (/stays blocked for [\d.]+ minutes/.test(message)) warning = message;
   });
   try {
     const ran = await opened.once(opened.locks, call.key, { every, ttl: config.ttl }, job);
