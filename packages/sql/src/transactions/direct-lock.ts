@@ -13,6 +13,7 @@ import { maxSweepWaitMs } from "../lock/leases/sweep.js";
  * wait running.
  */
 const firstWaitMs = 200;
+const maxLeasePollMs = 50;
 
 /**
  * Acquires a lock directly on the transaction's connection, and also waits there, because the application may have no
@@ -30,6 +31,7 @@ export async function tryLockDirectly(
   const { key, table, waitTimeout, signal } = wait;
   let lock: InTransactionLock | undefined;
   let isPossible = true;
+  let isLeased = false;
   let waitSliceMs = firstWaitMs;
   const attempt = async (deadline: number) => {
     lock ??= await find(deadline);
@@ -47,7 +49,9 @@ export async function tryLockDirectly(
     if (odd === "version" || odd === "expires") throw corruptRow(table, key, odd);
     isPossible = state !== undefined && !isReaderGroup(String(holder));
     if (!isPossible) return true;
-    if (waitTimeout === 0 && !holder && (await isBeingSwept(trx, wait, lock))) {
+    isLeased = holder !== null && holder !== undefined;
+    if (isLeased) return false;
+    if (waitTimeout === 0 && (await isBeingSwept(trx, wait, lock))) {
       await trx.rows(prepare, [name, gate, String(maxSweepWaitMs), String(maxSweepWaitMs)]);
     }
     if (signal?.aborted) return false;
@@ -55,7 +59,12 @@ export async function tryLockDirectly(
     await trx.count(lock.wait);
     return tryAcquire();
   };
-  await retryUntilAcquired(wait, attempt, async () => {});
+  // A held lease has no row lock to wait for. The client times the polls, because `pg_sleep` follows the wall clock: if
+  // that were set back, the connection would stay busy for that long, and could not even roll back.
+  const pause = createBackoff(maxLeasePollMs);
+  await retryUntilAcquired(wait, attempt, async (stop) => {
+    if (isLeased) await pause(stop);
+  });
   return isPossible;
 }
 

@@ -34,7 +34,6 @@ const attemptTimeoutMs = defaultBackendTimeout;
 const outageThresholdMs = 1_000;
 /** Extra time for the reply to a statement that was sent before the deadline, because it may have acquired the lock. */
 const replyGraceMs = 1_000;
-const maxDelayMs = 100;
 
 /**
  * Calls `attempt` until it resolves with true. `attempt` must send nothing after its deadline. Between attempts it
@@ -106,7 +105,7 @@ export function noReplyError(key: string): LockBackendError {
 }
 
 /** Returns a `turn` function for `retryUntilAcquired` that waits with exponential backoff. */
-export function createBackoff(): (signal: Signal) => Promise<void> {
+export function createBackoff(maxDelayMs = 100): (signal: Signal) => Promise<void> {
   let turns = 0;
   return (signal) => {
     const delayMs = backoff(turns, maxDelayMs);

@@ -18,7 +18,10 @@ export interface InTransactionLock {
   readonly prepare: string;
   /** Statements to run in order after `prepare`. If each returns a row, a sweep has locked the row, and not a holder. */
   readonly sweepChecks?: readonly string[];
-  /** Waits for the lock and may acquire it. On a deadlock, the server aborts the statement and the transaction. */
+  /**
+   * Waits for the lock and may acquire it, but does not wait for a held lease. On a deadlock, the server aborts the
+   * statement and the transaction.
+   */
   readonly wait: string;
 }
 

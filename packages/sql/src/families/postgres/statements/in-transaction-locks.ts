@@ -28,8 +28,6 @@ const wait = (work: string) =>
   `DO '${`DECLARE
   dlock_timeout text := pg_catalog.current_setting('lock_timeout');
   dlock_wanted text := pg_catalog.current_setting('dlock.wanted');
-  dlock_end timestamptz := pg_catalog.clock_timestamp() + CAST(pg_catalog.current_setting('dlock.wait') || ' ms' AS interval);
-  dlock_pause double precision := 0.005;
 BEGIN
   PERFORM pg_catalog.set_config('lock_timeout', pg_catalog.current_setting('dlock.wait'), true);
   ${work}
@@ -105,20 +103,13 @@ export function leaseLockInTransaction(table: string, key: string): InTransactio
     ),
     // If another claim has just acquired the lease, the server locks the row before it notices that the lease is no
     // longer free. Raising an exception rolls back the inner block, which releases that row lock.
-    wait: wait(`LOOP
-    BEGIN
-      PERFORM 1 ${free("dlock_wanted")};
-      EXIT WHEN FOUND;
-      RAISE no_data_found;
-    EXCEPTION WHEN no_data_found THEN
-      NULL;
-    END;
+    wait: wait(`BEGIN
+    PERFORM 1 ${free("dlock_wanted")};
+    IF NOT FOUND THEN RAISE no_data_found; END IF;
+  EXCEPTION WHEN no_data_found THEN
     INSERT INTO ${table} (key, claim, owner, version, expires, day)
     SELECT dlock_wanted, '', 'a transaction', ${now}, 0, ${today} WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = dlock_wanted)
     ON CONFLICT DO NOTHING;
-    EXIT WHEN FOUND OR pg_catalog.clock_timestamp() >= dlock_end;
-    PERFORM pg_catalog.pg_sleep(dlock_pause);
-    dlock_pause := least(2 * dlock_pause, 0.05);
-  END LOOP;`),
+  END;`),
   };
 }
