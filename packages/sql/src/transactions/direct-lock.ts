@@ -13,7 +13,12 @@ import { maxSweepWaitMs } from "../lock/leases/sweep.js";
  * wait running.
  */
 const firstWaitMs = 200;
+/** Keeps the doubling within a bigint. From this length on, `prepare` chooses the length itself. */
+const maxWaitMs = 1_000;
 const maxLeasePollMs = 50;
+
+/** The latest wait of each transaction. */
+const lastWaits = new WeakMap<object, Promise<unknown>>();
 
 /**
  * Acquires a lock directly on the transaction's connection, and also waits there, because the application may have no
@@ -29,56 +34,79 @@ export async function tryLockDirectly(
   find: (deadline: number) => Promise<InTransactionLock | undefined>,
 ): Promise<boolean> {
   const { key, table, waitTimeout, signal } = wait;
-  let lock: InTransactionLock | undefined;
+  let found: InTransactionLock | undefined;
   let isPossible = true;
   let isLeased = false;
+  let hasEnded = false;
   let waitSliceMs = firstWaitMs;
-  const attempt = async (deadline: number) => {
-    lock ??= await find(deadline);
-    isPossible = lock !== undefined;
-    if (lock === undefined) return true;
-    const { take, values, prepare } = lock;
-    // Send nothing after an abort, because the connection may already be in another transaction.
-    const tryAcquire = async () => !signal?.aborted && (await trx.count(take, values)) > 0;
-    if (await tryAcquire()) return true;
-    const remainingMs = waitTimeout === 0 ? 1 : Math.ceil(deadline - monotonicNow());
-    if (signal?.aborted || remainingMs <= 0) return false;
+  // Send nothing after the call has ended, because the connection may already be in another transaction.
+  const maySend = (): boolean => !hasEnded && !signal?.aborted;
+  const hasRow = async (sql: string, values?: readonly string[]) => maySend() && (await trx.count(sql, values)) > 0;
+
+  const waitOnServer = async (lock: InTransactionLock, deadline: number): Promise<boolean> => {
+    const { take, values, prepare, confirm } = lock;
+    const remainingMs = waitTimeout === 0 ? 1 : Math.max(1, Math.ceil(deadline - monotonicNow()));
+    if (!maySend()) return false;
     const [name = "", gate = ""] = values;
     const [state] = await trx.rows(prepare, [name, gate, String(remainingMs), String(waitSliceMs)]);
-    const { holder, odd } = state ?? {};
+    if (state === undefined) {
+      isPossible = confirm !== undefined && (await hasRow(take, values));
+      return true;
+    }
+    const { holder, odd } = state;
     if (odd === "version" || odd === "expires") throw corruptRow(table, key, odd);
-    isPossible = state !== undefined && !isReaderGroup(String(holder));
+    isPossible = !isReaderGroup(String(holder));
     if (!isPossible) return true;
     isLeased = holder !== null && holder !== undefined;
-    if (isLeased) return false;
-    if (waitTimeout === 0 && (await isBeingSwept(trx, wait, lock))) {
+    if (waitTimeout === 0 && !isLeased && (await isBeingSwept(lock, hasRow)) && maySend()) {
       await trx.rows(prepare, [name, gate, String(maxSweepWaitMs), String(maxSweepWaitMs)]);
     }
-    if (signal?.aborted) return false;
-    waitSliceMs *= 2;
+    if (!maySend()) return false;
+    if (!isLeased) waitSliceMs = Math.min(2 * waitSliceMs, maxWaitMs);
     await trx.count(lock.wait);
-    return tryAcquire();
+    return hasRow(confirm ?? take, values);
+  };
+  const attempt = async (deadline: number): Promise<boolean> => {
+    found ??= await find(deadline);
+    const lock = found;
+    isPossible = lock !== undefined;
+    if (lock === undefined) return true;
+    if (lock.confirm === undefined) {
+      if (await hasRow(lock.take, lock.values)) return true;
+      if (monotonicNow() >= deadline) return false;
+    }
+    return afterOtherWaits(trx, () => waitOnServer(lock, deadline));
   };
   // A held lease has no row lock to wait for. The client times the polls, because `pg_sleep` follows the wall clock: if
   // that were set back, the connection would stay busy for that long, and could not even roll back.
   const pause = createBackoff(maxLeasePollMs);
-  await retryUntilAcquired(wait, attempt, async (stop) => {
-    if (isLeased) await pause(stop);
-  });
+  try {
+    await retryUntilAcquired(wait, attempt, async (stop) => {
+      if (isLeased) await pause(stop);
+    });
+  } finally {
+    hasEnded = true;
+  }
   return isPossible;
 }
 
-/** Whether only a sweep is in the way, for which even a single attempt waits. It is false after an abort. */
+/** The concurrent calls of a transaction take turns, because their waits share the settings that `prepare` writes. */
+function afterOtherWaits({ outermost }: TransactionRunner, run: () => Promise<boolean>): Promise<boolean> {
+  const result = lastWaits.get(outermost)?.then(run, run) ?? run();
+  lastWaits.set(outermost, result);
+  return result;
+}
+
+/** Whether only a sweep is in the way, for which even a single attempt waits. */
 async function isBeingSwept(
-  trx: TransactionRunner,
-  { signal }: TransactionWait,
   { sweepChecks }: InTransactionLock,
+  hasRow: (sql: string) => Promise<boolean>,
 ): Promise<boolean> {
   if (sweepChecks === undefined) return false;
   for (const sql of sweepChecks) {
-    if (signal?.aborted || (await trx.count(sql)) === 0) return false;
+    if (!(await hasRow(sql))) return false;
   }
-  return !signal?.aborted;
+  return true;
 }
 
 /**

@@ -23,6 +23,11 @@ export interface InTransactionLock {
    * statement and the transaction.
    */
   readonly wait: string;
+  /**
+   * Returns a row if `wait` has acquired the lock, and has the placeholders of `take`. Present if `take` is only a last
+   * resort: when it loses a race, it keeps a row lock that blocks the winner's renewals until the transaction ends.
+   */
+  readonly confirm?: string;
 }
 
 /** A minimal view of a transaction that may already have ended. */

@@ -110,6 +110,8 @@ export function leaseLockInTransaction(table: string, key: string): InTransactio
     INSERT INTO ${table} (key, claim, owner, version, expires, day)
     SELECT dlock_wanted, '', 'a transaction', ${now}, 0, ${today} WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = dlock_wanted)
     ON CONFLICT DO NOTHING;
-  END;`),
+  END;
+  IF FOUND THEN PERFORM pg_catalog.set_config('dlock.taken', dlock_wanted, true); END IF;`),
+    confirm: `SELECT 1 AS taken ${free("? AND key = pg_catalog.current_setting('dlock.taken', true)")} SKIP LOCKED`,
   };
 }
