@@ -95,6 +95,7 @@ export class MongoDBClaim implements LeaseClaim {
   }
 
   renew(ttl: number): Promise<boolean> {
+    const askedAt = monotonicNow();
     return this.#steps.renew(ttl, {
       firstTtl: this.#request.ttl,
       timeoutMs: (mayShorten) => (mayShorten ? Math.max(ttl / 2, minShorteningTimeoutMs) : defaultBackendTimeout),
@@ -103,6 +104,7 @@ export class MongoDBClaim implements LeaseClaim {
           this.#request,
           { ttlMs: ttl, ...guards },
           this.#steps.released,
+          askedAt,
         );
         if (outcome === "revoked") this.#revoked = true;
         return outcome === "skipped" ? outcome : outcome === "renewed";
@@ -140,7 +142,9 @@ export class MongoDBClaim implements LeaseClaim {
 
   release(): Promise<void> {
     return this.#steps.release(async () => {
-      if (this.#attemptsToUndo > 0) await this.#context.writes.release(this.#request.key, this.#request.id);
+      const { writes, renewals } = this.#context;
+      const { key, id } = this.#request;
+      if (this.#attemptsToUndo > 0) await writes.release(key, id, renewals.headStartOf(id));
     });
   }
 

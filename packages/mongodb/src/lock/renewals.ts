@@ -1,5 +1,5 @@
 import type { Signal } from "@dlock/core";
-import { Batch, type ClaimRequest, DeadlineTimer, monotonicNow } from "@dlock/core/adapter";
+import { Batch, type ClaimRequest, DeadlineTimer, delay, monotonicNow } from "@dlock/core/adapter";
 import type { RenewalTerms } from "./changes.js";
 import { groupForWrites, idsOf } from "./key-groups.js";
 import type { LockStore, RenewalOutcome } from "./lock-store.js";
@@ -8,7 +8,9 @@ interface Renewal {
   readonly key: string;
   readonly id: string;
   readonly terms: RenewalTerms<number>;
-  /** How long after the previous batch this renewal has to be sent at the latest. */
+  /** When the holder asked for the renewal, which may since have waited for the reply to a shortening. */
+  readonly askedAt: number;
+  /** How long after the previous batch, and after `askedAt`, this renewal has to be sent at the latest. */
   readonly maxGapMs: number;
   readonly released: Signal;
   readonly resolve: (outcome: RenewalOutcome | Promise<RenewalOutcome>) => void;
@@ -18,6 +20,8 @@ interface Renewal {
 const maxUnspacedBatches = 2;
 const gapsPerTtl = 6;
 const maxBatchGapMs = 2_000;
+/** A write needs only to reach the server before a release does, and a dead connection must not hold that up. */
+const maxHeadStartMs = 250;
 
 /**
  * Sends the renewals that are due together as one write. On a slow link it leaves gaps between the batches, so that a
@@ -28,6 +32,7 @@ export class Renewals {
   readonly #batch = new Batch<Renewal>((renewals) => this.#schedule(renewals), Infinity);
   readonly #timer = new DeadlineTimer(() => this.#sendWaiting(), { background: true });
   readonly #waiting: Renewal[] = [];
+  readonly #headStarts = new Map<string, Promise<void>>();
   #sendAt = Infinity;
   #lastSentAt = 0;
   #batchesInFlight = 0;
@@ -37,15 +42,28 @@ export class Renewals {
   }
 
   /** Restarts a lease. Rejects if the outcome is unknown. */
-  renew({ key, id, ttl }: ClaimRequest, terms: RenewalTerms<number>, released: Signal): Promise<RenewalOutcome> {
+  renew(
+    { key, id, ttl }: ClaimRequest,
+    terms: RenewalTerms<number>,
+    released: Signal,
+    askedAt: number,
+  ): Promise<RenewalOutcome> {
     const maxGapMs = Math.min(maxBatchGapMs, Math.min(ttl, terms.ttlMs) / gapsPerTtl);
-    return new Promise((resolve) => this.#batch.add({ key, id, terms, maxGapMs, released, resolve }));
+    return new Promise((resolve) => this.#batch.add({ key, id, terms, askedAt, maxGapMs, released, resolve }));
+  }
+
+  /**
+   * Returns a promise that the claim's release should wait for, if a write for several keys is renewing the claim. A
+   * release that overtook that write would cost its other holds a second round trip. The promise never rejects.
+   */
+  headStartOf(id: string): Promise<void> | undefined {
+    return this.#headStarts.get(id);
   }
 
   #schedule(renewals: readonly Renewal[]): void {
     for (const renewal of renewals) {
       this.#waiting.push(renewal);
-      this.#sendAt = Math.min(this.#sendAt, this.#lastSentAt + renewal.maxGapMs);
+      this.#sendAt = Math.min(this.#sendAt, Math.min(this.#lastSentAt, renewal.askedAt) + renewal.maxGapMs);
     }
     if (this.#waiting.length === 0) return;
     if (this.#batchesInFlight < maxUnspacedBatches) this.#sendWaiting();
@@ -84,7 +102,7 @@ export class Renewals {
   }
 
   #renewKeys(write: ReadonlyMap<string, readonly Renewal[]>, terms: RenewalTerms<number>): readonly Promise<unknown>[] {
-    const areRenewed = write.size === 1 ? Promise.resolve(false) : this.#store.renewAll(idsOf(write), terms);
+    const areRenewed = write.size === 1 ? Promise.resolve(false) : this.#renewTogether(idsOf(write), terms);
     return [...write].map(([key, renewals]) => {
       const ids = renewals.map(({ id }) => id);
       // The reply for several keys is only a count. If that falls short, a write per key finds the ended holds.
@@ -94,6 +112,18 @@ export class Renewals {
       }
       return outcomes;
     });
+  }
+
+  #renewTogether(idsByKey: ReadonlyMap<string, readonly string[]>, terms: RenewalTerms<number>): Promise<boolean> {
+    const settled = new AbortController();
+    const ids = [...idsByKey.values()].flat();
+    const headStart: Promise<void> = delay(maxHeadStartMs, { background: true, signal: settled.signal }).then(() => {
+      for (const id of ids) {
+        if (this.#headStarts.get(id) === headStart) this.#headStarts.delete(id);
+      }
+    });
+    for (const id of ids) this.#headStarts.set(id, headStart);
+    return this.#store.renewAll(idsByKey, terms).finally(() => settled.abort("the write has settled"));
   }
 }
 

@@ -35,6 +35,8 @@ interface Line {
   readonly releases: Release[];
   /** The number of writes without a reply. */
   inFlight: number;
+  /** Delays the next write. Attempts wait as well, because they must not overtake a release. */
+  pause?: Promise<void> | undefined;
 }
 
 /** A longer write is likely to lose a conflict with another process. */
@@ -66,10 +68,12 @@ export class WriteQueue {
     });
   }
 
-  /** Removes the claim's hold or its position in the queue. */
-  release(key: string, id: string): Promise<unknown> {
+  /** Removes the claim's hold or its position in the queue. `pause` delays that, and must not reject. */
+  release(key: string, id: string, pause?: Promise<void>): Promise<unknown> {
     return new Promise((resolve) => {
-      this.#lineOf(key).releases.push({ id, resolve });
+      const line = this.#lineOf(key);
+      line.releases.push({ id, resolve });
+      if (pause !== undefined) line.pause = pause;
     });
   }
 
@@ -86,7 +90,8 @@ export class WriteQueue {
     const releasesByKey = new Map<string, readonly Release[]>();
     for (const line of lines) {
       dropReleasedAttempts(line);
-      if (line.attempts.length > 0) this.#sendAttempts(line);
+      if (line.pause !== undefined) void this.#resumeAfterPause(line);
+      else if (line.attempts.length > 0) this.#sendAttempts(line);
       else if (line.releases.length > 0) releasesByKey.set(line.key, line.releases.splice(0));
       else this.#lines.delete(line.key);
     }
@@ -96,6 +101,13 @@ export class WriteQueue {
       const waiting = [...write.keys()].map((key) => this.#lineOf(key));
       this.#continueAfter(done, waiting);
     }
+  }
+
+  /** Drops a pause that was requested in the meantime, or the releases of a busy key could delay it without end. */
+  async #resumeAfterPause(line: Line): Promise<void> {
+    await line.pause;
+    line.pause = undefined;
+    this.#due.add(line);
   }
 
   #sendAttempts(line: Line): void {
