@@ -2,8 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createLocks } from "@dlock/core";
-import { expect, onTestFinished, test } from "vitest";
-import { releaseProlongedHolds } from "../../src/run/probe.js";
+import { expect, onTestFinished, test, vi } from "vitest";
+import type { Environment } from "../../src/environments/environment.js";
+import { checkResidue, releaseProlongedHolds } from "../../src/run/probe.js";
 import { history, holdEvents } from "../history/history-builder.js";
 
 test("after a clock fault, frees the holds with an hour left and keeps ordinary and leaked ones", async () => {
@@ -27,4 +28,19 @@ test("after a clock fault, frees the holds with an hour left and keeps ordinary 
   expect(await other.tryAcquire("read")).toBeTruthy();
   expect((await other.inspect("ordinary")).holders).toHaveLength(1);
   expect((await other.inspect("k")).holders).toHaveLength(1);
+});
+
+test.each([
+  ["{a}\0dlock:queue:2:dlock:k#dlock:queue", 60_000, 0],
+  ["{a}:dlock:queue:1:dlock:k#dlock:queue", 60_000, 0],
+  ["{a}:dlock:queue:1:dlock:k#dlock:queue", 90_000, 1],
+  ["{a}:dlock:queue:1:dlock:k", 60_000, 1],
+])("after a fault, %j that remains for %d ms counts as %d leaks", async (key, remainsMs, leaks) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const expiresAt = Date.now() + remainsMs;
+  const residue: Environment["residue"] = async () => (Date.now() < expiresAt ? [key] : []);
+  const violations = checkResidue({ ttl: 600, residue } as Environment, true);
+  await vi.advanceTimersByTimeAsync(100_000);
+  expect(await violations).toHaveLength(leaks);
 });
