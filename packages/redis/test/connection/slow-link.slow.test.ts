@@ -96,12 +96,12 @@ test(
     const { links, provider } = await one(onTestFinished);
     await using locks = await createLocks(provider);
     const lock = await locks.acquire(name(), { ttl: pace * ttl, autoRenew: false });
-    links[0]!.delay((pace * roundTrip) / 2);
+    links[0]!.freeze("replies");
     await expect(lock.extend(5 * lock.ttl)).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+    links[0]!.heal();
     await sleep(pace * 200);
     lock.throwIfLost(pace * 4 * ttl);
     expect(lock.ttl).toBe(pace * 5 * ttl);
-    links[0]!.heal();
     expect(await lock.release()).toBe(true);
     await locks.close();
     await provider.close();
@@ -171,8 +171,11 @@ test(
     const locks = await createLocks(provider);
     const [key, others] = [name(), await createLocks(servers[0]!.url)];
     const lock = await locks.acquire(key, { ttl: pace * ttl });
-    links[0]!.delay((pace * roundTrip) / 2);
+    // Withhold the reply, because one that is only slightly late still counts after a stall of the event loop.
+    links[0]!.freeze("replies");
     await expect(lock.downgrade()).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+    links[0]!.heal();
+    links[0]!.delay((pace * roundTrip) / 2);
     await sleep(3 * lock.ttl);
     lock.throwIfLost();
     const reader = await others.tryAcquire(key, { mode: "shared" });
