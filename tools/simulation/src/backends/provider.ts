@@ -85,7 +85,11 @@ class SimulatedClaim implements LeaseClaim {
   async renew(ttl: number): Promise<boolean> {
     const { client, server } = this.#link;
     const deadline = client.now + requestTimeoutMs;
-    const execute = (isCopy: boolean) => server.renew(this.#claimant, ttl, !isCopy && client.now < deadline);
+    const execute = (isCopy: boolean) => {
+      const mayShorten = !isCopy && client.now < deadline;
+      if (mayShorten) this.#claimant.shortening = ttl < this.#claimant.request.ttl ? "applied" : undefined;
+      return server.renew(this.#claimant, ttl, mayShorten);
+    };
     const outcome = await this.#send("renew", execute, deadline);
     if (outcome === "revoked") this.revoked = true;
     return outcome === "renewed";
@@ -129,6 +133,7 @@ class SimulatedClaim implements LeaseClaim {
     const { client, server } = this.#link;
     if (client.now >= deadline) return undefined;
     if (isCopy && !server.claimants.includes(this.#claimant)) this.#claimant.isRestored = true;
+    if (isCopy && this.#claimant.shortening === "applied") this.#claimant.shortening = "undone";
     return server.tryAcquire(this.#claimant, !isCopy, proposed);
   }
 

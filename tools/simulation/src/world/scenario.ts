@@ -88,10 +88,11 @@ async function checkNothingIsLeft(simulation: Simulation): Promise<void> {
   // A request without a reply times out after four seconds, and is then repeated within a second.
   await sleep(10_000);
   for (const server of simulation.servers) {
-    const left = server.claimants.find(
-      ({ client, request, isRestored }) =>
-        !client.hasCrashed && !isRestored && !simulation.leftToExpire.has(request.owner),
-    );
+    const left = server.claimants.find(({ client, request, isRestored, shortening, released }) => {
+      // A single try needs no release after its cooldown, and core cannot know that a duplicate has lengthened it.
+      const isLengthenedCooldown = shortening === "undone" && !request.join && !released.aborted;
+      return !client.hasCrashed && !isRestored && !isLengthenedCooldown && !simulation.leftToExpire.has(request.owner);
+    });
     if (left === undefined) continue;
     simulation.fail("cleanup", `${left.label} is left on ${server.machine.name}`, left.request.key);
   }
