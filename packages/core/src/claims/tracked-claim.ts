@@ -175,8 +175,8 @@ export class TrackedClaim {
     } catch (error) {
       const failedAt = monotonicNow();
       const remainingMs = certainUntil(this.claim, first.asked, this.#claimOptions.ttl) - failedAt;
-      // The first renewal is unlikely to be faster than this attempt, so the caller would lose the lock immediately.
-      if (remainingMs <= failedAt - now) throw error;
+      // The first renewal is unlikely to be faster than this attempt or the recent replies, so the lock would be lost.
+      if (remainingMs <= Math.max(failedAt - now, this.#latency.sustainedMs)) throw error;
       return { ...first, doubtfulUntil: this.#attempts.uncertainUntil };
     }
   }

@@ -5,13 +5,20 @@ const minOverdueMs = 50;
 export class LatencyEstimate {
   /** `undefined` until the first reply. */
   #typicalMs: number | undefined;
+  #previousMs = 0;
 
   /** True once the backend has replied at least once. */
   get isKnown(): boolean {
     return this.#typicalMs !== undefined;
   }
 
+  /** Each of the last two replies took at least this long, so a single handshake does not explain it. */
+  get sustainedMs(): number {
+    return Math.min(this.#previousMs, this.#typicalMs ?? 0);
+  }
+
   recordReply(latencyMs: number): void {
+    this.#previousMs = this.#typicalMs ?? 0;
     // A fast reply lowers the estimate immediately. A slow reply at most doubles it, because that request may have had
     // to connect first.
     this.#typicalMs = Math.min(latencyMs, 2 * Math.max(this.#typicalMs ?? latencyMs, 1));

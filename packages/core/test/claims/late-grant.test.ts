@@ -114,6 +114,22 @@ describe("a grant whose lease is half over when its reply arrives", () => {
     expect((await inner.inspect!("k")).holders).toEqual([]);
   });
 
+  test.each([
+    { roundTrip: 380, outcome: "LOCK_BACKEND" },
+    { roundTrip: 200, outcome: "held" },
+  ])("needs time for a renewal if the deadline cuts its retry short: $roundTrip ms", async ({ roundTrip, outcome }) => {
+    const { inner, provider } = slow([roundTrip, "no"], [550, "yes"], [roundTrip, "yes"], [0, "never"]);
+    const locks = await createLocks(provider);
+    await Promise.all([locks.tryAcquire("other"), vi.advanceTimersByTimeAsync(roundTrip)]);
+    const result = locks.acquire("k", { ttl: 1_000, waitTimeout: 700 }).then(
+      () => "held",
+      (error: { code: string }) => error.code,
+    );
+    await vi.advanceTimersByTimeAsync(750);
+    expect(await result).toBe(outcome);
+    expect((await inner.inspect!("k")).holders).toHaveLength(outcome === "held" ? 1 : 0);
+  });
+
   test("goes to no waiter whose deadline has passed, and is released", async () => {
     const { asked, inner, provider, released } = slow([600, "yes"], [500, "yes"]);
     const acquiring = (await createLocks(provider)).acquire("k", { ttl: 2_000, waitTimeout: 550 });
