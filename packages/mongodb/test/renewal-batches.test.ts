@@ -1,6 +1,7 @@
 import { openMongoDB } from "@dlock/testbed";
 import { deadlineIn, name, requestFor, sleep, until } from "@dlock/testbed/kit";
-import { afterAll, expect, test, vi } from "vitest";
+import { MongoClient } from "mongodb";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { clientFor, lockCommands, providerFor } from "./support.js";
 
 const mongodb = await openMongoDB();
@@ -89,4 +90,34 @@ test("a renewal that has waited for a shortening does not wait for another gap b
   for (const reply of replies) reply();
   await Promise.all(renewals);
   expect(sentDuringGap).toBe(1);
+});
+
+test("with a URL, six renewals that cannot share a write need no handshake", async () => {
+  const link = await mongodb.link();
+  onTestFinished(() => link.close());
+  const emit = vi.spyOn(MongoClient.prototype, "emit");
+  onTestFinished(() => emit.mockRestore());
+  const provider = providerFor({ url: link.url });
+  const keys = Array.from({ length: 6 }, () => name());
+  const claims = keys.map((key) => provider.claim(requestFor(key, { ttl: 60_000 })));
+  for (const claim of claims) await claim.tryAcquire(deadlineIn(30_000));
+  // Only the client for renewals has a `minPoolSize`.
+  const renewalEvents = (type: string) =>
+    (emit.mock.contexts as MongoClient[]).filter(
+      ({ options }, index) => options.minPoolSize > 0 && emit.mock.calls[index]?.[0] === type,
+    );
+  await until(() => {
+    const ready = renewalEvents("connectionReady");
+    // dlock begins to use the client once its ping has returned.
+    const returned = renewalEvents("connectionCheckedIn").length;
+    const isIdle = returned > 0 && returned === renewalEvents("connectionCheckOutStarted").length;
+    return isIdle && ready.length >= (ready[0]?.options.minPoolSize ?? Infinity);
+  });
+
+  emit.mockClear();
+  link.freeze("replies");
+  const renewals = claims.map((claim, index) => claim.renew(60_000 + index));
+  await until(() => renewalEvents("connectionCheckOutStarted").length === 6).finally(() => link.heal());
+  expect(await Promise.all(renewals)).not.toContain(false);
+  expect(renewalEvents("connectionCreated").length).toBe(0);
 });

@@ -10,8 +10,8 @@ import { errorName, isLoginRejected, transientError } from "./lock-error.js";
 /** Finds the driver that the application has installed. */
 export const driverModules: DriverModules = new DriverModules();
 
-/** Enough for the renewals that overlap on a slow link, given how `Renewals` spaces them. */
-const renewalConnections = 4;
+/** About three batches of `Renewals` overlap on a slow link. This allows each two writes, as for two different ttls. */
+const renewalConnections = 6;
 const certificateOptions = ["tlsCAFile", "tlsCertificateKeyFile", "tlsCRLFile"] as const;
 
 /** The client that dlock opens for a URL. It connects on the first request. */

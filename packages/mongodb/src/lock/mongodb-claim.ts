@@ -29,6 +29,11 @@ interface ClaimContext {
   readonly store: LockStore;
   readonly reader: LockReader;
   readonly writes: WriteQueue;
+  /**
+   * For the attempts of claims that already hold their lock, as after a late grant. A lease counts from before the wait
+   * in a queue, so behind the key's other writes, the new one would be as short as the first.
+   */
+  readonly restarts: WriteQueue;
   readonly renewals: Renewals;
 }
 
@@ -56,6 +61,9 @@ export class MongoDBClaim implements LeaseClaim {
   #pollSentAt: number | undefined;
   #holder: string | undefined;
   #revoked = false;
+  #isGranted = false;
+  /** True from a grant that took more than a third of the ttl until its first renewal. */
+  #isRenewalOverdue = false;
 
   constructor(context: ClaimContext, request: ClaimRequest) {
     this.#context = context;
@@ -78,9 +86,13 @@ export class MongoDBClaim implements LeaseClaim {
     const deadline = this.#context.connection.sender.attemptDeadline(callerDeadline);
     const isPoll = this.#isPollDue && monotonicNow() < this.#renewEntryAt;
     this.#isPollDue = false;
-    return this.#steps.tryAcquire(deadline, () =>
-      isPoll ? this.#attemptIfAtFront(deadline) : this.#attempt(deadline),
-    );
+    const askedAt = monotonicNow();
+    return this.#steps.tryAcquire(deadline, async () => {
+      const token = await (isPoll ? this.#attemptIfAtFront(deadline) : this.#attempt(deadline));
+      this.#isGranted = token !== undefined;
+      this.#isRenewalOverdue = this.#isGranted && monotonicNow() - askedAt > this.#request.ttl / 3;
+      return token;
+    });
   }
 
   async waitTurn(signal: Signal): Promise<void> {
@@ -95,7 +107,8 @@ export class MongoDBClaim implements LeaseClaim {
   }
 
   renew(ttl: number): Promise<boolean> {
-    const askedAt = monotonicNow();
+    const timing = { askedAt: monotonicNow(), isOverdue: this.#isRenewalOverdue };
+    this.#isRenewalOverdue = false;
     return this.#steps.renew(ttl, {
       firstTtl: this.#request.ttl,
       timeoutMs: (mayShorten) => (mayShorten ? Math.max(ttl / 2, minShorteningTimeoutMs) : defaultBackendTimeout),
@@ -104,7 +117,7 @@ export class MongoDBClaim implements LeaseClaim {
           this.#request,
           { ttlMs: ttl, ...guards },
           this.#steps.released,
-          askedAt,
+          timing,
         );
         if (outcome === "revoked") this.#revoked = true;
         return outcome === "skipped" ? outcome : outcome === "renewed";
@@ -155,7 +168,8 @@ export class MongoDBClaim implements LeaseClaim {
 
     const mayAssumeFree = request.join && this.#attemptsToUndo === 0;
     this.#attemptsToUndo += 1;
-    const view = await this.#context.writes
+    const queue = this.#isGranted ? this.#context.restarts : this.#context.writes;
+    const view = await queue
       .attempt({ request, deadline, mayAssumeFree, released: this.#steps.released })
       .catch((error: unknown) => {
         if (hadNoEffect(error)) this.#attemptsToUndo -= 1;

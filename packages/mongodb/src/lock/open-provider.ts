@@ -20,7 +20,14 @@ export function openProvider(source: DatabaseSource, { collection, emit }: Setti
   const notices = new Notices();
   const store = new LockStore(connection, new TtlIndex(connection, emit ?? notices.emit));
   const reader = new LockReader(connection);
-  const context = { connection, store, reader, writes: new WriteQueue(store), renewals: new Renewals(store) };
+  const context = {
+    connection,
+    store,
+    reader,
+    writes: new WriteQueue(store),
+    restarts: new WriteQueue(store),
+    renewals: new Renewals(store),
+  };
   // Guarantees are read before any connection exists, so they assume a standalone server unless that is ruled out.
   const guarantees: Guarantees = {
     exclusion: source.isReplicated ? "consensus" : "server",

@@ -4,11 +4,17 @@ import type { RenewalTerms } from "./changes.js";
 import { groupForWrites, idsOf } from "./key-groups.js";
 import type { LockStore, RenewalOutcome } from "./lock-store.js";
 
+interface RenewalTiming {
+  /** When the holder asked for the renewal, which may since have waited for the reply to a shortening. */
+  readonly askedAt: number;
+  /** True if the renewal was already due when the grant arrived, so that the lease cannot afford a whole gap. */
+  readonly isOverdue: boolean;
+}
+
 interface Renewal {
   readonly key: string;
   readonly id: string;
   readonly terms: RenewalTerms<number>;
-  /** When the holder asked for the renewal, which may since have waited for the reply to a shortening. */
   readonly askedAt: number;
   /** How long after the previous batch, and after `askedAt`, this renewal has to be sent at the latest. */
   readonly maxGapMs: number;
@@ -46,9 +52,11 @@ export class Renewals {
     { key, id, ttl }: ClaimRequest,
     terms: RenewalTerms<number>,
     released: Signal,
-    askedAt: number,
+    { askedAt, isOverdue }: RenewalTiming,
   ): Promise<RenewalOutcome> {
-    const maxGapMs = Math.min(maxBatchGapMs, Math.min(ttl, terms.ttlMs) / gapsPerTtl);
+    const gapMs = Math.min(maxBatchGapMs, Math.min(ttl, terms.ttlMs) / gapsPerTtl);
+    // Without any gap, a burst of late grants would take the open connections from the other locks.
+    const maxGapMs = isOverdue ? gapMs / 2 : gapMs;
     return new Promise((resolve) => this.#batch.add({ key, id, terms, askedAt, maxGapMs, released, resolve }));
   }
 
