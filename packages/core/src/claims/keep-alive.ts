@@ -160,8 +160,11 @@ export class KeepAlive extends HoldValidity {
     const sendAt = this.#needsTurn ? this.#pace?.reserve(now, latest) : undefined;
     this.#needsTurn = false;
     if (sendAt !== undefined && sendAt > now) return this.#renewalTimer.set(sendAt);
+    const dueAt = this.#renewAt;
     void this.#enqueue(async (deadline) => {
-      if (this.checkEnded()) return;
+      // A request ahead in the queue may have scheduled the next renewal. Sending both would let the queue grow.
+      const isRescheduled = this.#renewAt !== dueAt;
+      if (this.checkEnded() || isRescheduled) return;
       const renewal = this.#beginRenewal(this.requested.ttl);
       await this.#renew(renewal, deadline, true).catch((error: unknown) => this.#scheduleRetry(renewal, error));
     });
