@@ -31,5 +31,7 @@ export interface Refusal {
   readonly key: string;
   /** Sends an idempotent request, and retries it until `retryUntil`. Rejects only with a `LockError`. */
   send<Reply>(request: () => Promise<Reply>): Promise<Reply>;
+  /** True if a failed attempt of this call may cause every process to be refused, as it can in a migration. */
+  mayBlockWinner(): Promise<boolean>;
   warn(notice: ProviderNotice): void;
 }

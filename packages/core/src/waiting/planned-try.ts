@@ -2,6 +2,7 @@ import type { Admission } from "../admission/admission.js";
 import type { Slot } from "../admission/request-window.js";
 import type { Refusal, TryPlan } from "../api/try-plan.js";
 import type { Grant, TrackedClaim } from "../claims/tracked-claim.js";
+import type { Claim } from "../contract/claim.js";
 import { asLockError, hadNoEffect, isRetryable } from "../errors/classify.js";
 import { LockClosedError } from "../errors/errors.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
@@ -96,6 +97,10 @@ export class PlannedTry {
       provider,
       key: this.#waiter.request.key,
       send: (request) => this.#send(request),
+      mayBlockWinner: async () => {
+        const { mayBlockWinner }: Claim & { readonly mayBlockWinner?: () => Promise<boolean> } = this.#claim.claim;
+        return mayBlockWinner !== undefined && this.#send(mayBlockWinner);
+      },
       warn: (notice) => emitter.warn(notice),
     };
     for (;;) {

@@ -65,8 +65,14 @@ export class TickPlan implements TryPlan {
       if (status?.holders.length === 0) return this.#retrySplitVote(key);
     }
     const shouldRetry = await this.#replaceOrWarn(refusal);
-    if (!shouldRetry) this.#warnIfTickIsOver(refusal, tookMs);
-    return shouldRetry;
+    if (shouldRetry) return true;
+    // Retrying for longer instead would let a late process outlast the lock of a real run, and run the tick again.
+    if (await refusal.mayBlockWinner()) {
+      const message = `Cannot tell whether the job "${key}" runs: a failed attempt of this process may have blocked the others on one backend of the migration. Check whether it ran, and use runNow if it did not.`;
+      throw new LockBackendError(message, { key, retryable: true });
+    }
+    this.#warnIfTickIsOver(refusal, tookMs);
+    return false;
   }
 
   /** A slow request may have kept the other processes out, only to be refused because of the next tick's run. */
