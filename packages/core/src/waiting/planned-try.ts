@@ -47,6 +47,10 @@ export class PlannedTry {
     this.#claim = holds.claims.open(waiter.request, { join: false });
   }
 
+  get #backendClaim(): Claim & { readonly mayBlockWinner?: () => Promise<boolean> } {
+    return this.#claim.claim;
+  }
+
   /** Sends the first request. The result is delivered through the waiter. */
   start(slot: Slot): void {
     this.#slot = slot;
@@ -98,7 +102,7 @@ export class PlannedTry {
       key: this.#waiter.request.key,
       send: (request) => this.#send(request),
       mayBlockWinner: async () => {
-        const { mayBlockWinner }: Claim & { readonly mayBlockWinner?: () => Promise<boolean> } = this.#claim.claim;
+        const { mayBlockWinner } = this.#backendClaim;
         return mayBlockWinner !== undefined && this.#send(mayBlockWinner);
       },
       warn: (notice) => emitter.warn(notice),
@@ -146,7 +150,9 @@ export class PlannedTry {
       try {
         return await this.#track(this.#attempt(deadline));
       } catch (error) {
-        if (!hadNoEffect(error)) this.#uncertainError ??= error;
+        // In a migration, the request that failed may have followed one that acquired the first backend.
+        const mayHoldPart = this.#backendClaim.mayBlockWinner !== undefined;
+        if (!hadNoEffect(error) || (mayHoldPart && isRetryable(error))) this.#uncertainError ??= error;
         // No request has had any effect, so the caller can safely retry from scratch.
         if (this.#uncertainError === undefined) throw error;
         // However short the window is, a broken connection gets one retry, as it does in `tryOnce`.

@@ -2,7 +2,7 @@ import type { ClaimRequest } from "../../contract/claim-request.js";
 import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { Signal } from "../../contract/signal.js";
-import { hadNoEffect, isRetryable } from "../../errors/classify.js";
+import { hadNoEffect, isLockError, isRetryable } from "../../errors/classify.js";
 import { LockBackendError } from "../../errors/errors.js";
 import { messageOf } from "../../errors/masked.js";
 import { ClaimSteps } from "../../kit/claim-steps.js";
@@ -51,8 +51,8 @@ export abstract class MigrationClaim {
    * as per migration, because another key may succeed on a different server and clear the shared flag.
    */
   #isSecondDown = false;
-  /** True if this claim won the first backend, and then lost a hold or got no clear reply from the second. */
-  #hasFailedMidway = false;
+  /** True once an attempt has won the first backend without being refused on the second. */
+  #mayHaveBlockedOthers = false;
   #isReleased = false;
   #wake: () => void = () => {};
   #holder: string | undefined;
@@ -98,14 +98,19 @@ export abstract class MigrationClaim {
   }
 
   /**
-   * Implements `Refusal.mayBlockWinner`, if there is a reason to ask. A claim that failed midway has turned others away
-   * on the first backend, and its late request can do so on the second. Only another holder there shows a winner.
+   * Implements `Refusal.mayBlockWinner`, if there is a reason to ask. An earlier attempt has turned others away on the
+   * first backend, and its late request can do so on the second. Only another holder there shows a winner.
    */
   get mayBlockWinner(): (() => Promise<boolean>) | undefined {
-    if (!this.#hasFailedMidway) return undefined;
+    if (!this.#mayHaveBlockedOthers) return undefined;
     return async () => {
-      const status = await this.#state.sides[1].inspect?.(this.request.key, { holdersOnly: true });
-      return status?.holders.every(({ owner }) => owner === this.request.owner) ?? true;
+      const { key, owner } = this.request;
+      try {
+        const status = await this.#state.sides[1].inspect?.(key, { holdersOnly: true });
+        return status?.holders.every((holder) => holder.owner === owner) ?? true;
+      } catch (error) {
+        throw withoutNoEffect(error, key);
+      }
     };
   }
 
@@ -129,17 +134,15 @@ export abstract class MigrationClaim {
     const [first, second] = claims;
     await this.#acquireBoth(claims, deadline);
     if (first.token === undefined || second.token === undefined) return this.#handleDenial(claims, deadline);
+    this.#mayHaveBlockedOthers = true;
     const token = first.token > second.token ? first.token : second.token;
     // Raise both backends before returning the token: the next holder may use only one of them, and must get a larger
     // token.
-    const raised = await Promise.all(claims.map((claim) => claim.raise(token, deadline))).catch((cause: unknown) => {
-      if (!hadNoEffect(cause)) throw cause;
-      // The attempt as a whole did have an effect. A caller that started over would be refused because of its own holds.
-      throw new LockBackendError(messageOf(cause), { key: this.request.key, cause, retryable: isRetryable(cause) });
+    const raised = await Promise.all(claims.map((claim) => claim.raise(token, deadline))).catch((error: unknown) => {
+      throw withoutNoEffect(error, this.request.key);
     });
     if (this.#isReleased) return undefined;
     if (raised.includes(false)) {
-      this.#hasFailedMidway = true;
       this.#replace(() => true);
       return undefined;
     }
@@ -213,7 +216,7 @@ export abstract class MigrationClaim {
         // A claim that cannot get both backends must not block other clients on the first.
         this.#state.isSecondDown = true;
         this.#isSecondDown = true;
-        this.#hasFailedMidway = true;
+        this.#mayHaveBlockedOthers = true;
         this.#replace(() => true);
       } else if (!this.#isComplete && first.checkDeadline() <= monotonicNow()) {
         // Holding only the second backend would deadlock with a client that holds the first and waits for the second.
@@ -292,4 +295,13 @@ export abstract class MigrationClaim {
       throw error;
     }
   }
+}
+
+/**
+ * One request may have had no effect although the claim did. A caller that believed the error and started over would be
+ * refused because of its own holds.
+ */
+function withoutNoEffect(cause: unknown, key: string): unknown {
+  if (!hadNoEffect(cause) || isLockError(cause, "LOCK_CONFIG")) return cause;
+  return new LockBackendError(messageOf(cause), { key, cause, retryable: isRetryable(cause) });
 }
