@@ -14,6 +14,8 @@ export interface Claimant {
   readonly released: Signal;
   /** True if a duplicate attempt has added the claim to the server. Core cannot know that, so it has to expire. */
   isRestored?: boolean;
+  /** True if the latest attempt's reply has reached the client, and was a refusal. Only the checks read this. */
+  isRefused?: boolean;
   /** Set if the last renewal asked for less than the claim's ttl. A duplicate attempt undoes that, as the contract says. */
   shortening?: "applied" | "undone" | undefined;
   /** Sends a notification that the lock may be free. */

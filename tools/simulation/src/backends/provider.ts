@@ -74,8 +74,10 @@ class SimulatedClaim implements LeaseClaim {
   tryAcquire(deadline: number, proposed?: FencingToken): Promise<FencingToken | undefined> {
     return this.#steps.tryAcquire(deadline, async () => {
       this.#wakeUp.asking();
+      this.#claimant.isRefused = false;
       this.#session?.add(this.#claimant);
       const token = await this.#send("acquire", (isCopy) => this.#acquireInTime(deadline, isCopy, proposed), deadline);
+      this.#claimant.isRefused = token === undefined;
       // Core need not release a claim that was refused and did not join the queue.
       if (token === undefined && !this.#claimant.request.join) this.#session?.delete(this.#claimant);
       return token;

@@ -52,8 +52,11 @@ export async function checkedRelease(
   const { key } = lock;
   const owned = soleOwner === undefined ? [] : client.servers.flatMap((server) => holdsOfOwner(server, key, soleOwner));
   // An earlier attempt of the same call may have a hold too, whose release is still on its way. That hold is no part of
-  // this lock, and `checkNothingIsLeft` covers it.
-  const holds = owned.filter(({ claimant }) => !claimant.released.aborted);
+  // this lock, and `checkNothingIsLeft` covers it. Nor is the hold that a duplicate of a refused single try has won.
+  const holds = owned.filter(({ claimant: { request, released, isRefused, isRestored } }) => {
+    const isUnknownToCore = isRefused && isRestored && !request.join;
+    return !released.aborted && !isUnknownToCore;
+  });
   if (!(await lock.release())) return;
   lock.signal.addEventListener("abort", () => simulation.fail("release", `${client.name} loses a released lock`, key));
   const freed = client.servers.filter((server) => !server.holdsOf(key).some((hold) => holds.includes(hold)));
