@@ -99,14 +99,14 @@ ${markdown(subjectTable(results, "clients-16", [...throughput("Throughput", "cli
 function overload(): string {
   return `## Overload
 
-This table from \`pnpm --filter bench overload\` shows what happens when one process [makes more calls than it can complete](production.md#overload). Every call has a new key, the server is on loopback, and each figure comes from one run.
+This table from \`pnpm --filter bench overload\` shows what happens when one process [makes more calls than it can complete](production.md#overload). Every call has a new key, the server is on loopback, and each figure comes from one run. **The row for one Redis server [varies widely](../tools/bench/README.md#overload), and some runs do not recover at half the capacity.**
 
 ${markdown(overloadTable(readRows("overload")), 1)}
 
 - _Capacity_ is the throughput with 64 callers. _Burst_ and _Surge_ are shares of it.
 - The burst makes 10,000 calls at once, without a \`waitTimeout\`. _Failed calls_ counts those that rejected.
 - The surge offers three times the capacity for ten seconds, with \`waitTimeout: 2_000\`, so the excess calls reject. The table shows its worst two seconds after the first two.
-- The freeze pauses the server for five seconds, at half the capacity. A backend has recovered once all new calls succeed within a second.
+- The freeze pauses the server for five seconds, at half the capacity. That is also the load after the surge and the freeze. A backend has recovered once all new calls succeed within a second.
 - _Held lock_ shows whether a lock that the process held throughout survived all of this.`;
 }
 
