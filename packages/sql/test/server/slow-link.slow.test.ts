@@ -94,7 +94,12 @@ describe.concurrent.each(places)(
           }
           await sleep(2 * lock!.ttl);
           lock!.throwIfLost();
-          expect(await lock!.release()).toBe(true);
+          // The result alone does not say why a release failed.
+          const failures: unknown[] = [];
+          other.locks.on("releaseFailed", ({ error }) => failures.push(error));
+          const isReleased = await lock!.release();
+          if (failures.length > 0) throw failures[0];
+          expect(isReleased).toBe(true);
           link.heal();
         }
       }),
