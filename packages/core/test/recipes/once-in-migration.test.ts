@@ -92,7 +92,7 @@ function openWithUnsentAttempt(releaseMs: number) {
 }
 
 test("once runs the job as soon as its failed attempt has released the first backend", async () => {
-  await using locks = await openWithUnsentAttempt(1_000);
+  await using locks = await openWithUnsentAttempt(3_000);
   expect(await once(locks, "job", { every: 60_000 }, () => "ran")).toEqual({ result: "ran" });
 });
 
