@@ -1,5 +1,5 @@
 import { createLocks } from "@dlock/core";
-import { isSelected, openPostgres, openZooKeeper, startPostgres, startRedisQuorum } from "@dlock/testbed";
+import { isSelected, openPostgres, openZooKeeper, startPostgres, startRedis, startRedisQuorum } from "@dlock/testbed";
 import { expect, test } from "vitest";
 import { dlock, stopAfterTest } from "./dlock.js";
 
@@ -64,3 +64,25 @@ test.runIf(isSelected("postgres"))("dlock release is not certain on a server tha
   expect(JSON.parse(stdout)).toMatchObject({ ended: [], certain: false });
   expect(stderr).toContain("Connect to the primary");
 });
+
+test.runIf(isSelected("redis") && isSelected("postgres"))(
+  "dlock release on one backend of a migration is not certain of a token from the other",
+  async () => {
+    const [redis, postgres] = await Promise.all([stopAfterTest(startRedis()), stopAfterTest(startPostgres())]);
+    // Both tokens come from this host's clock. PostgreSQL is locked second and has to create its tables, so its token
+    // is much larger.
+    const backends = {
+      cache: redis.url,
+      database: postgres.url,
+      moving: { migrate: { from: "cache", to: "database" } },
+    };
+    await using locks = await createLocks({ backends, default: "moving" }, { ttl: 600_000 });
+    const { key, fencingToken, signal } = await locks.acquire(crypto.randomUUID());
+    const args = [key, "--token", `${fencingToken}`];
+
+    expect(await release(redis.url, ...args)).toMatchObject({ ended: [], certain: false });
+    expect(await release(redis.url, ...args, "--yes")).toMatchObject({ ended: [], certain: false });
+    expect((await dlock(redis.url, "release", ...args, "--yes")).stderr).toContain("during a migration");
+    expect(signal.aborted).toBe(false);
+  },
+);

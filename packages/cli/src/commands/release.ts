@@ -31,7 +31,9 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
     });
     const reportNothingEnded = async (results: readonly ForceReleaseResult[]): Promise<number> => {
       const unlisted = await findUnlistedHolds(locks, key, { token, mayWrite: results.length > 0 });
-      const isComplete = unlisted.isComplete && !isReadOnly && results.every(({ certain }) => certain);
+      // An older holder is enough to make `forceRelease` uncertain, and it gets its own message.
+      const hasOtherDoubt = !unlisted.mayBeMigrating && results.some(({ certain }) => !certain);
+      const isComplete = unlisted.isComplete && !isReadOnly && !hasOtherDoubt;
       return reportNoMatch(key, { ...unlisted, isComplete }, options);
     };
 
@@ -58,18 +60,22 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
 /** Reports that no hold matches. Resolves with the exit status. */
 async function reportNoMatch(
   key: string,
-  { candidates, isComplete }: UnlistedHolds,
+  { candidates, isComplete, mayBeMigrating }: UnlistedHolds,
   { token, yes, json }: ReleaseOptions,
 ): Promise<number> {
   const holds = candidates.map(
     ({ owner, fencingToken }) => `the hold of ${owner}, which shows token ${fencingToken} now`,
   );
   if (json) {
-    await print(toJson({ key, ended: [], certain: isComplete && holds.length === 0 }));
+    await print(toJson({ key, ended: [], certain: isComplete && !mayBeMigrating && holds.length === 0 }));
   } else if (holds.length > 0) {
     const subject = token === undefined ? `"${key}" may still have` : `token ${token} may be`;
     const advice = `use that token, or --any${yes ? "" : ", with --yes"}`;
     report(`nothing was released, but ${subject} ${holds.join(", or ")}: ${advice}`, json);
+  } else if (isComplete && mayBeMigrating) {
+    const reason = "during a migration, its holder can be listed with a smaller token";
+    const advice = "look for its owner with dlock inspect, and use the token shown there";
+    report(`"${key}" lists no hold with token ${token}, but ${reason}: ${advice}`, json);
   } else if (isComplete) {
     report(`"${key}" has no hold ${token === undefined ? "to end" : `with token ${token}`}`, json);
   } else {

@@ -7,8 +7,10 @@ const maxHandoffs = 100n;
 export interface UnlistedHolds {
   /** The holders that may match, with the tokens that the backend shows for them. */
   readonly candidates: readonly HolderStatus[];
-  /** False if a matching hold may exist that is not among the candidates. */
+  /** False if the backend may have a matching hold that it does not list. */
   readonly isComplete: boolean;
+  /** True if a listed holder may have received the token from the other backend of a migration. */
+  readonly mayBeMigrating?: boolean;
 }
 
 /**
@@ -30,14 +32,15 @@ export async function findUnlistedHolds(
   if (token === undefined) return { candidates: holders, isComplete: true };
 
   // The tokens of local hand-offs directly follow the listed one. Readers that joined later have larger tokens.
-  const hasOneOlder = holders.filter(({ fencingToken }) => fencingToken < token).length === 1;
+  const olderCount = holders.filter(({ fencingToken }) => fencingToken < token).length;
   const candidates = holders.filter(({ fencingToken, tokenMayDiffer = false }) => {
-    const mayBeHandoff = hasOneOlder && fencingToken < token && token <= fencingToken + maxHandoffs;
+    const mayBeHandoff = olderCount === 1 && fencingToken < token && token <= fencingToken + maxHandoffs;
     // SQLite does not mark a token that hand-offs may have raised by one.
     const mayBeRaised = exclusion === "host" && fencingToken === token + 1n;
     return fencingToken === token || tokenMayDiffer || mayBeHandoff || mayBeRaised;
   });
-  return { candidates, isComplete: canCheckToken };
+  // An older holder is not a candidate, because it is more often an unrelated reader, which the user should not end.
+  return { candidates, isComplete: canCheckToken, mayBeMigrating: olderCount > 0 };
 }
 
 /** Resolves with `undefined` if the request fails, which only leaves the result uncertain. */

@@ -34,8 +34,8 @@ export interface ForceReleaseResult {
    * True if the signal of every affected holder has aborted, because the holder confirmed it or its lease expired.
    *
    * False if a holder may still be working, unaware that it has lost the lock. That happens when its hold was evicted
-   * or ended without a confirmation. It is also false if no hold matched but a current holder may have the given token
-   * (see `tokenMayDiffer`).
+   * or ended without a confirmation. It is also false if no hold matched but a current holder may have the given token,
+   * because it is listed with a smaller one or with `tokenMayDiffer`.
    */
   readonly certain: boolean;
 }

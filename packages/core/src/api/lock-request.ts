@@ -126,7 +126,7 @@ function checkBackendTimeout(value: unknown, key?: string): number {
  * Tokens follow the clock in microseconds and must not run ahead of it. Each hand-off adds 1 to the token, so this
  * limit allows 100 µs, which is less than two requests to a backend take.
  */
-export const maxHandoffs = 100;
+const maxHandoffs = 100;
 
 function checkHandoff(key: string, { handoff, mode, limit, autoRenew }: AcquireOptions): number {
   checkFields("handoff", handoff, ["local"]);

@@ -1,5 +1,4 @@
 import type { ForceReleaseOptions, ForceReleaseResult } from "../api/force-release.js";
-import { maxHandoffs } from "../api/lock-request.js";
 import { withJson } from "../api/with-json.js";
 import { checkDuration, checkFields } from "../contract/check.js";
 import type { HolderStatus } from "../contract/lock-status.js";
@@ -106,15 +105,12 @@ export async function forceRelease(
   }
 }
 
-/** True if a holder may have this token, although none is listed with it. */
+/**
+ * True if a holder may have this token, although none is listed with it. A holder has a larger token than the listed
+ * one after a local hand-off, or if the other backend of a migration issued it, which the caller may not know of.
+ */
 function mayHaveToken(holders: readonly HolderStatus[], token: bigint): boolean {
-  if (holders.some(({ tokenMayDiffer }) => tokenMayDiffer)) return true;
-  // The backend does not see local hand-offs, whose tokens directly follow the listed one. Readers that have joined
-  // after a downgrade have larger tokens.
-  const [sole, ...others] = holders.filter(({ fencingToken }) => fencingToken < token);
-  if (sole === undefined || others.length > 0) return false;
-  const handoffs = token - sole.fencingToken;
-  return handoffs > 0n && handoffs <= maxHandoffs;
+  return holders.some(({ fencingToken, tokenMayDiffer }) => tokenMayDiffer === true || fencingToken < token);
 }
 
 function wasHiddenBy(targets: readonly HolderStatus[], { owner, fencingToken }: HolderStatus): boolean {

@@ -1,5 +1,5 @@
 import { createLocks, type LockProvider } from "@dlock/core";
-import { quorum } from "@dlock/core/combinators";
+import { migrate, quorum } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test, vi } from "vitest";
 import { faulty, sleep, useVirtualTime } from "../support.js";
@@ -218,4 +218,29 @@ test("the token of a local hand-off also gives an uncertain result after a downg
   await locks.acquire("k", { mode: "shared" });
   const { fencingToken } = downgraded;
   expect(await locks.forceRelease("k", { fencingToken })).toEqual({ ended: [], certain: false });
+});
+
+test.each([
+  { kind: "an exclusive holder", options: {}, olderHolders: 0 },
+  { kind: "a reader", options: { mode: "shared" as const }, olderHolders: 2 },
+  { kind: "a permit", options: { limit: 3 }, olderHolders: 2 },
+])("one backend of a migration is not certain of the token that $kind got from the other", async (example) => {
+  const from = memoryProvider({ now: () => Date.now() });
+  const to = memoryProvider({ now: () => Date.now() + 1_000 });
+  await using operator = await createLocks(from);
+  await using migrating = await createLocks(migrate({ from, to, names: { from: "a", to: "b" } }));
+  for (let count = 0; count < example.olderHolders; count++) await operator.acquire("k", example.options);
+  const { fencingToken, signal } = await migrating.acquire("k", example.options);
+
+  expect(await operator.forceRelease("k", { fencingToken })).toEqual({ ended: [], certain: false });
+  expect(signal.aborted).toBe(false);
+  expect(await migrating.forceRelease("k", { fencingToken })).toMatchObject({ ended: [{ fencingToken }] });
+  expect(signal.aborted).toBe(true);
+});
+
+test("the token of a former holder gives a certain result while a later one has the lock", async () => {
+  await using locks = await createLocks("memory:");
+  const fencingToken = await locks.withLock("k", (lock) => lock.fencingToken);
+  await locks.acquire("k");
+  expect(await locks.forceRelease("k", { fencingToken })).toEqual({ ended: [], certain: true });
 });
