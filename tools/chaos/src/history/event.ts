@@ -54,6 +54,8 @@ export type Event =
       readonly token: string;
       readonly owner: string;
       readonly graceEnd: number;
+      /** True if the result lists a hold as ended. */
+      readonly hasMatched?: boolean;
       readonly why?: string;
     })
   /** A call of `once`. The phase `run` is the start of the job. */

@@ -12,6 +12,7 @@ export interface ForcedRelease {
   /** When the call settled, or its process was killed. */
   endedAt: number;
   isCertain: boolean;
+  hasMatched: boolean;
 }
 
 export function forcedReleasesOf(events: readonly Event[]): readonly ForcedRelease[] {
@@ -21,7 +22,7 @@ export function forcedReleasesOf(events: readonly Event[]): readonly ForcedRelea
   for (const event of events) {
     if (event.op === "force" && event.phase === "invoke") {
       const { key, owner, graceEnd, ts: invokedAt } = event;
-      const outcome = { endedAt: Number.POSITIVE_INFINITY, isCertain: false };
+      const outcome = { endedAt: Number.POSITIVE_INFINITY, isCertain: false, hasMatched: false };
       const call = { key, token: BigInt(event.token), owner, invokedAt, graceEnd, ...outcome };
       calls.push(call);
       pending.set(event.proc, call);
@@ -31,6 +32,7 @@ export function forcedReleasesOf(events: readonly Event[]): readonly ForcedRelea
       pending.delete(event.proc);
       call.endedAt = event.ts;
       call.isCertain = event.op === "force" && event.phase === "certain";
+      call.hasMatched = event.op === "force" && event.hasMatched === true;
     }
   }
   return calls;

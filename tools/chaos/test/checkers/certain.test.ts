@@ -7,15 +7,28 @@ import { history, holdEvents, runOf } from "../history/history-builder.js";
 const holder = { hold: "a1", token: 1, from: 100, until: 500 };
 const next = holdEvents({ hold: "b1", token: 2, from: 310, until: 700 });
 
-function forceRelease(phase: "certain" | "uncertain", { token = "1", owner = "a1", graceEnd = 250 } = {}) {
+function forceRelease(
+  phase: "certain" | "uncertain",
+  { token = "1", owner = "a1", graceEnd = 250, hasMatched = true } = {},
+) {
   const call = { op: "force", key: "k", token, owner, graceEnd } as const;
-  return history([200, "c", { ...call, phase: "invoke" }], [300, "c", { ...call, phase }]);
+  return history([200, "c", { ...call, phase: "invoke" }], [300, "c", { ...call, phase, hasMatched }]);
 }
 
 describe("certain", () => {
   test("reports a holder that noticed its loss only after the result", () => {
     const run = runOf([...holdEvents({ ...holder, lossNoticedAt: 301 }), ...forceRelease("certain")]);
     expect(certain(run)).toMatchObject([{ holds: ["a1"], announced: false }]);
+  });
+
+  test("reports a holder that the call ended under another token", () => {
+    const run = runOf([...holdEvents(holder), ...forceRelease("certain", { token: "0" })]);
+    expect(certain(run)).toMatchObject([{ holds: ["a1"], announced: false }]);
+  });
+
+  test("accepts a call that matched nothing, with a token that the holder never received", () => {
+    const run = runOf([...holdEvents(holder), ...forceRelease("certain", { token: "0", hasMatched: false })]);
+    expect(certain(run)).toEqual([]);
   });
 
   test.each([{ lossNoticedAt: 299 }, { releaseStartedAt: 299 }, { until: 299 }])("accepts a holder with %o", (end) => {

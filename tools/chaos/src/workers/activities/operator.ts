@@ -32,8 +32,8 @@ async function forceRelease(
   const call = { op: "force", key, token: String(fencingToken), owner, graceEnd: now() + grace } as const;
   record({ ...call, phase: "invoke" });
   try {
-    const { certain } = await opened.locks.forceRelease(key, { fencingToken, grace });
-    record({ ...call, phase: certain ? "certain" : "uncertain" });
+    const { certain, ended } = await opened.locks.forceRelease(key, { fencingToken, grace });
+    record({ ...call, phase: certain ? "certain" : "uncertain", hasMatched: ended.length > 0 });
   } catch (error) {
     record({ ...call, phase: "info", why: String(error) });
   }
