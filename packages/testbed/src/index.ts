@@ -41,7 +41,7 @@ export { startZooKeeperEnsemble, type ZooKeeperEnsemble } from "./servers/zookee
 export { openMongoDB, startMongoDB, type MongoDB, type StartedMongoDB } from "./servers/mongodb/mongodb.js";
 export { startMongoDBReplicaSet, type MongoDBReplicaSet } from "./servers/mongodb/mongodb-replica-set.js";
 export { startMongoDBShardedCluster, type MongoDBShardedCluster } from "./servers/mongodb/mongodb-sharded-cluster.js";
-export type { LinkGroup } from "./network/link-group.js";
+export { LinkGroup } from "./network/link-group.js";
 export { curator } from "./machine/curator.js";
 export { ensureInstalled, type InstallableSoftware } from "./machine/ensure-installed.js";
 export { released, releaseFolder, releases, type Release } from "./machine/released.js";

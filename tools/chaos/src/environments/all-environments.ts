@@ -12,6 +12,7 @@ import {
   withOptions,
   withTickets,
 } from "./environment.js";
+import { migratingFleet } from "./migrating-fleet.js";
 import { mongodbEnvironment, replicaSetEnvironment } from "./mongodb/mongodb-environment.js";
 import { clusterEnvironment } from "./redis/cluster-environment.js";
 import { quorumEnvironment } from "./redis/quorum-environment.js";
@@ -65,6 +66,10 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   "postgres-handoff": withFewerCells(withHandoffs(postgres), "link-frozen"),
   "postgres-for-update": postgresForUpdate,
   "postgres-advisory": postgresAdvisory,
+  "migration-zookeeper-start": migratingFleet(redisEnvironment, zookeeper, "start"),
+  "migration-zookeeper-end": migratingFleet(redisEnvironment, zookeeper, "end"),
+  "migration-postgres-start": migratingFleet(redisEnvironment, postgres, "start"),
+  "migration-postgres-end": migratingFleet(redisEnvironment, postgres, "end"),
   "redis-quorum": quorumEnvironment,
   redis: redisEnvironment,
   "redis-handoff": withFewerCells(withHandoffs(redisEnvironment), "link-frozen"),
@@ -110,6 +115,7 @@ export const surgeSetups: readonly string[] = [
   "mongodb",
   "zookeeper",
   "sqlite",
+  "migration-postgres-end",
 ];
 
 /** Returns the function that starts the named setup. Throws if the name is unknown. */

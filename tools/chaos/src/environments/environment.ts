@@ -11,6 +11,8 @@ export interface Environment extends FaultSite {
   readonly drivers?: readonly string[];
   /** A backend entry that bypasses the links, so that link faults do not affect it. */
   readonly directEntry: BackendEntry;
+  /** The backend whose holders are polled. The default is `directEntry`. */
+  readonly monitoredEntry?: BackendEntry;
   /** The durations of holds and faults are random multiples of this. The default is the ttl. */
   readonly timeScaleMs?: number;
   /** How many consecutive hand-offs a process may make. By default, there are none. */

@@ -30,6 +30,8 @@ function linkFault(name: string, disturb: (link: ClientLink) => void, traits: Pa
   };
 }
 
+export const linkFrozen: Fault = linkFault("link-frozen", (link) => link.freeze());
+
 /**
  * Delays replies, and then freezes the links. This catches a client that counts its lease from the reply instead of
  * from the request, because it trusts its last renewal for too long.
@@ -66,7 +68,7 @@ const answersSlow = ({ queuesRequests }: FaultSite): Fault => ({
 /** Returns the network faults between the workers and the servers. */
 export const linkFaultsOn = (environment: FaultSite): readonly Fault[] => [
   linkFault("link-cut", (link) => link.cut(), { endsConnections: true }),
-  linkFault("link-frozen", (link) => link.freeze()),
+  linkFrozen,
   linkFault("requests-frozen", (link) => link.freeze("requests")),
   linkFault("replies-frozen", (link) => link.freeze("replies")),
   // A TCP stream cannot continue after a gap, so healing closes the connections that lost a reply.

@@ -15,7 +15,8 @@ export async function monitorHolders(
   keys: Keys,
   record: (event: Event) => void,
 ): Promise<() => Promise<void>> {
-  const { locks, close } = await openLocks(environment.directEntry, { backendTimeout: 1_000 });
+  const entry = environment.monitoredEntry ?? environment.directEntry;
+  const { locks, close } = await openLocks(entry, { backendTimeout: 1_000 });
   const all = [...keys.exclusive, ...keys.shared, ...keys.limited, ...keys.longHeld];
   const lastOwners = new Map<string, readonly string[]>();
   let isStopped = false;

@@ -59,6 +59,7 @@ export const shortCells: Readonly<Record<string, readonly Cell[]>> = {
   "postgres-search-path": [{ nemesis: "search-path-set", seconds: 8 }],
   "mariadb-for-update": [{ nemesis: "all", seconds: 14 }],
   "mariadb-advisory": [{ nemesis: "all", seconds: 14 }],
+  "migration-postgres-start": [{ nemesis: "redis-link-frozen", seconds: 14 }],
   sqlite: [{ nemesis: "all", seconds: 12 }],
   // Last, because majority writes on three members complete too few sections while other cells use the processors.
   "mongodb-replica-set": [{ nemesis: "primary-killed,primary-paused,primary-partitioned", seconds: 30 }],

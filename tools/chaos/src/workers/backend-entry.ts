@@ -1,14 +1,15 @@
 import { createRequire } from "node:module";
-import { createLocks, type Locks, type LockProvider, type LocksOptions } from "@dlock/core";
+import { type Config, createLocks, type Locks, type LockProvider, type LocksOptions } from "@dlock/core";
 import type { ProviderEntry } from "@dlock/core/adapter";
 import { once } from "@dlock/core/recipes";
 import type * as Sql from "@dlock/sql";
 import { type ApplicationPoolConfig, openPool } from "./application-pool.js";
 
 /**
- * How a worker connects: with a configuration entry, with such an entry and an earlier release, or with its own pool.
+ * How a worker connects: with a configuration entry, with such an entry and an earlier release, with its own pool, or
+ * with a configuration of several backends.
  */
-export type BackendEntry = ProviderEntry | ReleasedEntry | PoolEntry;
+export type BackendEntry = ProviderEntry | ReleasedEntry | PoolEntry | ConfigEntry;
 
 interface ReleasedEntry {
   readonly url?: undefined;
@@ -19,6 +20,11 @@ interface ReleasedEntry {
 interface PoolEntry {
   readonly url?: undefined;
   readonly pool: ApplicationPoolConfig;
+}
+
+interface ConfigEntry {
+  readonly url?: undefined;
+  readonly config: Config;
 }
 
 /** A `Locks` instance, and a function that closes it and its provider. */
@@ -43,6 +49,7 @@ export async function openLocks(
   const options = { ...extraOptions, on: { warning() {} } };
   if (provider) return withClose(await createLocks(provider, options), provider);
   if (entry.url !== undefined) return withClose(await createLocks(entry, options));
+  if ("config" in entry) return withClose(await createLocks(entry.config, options));
   if ("released" in entry) {
     const require = createRequire(entry.released.core);
     const old = require(entry.released.core) as { readonly createLocks: typeof createLocks };

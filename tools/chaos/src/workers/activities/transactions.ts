@@ -46,6 +46,8 @@ export async function lockInTransactions(context: WorkerContext): Promise<void> 
 function sqlEntryOf(entry: BackendEntry): SqlEntry {
   if (entry.url !== undefined) return entry;
   if ("released" in entry) return entry.released.entry;
+  // `lockInTransaction` refuses a migration.
+  if ("config" in entry) return { url: "" };
   // The setup with a search path has so few sessions that waiting transactions would take them all.
   return entry.pool.searchPath === undefined ? entry.pool : { url: "" };
 }
