@@ -166,7 +166,7 @@ export class ScopedLocks implements Locks {
   async #inspect(key: string, options?: InspectOptions): Promise<LockStatus> {
     const { provider } = this.#coordinator;
     const fullKey = this.#fullKey(key);
-    this.#coordinator.checkOpen(fullKey);
+    this.#coordinator.checkOpen(fullKey, "inspect");
     const call = provider.inspect?.bind(provider);
     if (!call) {
       const message = `Cannot inspect "${fullKey}": this backend's provider does not implement inspect.`;

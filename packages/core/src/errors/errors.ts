@@ -116,11 +116,11 @@ export class LockClosedError extends LockError {
   }
   declare readonly code: "LOCK_CLOSED";
 
-  constructor(key?: string) {
+  /** `method` names a refused call that is not an acquisition, such as `inspect`. */
+  constructor(key?: string, method?: string) {
+    const goal = method === undefined ? `"${key}" was acquired` : `${method}("${key}") finished`;
     const about =
-      key === undefined
-        ? ""
-        : ` before "${key}" was acquired: await each call before close(), or retry it on another instance`;
+      key === undefined ? "" : ` before ${goal}: await each call before close(), or retry it on another instance`;
     super("LOCK_CLOSED", `these locks were closed${about}`, key);
   }
 }

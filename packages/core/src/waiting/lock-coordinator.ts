@@ -132,8 +132,8 @@ export class LockCoordinator {
   }
 
   /** Throws `LockClosedError` after `close`. */
-  checkOpen(key?: string): void {
-    if (this.#state !== "open") throw new LockClosedError(key);
+  checkOpen(key?: string, method?: string): void {
+    if (this.#state !== "open") throw new LockClosedError(key, method);
   }
 
   /** Like `checkOpen`, but admits the requests that are allowed while a `close` with a grace period runs. */

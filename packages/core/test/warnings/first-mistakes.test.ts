@@ -134,3 +134,10 @@ test("each forgotten release() is reported, even after a timed-out wait and with
   await Promise.allSettled(calls);
   expect(received).toHaveLength(2);
 });
+
+test("after close, inspect and forceRelease do not claim that an acquisition failed", async () => {
+  const { locks } = await open("memory:");
+  await locks.close();
+  await expect(locks.inspect("k")).rejects.toThrow('closed before inspect("k") finished');
+  await expect(locks.forceRelease("k", { any: true })).rejects.toThrow('closed before forceRelease("k") finished');
+});
