@@ -1,6 +1,7 @@
 import { monotonicNow, withDeadline } from "@dlock/core/adapter";
 import { resolveSettings } from "../config/options.js";
-import { defaultDeadline, TokenTable } from "../lock/connection-locks/token-table.js";
+import type { AcquiredLock } from "../lock/connection-locks/lock-primitive.js";
+import { defaultDeadline, grantOf, TokenTable } from "../lock/connection-locks/token-table.js";
 import type { LockRowStatements, TransactionRowStatements } from "../families/contract/statements/lock-rows.js";
 import { TableLocation } from "../client/database/table-location.js";
 import { Connector } from "../client/connector.js";
@@ -12,6 +13,11 @@ import { sweepLockRows } from "../lock/connection-locks/row-sweep.js";
 import { type Sweep, SweepWait } from "../lock/leases/sweep.js";
 
 const recordHolderTimeoutMs = 1_000;
+
+/** The state of a lock row. `clock` is the server's time at which it was free. */
+export interface Probe extends Pick<AcquiredLock, "clock"> {
+  readonly state: "free" | "held" | "own";
+}
 
 /**
  * Inserts lock rows on a companion connection. A row inserted inside the transaction would block all other sessions
@@ -60,15 +66,16 @@ export class CompanionRows {
     { key, signal }: TransactionWait,
     sql: TransactionRowStatements,
     deadline: number,
-  ): Promise<"free" | "held"> {
+  ): Promise<Probe> {
     const bindings = { key: storedKey(key) };
     const sweepWait = new SweepWait({ deadline, signal });
     for (;;) {
       await this.ensure(key, sql, deadline);
-      if ((await this.#tokens.query(this.#sql.take.exclusive, bindings, deadline)).rows.length > 0) return "free";
+      const [free] = (await this.#tokens.query(this.#sql.take.exclusive, bindings, deadline)).rows;
+      if (free !== undefined) return { state: "free", ...grantOf(free) };
       const [row] = (await this.#tokens.query(this.#sql.explain.exclusive, bindings, deadline)).rows;
       if (row === undefined) continue;
-      if (Number(row["may_be_swept"]) === 0 || sweepWait.isOver) return "held";
+      if (Number(row["may_be_swept"]) === 0 || sweepWait.isOver) return { state: "held" };
       await sweepWait.pause();
     }
   }
@@ -89,9 +96,10 @@ export class CompanionRows {
    * Issues a token, because `inspect` shows the last token's owner as the holder. Never rejects, because the lock does
    * not depend on it.
    */
-  async recordHolder(key: string): Promise<void> {
-    const holder = { key, claim: "", owner: "a transaction" };
-    await this.#tokens.nextToken(holder, monotonicNow() + recordHolderTimeoutMs).catch(() => {});
+  async recordHolder(key: string, clock: Probe["clock"], verifyLock: () => Promise<void>): Promise<void> {
+    const target = { key, claim: "", owner: "a transaction", mode: "exclusive" } as const;
+    const deadline = monotonicNow() + recordHolderTimeoutMs;
+    await this.#tokens.nextToken({ target, clock, deadline }, verifyLock).catch(() => {});
     this.#tokens.leases.recordAcquisition();
     this.#sweep.recordUse();
   }

@@ -9,7 +9,7 @@ import { mayBlock } from "./row-wait.js";
 import { resourceName, type SharedResource, shareResource } from "./shared-resource.js";
 import { findSchema } from "./table-schema.js";
 import type { TransactionRunner } from "./transaction-runner.js";
-import { CompanionRows } from "./companion-rows.js";
+import { CompanionRows, type Probe } from "./companion-rows.js";
 
 /**
  * Each new statement joins the end of the server's queue, so the waits double until one is long enough to reach the
@@ -56,11 +56,13 @@ async function lockWithCompanion(
   const isNew = !lockedByTransaction.has(name);
   let hasBlocked = false;
   let maxBlockMs = firstBlockMs;
+  let probe: Probe | undefined;
   const attempt = async (deadline: number) => {
     // Skip the check for a row that this transaction has already locked, because the companion would see it as taken.
     const isOwn = lockedByTransaction.has(name);
     if (isOwn) await rows.ensure(wait.key, sql, deadline);
-    const state = isOwn ? "own" : await rows.ensureAndProbe(wait, sql, deadline);
+    probe = isOwn ? { state: "own" } : await rows.ensureAndProbe(wait, sql, deadline);
+    const { state } = probe;
     // Some libraries use one object for consecutive transactions, so an "own" row may have another holder by now.
     const blockMs = state === "free" ? 0 : Math.min(maxBlockMs, await allowedBlockMs(trx, wait, deadline));
     hasBlocked = blockMs > 0;
@@ -80,12 +82,19 @@ async function lockWithCompanion(
       return false;
     }
   };
+  const verifyLock = async (): Promise<void> => {
+    // After an abort, the connection may already serve another transaction.
+    if (wait.signal?.aborted) throw wait.signal.reason;
+    // `checkOpen` alone may answer from the previous reply.
+    await trx.count("SELECT 1");
+    await trx.checkOpen(wait.key);
+  };
   try {
     const [heartbeat, backoff] = [new Heartbeat(trx), createBackoff()];
     await retryUntilAcquired(wait, attempt, async (signal) => {
       if (!hasBlocked) await heartbeat.during(backoff, signal);
     });
-    if (isNew) await rows.recordHolder(wait.key);
+    if (isNew) await rows.recordHolder(wait.key, probe?.clock, verifyLock);
   } finally {
     release();
   }

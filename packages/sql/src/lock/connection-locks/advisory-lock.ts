@@ -5,10 +5,10 @@ import type {
   WaitWithTokenStatements,
 } from "../../families/contract/statements/advisory-locks.js";
 import { AdvisoryBatch } from "./advisory-batch.js";
-import type { LockPrimitive, LockStep, AcquiredLock } from "./lock-primitive.js";
+import type { LockPrimitive, LockStep, AcquiredLock, TokenStep } from "./lock-primitive.js";
 import type { LockSession } from "./lock-session.js";
 import type { ReaderTable } from "./reader-table.js";
-import type { TokenTable } from "./token-table.js";
+import { grantOf, type TokenTable } from "./token-table.js";
 
 /** A session-level advisory lock, which the server identifies by a number or a name. */
 export class AdvisoryLock implements LockPrimitive {
@@ -53,7 +53,7 @@ export class AdvisoryLock implements LockPrimitive {
 
   async tryAcquire(step: LockStep): Promise<AcquiredLock | undefined> {
     const acquiring = this.#acquireWithToken(step);
-    if (acquiring === undefined) return (await this.#runAcquire(step, this.#statementsFor(step).take)) ? {} : undefined;
+    if (acquiring === undefined) return this.#runAcquire(step, this.#statementsFor(step).take);
     try {
       const token = await acquiring;
       return token === undefined ? undefined : { token };
@@ -79,9 +79,10 @@ export class AdvisoryLock implements LockPrimitive {
     const { take, free } = this.#statementsFor(step);
     // The failed attempt may have acquired the lock. Release it first, or the session would hold it twice.
     await this.#tokens.runOn(step, free);
-    if (!(await this.#runAcquire(step, take))) return undefined;
+    const acquired = await this.#runAcquire(step, take);
+    if (acquired === undefined) return undefined;
     // Use another connection, because waiting for the table here would block the session's other locks.
-    return { token: await this.#issueTokenSeparately(step) };
+    return { token: await this.#issueTokenSeparately({ ...step, clock: acquired.clock }) };
   }
 
   async wait(step: LockStep): Promise<AcquiredLock | undefined> {
@@ -91,7 +92,7 @@ export class AdvisoryLock implements LockPrimitive {
       return this.#waitWithToken(step, withToken);
     }
     try {
-      return (await this.#runAcquire(step, this.#statementsFor(step).wait)) ? {} : undefined;
+      return await this.#runAcquire(step, this.#statementsFor(step).wait);
     } catch (error) {
       const { freeAll } = this.#statements;
       if (freeAll === undefined || !this.#tokens.isLockTimeout(error)) throw error;
@@ -112,18 +113,19 @@ export class AdvisoryLock implements LockPrimitive {
     return row?.["taken"] === "t" ? {} : undefined;
   }
 
-  nextToken(step: LockStep): Promise<FencingToken> {
+  nextToken(step: TokenStep): Promise<FencingToken> {
     // If the lease table is locked, a wait on a shared session would block that session's other locks too.
     const isAlone = step.target.mode === "exclusive" && !step.session.isShared;
     return isAlone ? this.#tokens.nextTokenOn(step) : this.#issueTokenSeparately(step);
   }
 
   /** Issues the token on another connection, then verifies that the session is alive and so still holds the lock. */
-  async #issueTokenSeparately(step: LockStep): Promise<FencingToken> {
+  async #issueTokenSeparately(step: TokenStep): Promise<FencingToken> {
     const { session, target, deadline } = step;
-    const token = await this.#tokens.nextToken(target, deadline);
+    const verifyLock = () => session.run("SELECT 1", [], deadline);
+    const token = await this.#tokens.nextToken(step, verifyLock);
     if (target.mode === "shared") await this.#addReader(step, token);
-    await session.run("SELECT 1", [], deadline);
+    await verifyLock();
     return token;
   }
 
@@ -163,8 +165,10 @@ export class AdvisoryLock implements LockPrimitive {
     return mode === "exclusive" ? exclusive : shared;
   }
 
-  async #runAcquire(step: LockStep, sql: string): Promise<boolean> {
+  async #runAcquire(step: LockStep, sql: string): Promise<AcquiredLock | undefined> {
     const [row] = (await this.#tokens.runOn(step, sql)).rows;
-    return row?.["taken"] === "t" || Number(row?.["taken"]) === 1;
+    if (row === undefined) return undefined;
+    const isTaken = row["taken"] === "t" || Number(row["taken"]) === 1;
+    return isTaken ? grantOf(row) : undefined;
   }
 }

@@ -11,6 +11,7 @@ import {
   withDeadline,
 } from "@dlock/core/adapter";
 import { ClaimSessions, type ConnectionContext } from "./claim-sessions.js";
+import type { AcquiredLock } from "./lock-primitive.js";
 import type { LockSession } from "./lock-session.js";
 import { defaultDeadline } from "./token-table.js";
 
@@ -32,8 +33,8 @@ export class ConnectionClaim implements SessionClaim {
   /** The session that holds the lock. */
   #session: LockSession | undefined;
   #token: FencingToken | undefined;
-  /** The token that came with the lock at the end of a wait. */
-  #tokenFromWait: FencingToken | undefined;
+  /** The result of the last wait, if it ended with the lock. */
+  #grantFromWait: AcquiredLock | undefined;
   #mayHaveReaderRow = false;
   /** The highest floor passed to `raise`. If it exceeds the token, `inspect` shows it instead of the token. */
   #floor: FencingToken = 0n;
@@ -132,12 +133,12 @@ export class ConnectionClaim implements SessionClaim {
     if (this.#session !== undefined) {
       // The session is trusted from when the wait was sent. After a long wait, the hold would start with little or none
       // of its ttl, so the claim gets another token, which also confirms the session.
-      const token = this.#session.isHeartbeatDue ? undefined : this.#tokenFromWait;
-      return this.#establishHold(this.#session, token, deadline);
+      const token = this.#session.isHeartbeatDue ? undefined : this.#grantFromWait?.token;
+      return this.#establishHold(this.#session, { token, clock: this.#grantFromWait?.clock }, deadline);
     }
     const acquired = await this.#sessions.tryAcquire(deadline);
     this.#session = acquired?.session;
-    return acquired && this.#establishHold(acquired.session, acquired.token, deadline);
+    return acquired && this.#establishHold(acquired.session, acquired, deadline);
   }
 
   /**
@@ -151,13 +152,13 @@ export class ConnectionClaim implements SessionClaim {
   /** Turns an acquired lock into a hold with a fencing token. `issuedToken` is set if the token came with the lock. */
   async #establishHold(
     session: LockSession,
-    issuedToken: FencingToken | undefined,
+    { token: issuedToken, clock }: AcquiredLock,
     deadline: number,
   ): Promise<FencingToken> {
     const { target } = this.#sessions;
     this.#mayHaveReaderRow ||= target.mode === "shared";
     try {
-      const token = issuedToken ?? (await this.#context.primitive.nextToken({ session, target, deadline }));
+      const token = issuedToken ?? (await this.#context.primitive.nextToken({ session, target, deadline, clock }));
       // A forced release could not list this reader until now, and may have reported the token as unused.
       if (target.mode === "shared" && (await this.#context.revocations.isWithdrawn(target.key, token, deadline))) {
         throw new LockBackendError("a forced release ended the attempt", { retryable: true });
@@ -187,7 +188,7 @@ export class ConnectionClaim implements SessionClaim {
     await this.#sessions.confirmAbandonedEnded();
     const acquired = await this.#sessions.wait(signal);
     this.#session = acquired?.session;
-    this.#tokenFromWait = acquired?.token;
+    this.#grantFromWait = acquired;
   }
 
   async #downgrade(): Promise<boolean> {

@@ -24,7 +24,12 @@ export interface LockStep {
 export interface AcquiredLock {
   /** The fencing token, if it was issued together with the lock. Otherwise the caller gets it from `nextToken`. */
   readonly token?: FencingToken | undefined;
+  /** The server's time at the grant or before it, in µs. Every later holder gets a larger token. */
+  readonly clock?: bigint | undefined;
 }
+
+/** The step that issues the token for an acquired lock. */
+export type TokenStep = LockStep & Pick<AcquiredLock, "clock">;
 
 /**
  * A kind of server lock that is tied to a connection: an advisory lock or a row lock. Operations run on the lock's own
@@ -44,7 +49,7 @@ export interface LockPrimitive {
   /** Waits for the lock for a limited time. Resolves with `undefined` on a timeout. */
   wait(step: LockStep): Promise<AcquiredLock | undefined>;
   /** Issues the fencing token, and afterwards verifies that the session still holds the lock. */
-  nextToken(step: LockStep): Promise<FencingToken>;
+  nextToken(step: TokenStep): Promise<FencingToken>;
   release(step: LockStep): Promise<void>;
   /** Atomically converts an exclusive lock to a shared lock. */
   readonly downgrade?: ((step: LockStep, token: FencingToken) => Promise<void>) | undefined;

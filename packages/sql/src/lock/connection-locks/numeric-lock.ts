@@ -1,7 +1,7 @@
 import type { FencingToken } from "@dlock/core";
 import { claimInSession } from "../../families/postgres/statements/numeric-locks.js";
 import { AdvisoryLock } from "./advisory-lock.js";
-import type { AcquiredLock, LockStep } from "./lock-primitive.js";
+import type { AcquiredLock, LockStep, TokenStep } from "./lock-primitive.js";
 import { numericLockId } from "./numeric-key.js";
 import type { ReaderTable } from "./reader-table.js";
 import type { TokenTable } from "./token-table.js";
@@ -30,12 +30,12 @@ export class NumericLock extends AdvisoryLock {
     return super.wait(await withSessionInClaim(step));
   }
 
-  override async nextToken(step: LockStep): Promise<FencingToken> {
+  override async nextToken(step: TokenStep): Promise<FencingToken> {
     return super.nextToken(await withSessionInClaim(step));
   }
 }
 
-async function withSessionInClaim(step: LockStep): Promise<LockStep> {
+async function withSessionInClaim<Step extends LockStep>(step: Step): Promise<Step> {
   const { session, target, deadline } = step;
   // A reader's row has a column for its session.
   if (target.mode === "shared") return step;

@@ -3,10 +3,12 @@ import type { Reply, Row } from "../../families/contract/database.js";
 import type { LockRowStatements } from "../../families/contract/statements/lock-rows.js";
 import { hasCode } from "../../families/transport/error-code.js";
 import { type Sweep, SweepWait } from "../leases/sweep.js";
-import type { LockPrimitive, LockStep, AcquiredLock } from "./lock-primitive.js";
+import type { LockPrimitive, LockStep, AcquiredLock, TokenStep } from "./lock-primitive.js";
 import type { ReaderTable } from "./reader-table.js";
 import { sweepLockRows } from "./row-sweep.js";
-import { readerPrefix, type TokenTable } from "./token-table.js";
+import { grantOf, type TokenTable } from "./token-table.js";
+
+type RowAttempt = AcquiredLock & { readonly isLocked: boolean };
 
 /**
  * A row lock held by an open transaction. A transaction cannot weaken a row lock, so there is no downgrade.
@@ -37,8 +39,8 @@ export class RowLock implements LockPrimitive {
   async tryAcquire(step: LockStep): Promise<AcquiredLock | undefined> {
     let sweepWait: SweepWait | undefined;
     for (;;) {
-      const { isLocked, token } = await this.#tryLockRow(step);
-      if (isLocked) return { token };
+      const { isLocked, token, clock } = await this.#tryLockRow(step);
+      if (isLocked) return { token, clock };
       // Keep the gate for the next try, or the first claims for a key could all make each other fail. Limit the tries,
       // because an application can lock the row without the gate too.
       const isLastTry = sweepWait?.isOver === true;
@@ -57,7 +59,8 @@ export class RowLock implements LockPrimitive {
   async wait(step: LockStep): Promise<AcquiredLock | undefined> {
     const { free } = this.#rows;
     try {
-      if (await this.#lockRow("wait", step)) return {};
+      const { isLocked, clock } = await this.#lockRow("wait", step);
+      if (isLocked) return { clock };
     } catch (error) {
       if (!this.#tokens.isLockTimeout(error)) throw error;
       await this.#tokens.runAllOn(step, free);
@@ -74,15 +77,15 @@ export class RowLock implements LockPrimitive {
   }
 
   /**
-   * Verifies the lock after issuing the token. A claim whose session has died in between may get a higher token than
-   * the next holder, so it must not be told that it holds the lock.
+   * Verifies the lock after issuing the token. A claim whose session has died in between can still get a token, and
+   * must not be told that it holds the lock.
    */
-  async nextToken(step: LockStep): Promise<FencingToken> {
+  async nextToken(step: TokenStep): Promise<FencingToken> {
     const { session, target, deadline } = step;
-    const claim = target.mode === "shared" ? readerPrefix + target.claim : target.claim;
-    const token = await this.#tokens.nextToken({ ...target, claim }, deadline);
+    const verifyLock = () => session.run("SELECT 1", [], deadline);
+    const token = await this.#tokens.nextToken(step, verifyLock);
     if (target.mode === "exclusive") {
-      await session.run("SELECT 1", [], deadline);
+      await verifyLock();
     } else {
       await this.readerTable.add(target, token, deadline);
       // The lock on its own row shows other sessions that this reader is alive.
@@ -106,9 +109,9 @@ export class RowLock implements LockPrimitive {
    * Tries to lock the row. If there is a gate, the session holds it from before the token is issued until the release.
    * A token in the result therefore means that the session has the gate.
    */
-  async #tryLockRow(step: LockStep): Promise<AcquiredLock & { readonly isLocked: boolean }> {
+  async #tryLockRow(step: LockStep): Promise<RowAttempt> {
     const { begin, takeGate, insertIfMissing, take, releaseSnapshot, free } = this.#rows;
-    if (takeGate === undefined || step.target.mode === "shared") return { isLocked: await this.#lockRow("take", step) };
+    if (takeGate === undefined || step.target.mode === "shared") return this.#lockRow("take", step);
     // The token must be committed before the holder uses it, and a new row before other sessions wait for it.
     const statements = [...begin, ...takeGate, insertIfMissing, "COMMIT AND CHAIN", take.exclusive, ...releaseSnapshot];
     try {
@@ -122,7 +125,7 @@ export class RowLock implements LockPrimitive {
     // Another session has locked the lease table, but the row can still be tried. First release the gate, which the
     // session may have acquired.
     await this.#tokens.runAllOn(step, free);
-    return { isLocked: await this.#lockRow("take", step) };
+    return this.#lockRow("take", step);
   }
 
   /** Rolls back a failed try. Resolves with the result of `explain`, or with `undefined` if the row is missing. */
@@ -140,9 +143,10 @@ export class RowLock implements LockPrimitive {
   }
 
   /** Locks the row without issuing a token. */
-  async #lockRow(operation: "take" | "wait", step: LockStep): Promise<boolean> {
+  async #lockRow(operation: "take" | "wait", step: LockStep): Promise<RowAttempt> {
     const { begin, [operation]: lock } = this.#rows;
-    return hasRow((await this.#tokens.runAllOn(step, [...begin, lock[step.target.mode]])).at(-1));
+    const row = (await this.#tokens.runAllOn(step, [...begin, lock[step.target.mode]])).at(-1)?.rows[0];
+    return row === undefined ? { isLocked: false } : { isLocked: true, ...grantOf(row) };
   }
 
   /** Inserts the row in its own transaction, so that other sessions never wait for an uncommitted insert. */

@@ -1,8 +1,13 @@
 import { type FencingToken, type HolderStatus } from "@dlock/core";
-import { defaultBackendTimeout, monotonicNow, tokenTime } from "@dlock/core/adapter";
+import { defaultBackendTimeout, largestToken, monotonicNow, tokenTime } from "@dlock/core/adapter";
 import type { AuxiliaryTable, Bindings, CallLimits, Reply, Row } from "../../families/contract/database.js";
 import type { ServerFamily } from "../../families/contract/server-family.js";
-import type { RunStatement, ServerLeaseStatements } from "../../families/contract/statements/leases.js";
+import {
+  readerPrefix,
+  type RunStatement,
+  type ServerLeaseStatements,
+  type TokenGuard,
+} from "../../families/contract/statements/leases.js";
 import { ServerDatabase } from "../../client/database/server-database.js";
 import type { TableLocation } from "../../client/database/table-location.js";
 import { storedKey, textOf } from "../../families/tables/stored-key.js";
@@ -10,15 +15,20 @@ import { LeaseTable } from "../leases/lease-table.js";
 import { SharedSetup } from "../leases/shared-setup.js";
 import type { Connector } from "../../client/connector.js";
 import { hasCode } from "../../families/transport/error-code.js";
-import type { LockStep, LockTarget } from "./lock-primitive.js";
+import type { AcquiredLock, LockStep, LockTarget } from "./lock-primitive.js";
 
 /** The pool for statements outside the lock sessions can be small, because they are few and short. */
 const connections = 2;
 
-/** Begins the `claim` of a token that was issued to a reader. This is a stored format: see LAYOUT.md. */
-export const readerPrefix = "reader/";
+/** Readers of releases before 0.6.0 look like later holders, and could keep a guarded reader from getting a token. */
+const maxReaderRefusals = 3;
 
-type TokenRequest = Pick<LockTarget, "key" | "claim" | "owner">;
+type TokenRequest = Omit<LockTarget, "id">;
+
+interface SeparateTokenStep extends Pick<AcquiredLock, "clock"> {
+  readonly target: TokenRequest;
+  readonly deadline: number;
+}
 
 /** Uses the lease table only as a counter of fencing tokens, for the strategies whose locks are not stored in it. */
 export class TokenTable {
@@ -75,14 +85,43 @@ export class TokenTable {
   /**
    * Issues and commits the next token on a separate connection. Inside the lock's transaction, a rollback would cause
    * the same token to be issued again.
+   *
+   * This request can run after the lock's session has ended. It must not replace the next holder's token then, or
+   * `inspect` and a forced release would miss that holder. `verifyLock` rejects if the lock has ended.
    */
-  nextToken(target: TokenRequest, deadline: number): Promise<FencingToken> {
-    return this.#next((sql, bindings) => this.#database.query(sql, bindings, { deadline }), target, deadline);
+  async nextToken(step: SeparateTokenStep, verifyLock: () => Promise<unknown>): Promise<FencingToken> {
+    const { target, deadline } = step;
+    // A token that was read before the lock was verified cannot belong to a later holder.
+    const readCeiling = async (): Promise<FencingToken> => {
+      const last = await this.lastTokenOwner(target.key, deadline);
+      await verifyLock();
+      return last?.fencingToken ?? 0n;
+    };
+    let ceiling = step.clock ?? (await readCeiling());
+    for (let refusals = 0; ; refusals++) {
+      const isStarving = target.mode === "shared" && refusals >= maxReaderRefusals;
+      const token = await this.#nextUpTo(isStarving ? largestToken : ceiling, step);
+      if (token !== undefined) return token;
+      // The lock may still be held, because the counter can be ahead of the clock.
+      const refusedCeiling = ceiling;
+      ceiling = await readCeiling();
+      if (ceiling === refusedCeiling) throw this.leases.corruptRowError(target.key, "version");
+    }
+  }
+
+  /** Issues the next token on a separate connection, unless the last one exceeds `ceiling`. */
+  #nextUpTo(ceiling: bigint, { target, deadline }: SeparateTokenStep): Promise<FencingToken | undefined> {
+    const run: RunStatement = (sql, bindings) => this.#database.query(sql, bindings, { deadline });
+    const isReader = target.mode === "shared";
+    const request = isReader ? { ...target, claim: readerPrefix + target.claim } : target;
+    return this.#next(run, request, deadline, { ceiling: String(ceiling), reader: isReader ? 1 : 0 });
   }
 
   /** Issues the next token on the lock's own session. */
-  nextTokenOn(step: LockStep): Promise<FencingToken> {
-    return this.#next((sql) => this.runOn(step, sql), step.target, step.deadline);
+  async nextTokenOn(step: LockStep): Promise<FencingToken> {
+    const token = await this.#next((sql) => this.runOn(step, sql), step.target, step.deadline);
+    if (token === undefined) throw this.leases.corruptRowError(step.target.key, "version");
+    return token;
   }
 
   /**
@@ -140,25 +179,27 @@ export class TokenTable {
     const raise = () => this.query(this.statements.raiseAny, bindings, defaultDeadline());
     if ((await raise()).affected > 0) return;
     // The row was swept during a hold that lasted for days, so create it again.
-    await this.nextToken(target, defaultDeadline());
+    await this.#nextUpTo(0n, { target, deadline: defaultDeadline() });
     await raise();
   }
 
   /** Resolves with the owner of the last token. While the lock is held exclusively, that owner is the holder. */
-  async lastTokenOwner(key: string): Promise<HolderStatus | undefined> {
-    const [row] = (await this.query(this.statements.last, { key: storedKey(key) }, defaultDeadline())).rows;
+  async lastTokenOwner(key: string, deadline: number = defaultDeadline()): Promise<HolderStatus | undefined> {
+    const [row] = (await this.query(this.statements.last, { key: storedKey(key) }, deadline)).rows;
     if (row === undefined) return undefined;
     const fencingToken = this.leases.tokenIn(row["token"], key);
     const mode = textOf(row["claim"]).startsWith(readerPrefix) ? "shared" : "exclusive";
     return { owner: String(row["owner"]), mode, fencingToken, since: tokenTime(fencingToken) };
   }
 
-  #next(run: RunStatement, { key, claim, owner }: TokenRequest, deadline: number): Promise<FencingToken> {
-    return this.#withTables(async () => {
-      const token = await this.statements.nextToken(run, { key: storedKey(key), claim, owner });
-      if (token === undefined) throw this.leases.corruptRowError(key, "version");
-      return token;
-    }, deadline);
+  #next(
+    run: RunStatement,
+    { key, claim, owner }: TokenRequest,
+    deadline: number,
+    guard?: TokenGuard,
+  ): Promise<FencingToken | undefined> {
+    const bindings = { key: storedKey(key), claim, owner };
+    return this.#withTables(() => this.statements.nextToken(run, bindings, guard), deadline);
   }
 
   /**
@@ -175,6 +216,12 @@ export class TokenTable {
       return await work();
     }
   }
+}
+
+/** Reads the row of a statement that granted a lock without a token. Without a clock, the token only takes longer. */
+export function grantOf(row: Row): AcquiredLock {
+  const clock = Number(row["clock"]);
+  return Number.isSafeInteger(clock) ? { clock: BigInt(clock) } : {};
 }
 
 /** Returns every binding that a statement about a lock can use. */

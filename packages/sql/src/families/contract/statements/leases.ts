@@ -87,15 +87,27 @@ export interface LeaseStatements {
   readonly sweepTimeoutMs: number;
 }
 
+/** Begins the `claim` of a token that was issued to a reader. This is a stored format: see LAYOUT.md. */
+export const readerPrefix = "reader/";
+
+/** The bindings that keep a token request from replacing the token of a later holder. */
+export interface TokenGuard {
+  /** The largest version that the request may replace. */
+  readonly ceiling: string;
+  /** 1 for a reader, which may also replace any reader's token, because readers are listed in another table. */
+  readonly reader: 0 | 1;
+}
+
 /** The lease statements on a server, where the lease table also issues fencing tokens for the other strategies. */
 export interface ServerLeaseStatements extends LeaseStatements {
   /**
    * Issues the key's next token to a claim that already holds the lock. If the stored version cannot be incremented, it
-   * leaves the row unchanged and resolves with `undefined`.
+   * leaves the row unchanged and resolves with `undefined`. With `guard`, it also does so if the guard refuses.
    */
   nextToken(
     run: RunStatement,
     bindings: Pick<TakeBindings, "key" | "claim" | "owner"> & Bindings,
+    guard?: TokenGuard,
   ): Promise<bigint | undefined>;
   /**
    * Makes every later version exceed `:floor` regardless of who holds the lease, and keeps the row for at least a day.

@@ -22,11 +22,11 @@ export interface LockRowStatements extends AuxiliaryTable {
    * the gate only for the transaction.) PostgreSQL only; if omitted, the token is issued after the row is locked.
    */
   readonly takeGate?: readonly string[] | undefined;
-  /** Locks and returns the row if it exists and is free. */
+  /** Locks the row if it exists and is free, and returns the server's time as `clock`. */
   readonly take: Readonly<Record<LockMode, string>>;
   /** MySQL and MariaDB only. */
   readonly inTransaction?: TransactionRowStatements | undefined;
-  /** Waits until the row is free, then locks and returns it. Returns no row if it does not exist. */
+  /** Waits until the row is free, then locks it like `take`. Returns no row if it does not exist. */
   readonly wait: Readonly<Record<LockMode, string>>;
   /** Returns the row if it exists, whether or not it is locked. */
   readonly find: string;

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { waitSliceMs } from "../../contract/session.js";
 import type { AdvisoryLockStatements, WaitWithTokenStatements } from "../../contract/statements/advisory-locks.js";
 import { inSchema } from "../../tables/schema-prefix.js";
-import { issueToken, tokenRow } from "./leases.js";
+import { issueToken, now, tokenRow } from "./leases.js";
 
 /**
  * An SQL expression for the lock's name. It includes the database because named locks are server-wide, and it is hashed
@@ -47,8 +47,8 @@ ELSE SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1205; END IF; END`;
 export const mysqlAdvisoryLocks: AdvisoryLockStatements = {
   idOf: lockId,
   exclusive: {
-    take: `SELECT GET_LOCK(${lockName}, 0) AS taken`,
-    wait: `SELECT GET_LOCK(${lockName}, ${waitSliceSeconds}) AS taken`,
+    take: `SELECT GET_LOCK(${lockName}, 0) AS taken, ${now} AS clock`,
+    wait: `SELECT GET_LOCK(${lockName}, ${waitSliceSeconds}) AS taken, ${now} AS clock`,
     free: `SELECT RELEASE_LOCK(${lockName})`,
   },
   takeWithToken: (table) =>

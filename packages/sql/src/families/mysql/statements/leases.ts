@@ -1,4 +1,4 @@
-import { type ServerLeaseStatements, turns } from "../../contract/statements/leases.js";
+import { readerPrefix, type ServerLeaseStatements, turns } from "../../contract/statements/leases.js";
 import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKey, storedKeyLength } from "../../tables/stored-key.js";
@@ -50,15 +50,19 @@ export const tokenRow: string = `:key, :claim, :owner, LAST_INSERT_ID(${now}), 0
 
 /**
  * Builds the part after INSERT of a statement that issues the next token as its insert ID. `source` is a VALUES list or
- * a SELECT that yields `tokenRow`. An insert ID of 0 signals that the version cannot be incremented. Assignments are
- * applied from left to right, so `version` must come last.
+ * a SELECT that yields `tokenRow`. An insert ID of 0 signals that `condition` was false. Assignments are applied
+ * from left to right, so `version` must come last.
  */
-export const issueToken = (table: string, source: string): string =>
+export const issueToken = (table: string, source: string, condition: string = canIncrement("version")): string =>
   `INTO ${table} (\`key\`, claim, owner, version, expires, day)
 ${source} ON DUPLICATE KEY UPDATE
-  claim = IF(${canIncrement("version")}, :claim, claim), owner = IF(${canIncrement("version")}, :owner, owner),
-  day = IF(${canIncrement("version")}, ${today}, day),
-  version = IF(${canIncrement("version")}, LAST_INSERT_ID(GREATEST(version + 1, ${now})), IF(LAST_INSERT_ID(0) = 0, version, NULL))`;
+  claim = IF(${condition}, :claim, claim), owner = IF(${condition}, :owner, owner),
+  day = IF(${condition}, ${today}, day),
+  version = IF(${condition}, LAST_INSERT_ID(GREATEST(version + 1, ${now})), IF(LAST_INSERT_ID(0) = 0, version, NULL))`;
+
+/** Implements `TokenGuard`. It stays true after the assignment of `claim`, because a reader writes the same prefix. */
+const passesGuard = `${canIncrement("version")} AND (version <= CAST(:ceiling AS SIGNED)
+  OR CAST(:reader AS SIGNED) = 1 AND LEFT(claim, ${readerPrefix.length}) = '${readerPrefix}')`;
 
 /**
  * The lease statements for MySQL and MariaDB. An UPDATE cannot use `RETURNING` there, so the token is returned through
@@ -100,6 +104,7 @@ SELECT :key, :claim, :owner, LAST_INSERT_ID(${now}), ${now} + ${ttl}, ${today} F
   // row.
   const touch = `UPDATE ${table} SET day = day WHERE FALSE`;
   const incrementVersion = `INSERT ${issueToken(table, `VALUES (${tokenRow})`)}`;
+  const guardedIncrement = `INSERT ${issueToken(table, `VALUES (${tokenRow})`, passesGuard)}`;
   const insertLayout = `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
 VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON DUPLICATE KEY UPDATE day = 2147483647`;
   return {
@@ -153,8 +158,8 @@ FROM ${table} WHERE \`key\` = ''`,
         return { clock };
       }
     },
-    async nextToken(run, bindings) {
-      const { insertId } = await run(incrementVersion, bindings);
+    async nextToken(run, bindings, guard) {
+      const { insertId } = await run(guard ? guardedIncrement : incrementVersion, { ...bindings, ...guard });
       return insertId === 0n ? undefined : insertId;
     },
     raiseAny: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS SIGNED)), day = ${today} WHERE \`key\` = :key`,

@@ -11,6 +11,7 @@ const forShare = "/*!80001 FOR SHARE *//*M! LOCK IN SHARE MODE */";
 export function mysqlLockRows(table: string): LockRowStatements {
   const rows = `${inSchema}\`${table}_rows\``;
   const find = `SELECT \`key\` FROM ${rows} WHERE \`key\` = :key`;
+  const grant = `SELECT ${now} AS clock FROM ${rows} WHERE \`key\` = :key`;
   const leases = `${inSchema}\`${table}\``;
   const findLease = `SELECT 1 FROM ${leases} WHERE \`key\` = :key`;
   const isIdle = `NOT EXISTS (SELECT 1 FROM ${leases} AS lease WHERE lease.\`key\` = idle.\`key\`)`;
@@ -26,7 +27,7 @@ export function mysqlLockRows(table: string): LockRowStatements {
     begin: [],
     releaseSnapshot: [],
     free: ["ROLLBACK"],
-    take: { exclusive: `${find} FOR UPDATE SKIP LOCKED`, shared: `${find} ${forShare} SKIP LOCKED` },
+    take: { exclusive: `${grant} FOR UPDATE SKIP LOCKED`, shared: `${grant} ${forShare} SKIP LOCKED` },
     inTransaction: {
       take: `${find} FOR UPDATE NOWAIT`,
       // Unlike `innodb_lock_wait_timeout`, these limits can be less than a second, and leave the session unchanged.
@@ -38,7 +39,7 @@ SELECT /*+ MAX_EXECUTION_TIME(${timeoutMs}) */ \`key\` FROM ${rows} WHERE \`key\
       keep: `INSERT INTO ${leases} (\`key\`, claim, owner, version, expires, day)
 VALUES (:key, '', '', ${now}, 0, ${today}) ON DUPLICATE KEY UPDATE day = GREATEST(day, ${today})`,
     },
-    wait: { exclusive: `${find} FOR UPDATE`, shared: `${find} ${forShare}` },
+    wait: { exclusive: `${grant} FOR UPDATE`, shared: `${grant} ${forShare}` },
     find,
     explain: { exclusive: explain, shared: explain },
     insert: `INSERT INTO ${rows} (\`key\`) VALUES (:key)`,

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { AdvisoryLockStatements } from "../../contract/statements/advisory-locks.js";
 import { inSchema } from "../../tables/schema-prefix.js";
-import { tokenColumns, issueToken } from "./leases.js";
+import { issueToken, now, tokenColumns } from "./leases.js";
 
 /**
  * Returns the advisory lock ID for a key. Advisory locks are scoped to the database. For compatibility with all earlier
@@ -78,7 +78,7 @@ export const isQueued =
   "SELECT 1 FROM pg_catalog.pg_locks WHERE pid = CAST(:backend AS integer) AND locktype = 'advisory' AND NOT granted";
 
 const exclusive = {
-  take: `SELECT ${call("pg_try_advisory_lock")} AS taken`,
+  take: `SELECT ${call("pg_try_advisory_lock")} AS taken, ${now} AS clock`,
   wait: `SELECT CAST(${call("pg_advisory_lock")} AS text) = '' AS taken`,
   free: `SELECT ${call("pg_advisory_unlock")}`,
 };
@@ -110,8 +110,8 @@ FROM pg_catalog.json_array_elements_text(CAST(:ids AS json)) AS id`,
       ),
   },
   shared: {
-    take: `SELECT ${call("pg_try_advisory_lock_shared")} AS taken`,
-    wait: `SELECT ${waitToShare} AS taken`,
+    take: `SELECT ${call("pg_try_advisory_lock_shared")} AS taken, ${now} AS clock`,
+    wait: `SELECT ${waitToShare} AS taken, ${now} AS clock`,
     free: `SELECT ${call("pg_advisory_unlock_shared")}`,
   },
   // A session's own locks never conflict, so the blocking function grants the shared lock immediately. The `try`

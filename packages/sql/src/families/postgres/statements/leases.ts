@@ -1,4 +1,4 @@
-import type { ServerLeaseStatements } from "../../contract/statements/leases.js";
+import { readerPrefix, type ServerLeaseStatements } from "../../contract/statements/leases.js";
 import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKey } from "../../tables/stored-key.js";
@@ -79,11 +79,14 @@ WHERE space.nspname = :schema AND class.relname = '${name}'`;
  * Builds a statement that issues the next token for each key. `rows` is a VALUES list or a SELECT that yields the key,
  * claim and owner, followed by `tokenColumns`.
  */
-export const issueToken = (table: string, rows: string): string =>
+export const issueToken = (table: string, rows: string, condition: string = canIncrement("lease.version")): string =>
   `INSERT INTO ${table} AS lease (key, claim, owner, version, expires, day)
 ${rows} ON CONFLICT (key) DO UPDATE SET claim = excluded.claim,
   owner = excluded.owner, version = greatest(lease.version + 1, excluded.version), day = excluded.day
-WHERE ${canIncrement("lease.version")} RETURNING claim, version AS token`;
+WHERE ${condition} RETURNING claim, version AS token`;
+/** Implements `TokenGuard`. */
+const passesGuard = `${canIncrement("lease.version")} AND (lease.version <= CAST(:ceiling AS bigint)
+  OR CAST(:reader AS integer) = 1 AND pg_catalog.left(lease.claim, ${readerPrefix.length}) = '${readerPrefix}')`;
 /** The `version`, `expires` and `day` values of a row that only issues tokens and is not a lease. */
 export const tokenColumns: string = `${now}, 0, ${today}`;
 
@@ -157,6 +160,7 @@ FROM setting LEFT JOIN taken ON true LEFT JOIN LATERAL (
   // whole table.
   const touch = `UPDATE ${table} SET day = day WHERE false`;
   const incrementVersion = issueToken(table, `VALUES (:key, :claim, :owner, ${tokenColumns})`);
+  const guardedIncrement = issueToken(table, `VALUES (:key, :claim, :owner, ${tokenColumns})`, passesGuard);
   const withNotify = (update: string) => notifying(name, notify, update);
   const insertLayout = `INSERT INTO ${table} (key, claim, owner, version, expires, day)
 VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON CONFLICT DO NOTHING`;
@@ -210,8 +214,8 @@ FROM ${table} WHERE key = ''`,
         return new Map();
       }
     },
-    async nextToken(run, bindings) {
-      const [row] = (await run(incrementVersion, bindings)).rows;
+    async nextToken(run, bindings, guard) {
+      const [row] = (await run(guard ? guardedIncrement : incrementVersion, { ...bindings, ...guard })).rows;
       return row && BigInt(String(row["token"]));
     },
     raiseAny: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS bigint)), day = ${today} WHERE key = :key`,

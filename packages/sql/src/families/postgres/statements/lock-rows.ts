@@ -1,6 +1,7 @@
 import type { LockRowStatements } from "../../contract/statements/lock-rows.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { advisoryHeld, advisoryLockId, freeAll, takeAndIssueTokens } from "./advisory-locks.js";
+import { now } from "./leases.js";
 
 /**
  * PostgreSQL lets new readers overtake a writer that is waiting for a row, which can starve the writer. Advisory locks
@@ -30,12 +31,12 @@ export function postgresLockRows(table: string): LockRowStatements {
     free: ["ROLLBACK", freeAll],
     takeGate: takeAndIssueTokens(table, `(VALUES (${gateId}, :key, :claim, :owner)) AS wanted (id, key, claim, owner)`),
     take: {
-      exclusive: `SELECT key FROM ${rows} WHERE key = :key AND pg_catalog.pg_try_advisory_xact_lock(${gate}) FOR UPDATE SKIP LOCKED`,
-      shared: `SELECT key FROM ${rows} WHERE key = :key AND pg_catalog.pg_try_advisory_xact_lock_shared(${gate}) FOR SHARE SKIP LOCKED`,
+      exclusive: `SELECT ${now} AS clock FROM ${rows} WHERE key = :key AND pg_catalog.pg_try_advisory_xact_lock(${gate}) FOR UPDATE SKIP LOCKED`,
+      shared: `SELECT ${now} AS clock FROM ${rows} WHERE key = :key AND pg_catalog.pg_try_advisory_xact_lock_shared(${gate}) FOR SHARE SKIP LOCKED`,
     },
     wait: {
-      exclusive: `SELECT key FROM ${rows} WHERE key = :key AND CAST(pg_catalog.pg_advisory_xact_lock(${gate}) AS text) = '' FOR UPDATE`,
-      shared: `SELECT key FROM ${rows} WHERE key = :key AND CAST(pg_catalog.pg_advisory_xact_lock_shared(${gate}) AS text) = '' FOR SHARE`,
+      exclusive: `SELECT ${now} AS clock FROM ${rows} WHERE key = :key AND CAST(pg_catalog.pg_advisory_xact_lock(${gate}) AS text) = '' FOR UPDATE`,
+      shared: `SELECT ${now} AS clock FROM ${rows} WHERE key = :key AND CAST(pg_catalog.pg_advisory_xact_lock_shared(${gate}) AS text) = '' FOR SHARE`,
     },
     find: `SELECT key FROM ${rows} WHERE key = :key`,
     explain: { exclusive: explain("pg_try_advisory_xact_lock"), shared: explain("pg_try_advisory_xact_lock_shared") },
