@@ -93,13 +93,19 @@ export class CompanionRows {
   }
 
   /**
-   * Issues a token, because `inspect` shows the last token's owner as the holder. Never rejects, because the lock does
-   * not depend on it.
+   * Issues a token, because `inspect` shows the last token's owner as the holder. Rejects only if `verifyLock` does,
+   * because the lock does not depend on the token.
    */
   async recordHolder(key: string, clock: Probe["clock"], verifyLock: () => Promise<void>): Promise<void> {
     const target = { key, claim: "", owner: "a transaction", mode: "exclusive" } as const;
     const deadline = monotonicNow() + recordHolderTimeoutMs;
-    await this.#tokens.nextToken({ target, clock, deadline }, verifyLock).catch(() => {});
+    let verification: Promise<void> | undefined;
+    const verify = (): Promise<void> => {
+      verification = verifyLock();
+      return verification;
+    };
+    await this.#tokens.nextToken({ target, clock, deadline }, verify).catch(() => {});
+    await verification;
     this.#tokens.leases.recordAcquisition();
     this.#sweep.recordUse();
   }

@@ -2,6 +2,7 @@ import { monotonicNow } from "@dlock/core/adapter";
 import type { TransactionRowStatements } from "../families/contract/statements/lock-rows.js";
 import { putSchema } from "../families/tables/schema-prefix.js";
 import { hasCode } from "../families/transport/error-code.js";
+import { noOpenTransactionError } from "./executors/knex.js";
 import { Heartbeat } from "./heartbeat.js";
 import { mustStop, createBackoff, type TransactionWait, retryUntilAcquired } from "./lock-attempts.js";
 import { lockDirectly } from "./direct-lock.js";
@@ -85,9 +86,9 @@ async function lockWithCompanion(
   const verifyLock = async (): Promise<void> => {
     // After an abort, the connection may already serve another transaction.
     if (wait.signal?.aborted) throw wait.signal.reason;
-    // `checkOpen` alone may answer from the previous reply.
+    // `isOpen` alone may answer from the previous reply.
     await trx.count("SELECT 1");
-    await trx.checkOpen(wait.key);
+    if (!(await trx.isOpen())) throw noOpenTransactionError();
   };
   try {
     const [heartbeat, backoff] = [new Heartbeat(trx), createBackoff()];
