@@ -72,7 +72,7 @@ export async function tryLockDirectly(
     isPossible = lock !== undefined;
     if (lock === undefined) return true;
     if (lock.confirm === undefined) {
-      if (await hasRow(lock.take, lock.values)) return true;
+      if (maySend() && (await takeOnPrimary(trx, lock, key))) return true;
       if (monotonicNow() >= deadline) return false;
     }
     return afterOtherWaits(trx, () => waitOnServer(lock, deadline));
@@ -88,6 +88,21 @@ export async function tryLockDirectly(
     hasEnded = true;
   }
   return isPossible;
+}
+
+/**
+ * Tries the lock, and rejects on a standby, whose advisory locks do not exclude the holders on the primary. Later
+ * statements need no such check, because a primary cannot become a standby without ending the session.
+ */
+async function takeOnPrimary(trx: TransactionRunner, lock: InTransactionLock, key: string): Promise<boolean> {
+  const [row] = await trx.rows(lock.take, lock.values);
+  if (row === undefined) return false;
+  // Some libraries rename columns.
+  const isStandby = Object.values(row)[0] === "true";
+  if (!isStandby) return true;
+  const accepted = "a transaction on the primary";
+  const message = `Cannot acquire "${key}": the transaction runs on a standby. Use ${accepted}.`;
+  throw new LockConfigError({ field: "trx", value: "standby", accepted, key, message });
 }
 
 /** The concurrent calls of a transaction take turns, because their waits share the settings that `prepare` writes. */

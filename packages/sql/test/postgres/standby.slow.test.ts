@@ -1,7 +1,15 @@
 import { createLocks } from "@dlock/core";
+import { lockInTransaction } from "@dlock/sql";
 import { isSelected, startPostgres } from "@dlock/testbed";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { newKey } from "../helpers/server.js";
+import { application, newKey } from "../helpers/server.js";
+
+async function restartAsStandby(database: Awaited<ReturnType<typeof startPostgres>>) {
+  await database.query("COPY (SELECT) TO PROGRAM 'touch standby.signal'");
+  await database.query("CHECKPOINT");
+  await database.server.restart({ keepData: true });
+  expect(await database.query("SELECT pg_is_in_recovery() AS standby")).toEqual([{ standby: true }]);
+}
 
 describe.runIf(isSelected("postgres"))("during a failover", () => {
   test("a client that reaches a standby waits until it is promoted", async () => {
@@ -12,10 +20,7 @@ describe.runIf(isSelected("postgres"))("during a failover", () => {
     onTestFinished(async () => void (await Promise.all(all.map((locks) => locks.close()))));
     const key = newKey();
     for (const locks of all) await locks.withLock(key, async () => {});
-    await database.query("COPY (SELECT) TO PROGRAM 'touch standby.signal'");
-    await database.query("CHECKPOINT");
-    await database.server.restart({ keepData: true });
-    expect(await database.query("SELECT pg_is_in_recovery() AS standby")).toEqual([{ standby: true }]);
+    await restartAsStandby(database);
     // Its tables are yet to be created.
     const fresh = await createLocks(`${database.url}?table=fresh`);
     onTestFinished(() => fresh.close());
@@ -26,5 +31,27 @@ describe.runIf(isSelected("postgres"))("during a failover", () => {
     const waiting = all.map((locks) => locks.acquire(key, { waitTimeout: 20_000 }));
     await database.query("SELECT pg_promote()");
     for (const lock of await Promise.all(waiting)) await lock.release();
+  });
+
+  test.each([
+    { strategy: "version" },
+    { strategy: "for-update" },
+    { strategy: "advisory" },
+    { strategy: "advisory", keys: "numeric" },
+  ] as const)("a transaction gets no lock on a standby until it is promoted, with %o", async (options) => {
+    const database = await startPostgres();
+    onTestFinished(() => database.stop());
+    await using locks = await createLocks(`${database.url}?strategy=${options.strategy}`);
+    await locks.withLock("7", () => {});
+    await restartAsStandby(database);
+    const knex = application(database.url);
+
+    await knex.transaction(async (trx) => {
+      const refusal = { code: "LOCK_CONFIG", message: expect.stringContaining("on the primary") };
+      await expect(lockInTransaction(trx, "7", options)).rejects.toMatchObject(refusal);
+      expect(await trx("pg_locks").where({ locktype: "advisory" })).toEqual([]);
+    });
+    await database.query("SELECT pg_promote()");
+    await knex.transaction((trx) => lockInTransaction(trx, "7", options));
   });
 });

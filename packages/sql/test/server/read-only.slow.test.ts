@@ -1,5 +1,5 @@
 import { createLocks, type LockLostError, type ProviderNotice } from "@dlock/core";
-import type { Strategy } from "@dlock/sql";
+import { lockInTransaction, type Strategy } from "@dlock/sql";
 import {
   addMysqlUser,
   addPostgresUser,
@@ -11,7 +11,7 @@ import {
 } from "@dlock/testbed";
 import { until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { newKey } from "../helpers/server.js";
+import { application, newKey } from "../helpers/server.js";
 
 const strategies: readonly Strategy[] = ["version", "for-update", "advisory"];
 
@@ -137,3 +137,16 @@ describe.each(servers.filter(({ name }) => name === "postgres"))(
     });
   },
 );
+
+describe.each(servers.filter(({ name }) => name !== "postgres"))("with read_only on $name", ({ database, url }) => {
+  test.each(["version", "for-update"] as const)("a transaction gets no lock under %s", async (strategy) => {
+    const [knex, key] = [application(url), newKey()];
+    const lock = () => knex.transaction((trx) => lockInTransaction(trx, key, { strategy, waitTimeout: 0 }));
+    await (await open(url, strategy)).withLock(key, () => {});
+    await lock();
+    onTestFinished(async () => void (await database.query("SET GLOBAL read_only = 0")));
+    await database.query("SET GLOBAL read_only = 1");
+
+    await expect(lock()).rejects.toThrow(/read.only/);
+  });
+});

@@ -4,7 +4,10 @@ import type { SqlAnswer, SqlExecutor } from "./sql-executor.js";
 
 /** A lock that an application transaction acquires on its own connection and holds until the transaction ends. */
 export interface InTransactionLock {
-  /** Acquires the lock if it is free or the transaction already holds it, and returns a row on success. */
+  /**
+   * Acquires the lock if it is free or the transaction already holds it, and returns a row on success. A standby would
+   * grant an advisory lock, so there it acquires nothing, and returns a row whose only value is the text `true`.
+   */
   readonly take: string;
   /** The values for the placeholders of `take`: the lock's key, its advisory lock ID, or both. */
   readonly values: readonly string[];

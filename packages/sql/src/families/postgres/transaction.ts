@@ -75,7 +75,7 @@ FROM pg_catalog.pg_class AS class JOIN pg_catalog.pg_namespace AS space ON space
 WHERE space.nspname = ? AND class.relname = ?`;
     const [privileges] = (await run(sql, [schema, table])).rows as readonly Privileges[];
     if (privileges?.reads === "on") {
-      throw unusableTransaction("read only", "is read-only", "a transaction that may write");
+      throw unusableTransaction("read only", "is read-only", "a transaction that may write, on the primary");
     }
     const qualifiedName = `${schema}.${table}`;
     if (privileges === undefined) {

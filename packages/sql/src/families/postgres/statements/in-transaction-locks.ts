@@ -51,8 +51,8 @@ const tryGate = tryAdvisoryLock((name) => `pg_catalog.${name}(CAST(? AS bigint))
 /** Returns the in-transaction lock for the `advisory` strategy. */
 export function advisoryLockInTransaction(id: string): InTransactionLock {
   return {
-    take: `SELECT 1 AS taken FROM (SELECT CAST(? AS text) AS id) AS wanted
-WHERE ${tryAdvisoryLock((name) => advisoryCall(name, "id"))}`,
+    take: `SELECT standby FROM (SELECT CAST(? AS text) AS id, CAST(pg_catalog.pg_is_in_recovery() AS text) AS standby) AS wanted
+WHERE CASE standby WHEN 'true' THEN true ELSE ${tryAdvisoryLock((name) => advisoryCall(name, "id"))} END`,
     values: [id],
     prepare: prepare(noHolderColumns, ""),
     wait: wait(`PERFORM ${advisoryCall("pg_advisory_xact_lock", "dlock_wanted")};`),
