@@ -11,9 +11,10 @@ export interface Control {
 }
 
 /** For each defect, a cell that exposes it. */
-const controlCells: Readonly<Record<DefectName, Cell>> = {
+const controlCells: Readonly<Record<DefectName, Cell & { readonly faults?: number }>> = {
   "no-exclusion": { nemesis: "none", seconds: 4 },
-  "one-token": { nemesis: "holder-paused", seconds: 8 },
+  // Most pauses cause no stale write, so this cell continues until one has.
+  "one-token": { nemesis: "holder-paused", seconds: 30, stopsAtMinimum: true, faults: 5 },
   "blind-renewal": { nemesis: "late-then-frozen", seconds: 8 },
   "hasty-renewal": { nemesis: "answers-slow", seconds: 12 },
   "no-queue": { nemesis: "none", seconds: 6 },
@@ -30,12 +31,12 @@ const controlCells: Readonly<Record<DefectName, Cell>> = {
 export async function runControls(root: string, seed: number): Promise<readonly Control[]> {
   const folder = join(root, "controls");
   const environment = await environmentNamed("redis")(4, false);
-  const options = { seed, commit: "", sections: 0, faults: 0, folder, log: () => {} };
+  const options = { seed, commit: "", sections: 0, folder, log: () => {} };
   const controls: Control[] = [];
   try {
-    for (const [name, cell] of Object.entries(controlCells)) {
+    for (const [name, { faults = 0, ...cell }] of Object.entries(controlCells)) {
       const defect = name as DefectName;
-      const { violations } = await runCell(environment, cell, { ...options, defect });
+      const { violations } = await runCell(environment, cell, { ...options, faults, defect });
       controls.push({ defect, caughtBy: Object.keys(violations) });
     }
   } finally {
