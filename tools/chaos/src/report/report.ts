@@ -51,7 +51,7 @@ dlock is tested under failures on real servers. Worker processes compete for loc
 
 - **${total((cell) => cell.sections)} critical sections** ran under **${total((cell) => cell.effective)} faults** that took effect, in ${summaries.length} cells. A cell tests one kind of fault, or a mix of all kinds, on one [setup](../tools/chaos/README.md#setups). A setup is a server with a particular strategy, deployment or mix of dlock versions, or a migration between two servers.
 - **The checkers found ${total(unannounced)} violations that the guarantees forbid.**${failedCellsNote(summaries)}
-- They found ${total((cell) => cell.announced)} violations that the guarantees allow. In these cases, the backend forgot a lock or expired it early, fencing tokens went backwards after both data loss and a clock jump, or the server noticed a closed connection milliseconds before the holder did.
+- They found ${total((cell) => cell.announced)} violations that the guarantees allow. In these cases, the backend forgot a lock or expired it early, fencing tokens went backwards after both data loss and a clock jump, a job ran again after its session or connection had ended, or the server noticed a closed connection milliseconds before the holder did.
 - A resource that checks fencing tokens accepted **${total((cell) => cell.violations["stale"] ?? 0)} stale writes** from former holders, and rejected ${total((cell) => cell.refused)}. A resource without that check accepted ${total((cell) => cell.unfenced)}.
 - As a control, the checkers caught ${controls.filter(({ caughtBy }) => caughtBy.length > 0).length} of ${controls.length} deliberately broken providers.
 
