@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import type { LockMode } from "@dlock/core";
 import { hasCode } from "../../context/assertions.js";
 import type { TestContext } from "../../context/context.js";
@@ -41,27 +42,10 @@ export const cleanup: readonly ConformanceTest[] = [
     id: "cleanup/grace",
     title: "close lets a running critical section continue for the grace period, and no longer",
     async run(context) {
-      const locks = await context.locks(await context.peer());
-      let running = 0;
-      const quick = handledLater(
-        locks.withLock(context.key(), async () => {
-          running += 1;
-          await sleep(30);
-        }),
-      );
-      const slow = handledLater(
-        locks.withLock(context.key(), async (lock) => {
-          running += 1;
-          await until(() => lock.signal.aborted, 200 + 2 * context.slackMs, "the signal");
-        }),
-      );
-      await until(() => running === 2, 2 * context.slackMs, "both sections");
-      const since = now();
-      const closed = locks.close({ grace: 100 });
-      await quick;
-      await assert.rejects(slow, hasCode("LOCK_LOST"));
-      assert.ok(now() - since >= 98, "the critical section was aborted before the grace period ended");
-      await settledWithin(100 + 2 * context.slackMs, closed, "close");
+      // Each section has its own grace period, so that the end of a task never races the end of the grace. After a
+      // stall, Node may run overdue timers in another order than that of their deadlines.
+      await assertFinishesWithinGrace(context);
+      await assertAbortsAfterGrace(context);
     },
   },
   {
@@ -140,6 +124,37 @@ export const cleanup: readonly ConformanceTest[] = [
     },
   },
 ];
+
+async function assertFinishesWithinGrace(context: TestContext): Promise<void> {
+  const locks = await context.locks(await context.peer());
+  const { closed } = await locks.withLock(context.key(), async () => {
+    const closing = handledLater(locks.close({ grace: context.longTtlMs }));
+    await sleep(30);
+    return { closed: closing };
+  });
+  await settledWithin(2 * context.slackMs, closed, "close, after the last section has finished");
+}
+
+async function assertAbortsAfterGrace(context: TestContext): Promise<void> {
+  const graceMs = 100;
+  const timeoutMs = graceMs + 2 * context.slackMs;
+  const locks = await context.locks(await context.peer());
+  let aborted: Promise<number> | undefined;
+  const section = handledLater(
+    locks.withLock(context.key(), ({ signal }) => {
+      aborted = once(signal, "abort").then(now);
+      return aborted;
+    }),
+  );
+  await until(() => aborted !== undefined, 2 * context.slackMs, "the section");
+  assert.ok(aborted);
+  const graceEnd = now() + graceMs;
+  const closed = handledLater(locks.close({ grace: graceMs }));
+  const abortedAt = await settledWithin(timeoutMs, aborted, "the signal");
+  assert.ok(abortedAt >= graceEnd, "the critical section was aborted before the grace period ended");
+  await assert.rejects(section, hasCode("LOCK_LOST"));
+  await settledWithin(timeoutMs, closed, "close");
+}
 
 /** Returns the supported modes in which several claims can hold a lock together. */
 function concurrentModes({ harness }: TestContext): readonly { readonly mode: LockMode; readonly limit: number }[] {
