@@ -1,6 +1,9 @@
 import { createLocks } from "@dlock/core";
-import { lockInTransaction } from "@dlock/sql";
+import { drizzleExecutor, lockInTransaction } from "@dlock/sql";
 import { isSelected, startPostgres } from "@dlock/testbed";
+import { sql } from "drizzle-orm";
+import { drizzle } from "drizzle-orm/postgres-js";
+import postgres from "postgres";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { application, newKey } from "../helpers/server.js";
 
@@ -53,5 +56,19 @@ describe.runIf(isSelected("postgres"))("during a failover", () => {
     });
     await database.query("SELECT pg_promote()");
     await knex.transaction((trx) => lockInTransaction(trx, "7", options));
+  });
+
+  test("a transaction gets no advisory lock on a standby if its library renames columns", async () => {
+    const database = await startPostgres();
+    onTestFinished(() => database.stop());
+    await restartAsStandby(database);
+    await using locks = await createLocks(`${database.url}?strategy=advisory`);
+    const client = postgres(database.url, { transform: postgres.pascal });
+    onTestFinished(() => client.end());
+
+    const transaction = drizzle(client).transaction((tx) =>
+      lockInTransaction(drizzleExecutor(tx, sql, "postgres"), "k", { locks }),
+    );
+    await expect(transaction).rejects.toMatchObject({ code: "LOCK_CONFIG", value: "standby" });
   });
 });
