@@ -37,6 +37,8 @@ test("running sections get the grace period, and remaining holds are aborted bef
   );
   const closing = locks.close({ grace: 80 });
   finish();
+  await sleep(79);
+  expect(order).toEqual(["quick done"]);
   await closing;
   await quick;
   expect(order).toEqual(["quick done", "aborted while held"]);

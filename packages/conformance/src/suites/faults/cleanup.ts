@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import type { LockMode } from "@dlock/core";
 import { hasCode } from "../../context/assertions.js";
 import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
+import { abortTime } from "../../context/observations.js";
 import { now, sleep } from "../../time/clock.js";
 import { handledLater, until, settledWithin } from "../../time/deadlines.js";
 import { Stopwatch } from "../../time/stopwatch.js";
@@ -142,7 +142,7 @@ async function assertAbortsAfterGrace(context: TestContext): Promise<void> {
   let aborted: Promise<number> | undefined;
   const section = handledLater(
     locks.withLock(context.key(), ({ signal }) => {
-      aborted = once(signal, "abort").then(now);
+      aborted = abortTime(signal);
       return aborted;
     }),
   );
