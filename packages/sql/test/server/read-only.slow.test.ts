@@ -149,4 +149,14 @@ describe.each(servers.filter(({ name }) => name !== "postgres"))("with read_only
 
     await expect(lock()).rejects.toThrow(/read.only/);
   });
+
+  test.each(strategies)("an administrator who connects gets a warning, and a lock under %s", async (strategy) => {
+    onTestFinished(async () => void (await database.query("SET GLOBAL read_only = 0")));
+    await database.query("SET GLOBAL read_only = 1");
+    const notices: ProviderNotice[] = [];
+    const locks = await open(database.url, strategy, notices);
+
+    expect(await locks.withLock(newKey(), () => "granted")).toBe("granted");
+    await until(() => notices.some(({ code }) => code === "READ_ONLY"));
+  });
 });
