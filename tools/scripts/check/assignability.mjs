@@ -152,13 +152,32 @@ function findNarrowerUnions(program, entry) {
 /** Returns the call signatures of a module's functions, and of the methods of its types, by name. */
 function signaturesOf(checker, file) {
   const signatures = new Map();
-  const add = (name, symbol) =>
-    signatures.set(name, checker.getTypeOfSymbol(symbol).getNonNullableType().getCallSignatures());
+  const callSignaturesOf = (symbol) => checker.getTypeOfSymbol(symbol).getNonNullableType().getCallSignatures();
   for (const symbol of checker.getExportsOfModule(checker.getSymbolAtLocation(file))) {
-    add(symbol.name, symbol);
-    for (const member of checker.getDeclaredTypeOfSymbol(symbol).getProperties()) {
-      add(`${symbol.name}.${member.name}`, member);
+    signatures.set(symbol.name, callSignaturesOf(symbol));
+    const type = checker.getDeclaredTypeOfSymbol(symbol);
+    for (const member of type.getProperties()) {
+      const methods = callSignaturesOf(member).map((method) => withOuterTypeParameters(checker, method, type));
+      signatures.set(`${symbol.name}.${member.name}`, methods);
     }
   }
   return signatures;
+}
+
+/**
+ * Makes a generic method generic in the type parameters of its interface too. The compiler would otherwise take those of
+ * the two versions for unrelated types, and reject a method that has not changed.
+ */
+function withOuterTypeParameters(checker, method, { typeParameters: outer }) {
+  if (outer === undefined || method.typeParameters === undefined) return method;
+  return checker.createSignature(
+    method.declaration,
+    [...outer, ...method.typeParameters],
+    method.thisParameter,
+    method.parameters,
+    method.getReturnType(),
+    checker.getTypePredicateOfSignature(method),
+    method.minArgumentCount,
+    method.flags,
+  );
 }
