@@ -7,6 +7,7 @@ import {
   isSelected,
   type Link,
   released,
+  releases,
   type Server,
   startMariadb,
   startPostgres,
@@ -214,7 +215,7 @@ test.runIf(isSelected("redis")).for(["0.2.0", "0.3.0"])(
   },
 );
 
-test.runIf(isSelected("redis")).for(["0.4.0", "0.5.0"])(
+test.runIf(isSelected("redis")).for(releases.slice(releases.indexOf("0.4.0")))(
   "%s and this version skip and rerun each other's finished runs",
   async (release, { skip }) => {
     const old = released(release) ?? skip();
