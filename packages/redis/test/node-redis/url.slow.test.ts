@@ -1,5 +1,6 @@
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
-import { type AddressInfo, createServer, type LookupFunction } from "node:net";
+import { type AddressInfo, createServer } from "node:net";
 import { createLocks } from "@dlock/core";
 import { createProvider, type RedisClient, redisProvider, redisQuorum } from "@dlock/redis";
 import { CertificateAuthority, redisTls } from "@dlock/testbed";
@@ -116,20 +117,19 @@ test.each<[string, (options: object) => RedisClient]>([
       .trim()
       .split("\n").length;
   const before = await clients();
-  let answer: (() => void) | undefined;
-  const lookup: LookupFunction = (_host, { all }, found) => {
-    answer = () => (all ? found(null, [{ address: "127.0.0.1", family: 4 }]) : found(null, "127.0.0.1", 4));
-  };
-  const provider = redisProvider(create({ socket: { host: "slow.test", port: redis.port, lookup } }));
-  // It is closed before it connects, and rejects with that.
-  const connecting = provider.connect().catch(() => {});
-  await until(() => answer !== undefined);
-  await provider.close();
+  const provider = redisProvider(create({ socket: { host: redis.host, port: redis.port } }));
   const connections = await received();
-  answer?.();
+  // The provider closes when its socket exists, but has not connected yet.
+  const close = () => queueMicrotask(() => void provider.close());
+  subscribe("net.client.socket", close);
+  onTestFinished(() => void unsubscribe("net.client.socket", close));
+  const connecting = provider.connect().then(
+    () => "connected",
+    () => "rejected",
+  );
   await until(async () => (await received()) > connections);
   await until(async () => (await clients()) === before, 2_000);
-  await connecting;
+  expect(await connecting).toBe("rejected");
 
   async function received(): Promise<number> {
     return Number(/total_connections_received:(\d+)/.exec(await redis.client.info("stats"))?.[1]);

@@ -1,4 +1,5 @@
 import { isNativeError } from "node:util/types";
+import { lookUpAhead } from "@dlock/core/tls";
 import type { ConnectionEvents, OpenConnection, SingleConnection } from "../driver/single-connection.js";
 import { isPasswordUnneeded, isReadOnly } from "../errors/error-reply.js";
 import type { ScriptCall } from "../driver/script.js";
@@ -17,7 +18,15 @@ export function nodeRedisOpener(
   options: () => ClientOptions | Promise<ClientOptions>,
   observer: Pick<SocketObserver, "hungUp">,
 ): OpenConnection {
-  return async (events) => new NodeRedisConnection(newClient(safeOptions(await options())), events, observer);
+  return async (events) => {
+    const { socket = {}, ...current } = await options();
+    const lookup = socket.path === undefined ? await lookUpAhead(socket.host ?? "localhost", socket) : undefined;
+    return new NodeRedisConnection(
+      newClient(safeOptions({ ...current, socket: { ...socket, lookup } })),
+      events,
+      observer,
+    );
+  };
 }
 
 class NodeRedisConnection implements SingleConnection {

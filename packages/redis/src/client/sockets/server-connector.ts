@@ -1,6 +1,6 @@
-import { connect, type NetConnectOpts, type Socket } from "node:net";
+import { connect, type LookupFunction, type NetConnectOpts, type Socket } from "node:net";
 import { connect as connectSecurely, type ConnectionOptions } from "node:tls";
-import { tlsOptionsFor } from "@dlock/core/tls";
+import { lookUpAhead, tlsOptionsFor } from "@dlock/core/tls";
 import type { RedisOptions as DriverOptions } from "ioredis";
 import { tlsOptionsError } from "../errors/tls-error.js";
 
@@ -45,9 +45,11 @@ export class ServerConnector {
 
   async connect(): Promise<Socket> {
     this.#isConnecting = true;
-    await Promise.resolve();
+    const { path, host = "localhost", family, tls } = this.#options;
+    // The driver's timeout for connecting starts when it gets the socket.
+    const lookup = await (path ? Promise.resolve(undefined) : lookUpAhead(host, { family, lookup: tls?.lookup }));
     if (!this.#isConnecting) throw new Error("Connection is closed.");
-    this.#stream = this.#open();
+    this.#stream = this.#open(lookup);
     this.#stream.once("error", (error) => {
       this.firstError = error;
     });
@@ -63,12 +65,12 @@ export class ServerConnector {
     stream.end();
   }
 
-  #open(): Socket {
+  #open(lookup: LookupFunction | undefined): Socket {
     const { path, host = "localhost", port = 6_379, family, tls } = this.#options;
-    const address = path ? { path } : { host, port, ...(family == null ? {} : { family }) };
+    const address = path ? { path } : { host, port, lookup, ...(family == null ? {} : { family }) };
     if (!tls) return connectPlaintext(address);
     try {
-      return connectSecurely({ ...address, ...tlsOptionsFor(path ? undefined : host, tls) });
+      return connectSecurely({ ...address, ...tlsOptionsFor(path ? undefined : host, tls), lookup });
     } catch (error) {
       throw tlsOptionsError(error);
     }
