@@ -18,6 +18,7 @@ export type { ServerLinks } from "./network/server-links.js";
 export { startRedisQuorum, type RedisGroup } from "./servers/redis/redis-group.js";
 export { startRedisCluster, type RedisCluster } from "./servers/redis/redis-cluster.js";
 export { startRedisSentinel, type RedisSentinel } from "./servers/redis/redis-sentinel.js";
+export { startSentinelGroup, type SentinelGroup } from "./servers/redis/sentinel-group.js";
 export type { Database, Row, Session, StartedDatabase, UrlLink } from "./servers/sql/database.js";
 export { openPostgres, startPostgres, type PostgresConfig } from "./servers/sql/postgres.js";
 export { addPostgresUser, postgresTls, type PostgresTls } from "./servers/sql/postgres-tls.js";

@@ -101,6 +101,26 @@ export class RedisCluster extends RedisGroup {
     await replica.client.config("SET", "cluster-replica-no-failover", "yes");
   }
 
+  /** Swaps a master and its replica with CLUSTER FAILOVER, which loses no write. Resolves when the cluster is ready. */
+  async failOver(master: StartedRedis): Promise<void> {
+    const replica = await this.#replicaOf(master);
+    // The master ignores the request until it has heard that the node is its replica.
+    const id = String(await replica.client.cluster("MYID"));
+    const isKnown = async (node: StartedRedis): Promise<boolean> =>
+      new RegExp(`^${id} \\S+ \\S*slave`, "m").test(String(await node.client.cluster("NODES")));
+    for (const node of await this.masters()) {
+      await until(
+        () => isKnown(node),
+        timeoutMs,
+        () => `${node.url} does not know the replica ${replica.url}`,
+      );
+    }
+    await replica.client.cluster("FAILOVER");
+    const isDemoted = async (): Promise<boolean> => (await master.info("replication"))["role"] === "slave";
+    await until(isDemoted, timeoutMs, () => `the cluster did not promote ${replica.url}`);
+    await this.settle();
+  }
+
   override async stop(): Promise<void> {
     await stopAll([...this.nodes, ...this.#replicas]);
   }
