@@ -160,6 +160,16 @@ const onRedis: readonly Row[] = [
       },
     ],
     [
+      "FAILOVER_UNWATCHED",
+      "a sentinel that refuses SUBSCRIBE",
+      /^warn +configuration .*planned failover.*\+subscribe/,
+      async () => {
+        const { sentinel, url } = await stopAfterTest(startRedisSentinel());
+        await sentinel.client.acl("SETUSER", "default", "-subscribe");
+        return url;
+      },
+    ],
+    [
       "LOCK_BACKEND",
       "a majority that is down",
       /^fail +reachable .*of 3 members.*start the server/,

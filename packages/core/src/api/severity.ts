@@ -28,6 +28,7 @@ const warningCodes: ReadonlySet<string> = new Set([
   "CONFIG_REPEATED",
   "CONNECTIONS_TAKEN",
   "DEAD_HOLDER",
+  "FAILOVER_UNWATCHED",
   "GALERA",
   "GROUP_REPLICATION",
   "MANY_LOCKS",

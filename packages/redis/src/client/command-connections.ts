@@ -9,8 +9,14 @@ import {
 } from "@dlock/core/adapter";
 import type { ConnectionSource, DriverClient, Redirect, ServerConnection } from "./driver/driver.js";
 import type { ServerName } from "./driver/server-name.js";
-import { errorCodeOf, isErrorReply, isUnknownScript } from "./errors/error-reply.js";
-import { connectTimeoutError, notConnectedError, toLockError } from "./errors/lock-error.js";
+import { errorCodeOf, isErrorReply, isReadOnly, isUnknownScript } from "./errors/error-reply.js";
+import {
+  connectTimeoutError,
+  isInterruptedByFailover,
+  isNotConnected,
+  notConnectedError,
+  toLockError,
+} from "./errors/lock-error.js";
 import { isCertificateDateError } from "./errors/tls-error.js";
 import { wrongServerError } from "./errors/wrong-server.js";
 import type { LockKeys } from "./keys/lock-keys.js";
@@ -40,6 +46,8 @@ interface ConnectionsListener {
   serversChanged(): void;
   /** A server refused the connection because of a configuration error. */
   refused(message: string, server: ServerName): void;
+  /** The sentinels refuse to tell us about their failovers. */
+  failoversUnwatched(message: string): void;
 }
 
 /** The command connections to one deployment. They are opened lazily, when a call needs them. */
@@ -49,6 +57,8 @@ export class CommandConnections implements Connectable {
   readonly topology: ClusterTopology;
   /** True if the current connection attempt has already reported a refusal by a specific node. */
   #hasReportedNode = false;
+  /** True if a failover has started since the current connection attempt did. */
+  #wasDemoted = false;
   readonly #client: DriverClient;
   readonly #database: number;
   readonly #clocks = new ServerClocks();
@@ -80,6 +90,10 @@ export class CommandConnections implements Connectable {
         void this.#nodes.connect(node);
       },
       serversChanged: () => listener?.serversChanged(),
+      demoted: () => {
+        this.#wasDemoted = true;
+      },
+      failoversUnwatched: (message) => listener?.failoversUnwatched(message),
     });
     this.topology = new ClusterTopology(this.#client);
   }
@@ -169,6 +183,15 @@ export class CommandConnections implements Connectable {
   }
 
   /**
+   * True if a command failed because its server is no longer the primary. That connection is closed, so the command may
+   * succeed on a new one. A cluster redirects such a command instead.
+   */
+  missedPrimary(error: unknown): boolean {
+    if (this.isSharded || this.#isClosed) return false;
+    return isReadOnly(error) || isNotConnected(error) || isInterruptedByFailover(error);
+  }
+
+  /**
    * Call this before every lock command. It throws until the connection is set up, because the command could otherwise
    * run in the wrong database.
    */
@@ -243,6 +266,7 @@ export class CommandConnections implements Connectable {
   async connect(): Promise<void> {
     this.triedAt = monotonicNow();
     this.#hasReportedNode = false;
+    this.#wasDemoted = false;
     this.#diagnosis.reset();
     this.#clocks.clear();
     this.#scripts.clear();
@@ -253,7 +277,11 @@ export class CommandConnections implements Connectable {
       const primaries = this.#client.primaries();
       if (this.#client.isCluster) await this.#nodes.connectAll(primaries);
       else for (const server of primaries) await setUpConnection(server, this.#database, this.#clocks.of(""));
+      // The setup ignores some errors, so it can succeed although the connection was closed meanwhile.
+      if (this.#wasDemoted) throw notConnectedError();
     } catch (error) {
+      // We closed the connection ourselves. The next attempt waits for the new primary, so the callers need not fail.
+      if (this.#wasDemoted && !this.#isClosed) return this.connect();
       await this.#client.disconnect();
       const reason = await this.#diagnosis.explain(error, this.#history);
       const configError = [reason, reason.cause].find((candidate) => candidate instanceof LockConfigError);

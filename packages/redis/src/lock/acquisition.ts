@@ -1,5 +1,5 @@
 import { type FencingToken, LockBackendError, type Signal } from "@dlock/core";
-import { type ClaimRequest, messageOf, monotonicNow, onAbort } from "@dlock/core/adapter";
+import { type ClaimRequest, hadNoEffect, messageOf, monotonicNow, onAbort } from "@dlock/core/adapter";
 import { toLockError } from "../client/errors/lock-error.js";
 import type { Layout } from "../client/keys/layout.js";
 import { lockKeysOf } from "../client/keys/lock-keys.js";
@@ -15,7 +15,8 @@ const validToken = /^[1-9]\d{0,18}$/;
 
 /**
  * How many times one attempt may resend its request immediately. It does so when the request must go to another layout,
- * or when the server saw it as late, in which case the reply has corrected our estimate of the server's clock.
+ * or when the server saw it as late, in which case the reply has corrected our estimate of the server's clock. Only the
+ * first request is also resent to a new primary.
  */
 const maxResends = 3;
 /**
@@ -164,6 +165,9 @@ export class Acquisition {
       async (error: unknown) => {
         // The request was never sent, for example because its cluster node is down, so there is nothing to release.
         if (error instanceof LockBackendError && error.noEffect) this.requestCount -= 1;
+        // Core repeats a request whose outcome is unknown, but would take a refusal by a demoted primary as final.
+        const isRefusedByFormerPrimary = deployment.connections.missedPrimary(error) && hadNoEffect(toLockError(error));
+        if (isRefusedByFormerPrimary && resends === 0) return this.attempt(deadline, 1);
         if (!(await deployment.fallBackToLegacy(error, layout, keys.lock))) throw error;
         this.identity = this.#identityIn(deployment.layout);
         return this.attempt(deadline, resends);

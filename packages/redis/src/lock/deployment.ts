@@ -81,6 +81,7 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
       },
       serversChanged: () => this.#channels.forEach((channel) => channel.serversChanged()),
       refused: (message, server) => this.#warnOfRefusal(message, server),
+      failoversUnwatched: (message) => this.warnOnce("FAILOVER_UNWATCHED", message),
     });
     this.scripts = scriptsFor(this.connections.isSharded);
     this.renewals = new Renewals(this.connections, this.scripts);

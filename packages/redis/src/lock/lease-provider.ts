@@ -156,6 +156,7 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
     key: string,
     args: Args,
     layout: Layout,
+    isRepeat = false,
   ): Promise<Reply> {
     const { connections } = this.deployment;
     const keys = this.keysOf(checkKey(key), layout);
@@ -163,6 +164,8 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
     try {
       return await keepProcessAlive(connections.run(script, keys, args, monotonicNow() + defaultBackendTimeout));
     } catch (error) {
+      // These scripts name the holds that they change, so it is harmless to run one twice.
+      if (!isRepeat && connections.missedPrimary(error)) return this.run(script, key, args, layout, true);
       if (await this.deployment.fallBackToLegacy(error, layout, keys.lock)) {
         return this.run(script, key, args, this.deployment.layout);
       }

@@ -153,12 +153,13 @@ export class RedisClaim implements LeaseClaim {
 
   /**
    * Runs `call`, but resolves with false if the hold is gone because the claim was released or the key now has another
-   * type.
+   * type. Core does not retry every such call, so one that missed the primary is repeated here.
    */
-  async #whileHeld(call: () => Promise<boolean>): Promise<boolean> {
+  async #whileHeld(call: () => Promise<boolean>, isRepeat = false): Promise<boolean> {
     try {
       return !this.#steps.released.aborted && (await call());
     } catch (error) {
+      if (!isRepeat && this.#deployment.connections.missedPrimary(error)) return this.#whileHeld(call, true);
       return isOtherType(error) ? false : this.#fail(error);
     }
   }

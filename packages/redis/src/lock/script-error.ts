@@ -35,7 +35,7 @@ export function scriptError(
   if (code === brokenCounterError) return counterError(key, keys.counter, detail, error);
   if (code === endlessHoldError) return noExpiryError(key, keys.lock, error);
   if (errorCodeOf(error) === "WRONGTYPE") return auxiliaryTypeError(key, keys, error);
-  if (code !== otherTypeError) return toLockError(error, key);
+  if (code !== otherTypeError) return toLockError(error, key, keys.lock.slice(0, keys.lock.length - key.length));
   const message = `Cannot use the lock "${key}": ${JSON.stringify(keys.lock)} in redis is a ${detail} with other data (WRONGTYPE), and was left unchanged. Use another lock name or namespace.`;
   return new LockBackendError(message, { key, cause: error, retryable: false, noEffect: true });
 }

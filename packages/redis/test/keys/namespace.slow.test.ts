@@ -287,3 +287,9 @@ describe("an application's client with a key prefix", () => {
     }
   }
 });
+
+test("the advice about a missing permission names the keys of the namespace", async () => {
+  await redis.client.acl("SETUSER", "other-keys", "reset", "on", ">x", "~dlock:*", "~{*}?dlock:*", "&*", "+@all");
+  await using locks = await createLocks({ url: redis.url.replace("//", "//other-keys:x@"), namespace: "shop[eu]:" });
+  await expect(locks.tryAcquire(name())).rejects.toThrow(String.raw`including ~shop\[eu\]:* ~{*}?dlock:*`);
+});

@@ -1,21 +1,7 @@
-import { once } from "node:events";
-import { type AddressInfo, createServer, type Socket } from "node:net";
 import { createLocks } from "@dlock/core";
 import { startRedisSentinel } from "@dlock/testbed";
-import { assertFasterThan, name, took, until } from "@dlock/testbed/kit";
+import { name } from "@dlock/testbed/kit";
 import { expect, onTestFinished, test } from "vitest";
-
-/** Resolves with the port of a server that accepts connections but never replies. */
-async function silentPort(): Promise<number> {
-  const sockets = new Set<Socket>();
-  const server = createServer((socket) => void sockets.add(socket.on("error", () => {})));
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  onTestFinished(() => {
-    for (const socket of sockets) socket.destroy();
-    server.close();
-  });
-  return (server.address() as AddressInfo).port;
-}
 
 test("a sentinel that reports a former primary does not block locking", async () => {
   const [redis, other] = await Promise.all([startRedisSentinel(), startRedisSentinel()]);
@@ -39,17 +25,4 @@ test("a sentinel that reports a former primary does not block locking", async ()
     expect(await locks.withLock(name(), () => "held")).toBe("held");
     await client.call("SENTINEL", "REMOVE", redis.name);
   }
-});
-
-test("an unresponsive sentinel is queried last afterwards", async () => {
-  const redis = await startRedisSentinel();
-  onTestFinished(() => redis.stop());
-  const url = redis.url.replace("//", `//127.0.0.1:${await silentPort()},`);
-  const locks = await createLocks(`${url}?driver=node-redis`, { backendTimeout: 20_000 });
-  onTestFinished(() => locks.close());
-  const use = () => locks.withLock(name(), () => {});
-  expect(await took(use())).toBeGreaterThan(2_000);
-  await redis.primary.client.call("CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes");
-  await until(async () => Number((await redis.primary.info("clients"))["connected_clients"]) < 4);
-  assertFasterThan(await took(use()), 1_500);
 });

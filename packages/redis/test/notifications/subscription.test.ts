@@ -8,7 +8,15 @@ import { start } from "../own-server.js";
 
 test("if scripts count no subscriber although clients do, as behind some proxies, it backs off and warns", async () => {
   const redis = await start();
-  const watch = { failed() {}, hungUp() {}, nodeFailed() {}, nodeFound() {}, serversChanged() {} };
+  const watch = {
+    failed() {},
+    hungUp() {},
+    nodeFailed() {},
+    nodeFound() {},
+    serversChanged() {},
+    demoted() {},
+    failoversUnwatched() {},
+  };
   const [server] = parseUrl({ url: redis.url }).source.open(watch).primaries();
   const seen = { subscribed: 0, refused: 0 };
   const subscription: Subscription = new Subscription(server as ServerConnection, "channel", {

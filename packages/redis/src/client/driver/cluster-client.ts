@@ -1,5 +1,7 @@
+import type { Address } from "@dlock/core/adapter";
 import type { Connection } from "./connection.js";
 import type { DriverClient, DriverObserver, Redirect, ServerConnection } from "./driver.js";
+import { firstSuccess } from "./first-success.js";
 import { addressOf, type ServerName } from "./server-name.js";
 import { addressOfNode, isSlotList, slotOwnersOf, type SlotRange } from "./slot-list.js";
 import { errorCodeOf, isErrorReply } from "../errors/error-reply.js";
@@ -18,6 +20,12 @@ const noSlotsMessage =
  * application.
  */
 export type CreateConnection = (server: ServerName, announced: boolean) => Connection;
+
+/** A reply to CLUSTER SLOTS, and the node that gave it. */
+interface SlotMap {
+  readonly ranges: readonly SlotRange[];
+  readonly responder: Address;
+}
 
 /**
  * A Redis Cluster client with one connection per primary. We do not use the drivers' own cluster clients, because we
@@ -39,7 +47,7 @@ export class ClusterClient implements DriverClient {
   /** Incremented by `close`, so that a `connect` in progress can tell that it is obsolete. */
   #generation = 0;
 
-  /** `seedNodes` provides the first slot map, and is the fallback when no known node replies. */
+  /** `seedNodes` provides the first slot map, and is the fallback when no connected node replies. */
   constructor(
     seedNodes: () => Promise<readonly ServerName[]>,
     createConnection: CreateConnection,
@@ -59,29 +67,42 @@ export class ClusterClient implements DriverClient {
     return this.#slotOwners;
   }
 
-  /** Loads the slot map from the first node that replies. If none does, rejects with the last error. */
+  /**
+   * Loads the slot map from the first node that replies. If none does, rejects with the last error. Disconnected nodes
+   * are asked last, because they may be gone, and their addresses may then belong to another cluster.
+   */
   async connect(): Promise<void> {
-    // Try connected nodes first, in random order. With a fixed order, a partitioned node could serve us its stale map
-    // forever.
-    const ranks = [...this.#nodes.values()].map((node) => ({ node, rank: Number(!node.connected) + Math.random() }));
-    const known = ranks.toSorted((a, b) => a.rank - b.rank).map(({ node }) => node);
     const generation = this.#generation;
-    const tried = new Set<ServerName>();
-    let lastError: unknown;
-    for (const listServers of [async () => known.map(({ address }) => address), this.#seedNodes]) {
-      for (const server of await listServers()) {
-        if (tried.has(server)) continue;
-        tried.add(server);
-        try {
-          await this.#loadSlotsFrom(server, generation);
-          return;
-        } catch (error) {
-          if (this.#generation !== generation) throw error;
-          lastError = error;
-        }
-      }
-    }
-    throw lastError;
+    const known = [...this.#nodes.keys()];
+    const connected = known.filter((server) => this.#nodes.get(server)?.connected);
+    const asked = new Set<ServerName>();
+    let lastError: unknown = notConnectedError();
+    let seedNodes: Promise<readonly ServerName[]> | undefined;
+    const recordError = (error: unknown): never => {
+      lastError = error;
+      throw error;
+    };
+    const seeds = (): Promise<readonly ServerName[]> => {
+      seedNodes ??= this.#seedNodes().catch(recordError);
+      return seedNodes;
+    };
+    const ask = (servers: readonly ServerName[]): Promise<SlotMap> => {
+      const unasked = this.#generation === generation ? servers.filter((server) => !asked.has(server)) : [];
+      for (const server of unasked) asked.add(server);
+      return Promise.any(unasked.map((server) => this.#fetchSlots(server).catch(recordError)));
+    };
+    // With a fixed first choice, a partitioned node could serve us its stale map forever.
+    const first = Math.floor(Math.random() * connected.length);
+    const slotMap = await firstSuccess([
+      () => ask(connected.slice(first, first + 1)),
+      async () => ask((await seeds()).slice(0, 1)),
+      () => Promise.any([ask(connected), seeds().then(ask)]),
+      () => ask(known),
+    ]).catch(() => {
+      throw lastError;
+    });
+    if (this.#generation !== generation) throw new Error("the connection was closed");
+    this.#applySlots(slotMap);
   }
 
   async disconnect(): Promise<void> {
@@ -142,7 +163,7 @@ export class ClusterClient implements DriverClient {
       });
   }
 
-  async #loadSlotsFrom(server: ServerName, generation: number): Promise<void> {
+  async #fetchSlots(server: ServerName): Promise<SlotMap> {
     const node = this.#nodes.get(server) ?? this.#createConnection(server, false);
     try {
       await node.connect();
@@ -150,8 +171,7 @@ export class ClusterClient implements DriverClient {
       if (!isSlotList(ranges)) throw new Error("the reply to CLUSTER SLOTS is malformed");
       // A node that was removed from the cluster reports no slots.
       if (!ranges.some(([, , primary]) => primary)) throw new Error(noSlotsMessage);
-      if (this.#generation !== generation) throw new Error("the connection was closed");
-      this.#applySlots(ranges, server);
+      return { ranges, responder: addressOf(server) };
     } catch (error) {
       this.#observer.nodeFailed(error, server);
       throw error;
@@ -160,9 +180,8 @@ export class ClusterClient implements DriverClient {
     }
   }
 
-  /** Applies the slot map that `server` returned, and opens and closes connections to match it. */
-  #applySlots(ranges: readonly SlotRange[], server: ServerName): void {
-    const responder = addressOf(server);
+  /** Applies a slot map, and opens and closes connections to match it. */
+  #applySlots({ ranges, responder }: SlotMap): void {
     const slots = Array.from<ServerName>({ length: hashSlotCount }).fill("");
     for (const [first, last, primary] of ranges) {
       if (primary !== undefined) slots.fill(addressOfNode(primary, responder).join(":"), first, last + 1);

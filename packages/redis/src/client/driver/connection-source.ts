@@ -1,9 +1,10 @@
 import type { Address } from "@dlock/core/adapter";
-import { announcedAddressError } from "../errors/lock-error.js";
 import type { SocketObserver } from "../sockets/guarded-socket.js";
 import { ClusterClient } from "./cluster-client.js";
 import { Connection } from "./connection.js";
-import type { ConnectionSource } from "./driver.js";
+import type { ConnectionSource, DriverObserver } from "./driver.js";
+import { openPrimary } from "./primary-connection.js";
+import type { ConnectToSentinel } from "./sentinel.js";
 import { Sentinels } from "./sentinels.js";
 import { ServerClient } from "./server-client.js";
 import { addressOf, nameOf, type ServerName } from "./server-name.js";
@@ -70,23 +71,25 @@ export function sentinelSource(
   opener: Opener,
   map?: AddressMap,
 ): ConnectionSource {
+  // All clients of a provider share the subscriptions, and the provider closes its clients together.
+  let shared: Sentinels | undefined;
+  const watchSentinels = (observer: DriverObserver): Sentinels => {
+    const connectTo = (sentinel: Address): ConnectToSentinel => {
+      // The map may be a function, which is called for each connection.
+      const open: OpenConnection = (events) => sentinelOpener(mapAddress(sentinel, map), observer)(events);
+      return (listener) => new Connection(nameOf(sentinel), open, listener);
+    };
+    return new Sentinels(name, sentinels, connectTo, (message) => observer.failoversUnwatched(message));
+  };
   return {
     ...info,
     open(observer) {
-      const group = new Sentinels(name, sentinels, (sentinel) => {
-        return new Connection(nameOf(sentinel), sentinelOpener(mapAddress(sentinel, map), observer));
-      });
-      const openPrimary: OpenConnection = async (events) => {
-        const primary = mapAddress(await group.findPrimary(), map);
-        const connection = await opener(primary, observer)(events);
-        const connect = connection.connect.bind(connection);
-        connection.connect = () =>
-          connect().catch((error: unknown) => {
-            throw announcedAddressError(nameOf(primary), "the sentinels name", error);
-          });
-        return connection;
-      };
-      return new ServerClient(info.address, openPrimary, observer, () => group.rotate());
+      shared ??= watchSentinels(observer);
+      const group = shared;
+      const locate = (announced: Address) => mapAddress(announced, map);
+      const open: OpenConnection = (events) =>
+        openPrimary(group, locate, (primary) => opener(primary, observer), events);
+      return new ServerClient(info.address, open, observer, group);
     },
   };
 }

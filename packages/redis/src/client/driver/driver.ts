@@ -84,6 +84,10 @@ export interface DriverObserver extends SocketObserver {
   nodeFound(node: ServerConnection): void;
   /** The set of primaries may have changed. */
   serversChanged(): void;
+  /** The client has closed its connection, because the server is no longer the primary or is about to be replaced. */
+  demoted(): void;
+  /** The sentinels refuse to tell the client about their failovers. */
+  failoversUnwatched(message: string): void;
 }
 
 /** A factory for connections to one deployment. */

@@ -1,84 +1,153 @@
-import { type Address, monotonicNow } from "@dlock/core/adapter";
-import { isErrorReply, isAuthFailure } from "../errors/error-reply.js";
-import { authError } from "../errors/lock-error.js";
-import type { Connection } from "./connection.js";
+import { type Address, delay, messageOf, monotonicNow } from "@dlock/core/adapter";
+import { SentinelMembers } from "./sentinel-members.js";
+import type { SentinelReport } from "./sentinel-report.js";
+import { type ConnectToSentinel, Sentinel, type SentinelListener } from "./sentinel.js";
 import { nameOf } from "./server-name.js";
 
-/** An unresponsive sentinel is queried last for this long, because a dead one takes seconds to time out. */
-const unresponsivePenaltyMs = 10_000;
-const maxSentinels = 100;
+/** A promotion takes about 1.2 s. One that fails is aborted only after `failover-timeout`, three minutes by default. */
+const maxPauseMs = 5_000;
+const pausePollMs = 20;
+const upkeepIntervalMs = 500;
 
-/** Discovers the current primary through the sentinels that monitor it. */
-export class Sentinels {
-  readonly #name: string;
-  readonly #createConnection: (sentinel: Address) => Connection;
-  /** In the order in which they are queried. */
-  #sentinels: readonly Address[];
-  /** Keyed by the sentinel's address. */
-  readonly #unresponsiveUntil = new Map<string, number>();
-
-  constructor(name: string, seeds: readonly Address[], createConnection: (sentinel: Address) => Connection) {
-    this.#name = name;
-    this.#sentinels = seeds;
-    this.#createConnection = createConnection;
-  }
-
-  /** Queries the sentinels in turn for the primary's address. If all of them fail, rejects with the last error. */
-  async findPrimary(): Promise<Address> {
-    let lastError: unknown;
-    for (const sentinel of this.#sentinels) {
-      const connection = this.#createConnection(sentinel);
-      try {
-        await connection.connect();
-        this.#unresponsiveUntil.delete(nameOf(sentinel));
-        const peersReply = connection.send("SENTINEL", "sentinels", this.#name).catch((error: unknown) => error);
-        const primary = await connection.send("SENTINEL", "get-master-addr-by-name", this.#name);
-        // For an unknown primary this reply is just null, but the error from SENTINEL SENTINELS explains the problem.
-        if (!Array.isArray(primary)) throw await peersReply;
-        this.#prefer(sentinel, await peersReply);
-        return { host: String(primary[0]), port: Number(primary[1]) };
-      } catch (error) {
-        if (!isErrorReply(error)) this.#unresponsiveUntil.set(nameOf(sentinel), monotonicNow() + unresponsivePenaltyMs);
-        lastError = isAuthFailure(error) ? authError(error, "sentinelPassword") : error;
-      } finally {
-        connection.end();
-      }
-    }
-    throw lastError;
-  }
-
-  /** Moves the first sentinel to the back. It may be partitioned from the others and still report a former primary. */
-  rotate(): void {
-    const [first, ...others] = this.#sentinels;
-    if (first) this.#setOrder([...others, first]);
-  }
-
-  /** Moves this sentinel to the front, and appends the new sentinels that it reported. */
-  #prefer(sentinel: Address, peersReply: unknown): void {
-    const index = this.#sentinels.indexOf(sentinel);
-    const known = new Set(this.#sentinels.map(nameOf));
-    const discovered = parseSentinels(peersReply).filter((address) => !known.has(nameOf(address)));
-    this.#setOrder(
-      [...this.#sentinels.slice(index), ...this.#sentinels.slice(0, index), ...discovered].slice(0, maxSentinels),
-    );
-  }
-
-  #setOrder(sentinels: readonly Address[]): void {
-    const isUnresponsive = (a: Address) => (this.#unresponsiveUntil.get(nameOf(a)) ?? 0) > monotonicNow();
-    this.#sentinels = sentinels.toSorted((a, b) => Number(isUnresponsive(a)) - Number(isUnresponsive(b)));
-  }
+/** A connection to the primary that `findPrimary` has chosen. */
+export interface PrimaryUser {
+  /** The connection must close now, because a write on it may not reach the next primary. Must not throw. */
+  demoted(): void;
 }
 
 /**
- * Extracts the addresses from the reply to SENTINEL SENTINELS, which has an array of alternating field names and values
- * for each sentinel.
+ * Finds the primary through its sentinels, and follows their failovers. In a planned failover the old primary accepts
+ * writes for ten more seconds, and the new one is announced a second after its promotion. We therefore leave the
+ * primary as soon as a failover starts, and connect again when it has ended.
  */
-function parseSentinels(reply: unknown): Address[] {
-  if (!Array.isArray(reply)) return [];
-  return reply.flatMap((fields: unknown) => {
-    if (!Array.isArray(fields)) return [];
-    const valueOf = (name: string) => String(fields[fields.indexOf(name) + 1]);
-    const [host, port] = [valueOf("ip"), Number(valueOf("port"))];
-    return port > 0 && port <= 65_535 ? [{ host, port }] : [];
-  });
+export class Sentinels {
+  readonly #members: SentinelMembers;
+  /** The report on which each connection relies. */
+  readonly #users = new Map<PrimaryUser, SentinelReport>();
+  /** Counts the starts and ends of failovers. Each one outdates the reports that were requested before it. */
+  #eventCount = 0;
+  /** A report that closed a connection. The next choice includes it, in case its sentinel is too slow again. */
+  #lateReport: SentinelReport | undefined;
+  #rotation = 0;
+  #havePeersChanged = false;
+  #isWatching = false;
+  #isClosed = false;
+
+  /** `warn` is called whenever a sentinel refuses to tell us about failovers. */
+  constructor(
+    name: string,
+    configured: readonly Address[],
+    connectTo: (sentinel: Address) => ConnectToSentinel,
+    warn: (message: string) => void,
+  ) {
+    const listener: SentinelListener = {
+      failoverStarted: () => {
+        this.#eventCount += 1;
+        this.#disconnect(() => true);
+      },
+      failoverEnded: (primary) => {
+        this.#eventCount += 1;
+        if (primary !== undefined) this.#disconnect((used) => nameOf(used.primary) !== nameOf(primary));
+      },
+      peersChanged: () => {
+        this.#havePeersChanged = true;
+      },
+      refused: (error) => warn(unwatchedMessage(error)),
+    };
+    const create = (address: Address) => new Sentinel(name, connectTo(address), listener);
+    this.#members = new SentinelMembers(configured, create, (report) => this.#checkUsers(report));
+  }
+
+  /**
+   * Resolves with the primary's address, after any running failover. `user` is told when that address becomes unsafe,
+   * until it is passed to `forget`. Rejects if no sentinel names a primary.
+   */
+  async findPrimary(user: PrimaryUser): Promise<Address> {
+    for (;;) {
+      while (this.#isPaused) await delay(pausePollMs, { background: true });
+      const eventCount = this.#eventCount;
+      const reports = await this.#members.askAll();
+      if (!this.#isWatching) void this.#keepWatching();
+      if (eventCount !== this.#eventCount) continue;
+      const report = this.#choose(reports);
+      this.#users.set(user, report);
+      return report.primary;
+    }
+  }
+
+  forget(user: PrimaryUser): void {
+    this.#users.delete(user);
+  }
+
+  /** Call this when the chosen server was unusable. If the epochs do not decide, the next choice is another server. */
+  rotate(): void {
+    this.#rotation += 1;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#members.close();
+  }
+
+  get #isPaused(): boolean {
+    const isPromoting = ({ failoverSince }: Sentinel) =>
+      failoverSince !== undefined && monotonicNow() < failoverSince + maxPauseMs;
+    return !this.#isClosed && this.#members.all.some(isPromoting);
+  }
+
+  #choose(fresh: readonly SentinelReport[]): SentinelReport {
+    const reports = this.#lateReport === undefined ? fresh : [...fresh, this.#lateReport];
+    const epoch = Math.max(...reports.map((report) => report.epoch));
+    const newest = reports.filter((report) => report.epoch === epoch);
+    const candidates = [...new Map(newest.map((report) => [nameOf(report.primary), report])).values()];
+    this.#lateReport = undefined;
+    // `askAll` resolves with at least one report.
+    return candidates[this.#rotation % candidates.length] as SentinelReport;
+  }
+
+  #checkUsers(report: SentinelReport): void {
+    const isOutdated = (used: SentinelReport) =>
+      used.epoch < report.epoch && nameOf(used.primary) !== nameOf(report.primary);
+    if (![...this.#users.values()].some(isOutdated)) return;
+    this.#lateReport = report;
+    this.#disconnect(isOutdated);
+  }
+
+  #disconnect(isUnsafe: (used: SentinelReport) => boolean): void {
+    for (const [user, used] of this.#users) {
+      if (!isUnsafe(used)) continue;
+      this.#users.delete(user);
+      user.demoted();
+    }
+  }
+
+  /** Keeps a subscription on every sentinel, while sentinels restart, move, join and leave. */
+  async #keepWatching(): Promise<void> {
+    const members = this.#members;
+    this.#isWatching = true;
+    while (!this.#isClosed) {
+      for (const sentinel of members.all) sentinel.pingIfDue();
+      const retried = members.all.filter(({ needsRetry }) => needsRetry).map((sentinel) => members.ask(sentinel));
+      // A sentinel that is back may name peers that we do not know. One that fails is retried later.
+      Promise.any(retried).then(
+        () => {
+          this.#havePeersChanged = true;
+        },
+        () => {},
+      );
+      await delay(upkeepIntervalMs, { background: true });
+      if (!this.#havePeersChanged) continue;
+      this.#havePeersChanged = false;
+      // If no sentinel replies, each is retried above.
+      await members.askAll().catch(() => {});
+    }
+  }
+}
+
+function unwatchedMessage(error: Error): string {
+  return (
+    "dlock cannot follow the failovers of the sentinels, so a planned failover can give a lock two holders. " +
+    "On each sentinel, run: ACL SETUSER … allchannels +subscribe +sentinel|master. " +
+    `A sentinel replied: ${messageOf(error)}`
+  );
 }

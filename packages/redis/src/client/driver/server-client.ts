@@ -1,5 +1,6 @@
 import { Connection } from "./connection.js";
 import type { DriverClient, DriverObserver, ServerConnection } from "./driver.js";
+import type { Sentinels } from "./sentinels.js";
 import type { ServerName } from "./server-name.js";
 import type { OpenConnection } from "./single-connection.js";
 
@@ -8,21 +9,16 @@ export class ServerClient extends Connection implements DriverClient {
   readonly isCluster = false;
   readonly slotOwners = "";
   readonly #observer: DriverObserver;
-  readonly #onSuspectPrimary: () => void;
+  readonly #sentinels: Sentinels | undefined;
 
-  /**
-   * `onSuspectPrimary` is called when the server may no longer be the primary, so that the next `open` can query a
-   * different sentinel.
-   */
-  constructor(
-    address: string,
-    open: OpenConnection,
-    observer: DriverObserver,
-    onSuspectPrimary: () => void = () => {},
-  ) {
-    super(address, open, { failed: (error) => observer.failed(error), demoted: onSuspectPrimary });
+  constructor(address: string, open: OpenConnection, observer: DriverObserver, sentinels?: Sentinels) {
+    const demoted = (): void => {
+      sentinels?.rotate();
+      observer.demoted();
+    };
+    super(address, open, { failed: (error) => observer.failed(error), demoted });
     this.#observer = observer;
-    this.#onSuspectPrimary = onSuspectPrimary;
+    this.#sentinels = sentinels;
   }
 
   override async connect(): Promise<void> {
@@ -36,11 +32,12 @@ export class ServerClient extends Connection implements DriverClient {
   }
 
   async disconnect(): Promise<void> {
-    this.#onSuspectPrimary();
+    this.#sentinels?.rotate();
     this.end();
   }
 
   close(): void {
+    this.#sentinels?.close();
     this.end();
   }
 

@@ -19,7 +19,7 @@ export interface ConnectionEvents {
   message(text: string, channel: string): void;
   failed(error: unknown): void;
   ended(): void;
-  /** The server rejected a write because it is no longer the primary. */
+  /** The server is no longer the primary, or the sentinels are replacing it. */
   demoted(): void;
 }
 

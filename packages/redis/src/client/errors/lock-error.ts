@@ -10,13 +10,14 @@ import {
 } from "./error-reply.js";
 import { tlsLockError } from "./tls-error.js";
 
-const permissionsAdvice =
-  "grant the permissions listed in the README of @dlock/redis, including ~dlock:* ~{*}?dlock:* &dlock2.*";
+const permissionsAdvice = "grant the permissions listed in the README of @dlock/redis";
+const notConnectedMessage = "redis is not connected";
+const failoverMessage = "redis started a failover before it replied";
 /** What ioredis and node-redis say when a connection ends, which reads as if the application had closed it. */
 const closedMessages = ["Connection is closed.", "Socket closed unexpectedly"];
 
-/** Converts a driver error to a `LockError`. */
-export function toLockError(error: unknown, key?: string): LockError {
+/** Converts a driver error to a `LockError`. With `namespace`, the advice about permissions names its keys. */
+export function toLockError(error: unknown, key?: string, namespace?: string): LockError {
   if (error instanceof LockError) return error;
   const tlsError = tlsLockError(error, key);
   if (tlsError) return tlsError;
@@ -26,7 +27,7 @@ export function toLockError(error: unknown, key?: string): LockError {
   // prevented all writes.
   const isPartlyApplied = failedMidScript(error) && !isTransient(error);
   const noEffect = isErrorReply(error) && !isPartlyApplied && !isProxyError(error);
-  return new LockBackendError(`redis failed${subject}: ${explain(error)}`, {
+  return new LockBackendError(`redis failed${subject}: ${explain(error, namespace)}`, {
     key,
     cause: redactCommand(error),
     retryable: isTransient(error),
@@ -34,11 +35,16 @@ export function toLockError(error: unknown, key?: string): LockError {
   });
 }
 
-function explain(error: unknown): string {
+function explain(error: unknown, namespace: string | undefined): string {
   const message = shortMessageOf(error);
-  if (isNotPermitted(error)) return `${message}; ${permissionsAdvice}`;
+  if (isNotPermitted(error)) return `${message}; ${permissionsAdvice}${keyPatternsOf(namespace)}`;
   if (!closedMessages.includes(message)) return message;
   return `the connection ended before the server replied (${message}). Check the server, the network and any proxy between them.`;
+}
+
+function keyPatternsOf(namespace: string | undefined): string {
+  if (namespace === undefined) return "";
+  return `, including ~${namespace.replaceAll(/[*?[\]\\]/g, "\\$&")}* ~{*}?dlock:* &dlock2.*`;
 }
 
 /** Returns the error for a failed login. `field` is the option that holds the password. */
@@ -50,7 +56,22 @@ export function authError(error: unknown, field: "password" | "sentinelPassword"
 
 /** Returns the error for a command that was not sent because there is no connection. */
 export function notConnectedError(): LockBackendError {
-  return new LockBackendError("redis is not connected", { retryable: true, noEffect: true });
+  return new LockBackendError(notConnectedMessage, { retryable: true, noEffect: true });
+}
+
+/** True for the error of `notConnectedError`. */
+export function isNotConnected(error: unknown): boolean {
+  return error instanceof LockBackendError && error.message === notConnectedMessage;
+}
+
+/** Returns the error for a command that was in flight when a failover started. It may or may not have taken effect. */
+export function failoverError(): LockBackendError {
+  return new LockBackendError(failoverMessage, { retryable: true });
+}
+
+/** True for the error of `failoverError`. */
+export function isInterruptedByFailover(error: unknown): boolean {
+  return error instanceof LockBackendError && error.message === failoverMessage;
 }
 
 /** Returns the error for a call whose deadline passed while it waited for a connection. */
