@@ -33,7 +33,15 @@ const notForDoctor = {
     "ROUTE_SPELLING",
     "STRAY_TEXT",
   ],
-  otherProcesses: ["DEAD_HOLDER", "MIXED_NODE_NAMES", "OTHER_LAYOUT", "OTHER_LIBRARY", "TABLE_LOCKED", "TABLE_RESET"],
+  otherProcesses: [
+    "DEAD_HOLDER",
+    "MIXED_NODE_NAMES",
+    "OTHER_LAYOUT",
+    "OTHER_LIBRARY",
+    "QUORUM_MISMATCH",
+    "TABLE_LOCKED",
+    "TABLE_RESET",
+  ],
   events: ["DATABASE_REPLACED", "MEMBER_DOWN", "NO_ANSWER", "NO_TTL_INDEX", "RECONNECTED", "SESSION_LOST"],
 };
 

@@ -20,6 +20,7 @@ export { checkDuration, checkFields, checkOneOf } from "./contract/check.js";
 export type { BaseClaim, Claim, LeaseClaim, SessionClaim, Transfer } from "./contract/claim.js";
 export { checkRequest, type ClaimRequest, limitConflict } from "./contract/claim-request.js";
 export { checkFloor, largestToken } from "./contract/fencing-token.js";
+export type { MemberList, MemberReport, MemberStore } from "./contract/member-store.js";
 export type { InspectOptions, ProviderContext, ProviderEntry, ProviderFactory } from "./contract/provider.js";
 export { checkKey, checkText } from "./contract/text.js";
 export { asLockError, hadNoEffect, isRetryable } from "./errors/classify.js";

@@ -11,6 +11,7 @@ const criticalCodes: ReadonlySet<string> = new Set([
   "MIXED_NODE_NAMES",
   "NEXT_IN_PAST",
   "NODE_WITHOUT_SESSION",
+  "QUORUM_MISMATCH",
   "READ_ONLY",
   "RELEASED_BEFORE_COMMIT",
   "ROUTE_SPELLING",

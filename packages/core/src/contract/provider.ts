@@ -3,6 +3,7 @@ import type { Claim } from "./claim.js";
 import type { FencingToken } from "./fencing-token.js";
 import type { Guarantees } from "./guarantees.js";
 import type { LockStatus } from "./lock-status.js";
+import type { MemberStore } from "./member-store.js";
 import type { Signal } from "./signal.js";
 
 /** The result of one check that `LockProvider.diagnose` ran against its server. */
@@ -70,6 +71,8 @@ export interface LockProvider {
    * Adding the same listener again must have no effect. `Notices` from `@dlock/core/adapter` implements this.
    */
   readonly subscribeToNotices?: ((listener: (notice: ProviderNotice) => void) => () => void) | undefined;
+  /** Lets a quorum with this member notice other processes whose lists of members allow a second holder. */
+  readonly memberStore?: MemberStore | undefined;
   /** Verifies that the backend is reachable. Rejects with `LockBackendError` if it is not. */
   readonly connect?: (() => Promise<void>) | undefined;
   /** Closes the connections that the provider opened. It must never close a client that the application passed in. */

@@ -5,6 +5,7 @@ import { currentLayout } from "../client/keys/layout.js";
 import { type RedisOptions, settingsOf } from "../config/redis-options.js";
 import { Deployment } from "./deployment.js";
 import { LeaseProvider } from "./lease-provider.js";
+import { RedisMemberStore } from "./redis-member-store.js";
 import { RedissonProvider } from "./redisson/redisson-provider.js";
 import { nativeScripts } from "./scripts/claim-scripts.js";
 
@@ -26,5 +27,6 @@ export function openProvider(
   };
   if (settings.layout !== "dlock") return notices.attachTo(new RedissonProvider(source, settings, guarantees));
   const deployment = new Deployment(source, settings, currentLayout, () => nativeScripts);
-  return notices.attachTo(new LeaseProvider(deployment, guarantees, source.driver));
+  const provider = new LeaseProvider(deployment, guarantees, source.driver);
+  return notices.attachTo(Object.assign(provider, { memberStore: new RedisMemberStore(source, deployment) }));
 }

@@ -29,8 +29,11 @@ interface Side {
   keys(pattern: string): Promise<string[]>;
 }
 
-/** Resolves with all keys except the token counters, of which at most one per slot stays. */
+/** The token counters, of which at most one per slot stays, and a quorum's two keys per namespace. */
+const belongsToNoLock = /\}\0dlock:(?:fence$|(?:member|quorums):2:)/;
+
+/** Resolves with all keys that belong to a lock. */
 export async function residueOf(servers: readonly Side[]): Promise<string[]> {
   const keys = await Promise.all(servers.map((server) => server.keys("*")));
-  return keys.flat().filter((key) => !key.endsWith("}\0dlock:fence"));
+  return keys.flat().filter((key) => !belongsToNoLock.test(key));
 }

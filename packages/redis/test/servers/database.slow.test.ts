@@ -7,6 +7,7 @@ import { Cluster, Redis } from "ioredis";
 import { Cluster as OldestCluster } from "ioredis-5.4";
 import { createCluster } from "redis";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { residueOf } from "../conformance/harness.js";
 import { opener } from "../side.js";
 
 const redis = await startRedis();
@@ -17,11 +18,11 @@ const sentinel = await startRedisSentinel();
 afterAll(() => Promise.all([redis, replica, group, cluster, sentinel].map((server) => server.stop())));
 const open = opener((close) => onTestFinished(close));
 
-/** Resolves with all keys of the database but the token counters. */
+/** Resolves with all keys of the database that belong to a lock. */
 async function keysIn(server: StartedRedis, database: number): Promise<string[]> {
   const client = server.client.duplicate({ db: database });
   try {
-    return (await client.keys("*")).filter((key) => !key.endsWith("}\0dlock:fence"));
+    return await residueOf([client]);
   } finally {
     client.disconnect();
   }

@@ -19,6 +19,7 @@ import { Notices } from "../notices.js";
 import type { LeaseClaim, SessionClaim } from "../../contract/claim.js";
 import { commonTtl } from "../member-claim.js";
 import { MigrationClaim, type MigrationState } from "./migration-claim.js";
+import { refuseSharedMembers } from "./shared-members.js";
 
 /**
  * A migration claim in which at least one backend uses sessions. If the other uses leases, this claim renews them
@@ -96,6 +97,7 @@ export function migrate({ from, to, names }: Migration): LockProvider {
   // Order by name, not by URL: processes may reach the same backend through different hosts, a proxy or their own
   // client.
   const sides = (source.name < target.name ? [from, to] : [to, from]) as [LockProvider, LockProvider];
+  refuseSharedMembers(...sides);
   const guarantees: Guarantees = {
     ...combinedGuarantees(sides.map((side) => side.guarantees)),
     // Processes that use one backend and processes that use both wait in different queues, so there is no FIFO order.

@@ -3,7 +3,7 @@ import { checkCount, checkDuration, checkFields } from "../../contract/check.js"
 import { checkRequest, type ClaimRequest } from "../../contract/claim-request.js";
 import type { Guarantees } from "../../contract/guarantees.js";
 import { markTag } from "../../contract/mark-key.js";
-import type { InspectOptions, LockProvider, ProviderNotice } from "../../contract/provider.js";
+import type { InspectOptions, LockProvider, ProviderContext, ProviderNotice } from "../../contract/provider.js";
 import { checkKey, checkText } from "../../contract/text.js";
 import { LockConfigError } from "../../errors/config-error.js";
 import { LockBackendError } from "../../errors/errors.js";
@@ -21,8 +21,15 @@ import { listMembers } from "../list-members.js";
 import { Notices } from "../notices.js";
 import { countVotes } from "./count-votes.js";
 import { MemberHealth } from "./member-health.js";
+import { MemberListCheck } from "./member-list-check.js";
 import { canHostQueues, QueueDirectory } from "./queue-directory.js";
-import { noMajorityError, type QuorumMember, type QuorumMembers } from "./quorum-members.js";
+import {
+  majorityOf,
+  noMajorityError,
+  type QuorumMember,
+  type QuorumMembers,
+  registerQuorum,
+} from "./quorum-members.js";
 import type { LeaseClaim, SessionClaim } from "../../contract/claim.js";
 import { commonTtl } from "../member-claim.js";
 import { QuorumClaim } from "./quorum-claim.js";
@@ -74,7 +81,10 @@ export interface QuorumOptions {
    * The timeout in milliseconds for one request to one member. Default: three quarters of the ttl, but at most 1,000.
    */
   readonly memberTimeout?: number | undefined;
-  /** Receives the warning `MEMBER_DOWN`. Default: each `Locks` that uses the quorum emits it as a `warning` event. */
+  /**
+   * Receives the warnings `MEMBER_DOWN` and `QUORUM_MISMATCH`. Default: each `Locks` that uses the quorum emits them as
+   * `warning` events.
+   */
   readonly emit?: ((notice: ProviderNotice) => void) | undefined;
 }
 
@@ -108,6 +118,7 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
   const guarantees = guaranteesOf(providers);
   const queueHosts = members.filter(canHostQueues);
   const queues = queueHosts.length > 0 ? new QueueDirectory(queueHosts) : undefined;
+  const listCheck = listCheckOf(providers, options.emit ?? notices.emit);
   /**
    * Sends a request to all members, and waits for `awaited` responses or the timeout. Rejects if fewer than a majority
    * have responded.
@@ -159,6 +170,7 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
           "a lock of the application: a quorum keeps no marks of finished jobs",
         );
       }
+      listCheck?.recordClaim();
       const Claim = guarantees.alive === "lease" ? LeaseQuorumClaim : SessionQuorumClaim;
       return new Claim(quorumMembers, queues, request);
     },
@@ -192,7 +204,14 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
     },
   };
   notices.attachTo(combined, providers);
+  registerQuorum(combined, [...providers]);
   return registerDelegates(combined, [...providers]);
+}
+
+function listCheckOf(providers: readonly LockProvider[], emit: ProviderContext["emit"]): MemberListCheck | undefined {
+  const stores = providers.map(({ memberStore }) => memberStore);
+  if (stores.every((store) => store === undefined)) return undefined;
+  return new MemberListCheck(stores, (notice) => callListener(emit, notice));
 }
 
 function quorumMembersOf(providers: readonly LockProvider[], options: QuorumOptions, notices: Notices): QuorumMembers {
@@ -215,7 +234,7 @@ function quorumMembersOf(providers: readonly LockProvider[], options: QuorumOpti
   });
   return {
     members,
-    needed: Math.floor(members.length / 2) + 1,
+    needed: majorityOf(members.length),
     callTimeout: (ttl = 30_000) => memberTimeout ?? Math.min(1_000, ttl * 0.75),
     raisesTokens: providers.every(canRaise),
   };

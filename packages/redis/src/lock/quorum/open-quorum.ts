@@ -26,9 +26,9 @@ export function openQuorum(
     };
     return openProvider(source, { ...memberOptions, emit: emitNamed });
   });
-  return notices.attachTo<RedisQuorumProvider>({
+  const combined = quorum(providers, { names: servers.map(({ name }) => name), memberTimeout, emit });
+  const additions: Pick<RedisQuorumProvider, "driver" | "diagnose" | "close"> = {
     driver: servers[0]?.source.driver ?? "ioredis",
-    ...quorum(providers, { names: servers.map(({ name }) => name), memberTimeout, emit }),
     async diagnose() {
       // An unreachable server is only a warning, because locks keep working while a minority is down.
       const unreachable = (error: unknown): Finding[] => [
@@ -40,5 +40,7 @@ export function openQuorum(
     async close() {
       await Promise.all(providers.map((provider) => provider.close()));
     },
-  });
+  };
+  // `migrate` would not recognize a copy as a quorum.
+  return notices.attachTo(Object.assign(combined, additions));
 }

@@ -34,14 +34,16 @@ export async function redisCensus(
   return { connections: clients.flatMap((list) => String(list).trim().split("\n")).length, stored: keys.flat().length };
 }
 
-// A SELECT inside a script applies only to that script. The `silence` key records a publish failure, and remains by
-// design until it expires.
+// A SELECT inside a script applies only to that script. The `silence` key, which records a publish failure, and a
+// quorum's ids and lists of members remain by design until they expire.
 const allKeys = `
 local keys = {}
 for _, database in ipairs(ARGV) do
   redis.call("SELECT", database)
   for _, key in ipairs(redis.call("KEYS", "*")) do
-    if key:sub(-14) ~= "\\0dlock:silence" or redis.call("PTTL", key) < 0 then keys[#keys + 1] = key end
+    local isTemporary = key:sub(-14) == "\\0dlock:silence"
+      or key:find("\\0dlock:member:", 1, true) or key:find("\\0dlock:quorums:", 1, true)
+    if not isTemporary or redis.call("PTTL", key) < 0 then keys[#keys + 1] = key end
   end
 end
 return keys`;
