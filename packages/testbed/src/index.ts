@@ -41,6 +41,7 @@ export type { ZooKeeperInspector } from "./servers/zookeeper/zookeeper-inspector
 export { startZooKeeperEnsemble, type ZooKeeperEnsemble } from "./servers/zookeeper/zookeeper-ensemble.js";
 export { openMongoDB, startMongoDB, type MongoDB, type StartedMongoDB } from "./servers/mongodb/mongodb.js";
 export { startMongoDBReplicaSet, type MongoDBReplicaSet } from "./servers/mongodb/mongodb-replica-set.js";
+export { ManagedReplicaSet } from "./servers/mongodb/managed-replica-set.js";
 export { startMongoDBShardedCluster, type MongoDBShardedCluster } from "./servers/mongodb/mongodb-sharded-cluster.js";
 export { LinkGroup } from "./network/link-group.js";
 export { curator } from "./machine/curator.js";

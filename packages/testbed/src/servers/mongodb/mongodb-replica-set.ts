@@ -125,7 +125,7 @@ export class MongoDBReplicaSet {
   }
 }
 
-async function roleOf({ client, server }: StartedMongoDB): Promise<"primary" | "secondary" | "unavailable"> {
+export async function roleOf({ client, server }: StartedMongoDB): Promise<"primary" | "secondary" | "unavailable"> {
   if (!(await server.isRunning())) return "unavailable";
   const hello = await client
     .db("admin")

@@ -1,5 +1,6 @@
 import type { MongoClient } from "mongodb";
 import { engineFor } from "../../engine/choose-engine.js";
+import type { ServerOptions } from "../../engine/engine.js";
 import { recordServer } from "../../engine/run-record.js";
 import { externalUrl } from "../../engine/selected-backends.js";
 import { Server } from "../../engine/server.js";
@@ -21,7 +22,10 @@ export async function openMongoDB(args: readonly string[] = []): Promise<MongoDB
 }
 
 /** Starts a standalone server. `args` are further arguments of `mongod`, such as `["--auth"]`. */
-export async function startMongoDB(args: readonly string[] = []): Promise<StartedMongoDB> {
+export async function startMongoDB(
+  args: readonly string[] = [],
+  { files }: Pick<ServerOptions, "files"> = {},
+): Promise<StartedMongoDB> {
   const port = await freePort();
   const url = `mongodb://${loopback}:${port}/locks`;
   const program = {
@@ -38,6 +42,7 @@ export async function startMongoDB(args: readonly string[] = []): Promise<Starte
       "--setParameter=enableTestCommands=true",
       ...args,
     ],
+    files,
   };
   const server = await Server.start(await engineFor(program.software), program, () => answers(url));
   return new MongoDB(url, await adminClient(`${url}?directConnection=true`), server) as StartedMongoDB;

@@ -112,6 +112,22 @@ export class ZooKeeperEnsemble {
     await until(isSettled, timeoutMs, () => `${this.url} did not reach one leader with synced followers`);
   }
 
+  /**
+   * Restarts one node after the other, the leader last, and yields each when it has caught up. Without `keepData`, this
+   * replaces every node with an empty one.
+   */
+  async *rollingRestart(options: { readonly keepData: boolean }): AsyncGenerator<StartedZooKeeper, void> {
+    const leader = await this.leader();
+    for (const node of [...this.nodes.filter((each) => each !== leader), leader]) {
+      await node.server.kill();
+      // An empty node must not vote before the others have a leader with all the data.
+      await this.settle(this.nodes.filter((each) => each !== node));
+      await node.server.restart(options);
+      await this.settle();
+      yield node;
+    }
+  }
+
   async stop(): Promise<void> {
     await stopAll(this.nodes);
     await this.#peerLinks.close();
