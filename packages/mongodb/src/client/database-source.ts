@@ -6,6 +6,8 @@ export interface DatabaseSource {
   readonly isReplicated: boolean;
   /** The fraction of the client's pool that dlock may occupy. */
   readonly poolShare: number;
+  /** The total time that slow DNS lookups have taken. dlock cannot see those of the application's client. */
+  readonly lookupDelayMs?: number;
   /** Runs a request on the current client. After a failure, repairs a client that would otherwise keep failing. */
   use<Reply>(request: (database: Db) => Promise<Reply>): Promise<Reply>;
   /** Creates a second client with the same settings. dlock cannot do that for the application's client. */

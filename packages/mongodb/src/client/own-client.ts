@@ -5,6 +5,7 @@ import type { Db, MongoClient, MongoClientOptions } from "mongodb";
 import { type DatabaseSource, expectsReplication } from "./database-source.js";
 import { DriverSockets } from "./driver-sockets.js";
 import { HandshakeWatch } from "./handshake-watch.js";
+import { HostLookups } from "./host-lookups.js";
 import { errorName, isLoginRejected, transientError } from "./lock-error.js";
 
 /** Finds the driver that the application has installed. */
@@ -12,6 +13,8 @@ export const driverModules: DriverModules = new DriverModules();
 
 /** About three batches of `Renewals` overlap on a slow link. This allows each two writes, as for two different ttls. */
 const renewalConnections = 6;
+/** The driver resolves the hosts of the URL, and then the names that the members have for each other. */
+const maxSelectionRepeats = 2;
 const certificateOptions = ["tlsCAFile", "tlsCertificateKeyFile", "tlsCRLFile"] as const;
 
 /** The client that dlock opens for a URL. It connects on the first request. */
@@ -19,6 +22,7 @@ export class OwnClient implements DatabaseSource {
   readonly isReplicated: boolean;
   readonly poolShare: number = 1;
   readonly #sockets = new DriverSockets();
+  readonly #lookups: HostLookups;
   readonly #url: string;
   readonly #readPassword: ReadSecret | undefined;
   readonly #options: MongoClientOptions;
@@ -33,25 +37,40 @@ export class OwnClient implements DatabaseSource {
   #database: Promise<Db> | undefined;
 
   /** Throws `LockConfigError` if the driver is not installed or rejects the URL. */
-  constructor(url: string, readPassword: ReadSecret | undefined, options: MongoClientOptions = {}) {
+  constructor(
+    url: string,
+    readPassword: ReadSecret | undefined,
+    options: MongoClientOptions = {},
+    lookups: HostLookups = new HostLookups(),
+  ) {
+    this.#lookups = lookups;
     this.#url = url;
     this.#readPassword = readPassword;
     const [, load] = driverModules.installed(["mongodb"]).next().value ?? [];
-    this.#options = { ...defaultsFor(url), ...this.#sockets.clientOptions(load), ...options };
+    this.#options = { ...defaultsFor(url), ...this.#sockets.clientOptions(load), lookup: lookups.lookup, ...options };
     const client = createClient(url, this.#options);
     this.isReplicated = expectsReplication(client);
     this.#maxPoolSize = client.options.maxPoolSize || Infinity;
   }
 
+  get lookupDelayMs(): number {
+    return this.#lookups.delayMs;
+  }
+
   createForRenewals(): DatabaseSource {
     const minPoolSize = Math.min(renewalConnections, this.#maxPoolSize);
-    return new OwnClient(this.#url, this.#readPassword, { minPoolSize, maxConnecting: renewalConnections });
+    return new OwnClient(
+      this.#url,
+      this.#readPassword,
+      { minPoolSize, maxConnecting: renewalConnections },
+      this.#lookups,
+    );
   }
 
   use<Reply>(request: (database: Db) => Promise<Reply>): Promise<Reply> {
     return new Promise((resolve, reject) => {
       this.#rejecters.add(reject);
-      void this.#run(request)
+      void this.#runDespiteSlowLookups(request)
         .then(resolve, reject)
         .finally(() => this.#rejecters.delete(reject));
     });
@@ -67,6 +86,19 @@ export class OwnClient implements DatabaseSource {
     // The driver never settles a command that it wrote to a socket just as that broke, and a call that still waits
     // keeps the process alive.
     for (const reject of this.#rejecters) reject(transientError(new Error("The provider was closed.")));
+  }
+
+  /** The driver counts lookups against `serverSelectionTimeoutMS`. A request that found no server was not sent. */
+  async #runDespiteSlowLookups<Reply>(request: (database: Db) => Promise<Reply>): Promise<Reply> {
+    for (let repeats = 0; ; repeats++) {
+      const earlierDelayMs = this.lookupDelayMs;
+      try {
+        return await this.#run(request);
+      } catch (error) {
+        const wasDelayed = errorName(error) === "MongoServerSelectionError" && this.lookupDelayMs > earlierDelayMs;
+        if (!wasDelayed || repeats === maxSelectionRepeats || this.#isClosed) throw error;
+      }
+    }
   }
 
   async #run<Reply>(request: (database: Db) => Promise<Reply>, mayRepeat = true): Promise<Reply> {

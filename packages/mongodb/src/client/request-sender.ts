@@ -1,5 +1,5 @@
 import { LockBackendError, LockConfigError, type LockError } from "@dlock/core";
-import { defaultBackendTimeout, delay, monotonicNow, withDeadline } from "@dlock/core/adapter";
+import { defaultBackendTimeout, delay, monotonicNow } from "@dlock/core/adapter";
 import type { Db } from "mongodb";
 import { clientOf, type DatabaseSource } from "./database-source.js";
 import { asOutage } from "./handshake-watch.js";
@@ -11,10 +11,11 @@ import {
   replicationError,
   serverCode,
 } from "./lock-error.js";
+import { RequestDeadline } from "./request-deadline.js";
 import { RequestLimiter, type Slot } from "./request-limiter.js";
 
 export interface RequestOptions {
-  /** Default: `defaultBackendTimeout` from now, which is also the maximum. */
+  /** Default: `defaultBackendTimeout` from now, not counting slow DNS lookups. That is also the maximum. */
   readonly deadline?: number | undefined;
   readonly isRenewal?: boolean;
   /** Checked when the request's turn comes. If it returns true, the request fails without being sent. */
@@ -79,8 +80,7 @@ export class RequestSender {
   /** Sends the request after `ready`, which counts towards its deadline. */
   async send<Reply>(request: Request<Reply>, ready?: Promise<unknown>, options: SendOptions = {}): Promise<Reply> {
     const { source = this.#source } = options;
-    // A request to a silent primary has to end even if its caller would wait longer, so that a retry finds the new one.
-    const deadline = Math.min(options.deadline ?? Infinity, monotonicNow() + defaultBackendTimeout);
+    const deadline = new RequestDeadline(options.deadline ?? Infinity, source);
     const aborter = new AbortController();
     let namespace = this.#collection;
     let slot: Slot | undefined;
@@ -93,9 +93,10 @@ export class RequestSender {
       try {
         await slot.granted;
         this.#checkOpen();
-        const maxTimeMS = Math.ceil(deadline - monotonicNow());
+        const maxTimeMS = Math.ceil(deadline.at - monotonicNow());
         if (maxTimeMS <= 0 || options.isAbandoned?.()) throw createTimeoutError();
         wasSent = true;
+        deadline.recordSent();
         const reply = await request(database, { maxTimeMS, signal: aborter.signal });
         isAnswered = true;
         this.#hasLoggedIn = true;
@@ -110,7 +111,7 @@ export class RequestSender {
       return source.use(sendInSlot);
     };
     try {
-      return await withDeadline(call, deadline, createTimeoutError, { background: true });
+      return await deadline.limit(call(), createTimeoutError);
     } catch (error) {
       if (isReplicationTimeout(error)) this.#stalledUntil = monotonicNow() + 2 * defaultBackendTimeout;
       void delay(abortDelayMs, { background: true }).then(() => {

@@ -3,7 +3,7 @@ import { syncBuiltinESMExports } from "node:module";
 import dns from "node:dns/promises";
 import { isSelected, startZooKeeper } from "@dlock/testbed";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { addressesOf } from "../../src/client/transport/server.js";
+import { ServerAddresses } from "../../src/client/transport/server-addresses.js";
 import { opener } from "./open-session.js";
 
 const open = opener((close) => onTestFinished(close));
@@ -24,7 +24,7 @@ describe("a name with several addresses", () => {
     resolveTo("192.0.2.1", "192.0.2.2", "192.0.2.3");
     const firsts = new Set<string | undefined>();
     for (let n = 0; n < 100; n++) {
-      const addresses = await addressesOf([{ host: "zk.example", port: 1 }]);
+      const addresses = await new ServerAddresses([{ host: "zk.example", port: 1 }]).nextRound();
       expect(new Set(addresses.map(({ address }) => address))).toEqual(
         new Set(["192.0.2.1", "192.0.2.2", "192.0.2.3"]),
       );
@@ -41,7 +41,9 @@ describe("a name with several addresses", () => {
       vi.restoreAllMocks();
       syncBuiltinESMExports();
     });
-    expect(await addressesOf([{ host: "zk.example", port: 1 }])).toEqual([{ host: "zk.example", port: 1 }]);
+    expect(await new ServerAddresses([{ host: "zk.example", port: 1 }]).nextRound()).toEqual([
+      { host: "zk.example", port: 1 },
+    ]);
   });
 
   // Only Linux has more than one loopback address by default.

@@ -30,6 +30,8 @@ export interface ConnectionListener {
 }
 
 const heartbeatsPerTimeout = 12;
+/** A load balancer may close a connection that is silent for longer than 20 seconds, whatever the session timeout. */
+const maxHeartbeatIntervalMs = 15_000;
 /** Callers wait 10 seconds by default, so this timeout leaves time to fail over to another server. */
 const defaultReplyTimeoutMs = 4_000;
 
@@ -176,7 +178,7 @@ export class ConnectionManager {
     );
     this.#heartbeatTimer = setInterval(
       () => this.#listener.onHeartbeatDue(),
-      this.timeoutMs / heartbeatsPerTimeout,
+      Math.min(this.timeoutMs / heartbeatsPerTimeout, maxHeartbeatIntervalMs),
     ).unref();
     this.#listener.onConnected(connectSentAt);
   }

@@ -3,7 +3,8 @@ import type { SessionCredentials } from "../protocol/login.js";
 import { failedWith } from "../protocol/zookeeper-error.js";
 import { SetupMismatch } from "../transport/connection-error.js";
 import type { ConnectionConfig } from "../transport/credentials.js";
-import { addressesOf, type Server } from "../transport/server.js";
+import { ServerAddresses } from "../transport/server-addresses.js";
+import type { Server } from "../transport/server.js";
 import { Connection, type ServerListener } from "./connection.js";
 import { adaptiveReplyTimeoutMs } from "./reply-timeout.js";
 
@@ -64,9 +65,11 @@ export class ServerSelector {
   async find(session: SessionCredentials): Promise<Connection | undefined> {
     // The timeout doubles after each round in which a server timed out.
     let loginTimeoutMs = this.#loginTimeoutMs(session);
+    const addresses = new ServerAddresses(this.#servers);
     while (!this.#isStopped) {
-      const servers = (await addressesOf(this.#servers)).toSorted((a, b) => this.#rank(a) - this.#rank(b));
-      this.#addressCount = servers.length;
+      const servers = (await addresses.nextRound()).toSorted((a, b) => this.#rank(a) - this.#rank(b));
+      // A name whose lookup is still pending has at least one address.
+      this.#addressCount = Math.max(servers.length, this.#servers.length);
       const errors: Error[] = [];
       for (const server of servers) {
         if (this.#isStopped) return undefined;
@@ -80,9 +83,9 @@ export class ServerSelector {
         loginTimeoutMs = Math.max(loginTimeoutMs, Math.min(2 * loginTimeoutMs, (2 / 3) * session.timeoutMs));
       }
       const failure = errors.at(-1);
-      // The round has not failed while a slow server may still complete the login.
-      if (failure !== undefined && this.#connecting.size === 0) {
-        const isFinal = errors.every((error) => error instanceof SetupMismatch);
+      // The round has not failed while a slow server may still complete the login, or a slow lookup may find one.
+      if (failure !== undefined && this.#connecting.size === 0 && addresses.hasTriedAll) {
+        const isFinal = addresses.wasRoundComplete && errors.every((error) => error instanceof SetupMismatch);
         this.#listener.onRoundFailed(failure, isFinal);
       }
       await this.backOff(session);
