@@ -42,9 +42,14 @@ async function storedLists(letter: string): Promise<readonly string[]> {
 test("one member per rollout, with a wait for job marks, replaces two servers without a second holder", async () => {
   const atLeast = 1_000;
   const runs: { readonly calledAt: number; readonly startedAt: number }[] = [];
-  const runJob = (locks: Locks) => {
+  const runJob = async (locks: Locks) => {
     const calledAt = now();
-    return once(locks, "job", { atLeast, ttl: 30_000 }, () => runs.push({ calledAt, startedAt: now() }));
+    try {
+      await once(locks, "job", { atLeast, ttl: 30_000 }, () => runs.push({ calledAt, startedAt: now() }));
+    } catch (error) {
+      // As the manual says, a mark on two of three members blocks a process with four, which sees no majority for it.
+      expect(String(error)).toContain("no process is known to hold it on a majority");
+    }
   };
   const traffic = new RolloutTraffic();
   const mismatches: ProviderNotice[] = [];
