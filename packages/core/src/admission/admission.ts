@@ -7,10 +7,7 @@ import { Backlog, type Priority, type Sender, Turn } from "./backlog.js";
 import { Refusals } from "./refusals.js";
 import { RequestWindow, type Slot, stepsOf } from "./request-window.js";
 import { SilenceWatch } from "./silence-watch.js";
-import { WaitEstimate } from "./wait-estimate.js";
 
-/** Further calls are refused, because the process would run out of memory and lose the locks that it holds. */
-const maxBacklog = 500_000;
 /** Covers a pause of the process or the server, which the latency of a fast backend does not show. */
 const minSpareMs = 250;
 
@@ -19,11 +16,8 @@ const minSpareMs = 250;
  * cost the backend nothing. Renewals bypass it.
  */
 export class Admission {
-  readonly #attempts = new RequestWindow();
-  /** Releases have their own window, because the attempts in flight may be waiting for the connections that they free. */
-  readonly #releases = new RequestWindow();
+  readonly #window: RequestWindow;
   readonly #backlog = new Backlog();
-  readonly #estimate = new WaitEstimate();
   readonly #refusals = new Refusals();
   readonly #silence = new SilenceWatch(
     (since) => this.silentSince(since),
@@ -35,21 +29,25 @@ export class Admission {
   #lastRefusalAt = Number.NEGATIVE_INFINITY;
   #isSending = false;
 
+  constructor(maxInFlight: number | undefined) {
+    this.#window = new RequestWindow(maxInFlight);
+  }
+
   /** True if the number of calls explains why one of them has had no reply. */
   get isOverloaded(): boolean {
-    return this.#backlog.size > 0 || this.#attempts.isCongested;
+    return this.#backlog.size > 0 || this.#window.isCongested;
   }
 
   /** True if no further call may join the backlog. */
   get isFull(): boolean {
-    return this.#backlog.size >= maxBacklog;
+    return this.#backlog.isFull;
   }
 
   /** True if a new call would be dropped from the backlog anyway. */
   isHopeless({ waitTimeout }: LockRequest): boolean {
     // During an outage, the speed of the backlog says nothing about a backend that may return at any moment.
     if (this.#lastFailure !== undefined) return false;
-    return waitTimeout > 0 && this.#estimate.isHopeless(this.#backlog.newCount, waitTimeout);
+    return waitTimeout > 0 && this.#refusals.isHopeless(this.#backlog.newCount, waitTimeout);
   }
 
   /** Rejects a call that may not join the backlog. */
@@ -60,18 +58,19 @@ export class Admission {
 
   /** Returns a slot if an attempt may be sent now. Return it with `answered`, `failed` or `free`. */
   tryAdmit(request: LockRequest, now: number = monotonicNow()): Slot | undefined {
-    return this.#backlog.size === 0 && this.#attempts.hasRoom ? this.#attempts.take(request, now) : undefined;
+    const hasRoom = this.#backlog.size === 0 && this.#window.hasRoomFor("attempt");
+    return hasRoom ? this.#window.take(request, "attempt", now) : undefined;
   }
 
   /** Like `tryAdmit`, for a release. */
   tryAdmitRelease(request: LockRequest): Slot | undefined {
-    return this.#releases.hasRoom ? this.#releases.take(request, monotonicNow()) : undefined;
+    return this.#window.hasRoomFor("release") ? this.#window.take(request, "release", monotonicNow()) : undefined;
   }
 
   /** Queues a request that was not admitted. The sender is never called before this returns. */
   enqueue(request: LockRequest, priority: Priority, sender: Sender): Turn {
     const turn = new Turn(request, priority, sender);
-    this.#estimate.recordArrival(turn, this.#backlog.newCount);
+    turn.sentBefore = this.#backlog.newSentCount;
     this.#backlog.add(turn);
     return turn;
   }
@@ -110,14 +109,14 @@ export class Admission {
   answered(slot: Slot, now: number = monotonicNow()): void {
     this.#lastReplyAt = now;
     this.#lastFailure = undefined;
-    slot.window.recordReply(slot, now);
+    this.#window.recordReply(slot, now);
     this.free(slot);
   }
 
   failed(slot: Slot, error: unknown): void {
     // Any other error, such as an abort reason or a bad option, concerns only its own call.
     if (isRetryable(error)) this.#lastFailure = error;
-    slot.window.recordFailure(slot, monotonicNow());
+    this.#window.recordFailure(slot, monotonicNow());
     this.free(slot);
   }
 
@@ -139,11 +138,8 @@ export class Admission {
 
   /** Returns a slot that was not used. Does nothing if it has already been returned. */
   free(slot: Slot): void {
-    slot.window.free(slot);
-    if (this.#backlog.size > 0) return this.#sendNext();
-    if (this.#attempts.inFlight + this.#releases.inFlight > 0) return;
-    this.#attempts.restore();
-    this.#releases.restore();
+    this.#window.free(slot);
+    if (this.#backlog.size > 0) this.#sendNext();
   }
 
   overloadError(request: LockRequest, noEffect: boolean): LockBackendError {
@@ -151,9 +147,9 @@ export class Admission {
   }
 
   /** Records that a call has run out of time unsent. Returns its error, which blames a backend that never answered. */
-  drop({ request, since }: Pick<Turn, "request" | "since">): LockBackendError {
+  drop({ request, since, priority, sentBefore }: Turn): LockBackendError {
     const now = monotonicNow();
-    this.#estimate.recordDrop(request.waitTimeout);
+    if (priority === "new") this.#refusals.recordDrop(request.waitTimeout, this.#backlog.newSentCount - sentBefore);
     const isSilent = this.#lastReplyAt <= since && now - this.#lastReplyAt > this.#spareMs;
     return isSilent
       ? outageError(request.key, now - since, this.#lastFailure, true)
@@ -168,12 +164,12 @@ export class Admission {
   }
 
   get #callCount(): number {
-    return Math.max(1, this.#backlog.size + this.#attempts.inFlight);
+    return Math.max(1, this.#backlog.size + this.#window.inFlight);
   }
 
   /** How much longer than expected a reply may well take. */
   get #spareMs(): number {
-    return 2 * this.#attempts.lastLatencyMs + minSpareMs;
+    return 2 * this.#window.lastLatencyMs + minSpareMs;
   }
 
   #sendNext(): void {
@@ -182,15 +178,14 @@ export class Admission {
     this.#isSending = true;
     try {
       for (let turn = this.#backlog.next; turn !== undefined; turn = this.#backlog.next) {
-        const window = turn.priority === "release" ? this.#releases : this.#attempts;
-        if (!window.hasRoom) return;
+        const kind = turn.priority === "release" ? "release" : "attempt";
+        if (!this.#window.hasRoomFor(kind)) return;
         const now = monotonicNow();
         if (this.#isDoomed(turn, now)) {
           this.#fail(turn, this.drop(turn));
         } else {
           this.#backlog.markSent(turn);
-          if (turn.priority === "new") this.#estimate.recordSent(turn, window.inFlight, now);
-          turn.sender.send(window.take(turn.request, now));
+          turn.sender.send(this.#window.take(turn.request, kind, now));
         }
       }
     } finally {
@@ -206,7 +201,7 @@ export class Admission {
     const refusedLeadMs = turn.priority === "new" ? this.#lastRefusalAt - turn.since : 0;
     const leadMs = Math.max(this.#backlog.leadMs(turn), refusedLeadMs);
     const spareMs = Math.min(stepsOf(turn.request) * this.#spareMs, leadMs / 2);
-    return now + this.#attempts.expectedLatencyMs + spareMs >= turn.sender.deadline;
+    return now + this.#window.expectedLatencyMs + spareMs >= turn.sender.deadline;
   }
 
   #onOverdue(turn: Turn): void {

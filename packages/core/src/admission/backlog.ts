@@ -6,11 +6,12 @@ import type { Slot } from "./request-window.js";
 
 /**
  * - `release`: gives up a lock.
+ * - `started`: a later step of a call that takes several, such as a set. Dropping it would waste the earlier steps.
  * - `holder`: an attempt by a caller that already has a lock.
  * - `due`: an attempt that loses something by waiting, such as its place in the backend's queue or a job's tick.
  * - `new`: any other attempt.
  */
-export type Priority = "release" | "holder" | "due" | "new";
+export type Priority = "release" | "started" | "holder" | "due" | "new";
 
 /** The code that waits in the backlog. Its methods must not throw. */
 export interface Sender {
@@ -31,9 +32,8 @@ export class Turn implements Linked<Turn> {
   /** A key's queue replaces the sender when it adopts a call, so that the call keeps its place. */
   sender: Sender;
   isSent = false;
-  // The state of the `WaitEstimate` when this request arrived.
+  /** The backlog's `newSentCount` when this request arrived. */
   sentBefore = 0;
-  earlierMsPerTurn = 0;
 
   constructor(request: LockRequest, priority: Priority, sender: Sender) {
     this.request = request;
@@ -42,6 +42,13 @@ export class Turn implements Linked<Turn> {
   }
 }
 
+/** A batch job that runs under a lock consists of holders only, and must not starve the rest of the process. */
+const maxHolderStreak = 3;
+
+/** Even the smallest heap has room for this many calls. */
+const minLimit = 10_000;
+
+let sizeLimit: number | undefined;
 let sizeInProcess = 0;
 
 /** Returns the number of requests in all backlogs. */
@@ -49,19 +56,43 @@ export function backlogOfProcess(): number {
   return sizeInProcess;
 }
 
+/**
+ * A process that ran out of memory would lose the locks that it holds. A call takes about 3.4 KB, so the backlogs get
+ * less than half of the heap. That excludes the young generation, of up to 192 MB, in which no waiting call stays.
+ */
+function readSizeLimit(): number {
+  const heapBytes = process.getBuiltinModule("node:v8").getHeapStatistics().heap_size_limit;
+  return (heapBytes - 192 * 2 ** 20) / 8_000;
+}
+
 /** The requests that wait to be sent to one backend, in FIFO order within each priority. */
 export class Backlog {
   readonly #lists: Readonly<Record<Priority, LinkedList<Turn>>> = {
     release: new LinkedList(),
+    started: new LinkedList(),
     holder: new LinkedList(),
     due: new LinkedList(),
     new: new LinkedList(),
   };
   #size = 0;
+  #newSentCount = 0;
   #wasDueLast = false;
+  /** The attempts of holders that have been sent since the last new one. */
+  #holderStreak = 0;
 
   get size(): number {
     return this.#size;
+  }
+
+  /** The backlog of a dead backend may use up the limit, but that does not concern a backend that keeps up. */
+  get isFull(): boolean {
+    if (this.#size === 0 || sizeInProcess < minLimit) return false;
+    sizeLimit ??= readSizeLimit();
+    return sizeInProcess >= sizeLimit;
+  }
+
+  get newSentCount(): number {
+    return this.#newSentCount;
   }
 
   get newCount(): number {
@@ -70,8 +101,9 @@ export class Backlog {
 
   /** Due attempts get every second turn. With more, the polls for many held keys would starve the free keys. */
   get next(): Turn | undefined {
-    const { release, holder, due, new: fresh } = this.#lists;
-    const other = holder.first ?? fresh.first;
+    const { release, started, holder, due, new: fresh } = this.#lists;
+    const [preferred, fallback] = this.#holderStreak < maxHolderStreak ? [holder, fresh] : [fresh, holder];
+    const other = started.first ?? preferred.first ?? fallback.first;
     return release.first ?? (this.#wasDueLast ? (other ?? due.first) : (due.first ?? other));
   }
 
@@ -101,5 +133,9 @@ export class Backlog {
     this.remove(turn);
     turn.isSent = true;
     if (turn.priority !== "release") this.#wasDueLast = turn.priority === "due";
+    if (turn.priority === "holder") this.#holderStreak += 1;
+    if (turn.priority !== "new") return;
+    this.#holderStreak = 0;
+    this.#newSentCount += 1;
   }
 }

@@ -1,21 +1,16 @@
 import type { LockRequest } from "../api/lock-request.js";
 import { type Linked, LinkedList } from "../collections/linked-list.js";
+import { monotonicNow } from "../time/clock.js";
 
-/** The window is only smaller than this if calls would otherwise run out of time. */
-const usualSize = 64;
+/** The size for a backend that declares none. It fits a burst of a thousand calls on top of a busy, long link. */
+const defaultSize = 2_048;
+/** This few requests do not queue behind each other, so their latency is the distance to the backend. */
 const minSize = 4;
-const maxSize = 1_024;
-/**
- * Up to this latency, a backend that slows down under load is treated like a longer link. Without a bound, competing
- * processes would mistake each other's queues for distance, and keep enlarging their windows.
- */
-const maxAssumedLinkMs = 200;
-/** The target latency, as a multiple of the link's. A longer queue only costs memory and delays renewals. */
-const headroom = 1.5;
-/** A busy event loop can delay a reply by this much, so a shorter delay is no sign of a queue. */
-const jitterMs = 50;
-/** The weight of one reply in a moving average. */
-const gain = 1 / 4;
+/** A link can become this long at any moment. A steady latency below this is no sign of a queue. */
+const maxDistanceMs = 750;
+
+/** An overload is over once it has shown no sign for this long. */
+export const recoveryMs = 1_000;
 
 /** Returns how many replies in a row a call needs. The bound keeps one large set from slowing down all other calls. */
 export function stepsOf({ set, idStep }: LockRequest): number {
@@ -23,55 +18,78 @@ export function stepsOf({ set, idStep }: LockRequest): number {
   return set === undefined ? 1 : Math.min(set.keys?.length ?? 2, 8);
 }
 
+/** Returns how long one request of this call may take. */
+function timeLimitOf(request: LockRequest): number {
+  const waitMs = request.waitTimeout === 0 ? Number.POSITIVE_INFINITY : request.waitTimeout / stepsOf(request);
+  return Math.min(waitMs, request.backendTimeout, request.ttl);
+}
+
+export type RequestKind = "attempt" | "release";
+
 /** One request in flight. */
 export class Slot implements Linked<Slot> {
   previous: Slot | undefined;
   next: Slot | undefined;
-  readonly window: RequestWindow;
   readonly request: LockRequest;
+  readonly kind: RequestKind;
   readonly sentAt: number;
   readonly sequence: number;
   /** The number of requests in flight when this one was sent, including itself. */
   readonly load: number;
-  /** The latency of the last reply before this request was sent. */
+  /** The latency of the last reply before this request was sent, and the window's `rises` at that time. */
   readonly earlierLatencyMs: number;
+  readonly earlierRises: number;
 
-  constructor(window: RequestWindow, request: LockRequest, sentAt: number, sequence: number) {
-    this.window = window;
+  constructor(window: RequestWindow, request: LockRequest, kind: RequestKind, sentAt: number, sequence: number) {
     this.request = request;
+    this.kind = kind;
     this.sentAt = sentAt;
     this.sequence = sequence;
     this.load = window.inFlight + 1;
     this.earlierLatencyMs = window.lastLatencyMs;
+    this.earlierRises = window.rises;
   }
 }
 
 /**
- * An adaptive limit on the requests in flight. By Little's law, a request that took `latency` with `load` requests in
- * flight shows that `load * target / latency` of them would take `target`. Each reply moves the limit towards that
- * number, so it grows on a long link and shrinks on a slow server.
+ * Limits the requests in flight. The window keeps its full size, however far away the backend is, until requests run
+ * out of time behind each other. It then shrinks to what the backend answers in time, and grows with timely replies.
  */
 export class RequestWindow {
   readonly #slots = new LinkedList<Slot>();
-  #size = usualSize;
+  readonly #fullSize: number;
+  #size: number;
+  #lastFullAt = Number.NEGATIVE_INFINITY;
   #sentCount = 0;
-  /** The latency without a queue: that of the fastest reply since the backend was last idle. */
-  #baseLatencyMs: number | undefined;
-  /** The latency of the fastest reply since the load was last within the usual size. */
-  #usualLatencyMs = 0;
+  #releaseCount = 0;
+  #newestAnswered = 0;
+  /** The latency without a queue. A window that keeps shrinking ends up measuring it again. */
+  #distanceMs = 0;
   #lastLatencyMs = 0;
   #expectedLatencyMs = 0;
+  #rises = 0;
+
+  constructor(declaredSize: number | undefined) {
+    this.#fullSize = declaredSize !== undefined && declaredSize >= 1 ? declaredSize : defaultSize;
+    this.#size = this.#fullSize;
+  }
 
   get inFlight(): number {
     return this.#slots.size;
   }
 
-  get hasRoom(): boolean {
-    return this.#slots.size < Math.round(this.#size);
+  /** True if requests have lately waited behind each other. */
+  get isCongested(): boolean {
+    return this.#size < this.#fullSize || (this.#rises > 0 && this.inFlight > minSize);
   }
 
   get lastLatencyMs(): number {
     return this.#lastLatencyMs;
+  }
+
+  /** The number of round trips in a row in which the latency has risen steeply. */
+  get rises(): number {
+    return this.#rises;
   }
 
   /** A low estimate of how long the next request will take. */
@@ -79,72 +97,88 @@ export class RequestWindow {
     return this.#expectedLatencyMs;
   }
 
-  /** True if requests spend most of their time behind each other. */
-  get isCongested(): boolean {
-    return this.#lastLatencyMs > 2 * (this.#baseLatencyMs ?? Number.POSITIVE_INFINITY) + jitterMs;
+  /** A release never waits for attempts, because they may be waiting for the connection that it frees. */
+  hasRoomFor(kind: RequestKind): boolean {
+    return kind === "release" ? this.#releaseCount < this.#fullSize : this.#slots.size < this.#size;
   }
 
-  take(request: LockRequest, now: number): Slot {
+  take(request: LockRequest, kind: RequestKind, now: number): Slot {
+    if (kind === "release") this.#releaseCount += 1;
+    else if (now - this.#lastFullAt > recoveryMs) this.#size = this.#fullSize;
     this.#sentCount += 1;
-    const slot = new Slot(this, request, now, this.#sentCount);
+    const slot = new Slot(this, request, kind, now, this.#sentCount);
     this.#slots.push(slot);
     return slot;
   }
 
   /** Frees a slot without learning from it. */
   free(slot: Slot): void {
+    if (!this.#slots.has(slot)) return;
+    if (slot.kind === "release") this.#releaseCount -= 1;
+    if (this.#slots.size >= this.#size) this.#lastFullAt = monotonicNow();
     this.#slots.remove(slot);
   }
 
-  /** Call this when the backend is idle. A slow period is then over, and the link may change before the next request. */
-  restore(): void {
-    this.#size = Math.max(this.#size, usualSize);
-    this.#baseLatencyMs = undefined;
-    this.#expectedLatencyMs = 0;
-  }
-
   recordReply(slot: Slot, now: number): void {
-    if (!this.#slots.has(slot)) return;
+    if (!this.#isEvidence(slot)) return;
     const latencyMs = now - slot.sentAt;
     this.#lastLatencyMs = latencyMs;
-    this.#baseLatencyMs = Math.min(this.#baseLatencyMs ?? latencyMs, latencyMs);
-    this.#usualLatencyMs = Math.min(latencyMs, slot.load <= usualSize ? maxAssumedLinkMs : this.#usualLatencyMs);
     // One stall delays all requests in flight and says nothing about the next, so only a repeated delay counts.
-    this.#expectedLatencyMs += gain * (Math.min(latencyMs, slot.earlierLatencyMs) - this.#expectedLatencyMs);
-    const idealSize = this.#idealSize(slot.request, slot.load, latencyMs);
-    // A fast reply under a light load does not show that the window is too large, nor a slow one that it is too small.
-    const bound = idealSize < slot.load ? Math.min : Math.max;
-    this.#approach(bound(idealSize, this.#size));
-    this.#freeOvertaken(slot);
+    this.#expectedLatencyMs = Math.min(latencyMs, slot.earlierLatencyMs);
+    this.#distanceMs = slot.load <= minSize ? this.#expectedLatencyMs : Math.min(this.#distanceMs, latencyMs);
+    // A request may spend a quarter of the time that the distance leaves it behind other requests.
+    const allowedMs = Math.max(1, timeLimitOf(slot.request) - this.#distanceMs) / 4;
+    const queueShare = (latencyMs - this.#distanceMs) / allowedMs;
+    const hasRisen = latencyMs - slot.earlierLatencyMs > Math.max(slot.earlierLatencyMs / 2, allowedMs / 16);
+    this.#rises = hasRisen ? slot.earlierRises + 1 : 0;
+    if (queueShare > 1 && this.#isQueueToBlame(slot, allowedMs)) {
+      // By Little's law, the latency is proportional to the load.
+      this.#shrink(slot, (slot.load * (this.#distanceMs + allowedMs)) / latencyMs);
+    } else if (this.#size * queueShare < slot.load) {
+      // The attempt will be followed by a release, so this doubles the window with each round trip.
+      this.#size = Math.min(this.#size + 2, this.#fullSize);
+    }
+    this.#newestAnswered = Math.max(this.#newestAnswered, slot.sequence);
+    this.#freeOvertaken();
   }
 
-  /** A request that timed out can only shrink the window. Under a light load, the window was not the reason. */
   recordFailure(slot: Slot, now: number): void {
-    if (!this.#slots.has(slot) || this.inFlight < this.#size / 2) return;
-    const idealSize = this.#idealSize(slot.request, this.inFlight, now - slot.sentAt);
-    if (idealSize < Math.min(this.inFlight, this.#size)) this.#approach(idealSize);
+    const limitMs = timeLimitOf(slot.request);
+    // A call that has less time than the distance takes would fail with any window.
+    const hasRunOutOfTime = now - slot.sentAt > limitMs / 2 && limitMs > this.#distanceMs;
+    const isOvertaken = slot.sequence < this.#newestAnswered;
+    if (this.#isEvidence(slot) && hasRunOutOfTime && !isOvertaken) this.#shrink(slot, minSize);
   }
 
-  #idealSize(request: LockRequest, load: number, latencyMs: number): number {
-    const perMs = load / Math.max(latencyMs, 1);
-    const baseMs = this.#baseLatencyMs ?? 0;
-    const waitMs = request.waitTimeout === 0 ? Number.POSITIVE_INFINITY : request.waitTimeout / stepsOf(request);
-    const timeoutMs = Math.min(waitMs, request.backendTimeout, request.ttl);
-    const fillsLink = Math.max(usualSize, perMs * headroom * Math.max(baseMs, this.#usualLatencyMs));
-    const meetsTimeout = perMs * Math.max(headroom * baseMs + jitterMs, timeoutMs / 4);
-    return Math.min(fillsLink, meetsTimeout);
+  /** Releases add to the load, but they may take a faster way than attempts. */
+  #isEvidence(slot: Slot): boolean {
+    return slot.kind === "attempt" && this.#slots.has(slot);
   }
 
-  #approach(size: number): void {
-    this.#size += gain * (Math.min(maxSize, Math.max(minSize, size)) - this.#size);
+  /**
+   * Waiting for the first timeout would be too late, because all requests sent until then would time out too. A stall
+   * or a longer link raises the latency at most twice, once for each direction, whereas a queue keeps raising it.
+   */
+  #isQueueToBlame({ earlierLatencyMs }: Slot, allowedMs: number): boolean {
+    const isLimiting = this.#size < this.#fullSize || !this.hasRoomFor("attempt");
+    const isQueueGrowing = this.#rises > 2;
+    const isLateAgain = this.#lastLatencyMs > maxDistanceMs && earlierLatencyMs > this.#distanceMs + allowedMs / 2;
+    return isLimiting || isQueueGrowing || isLateAgain;
+  }
+
+  #shrink(slot: Slot, fittingSize: number): void {
+    // The window is not to blame for a request that had few others ahead of it, or that just as many have overtaken.
+    if (slot.load <= minSize || slot.sequence + slot.load < this.#newestAnswered) return;
+    this.#size = Math.min(this.#size, Math.max(minSize, Math.floor(fittingSize)));
+    this.#lastFullAt = monotonicNow();
   }
 
   /**
    * A request that a whole window has overtaken is stuck for a reason of its own, such as a dead shard or connection.
    * Such requests would otherwise fill the window and block the keys that work.
    */
-  #freeOvertaken({ sequence }: Slot): void {
-    const oldestCounted = sequence - this.#size;
+  #freeOvertaken(): void {
+    const oldestCounted = this.#newestAnswered - this.#size;
     for (let slot = this.#slots.first; slot && slot.sequence < oldestCounted; slot = this.#slots.first) this.free(slot);
   }
 }

@@ -39,6 +39,12 @@ export function smallestCapacity(
   return capacity === unlimited ? undefined : capacity;
 }
 
+/** Implements `maxInFlightFor` for a provider that sends each attempt to all of these. */
+export function smallestMaxInFlight(all: readonly LockProvider[], key: string): number | undefined {
+  const declared = all.flatMap((provider) => provider.maxInFlightFor?.(key) ?? []);
+  return declared.length === 0 ? undefined : Math.min(...declared);
+}
+
 /** Maps a wrapper, such as `route` or `prefix`, to the providers that it delegates to. */
 const delegates = new WeakMap<LockProvider, readonly LockProvider[]>();
 

@@ -29,6 +29,7 @@ export function prefix(provider: LockProvider, start: string): LockProvider {
     guarantees: provider.guarantees,
     capacityFor: (key) => provider.capacityFor?.(addPrefix(key)),
     backendFor: (key) => provider.backendFor?.(addPrefix(key)) ?? provider,
+    maxInFlightFor: (key) => provider.maxInFlightFor?.(addPrefix(key)),
     reportsWaiters: (key, limit) => reportsWaiters(provider, addPrefix(key), limit),
     claim: (request) => provider.claim({ ...request, key: addPrefix(request.key) }),
     ...(inspect && {

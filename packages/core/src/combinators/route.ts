@@ -76,6 +76,7 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
       const target = lookUp(key);
       return target?.backendFor?.(key) ?? target ?? provider;
     },
+    maxInFlightFor: (key) => lookUp(key)?.maxInFlightFor?.(key),
     reportsWaiters: (key, limit) => reportsWaiters(find(key), key, limit),
     claim: (request) => find(request.key).claim(request),
     ...(supports("inspect") && { inspect: async (key, options) => methodFor("inspect", key)(key, options) }),

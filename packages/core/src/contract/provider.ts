@@ -34,6 +34,11 @@ export interface LockProvider {
    */
   readonly backendFor?: ((key: string) => object) | undefined;
   /**
+   * Returns how many attempts and releases core may have in flight on the key's backend. Default: 2,048, which suits a backend that
+   * pipelines or batches its requests. One that serves only a few at a time should return a few times that number.
+   */
+  readonly maxInFlightFor?: ((key: string) => number | undefined) | undefined;
+  /**
    * Creates a claim. This must be synchronous and have no side effects; only the claim's methods contact the backend.
    * Throws `LockConfigError` for an unsupported mode, limit or ttl.
    */

@@ -42,7 +42,7 @@ export class HoldRegistry implements HoldContext {
     const backend = this.provider.backendFor?.(key) ?? this.provider;
     let admission = this.#admissions.get(backend);
     if (admission === undefined) {
-      admission = new Admission();
+      admission = new Admission(this.provider.maxInFlightFor?.(key));
       this.#admissions.set(backend, admission);
     }
     return admission;

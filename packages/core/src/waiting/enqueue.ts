@@ -25,8 +25,8 @@ export function priorityOf(
   held: readonly LockHandle[],
 ): Priority {
   if (plan !== undefined) return "due";
-  if (idStep === "acquire") return "holder";
-  const hasTicket = claim !== undefined;
   const hasGate = set?.kind === "permits" && waitTimeout > 0;
-  return held.length > 0 || hasTicket || hasGate || isInAnySection() ? "holder" : "new";
+  if (idStep === "acquire" || held.length > 0 || hasGate) return "started";
+  const hasTicket = claim !== undefined;
+  return hasTicket || isInAnySection() ? "holder" : "new";
 }

@@ -44,7 +44,7 @@ export class KeyQueues {
     // Adopting a call can fail it, which ends the new queue.
     this.#queueOf(key);
     const queue = this.#queueOf(key);
-    queue.join(waiter, priorityOf(waiter.request, held) === "holder");
+    queue.join(waiter, priorityOf(waiter.request, held) !== "new");
     this.#queueContext.runInAsyncScope(() => queue.openClaims());
   }
 
@@ -61,11 +61,12 @@ export class KeyQueues {
     };
     const slot = admission.tryAdmit(waiter.request);
     if (slot !== undefined) return send(slot);
-    attempt.turn = enqueue(admission, waiter, held, send);
+    const turn = enqueue(admission, waiter, held, send);
+    attempt.turn = turn;
     // A later call for this key must find this one, or it could overtake it.
     this.#queues.set(key, attempt);
     waiter.setCallbacks(
-      () => admission.drop(waiter),
+      () => admission.drop(turn),
       () => this.#queues.delete(key),
     );
   }

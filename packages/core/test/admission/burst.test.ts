@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { createLocks, type Locks } from "@dlock/core";
-import { once, withLocks, withPermits } from "@dlock/core/recipes";
+import { memoryProvider } from "@dlock/core/memory";
+import { leader, once, withLocks, withPermits } from "@dlock/core/recipes";
 import { expect, test, vi } from "vitest";
 import { sleep, useVirtualTime } from "../support.js";
 import { errorsOf, keysOf, LimitedServer } from "./limited-server.js";
@@ -8,6 +9,7 @@ import { errorsOf, keysOf, LimitedServer } from "./limited-server.js";
 useVirtualTime();
 
 const task = (): void => {};
+const narrowMemory = () => Object.assign(memoryProvider(), { maxInFlightFor: () => 64 });
 const burst = (locks: Locks, count: number) => errorsOf(keysOf(count).map((key) => locks.withLock(key, task)));
 
 test.each<[string, (locks: Locks, key: string, task: () => void) => Promise<unknown>]>([
@@ -32,6 +34,7 @@ test.each<[string, (locks: Locks, key: string, task: () => void) => Promise<unkn
 
 test("a long link is filled, even if it was short before", async () => {
   const server = new LimitedServer(100_000);
+  server.maxInFlight = undefined;
   await using locks = await createLocks(server.provider);
   await burst(locks, 10);
   server.roundTripMs = 400;
@@ -105,6 +108,20 @@ test("calls from a critical section go first, and take the earlier waiters for t
   await Promise.all(others);
 });
 
+test("a batch that runs under a lock leaves a share for new calls, tries and a leader's campaign", async () => {
+  await using locks = await createLocks(new LimitedServer(400).provider, { waitTimeout: 2_000 });
+  const end = performance.now() + 4_000;
+  const work = async (key: string): Promise<void> => {
+    while (performance.now() < end) await locks.withLock(key, task);
+  };
+  const batch = locks.withLock("batch", () => Promise.all(keysOf(250, "item").map(work)));
+  await sleep(500);
+  const terms = leader(locks, "leader").terms()[Symbol.asyncIterator]();
+  expect(await errorsOf([locks.withLock("new", task), locks.tryWithLock("try", task), terms.next()])).toEqual([]);
+  expect(performance.now()).toBeLessThan(end - 2_000);
+  await Promise.all([terms.return?.(), batch]);
+});
+
 test("a job, the rest of a set and a waiter whose key becomes free do not wait for a burst", async () => {
   const server = new LimitedServer(200);
   await using other = await createLocks(server.direct);
@@ -164,7 +181,7 @@ test("the events of a queued call run in its caller's async context", async () =
 });
 
 test("an attempt does not overtake the queued release of its key", async () => {
-  await using locks = await createLocks("memory:");
+  await using locks = await createLocks(narrowMemory());
   const held = await Promise.all(keysOf(65).map((key) => locks.acquire(key)));
   for (const lock of held) void lock.release();
   expect(await locks.tryAcquire("key:64")).toBeDefined();
@@ -173,7 +190,7 @@ test("an attempt does not overtake the queued release of its key", async () => {
 test("a queued release is sent in its caller's async context", async () => {
   const caller = new AsyncLocalStorage<string>();
   const seen: unknown[] = [];
-  await using locks = await createLocks("memory:", { on: { released: () => seen.push(caller.getStore()) } });
+  await using locks = await createLocks(narrowMemory(), { on: { released: () => seen.push(caller.getStore()) } });
   const held = await Promise.all(keysOf(70).map((key) => locks.acquire(key)));
   await Promise.all(held.map((lock) => caller.run(lock.key, () => lock.release())));
   expect(seen).toEqual(keysOf(70));

@@ -12,6 +12,7 @@ const ttl = 600_000;
 function withTransfers(server: LimitedServer): LockProvider {
   return {
     guarantees: server.direct.guarantees,
+    maxInFlightFor: server.provider.maxInFlightFor,
     claim(request): Claim {
       const claim = server.direct.claim(request);
       return {

@@ -14,6 +14,8 @@ export class LimitedServer {
   readonly releases: string[] = [];
   requestsPerSecond: number;
   roundTripMs: number;
+  /** What the provider declares. */
+  maxInFlight: number | undefined = 64;
   peakInFlight = 0;
   /** While this is set, requests get no reply, or this error. */
   outage: "silent" | Error | undefined;
@@ -35,7 +37,7 @@ export class LimitedServer {
       },
       renew: (inner) => this.serve(inner),
     };
-    this.provider = faulty({ ...limited, ...faults }, this.direct);
+    this.provider = { ...faulty({ ...limited, ...faults }, this.direct), maxInFlightFor: () => this.maxInFlight };
   }
 
   freeze(ms: number): void {

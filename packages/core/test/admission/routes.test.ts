@@ -1,5 +1,6 @@
-import { createLocks } from "@dlock/core";
-import { migrate, observe, prefix, route } from "@dlock/core/combinators";
+import { createLocks, type LockProvider } from "@dlock/core";
+import { migrate, observe, prefix, quorum, route } from "@dlock/core/combinators";
+import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
 import { useVirtualTime } from "../support.js";
 import { errorsOf, keysOf, LimitedServer } from "./limited-server.js";
@@ -17,6 +18,15 @@ test("a dead route does not block a healthy one, also behind wrappers", async ()
   const blocked = errorsOf(keysOf(100, "dead").map((key) => locks.acquire(key)));
   expect(await errorsOf(keysOf(100).map((key) => locks.withLock(key, () => {})))).toEqual([]);
   expect(await blocked).toHaveLength(100);
+});
+
+test.each<[string, (narrow: LockProvider) => LockProvider]>([
+  ["prefix", (narrow) => prefix(narrow, "shop:")],
+  ["route", (narrow) => route({ routes: { "key:*": narrow }, default: memoryProvider() })],
+  ["migrate", (narrow) => migrate({ from: memoryProvider(), to: narrow, names: { from: "a", to: "b" } })],
+  ["quorum", (narrow) => quorum([memoryProvider(), narrow, memoryProvider()])],
+])("%s passes on the limit that a backend declares", (_, wrap) => {
+  expect(wrap(new LimitedServer(1_000).provider).maxInFlightFor?.("key:1")).toBe(64);
 });
 
 test("a wrapper that changes the keys of a route does not have to know of backendFor", async () => {

@@ -15,9 +15,11 @@ test.each([
   { capacity: 100, roundTripMs: 2, waitTimeout: 300, instances: 1, keys: 1 },
   { capacity: 100, roundTripMs: 300, waitTimeout: 2_000, instances: 1, keys: 1 },
   { capacity: 100, roundTripMs: 2, waitTimeout: 2_000, instances: 10, keys: 1 },
+  { capacity: 40, roundTripMs: 2, waitTimeout: 2_000, instances: 1, keys: 1, declaresLimit: false },
 ])("a surge of three times the capacity keeps its throughput and ends: %j", async (options) => {
-  const { capacity, roundTripMs, waitTimeout, instances, keys } = options;
+  const { capacity, roundTripMs, waitTimeout, instances, keys, declaresLimit = true } = options;
   const server = new LimitedServer(2 * keys * capacity, roundTripMs);
+  if (!declaresLimit) server.maxInFlight = undefined;
   const contended = vi.fn();
   const fleet = await Promise.all(
     keysOf(instances).map(() => createLocks(server.provider, { waitTimeout, on: { contended } })),
@@ -41,6 +43,17 @@ test.each([60, 200])("at a capacity of %i, calls succeed again within three seco
   setTimeout(() => server.freeze(5_000), 1_000);
   const { successes } = await callAtRates(repeat(capacity / 2, 13), (index) => locks.withLock(`${index}`, () => {}));
   expect(Math.min(...successes.slice(9))).toBeGreaterThanOrEqual(capacity / 2);
+});
+
+test("a window that a freeze has shrunk fills the longer link to another region", async () => {
+  const server = new LimitedServer(10_000, 50);
+  server.maxInFlight = undefined;
+  await using locks = await createLocks(server.provider, { waitTimeout: 1_000 });
+  setTimeout(() => server.freeze(2_000), 1_000);
+  setTimeout(() => (server.roundTripMs = 350), 2_000);
+  const { successes } = await callAtRates(repeat(100, 9), (index) => locks.withLock(`${index}`, () => {}));
+  expect(Math.min(...successes.slice(6))).toBeGreaterThanOrEqual(100);
+  expect(await errorsOf(keysOf(1_000).map((key) => locks.withLock(key, () => {})))).toEqual([]);
 });
 
 test.each([1, 2])(
@@ -72,6 +85,7 @@ test("a key that is really taken still gives LOCK_TIMEOUT during an overload", a
 
 test("a link that gets longer under a steady load is filled", async () => {
   const server = new LimitedServer(100_000, 100);
+  server.maxInFlight = undefined;
   await using locks = await createLocks(server.provider);
   setTimeout(() => (server.roundTripMs = 180), 500);
   // With 64 attempts in flight, 320 would succeed per second.

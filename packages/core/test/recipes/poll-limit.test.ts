@@ -7,11 +7,12 @@ import { FaultyTransfers, sleep } from "./faulty-transfers.js";
 useVirtualTime();
 
 const keys = Array.from({ length: 200 }, (_, index) => `k${index}`);
+const maxInFlightFor = (): number => 64;
 
 test("many wanted signals send few requests at a time, and each gets its turn", async () => {
   const { direct } = new FaultyTransfers();
   const inspect = vi.fn((key: string) => sleep(100).then(() => direct.inspect!(key)));
-  await using locks = await createLocks({ ...direct, inspect });
+  await using locks = await createLocks({ ...direct, inspect, maxInFlightFor });
   await using remote = await createLocks(direct);
   const signals = await Promise.all(keys.map(async (key) => wantedSignal(await locks.acquire(key))));
   void Promise.allSettled(keys.map((key) => remote.acquire(key)));
@@ -23,7 +24,7 @@ test("many wanted signals send few requests at a time, and each gets its turn", 
 
 test("many calls that wait under an id send few polls at a time", async () => {
   const backend = new FaultyTransfers();
-  await using locks = await createLocks(backend.provider);
+  await using locks = await createLocks({ ...backend.provider, maxInFlightFor });
   await locks.acquire("k");
   const calls = Promise.allSettled(keys.map((id) => acquireById(locks, "k", id, { ttl: 1_000, waitTimeout: 900 })));
   await sleep(10);

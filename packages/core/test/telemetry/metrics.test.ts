@@ -81,7 +81,8 @@ test("the gate of a semaphore is reported under the pattern of that semaphore", 
 
 test("the backlog counts the requests that wait to be sent", async () => {
   const { read } = await measured();
-  await using locks = await createLocks(faulty({ tryAcquire: (inner) => sleep(1_000).then(inner) }));
+  const slow = faulty({ tryAcquire: (inner) => sleep(1_000).then(inner) });
+  await using locks = await createLocks({ ...slow, maxInFlightFor: () => 64 });
   // Other tests in this process may have left calls behind.
   const before = (await read("dlock.backlog"))[""] as number;
   const calls = Array.from({ length: 100 }, (_, index) => locks.withLock(`stock:${index}`, () => {}));

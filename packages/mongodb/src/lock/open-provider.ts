@@ -42,6 +42,8 @@ export function openProvider(source: DatabaseSource, { collection, emit }: Setti
 
   return notices.attachTo<MongoDBProvider>({
     guarantees,
+    // Each attempt needs a connection, and the driver's pool has 100 by default.
+    maxInFlightFor: () => 256,
     claim(request) {
       checkRequest(guarantees, request);
       return new MongoDBClaim(context, request);

@@ -64,6 +64,11 @@ class SessionProvider implements LockProvider {
     };
   }
 
+  /** Requests are pipelined, but the server writes each one to its log. */
+  maxInFlightFor(): number {
+    return 1_024;
+  }
+
   claim(request: ClaimRequest): ZooKeeperClaim {
     checkRequest(this.guarantees, request);
     return new ZooKeeperClaim(this.#deployment, request);

@@ -12,6 +12,7 @@ import {
   registerDelegates,
   registerQuorumSide,
   smallestCapacity,
+  smallestMaxInFlight,
 } from "../combined-guarantees.js";
 import { forcedReleaseMethods } from "../forced-release.js";
 import { listMembers } from "../list-members.js";
@@ -115,6 +116,7 @@ export function migrate({ from, to, names }: Migration): LockProvider {
     guarantees: effectiveGuarantees,
     capacityFor: (key) => smallestCapacity(sides, key),
     backendFor: backendPairs(sides),
+    maxInFlightFor: (key) => smallestMaxInFlight(sides, key),
     reportsWaiters: (key, limit) => sides.every((side) => reportsWaiters(side, key, limit)),
     claim(request) {
       checkRequest(effectiveGuarantees, request);

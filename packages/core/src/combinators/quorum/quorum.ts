@@ -15,6 +15,7 @@ import {
   combinedGuarantees,
   registerDelegates,
   smallestCapacity,
+  smallestMaxInFlight,
 } from "../combined-guarantees.js";
 import { forcedReleaseMethods } from "../forced-release.js";
 import { listMembers } from "../list-members.js";
@@ -159,6 +160,8 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
     ...(providers.some((provider) => provider.capacityFor) && {
       capacityFor: (key) => smallestCapacity(providers, key, needed),
     }),
+    // This is half of the default, because each attempt costs a request to every member.
+    maxInFlightFor: (key) => smallestMaxInFlight(providers, key) ?? 1_024,
     claim(request) {
       checkRequest(guarantees, request);
       // A job's finished mark lets a later tick evict the job's lease by its token. But members have their own tokens,

@@ -33,6 +33,7 @@ const guarantees: Omit<Guarantees, "modes" | "waiting"> = {
 };
 /** The default limit on connections for held and awaited locks together. */
 const defaultConnections = 20;
+import { maxUnbatchedInFlight } from "../strategy/max-in-flight.js";
 
 /** Creates the provider for the `for-update` strategy. */
 export function openForUpdate(parts: StrategyParts): SqlProvider {
@@ -57,6 +58,7 @@ export function openAdvisory(parts: StrategyParts): SqlProvider {
 export class ConnectionProvider implements SqlProvider {
   readonly guarantees: Guarantees;
   readonly capacityFor: LockProvider["capacityFor"];
+  readonly maxInFlightFor: LockProvider["maxInFlightFor"];
   readonly #connector: Connector;
   readonly #context: ConnectionContext;
   readonly #emit: StrategyParts["emit"];
@@ -71,6 +73,8 @@ export class ConnectionProvider implements SqlProvider {
     const size = connections ?? defaultConnections;
     const capacity = primitive.sharesSessions ? undefined : { most: size };
     this.capacityFor = () => capacity;
+    const isBatched = primitive.sharesSessions && tokens.family.advisoryLocks.batch !== undefined;
+    this.maxInFlightFor = () => (isBatched ? undefined : maxUnbatchedInFlight(size));
     this.#connector = connector;
     this.guarantees = { ...guarantees, waiting: waiting === "poll" ? "poll" : "push", modes: primitive.modes };
     const pool = new SessionPool(connector, size, strategy);

@@ -23,6 +23,7 @@ import type { QueueRows } from "../queue/queue-rows.js";
 import type { ReleaseListener } from "./release-listener.js";
 import type { LeaseContext } from "./turn-wait.js";
 import { VersionClaim } from "./version-claim.js";
+import { maxUnbatchedInFlight } from "../strategy/max-in-flight.js";
 import { markRaisedTokens } from "../strategy/raised-tokens.js";
 
 /** While notifications arrive, polling is only a fallback and can be slow. */
@@ -31,6 +32,8 @@ const listeningInterval: PollInterval = { minMs: 2_000, maxMs: 2_000 };
 /** The settings that differ between SQLite and servers. */
 interface LeaseSettings extends Pick<Guarantees, "exclusion" | "failover"> {
   readonly pollInterval: PollInterval;
+  /** Default: 1. */
+  readonly connections?: number;
   /** These two are set only on a server, and only if the `notify` or `queue` option is on. */
   readonly listener?: ReleaseListener | undefined;
   readonly queueRows?: QueueRows | undefined;
@@ -39,13 +42,16 @@ interface LeaseSettings extends Pick<Guarantees, "exclusion" | "failover"> {
 /** The provider for the `version` strategy. */
 export class LeaseProvider implements VersionProvider {
   readonly guarantees: Guarantees;
+  readonly maxInFlightFor: VersionProvider["maxInFlightFor"];
   readonly #context: LeaseContext;
   readonly #listener: ReleaseListener | undefined;
   readonly #pollInterval: PollInterval;
   readonly #queueRows: QueueRows | undefined;
 
   constructor(leases: LeaseTable, holders: HolderTable, settings: LeaseSettings) {
-    const { exclusion, failover, pollInterval, listener, queueRows } = settings;
+    const { exclusion, failover, pollInterval, listener, queueRows, connections = 1 } = settings;
+    const isBatched = leases.table.statements.takeAll !== undefined;
+    this.maxInFlightFor = () => (isBatched ? undefined : maxUnbatchedInFlight(connections));
     this.guarantees = {
       exclusion,
       failover,

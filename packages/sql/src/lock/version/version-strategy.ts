@@ -42,5 +42,5 @@ export function openVersion({
   const queueRows = queue ? new QueueRows(leases.table, family.queue(table), holders.rows.sweep) : undefined;
   if (notify && !family.supportsNotify) throw new LockConfigError("notify", true, "false: only PostgreSQL has NOTIFY");
   const listener = notify ? new ReleaseListener(connector, table) : undefined;
-  return new LeaseProvider(leases, holders, { ...settings, listener, queueRows });
+  return new LeaseProvider(leases, holders, { ...settings, listener, queueRows, connections });
 }

@@ -1,0 +1,64 @@
+import { createLocks } from "@dlock/core";
+import { expect, test } from "vitest";
+import { sleep, useVirtualTime } from "../support.js";
+import { callAtRates, errorsOf, keysOf, LimitedServer } from "./limited-server.js";
+
+useVirtualTime();
+
+/** The round trip in each period of about half a second. */
+const links = {
+  near: [1, 1, 1, 1, 1, 1],
+  distant: [250, 250, 250, 250, 250, 250],
+  "very distant": [600, 600, 600, 600, 600, 600],
+  "suddenly longer": [50, 350, 350, 350, 350, 350],
+  "suddenly much longer": [1, 600, 600, 600, 600, 600],
+  "suddenly shorter": [600, 600, 600, 1, 1, 1],
+  "gradually longer": [1, 120, 240, 360, 480, 600],
+  erratic: [300, 1, 600, 20, 600, 100],
+};
+
+/** `spareMs` is what `waitTimeout` leaves beyond the longest round trip, and a ttl is given in such round trips. */
+const loads = [
+  { rate: 10, burst: 1_000, spareMs: 100, ttlInTrips: 100, slowKeys: 0 },
+  { rate: 300, burst: 0, spareMs: 100, ttlInTrips: 100, slowKeys: 3 },
+  { rate: 100, burst: 300, spareMs: 650, ttlInTrips: 3, slowKeys: 3 },
+];
+
+const slowKeyMs = 1_500;
+const cases = Object.entries(links).flatMap(([link, trips]) => loads.map((load) => ({ link, trips, ...load })));
+
+// Each call has time for its round trip on a server that is nearly idle, so none would fail without admission control.
+test.each(cases)(
+  "no call fails on a link that is $link, at $rate per second and a burst of $burst",
+  async (options) => {
+    const { trips, rate, burst, spareMs, ttlInTrips, slowKeys } = options;
+    // A request crosses the link twice, so one that is under way during a change sees half of it.
+    const server: LimitedServer = new LimitedServer(200_000, trips[0]! / 2, {
+      async tryAcquire(inner, _, { key }) {
+        if (key.startsWith("slow")) await sleep(slowKeyMs);
+        return server.serve(() => server.serve(inner));
+      },
+      release: (inner) => server.serve(() => server.serve(inner)),
+    });
+    server.maxInFlight = undefined;
+    const longestMs = Math.max(...trips);
+    await using locks = await createLocks(server.provider, {
+      waitTimeout: longestMs + spareMs,
+      ttl: Math.max(longestMs, 100) * ttlInTrips,
+      on: { warning() {} },
+    });
+    for (const [index, ms] of trips.entries()) setTimeout(() => (server.roundTripMs = ms / 2), 520 * index);
+    const callAll = async (afterMs: number, keys: readonly string[], callOptions = {}) => {
+      await sleep(afterMs);
+      return errorsOf(keys.map((key) => locks.withLock(key, callOptions, () => {})));
+    };
+
+    const [steady, ...others] = await Promise.all([
+      callAtRates([rate, rate, rate], (index) => locks.withLock(`${index}`, () => {})),
+      callAll(200, keysOf(slowKeys, "slow"), { waitTimeout: longestMs + slowKeyMs + spareMs, ttl: 30_000 }),
+      callAll(2_200, keysOf(burst)),
+    ]);
+    const errors = [...steady.errors, ...others.flat()];
+    expect(errors.length, errors[0]?.message).toBe(0);
+  },
+);
