@@ -13,6 +13,7 @@ const sql = ["postgres", "mariadb"].flatMap((server) =>
   ["version", "for-update", "advisory"].map((strategy) => `${server}-${strategy}`),
 );
 const backends = ["redis", "redis-quorum", ...sql, "zookeeper", "mongodb"];
+const surgeColumns = ["surge", "after the surge", "after a freeze", "peer surge", "peer after the surge"];
 const maxStepMs = 300_000;
 
 const { values } = parseArgs({
@@ -26,7 +27,7 @@ const { values } = parseArgs({
 if (values.write && values.large) throw new Error("--write stores only the default run. Leave out --large.");
 if (values.step === undefined) {
   const names = values.only?.split(",") ?? (values.large ? ["redis", "postgres-version"] : backends);
-  const last = values.large ? columnsOf("acquireAll") : ["surge", "after the surge", "after a freeze"];
+  const last = values.large ? columnsOf("acquireAll") : surgeColumns;
   const columns = ["backend", "capacity", ...columnsOf("burst"), ...columnsOf("peer"), ...last, "held lock"];
   printRow(columns);
   printRow(columns.map(() => "---"));
@@ -85,6 +86,9 @@ async function measureBackend(name: string): Promise<{ cells: readonly string[];
     } else {
       const surge = await run("surge", capacity);
       cells.push(share(surge), recovery(surge), recovery(await run("freeze", capacity)));
+      // This comes last, because a peer that has collapsed may leave the server busy.
+      const peerSurge = await runInChild(server, { kind: "surge", url: server.url, size: capacity, peerOf: name });
+      cells.push(share(peerSurge), recovery(peerSurge));
     }
     return { cells: [...cells, hasLostLock ? "LOST" : "kept"], version };
   } catch (error) {

@@ -22,13 +22,15 @@ export interface StepResult {
   readonly hasLostLock: boolean;
 }
 
-type Cycle = () => Promise<unknown>;
+/** Acquires and releases a new key, and resolves with the time at which it had the lock. */
+type Cycle = () => Promise<number>;
 type Figures = Partial<Pick<StepResult, "rate" | "failures" | "recoveryMs">>;
 
 export const freezeMs = 5_000;
 export const observedRecoveryMs = 4_000;
 const surgeMs = 10_000;
 const sliceMs = 2_000;
+const waitTimeout = 2_000;
 
 let keyCount = 0;
 
@@ -42,10 +44,10 @@ export async function runStep({ kind, url, size, peerOf }: Step, onReady: () => 
   const locks = peerOf === undefined ? await createLocks(url, { on: { warning() {} } }) : undefined;
   const bystander = await locks?.acquire(newKey());
   const options: { waitTimeout?: number } = {};
-  const cycle = locks ? () => locks.withLock(newKey(), options, () => {}) : await openPeer(peerOf, url);
+  const cycle = locks ? () => locks.withLock(newKey(), options, () => performance.now()) : await openPeer(peerOf, url);
   await capacity(cycle, 2_000);
   // The warm-up has no timeout, because opening a whole pool can take longer on a busy machine.
-  if (kind === "surge" || kind === "freeze") options.waitTimeout = 2_000;
+  if (kind === "surge" || kind === "freeze") options.waitTimeout = waitTimeout;
   onReady();
   const measure: Record<Step["kind"], () => Promise<Figures>> = {
     capacity: () => capacity(cycle, 3_000),
@@ -69,7 +71,12 @@ async function openPeer(comparison: string | undefined, url: string): Promise<Cy
   const peer = subjects.find(({ name }) => name === "redis-semaphore") ?? subjects[0];
   if (peer === undefined || !("load" in peer)) throw new Error(`${comparison} has no peer.`);
   const locker = await (await peer.load())(url);
-  return async () => (await locker.acquire(newKey()))();
+  return async () => {
+    const release = await locker.acquire(newKey());
+    const acquiredAt = performance.now();
+    await release();
+    return acquiredAt;
+  };
 }
 
 function rateSince(since: number, count: number): number {
@@ -99,10 +106,13 @@ async function openLoop(cycle: Cycle, firstRate: number, firstMs: number, laterR
   const elapsedMs = (): number => performance.now() - since;
   const slices = Array<number>(Math.floor(firstMs / sliceMs)).fill(0);
   const totals = { sent: 0, succeeded: 0, failures: 0, recoveryMs: 0 };
-  const record = (calledMs: number, isSuccess: boolean): void => {
+  const record = (calledMs: number, acquiredMs: number | undefined): void => {
+    const isSuccess = acquiredMs !== undefined;
     const slice = Math.floor(elapsedMs() / sliceMs);
     totals[isSuccess ? "succeeded" : "failures"] += 1;
-    if (isSuccess && slices[slice] !== undefined) slices[slice] += 1;
+    // A peer has no timeout for a request, but its callers are no more patient than dlock's.
+    const isInTime = isSuccess && acquiredMs - calledMs <= waitTimeout;
+    if (isInTime && slices[slice] !== undefined) slices[slice] += 1;
     const isNormal = isSuccess && elapsedMs() - calledMs < 1_000;
     if (!isNormal) totals.recoveryMs = Math.max(totals.recoveryMs, calledMs - firstMs);
   };
@@ -111,12 +121,15 @@ async function openLoop(cycle: Cycle, firstRate: number, firstMs: number, laterR
     const due = (firstRate * Math.min(ms, firstMs) + laterRate * Math.max(0, ms - firstMs)) / 1_000;
     for (; totals.sent < due; totals.sent++) {
       cycle().then(
-        () => record(ms, true),
-        () => record(ms, false),
+        (acquiredAt) => record(ms, acquiredAt - since),
+        () => record(ms, undefined),
       );
     }
     await sleep(5);
   }
-  while (totals.succeeded + totals.failures < totals.sent) await sleep(20);
+  // A peer can take minutes to work off its calls, and one that is still pending by now was not normal anyway.
+  const isPending = (): boolean => totals.succeeded + totals.failures < totals.sent;
+  while (isPending() && elapsedMs() < firstMs + observedRecoveryMs + waitTimeout) await sleep(20);
+  if (isPending()) totals.recoveryMs = observedRecoveryMs;
   return { ...totals, rate: (Math.min(...slices.slice(1)) * 1_000) / sliceMs };
 }

@@ -5,17 +5,15 @@ import { type ComparisonResult, summariesOf } from "./results.js";
 import { titleOf } from "./titles.js";
 import type { Table } from "./workload-table.js";
 
-/** Returns dlock's figures from the rows of overload.csv. */
+/** Returns the published figures from the rows of overload.csv. */
 export function overloadTable(overload: Table): Table {
-  const rows = overload.map(([name = "", capacity, burst = "", failures = "", , , , , ...afterBurst]) => [
-    titleOf(name),
-    columns.rate.format(Number(capacity)),
-    burst,
-    failures,
-    ...afterBurst,
-  ]);
-  const recoveries = ["Recovery after the surge", "Recovery after a freeze"];
-  return [["Backend", "Capacity", "Burst", "Failed calls", "Surge", ...recoveries, "Held lock"], ...rows];
+  const rows = overload.map(([name = "", capacity, burst = "", failures = "", , , , , ...afterBurst]) => {
+    const [surge = "", afterSurge = "", afterFreeze = "", peerSurge = "", peerAfter = "", heldLock = ""] = afterBurst;
+    const rate = columns.rate.format(Number(capacity));
+    return [titleOf(name), rate, burst, failures, surge, peerSurge, afterSurge, peerAfter, afterFreeze, heldLock];
+  });
+  const surges = ["Surge", "Peer's surge", "Recovery after the surge", "Peer's recovery"];
+  return [["Backend", "Capacity", "Burst", "Failed calls", ...surges, "Recovery after a freeze", "Held lock"], ...rows];
 }
 
 /** Returns the results of one subject under a workload. */

@@ -106,6 +106,7 @@ ${markdown(overloadTable(readRows("overload")), 1)}
 - _Capacity_ is the throughput with 64 callers. _Burst_ and _Surge_ are shares of it.
 - The burst makes 10,000 calls at once, without a \`waitTimeout\`. _Failed calls_ counts those that rejected.
 - The surge offers three times the capacity for ten seconds, with \`waitTimeout: 2_000\`, so the excess calls reject. The table shows its worst two seconds after the first two.
+- The peer gets the same surge, and its figure is a share of dlock's capacity too. It is redis-semaphore on Redis, and the bare driver elsewhere. Only calls that get their lock within two seconds count.
 - The freeze pauses the server for five seconds, at half the capacity. That is also the load after the surge and the freeze. A backend has recovered once all new calls succeed within a second.
 - _Held lock_ shows whether a lock that the process held throughout survived all of this.`;
 }
