@@ -15,6 +15,8 @@ export interface TryPlan {
   readonly retryUntil: number;
   /** Rechecks of a refusal stop at this time, because a free lock then no longer proves that the job has not run. */
   readonly recheckUntil: number;
+  /** If set, no attempt may take effect after this time. */
+  readonly grantUntil?: number;
   /**
    * If set, the call makes its attempts under the job's gate, and waits for that gate until this time. No other such
    * call can then take a lock that `onRefusal` has just freed.

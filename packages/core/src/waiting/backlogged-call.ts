@@ -17,7 +17,8 @@ export class BackloggedCall implements Sender {
     const { request, since } = waiter;
     const { plan, backendTimeout } = request;
     // A job that asks too late could find the lock free although another instance has already run this tick.
-    this.deadline = plan ? Math.max(plan.retryUntil, plan.recheckUntil, since + backendTimeout) : waiter.deadline;
+    const deadline = plan ? Math.max(plan.retryUntil, plan.recheckUntil, since + backendTimeout) : waiter.deadline;
+    this.deadline = Math.min(deadline, plan?.grantUntil ?? deadline);
     this.#admission = admission;
     this.#waiter = waiter;
     this.#start = start;

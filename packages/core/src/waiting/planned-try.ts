@@ -139,14 +139,14 @@ export class PlannedTry {
   }
 
   async #attemptUntilReply(): Promise<Grant | undefined> {
-    const { retryUntil } = this.#plan;
+    const { retryUntil, grantUntil = Number.POSITIVE_INFINITY } = this.#plan;
     const { request } = this.#waiter;
     const since = monotonicNow();
     const giveUpAt = Math.max(retryUntil, since + request.backendTimeout) + lastAttemptMs;
     const hasTimeToRetry = since + firstAttemptMs < retryUntil;
     for (let failures = 0; ; failures++) {
       const limit = failures === 0 && hasTimeToRetry ? since + firstAttemptMs : giveUpAt;
-      const deadline = Math.min(monotonicNow() + request.backendTimeout, limit);
+      const deadline = Math.min(monotonicNow() + request.backendTimeout, limit, grantUntil);
       try {
         return await this.#track(this.#attempt(deadline));
       } catch (error) {

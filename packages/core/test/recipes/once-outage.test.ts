@@ -47,6 +47,27 @@ test.for<[string, Fault, number]>([
   expect(store.size).toBe(0);
 });
 
+test.for<OnceOptions>([{ every: 4_000 }, { every: 4_000, atLeast: 100 }])(
+  "with %j, a request may be slow, but is not granted at the end of its tick",
+  async (options) => {
+    const lateBy = (delayMs: number): Faults => ({
+      async tryAcquire(send, deadline) {
+        await sleep(delayMs);
+        return performance.now() < deadline ? send() : never();
+      },
+    });
+    await using slow = await createLocks(faulty(lateBy(3_500)), { on: { warning() {} } });
+    await using stalled = await createLocks(faulty(lateBy(3_700)), { on: { warning() {} } });
+    expect(await once(slow, "job", options, () => "ran")).toEqual({ result: "ran" });
+    await expect(once(stalled, "job", options, () => "ran")).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+  },
+);
+
+test("a call at the very end of its tick still has time for a reply", async () => {
+  await using locks = await createLocks(faulty({ tryAcquire: (send) => sleep(200).then(send) }));
+  expect(await once(locks, "job", { next: new Date(Date.now() + 50) }, () => "ran")).toEqual({ result: "ran" });
+});
+
 test("refused connections do not hide that an earlier request may have taken the lock", async () => {
   let requests = 0;
   const locks = await createLocks(faulty({ tryAcquire: () => Promise.reject(requests++ === 0 ? broken : refused) }));

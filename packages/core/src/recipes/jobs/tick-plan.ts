@@ -31,6 +31,8 @@ const sameTickMs = 300_000;
 const markLatencyMs = 5_000;
 /** A call that is late in its tick has little time left, so a faster reply than this does not suggest an outage. */
 const minSlowReplyMs = 1_000;
+/** Even a call that is late in its tick, or has to connect first, needs time for its request. */
+const minGrantMs = 500;
 /** The default ttl of `runNow`, whose run can last across a tick of any schedule. */
 export const runNowTtlMs = 30_000;
 /** Up to this long, a lock without a mark is more likely a run in progress than one that needs an operator. */
@@ -43,6 +45,7 @@ const plausibleRunMs = 600_000;
 export class TickPlan implements TryPlan {
   readonly retryUntil: number;
   readonly recheckUntil: number;
+  readonly grantUntil: number;
   readonly #settings: OnceSettings;
   readonly #calledAt: number;
   #hasEndedRun = false;
@@ -53,6 +56,9 @@ export class TickPlan implements TryPlan {
     // Another process's run may have started before this call, so stop rechecking well before this call's `atLeast`
     // ends. By then that run's lock may have expired.
     this.recheckUntil = calledAt + 0.75 * settings.atLeast;
+    // A later grant would find that the lock of this tick's run has expired. It would repeat the tick and block the next.
+    const tickMs = settings.periodMs === undefined ? Number.POSITIVE_INFINITY : settings.minTickGapMs;
+    this.grantUntil = calledAt + Math.max(tickMs, settings.atLeast, minGrantMs);
     this.#settings = settings;
     this.#calledAt = calledAt;
   }
