@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 const notForDoctor = {
   program: [
     "CONNECTIONS_TAKEN",
+    "FAILED_IN_SHUTDOWN",
     "JOB_BLOCKED",
     "LOCK_CLOSED",
     "LOCK_LOST",

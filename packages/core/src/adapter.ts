@@ -1,11 +1,12 @@
 export { warnProcess } from "./api/process-warning.js";
-export { resolveKey } from "./client/resolve-key.js";
+export { prefixOf, resolveKey } from "./client/resolve-key.js";
+export { warnOfTaskFailures } from "./client/task-failures.js";
 export type { KeyTarget } from "./combinators/key-target.js";
 export { Notices } from "./combinators/notices.js";
 export { type Address, formatAddress, parseAddresses, tcpKeepAliveDelay } from "./connection/address.js";
 export { type Connectable, ConnectBackoff } from "./connection/connect-backoff.js";
 export { DriverModules } from "./connection/driver-modules.js";
-export { ownFile, type Require, requireFrom } from "./connection/module-loading.js";
+export { type Require, requireFrom } from "./connection/module-loading.js";
 export {
   type Password,
   passwordFields,
@@ -46,6 +47,7 @@ export { pollDelay } from "./time/poll-delay.js";
 export { Batch } from "./kit/batch.js";
 export { ClaimSteps } from "./kit/claim-steps.js";
 export { listLocks } from "./kit/list-locks.js";
+export { ownFile } from "./kit/own-file.js";
 export { ServerClock } from "./kit/server-clock.js";
 export { tokenTime } from "./kit/server-clock.js";
 export { WakeUp } from "./kit/wake-up.js";

@@ -8,7 +8,15 @@ export { type BackendSource, type OpenProviders, openProviders } from "./backend
 export { type Candidate, recommend, type Recommendation } from "./backends/recommend.js";
 export { createLocks } from "./client/create-locks.js";
 export type { BackendOptions } from "./config/backend-options.js";
-export type { BackendConfig, BackendEntry, BackendRef, Config, MigrateEntry, QuorumEntry } from "./config/config.js";
+export type {
+  BackendConfig,
+  BackendEntry,
+  BackendRef,
+  Config,
+  ConfigDefaults,
+  MigrateEntry,
+  QuorumEntry,
+} from "./config/config.js";
 export { defineConfig, type StrictBackendConfig, type StrictConfig } from "./config/define-config.js";
 export type { LockMode } from "./contract/claim-request.js";
 export type { FencingToken } from "./contract/fencing-token.js";

@@ -1,7 +1,7 @@
-import { type AcquireOptions, LockClosedError } from "@dlock/core";
-import { delay, monotonicNow } from "@dlock/core/adapter";
+import { type AcquireOptions, isLockError, LockClosedError } from "@dlock/core";
+import { delay, messageOf, monotonicNow, warnOfTaskFailures } from "@dlock/core/adapter";
 import { once, type OnceOptions, runNow } from "@dlock/core/recipes";
-import type { OnModuleDestroy, OnModuleInit } from "@nestjs/common";
+import { HttpException, type OnModuleDestroy, type OnModuleInit } from "@nestjs/common";
 import type { ModulesContainer } from "@nestjs/core";
 import { runWithLock } from "./current-lock.js";
 import { checkJobs } from "./jobs.js";
@@ -85,6 +85,16 @@ export class MethodRunner implements OnModuleInit, OnModuleDestroy {
     const drained = new AbortController();
     void Promise.allSettled(calls).then(() => drained.abort());
     await delay(this.#remainingGraceMs(), { background: false, signal: drained.signal });
+  }
+
+  /** The application's hooks do not wait for locked work, so one of them may close a client that such work needs. */
+  warnOfFailuresFromNow(): void {
+    warnOfTaskFailures(this.#locks, (error, key) => {
+      const isRefusal = error instanceof HttpException && error.getStatus() < 500;
+      if (isRefusal || isLockError(error)) return undefined;
+      const message = `The work under the lock "${key}" failed during the shutdown, and may be half done: ${messageOf(error)}. If a shutdown hook closed a client that it needs, close that client in the option afterClose of DlockModule instead.`;
+      return { code: "FAILED_IN_SHUTDOWN", message, key, error };
+    });
   }
 
   /** With a `timeout`, the locks close when the grace period ends, even if Nest still waits for requests or workers. */

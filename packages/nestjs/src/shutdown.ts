@@ -32,6 +32,7 @@ export class Shutdown {
   begin(module: object): void {
     if (this.#firstModule !== undefined) return;
     this.#firstModule = module;
+    this.#runner.warnOfFailuresFromNow();
     // `finish` closes the locks again, and reports the same error.
     this.#runner.closeLocksAfterGrace(this.#finished.signal).catch(() => {});
     // Nest may disconnect an ORM before it stops a queue's workers. Hooks run in sequence, so waiting would not help.

@@ -31,7 +31,7 @@ await update(
   "docs/configuration-reference.md",
   between("reference", [
     ...section("Environment", rowsOf(definitions.environment)),
-    ...section("Configuration file", rowsOf(definitions.config)),
+    ...section("Configuration file", [...rowsOf(definitions.config), ...rowsOf(definitions.defaults, "defaults.")]),
     ...section("Entry of a backend", [
       ...rowsOf({ properties: { url, adapter, quorum, memberTimeout } }),
       ...rowsOf(migrate, "migrate."),

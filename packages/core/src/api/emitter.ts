@@ -15,6 +15,13 @@ import { severityOf } from "./severity.js";
 import { withJson } from "./with-json.js";
 
 /**
+ * The key of a listener that sees every warning without receiving it, so that the warning is still printed. As a
+ * symbol, it also cannot replace the application's own listener in `{ warning, ...telemetry(options) }`.
+ */
+export const observeWarning: unique symbol = Symbol.for("dlock.observeWarning");
+export type ObservingListeners = LockListeners & { readonly [observeWarning]?: LockListener<"warning"> | undefined };
+
+/**
  * Dispatches the events of one `Locks`. A listener that throws only causes a process warning, so that it cannot break
  * the critical section that it observes.
  */
@@ -33,8 +40,13 @@ export class Emitter {
     warning: new Set(),
   };
 
-  constructor(listeners: LockListeners = {}) {
+  /** Returns the warning to emit for the error of a task, if any. */
+  explainTaskFailure: ((error: unknown, key: string) => ProviderNotice | undefined) | undefined;
+  readonly #observeWarning: LockListener<"warning"> | undefined;
+
+  constructor(listeners: ObservingListeners = {}) {
     checkObject("on", listeners, "an object of listeners");
+    this.#observeWarning = listeners[observeWarning];
     // Also check every known event name, because `Object.keys` misses the methods of a class instance.
     for (const name of new Set([...Object.keys(listeners), ...Object.keys(this.#listeners)]) as Set<LockEventName>) {
       const listener: unknown = listeners[name];
@@ -75,12 +87,18 @@ export class Emitter {
    */
   warn(notice: ProviderNotice): void {
     const warning = { ...notice, severity: severityOf(notice), helpUrl: notice.helpUrl ?? helpUrl(notice.code) };
+    if (this.#observeWarning !== undefined) callListener(this.#observeWarning, warning);
     if (this.hasListeners("warning")) return this.emit("warning", warning);
     // Wait one turn of the event loop: the caller may add a listener right after `createLocks` resolves.
     setImmediate(() => {
       if (this.hasListeners("warning")) this.emit("warning", warning);
       else warnProcess(withoutSecrets(warning));
     });
+  }
+
+  taskFailed(error: unknown, key: string): void {
+    const notice = this.explainTaskFailure?.(error, key);
+    if (notice !== undefined) this.warn(notice);
   }
 }
 

@@ -95,6 +95,8 @@ export interface LockEvents {
     readonly outcome: "ran" | "skipped" | "failed";
     /** The duration of the whole call, including the task, in milliseconds. */
     readonly took: number;
+    /** The milliseconds between this tick and the next. Only set if this process ran the task, and the period is known. */
+    readonly period?: number | undefined;
     /** The value that the call rejected with. Only set if `outcome` is `"failed"`. */
     readonly error?: unknown;
   };

@@ -46,7 +46,7 @@ export interface LockRequest {
 }
 
 /** The values used for options that a call omits. */
-export type Defaults = Pick<LockRequest, "ttl" | "owner" | "waitTimeout" | "backendTimeout">;
+export type Defaults = Pick<LockRequest, "ttl" | "owner" | "waitTimeout" | "backendTimeout" | "maxHold">;
 
 const tryOptionNames = [
   "ttl",
@@ -68,11 +68,13 @@ export const acquireOptionNames: readonly string[] = [...tryOptionNames, "waitTi
 /** Validates the per-call defaults among the options of `createLocks`. Throws `LockConfigError`. */
 export function checkDefaults(options: LocksOptions): Defaults {
   const { ttl = 30_000, waitTimeout = Number.POSITIVE_INFINITY, backendTimeout = defaultBackendTimeout } = options;
+  const { maxHold = Number.POSITIVE_INFINITY } = options;
   return {
     ttl: checkTtl(ttl),
     owner: checkText("owner", options.owner ?? processLabel()),
     waitTimeout: checkDuration("waitTimeout", waitTimeout, 0),
     backendTimeout: checkBackendTimeout(backendTimeout),
+    maxHold: checkDuration("maxHold", maxHold, 1),
   };
 }
 
@@ -87,7 +89,7 @@ export function checkLockRequest(
   isTryCall: boolean,
 ): LockRequest {
   checkFields("options", options, isTryCall ? tryOptionNames : acquireOptionNames);
-  const { autoRenew = true, maxHold = Number.POSITIVE_INFINITY, mode = "exclusive", limit = 1, signal } = options;
+  const { autoRenew = true, maxHold = defaults.maxHold, mode = "exclusive", limit = 1, signal } = options;
   const { ttl = defaults.ttl, waitTimeout = defaults.waitTimeout, backendTimeout = defaults.backendTimeout } = options;
   if (!Number.isSafeInteger(limit) || limit < 1) {
     throw new LockConfigError("limit", limit, "a whole number from 1", key);

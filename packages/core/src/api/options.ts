@@ -16,7 +16,8 @@ export interface TryOptions {
    */
   readonly autoRenew?: boolean | undefined;
   /**
-   * Stops renewal after this many milliseconds, so that a task that hangs eventually loses the lock. Default: no limit.
+   * Stops renewal after this many milliseconds, so that a task that hangs loses the lock at most one `ttl` later.
+   * `Infinity` lifts a limit that `createLocks` has set. Default: no limit.
    */
   readonly maxHold?: number | undefined;
   /**
@@ -92,6 +93,11 @@ export interface LocksOptions {
   readonly waitTimeout?: number | undefined;
   /** The default `backendTimeout` of every call: how long the backend may fail, in milliseconds. Default: 10,000. */
   readonly backendTimeout?: number | undefined;
+  /**
+   * The default `maxHold` of every call and job, in milliseconds. It does not limit a leader's term, a finished job or
+   * a stored ticket. Default: no limit.
+   */
+  readonly maxHold?: number | undefined;
   /** The default `owner` label of every call. Default: `host:pid`. */
   readonly owner?: string | undefined;
   /** A string that is prepended to every key. */

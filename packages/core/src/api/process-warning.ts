@@ -1,4 +1,7 @@
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import type { ProviderNotice } from "../contract/provider.js";
+import { ownFile } from "../kit/own-file.js";
 import { severityOf } from "./severity.js";
 
 /** The warnings emitted so far, each as a code and a key pattern. `order:1` and `order:2` have the same pattern. */
@@ -11,13 +14,34 @@ const maxWarnings = 100;
  * `"info"`, and reports each code and key pattern only once, except for `MEMBER_DOWN`.
  */
 export function warnProcess(notice: ProviderNotice): void {
-  const { code, message, key = "", helpUrl: detail } = notice;
+  const { code, message, key = "", helpUrl } = notice;
   const kind = `${code} ${withoutIds(key)}`;
   // A quorum throttles its warning itself, for each member and outage.
   const isThrottled = code !== "MEMBER_DOWN" && (emitted.has(kind) || emitted.size >= maxWarnings);
   if (severityOf(notice) === "info" || isThrottled) return;
   emitted.add(kind);
-  process.emitWarning(message, { type: "DlockWarning", code: `DLOCK_${code}`, detail });
+  process.emitWarning(message, {
+    type: "DlockWarning",
+    code: `DLOCK_${code}`,
+    detail: helpUrl && readableHelp(helpUrl),
+  });
+}
+
+/** No program opens a `dlock:` URL, so this names the installed file that it stands for. */
+function readableHelp(helpUrl: string): string {
+  const [, heading] = /^dlock:errors\.md#(.*)/.exec(helpUrl) ?? [];
+  return heading === undefined ? helpUrl : `See ${heading.toUpperCase()} in ${errorReferencePath()}`;
+}
+
+function errorReferencePath(): string {
+  const file = ownFile(
+    () => __filename,
+    () => import.meta.url,
+  );
+  // This file is in `dist` or `dist/cjs` of the package, unless the application has bundled it.
+  const [, root] = /^(.*[/\\]@dlock[/\\]core)[/\\]dist[/\\]/.exec(file ?? "") ?? [];
+  if (root === undefined) return "node_modules/@dlock/core/errors.md";
+  return join(root.startsWith("file:") ? fileURLToPath(root) : root, "errors.md");
 }
 
 /** Replaces the numbers and UUIDs in a key with `*`. */

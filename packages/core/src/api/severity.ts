@@ -30,6 +30,7 @@ const warningCodes: ReadonlySet<string> = new Set([
   "CONNECTIONS_TAKEN",
   "DEAD_HOLDER",
   "FAILOVER_UNWATCHED",
+  "FAILED_IN_SHUTDOWN",
   "GALERA",
   "GROUP_REPLICATION",
   "MANY_LOCKS",

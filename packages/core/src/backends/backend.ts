@@ -1,3 +1,4 @@
+import type { DefaultOptions } from "../config/config-defaults.js";
 import { withPath } from "../config/config-path.js";
 import type { BackendConfig, Config } from "../config/config.js";
 import { loadConfig } from "../config/load-config.js";
@@ -85,10 +86,15 @@ export async function withBackends<Result>(
 export async function openBackend(
   where: BackendSource | undefined,
   context: ProviderContext,
-): Promise<{ readonly provider: LockProvider; readonly close: (options?: ProviderCloseOptions) => Promise<void> }> {
-  if (isProvider(where)) return { provider: where, close: async () => {} };
+): Promise<{
+  readonly provider: LockProvider;
+  readonly defaults: DefaultOptions;
+  readonly close: (options?: ProviderCloseOptions) => Promise<void>;
+}> {
+  if (isProvider(where)) return { provider: where, defaults: {}, close: async () => {} };
   return withBackends(where, context, true, async (backends) => ({
     provider: await backends.openRouted(),
+    defaults: backends.defaults,
     close: (options) => backends.close(options),
   }));
 }

@@ -26,15 +26,17 @@ export class ConfiguredBackends {
   readonly opened: { readonly name: string; readonly provider: LockProvider }[] = [];
   /** The configuration. A single entry is wrapped in a configuration with one backend, which has the name `"where"`. */
   readonly config: Config;
+  readonly defaults: LoadedConfig["defaults"];
   readonly #isSingle: boolean;
   readonly #folder: string;
   readonly #context: ProviderContext;
   readonly #isStrict: boolean;
   readonly #namedProviders = new Map<string, Promise<LockProvider>>();
 
-  constructor({ content, folder }: LoadedConfig, context: ProviderContext, isStrict: boolean) {
+  constructor({ content, defaults, folder }: LoadedConfig, context: ProviderContext, isStrict: boolean) {
     this.#isSingle = !("backends" in content);
     this.config = this.#isSingle ? { backends: { where: content as BackendConfig } } : (content as Config);
+    this.defaults = defaults;
     this.#folder = folder;
     this.#context = context;
     this.#isStrict = isStrict;

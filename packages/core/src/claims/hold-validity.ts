@@ -4,7 +4,7 @@ import { LockLostError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import type { Instant } from "../time/instant.js";
 import { isFresh, leaseEnd, LeaseValidity } from "./lease-validity.js";
-import { type LeaseOptions, RequestedLease } from "./requested-lease.js";
+import { type LeaseOptions, maxHoldReason, RequestedLease } from "./requested-lease.js";
 
 /** The timing of the request that acquired a hold. All times are on the monotonic clock. */
 export interface HoldStart {
@@ -85,6 +85,8 @@ export abstract class HoldValidity {
       } else if (this.claim.revoked) {
         // The deadline of a composite claim, such as a quorum, may pass before the claim reports its revocation.
         this.loseByForce();
+      } else if (this.requested.isOverMaxHold) {
+        this.lose(maxHoldReason(this.requested.maxHoldMs), this.failure);
       } else {
         this.lose(`was not renewed in time${this.#ttlHint}`, this.failure);
       }

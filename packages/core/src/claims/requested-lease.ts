@@ -14,6 +14,11 @@ export interface LeaseOptions {
   readonly maxHold?: number | undefined;
 }
 
+/** Completes the message of the `LockLostError` for a hold that `maxHold` has ended. */
+export function maxHoldReason(maxHoldMs: number): string {
+  return `ended because it was held for longer than its maxHold of ${maxHoldMs} ms`;
+}
+
 /**
  * Enforces the caller's `ttl`, `autoRenew` and `maxHold`. Core ends the hold at `end` even if the backend would keep it
  * longer. All times are on the monotonic clock.
@@ -24,7 +29,7 @@ export class RequestedLease {
   ttl: number;
   /** When `ttl` was requested. */
   ttlSince: number;
-  readonly #maxHoldMs: number;
+  readonly maxHoldMs: number;
   readonly #acquiredAt: number;
   readonly #set: SetProgress | undefined;
   #renewedAt: number;
@@ -35,7 +40,7 @@ export class RequestedLease {
     this.autoRenew = autoRenew;
     this.ttl = ttl;
     this.ttlSince = sentAt;
-    this.#maxHoldMs = maxHold;
+    this.maxHoldMs = maxHold;
     this.#acquiredAt = sentAt;
     this.#set = set;
     this.#renewedAt = sentAt;
@@ -44,8 +49,8 @@ export class RequestedLease {
 
   /** Automatic renewal stops at this time. For a lock of a set, `maxHold` counts from when the set is complete. */
   get renewUntil(): number {
-    if (this.#set === undefined) return this.#acquiredAt + this.#maxHoldMs;
-    return (this.#set.completedAt ?? Number.POSITIVE_INFINITY) + this.#maxHoldMs;
+    if (this.#set === undefined) return this.#acquiredAt + this.maxHoldMs;
+    return (this.#set.completedAt ?? Number.POSITIVE_INFINITY) + this.maxHoldMs;
   }
 
   /** When core ends the hold. */
@@ -57,7 +62,12 @@ export class RequestedLease {
     // In `acquireAll`, `maxHold` also limits how long one key stays blocked by the wait for another. A permit has no
     // such limit, but needs a finite end so that its expiry timer checks again.
     const since = this.#set.kind === "keys" ? this.#acquiredAt : monotonicNow();
-    return since + this.#maxHoldMs + this.#renewedTtlMs;
+    return since + this.maxHoldMs + this.#renewedTtlMs;
+  }
+
+  /** True if `maxHold` has ended the renewals. */
+  get isOverMaxHold(): boolean {
+    return this.autoRenew && monotonicNow() >= Math.min(this.renewUntil, this.end);
   }
 
   /** Records the ttl of an `extend` request that was sent at `sentAt`. */

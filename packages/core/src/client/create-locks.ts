@@ -23,7 +23,8 @@ import { ScopedLocks } from "./scoped-locks.js";
  *
  * Without `where`, dlock uses `DLOCK_URL`, then `DLOCK_CONFIG`, and then the nearest
  * `dlock.config.{json,jsonc,js,mjs,ts}` in or above the working directory. It uses a file above the nearest
- * `package.json` only if no other user could have written it.
+ * `package.json` only if no other user could have written it. The `defaults` of a configuration apply to the options
+ * that you omit.
  *
  * Rejects with `LockConfigError` if the configuration is invalid. With `connect: true`, it rejects with
  * `LockBackendError` if the backend is unreachable. Otherwise it connects on first use.
@@ -39,12 +40,21 @@ import { ScopedLocks } from "./scoped-locks.js";
  */
 export async function createLocks(where?: BackendSource, options: LocksOptions = {}): Promise<Locks> {
   checkFields("options", options, locksOptionNames);
-  const defaults = checkDefaults(options);
-  const prefix = options.prefix === undefined || options.prefix === "" ? "" : checkKey(options.prefix, "prefix");
+  // A wrong argument is reported before anything is loaded.
+  checkDefaults(options);
+  if (options.prefix !== undefined && options.prefix !== "") checkKey(options.prefix, "prefix");
   const connect = checkOneOf("connect", options.connect ?? false, [true, false]);
   const emitter = new Emitter(options.on);
   const context: ProviderContext = { emit: (notice) => emitter.warn(notice) };
-  const { provider, close } = await openBackend(where, context);
+  const { provider, defaults: configured, close } = await openBackend(where, context);
+  const defaults = checkDefaults({
+    owner: options.owner,
+    ttl: options.ttl ?? configured.ttl,
+    waitTimeout: options.waitTimeout ?? configured.waitTimeout,
+    backendTimeout: options.backendTimeout ?? configured.backendTimeout,
+    maxHold: options.maxHold ?? configured.maxHold,
+  });
+  const prefix = options.prefix ?? configured.prefix ?? "";
   const unsubscribe = noticeSourceOf(provider)?.((notice) => emitter.warn(notice));
   try {
     checkRequirements(provider.guarantees, options.require ?? {});

@@ -13,3 +13,8 @@ export function resolveKey(locks: Locks, key: string): KeyTarget | undefined {
   if (located === undefined || scope === undefined) return undefined;
   return followKey({ provider: scope.coordinator.provider, key: prefixedKey(scope.prefix, located.key) });
 }
+
+/** Returns the prefix that `locks` prepends to every key, which may come from its configuration. */
+export function prefixOf(locks: Locks): string {
+  return ScopedLocks.scopeOf(locks)?.prefix ?? "";
+}

@@ -132,7 +132,7 @@ export class ScopedLocks implements Locks {
 
   async acquireAll(keys: readonly string[], options: AcquireOptions = {}): Promise<LockSet> {
     checkFields("options", options, acquireOptionNames);
-    const { waitTimeout = this.#defaults.waitTimeout } = options;
+    const { waitTimeout = this.#defaults.waitTimeout, maxHold = this.#defaults.maxHold } = options;
     if (Array.isArray(keys) && keys.length === 0) {
       // With no keys, nothing else would detect invalid options, a closed `Locks` or an aborted signal.
       const { signal } = checkLockRequest("", options, this.#defaults, false);
@@ -146,13 +146,13 @@ export class ScopedLocks implements Locks {
         if (typeof key === "string") this.#coordinator.checkReentry(this.#request(key, options));
       }
     }
-    const withTimeout = { ...options, waitTimeout };
+    const withLimits = { ...options, waitTimeout, maxHold };
     const checkKeys = (sortedKeys: readonly string[]): readonly string[] => {
       const fullKeys = sortedKeys.map((key) => this.#fullKey(key));
       checkCapacity(this.#coordinator.provider, fullKeys);
       return fullKeys;
     };
-    return acquireAll(keys, (key, rest, held) => this.#acquire(key, rest, held), withTimeout, checkKeys);
+    return acquireAll(keys, (key, rest, held) => this.#acquire(key, rest, held), withLimits, checkKeys);
   }
 
   prefixed(prefix: string): Locks {
@@ -274,6 +274,9 @@ export async function runAndRelease<Result>(lock: LockHandle, task: Task<Result>
     const cause = lock.hold.keepAlive.checkLoss();
     if (cause) throw new LockLostError(lock.key, "was lost before its task returned", { cause, result });
     return result;
+  } catch (error) {
+    lock.hold.context.emitter.taskFailed(error, lock.key);
+    throw error;
   } finally {
     await runOutside(() => awaitConfirmation(lock.release()));
   }

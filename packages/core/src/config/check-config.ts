@@ -41,7 +41,7 @@ export const entryKinds = ["url", "quorum", "migrate"] as const;
  */
 export function checkConfig(config: unknown): Config {
   if (!isObject(config)) throw new LockConfigError("configuration", config, "an object with backends");
-  checkFields("configuration", config, ["$schema", "backends", "default", "routes"]);
+  checkFields("configuration", config, ["$schema", "backends", "default", "routes", "defaults"]);
   const { backends, routes = {} } = config;
   if (!isObject(backends) || Object.keys(backends).length === 0) {
     throw new LockConfigError("backends", backends, 'backends by name, such as { "main": "redis://localhost" }');

@@ -45,6 +45,23 @@ export type BackendConfig = BackendEntry | QuorumEntry | MigrateEntry;
 export type BackendRef = string | BackendConfig;
 
 /**
+ * Defaults for the options of `createLocks`, whose own arguments take precedence. A duration is a number of
+ * milliseconds, or a string with a unit: `"500ms"`, `"30s"`, `"5m"`, `"2h"` or `"1d"`.
+ */
+export interface ConfigDefaults {
+  /** A string that is prepended to every key. The command line uses it too. */
+  readonly prefix?: string | undefined;
+  /** How long a crashed holder blocks others. */
+  readonly ttl?: number | string | undefined;
+  /** How long a call waits for its lock, or `"Infinity"`. */
+  readonly waitTimeout?: number | string | undefined;
+  /** How long the backend may fail before a call rejects. */
+  readonly backendTimeout?: number | string | undefined;
+  /** How long a task may run before its lock is no longer renewed, or `"Infinity"`. */
+  readonly maxHold?: number | string | undefined;
+}
+
+/**
  * The contents of a configuration file.
  *
  * In string values, `${NAME}` is replaced by an environment variable, `${NAME:-default}` adds a default value, and
@@ -60,4 +77,6 @@ export interface Config {
   readonly default?: string | undefined;
   /** Maps key patterns to backend names. `*` matches zero or more characters, and the most specific pattern wins. */
   readonly routes?: { readonly [pattern: string]: string } | undefined;
+  /** Defaults for the options of `createLocks`. A configuration that is a single entry can have them too. */
+  readonly defaults?: ConfigDefaults | undefined;
 }

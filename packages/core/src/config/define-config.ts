@@ -1,6 +1,6 @@
 import type { Requirements } from "../contract/requirements.js";
 import type { BackendOptions } from "./backend-options.js";
-import type { BackendConfig, Config } from "./config.js";
+import type { BackendConfig, Config, ConfigDefaults } from "./config.js";
 
 /** Like `BackendConfig`, but unknown options and invalid values do not compile. */
 export type StrictBackendConfig = {
@@ -57,6 +57,8 @@ export interface StrictConfig extends Omit<Config, "backends"> {
  * });
  * ```
  */
-export function defineConfig(config: StrictConfig | StrictBackendConfig): Config | BackendConfig {
+export function defineConfig(
+  config: StrictConfig | (StrictBackendConfig & { readonly defaults?: ConfigDefaults | undefined }),
+): Config | BackendConfig {
   return config as Config | BackendConfig;
 }

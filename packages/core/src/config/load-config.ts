@@ -4,6 +4,7 @@ import type { ProviderContext } from "../contract/provider.js";
 import { checkPlain } from "../contract/check.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { checkConfig, checkEntry, entryKinds, isObject, suggestUrl, urlScheme } from "./check-config.js";
+import { type DefaultOptions, parseDefaults } from "./config-defaults.js";
 import { withPath } from "./config-path.js";
 import type { BackendConfig, Config } from "./config.js";
 import { interpolate, readEnv } from "./interpolate.js";
@@ -19,6 +20,7 @@ const acceptedIfUnset =
 /** A validated configuration or entry, and where it came from. */
 export interface LoadedConfig {
   readonly content: BackendConfig | Config;
+  readonly defaults: DefaultOptions;
   /** The directory from which third-party adapters are resolved. */
   readonly folder: string;
   /** Precedes field names in error messages: the file name and a colon, or an empty string. */
@@ -33,7 +35,7 @@ export async function loadConfig(where: unknown, context: ProviderContext): Prom
   const chosen = where ?? sourceFromEnv("DLOCK_URL") ?? sourceFromEnv("DLOCK_CONFIG") ?? search(context);
   const inline = { folder: ".", errorPrefix: "" };
   if (typeof chosen === "string") {
-    if (urlScheme.test(chosen)) return { content: checkEntry("", { url: chosen }, []), ...inline };
+    if (urlScheme.test(chosen)) return { ...parseEntry({ url: chosen }), ...inline };
     if (configFile.test(chosen)) return loadFile(absolutePath(chosen), context);
     if (/\.(?:ya?ml|toml|ini)$/i.test(chosen)) throw new LockConfigError("where", chosen, useJsonInstead);
     const suggestedUrl = suggestUrl(chosen);
@@ -42,13 +44,13 @@ export async function loadConfig(where: unknown, context: ProviderContext): Prom
   }
   refuseClient(chosen);
   if (isObject(chosen)) {
-    if (typeof chosen["href"] === "string") return { content: checkEntry("", { url: chosen["href"] }, []), ...inline };
+    if (typeof chosen["href"] === "string") return { ...parseEntry({ url: chosen["href"] }), ...inline };
     if (isEntry(chosen)) {
       // Check the original object, because `withStringUrl` may replace it with a plain copy.
       checkPlain("entry", chosen);
-      return { content: checkEntry("", withStringUrl(chosen), []), ...inline };
+      return { ...parseEntry(withStringUrl(chosen)), ...inline };
     }
-    if ("backends" in chosen) return { content: checkConfig(interpolate(chosen, "")), ...inline };
+    if ("backends" in chosen) return { ...parseConfig(interpolate(chosen, "")), ...inline };
   }
   throw new LockConfigError("where", chosen, accepted);
 }
@@ -85,20 +87,29 @@ function loadFile(file: string, context: ProviderContext): Promise<LoadedConfig>
   return withPath(errorPrefix, async () => {
     const content = await readConfig(file, context);
     return {
-      content: isObject(content) && isEntry(content) ? singleEntry(content) : checkConfig(content),
+      ...(isObject(content) && isEntry(content) ? parseEntry(withoutField(content, "$schema")) : parseConfig(content)),
       folder: dirname(file),
       errorPrefix,
     };
   });
 }
 
-/**
- * Validates a file that contains a single entry. `$schema` is removed first, because the adapter would reject it as an
- * unknown option.
- */
-function singleEntry(content: object): BackendConfig {
-  const fields = Object.entries(content).filter(([field]) => field !== "$schema");
-  return checkEntry("", Object.fromEntries(fields), []);
+type Parsed = Pick<LoadedConfig, "content" | "defaults">;
+
+function parseConfig(config: unknown): Parsed {
+  const content = checkConfig(config);
+  return { content, defaults: parseDefaults(content.defaults) };
+}
+
+/** Validates a configuration that is a single entry. A third-party adapter may have its own option `defaults`. */
+function parseEntry(entry: object): Parsed {
+  if (!("defaults" in entry) || "adapter" in entry) return { content: checkEntry("", entry, []), defaults: {} };
+  return { content: checkEntry("", withoutField(entry, "defaults"), []), defaults: parseDefaults(entry.defaults) };
+}
+
+/** Removes a field that the adapter would reject as an unknown option. */
+function withoutField(entry: object, name: string): object {
+  return Object.fromEntries(Object.entries(entry).filter(([field]) => field !== name));
 }
 
 /** Converts the entry's `url` to a string if it is a `URL` object. */

@@ -25,18 +25,33 @@ const clients = [
 ] as const;
 
 /**
- * If `where` is a database client instead of a provider, throws a `LockConfigError` that names the function to wrap it
- * with.
+ * If `where` is a database client instead of a provider, or an object such as `{ client }`, throws a `LockConfigError`
+ * that names the function to wrap the client with.
  */
 export function refuseClient(where: unknown): void {
-  if ((typeof where !== "object" && typeof where !== "function") || where === null) return;
-  // This is an entry. A third-party adapter's options may have the same names as a client's members.
-  if ("url" in where) return;
-  if ("addTelemetry" in where && "evalsha" in where) {
+  // An entry is exempt, because a third-party adapter's options may have the same names as a client's members.
+  if (!hasMembers(where) || "url" in where) return;
+  refuseIfClient(where, "");
+  if ("backends" in where) return;
+  for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(where))) {
+    if (hasMembers(value)) refuseIfClient(value, name);
+  }
+}
+
+/** `field` is the property of the first argument in which the candidate was found, or `""` for the argument itself. */
+function refuseIfClient(candidate: object, field: string): void {
+  if ("addTelemetry" in candidate && "evalsha" in candidate) {
     throw new LockConfigError("where", "a client of @upstash/redis", "the rediss:// URL of the Upstash database");
   }
-  const client = clients.find(({ members }) => members.every((member) => member in where));
+  const client = clients.find(({ members }) => members.every((member) => member in candidate));
   if (client === undefined) return;
-  const message = `Expected a lock provider but got ${client.value}. Wrap it in ${client.accepted}.`;
+  const message =
+    field === ""
+      ? `Expected a lock provider but got ${client.value}. Wrap it in ${client.accepted}.`
+      : `createLocks got { ${field} } with ${client.value}. Pass ${client.accepted}, or a URL.`;
   throw new LockConfigError({ field: "where", value: client.value, accepted: client.accepted, message });
+}
+
+function hasMembers(value: unknown): value is object {
+  return (typeof value === "object" || typeof value === "function") && value !== null;
 }

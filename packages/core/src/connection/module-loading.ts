@@ -49,15 +49,3 @@ export function importFrom(file: string, name: string): Promise<object> {
 export function isImportUnsupported(error: unknown): boolean {
   return (error as { code?: unknown }).code === "ERR_VM_DYNAMIC_IMPORT_CALLBACK_MISSING_FLAG";
 }
-
-/**
- * Returns the location of the calling module, as in `ownFile(() => __filename, () => import.meta.url)`. CommonJS has
- * only the first, and an ES module only the second. `typeof` cannot tell, because webpack claims `__filename` in both.
- */
-export function ownFile<Url extends string | undefined>(filename: () => string, url: () => Url): string | Url {
-  try {
-    return filename();
-  } catch {
-    return url();
-  }
-}

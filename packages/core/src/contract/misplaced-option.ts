@@ -5,6 +5,7 @@ export const locksOptionNames: readonly string[] = [
   "ttl",
   "waitTimeout",
   "backendTimeout",
+  "maxHold",
   "owner",
   "prefix",
   "require",
@@ -20,6 +21,14 @@ const adviceByOption: Readonly<Record<string, string>> = {
   namespace: `no namespace here: it is a Redis option, so put it in the URL, in createLocks({ url, namespace }) or in redisProvider({ url }, { namespace }); ${prefixAdvice}`,
 };
 
+/** dlock's names for the options of other lock libraries. */
+const adviceByForeignOption: Readonly<Record<string, string>> = {
+  timeout: "waitTimeout to limit the wait of withLock or acquire, or maxHold to limit how long the lock is held",
+  retryCount: "waitTimeout, the milliseconds for which withLock and acquire wait, or tryWithLock for a single attempt",
+  lockAtLeastFor: "atLeast, an option of once() and @Once",
+  lockAtMostFor: "maxHold for a task that hangs, and ttl for a process that crashes",
+};
+
 /** Backend options, which belong in the same object as the URL. */
 const entryOptions = ["password", "passwordFile", "tls", "strategy", "connections", "schema", "table", "adapter"];
 const urlParts = ["host", "port", "user", "username", "db", "database"];
@@ -27,6 +36,9 @@ const urlParts = ["host", "port", "user", "username", "db", "database"];
 /** Returns the `accepted` text for an error about an unknown option, with advice if the option belongs elsewhere. */
 export function acceptedInstead(field: string, fields: readonly string[]): string {
   if (Object.hasOwn(adviceByOption, field)) return adviceByOption[field] as string;
+  // A backend has no `ttl`, and its unknown options are more likely those of its driver.
+  const isForeign = fields.includes("ttl") && Object.hasOwn(adviceByForeignOption, field);
+  if (isForeign) return adviceByForeignOption[field] as string;
   if (fields === locksOptionNames && entryOptions.includes(field)) {
     return `this option next to the backend's URL: createLocks({ url, ${field} })`;
   }

@@ -31,6 +31,10 @@ export class Hold implements KeepAliveListener {
    * this field (see process-holds.ts), so it keeps its name.
    */
   isLent = true;
+  /** True if the hold is meant to last indefinitely, so that its age does not suggest that a task hangs. */
+  isLongLived = false;
+  /** Set once the work is done, and the hold only keeps others out until the monotonic time `until`. */
+  cooldown: { readonly since: number; readonly until: number } | undefined;
   readonly request: LockRequest;
   readonly tracked: TrackedClaim;
   /** Becomes `"shared"` as soon as a downgrade is sent, because it may take effect from then on. */

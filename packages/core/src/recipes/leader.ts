@@ -10,6 +10,7 @@ import { checkKey, checkText } from "../contract/text.js";
 import { isRetryable } from "../errors/classify.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { LockLostError } from "../errors/errors.js";
+import { LockHandle } from "../holds/lock-handle.js";
 import { monotonicNow } from "../time/clock.js";
 import { delay } from "../time/delay.js";
 import { onAbort } from "../time/on-abort.js";
@@ -153,14 +154,16 @@ async function* campaign(
   while (!signal?.aborted) {
     let lock: Lock;
     try {
-      // A campaign waits forever, even if `createLocks` set a default `waitTimeout`.
-      lock = await locks.acquire(name, { ttl: lease, owner, signal, waitTimeout: Number.POSITIVE_INFINITY });
+      // Neither a campaign nor a term has a time limit, whatever defaults `createLocks` has set.
+      const unlimited = { waitTimeout: Number.POSITIVE_INFINITY, maxHold: Number.POSITIVE_INFINITY };
+      lock = await locks.acquire(name, { ttl: lease, owner, signal, ...unlimited });
     } catch (error) {
       if (signal?.aborted) return;
       if (!isRetryable(error)) throw error;
       await delay(retry, { background: false, signal });
       continue;
     }
+    if (lock instanceof LockHandle) lock.hold.isLongLived = true;
     const term = new LeaderTerm(lock, settings);
     try {
       yield term;

@@ -128,6 +128,7 @@ async function collectUnderGate({ locks, key, permits, options, remainingMs }: P
   const gate = await locks.acquire(key + gateTag, {
     ...gateOptions,
     waitTimeout: remainingMs(),
+    maxHold: Number.POSITIVE_INFINITY,
     warnInTransaction: false,
   });
   const collected: Lock[] = [];

@@ -39,6 +39,7 @@ export function tryInProcess<Result>(
         if (!lock.signal.aborted) resolve({ result });
         return result;
       } catch (error) {
+        ScopedLocks.scopeOf(locks)?.coordinator.emitter.taskFailed(error, lock.key);
         return reject(error as Error);
       } finally {
         await heldUntil;

@@ -1,5 +1,6 @@
 import { backlogOfProcess } from "../admission/backlog.js";
-import type { LockListeners } from "../api/events.js";
+import { observeWarning, type ObservingListeners } from "../api/emitter.js";
+import { HeldLocks } from "./held-locks.js";
 import { type Attributes, errorType, type MeterLike } from "./open-telemetry.js";
 import type { KeyPatterns } from "./key-patterns.js";
 
@@ -8,7 +9,7 @@ const buckets = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60, 600];
 const outcomes = ["ran", "skipped", "failed"] as const;
 
 /** Returns listeners that record lock events in counters and histograms. */
-export function metricListeners(meter: MeterLike, patterns: KeyPatterns): LockListeners {
+export function metricListeners(meter: MeterLike, patterns: KeyPatterns): ObservingListeners {
   const counter = (name: string, description: string) => meter.createCounter(name, { description });
   const histogram = (name: string, description: string) =>
     meter.createHistogram(name, { description, unit: "s", advice: { explicitBucketBoundaries: buckets } });
@@ -19,6 +20,12 @@ export function metricListeners(meter: MeterLike, patterns: KeyPatterns): LockLi
   const lost = counter("dlock.lost", "Locks that were lost before they were released");
   const failures = counter("dlock.backend.failures", "Requests to the backend that failed");
   const ticks = counter("dlock.job.ticks", "Calls of once, by their outcome");
+  const warnings = counter("dlock.warnings", "Warnings, by their code and severity");
+  const held = HeldLocks.of(meter);
+  const nextDue = meter.createGauge("dlock.job.next_due", {
+    description: "Unix time one period after the last run that this process finished",
+    unit: "s",
+  });
   const lastSuccess = meter.createGauge("dlock.job.last_success", {
     description: "Unix time at which this process last ran a job to its end",
     unit: "s",
@@ -35,9 +42,11 @@ export function metricListeners(meter: MeterLike, patterns: KeyPatterns): LockLi
     for (const outcome of outcomes) ticks.add(0, { "dlock.pattern": pattern, "dlock.outcome": outcome });
   }
   return {
-    acquired({ key, waited }) {
-      const attributes = attributesOf(key);
-      waits.record(waited / 1_000, attributes);
+    acquired(hold) {
+      const pattern = patterns.of(hold.key);
+      const attributes = { "dlock.pattern": pattern };
+      held.add(pattern, hold);
+      waits.record(hold.waited / 1_000, attributes);
       lost.add(0, attributes);
     },
     contended: ({ key }) => contended.add(1, attributesOf(key)),
@@ -53,11 +62,14 @@ export function metricListeners(meter: MeterLike, patterns: KeyPatterns): LockLi
     },
     backendFailed: () => failures.add(1, { "dlock.request": "acquire" }),
     renewFailed: () => failures.add(1, { "dlock.request": "renew" }),
-    tickEnded({ key, outcome }) {
+    tickEnded({ key, outcome, period }) {
       for (const candidate of outcomes) {
         ticks.add(candidate === outcome ? 1 : 0, { ...attributesOf(key), "dlock.outcome": candidate });
       }
       if (outcome === "ran") lastSuccess.record(Date.now() / 1_000, attributesOf(key));
+      if (period !== undefined) nextDue.record((Date.now() + period) / 1_000, attributesOf(key));
     },
+    [observeWarning]: ({ code, severity = "info" }) =>
+      warnings.add(1, { "dlock.code": code, "dlock.severity": severity }),
   };
 }

@@ -17,11 +17,11 @@ export interface MeterLike {
   createHistogram(name: string, options: InstrumentOptions): { record(value: number, attributes: Attributes): void };
   /** Creates an instrument that keeps the last value. `@opentelemetry/api` added it in 1.9. */
   createGauge(name: string, options: InstrumentOptions): { record(value: number, attributes: Attributes): void };
-  /** Creates an instrument that is read on each collection. Without it, the backlog is not reported. */
+  /** Creates an instrument that is read on each collection. Without it, the backlog and the held locks are not reported. */
   createObservableGauge?(
     name: string,
     options: InstrumentOptions,
-  ): { addCallback(callback: (result: { observe(value: number): void }) => void): void };
+  ): { addCallback(callback: (result: { observe(value: number, attributes?: Attributes): void }) => void): void };
 }
 
 /** The subset of `Tracer` from `@opentelemetry/api` that dlock uses. */

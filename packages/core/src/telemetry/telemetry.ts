@@ -78,5 +78,6 @@ function combineListeners(first: LockListeners, second: LockListeners): LockList
       first[name]?.(event);
       second[name]?.(event);
     };
-  return Object.fromEntries(names.map((name) => [name, listenerOf(name)]));
+  // Spreading `first` keeps its observer of warnings.
+  return { ...first, ...Object.fromEntries(names.map((name) => [name, listenerOf(name)])) };
 }

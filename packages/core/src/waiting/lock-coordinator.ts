@@ -10,6 +10,7 @@ import type { HoldCapacity, LockProvider } from "../contract/provider.js";
 import { TransientMap } from "../collections/transient-map.js";
 import { asLockError } from "../errors/classify.js";
 import { LockClosedError } from "../errors/errors.js";
+import type { Hold } from "../holds/hold.js";
 import { HoldRegistry } from "../holds/hold-registry.js";
 import type { LockHandle } from "../holds/lock-handle.js";
 import { monotonicNow } from "../time/clock.js";
@@ -180,9 +181,19 @@ export class LockCoordinator {
     const tries = this.#pendingWaiters().map(({ outcome }) => outcome);
     if (tries.length > 0) await settledOrAborted(graceMs, tries, signal);
     this.#rejectWaiters(() => true);
+    // A cooldown that outlasts the grace ends early anyway. Waiting is worthwhile only while it is recent, and other
+    // processes may be about to repeat its work.
+    const isWorthWaitingFor = ({ cooldown, handleCount }: Hold): boolean =>
+      cooldown === undefined ||
+      handleCount > 1 ||
+      cooldown.until <= deadline ||
+      monotonicNow() - cooldown.since <= graceMs;
     await settledOrAborted(
       Math.max(0, deadline - monotonicNow()),
-      this.#holds.all().map((hold) => new Promise<void>((resolve) => hold.onEnd(resolve))),
+      this.#holds
+        .all()
+        .filter(isWorthWaitingFor)
+        .map((hold) => new Promise<void>((resolve) => hold.onEnd(resolve))),
       signal,
     );
     for (const hold of this.#holds.all()) hold.loseOnClose();

@@ -46,7 +46,9 @@ export class WaitQueue {
   constructor(key: string, holds: HoldRegistry, lookup: StatusLookup, onEmpty: () => void) {
     this.#key = key;
     this.#holds = holds;
-    this.#contention = new Contention(holds, lookup);
+    this.#contention = new Contention(holds, lookup, () =>
+      [...this.#groups.values()].flatMap(({ waiters }) => waiters),
+    );
     this.#admission = holds.admissionFor(key);
     this.#turns = new KeyAdmission(this.#admission);
     this.#outage = new OutageDetector(key, holds.claims.latency, this.#groups, this.#turns);
@@ -66,6 +68,7 @@ export class WaitQueue {
     );
     group.join(waiter, this.#holds.emitter);
     this.#arrivals.add(waiter, group);
+    this.#contention.recordWaiter(waiter);
     this.#outage.watch(group);
     return group;
   }

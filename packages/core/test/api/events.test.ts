@@ -194,8 +194,8 @@ test("a critical warning without a listener becomes a process warning, once per 
     "DLOCK_SELF_DEADLOCK three",
     "DLOCK_EVICTION redis://…@db forgets",
   ]);
-  const page = "dlock:errors.md";
-  expect(details).toEqual([`${page}#self_deadlock`, "https://example.com", `${page}#eviction`]);
+  const page = "node_modules/@dlock/core/errors.md";
+  expect(details).toEqual([`See SELF_DEADLOCK in ${page}`, "https://example.com", `See EVICTION in ${page}`]);
 });
 
 test("the end of a wait reports its duration", async () => {

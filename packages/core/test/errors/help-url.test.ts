@@ -24,7 +24,7 @@ const errors = [
 
 /** Returns the codes of warnings, and of errors that are not about a lock, in the sources of core and of the adapters. */
 function otherCodes(): string[] {
-  const folders = ["core", "redis", "sql", "zookeeper", "mongodb"].map(
+  const folders = ["core", "redis", "sql", "zookeeper", "mongodb", "nestjs"].map(
     (name) => new URL(`packages/${name}/src/`, root),
   );
   const sources = folders.flatMap((folder) =>

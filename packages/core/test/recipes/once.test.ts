@@ -326,7 +326,7 @@ test("tickEnded reports which instance ran a job, which skipped it, and why it f
   await once(locks, "job", { every: 60_000, owner: "copy 2" }, () => {});
   await once(locks, "other", { every: 60_000 }, () => Promise.reject(boom)).catch(() => {});
   expect(events).toEqual([
-    { key: "shop:job", owner: "copy 1", outcome: "ran", took: 30 },
+    { key: "shop:job", owner: "copy 1", outcome: "ran", took: 30, period: 60_000 },
     { key: "shop:job", owner: "copy 2", outcome: "skipped", took: 0 },
     { key: "shop:other", owner: "copy 1", outcome: "failed", took: 0, error: boom },
   ]);

@@ -1,7 +1,7 @@
 import { createLocks, type Locks } from "@dlock/core";
 import { once } from "@dlock/core/recipes";
 import { expect, test, vi } from "vitest";
-import { sessionProvider, until, useVirtualTime } from "../support.js";
+import { sessionProvider, sleep, until, useVirtualTime } from "../support.js";
 
 useVirtualTime();
 
@@ -48,4 +48,18 @@ test("a task that returned although its lock was lost rejects with the result, a
   const third = (await pair()).one;
   await once(third, "job", { every: 60_000 }, () => {});
   await third.close();
+});
+
+test.each([
+  ["does not wait for a finished run that is older than the grace and outlasts it", 86_400_000, 60_000, 0],
+  ["waits for a recent finished run", 86_400_000, 5_000, 20_000],
+  ["waits for an old finished run that ends within the grace", 100_000, 80_000, 10_000],
+])("close %s", async (_, every, ageMs, expectedMs) => {
+  const locks = await createLocks(sessionProvider(), { maxHold: 1_000 });
+  await once(locks, "report", { every }, () => {});
+  await sleep(ageMs);
+  expect((await locks.inspect("report")).holders).toHaveLength(1);
+  const since = performance.now();
+  await locks.close({ grace: 20_000 });
+  expect(performance.now() - since).toBeCloseTo(expectedMs, -2);
 });

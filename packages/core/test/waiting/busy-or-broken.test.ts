@@ -148,8 +148,8 @@ test("the error names no holder of this process who has released the lock", asyn
   const inner = memoryProvider();
   const [locks, elsewhere] = [await createLocks(faulty({}, inner)), await createLocks(inner)];
   await locks.withLock("k", { owner: "importer:7" }, () => {});
-  await using _held = await elsewhere.acquire("k");
-  expect(await failure(locks.acquire("k", { waitTimeout: 40 }))).toMatchObject({ holder: undefined });
+  await using _held = await elsewhere.acquire("k", { owner: "exporter:8" });
+  expect(await failure(locks.acquire("k", { waitTimeout: 40 }))).toMatchObject({ holder: "exporter:8" });
 });
 
 test("an unresponsive backend is not blamed either if it got the request after the deadline", async () => {

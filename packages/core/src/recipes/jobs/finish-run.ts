@@ -56,6 +56,7 @@ function hasLeaseMarks({ context: { provider } }: Hold): boolean {
  * another caller revokes the mark. Neither promise rejects.
  */
 export function keepFinished(lock: Lock, span: RunSpan): { marked: Promise<void>; over: Promise<void> } {
+  if (lock instanceof LockHandle) lock.hold.cooldown = span;
   if (lock instanceof LockHandle && lock.hold.isKeptForTick) {
     return { marked: markOverdueRun(lock.hold, span), over: Promise.resolve() };
   }

@@ -41,7 +41,7 @@ export interface OnceOptions {
   readonly ttl?: number | undefined;
   /**
    * Limits a task that hangs: its `signal` aborts at most one `ttl` after this time. The lock is free then, or at the
-   * end of `atLeast` if that is later. Default: no limit.
+   * end of `atLeast` if that is later. Default: that of `createLocks`.
    */
   readonly maxHold?: number | undefined;
   /**
@@ -63,7 +63,8 @@ export interface OnceSettings {
   readonly periodMs: number | undefined;
   /** True if the period was derived from `next`, and therefore depends on how late in its tick the call was made. */
   readonly hasNext: boolean;
-  readonly maxHold: number;
+  /** `undefined` if the default of `createLocks` applies. */
+  readonly maxHold: number | undefined;
   readonly retryFailed: boolean;
   readonly owner: string | undefined;
   /** How soon after the call the next tick may begin, allowing for clock skew. */
@@ -94,7 +95,7 @@ export function checkOnceOptions(options: OnceOptions, key?: string): void {
  */
 export function checkOnce(options: OnceOptions, key: string | undefined, failoverWaitMs = 0): OnceSettings {
   checkFields("options", options, ["next", "every", "ttl", "atLeast", "maxHold", "retryFailed", "owner"]);
-  const { next, maxHold = Number.POSITIVE_INFINITY, retryFailed = false, owner } = options;
+  const { next, maxHold, retryFailed = false, owner } = options;
   if (next !== undefined && options.every !== undefined) {
     throw new LockConfigError("every", options.every, "either every or next, not both", key);
   }
@@ -128,7 +129,7 @@ export function checkOnce(options: OnceOptions, key: string | undefined, failove
     isStrict: (options.atLeast ?? undefined) !== undefined,
     periodMs: knowsPeriod ? every : undefined,
     hasNext: next !== undefined,
-    maxHold: checkDuration("maxHold", maxHold, 1, key),
+    maxHold: maxHold === undefined ? undefined : checkDuration("maxHold", maxHold, 1, key),
     retryFailed: checkOneOf("retryFailed", retryFailed, [true, false], key),
     owner,
     minTickGapMs: tick,

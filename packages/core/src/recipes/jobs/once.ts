@@ -6,7 +6,7 @@ import { LockConfigError } from "../../errors/config-error.js";
 import { monotonicNow } from "../../time/clock.js";
 import type { RunSpan } from "./finished-mark.js";
 import { checkOnce, type OnceOptions, type OnceSettings } from "./once-options.js";
-import { failoverWaitMs, runJob } from "./run-job.js";
+import { defaultMaxHold, failoverWaitMs, runJob } from "./run-job.js";
 import { TickPlan } from "./tick-plan.js";
 
 /** A healthy backend grants the lock within this time. A later grant suggests an outage. */
@@ -55,12 +55,12 @@ export async function once<Result>(
   const settings = checkOnce(options, checkKey(key), failoverWaitMs(locks, key));
   if (typeof task !== "function") throw new LockConfigError("task", task, "a function", key);
   if (options.next && settings.periodMs === undefined) warnOfPastNext(locks, key);
-  const { ttl, atLeast, maxHold, retryFailed, owner } = settings;
+  const { ttl, atLeast, maxHold = defaultMaxHold(locks), retryFailed, owner, periodMs } = settings;
   const calledAt = monotonicNow();
   const plan = new TickPlan(settings, calledAt);
   const firstTtl = Math.max(ttl, Math.ceil(atLeast));
   const span = (): RunSpan => spanOf(settings, calledAt);
-  return runJob(locks, key, { plan, ttl, firstTtl, maxHold, retryFailed, owner, span }, task);
+  return runJob(locks, key, { plan, ttl, firstTtl, maxHold, retryFailed, owner, periodMs, span }, task);
 }
 
 function warnOfPastNext(locks: Locks, relativeKey: string): void {

@@ -22,6 +22,8 @@ export interface Job {
   readonly maxHold: number;
   readonly retryFailed: boolean;
   readonly owner: string | undefined;
+  /** The time until the next tick, if there is one and it is known. */
+  readonly periodMs?: number | undefined;
   /** Returns how long the run keeps its lock. Called when the task starts. */
   span(): RunSpan;
 }
@@ -37,6 +39,10 @@ export function failoverWaitMs(locks: Locks, key: string): number {
   return alive === "lease" && failover === "keeps" ? scope.defaults.backendTimeout : 0;
 }
 
+export function defaultMaxHold(locks: Locks): number {
+  return ScopedLocks.scopeOf(locks)?.defaults.maxHold ?? Number.POSITIVE_INFINITY;
+}
+
 /**
  * Runs the task if the job acquires its lock, and emits `tickEnded`. Resolves with `undefined` if the lock is already
  * held.
@@ -50,7 +56,12 @@ export async function runJob<Result>(
   const calledAt = monotonicNow();
   try {
     const ran = await tryJob(locks, key, job, task);
-    ScopedLocks.endTick(locks, key, job.owner, { outcome: ran ? "ran" : "skipped", took: monotonicNow() - calledAt });
+    const period = ran && job.periodMs !== undefined && { period: job.periodMs };
+    ScopedLocks.endTick(locks, key, job.owner, {
+      outcome: ran ? "ran" : "skipped",
+      took: monotonicNow() - calledAt,
+      ...period,
+    });
     return ran;
   } catch (error) {
     ScopedLocks.endTick(locks, key, job.owner, { outcome: "failed", took: monotonicNow() - calledAt, error });

@@ -10,7 +10,7 @@ import { monotonicNow } from "../../time/clock.js";
 import { defaultBackendTimeout } from "../../time/with-deadline.js";
 import { endFinishedRun, maxReleaseWaitMs, readMark, type RunSpan, soleHolder } from "./finished-mark.js";
 import { readableDuration, runNowTtlMs } from "./tick-plan.js";
-import { failoverWaitMs, runJob } from "./run-job.js";
+import { defaultMaxHold, failoverWaitMs, runJob } from "./run-job.js";
 
 /** The options of `runNow`. Durations are in milliseconds. */
 export interface RunNowOptions {
@@ -19,7 +19,7 @@ export interface RunNowOptions {
    * expires after this time, but one that replaced a finished run lasts until that run's tick ends. Default: 30,000.
    */
   readonly ttl?: number | undefined;
-  /** Limits a task that hangs: its `signal` aborts at most one `ttl` after this time. Default: no limit. */
+  /** Limits a task that hangs: its `signal` aborts at most one `ttl` after this time. Default: that of `createLocks`. */
   readonly maxHold?: number | undefined;
   /** A label that identifies the holder when the lock is inspected. Default: `host:pid`. */
   readonly owner?: string | undefined;
@@ -57,7 +57,7 @@ export async function runNow<Result>(
   if (typeof task !== "function") throw new LockConfigError("task", task, "a function as the last argument", key);
   checkFields("options", options, ["ttl", "maxHold", "owner"]);
   const ttl = checkTtl(options.ttl ?? runNowTtlMs, key);
-  const maxHold = checkDuration("maxHold", options.maxHold ?? Number.POSITIVE_INFINITY, 1, key);
+  const maxHold = checkDuration("maxHold", options.maxHold ?? defaultMaxHold(locks), 1, key);
   const plan = new RunNowPlan(key, Math.max(defaultBackendTimeout, failoverWaitMs(locks, key)));
   const span = (): RunSpan => plan.span;
   const job = { plan, ttl, firstTtl: ttl, maxHold, retryFailed: false, owner: options.owner, span };

@@ -1,0 +1,36 @@
+import type { Locks } from "../../api/locks.js";
+import { callBackend } from "../../client/call-backend.js";
+import { ScopedLocks } from "../../client/scoped-locks.js";
+import type { HolderStatus, LockStatus } from "../../contract/lock-status.js";
+import { type FinishedMark, readMark } from "./finished-mark.js";
+
+/**
+ * Resolves with true if the lock is only kept for the rest of a tick, because the task of `once` has returned or
+ * thrown. `status` comes from `locks.inspect` or `locks.list`. False does not prove that a job is running: its process
+ * may have died, and a quorum and the SQL strategy `for-update` do not record finished runs. Rejects with
+ * `LockBackendError` if the backend fails.
+ *
+ * @example
+ * ```ts
+ * import { isFinished } from "@dlock/core/recipes";
+ *
+ * for await (const status of locks.list()) {
+ *   if (!(await isFinished(locks, status))) console.log(status.key, status.holders);
+ * }
+ * ```
+ */
+export async function isFinished(locks: Locks, { key, keyIsCut, holders }: LockStatus): Promise<boolean> {
+  const scope = ScopedLocks.scopeOf(locks);
+  const [holder, ...others] = holders;
+  if (scope === undefined || keyIsCut || holder?.mode !== "exclusive" || others.length > 0) return false;
+  const mark = await callBackend(() => readMark(scope.coordinator.provider, key), scope.defaults.backendTimeout, key);
+  return mark !== undefined && belongsTo(mark, holder);
+}
+
+/** The mark of an earlier run can remain after its lock was released by force, and a new run has begun. */
+function belongsTo({ leaseToken, token }: FinishedMark, { fencingToken, tokenMayDiffer }: HolderStatus): boolean {
+  // Such a mark is a lock that the run's process acquired after the job's lock.
+  if (leaseToken === undefined) return token > fencingToken;
+  // `inspect` may show a smaller token than the holder received, but every later hold has a larger one.
+  return tokenMayDiffer ? fencingToken <= leaseToken : fencingToken === leaseToken;
+}
