@@ -5,15 +5,18 @@ import { setWriteMode } from "../terminal/standard-streams.js";
 export interface BackendOptions {
   readonly url?: string | undefined;
   readonly config?: string | undefined;
+  readonly prefix?: string | undefined;
   readonly json?: boolean | undefined;
 }
 
 /** Creates a `Locks` instance from the options, passes it to `work`, and closes it afterwards. */
 export async function withLocks<Result>(
-  { url, config }: BackendOptions,
+  { url, config, prefix }: BackendOptions,
   work: (locks: Locks) => Promise<Result>,
 ): Promise<Result> {
-  const locks = await createLocks(url ?? config);
+  // The limits that a configuration sets for an application's tasks do not suit a deployment or a backup.
+  const unlimited = { waitTimeout: Number.POSITIVE_INFINITY, maxHold: Number.POSITIVE_INFINITY };
+  const locks = await createLocks(url ?? config, { prefix, ...unlimited });
   // Writes have to block until now: a JavaScript configuration file may print a message and call `process.exit`.
   setWriteMode("background");
   try {

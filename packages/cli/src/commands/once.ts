@@ -4,6 +4,7 @@ import { maxTimerMs } from "../terminal/duration.js";
 import { type Exit, exitStatus } from "../terminal/exit-status.js";
 import { report } from "../terminal/output.js";
 import type { BackendOptions } from "./backend-options.js";
+import { warnOfDoublePrefix } from "./key-prefix.js";
 import { runCommand } from "./run-command.js";
 
 /** The options of `dlock once`. Durations are in milliseconds. */
@@ -19,6 +20,7 @@ export interface OnceOptions extends BackendOptions {
 export function once(key: string, argv: readonly string[], every: number, options: OnceOptions): Promise<Exit> {
   const { ttl, owner, conflictExitCode } = options;
   return runCommand(argv, options, async (locks, task, signal) => {
+    warnOfDoublePrefix(locks, key);
     const ran = await oncePerTick(locks, key, { every, ttl, owner }, task);
     // On a session or connection backend, the lock ends when this process exits. The process therefore stays alive for
     // the rest of the tick, unless it receives a signal.
@@ -34,6 +36,7 @@ export function once(key: string, argv: readonly string[], every: number, option
 export function onceNow(key: string, argv: readonly string[], options: OnceOptions): Promise<Exit> {
   const { ttl, owner, conflictExitCode, json } = options;
   return runCommand(argv, options, async (locks, task) => {
+    warnOfDoublePrefix(locks, key);
     try {
       return await runNow(locks, key, { ttl, owner }, task);
     } catch (error) {

@@ -6,7 +6,7 @@ import { doctor } from "./doctor.js";
 import { once, onceNow, type OnceOptions } from "./once.js";
 import { release, type ReleaseOptions } from "./release.js";
 import { run, type RunOptions } from "./run.js";
-import { inspect, list } from "./show.js";
+import { inspect, list, type ListOptions } from "./show.js";
 
 const backendHelp = `
 The backend comes from --url or --config, then DLOCK_URL or DLOCK_CONFIG, then the
@@ -38,6 +38,7 @@ export function createParser(
     .configureOutput({ outputError: (text, write) => write(text.replace(/^error:/, "dlock:")) })
     .option("--url <url>", "the backend, such as redis://localhost or sqlite:./locks.db")
     .addOption(new Option("--config <file>", "a configuration file").conflicts("url"))
+    .option("--prefix <text>", "the prefix of the application's keys (default: that of the configuration)")
     .option("--json", "print JSON, one object per line")
     .configureHelp({ showGlobalOptions: true })
     .addHelpText("after", `${backendHelp}\n${examples("run deploy -- ./deploy.sh", "list", "help run")}`);
@@ -107,7 +108,16 @@ export function createParser(
     "list [pattern]",
     "show the locks that are in use; * matches any characters",
     "list 'order:*' --json",
-  ).action((pattern: string | undefined) => perform(program.opts(), () => list(pattern ?? "*", program.opts())));
+    "list --older-than 5m",
+  )
+    .option(
+      "--older-than <time>",
+      "show only holds of at least this age, without finished jobs",
+      durationWithin(0, Infinity),
+    )
+    .action((pattern: string | undefined, options: ListOptions) =>
+      perform(program.opts(), () => list(pattern ?? "*", withGlobalOptions(options))),
+    );
 
   subcommand("inspect <key>", "show who holds a lock, and who waits for it", "inspect deploy").action((key: string) =>
     perform(program.opts(), () => inspect(key, program.opts())),

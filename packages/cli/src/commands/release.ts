@@ -6,6 +6,8 @@ import { exitStatus } from "../terminal/exit-status.js";
 import { print, report, toJson } from "../terminal/output.js";
 import { statusLines } from "../terminal/status-lines.js";
 import { type BackendOptions, withLocks } from "./backend-options.js";
+import { withoutPrefix } from "./key-prefix.js";
+import { withFinished } from "./show.js";
 import { findUnlistedHolds, type UnlistedHolds } from "./unlisted-hold.js";
 
 /** A longer `--grace` is never suggested: such a lease usually belongs to a finished job, which no longer renews it. */
@@ -20,9 +22,10 @@ export interface ReleaseOptions extends BackendOptions {
 }
 
 /** Displays the matching holds, prompts for confirmation, and ends them. Resolves with the exit status. */
-export function release(key: string, options: ReleaseOptions): Promise<number> {
+export function release(givenKey: string, options: ReleaseOptions): Promise<number> {
   const { token, yes, grace, json } = options;
   return withLocks(options, async (locks) => {
+    const key = withoutPrefix(locks, givenKey);
     // A standby does not know all the holds of its primary.
     let isReadOnly = false;
     locks.on("warning", (warning) => {
@@ -42,7 +45,10 @@ export function release(key: string, options: ReleaseOptions): Promise<number> {
     // `forceRelease` could end an unlisted hold, so it must not run without confirmation.
     if (holders.length === 0 && !yes) return reportNothingEnded([]);
     if (holders.length > 0 && !(yes && json)) {
-      const lines = [...statusLines({ ...status, holders, waiters: [] }), describePlan(holders, grace)];
+      const lines = [
+        ...statusLines(await withFinished(locks, { ...status, holders, waiters: [] })),
+        describePlan(holders, grace),
+      ];
       process.stderr.write(`${lines.join("\n")}\n`);
     }
     if (!yes && !(await confirm())) return exitStatus.no;
