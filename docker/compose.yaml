@@ -136,7 +136,9 @@ services:
     profiles: [monitoring]
     image: prom/prometheus:v3.5.0
     extra_hosts: ["host.docker.internal:host-gateway"]
-    volumes: ["./monitoring/prometheus.yml:/etc/prometheus/prometheus.yml:ro"]
+    volumes:
+      - ./monitoring/prometheus.yml:/etc/prometheus/prometheus.yml:ro
+      - ../examples/programs/alerts.yml:/etc/prometheus/alerts.yml:ro
     ports: ["127.0.0.1:9090:9090"]
     healthcheck:
       <<: *healthcheck

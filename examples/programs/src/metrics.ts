@@ -1,4 +1,5 @@
-// Exports lock metrics for Prometheus at http://127.0.0.1:9464/metrics. dashboard.json is a Grafana dashboard for them.
+// Exports lock metrics for Prometheus at http://127.0.0.1:9464/metrics.
+// dashboard.json is a Grafana dashboard for them, and alerts.yml has alert rules.
 import { setTimeout as sleep } from "node:timers/promises";
 import { createLocks } from "@dlock/core";
 import { once } from "@dlock/core/recipes";

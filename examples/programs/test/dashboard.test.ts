@@ -2,14 +2,15 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { createLocks, LockBackendError, type Locks } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
-import { once } from "@dlock/core/recipes";
+import { leader, once } from "@dlock/core/recipes";
 import { telemetry } from "@dlock/core/telemetry";
 import { ensureInstalled } from "@dlock/testbed";
 import { PrometheusExporter, PrometheusSerializer } from "@opentelemetry/exporter-prometheus";
 import { MeterProvider } from "@opentelemetry/sdk-metrics";
-import { beforeAll, expect, onTestFinished, test } from "vitest";
+import { beforeAll, expect, onTestFinished, test, vi } from "vitest";
 
 const promtool = "/usr/bin/promtool";
 beforeAll(() => ensureInstalled({ name: "promtool", files: [promtool], apt: ["prometheus"] }));
@@ -17,6 +18,7 @@ beforeAll(() => ensureInstalled({ name: "promtool", files: [promtool], apt: ["pr
 const { panels } = JSON.parse(readFileSync(new URL("../dashboard.json", import.meta.url), "utf8")) as {
   panels: { title: string; targets: { expr: string }[] }[];
 };
+const alerts = fileURLToPath(new URL("../alerts.yml", import.meta.url));
 const queryOf = (title: string): string => panels.find((panel) => panel.title === title)?.targets[0]?.expr ?? "";
 
 /** One step before each scrape. "restart" starts a new process at the same address, and "down" is a scrape that fails. */
@@ -31,17 +33,22 @@ async function startProcess(patterns: string[]): Promise<{ locks: Locks; scrape(
   const failure = new LockBackendError("the backend failed");
   provider.claim = (request) =>
     Object.assign(claim(request), request.key === "broken" && { release: () => Promise.reject(failure) });
-  const locks = await createLocks(provider, { on: telemetry({ meter, patterns }) });
+  const locks = await createLocks(provider, { on: { warning() {}, ...telemetry({ meter, patterns }) } });
   onTestFinished(() => locks.close());
   const scrape = async () => new PrometheusSerializer().serialize((await exporter.collect()).resourceMetrics);
   return { locks, scrape };
 }
 
 /** Returns what Prometheus stores at its default interval of a minute, as input series of promtool. */
-async function scraped(minutes: readonly Minute[], patterns: string[] = []): Promise<object[]> {
+async function scraped(
+  minutes: readonly Minute[],
+  patterns: string[] = [],
+  passMinute?: () => Promise<unknown>,
+): Promise<object[]> {
   const scrapes: Map<string, string>[] = [];
   let service = await startProcess(patterns);
   for (const minute of minutes) {
+    await passMinute?.();
     if (minute === "restart") service = await startProcess(patterns);
     if (typeof minute === "function") await minute(service.locks);
     const text = minute === "down" ? "" : await service.scrape();
@@ -63,7 +70,13 @@ function expectQueries(series: object[], checks: readonly [string, string, Recor
     exp_samples: Object.entries(samples).map(([labels, value]) => ({ labels, value })),
   }));
   const file = join(folder, "test.json");
-  writeFileSync(file, JSON.stringify({ tests: [{ interval: "1m", input_series: series, promql_expr_test: queries }] }));
+  writeFileSync(
+    file,
+    JSON.stringify({
+      rule_files: [alerts],
+      tests: [{ interval: "1m", input_series: series, promql_expr_test: queries }],
+    }),
+  );
   const { status, stdout, stderr } = spawnSync(promtool, ["test", "rules", file], { encoding: "utf8" });
   expect(status, stdout + stderr).toBe(0);
 }
@@ -71,18 +84,22 @@ function expectQueries(series: object[], checks: readonly [string, string, Recor
 const fails = (key: string) => (locks: Locks) =>
   once(locks, key, { every: 86_400_000 }, () => Promise.reject(new Error("boom"))).catch(() => {});
 
+const warns = (locks: Locks) => once(locks, "late", { next: new Date(0) }, () => {});
+
 async function everything(locks: Locks): Promise<void> {
   await once(locks, "report", { ttl: 30_000 }, () => {});
   await locks.withLock("broken", { limit: 100 }, () => {});
   const lock = await locks.acquire("stock:1");
   await locks.acquire("stock:1", { waitTimeout: 0 }).catch(() => {});
   await locks.forceRelease(lock.key, { any: true, grace: 0 });
+  await locks.acquire("reader:1", { mode: "shared" });
+  await warns(locks);
 }
 
 test("every query shows a busy service that is scraped once a minute", async () => {
   const series = await scraped(Array.from({ length: 15 }, () => everything));
   const queries = panels.flatMap(({ targets }) => targets.map(({ expr }) => expr));
-  expect(queries).toHaveLength(9);
+  expect(queries).toHaveLength(12);
   // promtool's clock begins in 1970, so the time since a real run is negative.
   const hasNonZeroValue = (expr: string): string => `count(abs(${expr}) > 0) > bool 0`;
   expectQueries(
@@ -132,4 +149,59 @@ test("a failed scrape does not make an old tick look new", async () => {
     series,
     [22, 26, 27].map((minute) => [`${minute}m30s`, queryOf("Ticks of jobs"), {}]),
   );
+});
+
+/** Like `scraped`, but the process's clocks start at promtool's time 0, and advance by a minute for each scrape. */
+async function scrapedInTime(minutes: readonly Minute[]): Promise<object[]> {
+  vi.useFakeTimers({ now: -60_000 });
+  onTestFinished(() => void vi.useRealTimers());
+  return scraped(minutes, ["report"], () => vi.advanceTimersByTimeAsync(60_000));
+}
+
+/** Expects exactly these alerts to fire at each of the times. */
+function expectAlerts(series: object[], firing: Record<string, string[]>): void {
+  const query = 'group by (alertname) (ALERTS{alertstate="firing"})';
+  const samplesOf = (names: string[]) => Object.fromEntries(names.map((name) => [`{alertname="${name}"}`, 1]));
+  expectQueries(
+    series,
+    Object.entries(firing).map(([time, names]) => [time, query, samplesOf(names)]),
+  );
+}
+
+const runsReport = (locks: Locks) => once(locks, "report", { every: 20 * 60_000 }, () => {});
+const failsRequest = (locks: Locks) => locks.withLock("broken", { limit: 100 }, () => {});
+const repeat = (count: number, minutes: Minute[]): Minute[] => Array.from({ length: count }, () => minutes).flat();
+
+test("a service with a leader, a job, a restart and a short outage fires no alert", async () => {
+  const leads = (locks: Locks) => leader(locks, "mailer").terms().next();
+  const period = [runsReport, leads, failsRequest, ...idle(16), "restart" as const];
+  const series = await scrapedInTime([...idle(5), ...repeat(3, period)]);
+  expectQueries(series, [["64m", 'count(count_over_time(ALERTS{alertstate="firing"}[65m]))', {}]]);
+});
+
+test.for<[string, Minute[], Record<string, string[]>]>([
+  [
+    "a stuck lock",
+    [(locks) => locks.acquire("stock:1"), ...idle(17), "restart", "idle"],
+    { "14m": [], "17m": ["DlockLockStuck"], "19m": [] },
+  ],
+  [
+    "a lost lock",
+    [(locks) => locks.acquire("stock:1", { autoRenew: false }), ...idle(10)],
+    { "2m": ["DlockLockLost"], "9m": [] },
+  ],
+  [
+    "a failing backend",
+    [...repeat(8, [failsRequest]), ...idle(4)],
+    { "4m": [], "7m": ["DlockBackendFailing"], "11m": [] },
+  ],
+  ["a critical warning", ["idle", warns, ...idle(20)], { "0m": [], "2m": ["DlockCriticalWarning"], "20m": [] }],
+  [
+    "a job whose process has died",
+    [runsReport, ...idle(55).fill("down"), "restart", runsReport],
+    { "49m": [], "52m": ["DlockJobDidNotRun"], "57m": [] },
+  ],
+  ["a job that has never succeeded", ["idle", fails("report"), "idle"], { "0m": [], "2m": ["DlockJobDidNotRun"] }],
+])("%s fires its alert, and no other", async ([, minutes, firing]) => {
+  expectAlerts(await scrapedInTime(minutes), firing);
 });

@@ -1,0 +1,66 @@
+# Prometheus alert rules for the metrics of @dlock/core/telemetry. Add this file to rule_files, and adjust the thresholds.
+# A counter can appear with the value 1, which increase() misses, so the first half of its query finds new series.
+groups:
+  - name: dlock
+    rules:
+      - alert: DlockLockStuck
+        expr: dlock_held_max_age > 15 * 60
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has held a lock {{ $labels.dlock_pattern }} for more than 15 minutes."
+          description: "Find it with: dlock list --older-than 15m. Free it with: dlock release KEY --token TOKEN"
+
+      - alert: DlockLockLost
+        expr: >
+          sum by (job, dlock_pattern) (
+            (last_over_time(dlock_lost_total[5m]) unless last_over_time(dlock_lost_total[5m] offset 5m))
+            or increase(dlock_lost_total[5m])
+          ) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A task lost its lock {{ $labels.dlock_pattern }}, and may have overlapped with the next holder."
+          description: "The reason is in the task's LOCK_LOST error."
+
+      # One failure counts for two minutes, so a failover or a restart does not reach the five minutes.
+      - alert: DlockBackendFailing
+        expr: >
+          sum by (job) (increase(dlock_backend_failures_total[2m])) > 0
+          or sum by (job) (increase(dlock_abandoned_total{error_type="LOCK_BACKEND"}[2m])) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Requests to the lock backend have been failing for five minutes."
+          description: "Run: dlock doctor"
+
+      - alert: DlockCriticalWarning
+        expr: >
+          sum by (job, dlock_code) (
+            (
+              last_over_time(dlock_warnings_total{dlock_severity="critical"}[15m])
+              unless last_over_time(dlock_warnings_total{dlock_severity="critical"}[15m] offset 15m)
+            )
+            or increase(dlock_warnings_total{dlock_severity="critical"}[15m])
+          ) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "dlock warned of {{ $labels.dlock_code }}."
+          description: "The warning is in the application's log, and errors.md in @dlock/core explains it."
+
+      # The first half finds a job that is 30 minutes overdue, also if its process has died or restarted since. The
+      # second finds one that fails and has no success to be measured against.
+      - alert: DlockJobDidNotRun
+        expr: >
+          time() - max by (job, dlock_pattern) (max_over_time(dlock_job_next_due[35d])) > 30 * 60
+          or (
+            max by (job, dlock_pattern) (max_over_time(dlock_job_ticks_total{dlock_outcome="failed"}[1d])) > 0
+            unless max by (job, dlock_pattern) (max_over_time(dlock_job_last_success[35d]))
+          )
+        labels:
+          severity: critical
+        annotations:
+          summary: "The job {{ $labels.dlock_pattern }} is overdue, or has never succeeded."
+          description: "See who holds its lock with: dlock inspect KEY"
