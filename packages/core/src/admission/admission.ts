@@ -11,6 +11,11 @@ import { SilenceWatch } from "./silence-watch.js";
 /** Covers a pause of the process or the server, which the latency of a fast backend does not show. */
 const minSpareMs = 250;
 
+/** The waiter or the claim for which a request was sent. */
+export interface Requester {
+  readonly isWaiting: boolean;
+}
+
 /**
  * The admission control for one backend. It limits the requests in flight and keeps the others in a backlog, where they
  * cost the backend nothing. Renewals bypass it.
@@ -56,7 +61,7 @@ export class Admission {
     return this.#refusals.refuse(this.overloadError(request, true));
   }
 
-  /** Returns a slot if an attempt may be sent now. Return it with `answered`, `failed` or `free`. */
+  /** Returns a slot if an attempt may be sent now. Return it with `track`, `answered`, `failed` or `free`. */
   tryAdmit(request: LockRequest, now: number = monotonicNow()): Slot | undefined {
     const hasRoom = this.#backlog.size === 0 && this.#window.hasRoomFor("attempt");
     return hasRoom ? this.#window.take(request, "attempt", now) : undefined;
@@ -106,7 +111,8 @@ export class Admission {
     return Math.max(since, this.#lastReplyAt);
   }
 
-  answered(slot: Slot, now: number = monotonicNow()): void {
+  answered(slot: Slot): void {
+    const now = monotonicNow();
     this.#lastReplyAt = now;
     this.#lastFailure = undefined;
     this.#window.recordReply(slot, now);
@@ -121,18 +127,20 @@ export class Admission {
   }
 
   /**
-   * Replaces `answered` for an attempt whose caller has left. An adapter may end such an attempt without a request, so
-   * its result does not show that the backend is alive.
+   * Returns the slot when the reply settles. An adapter may end the attempt of a requester that has left without a
+   * request, so such a result does not show that the backend is alive.
    */
-  abandoned(slot: Slot): void {
-    this.failed(slot, undefined);
-  }
-
-  /** Returns the slot when the reply settles. */
-  track(slot: Slot, reply: Promise<unknown>, isAbandoned?: () => boolean): void {
+  track<Reply>(slot: Slot, reply: Promise<Reply>, requester?: Requester, onSettled?: (value?: Reply) => void): void {
     reply.then(
-      () => (isAbandoned?.() ? this.abandoned(slot) : this.answered(slot)),
-      (error: unknown) => this.failed(slot, error),
+      (value) => {
+        if (requester?.isWaiting === false) this.failed(slot, undefined);
+        else this.answered(slot);
+        onSettled?.(value);
+      },
+      (error: unknown) => {
+        this.failed(slot, error);
+        onSettled?.();
+      },
     );
   }
 

@@ -8,7 +8,8 @@ import type { LockHandle } from "../holds/lock-handle.js";
 import { monotonicNow } from "../time/clock.js";
 import { onAbort } from "../time/on-abort.js";
 import type { StatusLookup } from "../warnings/status-lookup.js";
-import { enqueue, priorityOf } from "./enqueue.js";
+import { sendAttempt, serve, whenAdmitted } from "./attempt.js";
+import { priorityOf } from "./priority.js";
 import type { FastPathAttempt } from "./queued-claim.js";
 import { WaitQueue } from "./wait-queue.js";
 import type { Waiter } from "./waiter.js";
@@ -59,9 +60,8 @@ export class KeyQueues {
         if (attempt.reply === undefined) admission.free(slot);
       }
     };
-    const slot = admission.tryAdmit(waiter.request);
-    if (slot !== undefined) return send(slot);
-    const turn = enqueue(admission, waiter, held, send);
+    const turn = whenAdmitted(admission, waiter, held, send);
+    if (turn === undefined) return;
     attempt.turn = turn;
     // A later call for this key must find this one, or it could overtake it.
     this.#queues.set(key, attempt);
@@ -105,23 +105,15 @@ export class KeyQueues {
     if (!isOnFastPath()) return;
     const sentAt = monotonicNow();
     attempt.unansweredSince = turn === undefined ? sentAt : admission.silentSince(turn.since);
-    attempt.reply = tracked.tryAcquireFresh(Math.min(waiter.deadline, sentAt + backendTimeout));
-    const onFailure = (error: unknown): void => {
-      admission.failed(slot, error);
-      fallBackToQueue();
-    };
-    attempt.reply.then((grant) => {
-      const now = monotonicNow();
-      if (waiter.isWaiting) admission.answered(slot, now);
-      else admission.abandoned(slot);
-      if (grant === undefined || !isOnFastPath() || now >= waiter.deadline) return fallBackToQueue();
+    const deadline = Math.min(waiter.deadline, sentAt + backendTimeout);
+    attempt.reply = sendAttempt(tracked, deadline, admission, slot, waiter, (grant) => {
+      if (grant === undefined || !isOnFastPath() || monotonicNow() >= waiter.deadline) return fallBackToQueue();
       try {
-        tracked.checkCertain(grant);
-        waiter.take(() => this.#holds.grant(request, tracked, grant));
+        serve(this.#holds, tracked, grant, [waiter]);
       } catch {
         fallBackToQueue();
       }
-    }, onFailure);
+    });
   }
 
   /** Returns the key's queue, creating it if necessary. A new queue adopts the attempt on the fast path, if any. */

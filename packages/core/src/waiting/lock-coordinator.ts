@@ -23,9 +23,10 @@ import { hasReservedKey, reservedKeyWarning } from "../warnings/reserved-key.js"
 import { minSafeTtlMs, shortTtlWarning } from "../warnings/short-ttl.js";
 import { warnIfNotReleased } from "../warnings/not-released.js";
 import { StatusLookup } from "../warnings/status-lookup.js";
-import { enqueue, priorityOf } from "./enqueue.js";
+import { whenAdmitted } from "./attempt.js";
 import { KeyQueues } from "./key-queues.js";
 import { PlannedTry } from "./planned-try.js";
+import { priorityOf } from "./priority.js";
 import { SetReservations } from "./set-reservations.js";
 import { tryOnce } from "./try-once.js";
 import { Waiter } from "./waiter.js";
@@ -262,8 +263,6 @@ export class LockCoordinator {
       if (planned === undefined) void tryOnce(this.#holds, waiter, admission, slot);
       else planned.start(slot);
     };
-    const slot = admission.tryAdmit(waiter.request, waiter.since);
-    if (slot === undefined) enqueue(admission, waiter, held, send);
-    else send(slot);
+    whenAdmitted(admission, waiter, held, send, planned?.deadline);
   }
 }

@@ -1,7 +1,7 @@
 import type { Admission } from "../admission/admission.js";
 import type { Slot } from "../admission/request-window.js";
 import type { Refusal, TryPlan } from "../api/try-plan.js";
-import type { Grant, TrackedClaim } from "../claims/tracked-claim.js";
+import type { TrackedClaim } from "../claims/tracked-claim.js";
 import type { Claim } from "../contract/claim.js";
 import { asLockError, hadNoEffect, isRetryable } from "../errors/classify.js";
 import { LockClosedError } from "../errors/errors.js";
@@ -9,6 +9,8 @@ import type { HoldRegistry } from "../holds/hold-registry.js";
 import { backoff, delay } from "../time/delay.js";
 import { monotonicNow } from "../time/clock.js";
 import { noReplyError, withDeadline } from "../time/with-deadline.js";
+import { sendAttempt, serve } from "./attempt.js";
+import { refuseTry } from "./try-once.js";
 import { JobGate } from "./job-gate.js";
 import type { Waiter } from "./waiter.js";
 
@@ -51,8 +53,17 @@ export class PlannedTry {
     return this.#claim.claim;
   }
 
+  /** A job that asks later could find the lock free although another instance has already run this tick. */
+  get deadline(): number {
+    const { retryUntil, recheckUntil, grantUntil = Number.POSITIVE_INFINITY } = this.#plan;
+    const { since, request } = this.#waiter;
+    return Math.min(Math.max(retryUntil, recheckUntil, since + request.backendTimeout), grantUntil);
+  }
+
   /** Sends the first request. The result is delivered through the waiter. */
   start(slot: Slot): void {
+    // The backlog would fail the call after `backendTimeout`, but a job outlasts an outage as long as its plan says.
+    this.#waiter.backlogged?.leave();
     this.#slot = slot;
     void this.#run();
   }
@@ -68,33 +79,27 @@ export class PlannedTry {
       },
     );
     try {
-      const grant = await this.#acquire();
+      const wasGranted = await this.#acquire();
       this.#gate.leave();
-      if (grant !== undefined) {
-        waiter.take(() => holds.grant(request, this.#claim, grant));
-        return;
-      }
-      waiter.reportContended(holds.emitter);
-      // If every request got a clear refusal, the claim has left nothing to release.
-      if (this.#uncertainError === undefined) waiter.onSettled = undefined;
-      waiter.refuse();
+      if (!wasGranted) refuseTry(holds, waiter, this.#uncertainError !== undefined);
     } catch (error) {
       waiter.fail(asLockError(error, request.key));
       if (this.#slot !== undefined) this.#admission.free(this.#slot);
     }
   }
 
-  #track<Reply>(reply: Promise<Reply>): Promise<Reply> {
-    if (this.#slot !== undefined) this.#admission.track(this.#slot, reply, () => !this.#waiter.isWaiting);
+  #takeSlot(): Slot | undefined {
+    const slot = this.#slot;
     this.#slot = undefined;
-    return reply;
+    return slot;
   }
 
-  async #acquire(): Promise<Grant | undefined> {
+  /** Like the methods below, this resolves with true once the lock was granted and offered to the waiter. */
+  async #acquire(): Promise<boolean> {
     const { gateUntil } = this.#plan;
     if (gateUntil !== undefined) {
       const hasEntered = await this.#enterGate(gateUntil);
-      if (!hasEntered) return undefined;
+      if (!hasEntered) return false;
     }
     const { provider, emitter } = this.#holds;
     const refusal: Refusal = {
@@ -108,10 +113,10 @@ export class PlannedTry {
       warn: (notice) => emitter.warn(notice),
     };
     for (;;) {
-      const grant = (await this.#attemptUntilReply()) ?? (await this.#recheck());
-      if (grant !== undefined) return grant;
+      const wasGranted = (await this.#attemptUntilReply()) || (await this.#recheck());
+      if (wasGranted) return true;
       const shouldRetry = await this.#plan.onRefusal(refusal);
-      if (!shouldRetry) return undefined;
+      if (!shouldRetry) return false;
     }
   }
 
@@ -127,18 +132,18 @@ export class PlannedTry {
    * In a quorum and in ZooKeeper's queue, leftovers from failed requests can block every process even though none holds
    * the lock. A process that had such a failure therefore keeps trying until the leftovers should be gone.
    */
-  async #recheck(): Promise<Grant | undefined> {
-    if (this.#uncertainError === undefined) return undefined;
+  async #recheck(): Promise<boolean> {
+    if (this.#uncertainError === undefined) return false;
     const until = Math.min(monotonicNow() + recheckMs, this.#plan.recheckUntil);
     for (let rechecks = 3; ; rechecks++) {
       await delay(Math.min(backoff(rechecks, 500), until - monotonicNow()), { background: true });
-      if (monotonicNow() >= until) return undefined;
-      const grant = await this.#attemptUntilReply();
-      if (grant !== undefined) return grant;
+      if (monotonicNow() >= until) return false;
+      const wasGranted = await this.#attemptUntilReply();
+      if (wasGranted) return true;
     }
   }
 
-  async #attemptUntilReply(): Promise<Grant | undefined> {
+  async #attemptUntilReply(): Promise<boolean> {
     const { retryUntil, grantUntil = Number.POSITIVE_INFINITY } = this.#plan;
     const { request } = this.#waiter;
     const since = monotonicNow();
@@ -148,7 +153,7 @@ export class PlannedTry {
       const limit = failures === 0 && hasTimeToRetry ? since + firstAttemptMs : giveUpAt;
       const deadline = Math.min(monotonicNow() + request.backendTimeout, limit, grantUntil);
       try {
-        return await this.#track(this.#attempt(deadline));
+        return await this.#attempt(deadline);
       } catch (error) {
         // In a migration, the request that failed may have followed one that acquired the first backend.
         const mayHoldPart = this.#backendClaim.mayBlockWinner !== undefined;
@@ -164,7 +169,7 @@ export class PlannedTry {
     }
   }
 
-  async #attempt(deadline: number): Promise<Grant | undefined> {
+  async #attempt(deadline: number): Promise<boolean> {
     this.#checkWaiting();
     if (this.#claim.claim.lost?.aborted) {
       // The claim's session has ended, and any grant ended with it, so a new claim is safe.
@@ -172,9 +177,10 @@ export class PlannedTry {
       this.#abandon();
       this.#claim = next;
     }
-    const grant = await this.#claim.tryAcquireFresh(deadline);
-    if (grant !== undefined) this.#claim.checkCertain(grant);
-    return grant;
+    const grant = await sendAttempt(this.#claim, deadline, this.#admission, this.#takeSlot(), this.#waiter);
+    if (grant === undefined) return false;
+    serve(this.#holds, this.#claim, grant, [this.#waiter], () => this.#gate.leave());
+    return true;
   }
 
   async #send<Reply>(call: () => Promise<Reply>): Promise<Reply> {
@@ -183,8 +189,11 @@ export class PlannedTry {
       this.#checkWaiting();
       const sentAt = monotonicNow();
       const createTimeoutError = (): Error => noReplyError(key, sentAt);
+      const reply = withDeadline(call, sentAt + backendTimeout, createTimeoutError, { background: true });
+      const slot = this.#takeSlot();
+      if (slot !== undefined) this.#admission.track(slot, reply, this.#waiter);
       try {
-        return await this.#track(withDeadline(call, sentAt + backendTimeout, createTimeoutError, { background: true }));
+        return await reply;
       } catch (error) {
         const shouldRetry = await this.#backOff(error, failures, this.#plan.retryUntil);
         if (!shouldRetry) throw asLockError(error, key);

@@ -52,7 +52,7 @@ export class QueuedClaim {
   unansweredSince: number | undefined;
   /** Unsubscribes from the claim's `lost` signal. */
   unsubscribe: (() => void) | undefined;
-  #isStopped = false;
+  #isWaiting = true;
   #round = 0;
   /** Cancels the current wait or delay, if any. */
   #wait: WaitController | PlainSignal | undefined;
@@ -67,8 +67,9 @@ export class QueuedClaim {
     this.tracked = tracked;
   }
 
-  get isStopped(): boolean {
-    return this.#isStopped;
+  /** True until `stop` is called. */
+  get isWaiting(): boolean {
+    return this.#isWaiting;
   }
 
   /** A generation counter that `interrupt` increments. Replies from an earlier round must be ignored. */
@@ -119,7 +120,7 @@ export class QueuedClaim {
 
   /** Stops all attempts and waits. The caller must then either release the claim or use its hold. */
   stop(): void {
-    this.#isStopped = true;
+    this.#isWaiting = false;
     this.unsubscribe?.();
     this.interrupt();
   }

@@ -3,6 +3,7 @@ import type { Slot } from "../admission/request-window.js";
 import { asLockError, hadNoEffect, isRetryable } from "../errors/classify.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import { monotonicNow } from "../time/clock.js";
+import { sendAttempt, serve } from "./attempt.js";
 import type { Waiter } from "./waiter.js";
 
 /**
@@ -19,31 +20,31 @@ export async function tryOnce(holds: HoldRegistry, waiter: Waiter, admission: Ad
       if (!didAcquire) holds.releases.abandon(claim, request.backendTimeout);
     };
     waiter.setCallbacks(() => holds.timeoutError(request, claim.claim.holder), onSettled);
-    const grant = await claim.tryAcquireFresh(deadline).catch((error: unknown) => {
+    const send = () => sendAttempt(claim, deadline, admission, slot, waiter);
+    const grant = await send().catch((error: unknown) => {
       // A long-idle connection may be dead, which only a request reveals. The retry uses another connection.
       const shouldRetry = waiter.isWaiting && isRetryable(error) && !hadNoEffect(error) && monotonicNow() < deadline;
       if (!shouldRetry) throw error;
       isUncertain = true;
       holds.claims.reportFailure(request, error);
-      return claim.tryAcquireFresh(deadline).catch(() => {
+      return send().catch(() => {
         // Report the first error, because the first attempt may have acquired the lock, regardless of how the retry
         // failed.
         throw error;
       });
     });
-    if (waiter.isWaiting) admission.answered(slot);
-    else admission.abandoned(slot);
-    if (grant === undefined) {
-      waiter.reportContended(holds.emitter);
-      // After a clear refusal, the claim has no hold and no queue entry, so it needs no release.
-      if (!isUncertain) waiter.onSettled = undefined;
-      waiter.refuse();
-    } else {
-      claim.checkCertain(grant);
-      waiter.take(() => holds.grant(request, claim, grant));
-    }
+    if (grant === undefined) refuseTry(holds, waiter, isUncertain);
+    else serve(holds, claim, grant, [waiter]);
   } catch (error) {
     waiter.fail(asLockError(error, request.key));
-    admission.failed(slot, error);
+    admission.free(slot);
   }
+}
+
+/** Settles a try that found the lock held. `isUncertain` means that one of its requests had an unknown outcome. */
+export function refuseTry(holds: HoldRegistry, waiter: Waiter, isUncertain: boolean): void {
+  waiter.reportContended(holds.emitter);
+  // After clear refusals, the claim has no hold and no queue entry, so it needs no release.
+  if (!isUncertain) waiter.onSettled = undefined;
+  waiter.refuse();
 }

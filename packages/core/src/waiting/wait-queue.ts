@@ -1,7 +1,7 @@
 import { AsyncResource } from "node:async_hooks";
 import type { Admission } from "../admission/admission.js";
 import type { Slot } from "../admission/request-window.js";
-import type { Grant, TrackedClaim } from "../claims/tracked-claim.js";
+import type { Grant } from "../claims/tracked-claim.js";
 import { lacksSlot } from "../contract/provider.js";
 import { asLockError, isRetryable } from "../errors/classify.js";
 import { LockBackendError } from "../errors/errors.js";
@@ -11,6 +11,7 @@ import { monotonicNow } from "../time/clock.js";
 import { onAbort } from "../time/on-abort.js";
 import type { StatusLookup } from "../warnings/status-lookup.js";
 import { ArrivalOrder } from "./arrival-order.js";
+import { giveToFirstWaiter, sendAttempt, serve } from "./attempt.js";
 import { OutageDetector } from "./outage-detector.js";
 import { Contention } from "./contention.js";
 import { KeyAdmission } from "./key-admission.js";
@@ -123,7 +124,7 @@ export class WaitQueue {
     const { lost } = claim.tracked.claim;
     if (lost) {
       claim.unsubscribe = onAbort(lost, () => {
-        if (!claim.isStopped) this.#onSessionLost(group, claim, lost.reason);
+        if (claim.isWaiting) this.#onSessionLost(group, claim, lost.reason);
       });
     }
     void this.#runClaim(group, claim, pendingReply);
@@ -144,7 +145,8 @@ export class WaitQueue {
       },
       receiveClaim: (request, heldClaim, grant) => {
         if (groupKeyOf(request) !== group.groupKey || !this.#arrivals.isFirst(group)) return false;
-        return this.#giveToFirstWaiter(group, heldClaim, grant);
+        this.#contention.recordGrant();
+        return giveToFirstWaiter(this.#holds, heldClaim, grant, group.waiters);
       },
     });
     if (group.request.localHandoffs === 0) return;
@@ -158,7 +160,7 @@ export class WaitQueue {
    * Never rejects.
    */
   async #runClaim(group: WaiterGroup, claim: QueuedClaim, pendingReply?: Promise<Grant | undefined>): Promise<void> {
-    if (claim.isStopped) return;
+    if (!claim.isWaiting) return;
     const round = claim.interrupt();
     this.#turns.leave(claim);
     let adoptedReply = pendingReply;
@@ -170,14 +172,14 @@ export class WaitQueue {
         if (claim.round !== round) return;
         if (grant !== undefined) return this.#onGranted(group, claim, grant);
         this.#onRefused(group, claim);
-        if (!claim.isStopped) await claim.waitTurn();
+        if (claim.isWaiting) await claim.waitTurn();
         const pollDelay = claim.round === round ? claim.waitForPoll() : undefined;
         if (pollDelay !== undefined) await pollDelay;
       } catch (error) {
         if (claim.round !== round) return;
         if (isRetryable(error)) this.#reportFailure(group, claim, error);
         else group.failAll(asLockError(error, this.#key));
-        if (!claim.isStopped) await claim.backOff();
+        if (claim.isWaiting) await claim.backOff();
       }
     }
   }
@@ -186,7 +188,7 @@ export class WaitQueue {
     const now = monotonicNow();
     this.#outage.recordRequest(claim, now);
     // `recordRequest` may have failed the last waiter, which stops the claim.
-    if (claim.isStopped) return undefined;
+    if (!claim.isWaiting) return undefined;
     const slot = this.#admission.tryAdmit(group.request, now);
     if (slot !== undefined) return this.#send(group, claim, slot);
     // If the claim leaves the backlog, this promise never settles, which ends a loop that is obsolete by then.
@@ -200,9 +202,8 @@ export class WaitQueue {
   }
 
   #send({ lastDeadline, request }: WaiterGroup, claim: QueuedClaim, slot: Slot): Promise<Grant | undefined> {
-    const reply = claim.tracked.tryAcquireFresh(Math.min(lastDeadline, slot.sentAt + request.backendTimeout));
-    this.#admission.track(slot, reply, () => claim.isStopped);
-    return reply;
+    const deadline = Math.min(lastDeadline, slot.sentAt + request.backendTimeout);
+    return sendAttempt(claim.tracked, deadline, this.#admission, slot, claim);
   }
 
   #onRefused(group: WaiterGroup, claim: QueuedClaim): void {
@@ -215,10 +216,11 @@ export class WaitQueue {
   /** Throws if the grant arrived too late. The loop then retries, which restarts the lease. */
   #onGranted(group: WaiterGroup, claim: QueuedClaim, grant: Grant): void {
     const { tracked } = claim;
-    tracked.checkCertain(grant);
-    this.#recordReply(group, claim);
-    this.#remove(group, claim);
-    const isTaken = this.#giveToFirstWaiter(group, tracked, grant);
+    const isTaken = serve(this.#holds, tracked, grant, group.waiters, () => {
+      this.#recordReply(group, claim);
+      this.#remove(group, claim);
+      this.#contention.recordGrant();
+    });
     if (!isTaken) this.#holds.releases.abandon(tracked, group.request.backendTimeout);
     else if (group.request.mode === "exclusive") this.#contention.recordLocalHolder();
   }
@@ -253,22 +255,10 @@ export class WaitQueue {
       if (waiter.deadline <= monotonicNow()) waiter.timeOut();
     }
     // That may have stopped the claim or emptied the group. Without a retry, no reply would ever clear the record.
-    const willRetry = claim ? !claim.isStopped : group.waiters.length > 0;
+    const willRetry = claim ? claim.isWaiting : group.waiters.length > 0;
     if (willRetry) this.#outage.recordFailure(claim ?? group, error);
     this.#holds.claims.reportFailure(group.request, error);
     this.#outage.failOverdue();
-  }
-
-  /** Gives the lock to the first waiter that still wants it. Returns false if no waiter does. */
-  #giveToFirstWaiter({ waiters }: WaiterGroup, claim: TrackedClaim, grant: Grant): boolean {
-    this.#contention.recordGrant();
-    // A waiter that does not take the lock has settled, which removes it from the array.
-    for (let first = waiters[0]; first !== undefined; first = waiters[0]) {
-      const { request } = first;
-      const isTaken = first.take(() => this.#holds.grant(request, claim, grant));
-      if (isTaken) return true;
-    }
-    return false;
   }
 
   #leave(group: WaiterGroup, waiter: Waiter): void {
