@@ -1,11 +1,12 @@
+import type { Priority } from "../api/internal-options.js";
 import type { LockRequest } from "../api/lock-request.js";
 import { isRetryable } from "../errors/classify.js";
 import type { LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { outageError, overloadError } from "./admission-errors.js";
-import { Backlog, type Priority, type Sender, Turn } from "./backlog.js";
+import { Backlog, type Sender, Turn } from "./backlog.js";
 import { Refusals } from "./refusals.js";
-import { RequestWindow, type Slot, stepsOf } from "./request-window.js";
+import { RequestWindow, type Slot } from "./request-window.js";
 import { SilenceWatch } from "./silence-watch.js";
 
 /** Covers a pause of the process or the server, which the latency of a fast backend does not show. */
@@ -208,7 +209,7 @@ export class Admission {
   #isDoomed(turn: Turn, now: number): boolean {
     const refusedLeadMs = turn.priority === "new" ? this.#lastRefusalAt - turn.since : 0;
     const leadMs = Math.max(this.#backlog.leadMs(turn), refusedLeadMs);
-    const spareMs = Math.min(stepsOf(turn.request) * this.#spareMs, leadMs / 2);
+    const spareMs = Math.min((turn.request.internal.roundTrips ?? 1) * this.#spareMs, leadMs / 2);
     return now + this.#window.expectedLatencyMs + spareMs >= turn.sender.deadline;
   }
 

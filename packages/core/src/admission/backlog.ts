@@ -1,17 +1,9 @@
+import type { Priority } from "../api/internal-options.js";
 import type { LockRequest } from "../api/lock-request.js";
 import { type Linked, LinkedList } from "../collections/linked-list.js";
 import type { LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import type { Slot } from "./request-window.js";
-
-/**
- * - `release`: gives up a lock.
- * - `started`: a later step of a call that takes several, such as a set. Dropping it would waste the earlier steps.
- * - `holder`: an attempt by a caller that already has a lock.
- * - `due`: an attempt that loses something by waiting, such as its place in the backend's queue or a job's tick.
- * - `new`: any other attempt.
- */
-export type Priority = "release" | "started" | "holder" | "due" | "new";
 
 /** The code that waits in the backlog. Its methods must not throw. */
 export interface Sender {
@@ -42,7 +34,7 @@ export class Turn implements Linked<Turn> {
   }
 }
 
-/** A batch job that runs under a lock consists of holders only, and must not starve the rest of the process. */
+/** A batch that runs under a lock consists of holders only, and must not starve the rest of the process. */
 const maxHolderStreak = 3;
 
 /** Even the smallest heap has room for this many calls. */

@@ -12,16 +12,9 @@ const maxDistanceMs = 750;
 /** An overload is over once it has shown no sign for this long. */
 export const recoveryMs = 1_000;
 
-/** Returns how many replies in a row a call needs. The bound keeps one large set from slowing down all other calls. */
-export function stepsOf({ set, idStep }: LockRequest): number {
-  if (idStep !== undefined) return 3;
-  return set === undefined ? 1 : Math.min(set.keys?.length ?? 2, 8);
-}
-
 /** Returns how long one request of this call may take. */
-function timeLimitOf(request: LockRequest): number {
-  const waitMs = request.waitTimeout === 0 ? Number.POSITIVE_INFINITY : request.waitTimeout / stepsOf(request);
-  return Math.min(waitMs, request.backendTimeout, request.ttl);
+function timeLimitOf({ waitTimeout, backendTimeout, ttl, internal: { roundTrips = 1 } }: LockRequest): number {
+  return Math.min(waitTimeout === 0 ? Number.POSITIVE_INFINITY : waitTimeout / roundTrips, backendTimeout, ttl);
 }
 
 export type RequestKind = "attempt" | "release";

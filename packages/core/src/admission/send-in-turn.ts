@@ -1,10 +1,10 @@
+import type { Priority } from "../api/internal-options.js";
 import type { LockRequest } from "../api/lock-request.js";
 import { monotonicNow } from "../time/clock.js";
 import { onAbort } from "../time/on-abort.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { invoke } from "../time/with-deadline.js";
 import type { Admission } from "./admission.js";
-import type { Priority } from "./backlog.js";
 import type { Slot } from "./request-window.js";
 
 /** How a request that belongs to no `Waiter` waits in the backlog. */

@@ -1,13 +1,11 @@
 import { checkDuration, checkFields, checkOneOf, checkSignal, checkTtl, maxTimerMs } from "../contract/check.js";
 import type { LockMode } from "../contract/claim-request.js";
-import type { Claim } from "../contract/claim.js";
 import type { Signal } from "../contract/signal.js";
 import { checkText } from "../contract/text.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { defaultBackendTimeout } from "../time/with-deadline.js";
 import type { AcquireOptions, LocksOptions } from "./options.js";
-import { partOfSet, type SetProgress } from "./part-of-set.js";
-import { type TryPlan, tryPlan } from "./try-plan.js";
+import { type InternalOptions, internalOptions } from "./internal-options.js";
 import { hostname } from "node:os";
 import { isMainThread, threadId } from "node:worker_threads";
 
@@ -33,20 +31,13 @@ export interface LockRequest {
   readonly alive: "lease" | undefined;
   /** The `handoff.local` option, or 0 if it is not set. */
   readonly localHandoffs: number;
-  /** Set when the lock is one of several that a call collects. */
-  readonly set?: SetProgress | undefined;
-  /** Set when a scheduled job makes the call. */
-  readonly plan?: TryPlan | undefined;
-  /** If set, a single attempt uses this claim instead of a new one. Resuming a ticket sets it. */
-  readonly claim?: Claim | undefined;
-  /** Set for `acquireById`, which first looks for its id and then acquires. Only the first step queues as new work. */
-  readonly idStep?: "look-up" | "acquire" | undefined;
-  /** Set for the release or extension of an id or a ticket, which a `close` with a grace period admits. */
-  readonly isAllowedWhileClosing?: true | undefined;
+  readonly internal: InternalOptions;
 }
 
 /** The values used for options that a call omits. */
 export type Defaults = Pick<LockRequest, "ttl" | "owner" | "waitTimeout" | "backendTimeout" | "maxHold">;
+
+const noInternalOptions: InternalOptions = {};
 
 const tryOptionNames = [
   "ttl",
@@ -114,8 +105,7 @@ export function checkLockRequest(
     signal: checkSignal(signal, key),
     alive: options.alive === undefined ? undefined : checkOneOf("alive", options.alive, ["lease"], key),
     localHandoffs,
-    set: (options as { readonly [partOfSet]?: SetProgress })[partOfSet],
-    plan: isTryCall ? (options as { readonly [tryPlan]?: TryPlan })[tryPlan] : undefined,
+    internal: (options as { readonly [internalOptions]?: InternalOptions })[internalOptions] ?? noInternalOptions,
   };
 }
 
@@ -141,6 +131,11 @@ function checkHandoff(key: string, { handoff, mode, limit, autoRenew }: AcquireO
     throw new LockConfigError("handoff", JSON.stringify(handoff), accepted, key);
   }
   return local as number;
+}
+
+/** Returns a copy of the request with further internal options. */
+export function withInternal(request: LockRequest, options: InternalOptions): LockRequest {
+  return { ...request, internal: { ...request.internal, ...options } };
 }
 
 /** Returns the fields that all events about a call have in common. */

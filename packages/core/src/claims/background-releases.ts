@@ -25,10 +25,10 @@ export class BackgroundReleases {
   readonly #drained = new PlainSignal();
   /** The holds that have ended here but may still exist on the backend, oldest first. */
   readonly #unreleased = new Set<{ readonly key: string; readonly expiresAt: number }>();
-  /** The releases of ids and tickets that are in progress, or that have failed during `close`. */
-  readonly #ticketReleases = new Set<{ readonly key: string }>();
+  /** The releases of locks without a hold that are in progress, or that have failed during `close`. */
+  readonly #detachedReleases = new Set<{ readonly key: string }>();
   #pendingCount = 0;
-  #usesTickets = false;
+  #expectsLateReleases = false;
   /** Called when the last pending release finishes. */
   #onDrained: () => void = () => {};
 
@@ -49,7 +49,7 @@ export class BackgroundReleases {
    * this, because the claim expires anyway.
    */
   abandonAt(at: number, claim: TrackedClaim, backendTimeout: number): void {
-    // Avoid the timer if possible: it keeps the whole claim in memory, which for a daily job means a full day.
+    // Avoid the timer if possible: it keeps the whole claim in memory, which can be for a full day.
     if (!claim.needsLateRelease) return;
     const { signal } = this.#closed;
     void delay(at - monotonicNow(), { background: true, signal }).then(() => {
@@ -90,22 +90,22 @@ export class BackgroundReleases {
     return this.#drained.signal;
   }
 
-  /** Records that the application uses ids or tickets, whose releases can begin during `close`. */
-  expectTicketCalls(): void {
-    this.#usesTickets = true;
+  /** Records that a release can still begin during `close`, because the application has locks without a hold. */
+  expectLateReleases(): void {
+    this.#expectsLateReleases = true;
   }
 
-  /** Makes `close` wait for the release of an id or a ticket, and report it unless it succeeds. */
-  async trackTicketRelease(key: string, release: Promise<boolean>): Promise<boolean> {
+  /** Makes `close` wait for the release of a lock that has no hold here, and report it unless it succeeds. */
+  async trackDetached(key: string, release: Promise<boolean>): Promise<boolean> {
     const entry = { key };
     const onDone = this.begin();
-    this.#ticketReleases.add(entry);
+    this.#detachedReleases.add(entry);
     try {
       const wasHeld = await release;
-      this.#ticketReleases.delete(entry);
+      this.#detachedReleases.delete(entry);
       return wasHeld;
     } catch (error) {
-      if (!this.#closed.aborted) this.#ticketReleases.delete(entry);
+      if (!this.#closed.aborted) this.#detachedReleases.delete(entry);
       throw error;
     } finally {
       onDone();
@@ -116,7 +116,7 @@ export class BackgroundReleases {
   unreleasedKeys(): readonly string[] {
     const now = monotonicNow();
     const holds = [...this.#unreleased].filter(({ expiresAt }) => expiresAt > now);
-    return [...holds, ...this.#ticketReleases].map(({ key }) => key);
+    return [...holds, ...this.#detachedReleases].map(({ key }) => key);
   }
 
   /** Cancels all current and future timers of `abandonAt` and `retryUntil`. */
@@ -139,11 +139,11 @@ export class BackgroundReleases {
   }
 
   /**
-   * The caller of the last release may go on to release an id, as in a `finally` block. This lets all pending promise
+   * The caller of the last release may go on to release a lock without a hold, as in a `finally` block. This lets all pending promise
    * callbacks run first.
    */
   async #yieldToCallers(): Promise<void> {
-    if (this.#usesTickets) await new Promise<void>((resolve) => setImmediate(resolve));
+    if (this.#expectsLateReleases) await new Promise<void>((resolve) => setImmediate(resolve));
   }
 
   readonly #finishRelease = (): void => {

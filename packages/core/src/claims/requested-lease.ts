@@ -1,4 +1,4 @@
-import type { SetProgress } from "../api/part-of-set.js";
+import type { InternalOptions, SetProgress } from "../api/internal-options.js";
 import { monotonicNow } from "../time/clock.js";
 import { leaseEnd } from "./lease-validity.js";
 
@@ -35,14 +35,14 @@ export class RequestedLease {
   #renewedAt: number;
   #renewedTtlMs: number;
 
-  constructor(options: LeaseOptions & { readonly set?: SetProgress | undefined }, sentAt: number) {
-    const { ttl, autoRenew = true, maxHold = Number.POSITIVE_INFINITY, set } = options;
+  constructor(options: LeaseOptions & { readonly internal?: InternalOptions }, sentAt: number) {
+    const { ttl, autoRenew = true, maxHold = Number.POSITIVE_INFINITY, internal } = options;
     this.autoRenew = autoRenew;
     this.ttl = ttl;
     this.ttlSince = sentAt;
     this.maxHoldMs = maxHold;
     this.#acquiredAt = sentAt;
-    this.#set = set;
+    this.#set = internal?.set;
     this.#renewedAt = sentAt;
     this.#renewedTtlMs = ttl;
   }
@@ -59,9 +59,9 @@ export class RequestedLease {
     if (this.#set === undefined || this.#set.completedAt !== undefined) {
       return Math.max(this.renewUntil, this.#renewedAt) + this.#renewedTtlMs;
     }
-    // In `acquireAll`, `maxHold` also limits how long one key stays blocked by the wait for another. A permit has no
-    // such limit, but needs a finite end so that its expiry timer checks again.
-    const since = this.#set.kind === "keys" ? this.#acquiredAt : monotonicNow();
+    // In `acquireAll`, `maxHold` also limits how long one key stays blocked by the wait for another. Locks on one key
+    // have no such limit, but need a finite end so that their expiry timers check again.
+    const since = this.#set.keys === undefined ? monotonicNow() : this.#acquiredAt;
     return since + this.maxHoldMs + this.#renewedTtlMs;
   }
 

@@ -1,6 +1,6 @@
 import type { LockSet } from "../api/lock.js";
 import type { AcquireOptions } from "../api/options.js";
-import { partOfSet, type SetProgress } from "../api/part-of-set.js";
+import { type InternalOptions, internalOptions, type SetProgress } from "../api/internal-options.js";
 import { awaitConfirmation } from "../claims/background-releases.js";
 import { checkCount, checkDuration } from "../contract/check.js";
 import { LockConfigError } from "../errors/config-error.js";
@@ -18,6 +18,8 @@ const maxKeys = 100_000;
 const checkIntervalPerLockMs = 0.01;
 /** After this many keys, the next ones are probably free too, and are tried this many at a time. */
 const lookAheadKeys = 128;
+/** A set that asked for faster replies than this many in its `waitTimeout` would slow down all other calls. */
+const maxRoundTrips = 8;
 
 /** Acquires one key. `held` lists the locks that will not be released until this call finishes. */
 type Acquire = (key: string, options: AcquireOptions, held: readonly LockHandle[]) => Promise<LockHandle>;
@@ -37,8 +39,9 @@ export async function acquireAll(
   const deadline = monotonicNow() + checkDuration("waitTimeout", waitTimeout, 0);
   const held: LockHandle[] = [];
   const sorted = sortedUniqueKeys(keys);
-  const progress: SetProgress = { kind: "keys", keys: checkKeys(sorted) };
-  const setOptions = { ...options, [partOfSet]: progress };
+  const progress: SetProgress = { keys: checkKeys(sorted) };
+  const internal: InternalOptions = { set: progress, roundTrips: Math.min(sorted.length, maxRoundTrips) };
+  const setOptions = { ...options, [internalOptions]: internal };
   // Without automatic renewal, the leases could expire during the wait for a batch. A call that may not wait would fail
   // on a key that one of its own late tries still holds.
   const mayLookAhead = autoRenew && waitTimeout > 0;

@@ -21,6 +21,7 @@ import type { LockHandle } from "../holds/lock-handle.js";
 import { invoke } from "../time/with-deadline.js";
 import { checkCapacity } from "../waiting/capacity.js";
 import type { LockCoordinator } from "../waiting/lock-coordinator.js";
+import { type TryRoutine, tryRoutine } from "../waiting/try-once.js";
 import { runInSection, runOutside } from "../waiting/section.js";
 import { acquireAll } from "./acquire-all.js";
 import { isReceipt } from "../holds/receipt.js";
@@ -115,7 +116,8 @@ export class ScopedLocks implements Locks {
     ...rest: SectionArguments<TryOptions, Task<Result>>
   ): Promise<{ result: Result } | undefined> {
     const { options, task } = parseSectionArguments("tryWithLock", key, rest);
-    const lock = await this.#coordinator.acquire(this.#request(key, options, true));
+    const routine = (options as { readonly [tryRoutine]?: TryRoutine } | undefined)?.[tryRoutine];
+    const lock = await this.#coordinator.acquire(this.#request(key, options, true), [], routine);
     if (lock === undefined) return undefined;
     return { result: await runAndRelease(lock, task) };
   }

@@ -2,7 +2,7 @@ import type { Emitter } from "../api/emitter.js";
 import { callInfo, type LockRequest } from "../api/lock-request.js";
 import { TrackedClaim } from "../claims/tracked-claim.js";
 import { leaseRequiredError, newClaimId } from "../contract/claim-request.js";
-import { isLease } from "../contract/claim.js";
+import { type Claim, isLease } from "../contract/claim.js";
 import type { LockProvider } from "../contract/provider.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { LatencyEstimate } from "../time/latency-estimate.js";
@@ -23,11 +23,14 @@ export class ClaimFactory {
   }
 
   /**
-   * Creates a claim without sending a request. Throws `LockConfigError` if the provider does not support the options.
+   * Creates a claim, or tracks the `given` one, without sending a request. Throws `LockConfigError` if the provider does not support the options.
    */
-  open(request: LockRequest, { join }: { readonly join: boolean }): TrackedClaim {
+  open(
+    request: LockRequest,
+    { join, given }: { readonly join: boolean; readonly given?: Claim | undefined },
+  ): TrackedClaim {
     const { key, owner, ttl, mode, limit, alive, localHandoffs } = request;
-    const claim = request.claim ?? this.#provider.claim({ key, id: newClaimId(), owner, ttl, mode, limit, join });
+    const claim = given ?? this.#provider.claim({ key, id: newClaimId(), owner, ttl, mode, limit, join });
     // The claim has not sent anything yet, so it needs no release if a check below throws.
     if (alive !== undefined && !isLease(claim)) throw leaseRequiredError(this.#provider.guarantees, key);
     if (localHandoffs > 0 && claim.raise === undefined) {

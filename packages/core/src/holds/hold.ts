@@ -45,8 +45,6 @@ export class Hold implements KeepAliveListener {
   handleCount = 0;
   /** The number of handles requested in exclusive mode, plus the exclusive calls that are waiting to re-enter. */
   writerCount = 0;
-  /** For the lock of a job, the monotonic time until which it must keep other instances from running the job. */
-  tickUntil: number | undefined;
   /** Set if the lock may be handed off between waiters in this process. */
   readonly handoff: LocalHandoff | undefined;
   readonly #since: number;
@@ -54,12 +52,9 @@ export class Hold implements KeepAliveListener {
   #endListeners: (() => void)[] | undefined = [];
   #keepUntil: number | undefined;
   #releaseStartedAt: number | undefined;
-  /** Set while a revoked hold waits for its handles to be released. It abandons the hold if they take too long. */
-  #revocationTimer: DeadlineTimer | undefined;
-  /** Set once a job has exceeded its `maxHold`. The hold is lost, but the backend keeps the lock for the tick. */
-  #isOverdue = false;
-  /** Releases the lock of an overdue job at the end of its tick, unless it is a lease. */
-  #tickTimer: DeadlineTimer | undefined;
+  /** Set while a lost hold still keeps others out. It abandons the hold when that time is over. */
+  #abandonTimer: DeadlineTimer | undefined;
+  #isKeptAfterLoss = false;
   /** Resolves when the receipt for a revocation has been signed, or signing it has failed. */
   #receiptSigned: Promise<void> | undefined;
 
@@ -84,7 +79,7 @@ export class Hold implements KeepAliveListener {
 
   /** The milliseconds since the caller received the lock. This is 0 while its call waits for the rest of a set. */
   get usedFor(): number {
-    const { set } = this.request;
+    const { set } = this.request.internal;
     if (set === undefined) return this.heldFor;
     return set.completedAt === undefined ? 0 : monotonicNow() - set.completedAt;
   }
@@ -103,13 +98,14 @@ export class Hold implements KeepAliveListener {
     return this.mode === "exclusive" && this.writerCount === 0 && this.handleCount > 0 && !keepsOthersOut;
   }
 
-  get isOverdue(): boolean {
-    return this.#isOverdue;
+  /** True once `loseButKeep` has taken effect. */
+  get isKeptAfterLoss(): boolean {
+    return this.#isKeptAfterLoss;
   }
 
-  /** True while this process keeps the lock of an overdue job, which is not a lease, for the rest of its tick. */
-  get isKeptForTick(): boolean {
-    return this.#tickTimer !== undefined;
+  /** True once the hold has been released or abandoned. */
+  get hasEnded(): boolean {
+    return this.#endListeners === undefined;
   }
 
   /** Throws `LockConfigError` if the caller needs a lock that outlives its process and this hold is not a lease. */
@@ -135,7 +131,7 @@ export class Hold implements KeepAliveListener {
     this.handleCount -= 1;
     if (this.handleCount > 0) return false;
     // A revoked hold was only waiting for its handles.
-    if (this.#revocationTimer !== undefined) this.#abandon();
+    if (this.#abandonTimer !== undefined && !this.#isKeptAfterLoss) this.#abandon();
     return true;
   }
 
@@ -156,23 +152,22 @@ export class Hold implements KeepAliveListener {
       this.#receiptSigned = settledWithin(this.request.backendTimeout, [signReceipt(this.context.provider, this)]);
     }
     if (reason.revoked && this.handleCount > 0) {
-      this.#revocationTimer = new DeadlineTimer(() => this.#abandon(), { background: true });
-      this.#revocationTimer.set(monotonicNow() + this.keepAlive.ttl / 2);
-    } else if (!this.#isOverdue) {
+      this.#abandonAt(monotonicNow() + this.keepAlive.ttl / 2);
+    } else if (!this.#isKeptAfterLoss) {
       this.#abandon();
     }
     this.#emit("lost", { heldFor: this.heldFor, reason });
   }
 
-  /** Ends the hold of a hung job as lost. Releasing it before `until` would let a late instance repeat the tick. */
-  loseAsOverdue(until: number): void {
+  /**
+   * Tells the holder that its lock is lost, but keeps others out until the monotonic time `until`. A lease is left to
+   * expire, so it must already last that long. Any other lock stays with this process.
+   */
+  loseButKeep(reason: string, until: number): void {
     if (this.keepAlive.checkEnded()) return;
-    this.#isOverdue = true;
-    if (!this.keepAlive.leased) {
-      this.#tickTimer = new DeadlineTimer(() => this.#abandon(), { background: true });
-      this.#tickTimer.set(until);
-    }
-    this.keepAlive.lose("has exceeded its maxHold");
+    this.#isKeptAfterLoss = true;
+    if (!this.keepAlive.leased) this.#abandonAt(until);
+    this.keepAlive.lose(reason);
     if (!this.keepAlive.leased) return;
     this.#end();
     addLeftLease(this.key, until);
@@ -183,14 +178,14 @@ export class Hold implements KeepAliveListener {
     );
   }
 
-  /** Frees the rest of the tick that `loseAsOverdue` has kept. */
-  releaseIfOverdue(): void {
-    if (this.#isOverdue) this.#abandon();
+  /** Frees a lock that `loseButKeep` has kept. */
+  releaseIfKept(): void {
+    if (this.#isKeptAfterLoss) this.#abandon();
   }
 
   /** Ends the hold as lost because `Locks.close` was called. A hold without handles is already being released. */
   loseOnClose(): void {
-    if (this.#revocationTimer !== undefined || this.isKeptForTick) this.#abandon();
+    if (this.#abandonTimer !== undefined) this.#abandon();
     else if (this.handleCount > 0) this.keepAlive.lose("was ended by close()");
   }
 
@@ -224,16 +219,19 @@ export class Hold implements KeepAliveListener {
    * Releases the claim of a lost hold, which may still exist on the backend. A release never affects the next holder.
    */
   #abandon(): void {
-    this.#tickTimer?.clear();
-    this.#tickTimer = undefined;
-    this.#revocationTimer?.clear();
-    this.#revocationTimer = undefined;
+    this.#abandonTimer?.clear();
+    this.#abandonTimer = undefined;
     this.#end();
     this.#trackUnreleased();
     const abandon = (): void => this.context.releases.abandon(this.tracked, this.request.backendTimeout);
     // Sign the receipt before releasing, because the operator stops waiting for it soon after the hold disappears.
     if (this.#receiptSigned === undefined) abandon();
     else void this.#receiptSigned.then(abandon).finally(this.context.releases.begin());
+  }
+
+  #abandonAt(at: number): void {
+    this.#abandonTimer = new DeadlineTimer(() => this.#abandon(), { background: true });
+    this.#abandonTimer.set(at);
   }
 
   #trackUnreleased(): void {

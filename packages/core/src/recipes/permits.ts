@@ -2,7 +2,7 @@ import { checkLockRequest } from "../api/lock-request.js";
 import type { Lock, LockSet } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import type { AcquireOptions } from "../api/options.js";
-import { partOfSet, type SetProgress } from "../api/part-of-set.js";
+import { type InternalOptions, internalOptions, type SetProgress } from "../api/internal-options.js";
 import { awaitConfirmation } from "../claims/background-releases.js";
 import { ScopedLocks } from "../client/scoped-locks.js";
 import { checkDuration, checkFields, checkSignal } from "../contract/check.js";
@@ -40,6 +40,8 @@ const optionFields = [
 ];
 /** Each permit is an entry in the backend and is renewed separately, so a semaphore is no way to count bytes. */
 const maxPermits = 1_000;
+/** One for the gate, and one for the permits. */
+const roundTrips = 2;
 
 /**
  * Waits for several permits of one semaphore, and takes all of them or none. Rejects as `locks.acquire` does.
@@ -68,12 +70,14 @@ export async function acquirePermits(locks: Locks, key: string, options: PermitO
   }
   const { waitTimeout = scope?.defaults.waitTimeout, autoRenew = true } = options;
   const deadline = monotonicNow() + checkDuration("waitTimeout", waitTimeout ?? Number.POSITIVE_INFINITY, 0, key);
-  const progress: SetProgress = { kind: "permits" };
+  const progress: SetProgress = {};
+  // A caller that waits has got past the gate when it asks for the permits.
+  const internal: InternalOptions = { set: progress, roundTrips, priority: waitTimeout === 0 ? undefined : "started" };
   const call: PermitCall = {
     locks,
     key,
     permits,
-    options: { ...lockOptions, [partOfSet]: progress },
+    options: { ...lockOptions, [internalOptions]: internal },
     remainingMs: () => (waitTimeout === undefined ? undefined : Math.max(deadline - monotonicNow(), 1)),
   };
   for (;;) {
@@ -98,7 +102,7 @@ interface PermitCall {
   readonly locks: Locks;
   readonly key: string;
   readonly permits: number;
-  readonly options: AcquireOptions & { readonly [partOfSet]: SetProgress };
+  readonly options: AcquireOptions & { readonly [internalOptions]: InternalOptions };
   /** Returns `undefined` if only `locks` knows the timeout, which then applies its default to each step. */
   readonly remainingMs: () => number | undefined;
 }
@@ -124,7 +128,9 @@ async function tryEachOnce({ locks, key, permits, options }: PermitCall): Promis
 /** Makes one attempt. Rejects with `LockLostError` if the gate or a permit is lost before all permits are there. */
 async function collectUnderGate({ locks, key, permits, options, remainingMs }: PermitCall): Promise<readonly Lock[]> {
   const { ttl, backendTimeout, owner, signal } = options;
-  const gateOptions = { ttl, backendTimeout, owner, signal, [partOfSet]: { kind: "gate" } satisfies SetProgress };
+  // The gate is never handed to the caller, so it is part of a set that never completes.
+  const internal: InternalOptions = { set: {}, roundTrips, isHelperLock: true };
+  const gateOptions = { ttl, backendTimeout, owner, signal, [internalOptions]: internal };
   const gate = await locks.acquire(key + gateTag, {
     ...gateOptions,
     waitTimeout: remainingMs(),

@@ -1,6 +1,7 @@
 import type { Admission } from "../admission/admission.js";
-import type { Priority, Sender, Turn } from "../admission/backlog.js";
+import type { Sender, Turn } from "../admission/backlog.js";
 import type { Slot } from "../admission/request-window.js";
+import type { Priority } from "../api/internal-options.js";
 import type { LockBackendError } from "../errors/errors.js";
 import type { QueuedClaim } from "./queued-claim.js";
 import type { Waiter } from "./waiter.js";

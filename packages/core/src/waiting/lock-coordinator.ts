@@ -1,6 +1,5 @@
 import type { Admission } from "../admission/admission.js";
 import { backlogOfProcess } from "../admission/backlog.js";
-import type { Slot } from "../admission/request-window.js";
 import type { Emitter } from "../api/emitter.js";
 import { callInfo, type LockRequest } from "../api/lock-request.js";
 import type { BackgroundReleases } from "../claims/background-releases.js";
@@ -25,11 +24,12 @@ import { warnIfNotReleased } from "../warnings/not-released.js";
 import { StatusLookup } from "../warnings/status-lookup.js";
 import { whenAdmitted } from "./attempt.js";
 import { KeyQueues } from "./key-queues.js";
-import { PlannedTry } from "./planned-try.js";
 import { priorityOf } from "./priority.js";
 import { SetReservations } from "./set-reservations.js";
-import { tryOnce } from "./try-once.js";
+import { singleTry, type TryRoutine } from "./try-once.js";
 import { Waiter } from "./waiter.js";
+
+const defaultTry = singleTry();
 
 /**
  * The entry point for all acquisitions on one provider. It creates a `Waiter` for each call, picks the path that serves
@@ -57,18 +57,26 @@ export class LockCoordinator {
   }
 
   /**
-   * Waits for the lock, or re-enters the hold of an enclosing section. With a `waitTimeout` of 0, it makes a single
-   * attempt and does not join a queue. It resolves with `undefined` only for `tryAcquire` and `tryWithLock`.
+   * Waits for the lock, or re-enters the hold of an enclosing section. With a `waitTimeout` of 0, it follows `routine`
+   * and does not join a queue. It resolves with `undefined` only for `tryAcquire` and `tryWithLock`.
    *
    * `held` lists the locks that will not be released until this call finishes. It omits the locks of enclosing
    * sections.
    */
-  acquire(request: LockRequest, held: readonly LockHandle[] = []): Promise<LockHandle | undefined> {
+  acquire(
+    request: LockRequest,
+    held: readonly LockHandle[] = [],
+    routine: TryRoutine = defaultTry,
+  ): Promise<LockHandle | undefined> {
     // This is not async, because a surge consists mostly of refusals, and each promise makes them more expensive.
-    return this.#refuseIfOverloaded(request, held) ?? this.#acquire(request, held);
+    return this.#refuseIfOverloaded(request, held) ?? this.#acquire(request, held, routine);
   }
 
-  async #acquire(request: LockRequest, held: readonly LockHandle[]): Promise<LockHandle | undefined> {
+  async #acquire(
+    request: LockRequest,
+    held: readonly LockHandle[],
+    routine: TryRoutine,
+  ): Promise<LockHandle | undefined> {
     // A non-reentrant `tryAcquire` or `tryWithLock` cannot deadlock, so it treats the enclosing section's hold like any
     // other hold.
     const section = request.isTryCall && !request.reentrant ? undefined : enclosingSection(this.#holds, request.key);
@@ -87,7 +95,7 @@ export class LockCoordinator {
     if (hasReservedKey(request)) this.emitter.warn(reservedKeyWarning(request.key));
     try {
       try {
-        if (waiter.isWaiting) this.#start(waiter, section, held);
+        if (waiter.isWaiting) this.#start(waiter, section, held, routine);
       } catch (error) {
         // Fail the waiter instead of throwing, so that its timers are cleared.
         waiter.fail(asLockError(error, request.key));
@@ -144,7 +152,7 @@ export class LockCoordinator {
   }
 
   #isOpenFor(request: LockRequest): boolean {
-    return this.#state === "open" || (this.#state === "closing" && request.isAllowedWhileClosing === true);
+    return this.#state === "open" || (this.#state === "closing" && request.internal.isAllowedWhileClosing === true);
   }
 
   /**
@@ -229,13 +237,14 @@ export class LockCoordinator {
     });
   }
 
-  /** Picks the path for a call: re-entry, a job's attempt, a non-blocking attempt, the fast path, or the queue. */
-  #start(waiter: Waiter, section: Section | undefined, held: readonly LockHandle[]): void {
-    const { key, waitTimeout, set } = waiter.request;
+  /** Picks the path for a call: re-entry, a non-blocking attempt, the fast path, or the queue. */
+  #start(waiter: Waiter, section: Section | undefined, held: readonly LockHandle[], routine: TryRoutine): void {
+    const { key, waitTimeout } = waiter.request;
+    const { set } = waiter.request.internal;
     if (section !== undefined) return section.join(waiter);
     const capacity = this.provider.capacityFor?.(key);
     waiter.capacity = capacity;
-    if (waitTimeout === 0) return this.#startTry(waiter, held);
+    if (waitTimeout === 0) return this.#startTry(waiter, held, routine);
     if (capacity !== undefined) {
       waiter.outerHolds = [...enclosingHolds(this.#holds), ...held.map(({ hold }) => hold)];
       if (waiter.outerHolds.length > 0) watchCapacity(capacity, waiter, this.#holds, () => this.#pendingWaiters());
@@ -255,14 +264,9 @@ export class LockCoordinator {
     return reservations;
   }
 
-  #startTry(waiter: Waiter, held: readonly LockHandle[]): void {
-    const { key, plan } = waiter.request;
-    const admission = this.#holds.admissionFor(key);
-    const planned = plan && new PlannedTry(this.#holds, waiter, plan, admission);
-    const send = (slot: Slot): void => {
-      if (planned === undefined) void tryOnce(this.#holds, waiter, admission, slot);
-      else planned.start(slot);
-    };
-    whenAdmitted(admission, waiter, held, send, planned?.deadline);
+  #startTry(waiter: Waiter, held: readonly LockHandle[], routine: TryRoutine): void {
+    const admission = this.#holds.admissionFor(waiter.request.key);
+    const prepared = routine(this.#holds, waiter, admission);
+    whenAdmitted(admission, waiter, held, (slot) => prepared.start(slot), prepared.deadline);
   }
 }

@@ -1,5 +1,5 @@
 import { overloadError } from "../admission/admission-errors.js";
-import type { SetProgress } from "../api/part-of-set.js";
+import type { SetProgress } from "../api/internal-options.js";
 import type { HoldCapacity } from "../contract/provider.js";
 import { asLockError } from "../errors/classify.js";
 import type { LockBackendError } from "../errors/errors.js";

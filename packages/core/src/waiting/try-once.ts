@@ -1,5 +1,6 @@
 import type { Admission } from "../admission/admission.js";
 import type { Slot } from "../admission/request-window.js";
+import type { Claim } from "../contract/claim.js";
 import { asLockError, hadNoEffect, isRetryable } from "../errors/classify.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import { monotonicNow } from "../time/clock.js";
@@ -7,15 +8,43 @@ import { sendAttempt, serve } from "./attempt.js";
 import type { Waiter } from "./waiter.js";
 
 /**
- * Makes a single attempt for a waiter without joining a queue. It retries once if the outcome of the request is
- * unknown. The result is delivered through the waiter, so this never rejects.
+ * The hidden option through which a recipe passes its own `TryRoutine` to `tryWithLock`. It works like
+ * `internalOptions`.
  */
-export async function tryOnce(holds: HoldRegistry, waiter: Waiter, admission: Admission, slot: Slot): Promise<void> {
+export const tryRoutine: unique symbol = Symbol("tryRoutine");
+
+/** Prepares the attempts of a call that joins no queue, without sending anything. */
+export type TryRoutine = (holds: HoldRegistry, waiter: Waiter, admission: Admission) => PreparedTry;
+
+export interface PreparedTry {
+  /** The monotonic time until which the call may wait in the backlog. Default: no limit. */
+  readonly deadline?: number;
+  /** Sends the first request, and later settles the waiter. */
+  start(slot: Slot): void;
+}
+
+/** Returns the routine for a single attempt, which uses the given claim or else a new one. */
+export function singleTry(claim?: Claim): TryRoutine {
+  return (holds, waiter, admission) => ({
+    start(slot) {
+      void tryOnce(holds, waiter, admission, slot, claim);
+    },
+  });
+}
+
+/** Retries once if the outcome of the request is unknown. Never rejects. */
+async function tryOnce(
+  holds: HoldRegistry,
+  waiter: Waiter,
+  admission: Admission,
+  slot: Slot,
+  given?: Claim,
+): Promise<void> {
   const { request } = waiter;
   const deadline = monotonicNow() + request.backendTimeout;
   let isUncertain = false;
   try {
-    const claim = holds.claims.open(request, { join: false });
+    const claim = holds.claims.open(request, { join: false, given });
     const onSettled = (didAcquire: boolean): void => {
       if (!didAcquire) holds.releases.abandon(claim, request.backendTimeout);
     };

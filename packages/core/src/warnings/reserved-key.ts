@@ -3,8 +3,8 @@ import { gateTag, markTag, queueTag } from "../contract/mark-key.js";
 import type { ProviderNotice } from "../contract/provider.js";
 
 /** True if the application chose a key that one of dlock's helper locks can have. */
-export function hasReservedKey({ key, set }: LockRequest): boolean {
-  return key.endsWith(markTag) || key.endsWith(queueTag) || (key.endsWith(gateTag) && set?.kind !== "gate");
+export function hasReservedKey({ key, internal }: LockRequest): boolean {
+  return key.endsWith(markTag) || key.endsWith(queueTag) || (key.endsWith(gateTag) && !internal.isHelperLock);
 }
 
 export function reservedKeyWarning(key: string): ProviderNotice {

@@ -16,6 +16,7 @@ import { noReplyError, withDeadline } from "../../time/with-deadline.js";
 import { occupyConnection } from "./occupied-connections.js";
 import { releaseOverdueRun } from "./overdue-run.js";
 import { markLabel, readMark, type RunSpan } from "./finished-mark.js";
+import { isKeptForTick } from "./job-hold.js";
 
 /** Bounds the retries for writing a mark. Giving up is harmless, except that the run cannot be replaced early. */
 const markTimeoutMs = 3_000;
@@ -28,14 +29,14 @@ const connectionMarkTtlMs = 9_000;
 /** Lets a run's lease expire at the end of its span, and marks the run as finished. Never rejects. */
 export async function leaveFinished(lock: Lock, span: RunSpan): Promise<void> {
   // The lease of an overdue run already ends with its span.
-  const hold = lock instanceof LockHandle && lock.hold.isOverdue ? lock.hold : markableHold(lock, span);
+  const hold = lock instanceof LockHandle && lock.hold.isKeptAfterLoss ? lock.hold : markableHold(lock, span);
   // A mock lock in a user's test may not return a promise.
   const left = Promise.resolve(lock.expireIn(Math.max(0, span.until - monotonicNow()))).catch(() => false);
   // If a critical section started by the task still shares the hold, the run has not finished.
   if (hold === undefined || hold.handleCount > 0) return;
   if (!hasLeaseMarks(hold)) return;
   const done = hold.context.releases.begin();
-  if ((await left) || hold.isOverdue) await markLease(hold, hold.fencingToken, span);
+  if ((await left) || hold.isKeptAfterLoss) await markLease(hold, hold.fencingToken, span);
   done();
 }
 
@@ -57,7 +58,7 @@ function hasLeaseMarks({ context: { provider } }: Hold): boolean {
  */
 export function keepFinished(lock: Lock, span: RunSpan): { marked: Promise<void>; over: Promise<void> } {
   if (lock instanceof LockHandle) lock.hold.cooldown = span;
-  if (lock instanceof LockHandle && lock.hold.isKeptForTick) {
+  if (lock instanceof LockHandle && isKeptForTick(lock.hold)) {
     return { marked: markOverdueRun(lock.hold, span), over: Promise.resolve() };
   }
   const ended = new AbortController();
@@ -145,7 +146,7 @@ async function writeLeaseMark(
  * its mark yet.
  */
 async function holdMark(hold: Hold, span: RunSpan, deadline: number, onRevoked: () => void): Promise<boolean> {
-  if (hold.keepAlive.checkEnded() && !hold.isKeptForTick) return true;
+  if (hold.keepAlive.checkEnded() && !isKeptForTick(hold)) return true;
   const { provider, releases } = hold.context;
   const { backendTimeout } = hold.request;
   // A session has a single timeout for all its locks, so a shorter ttl would only trigger a warning.

@@ -2,6 +2,7 @@ import type { Hold } from "../../holds/hold.js";
 import { signReceipt } from "../../holds/receipt.js";
 import { monotonicNow } from "../../time/clock.js";
 import { delay, settledWithin } from "../../time/delay.js";
+import { isKeptForTick } from "./job-hold.js";
 
 const heartbeatIntervalMs = 3_000;
 
@@ -11,12 +12,12 @@ const heartbeatIntervalMs = 3_000;
  */
 export async function watchOverdueRun(hold: Hold): Promise<void> {
   const { claim } = hold.tracked;
-  while (hold.isKeptForTick) {
+  while (isKeptForTick(hold)) {
     // After a failure, the next heartbeat tries again, or the claim reports its loss.
     const isHeld = await claim.renew?.(hold.keepAlive.ttl).catch(() => true);
-    if (!hold.isKeptForTick) return;
+    if (!isKeptForTick(hold)) return;
     if (claim.revoked) await settledWithin(hold.request.backendTimeout, [signReceipt(hold.context.provider, hold)]);
-    if (isHeld === false || claim.revoked || claim.lost?.aborted) return hold.releaseIfOverdue();
+    if (isHeld === false || claim.revoked || claim.lost?.aborted) return hold.releaseIfKept();
     await delay(heartbeatIntervalMs, { background: true });
   }
 }
@@ -25,5 +26,5 @@ export async function watchOverdueRun(hold: Hold): Promise<void> {
 export async function releaseOverdueRun(hold: Hold): Promise<void> {
   const deadline = monotonicNow() + hold.request.backendTimeout;
   await hold.tracked.release(deadline, { background: true }, hold.context.releases.begin());
-  hold.releaseIfOverdue();
+  hold.releaseIfKept();
 }

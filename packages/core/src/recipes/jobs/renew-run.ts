@@ -33,6 +33,7 @@ export async function renewRun(
 async function abortAfter(delayMs: number, lock: Lock, until: number, taskEnded: Signal): Promise<void> {
   await delay(delayMs, { background: true, signal: taskEnded });
   if (taskEnded.aborted || !(lock instanceof LockHandle)) return;
-  lock.hold.loseAsOverdue(until);
+  // Releasing the lock before the end of the tick would let a late instance repeat the job.
+  lock.hold.loseButKeep("has exceeded its maxHold", until);
   await watchOverdueRun(lock.hold);
 }

@@ -1,6 +1,6 @@
 import type { Lock } from "../../api/lock.js";
 import type { Locks, Task } from "../../api/locks.js";
-import { type TryPlan, tryPlan } from "../../api/try-plan.js";
+import { type InternalOptions, internalOptions } from "../../api/internal-options.js";
 import { awaitConfirmation } from "../../claims/background-releases.js";
 import { ScopedLocks } from "../../client/scoped-locks.js";
 import { guaranteesOfKey } from "../../combinators/combined-guarantees.js";
@@ -9,9 +9,13 @@ import { LockHandle } from "../../holds/lock-handle.js";
 import { endsWithProcess, tryInProcess } from "../../released/once-in-process.js";
 import { backoff, delay } from "../../time/delay.js";
 import { monotonicNow } from "../../time/clock.js";
+import { type TryRoutine, tryRoutine } from "../../waiting/try-once.js";
 import { keepFinished, leaveFinished } from "./finish-run.js";
 import type { RunSpan } from "./finished-mark.js";
+import { setTickEnd } from "./job-hold.js";
+import { PlannedTry } from "./planned-try.js";
 import { renewRun } from "./renew-run.js";
+import type { TryPlan } from "./try-plan.js";
 
 /** One call of `once` or `runNow`. */
 export interface Job {
@@ -79,7 +83,10 @@ async function tryJob<Result>(
   job: Job,
   task: Task<Result>,
 ): Promise<{ readonly result: Result } | undefined> {
-  const options = { ttl: job.firstTtl, maxHold: job.maxHold, owner: job.owner, [tryPlan]: job.plan };
+  const routine: TryRoutine = (holds, waiter, admission) => new PlannedTry(holds, waiter, job.plan, admission);
+  const internal: InternalOptions = { priority: "due" };
+  const { firstTtl: ttl, maxHold, owner } = job;
+  const options = { ttl, maxHold, owner, [tryRoutine]: routine, [internalOptions]: internal };
   let hasBegun = false;
   let inProcess = false;
   let marked: Promise<void> | undefined;
@@ -129,7 +136,7 @@ async function runTask<Result>(
   finish: (span: RunSpan) => void,
 ): Promise<Result> {
   const span = job.span();
-  if (lock instanceof LockHandle) lock.hold.tickUntil = span.until;
+  if (lock instanceof LockHandle) setTickEnd(lock.hold, span.until);
   const taskEnded = new AbortController();
   void renewRun(lock, job, span.until, taskEnded.signal);
   let failed = true;
@@ -140,6 +147,6 @@ async function runTask<Result>(
   } finally {
     taskEnded.abort();
     if (!failed || !job.retryFailed) finish(span);
-    else if (lock instanceof LockHandle) lock.hold.releaseIfOverdue();
+    else if (lock instanceof LockHandle) lock.hold.releaseIfKept();
   }
 }

@@ -1,3 +1,4 @@
+import { withInternal } from "../../api/lock-request.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { Signal } from "../../contract/signal.js";
 import { LockBackendError, LockLostError, LockReentryError, LockTimeoutError } from "../../errors/errors.js";
@@ -12,6 +13,8 @@ import { extend, extendHeld } from "./ticket-calls.js";
 /** The backoff step at which a waiter starts to poll for its id, after about a quarter of a second. */
 const firstPollStep = 5;
 const maxPollDelayMs = 5_000;
+/** The call looks for its id, acquires the lock, and moves it to the id. */
+const roundTrips = 3;
 
 /**
  * Acquires an ordinary lock with `claimTtlMs` and moves it to the id, unless the id holds the lock already. A process
@@ -52,7 +55,7 @@ async function findHoldOrWait(call: TicketCall, claimTtlMs: number): Promise<Fen
     priority: isInAnySection() ? "holder" : "new",
     deadline: waitTimeout === 0 ? Number.POSITIVE_INFINITY : deadline,
   } as const;
-  let token = await extend({ ...call, turn, request: { ...request, idStep: "look-up" } });
+  let token = await extend({ ...call, turn, request: withInternal(request, { roundTrips }) });
   if (token !== undefined) return token;
 
   const done = new AbortController();
@@ -65,7 +68,7 @@ async function findHoldOrWait(call: TicketCall, claimTtlMs: number): Promise<Fen
   try {
     // Only `tryAcquire` and `tryWithLock` can resolve with `undefined`.
     return (await withAnySignal(signals, (signal) =>
-      coordinator.acquire({ ...claimRequest, signal, idStep: "acquire" }),
+      coordinator.acquire(withInternal({ ...claimRequest, signal }, { priority: "started", roundTrips })),
     )) as LockHandle;
   } catch (error) {
     if (token !== undefined) return token;

@@ -122,7 +122,7 @@ export async function inspectById(
  */
 export async function releaseById(locks: Locks, key: string, id: string, options?: ReleaseOptions): Promise<boolean> {
   const call = allowWhileClosing(openId(locks, key, id, options, releaseFields));
-  return call.coordinator.releases.trackTicketRelease(call.request.key, releaseForId(call, call.publicName));
+  return call.coordinator.releases.trackDetached(call.request.key, releaseForId(call, call.publicName));
 }
 
 interface IdCall extends TicketCall {

@@ -5,6 +5,7 @@ import type { FencingToken } from "../../contract/fencing-token.js";
 import type { Hold } from "../../holds/hold.js";
 import { monotonicNow } from "../../time/clock.js";
 import { markLease } from "../jobs/finish-run.js";
+import { tickEndOf } from "../jobs/job-hold.js";
 
 /**
  * The id of a ticket for a job's lock starts with the end of the tick, in milliseconds since 1970, so that the process
@@ -34,9 +35,10 @@ export function restOfTickMs(tickUntil: number | undefined): number {
 
 /** Lets `runNow` replace the lease with this token, which keeps the rest of the tick after a worker's release. */
 export async function markTicketFinished(hold: Hold | undefined, token: FencingToken): Promise<void> {
+  const until = hold && tickEndOf(hold);
   // The task of a lost hold may still be running.
-  if (hold?.tickUntil === undefined || hold.keepAlive.checkLoss() !== undefined) return;
+  if (hold === undefined || until === undefined || hold.keepAlive.checkLoss() !== undefined) return;
   // A ticket does not say whether `atLeast` was explicit, so a later tick must assume that it was.
-  const span = { since: monotonicNow(), until: hold.tickUntil, isStrict: true };
+  const span = { since: monotonicNow(), until, isStrict: true };
   await awaitConfirmation(markLease(hold, token, span).finally(hold.context.releases.begin()));
 }

@@ -1,5 +1,5 @@
 import type { TurnOptions } from "../../admission/send-in-turn.js";
-import { callInfo, type LockRequest } from "../../api/lock-request.js";
+import { callInfo, type LockRequest, withInternal } from "../../api/lock-request.js";
 import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import { hadNoEffect, isRetryable } from "../../errors/classify.js";
@@ -14,6 +14,8 @@ import { waitUnlessAborted } from "../../time/wait-unless-aborted.js";
 import { noReplyError, withDeadline } from "../../time/with-deadline.js";
 import { withRetries } from "../../time/with-retries.js";
 import type { LockCoordinator } from "../../waiting/lock-coordinator.js";
+import { singleTry } from "../../waiting/try-once.js";
+import { setTickEnd } from "../jobs/job-hold.js";
 import { markTicketFinished, newTicketId, restOfTickMs } from "./job-ticket.js";
 
 /** One call about a ticket. */
@@ -65,9 +67,10 @@ export class Takeover {
   /** Resolves with `undefined` if the ticket does not hold the lock. */
   async acquire(): Promise<LockHandle | undefined> {
     const claim = new Proxy(this.#claim, { get: (_, name) => this.#member(name) });
-    const lock = await this.#call.coordinator.acquire({ ...this.#call.request, claim });
+    const { coordinator, request, tickUntil } = this.#call;
+    const lock = await coordinator.acquire(withInternal(request, { priority: "holder" }), [], singleTry(claim));
     this.#hold = lock?.hold;
-    if (lock !== undefined) lock.hold.tickUntil = this.#call.tickUntil;
+    if (lock !== undefined) setTickEnd(lock.hold, tickUntil);
     return lock;
   }
 

@@ -1,5 +1,5 @@
 import { sendInTurn } from "../../admission/send-in-turn.js";
-import { callInfo } from "../../api/lock-request.js";
+import { callInfo, withInternal } from "../../api/lock-request.js";
 import type { Locks } from "../../api/locks.js";
 import type { TryOptions } from "../../api/options.js";
 import { certainUntil, isFresh, leaseEnd } from "../../claims/lease-validity.js";
@@ -44,7 +44,7 @@ export function checkTtlOptions(options: TryOptions | undefined, fields: readonl
 /** Creates a claim without sending a request. Throws `LockClosedError` after `close`. */
 export function openClaim({ coordinator, request }: TicketCall): Claim {
   coordinator.checkOpenFor(request);
-  coordinator.releases.expectTicketCalls();
+  coordinator.releases.expectLateReleases();
   return claimForTicket(coordinator.provider, request);
 }
 
@@ -102,7 +102,7 @@ export function extendHeld(call: TicketCall): Promise<FencingToken | undefined> 
 }
 
 export function allowWhileClosing<Call extends TicketCall>(call: Call): Call {
-  return { ...call, request: { ...call.request, isAllowedWhileClosing: true } };
+  return { ...call, request: withInternal(call.request, { isAllowedWhileClosing: true }) };
 }
 
 /** Repeats an extension, and resolves with a token only if the lease has certainly outlasted the reply. */

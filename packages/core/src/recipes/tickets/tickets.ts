@@ -6,6 +6,7 @@ import { checkFields, maxTimerMs, minTtlMs } from "../../contract/check.js";
 import { LockConfigError } from "../../errors/config-error.js";
 import { LockHandle } from "../../holds/lock-handle.js";
 import { ticketLabel } from "../../holds/ticket-transfer.js";
+import { tickEndOf } from "../jobs/job-hold.js";
 import { newTicketId, restOfTickMs, tickUntilOf } from "./job-ticket.js";
 import { runWithTicket } from "./run-with-ticket.js";
 import { Takeover, type TicketCall } from "./takeover.js";
@@ -67,8 +68,9 @@ const resumeFields = ["ttl", "autoRenew", "maxHold", "backendTimeout", "owner", 
 export async function createTicket(lock: Lock, options: TicketOptions): Promise<string> {
   if (!(lock instanceof LockHandle)) throw new LockConfigError("lock", lock, "a lock that dlock returned");
   checkTtlOptions(options, ["ttl"], lock.key);
-  const ticketId = newTicketId(lock.hold.tickUntil);
-  const ttlMs = Math.max(options.ttl, restOfTickMs(lock.hold.tickUntil));
+  const tickUntil = tickEndOf(lock.hold);
+  const ticketId = newTicketId(tickUntil);
+  const ttlMs = Math.max(options.ttl, restOfTickMs(tickUntil));
   await lock.transferToTicket({ ticketId, owner: ticketLabel(lock.hold.owner), ttlMs, isSecret: true });
   return formatTicket(lock.key, ticketId);
 }
@@ -181,7 +183,7 @@ export async function extendTicket(
 export async function releaseTicket(locks: Locks, ticket: string, options: ReleaseOptions = {}): Promise<boolean> {
   checkFields("options", options, releaseFields);
   const call = allowWhileClosing(openTicket(locks, ticket, options));
-  return call.coordinator.releases.trackTicketRelease(call.request.key, release(call));
+  return call.coordinator.releases.trackDetached(call.request.key, release(call));
 }
 
 function checkRetryTtl(ttl: number, key: string): number {

@@ -1,18 +1,18 @@
-import type { Admission } from "../admission/admission.js";
-import type { Slot } from "../admission/request-window.js";
-import type { Refusal, TryPlan } from "../api/try-plan.js";
-import type { TrackedClaim } from "../claims/tracked-claim.js";
-import type { Claim } from "../contract/claim.js";
-import { asLockError, hadNoEffect, isRetryable } from "../errors/classify.js";
-import { LockClosedError } from "../errors/errors.js";
-import type { HoldRegistry } from "../holds/hold-registry.js";
-import { backoff, delay } from "../time/delay.js";
-import { monotonicNow } from "../time/clock.js";
-import { noReplyError, withDeadline } from "../time/with-deadline.js";
-import { sendAttempt, serve } from "./attempt.js";
-import { refuseTry } from "./try-once.js";
+import type { Admission } from "../../admission/admission.js";
+import type { Slot } from "../../admission/request-window.js";
+import type { Refusal, TryPlan } from "./try-plan.js";
+import type { TrackedClaim } from "../../claims/tracked-claim.js";
+import type { Claim } from "../../contract/claim.js";
+import { asLockError, hadNoEffect, isRetryable } from "../../errors/classify.js";
+import { LockClosedError } from "../../errors/errors.js";
+import type { HoldRegistry } from "../../holds/hold-registry.js";
+import { backoff, delay } from "../../time/delay.js";
+import { monotonicNow } from "../../time/clock.js";
+import { noReplyError, withDeadline } from "../../time/with-deadline.js";
+import { sendAttempt, serve } from "../../waiting/attempt.js";
+import { type PreparedTry, refuseTry } from "../../waiting/try-once.js";
 import { JobGate } from "./job-gate.js";
-import type { Waiter } from "./waiter.js";
+import type { Waiter } from "../../waiting/waiter.js";
 
 /** A connection that has been idle since the last tick may be dead, and must not use up the whole retry window. */
 const firstAttemptMs = 5_000;
@@ -28,7 +28,7 @@ const recheckMs = 2_000;
  * that the backend recognizes a grant whose reply was lost. That grant would block a new claim, just as it blocks all
  * other processes.
  */
-export class PlannedTry {
+export class PlannedTry implements PreparedTry {
   readonly #holds: HoldRegistry;
   readonly #waiter: Waiter;
   readonly #plan: TryPlan;

@@ -1,10 +1,4 @@
-import type { LockProvider, ProviderNotice } from "../contract/provider.js";
-
-/**
- * The hidden option through which `once` and `runNow` pass a `TryPlan` to `tryWithLock`. Because it is a symbol, it
- * stays out of the public API, it passes through wrappers around `Locks`, and another copy of this package ignores it.
- */
-export const tryPlan: unique symbol = Symbol("tryPlan");
+import type { LockProvider, ProviderNotice } from "../../contract/provider.js";
 
 /**
  * Adds retries to a non-blocking attempt. Scheduled jobs need them, because a failed attempt would otherwise skip the

@@ -1,0 +1,41 @@
+/**
+ * The hidden option through which recipes and sets pass `InternalOptions`. Because it is a symbol, it stays out of the
+ * public API, it passes through wrappers around `Locks`, and another copy of this package ignores it.
+ */
+export const internalOptions: unique symbol = Symbol("internalOptions");
+
+/** What a caller inside this package can ask of the engine. */
+export interface InternalOptions {
+  /** The call's priority in the backlog. Default: `holder` inside a critical section, and otherwise `new`. */
+  readonly priority?: Priority | undefined;
+  /** How many replies in a row the caller needs within its `waitTimeout`. Default: 1. */
+  readonly roundTrips?: number | undefined;
+  /** Set when the lock is one of several that a call collects. */
+  readonly set?: SetProgress | undefined;
+  /** True if the lock is dlock's own, so its key may have a reserved ending. */
+  readonly isHelperLock?: boolean | undefined;
+  /** True if a `close` with a grace period lets the call proceed, because it ends or extends an earlier lock. */
+  readonly isAllowedWhileClosing?: boolean | undefined;
+}
+
+/**
+ * - `release`: gives up a lock.
+ * - `started`: a later step of a call that takes several, such as a set. Dropping it would waste the earlier steps.
+ * - `holder`: an attempt by a caller that already has a lock.
+ * - `due`: an attempt that loses something by waiting, such as its place in the backend's queue.
+ * - `new`: any other attempt.
+ */
+export type Priority = "release" | "started" | "holder" | "due" | "new";
+
+/**
+ * Shared by the locks that one call collects. Until the set is complete, the caller has not received them, so it can
+ * neither have begun its work nor have forgotten to release them.
+ */
+export interface SetProgress {
+  /** The full keys, in the order in which the call takes them. Absent if all of its locks have the same key. */
+  readonly keys?: readonly string[];
+  /** The monotonic time at which the call had all its locks. */
+  completedAt?: number;
+  /** `acquireAll` calls these when it has all its locks or has given up. */
+  endListeners?: (() => void)[];
+}
