@@ -1,9 +1,10 @@
 import type { Priority } from "../api/internal-options.js";
 import type { LockRequest } from "../api/lock-request.js";
+import { outageError, timeoutError } from "../api/timeout-error.js";
 import { isRetryable } from "../errors/classify.js";
 import type { LockBackendError } from "../errors/errors.js";
+import type { LockError } from "../errors/lock-error.js";
 import { monotonicNow } from "../time/clock.js";
-import { outageError, overloadError } from "./admission-errors.js";
 import { Backlog, type Sender, Turn } from "./backlog.js";
 import { Refusals } from "./refusals.js";
 import { RequestWindow, type Slot } from "./request-window.js";
@@ -44,6 +45,11 @@ export class Admission {
     return this.#backlog.size > 0 || this.#window.isCongested;
   }
 
+  /** The number of requests in the backlog and in flight, for an error message. */
+  get callCount(): number {
+    return Math.max(1, this.#backlog.size + this.#window.inFlight);
+  }
+
   /** True if no further call may join the backlog. */
   get isFull(): boolean {
     return this.#backlog.isFull;
@@ -59,7 +65,7 @@ export class Admission {
   /** Rejects a call that may not join the backlog. */
   refuse(request: LockRequest): Promise<never> {
     this.#lastRefusalAt = monotonicNow();
-    return this.#refusals.refuse(this.overloadError(request, true));
+    return this.#refusals.refuse(timeoutError(request, { backlog: { calls: this.callCount, noEffect: true } }));
   }
 
   /** Returns a slot if an attempt may be sent now. Return it with `track`, `answered`, `failed` or `free`. */
@@ -151,18 +157,16 @@ export class Admission {
     if (this.#backlog.size > 0) this.#sendNext();
   }
 
-  overloadError(request: LockRequest, noEffect: boolean): LockBackendError {
-    return overloadError(request, this.#callCount, noEffect);
-  }
-
-  /** Records that a call has run out of time unsent. Returns its error, which blames a backend that never answered. */
-  drop({ request, since, priority, sentBefore }: Turn): LockBackendError {
+  /** Records that a call has run out of time unsent, and returns its error. */
+  drop({ request, since, priority, sentBefore }: Turn): LockError {
     const now = monotonicNow();
     if (priority === "new") this.#refusals.recordDrop(request.waitTimeout, this.#backlog.newSentCount - sentBefore);
+    // The call has no request of its own, so the backend is silent only if it has answered no other either.
     const isSilent = this.#lastReplyAt <= since && now - this.#lastReplyAt > this.#spareMs;
-    return isSilent
-      ? outageError(request.key, now - since, this.#lastFailure, true)
-      : this.overloadError(request, true);
+    const silence = isSilent
+      ? { durationMs: now - since, isOverdue: true, failure: this.#lastFailure, noEffect: true }
+      : undefined;
+    return timeoutError(request, { silence, backlog: { calls: this.callCount, noEffect: true } });
   }
 
   /** Returns an error if requests have only failed for the `backendTimeout` of a call that waits elsewhere. */
@@ -170,10 +174,6 @@ export class Admission {
     const outageMs = monotonicNow() - this.silentSince(since);
     if (this.#lastFailure === undefined || outageMs < request.backendTimeout) return undefined;
     return outageError(request.key, outageMs, this.#lastFailure, true);
-  }
-
-  get #callCount(): number {
-    return Math.max(1, this.#backlog.size + this.#window.inFlight);
   }
 
   /** How much longer than expected a reply may well take. */
@@ -220,7 +220,7 @@ export class Admission {
     if (turn.priority === "release") this.#sendNext();
   }
 
-  #fail(turn: Turn, error: LockBackendError): void {
+  #fail(turn: Turn, error: LockError): void {
     this.leave(turn);
     turn.sender.fail(error);
   }

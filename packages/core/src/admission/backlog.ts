@@ -1,7 +1,7 @@
 import type { Priority } from "../api/internal-options.js";
 import type { LockRequest } from "../api/lock-request.js";
 import { type Linked, LinkedList } from "../collections/linked-list.js";
-import type { LockBackendError } from "../errors/errors.js";
+import type { LockError } from "../errors/lock-error.js";
 import { monotonicNow } from "../time/clock.js";
 import type { Slot } from "./request-window.js";
 
@@ -11,7 +11,7 @@ export interface Sender {
   readonly deadline: number;
   /** Sends the request. The sender must return the slot to `Admission`. */
   send(slot: Slot): void;
-  fail(error: LockBackendError): void;
+  fail(error: LockError): void;
 }
 
 /** One request's place in the backlog. */

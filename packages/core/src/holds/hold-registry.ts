@@ -6,7 +6,6 @@ import { type LocalGrant, LocalHandoff } from "../claims/local-handoff.js";
 import type { TrackedClaim } from "../claims/tracked-claim.js";
 import type { LockProvider } from "../contract/provider.js";
 import { TransientMap } from "../collections/transient-map.js";
-import { LockTimeoutError } from "../errors/errors.js";
 import { ClaimFactory } from "./claim-factory.js";
 import type { HoldContext } from "./hold-context.js";
 import { Hold } from "./hold.js";
@@ -84,12 +83,9 @@ export class HoldRegistry implements HoldContext {
     return this.#holds.entries().flatMap(([, keyHolds]) => [...keyHolds]);
   }
 
-  /**
-   * Creates the error for a wait that timed out. It names the holder that the backend reported, or else a holder in
-   * this process.
-   */
-  timeoutError({ key, waitTimeout }: LockRequest, holder?: string): LockTimeoutError {
-    const [localHold] = this.#holds.get(key) ?? [];
-    return new LockTimeoutError(key, waitTimeout, undefined, holder ?? localHold?.owner);
+  /** Returns the owner of one active hold of the key, if there is any. */
+  ownerOf(key: string): string | undefined {
+    const [hold] = this.#holds.get(key) ?? [];
+    return hold?.owner;
   }
 }

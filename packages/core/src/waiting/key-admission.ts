@@ -2,9 +2,7 @@ import type { Admission } from "../admission/admission.js";
 import type { Sender, Turn } from "../admission/backlog.js";
 import type { Slot } from "../admission/request-window.js";
 import type { Priority } from "../api/internal-options.js";
-import type { LockBackendError } from "../errors/errors.js";
 import type { QueuedClaim } from "./queued-claim.js";
-import type { Waiter } from "./waiter.js";
 import type { WaiterGroup } from "./waiter-group.js";
 
 /** Queues the attempts for one key in the backlog. They all have the same priority, so they keep their order. */
@@ -90,10 +88,9 @@ export class KeyAdmission {
     this.#adoptedTurn = undefined;
   }
 
-  /** Returns the error for a waiter that timed out without finding the key taken, if other calls were the reason. */
-  errorFor({ request }: Waiter, group: WaiterGroup): LockBackendError | undefined {
-    const isOverload = this.#wasBacklogged || this.#admission.isOverloaded;
-    return isOverload ? this.#admission.overloadError(request, !group.hasAttempted) : undefined;
+  /** True if the number of calls in this process explains why an attempt for this key has had no reply. */
+  get wasCrowdedOut(): boolean {
+    return this.#wasBacklogged || this.#admission.isOverloaded;
   }
 
   #promote(priority: Priority): void {

@@ -2,6 +2,7 @@ import type { Admission } from "../admission/admission.js";
 import { backlogOfProcess } from "../admission/backlog.js";
 import type { Emitter } from "../api/emitter.js";
 import { callInfo, type LockRequest } from "../api/lock-request.js";
+import { timeoutError } from "../api/timeout-error.js";
 import type { BackgroundReleases } from "../claims/background-releases.js";
 import type { Signal } from "../contract/signal.js";
 import type { FencingToken } from "../contract/fencing-token.js";
@@ -82,7 +83,7 @@ export class LockCoordinator {
     const section = request.isTryCall && !request.reentrant ? undefined : enclosingSection(this.#holds, request.key);
     if (section?.admits(request) === false) return undefined;
     this.checkOpenFor(request);
-    const waiter = new Waiter(request, () => this.#holds.timeoutError(request));
+    const waiter = new Waiter(request, () => timeoutError(request, { holder: this.#holds.ownerOf(request.key) }));
     this.#waiters.set(waiter.order, waiter);
     beginCall();
     countLockCall();

@@ -1,6 +1,5 @@
-import { outageError } from "../admission/admission-errors.js";
+import { outageError, type Silence } from "../api/timeout-error.js";
 import { removeItem } from "../collections/remove-item.js";
-import type { LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import type { LatencyEstimate } from "../time/latency-estimate.js";
@@ -106,17 +105,14 @@ export class OutageDetector {
       // Waiters are ordered oldest first, and failing a waiter removes it from the array.
       for (let first = waiters[0]; first !== undefined; first = waiters[0]) {
         if (monotonicNow() < Math.max(since, first.since) + request.backendTimeout) break;
-        first.fail(this.#outageError(request.backendTimeout));
+        first.fail(outageError(this.#key, request.backendTimeout, this.#lastFailure));
       }
       this.#scheduleCheckForOldest(group);
     }
   }
 
-  /**
-   * Returns the error for a waiter that timed out, if the backend was at fault. Returns `undefined` if it was not; a
-   * request that has been pending for no longer than usual does not count as a failure.
-   */
-  errorFor(waiter: Waiter): LockBackendError | undefined {
+  /** Returns how long a waiter that has timed out was waiting for a reply, if it was. */
+  silenceFor(waiter: Waiter): Silence | undefined {
     const [oldest] = this.#outstanding;
     const retryAt = oldest !== undefined && "tracked" in oldest ? oldest.tracked.claim.retryAt : undefined;
     const requestedAt = Math.max(this.#outageSince ?? never, retryAt ?? Number.NEGATIVE_INFINITY);
@@ -124,9 +120,8 @@ export class OutageDetector {
     const outageMs = waiter.deadline - Math.max(silentSince, waiter.since);
     // Either no reply is outstanding, or this process was slow and only sent the request after the waiter's deadline.
     if (!(outageMs > 0)) return undefined;
-    return this.#lastFailure !== undefined || this.#latency.isOverdue(outageMs)
-      ? this.#outageError(outageMs)
-      : undefined;
+    const isOverdue = this.#latency.isOverdue(outageMs);
+    return { durationMs: outageMs, isOverdue, failure: this.#lastFailure, noEffect: false };
   }
 
   #add(requester: QueuedClaim | WaiterGroup, now: number): void {
@@ -165,9 +160,5 @@ export class OutageDetector {
       if (sampledGroups === maxSamples) break;
     }
     return since;
-  }
-
-  #outageError(outageMs: number): LockBackendError {
-    return outageError(this.#key, outageMs, this.#lastFailure);
   }
 }

@@ -1,8 +1,8 @@
-import { overloadError } from "../admission/admission-errors.js";
 import type { SetProgress } from "../api/internal-options.js";
+import { timeoutError } from "../api/timeout-error.js";
 import type { HoldCapacity } from "../contract/provider.js";
 import { asLockError } from "../errors/classify.js";
-import type { LockBackendError } from "../errors/errors.js";
+import type { LockError } from "../errors/lock-error.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import type { Hold } from "../holds/hold.js";
 import type { LockHandle } from "../holds/lock-handle.js";
@@ -66,7 +66,7 @@ export class SetReservations {
     waiting.add(step);
     this.#lastArrivalAt = waiter.since;
     waiter.setCallbacks(
-      () => this.#overloadError(waiter),
+      () => this.#timeoutError(waiter),
       () => waiting.delete(step),
     );
     this.#schedule();
@@ -137,12 +137,12 @@ export class SetReservations {
   }
 
   /** As in the backlog, a call that is about to time out yields to newer ones, and an outage fails them all. */
-  #reasonToDrop(waiter: Waiter): LockBackendError | undefined {
+  #reasonToDrop(waiter: Waiter): LockError | undefined {
     const isDoomed = waiter.deadline - monotonicNow() < (this.#lastArrivalAt - waiter.since) / 2;
-    return isDoomed ? this.#overloadError(waiter) : this.#registry.admissionFor(waiter.request.key).outageFor(waiter);
+    return isDoomed ? this.#timeoutError(waiter) : this.#registry.admissionFor(waiter.request.key).outageFor(waiter);
   }
 
-  #overloadError({ request }: Waiter): LockBackendError {
-    return overloadError(request, this.#waitingCount, true);
+  #timeoutError({ request }: Waiter): LockError {
+    return timeoutError(request, { backlog: { calls: this.#waitingCount, noEffect: true } });
   }
 }

@@ -1,5 +1,6 @@
 import type { Admission } from "../admission/admission.js";
 import type { Slot } from "../admission/request-window.js";
+import { timeoutError } from "../api/timeout-error.js";
 import type { Claim } from "../contract/claim.js";
 import { asLockError, hadNoEffect, isRetryable } from "../errors/classify.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
@@ -48,7 +49,10 @@ async function tryOnce(
     const onSettled = (didAcquire: boolean): void => {
       if (!didAcquire) holds.releases.abandon(claim, request.backendTimeout);
     };
-    waiter.setCallbacks(() => holds.timeoutError(request, claim.claim.holder), onSettled);
+    waiter.setCallbacks(
+      () => timeoutError(request, { holder: claim.claim.holder ?? holds.ownerOf(request.key) }),
+      onSettled,
+    );
     const send = () => sendAttempt(claim, deadline, admission, slot, waiter);
     const grant = await send().catch((error: unknown) => {
       // A long-idle connection may be dead, which only a request reveals. The retry uses another connection.

@@ -1,6 +1,7 @@
 import { AsyncResource } from "node:async_hooks";
 import type { Admission } from "../admission/admission.js";
 import type { Slot } from "../admission/request-window.js";
+import { timeoutError } from "../api/timeout-error.js";
 import type { Grant } from "../claims/tracked-claim.js";
 import { lacksSlot } from "../contract/provider.js";
 import { asLockError, isRetryable } from "../errors/classify.js";
@@ -76,12 +77,13 @@ export class WaitQueue {
 
   #timeoutError(group: WaiterGroup, waiter: Waiter): LockError {
     const isBlockedLocally = group.maxClaims === 1 && this.#holds.has(this.#key);
-    const wasTaken = this.#contention.wasTaken || isBlockedLocally;
-    return (
-      this.#outage.errorFor(waiter) ??
-      (wasTaken ? undefined : this.#turns.errorFor(waiter, group)) ??
-      this.#holds.timeoutError(waiter.request, this.#contention.holder)
-    );
+    const backlog = { calls: this.#admission.callCount, noEffect: !group.hasAttempted };
+    return timeoutError(waiter.request, {
+      silence: this.#outage.silenceFor(waiter),
+      backlog: this.#turns.wasCrowdedOut ? backlog : undefined,
+      wasTaken: this.#contention.wasTaken || isBlockedLocally,
+      holder: this.#contention.holder ?? this.#holds.ownerOf(this.#key),
+    });
   }
 
   /** Takes over an attempt from the fast path, as if this queue had sent it. */

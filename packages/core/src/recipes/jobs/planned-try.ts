@@ -1,6 +1,7 @@
 import type { Admission } from "../../admission/admission.js";
 import type { Slot } from "../../admission/request-window.js";
 import type { Refusal, TryPlan } from "./try-plan.js";
+import { timeoutError } from "../../api/timeout-error.js";
 import type { TrackedClaim } from "../../claims/tracked-claim.js";
 import type { Claim } from "../../contract/claim.js";
 import { asLockError, hadNoEffect, isRetryable } from "../../errors/classify.js";
@@ -72,7 +73,7 @@ export class PlannedTry implements PreparedTry {
     const [holds, waiter] = [this.#holds, this.#waiter];
     const { request } = waiter;
     waiter.setCallbacks(
-      () => holds.timeoutError(request, this.#claim.claim.holder),
+      () => timeoutError(request, { holder: this.#claim.claim.holder ?? holds.ownerOf(request.key) }),
       (didAcquire) => {
         this.#gate.leave();
         if (!didAcquire) this.#abandon();
