@@ -66,6 +66,26 @@ test("a release that failed is retried, first for its caller, then in the backgr
   await until(() => store.size === 0);
 });
 
+test("the retries of a failed release back off", async () => {
+  const sentAt: number[] = [];
+  const provider = faulty({
+    release(inner) {
+      sentAt.push(performance.now());
+      return sentAt.length <= 8 ? Promise.reject(new Error("ECONNRESET")) : inner();
+    },
+  });
+  await using locks = await createLocks(provider);
+  expect(await (await locks.acquire("k")).release()).toBe(true);
+  const gaps = sentAt.slice(1).map((at, index) => at - sentAt[index]!);
+  // Each delay is between half and all of a bound that doubles from 10 ms up to a second.
+  const bounds = [10, 20, 40, 80, 160, 320, 640, 1_000];
+  expect(gaps).toHaveLength(bounds.length);
+  for (const [index, bound] of bounds.entries()) {
+    expect(gaps[index]).toBeGreaterThanOrEqual(bound / 2);
+    expect(gaps[index]).toBeLessThanOrEqual(bound);
+  }
+});
+
 test("a release that failed with a raw driver error, which has no retryable flag, is retried", async () => {
   const store = memoryStore();
   let failures = 3;
