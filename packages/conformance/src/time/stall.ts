@@ -16,12 +16,15 @@ export function stalledTime(stalls: readonly Stall[], from: number, to: number):
  * than the second stall.
  */
 export function longestStall(stalls: readonly Stall[]): number {
-  let [maxConcurrent, run, end] = [0, 0, -Infinity];
+  let longestMs = 0;
+  let mergedMs = 0;
+  let previousEnd = -Infinity;
   for (const { from, to } of stalls) {
-    const lost = to - from;
-    run = from - end <= lost ? run + lost : lost;
-    maxConcurrent = Math.max(maxConcurrent, run);
-    end = to;
+    const lengthMs = to - from;
+    const isMerged = from - previousEnd <= lengthMs;
+    mergedMs = isMerged ? mergedMs + lengthMs : lengthMs;
+    longestMs = Math.max(longestMs, mergedMs);
+    previousEnd = to;
   }
-  return maxConcurrent;
+  return longestMs;
 }

@@ -79,6 +79,14 @@ function literalsOf(pattern: string): readonly Literal[] {
 }
 
 function bySpecificity(a: string, b: string): number {
-  const [stars, otherStars] = [a.split("*").length, b.split("*").length];
-  return b.length - otherStars - (a.length - stars) || stars - otherStars || (a < b ? -1 : 1);
+  const byText = a < b ? -1 : 1;
+  return literalLength(b) - literalLength(a) || wildcardCount(a) - wildcardCount(b) || byText;
+}
+
+function wildcardCount(pattern: string): number {
+  return pattern.split("*").length - 1;
+}
+
+function literalLength(pattern: string): number {
+  return pattern.length - wildcardCount(pattern);
 }

@@ -19,7 +19,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-/** URLs that something is wrong with, and configurations around them. */
+/** Invalid URLs, mostly with a misspelled scheme, that have the secret in various places. */
 const urls: readonly ((secret: string) => string)[] = [
   (secret) => `redsi://me:${secret}@host/1`,
   (secret) => `redsi://:${secret}@host`,
@@ -41,7 +41,8 @@ const urls: readonly ((secret: string) => string)[] = [
   (secret) => `redsi://me%253A${encodeURIComponent(encodeURIComponent(secret))}%2540host`,
   (secret) => `redsi%3A%2F%2Fme%3A${encodeURIComponent(secret)}%40host`,
 ];
-const shapes: readonly ((url: string) => unknown)[] = [
+/** The places in which a URL can reach `createLocks`. */
+const configurations: readonly ((url: string) => unknown)[] = [
   (url) => url,
   (url) => ({ href: url }),
   (url) => ({ url }),
@@ -66,47 +67,50 @@ const shapes: readonly ((url: string) => unknown)[] = [
   (url) => ({ url: Buffer.from(url) }),
 ];
 
-describe("a refusal shows no secret", () => {
-  test.each(secrets)("that is %j, wherever it appears in a URL or a configuration", async (secret, telling) => {
-    const which = secrets.findIndex(([one]) => one === secret);
-    for (const [row, url] of urls.entries()) {
-      // Every URL meets every shape, with a quarter of the secrets.
-      const around = shapes.filter((_, column) => (which + row + column) % 4 === 0);
+/** Every URL is tested in every configuration, but to save time only with one secret in this many. */
+const sampleStep = 4;
+
+describe("a configuration error shows no secret", () => {
+  test.each(secrets)("that is %j, wherever it appears in a URL or a configuration", async (secret, forbidden) => {
+    const secretIndex = secrets.findIndex(([each]) => each === secret);
+    for (const [urlIndex, url] of urls.entries()) {
+      const sample = configurations.filter((_, index) => (secretIndex + urlIndex + index) % sampleStep === 0);
       for (const written of [url(secret), url(encodeURIComponent(secret))]) {
-        for (const shape of around) {
-          const error = await failureOf(() => createLocks(shape(written) as string));
-          expect(everyView(error), `${inspect(shape(written))}`).not.toContain(telling);
+        for (const configure of sample) {
+          const error = await failureOf(() => createLocks(configure(written) as string));
+          expect(everyView(error), `${inspect(configure(written))}`).not.toContain(forbidden);
         }
       }
     }
   });
 
-  test.each(secrets)("that is %j, in an option by any name or kind", async (secret, telling) => {
+  test.each(secrets)("that is %j, in an option by any name or kind", async (secret, forbidden) => {
     const values = [secret, Buffer.from(secret), [secret], { deep: { er: secret } }, () => secret, new String(secret)];
     for (const name of ["password", "sentinelPassword", "pfx", "passphrase", "tls.key", "ssl.key", "auth", "apiKey"]) {
       for (const value of values) {
         const error = new LockConfigError(name, value, "something else");
-        expect(everyView(error.within("backends.a").within("file.json: "))).not.toContain(telling);
+        expect(everyView(error.within("backends.a").within("file.json: "))).not.toContain(forbidden);
       }
     }
-    for (const value of values.slice(1)) expect(everyView(new LockConfigError("x", value, "y"))).not.toContain(telling);
+    for (const value of values.slice(1))
+      expect(everyView(new LockConfigError("x", value, "y"))).not.toContain(forbidden);
     const unknown = { url: "memory:", [secret]: "x", tls: { key: secret, passphrase: secret } };
-    expect(everyView(await failureOf(() => createLocks(unknown)))).not.toContain(telling);
+    expect(everyView(await failureOf(() => createLocks(unknown)))).not.toContain(forbidden);
   });
 
   test("in DLOCK_URL, in DLOCK_CONFIG and in a file", async () => {
-    for (const [secret, telling] of secrets) {
+    for (const [secret, forbidden] of secrets) {
       for (const url of urls) {
         vi.stubEnv("DLOCK_URL", url(secret));
-        expect(everyView(await failureOf(() => createLocks()))).not.toContain(telling);
+        expect(everyView(await failureOf(() => createLocks()))).not.toContain(forbidden);
         vi.stubEnv("DLOCK_URL", "");
         vi.stubEnv("DLOCK_CONFIG", url(secret));
-        expect(everyView(await failureOf(() => createLocks()))).not.toContain(telling);
+        expect(everyView(await failureOf(() => createLocks()))).not.toContain(forbidden);
         const file = join(folder, "locks.json");
         await writeFile(file, JSON.stringify({ backends: { a: url(secret) } }));
-        expect(everyView(await failureOf(() => createLocks(file)))).not.toContain(telling);
+        expect(everyView(await failureOf(() => createLocks(file)))).not.toContain(forbidden);
         await writeFile(file, `{ "backends": { "a": "${url(secret)}" } }}`);
-        expect(everyView(await failureOf(() => createLocks(file)))).not.toContain(telling);
+        expect(everyView(await failureOf(() => createLocks(file)))).not.toContain(forbidden);
       }
     }
   });
@@ -120,7 +124,7 @@ describe("a refusal shows no secret", () => {
   });
 });
 
-describe("a refusal shows no secret either", () => {
+describe("an error hides a secret", () => {
   test("in the source of a function", async () => {
     const where: unknown = () => "redis://:hunter2@host";
     expect(everyView(await failureOf(() => createLocks(where as string)))).not.toContain("hunter2");
@@ -135,6 +139,7 @@ describe("a refusal shows no secret either", () => {
   });
 
   test("that is a private key without its header and footer", () => {
+    // Any odd factor scatters the bytes, so that their base64 looks like a real key.
     const key = Buffer.from(Array.from({ length: 200 }, (_, index) => (index * 89) % 256)).toString("base64");
     for (const text of [key, encodeURIComponent(key)]) {
       expect(everyView(asLockError(new Error(`ENAMETOOLONG: open '${text}'`)))).not.toContain(text.slice(0, 20));

@@ -2,8 +2,11 @@ import { inspect } from "node:util";
 
 export const body = "MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQDh7nq2";
 const pem = `-----BEGIN PRIVATE KEY-----\n${body}\n${body}\n-----END PRIVATE KEY-----\n`;
-/** Each with the part of it that nobody may see: longer ones are cut in messages, and so are those with the delimiters of a URL in them. */
-export const secrets: readonly (readonly [secret: string, telling: string])[] = [
+/**
+ * Each secret comes with the part that must not appear in an error. Searching for the whole secret would miss a leak,
+ * because a message may cut it short or split it at a URL's delimiter.
+ */
+export const secrets: readonly (readonly [secret: string, forbidden: string])[] = [
   ["hunter2", "hunter2"],
   ["hunter2@home", "hunter2"],
   ["hunter2/or/not", "hunter2"],
