@@ -5,7 +5,7 @@ import { isRetryable } from "../errors/classify.js";
 import type { LockBackendError } from "../errors/errors.js";
 import type { LockError } from "../errors/lock-error.js";
 import { monotonicNow } from "../time/clock.js";
-import { Backlog, type Sender, Turn } from "./backlog.js";
+import { Backlog, type Sender, BacklogEntry } from "./backlog.js";
 import { Refusals } from "./refusals.js";
 import { RequestWindow, type Slot } from "./request-window.js";
 import { SilenceWatch } from "./silence-watch.js";
@@ -28,7 +28,7 @@ export class Admission {
   readonly #refusals = new Refusals();
   readonly #silence = new SilenceWatch(
     (since) => this.silentSince(since),
-    (turn) => this.#onOverdue(turn),
+    (entry) => this.#onOverdue(entry),
   );
   #lastReplyAt = Number.NEGATIVE_INFINITY;
   /** The latest error since the last reply. */
@@ -80,37 +80,37 @@ export class Admission {
   }
 
   /** Queues a request that was not admitted. The sender is never called before this returns. */
-  enqueue(request: LockRequest, priority: Priority, sender: Sender): Turn {
-    const turn = new Turn(request, priority, sender);
-    turn.sentBefore = this.#backlog.newSentCount;
-    this.#backlog.add(turn);
-    return turn;
+  enqueue(request: LockRequest, priority: Priority, sender: Sender): BacklogEntry {
+    const entry = new BacklogEntry(request, priority, sender);
+    entry.sentBefore = this.#backlog.newSentCount;
+    this.#backlog.add(entry);
+    return entry;
   }
 
   /** Moves a waiting request to the end of another priority. */
-  promote(turn: Turn, priority: Priority): void {
-    if (!this.#backlog.has(turn)) return;
-    this.#backlog.remove(turn);
-    turn.priority = priority;
-    this.#backlog.add(turn);
+  promote(entry: BacklogEntry, priority: Priority): void {
+    if (!this.#backlog.has(entry)) return;
+    this.#backlog.remove(entry);
+    entry.priority = priority;
+    this.#backlog.add(entry);
   }
 
-  /** Ends all calls to the turn's sender. Idempotent. */
-  leave(turn: Turn): void {
-    this.#backlog.remove(turn);
-    this.unwatch(turn);
+  /** Ends all calls to the entry's sender. Idempotent. */
+  leave(entry: BacklogEntry): void {
+    this.#backlog.remove(entry);
+    this.unwatch(entry);
   }
 
   /**
    * Fails the sender once the backend has answered no call for `backendTimeout`. That continues after the request is
-   * sent, or a call that gets its turn during an outage would wait twice.
+   * sent, or a call that gets its slot during an outage would wait twice.
    */
-  watch(turn: Turn): void {
-    this.#silence.add(turn);
+  watch(entry: BacklogEntry): void {
+    this.#silence.add(entry);
   }
 
-  unwatch(turn: Turn): void {
-    this.#silence.remove(turn);
+  unwatch(entry: BacklogEntry): void {
+    this.#silence.remove(entry);
   }
 
   /** Returns the time from which `backendTimeout` counts for a call that has been queued since `since`. */
@@ -158,7 +158,7 @@ export class Admission {
   }
 
   /** Records that a call has run out of time unsent, and returns its error. */
-  drop({ request, since, priority, sentBefore }: Turn): LockError {
+  drop({ request, since, priority, sentBefore }: BacklogEntry): LockError {
     const now = monotonicNow();
     if (priority === "new") this.#refusals.recordDrop(request.waitTimeout, this.#backlog.newSentCount - sentBefore);
     // The call has no request of its own, so the backend is silent only if it has answered no other either.
@@ -170,7 +170,7 @@ export class Admission {
   }
 
   /** Returns an error if requests have only failed for the `backendTimeout` of a call that waits elsewhere. */
-  outageFor({ request, since }: Pick<Turn, "request" | "since">): LockBackendError | undefined {
+  outageFor({ request, since }: Pick<BacklogEntry, "request" | "since">): LockBackendError | undefined {
     const outageMs = monotonicNow() - this.silentSince(since);
     if (this.#lastFailure === undefined || outageMs < request.backendTimeout) return undefined;
     return outageError(request.key, outageMs, this.#lastFailure, true);
@@ -186,15 +186,15 @@ export class Admission {
     if (this.#isSending) return;
     this.#isSending = true;
     try {
-      for (let turn = this.#backlog.next; turn !== undefined; turn = this.#backlog.next) {
-        const kind = turn.priority === "release" ? "release" : "attempt";
+      for (let entry = this.#backlog.next; entry !== undefined; entry = this.#backlog.next) {
+        const kind = entry.priority === "release" ? "release" : "attempt";
         if (!this.#window.hasRoomFor(kind)) return;
         const now = monotonicNow();
-        if (this.#isDoomed(turn, now)) {
-          this.#fail(turn, this.drop(turn));
+        if (this.#isDoomed(entry, now)) {
+          this.#fail(entry, this.drop(entry));
         } else {
-          this.#backlog.markSent(turn);
-          turn.sender.send(this.#window.take(turn.request, kind, now));
+          this.#backlog.markSent(entry);
+          entry.sender.send(this.#window.take(entry.request, kind, now));
         }
       }
     } finally {
@@ -206,22 +206,22 @@ export class Admission {
    * Under a lasting overload, the oldest call is always about to time out. It therefore needs time to spare, but only to
    * the extent that a newer call would make better use of the slot.
    */
-  #isDoomed(turn: Turn, now: number): boolean {
-    const refusedLeadMs = turn.priority === "new" ? this.#lastRefusalAt - turn.since : 0;
-    const leadMs = Math.max(this.#backlog.leadMs(turn), refusedLeadMs);
-    const spareMs = Math.min((turn.request.internal.roundTrips ?? 1) * this.#spareMs, leadMs / 2);
-    return now + this.#window.expectedLatencyMs + spareMs >= turn.sender.deadline;
+  #isDoomed(entry: BacklogEntry, now: number): boolean {
+    const refusedLeadMs = entry.priority === "new" ? this.#lastRefusalAt - entry.since : 0;
+    const leadMs = Math.max(this.#backlog.leadMs(entry), refusedLeadMs);
+    const spareMs = Math.min((entry.request.internal.roundTrips ?? 1) * this.#spareMs, leadMs / 2);
+    return now + this.#window.expectedLatencyMs + spareMs >= entry.sender.deadline;
   }
 
-  #onOverdue(turn: Turn): void {
-    const { key, backendTimeout } = turn.request;
-    this.#fail(turn, outageError(key, backendTimeout, this.#lastFailure, !turn.isSent));
+  #onOverdue(entry: BacklogEntry): void {
+    const { key, backendTimeout } = entry.request;
+    this.#fail(entry, outageError(key, backendTimeout, this.#lastFailure, !entry.isSent));
     // The attempts may have been waiting only for this release.
-    if (turn.priority === "release") this.#sendNext();
+    if (entry.priority === "release") this.#sendNext();
   }
 
-  #fail(turn: Turn, error: LockError): void {
-    this.leave(turn);
-    turn.sender.fail(error);
+  #fail(entry: BacklogEntry, error: LockError): void {
+    this.leave(entry);
+    entry.sender.fail(error);
   }
 }

@@ -15,9 +15,9 @@ export interface Sender {
 }
 
 /** One request's place in the backlog. */
-export class Turn implements Linked<Turn> {
-  previous: Turn | undefined;
-  next: Turn | undefined;
+export class BacklogEntry implements Linked<BacklogEntry> {
+  previous: BacklogEntry | undefined;
+  next: BacklogEntry | undefined;
   readonly request: LockRequest;
   readonly since: number = monotonicNow();
   priority: Priority;
@@ -59,7 +59,7 @@ function readSizeLimit(): number {
 
 /** The requests that wait to be sent to one backend, in FIFO order within each priority. */
 export class Backlog {
-  readonly #lists: Readonly<Record<Priority, LinkedList<Turn>>> = {
+  readonly #lists: Readonly<Record<Priority, LinkedList<BacklogEntry>>> = {
     release: new LinkedList(),
     started: new LinkedList(),
     holder: new LinkedList(),
@@ -91,8 +91,8 @@ export class Backlog {
     return this.#lists.new.size;
   }
 
-  /** Due attempts get every second turn. With more, the polls for many held keys would starve the free keys. */
-  get next(): Turn | undefined {
+  /** Due attempts get every second slot. With more, the polls for many held keys would starve the free keys. */
+  get next(): BacklogEntry | undefined {
     const { release, started, holder, due, new: fresh } = this.#lists;
     const [preferred, fallback] = this.#holderStreak < maxHolderStreak ? [holder, fresh] : [fresh, holder];
     const other = started.first ?? preferred.first ?? fallback.first;
@@ -100,33 +100,33 @@ export class Backlog {
   }
 
   /** Returns how much later than this request the newest one of its priority arrived. */
-  leadMs({ priority, since }: Turn): number {
+  leadMs({ priority, since }: BacklogEntry): number {
     return Math.max(0, (this.#lists[priority].last?.since ?? since) - since);
   }
 
-  has(turn: Turn): boolean {
-    return this.#lists[turn.priority].has(turn);
+  has(entry: BacklogEntry): boolean {
+    return this.#lists[entry.priority].has(entry);
   }
 
-  add(turn: Turn): void {
-    this.#lists[turn.priority].push(turn);
+  add(entry: BacklogEntry): void {
+    this.#lists[entry.priority].push(entry);
     this.#size += 1;
     sizeInProcess += 1;
   }
 
-  remove(turn: Turn): void {
-    if (!this.has(turn)) return;
-    this.#lists[turn.priority].remove(turn);
+  remove(entry: BacklogEntry): void {
+    if (!this.has(entry)) return;
+    this.#lists[entry.priority].remove(entry);
     this.#size -= 1;
     sizeInProcess -= 1;
   }
 
-  markSent(turn: Turn): void {
-    this.remove(turn);
-    turn.isSent = true;
-    if (turn.priority !== "release") this.#wasDueLast = turn.priority === "due";
-    if (turn.priority === "holder") this.#holderStreak += 1;
-    if (turn.priority !== "new") return;
+  markSent(entry: BacklogEntry): void {
+    this.remove(entry);
+    entry.isSent = true;
+    if (entry.priority !== "release") this.#wasDueLast = entry.priority === "due";
+    if (entry.priority === "holder") this.#holderStreak += 1;
+    if (entry.priority !== "new") return;
     this.#holderStreak = 0;
     this.#newSentCount += 1;
   }

@@ -1,54 +1,54 @@
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { afterPendingReplies } from "../time/with-deadline.js";
-import type { Turn } from "./backlog.js";
+import type { BacklogEntry } from "./backlog.js";
 
 interface Watched {
-  readonly turns: Set<Turn>;
+  readonly entries: Set<BacklogEntry>;
   readonly timer: DeadlineTimer;
 }
 
 /**
- * Reports each turn whose `backendTimeout` passes without any reply from the backend. Turns with the same timeout become
+ * Reports each entry whose `backendTimeout` passes without any reply from the backend. Entries with the same timeout become
  * overdue in their order of arrival, so they share one timer.
  */
 export class SilenceWatch {
   readonly #byTimeout = new Map<number, Watched>();
   readonly #silentSince: (since: number) => number;
-  readonly #onOverdue: (turn: Turn) => void;
+  readonly #onOverdue: (entry: BacklogEntry) => void;
 
-  /** `onOverdue` must remove the turn. */
-  constructor(silentSince: (since: number) => number, onOverdue: (turn: Turn) => void) {
+  /** `onOverdue` must remove the entry. */
+  constructor(silentSince: (since: number) => number, onOverdue: (entry: BacklogEntry) => void) {
     this.#silentSince = silentSince;
     this.#onOverdue = onOverdue;
   }
 
-  add(turn: Turn): void {
-    const watched = this.#byTimeout.get(turn.request.backendTimeout) ?? this.#start(turn);
-    watched.turns.add(turn);
+  add(entry: BacklogEntry): void {
+    const watched = this.#byTimeout.get(entry.request.backendTimeout) ?? this.#start(entry);
+    watched.entries.add(entry);
   }
 
-  remove(turn: Turn): void {
-    const watched = this.#byTimeout.get(turn.request.backendTimeout);
-    watched?.turns.delete(turn);
-    if (watched?.turns.size !== 0) return;
+  remove(entry: BacklogEntry): void {
+    const watched = this.#byTimeout.get(entry.request.backendTimeout);
+    watched?.entries.delete(entry);
+    if (watched?.entries.size !== 0) return;
     watched.timer.clear();
-    this.#byTimeout.delete(turn.request.backendTimeout);
+    this.#byTimeout.delete(entry.request.backendTimeout);
   }
 
-  #start({ since, request: { backendTimeout } }: Turn): Watched {
-    const turns = new Set<Turn>();
+  #start({ since, request: { backendTimeout } }: BacklogEntry): Watched {
+    const entries = new Set<BacklogEntry>();
     let dueAt = since + backendTimeout;
     const check = (): void => {
-      for (const turn of turns) {
-        dueAt = this.#silentSince(turn.since) + backendTimeout;
+      for (const entry of entries) {
+        dueAt = this.#silentSince(entry.since) + backendTimeout;
         if (monotonicNow() < dueAt) return timer.set(dueAt);
-        this.#onOverdue(turn);
+        this.#onOverdue(entry);
       }
     };
     const timer = new DeadlineTimer(() => afterPendingReplies(dueAt, check), { background: false });
     timer.set(dueAt);
-    const watched = { turns, timer };
+    const watched = { entries, timer };
     this.#byTimeout.set(backendTimeout, watched);
     return watched;
   }

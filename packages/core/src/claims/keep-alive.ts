@@ -41,8 +41,8 @@ export class KeepAlive extends HoldValidity {
   unanswered: readonly Promise<unknown>[] = noRequests;
   readonly #listener: KeepAliveListener;
   readonly #pace: RenewalPace | undefined;
-  /** True until the scheduled renewal has its turn. Retries need none. */
-  #needsTurn = false;
+  /** True until the scheduled renewal has been paced. Retries are not paced. */
+  #needsPacing = false;
   readonly #backendTimeoutMs: number;
   /** Created at the first renewal, or up front if no renewal is scheduled. Most holds end before they need it. */
   #expiryTimer: DeadlineTimer | undefined;
@@ -88,12 +88,12 @@ export class KeepAlive extends HoldValidity {
    */
   change(step: () => Promise<void>): Promise<void> {
     const createTimeoutError = () => this.#timeoutError("a change");
-    const turn = this.#queueTail;
+    const previousDone = this.#queueTail;
     const done = this.#runWhileHeld((deadline) =>
       withDeadline(() => this.#track(step()), deadline, createTimeoutError, { background: false }),
     );
     // On a slow link, a renewal that waited for this reply as well would come too late.
-    this.#queueTail = turn.then(() => settledWithin(this.ttl / 10, [done]));
+    this.#queueTail = previousDone.then(() => settledWithin(this.ttl / 10, [done]));
     return done;
   }
 
@@ -136,7 +136,7 @@ export class KeepAlive extends HoldValidity {
 
   #scheduleRenewal(renewAt: number): void {
     this.#renewAt = renewAt;
-    this.#needsTurn = this.leased;
+    this.#needsPacing = this.leased;
     this.#renewalTimer.set(renewAt);
   }
 
@@ -157,8 +157,8 @@ export class KeepAlive extends HoldValidity {
     const now = monotonicNow();
     if (now >= this.requested.renewUntil) return;
     const latest = Math.min(this.deadline, this.requested.renewUntil) - this.ttl / 3;
-    const sendAt = this.#needsTurn ? this.#pace?.reserve(now, latest) : undefined;
-    this.#needsTurn = false;
+    const sendAt = this.#needsPacing ? this.#pace?.reserve(now, latest) : undefined;
+    this.#needsPacing = false;
     if (sendAt !== undefined && sendAt > now) return this.#renewalTimer.set(sendAt);
     const dueAt = this.#renewAt;
     void this.#enqueue(async (deadline) => {

@@ -13,11 +13,11 @@ const groupMs = 50;
 export class RenewalPace {
   #nextAt = Number.NEGATIVE_INFINITY;
 
-  /** Returns when to send a renewal that is due `now`. One that cannot wait for its turn until `latest` goes at once. */
+  /** Returns when to send a renewal that is due `now`. One that would have to wait beyond `latest` goes at once. */
   reserve(now: number, latest: number): number {
-    const turnAt = Math.max(this.#nextAt, now - maxBurst * msPerRenewal);
-    if (turnAt > latest) return now;
-    this.#nextAt = turnAt + msPerRenewal;
-    return Math.max(now, Math.floor(turnAt / groupMs) * groupMs);
+    const pacedAt = Math.max(this.#nextAt, now - maxBurst * msPerRenewal);
+    if (pacedAt > latest) return now;
+    this.#nextAt = pacedAt + msPerRenewal;
+    return Math.max(now, Math.floor(pacedAt / groupMs) * groupMs);
   }
 }

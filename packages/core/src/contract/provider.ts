@@ -25,7 +25,7 @@ export interface LockProvider {
   readonly guarantees: Guarantees;
   /**
    * For backends on which a process can hold only a limited number of locks at a time: returns the capacity that the
-   * key counts against. Each hold and each wait uses one slot. Keys that share a capacity must return the same object.
+   * key counts against. Each hold and each wait counts as one. Keys that share a capacity must return the same object.
    */
   readonly capacityFor?: ((key: string) => HoldCapacity | undefined) | undefined;
   /**

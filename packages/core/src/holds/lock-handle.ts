@@ -125,7 +125,7 @@ export class LockHandle implements Lock {
   }
 
   #release(end?: number): Promise<boolean> {
-    // Admit any waiting reentrant call first, so that the hold does not end between the two handles.
+    // Serve any waiting reentrant call first, so that the hold does not end between the two handles.
     this.#onRelease?.();
     if (this.#isWriter) this.hold.writerCount -= 1;
     const result = releaseHandle(this.hold, end);

@@ -77,22 +77,22 @@ async function handOffLocally(hold: Hold, handoff: LocalHandoff): Promise<boolea
 function release(hold: Hold): Promise<boolean> {
   const admission = hold.context.admissionFor(hold.key);
   const slot = admission.tryAdmitRelease(hold.request);
-  if (slot === undefined) return releaseInTurn(hold, admission).finally(hold.context.releases.begin());
+  if (slot === undefined) return releaseFromBacklog(hold, admission).finally(hold.context.releases.begin());
   return sendRelease(hold, hold.stopRenewing(), admission, slot);
 }
 
 /** The hold is renewed while it waits, because releasing a large set can take longer than a lease. */
-function releaseInTurn(hold: Hold, admission: Admission): Promise<boolean> {
+function releaseFromBacklog(hold: Hold, admission: Admission): Promise<boolean> {
   return new Promise((resolve) => {
     const context = new AsyncResource("LOCK_RELEASE");
     // This sends synchronously, or a later attempt for the same key would overtake the release.
     const send = (slot?: Slot): void => {
-      admission.leave(turn);
-      resolve(context.runInAsyncScope(() => sendQueuedRelease(hold, turn.since, admission, slot)));
+      admission.leave(entry);
+      resolve(context.runInAsyncScope(() => sendQueuedRelease(hold, entry.since, admission, slot)));
     };
     const sender = { deadline: Number.POSITIVE_INFINITY, send, fail: (): void => send() };
-    const turn = admission.enqueue(hold.request, "release", sender);
-    admission.watch(turn);
+    const entry = admission.enqueue(hold.request, "release", sender);
+    admission.watch(entry);
   });
 }
 

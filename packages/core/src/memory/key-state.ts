@@ -41,18 +41,18 @@ class RequestsAhead {
     this.#allShared &&= mode === "shared";
   }
 
-  /** A shared request is compatible only with shared requests. Any other request needs a free slot under its limit. */
-  admits({ mode, limit }: ClaimRequest): boolean {
+  /** A shared request is compatible only with shared requests. Any other request needs room under its limit. */
+  canShareWith({ mode, limit }: ClaimRequest): boolean {
     return mode === "shared" ? this.#allShared : this.#count < limit;
   }
 }
 
 /** Yields the entries at the head of the queue that can all acquire the lock now. */
-export function* admitted({ holds, queue }: KeyState): Generator<[id: string, entry: QueueEntry]> {
+export function* grantableEntries({ holds, queue }: KeyState): Generator<[id: string, entry: QueueEntry]> {
   const ahead = new RequestsAhead();
   for (const { request } of holds.values()) ahead.add(request);
   for (const entry of queue) {
-    if (!ahead.admits(entry[1].request)) return;
+    if (!ahead.canShareWith(entry[1].request)) return;
     yield entry;
     ahead.add(entry[1].request);
   }
@@ -67,10 +67,10 @@ export function canAcquire({ holds, queue }: KeyState, id: string, incoming: Cla
   const ahead = new RequestsAhead();
   for (const { request } of holds.values()) ahead.add(request);
   for (const [queuedId, { request }] of queue) {
-    if (queuedId === id || !ahead.admits(incoming)) break;
+    if (queuedId === id || !ahead.canShareWith(incoming)) break;
     ahead.add(request);
   }
-  return ahead.admits(incoming);
+  return ahead.canShareWith(incoming);
 }
 
 /** Throws `LockConfigError` if the key is already in use with a different limit. */

@@ -5,7 +5,15 @@ import type { LockStatus } from "../contract/lock-status.js";
 import { TransientMap } from "../collections/transient-map.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
-import { admitted, checkLimit, type KeyState, canAcquire, nextExpiry, notWoken, removeExpired } from "./key-state.js";
+import {
+  grantableEntries,
+  checkLimit,
+  type KeyState,
+  canAcquire,
+  nextExpiry,
+  notWoken,
+  removeExpired,
+} from "./key-state.js";
 import { TokenCounter } from "./token-counter.js";
 
 /**
@@ -212,7 +220,7 @@ export class MemoryStore {
       else this.#scheduleSweep(nextExpiry(state), now);
       return;
     }
-    for (const [, queueEntry] of admitted(state)) {
+    for (const [, queueEntry] of grantableEntries(state)) {
       if (queueEntry.expires !== notWoken) continue;
       queueEntry.expires = now + claimWindowMs;
       queueEntry.wake();

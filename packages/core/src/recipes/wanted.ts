@@ -1,4 +1,4 @@
-import { sendInTurn } from "../admission/send-in-turn.js";
+import { sendWhenAdmitted } from "../admission/send-when-admitted.js";
 import type { Lock } from "../api/lock.js";
 import { checkFields, maxTimerMs } from "../contract/check.js";
 import { reportsWaiters } from "../contract/provider.js";
@@ -104,8 +104,8 @@ async function blocksWaiter(hold: Hold): Promise<boolean> {
   if (isSoleHolder && context.hasWaiters(key)) return true;
   // The signal of the acquisition says nothing about its hold.
   const pollRequest = { ...request, signal: undefined };
-  const turn = { priority: "due", deadline: Number.POSITIVE_INFINITY } as const;
-  const status = await sendInTurn(context.admissionFor(key), pollRequest, turn, async (deadline) => {
+  const backlog = { priority: "due", deadline: Number.POSITIVE_INFINITY } as const;
+  const status = await sendWhenAdmitted(context.admissionFor(key), pollRequest, backlog, async (deadline) => {
     // Returning instead would count as a reply from the backend.
     if (hold.keepAlive.checkEnded()) throw new LockLostError(key, "has ended");
     const sentAt = monotonicNow();
@@ -113,7 +113,7 @@ async function blocksWaiter(hold: Hold): Promise<boolean> {
     return withDeadline(inspect, deadline, () => noReplyError(key, sentAt), { background: true });
   });
   const { holders = [], waiters = [] } = status ?? {};
-  // A waiter that can share the lock with this hold is about to be admitted, or is blocked by someone else.
+  // A waiter that can share the lock with this hold is about to get it, or is blocked by someone else.
   if (hold.mode === "shared") return waiters.some(({ mode }) => mode === "exclusive");
   return waiters.length > 0 && holders.length >= request.limit;
 }

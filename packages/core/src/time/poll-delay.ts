@@ -1,14 +1,14 @@
 import { monotonicNow } from "./clock.js";
 
 /** The average interval between polls, across all claims in this process. */
-const slotMs = 4;
+const intervalMs = 4;
 /**
  * Other claims can postpone a poll by at most this much. Redis keeps a grant for a polling claim only slightly longer.
  */
 const maxPostponeMs = 5_000;
 
-/** The time of the most recently reserved polling slot. */
-let lastSlotAt = 0;
+/** The time of the most recently scheduled poll. */
+let lastPollAt = 0;
 
 /**
  * A process-wide rate limiter for claims that poll because the backend cannot notify them. Returns the delay before the
@@ -16,8 +16,8 @@ let lastSlotAt = 0;
  */
 export function pollDelay(minDelayMs: number): number {
   const now = monotonicNow();
-  // A slot this far ahead was reserved under fake timers that have since been removed.
-  if (lastSlotAt > now + maxPostponeMs) lastSlotAt = now;
-  lastSlotAt = Math.min(Math.max(lastSlotAt, now) + slotMs, now + maxPostponeMs);
-  return Math.max(minDelayMs, lastSlotAt - now);
+  // A poll this far ahead was scheduled under fake timers that have since been removed.
+  if (lastPollAt > now + maxPostponeMs) lastPollAt = now;
+  lastPollAt = Math.min(Math.max(lastPollAt, now) + intervalMs, now + maxPostponeMs);
+  return Math.max(minDelayMs, lastPollAt - now);
 }

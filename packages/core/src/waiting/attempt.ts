@@ -5,7 +5,7 @@
 // 2. `sendAttempt` sends the request, and returns the slot with a report of how it went.
 // 3. `serve` checks that the grant is still certain, and turns it into the hold of a waiter.
 import type { Admission, Requester } from "../admission/admission.js";
-import type { Sender, Turn } from "../admission/backlog.js";
+import type { Sender, BacklogEntry } from "../admission/backlog.js";
 import type { Slot } from "../admission/request-window.js";
 import type { LocalGrant } from "../claims/local-handoff.js";
 import type { Grant, TrackedClaim } from "../claims/tracked-claim.js";
@@ -27,17 +27,17 @@ export function whenAdmitted(
   held: readonly LockHandle[],
   send: (slot: Slot) => void,
   deadline: number = waiter.deadline,
-): Turn | undefined {
+): BacklogEntry | undefined {
   const { request, since } = waiter;
   const slot = admission.tryAdmit(request);
   if (slot !== undefined) {
     send(slot);
     return undefined;
   }
-  const turn = admission.enqueue(request, priorityOf(request, held), new BackloggedCall(waiter, deadline, send));
-  if (waiter.deadline > since + request.backendTimeout) admission.watch(turn);
-  waiter.backlogged = { leave: () => admission.leave(turn) };
-  return turn;
+  const entry = admission.enqueue(request, priorityOf(request, held), new BackloggedCall(waiter, deadline, send));
+  if (waiter.deadline > since + request.backendTimeout) admission.watch(entry);
+  waiter.backlogged = { leave: () => admission.leave(entry) };
+  return entry;
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { Admission } from "../admission/admission.js";
-import type { Sender, Turn } from "../admission/backlog.js";
+import type { Sender, BacklogEntry } from "../admission/backlog.js";
 import type { Slot } from "../admission/request-window.js";
 import type { Priority } from "../api/internal-options.js";
 import type { QueuedClaim } from "./queued-claim.js";
@@ -8,9 +8,9 @@ import type { WaiterGroup } from "./waiter-group.js";
 /** Queues the attempts for one key in the backlog. They all have the same priority, so they keep their order. */
 export class KeyAdmission {
   readonly #admission: Admission;
-  readonly #turns = new Map<QueuedClaim, Turn>();
+  readonly #entries = new Map<QueuedClaim, BacklogEntry>();
   /** The place of an adopted call, which goes to the first claim. */
-  #adoptedTurn: Turn | undefined;
+  #adoptedEntry: BacklogEntry | undefined;
   #priority: Priority = "new";
   #wasBacklogged = false;
 
@@ -18,12 +18,12 @@ export class KeyAdmission {
     this.#admission = admission;
   }
 
-  adopt(turn: Turn): void {
+  adopt(entry: BacklogEntry): void {
     this.#wasBacklogged = true;
-    this.#admission.unwatch(turn);
-    if (turn.isSent) return;
-    this.#adoptedTurn = turn;
-    this.#priority = turn.priority;
+    this.#admission.unwatch(entry);
+    if (entry.isSent) return;
+    this.#adoptedEntry = entry;
+    this.#priority = entry.priority;
   }
 
   /** A caller that has a lock cannot overtake the earlier waiters for this key, so they inherit its priority. */
@@ -32,7 +32,7 @@ export class KeyAdmission {
   }
 
   /** The attempt has only reached a queue in the adapter. */
-  recordLackOfSlot(): void {
+  recordOverCapacity(): void {
     this.#wasBacklogged = true;
   }
 
@@ -41,7 +41,7 @@ export class KeyAdmission {
     if (this.#priority !== "due") this.#promote("due");
   }
 
-  /** Calls `send` when it is the claim's turn, unless the claim leaves first. */
+  /** Calls `send` when the claim has a slot, unless the claim leaves first. */
   enqueue(group: WaiterGroup, claim: QueuedClaim, send: (slot: Slot) => void): void {
     // A claim that has asked before needs a release anyway, and its waiters should learn that the key was taken.
     const mayBeShed = (): boolean => this.#priority !== "due" && !group.hasAttempted;
@@ -55,37 +55,37 @@ export class KeyAdmission {
       },
       fail: (error) => group.failAll(error),
     };
-    const turn = this.#adoptedTurn ?? this.#admission.enqueue(group.request, this.#priority, sender);
-    turn.sender = sender;
-    this.#adoptedTurn = undefined;
+    const entry = this.#adoptedEntry ?? this.#admission.enqueue(group.request, this.#priority, sender);
+    entry.sender = sender;
+    this.#adoptedEntry = undefined;
     this.#wasBacklogged = true;
-    this.#turns.set(claim, turn);
+    this.#entries.set(claim, entry);
     // An adopted call has been waiting since before its claim was opened.
-    if (claim.unansweredSince !== undefined) claim.unansweredSince = Math.min(claim.unansweredSince, turn.since);
+    if (claim.unansweredSince !== undefined) claim.unansweredSince = Math.min(claim.unansweredSince, entry.since);
   }
 
   /** Returns how long the claim has been in the backlog while the backend answered. That time is not an outage. */
   excusedMs(claim: QueuedClaim): number {
-    const turn = this.#turns.get(claim);
-    return turn === undefined ? 0 : this.#admission.silentSince(turn.since) - turn.since;
+    const entry = this.#entries.get(claim);
+    return entry === undefined ? 0 : this.#admission.silentSince(entry.since) - entry.since;
   }
 
   has(claim: QueuedClaim): boolean {
-    return this.#turns.has(claim);
+    return this.#entries.has(claim);
   }
 
   leave(claim: QueuedClaim): void {
-    const turn = this.#turns.get(claim);
-    if (turn === undefined) return;
+    const entry = this.#entries.get(claim);
+    if (entry === undefined) return;
     if (claim.unansweredSince !== undefined) claim.unansweredSince += this.excusedMs(claim);
-    this.#turns.delete(claim);
-    this.#admission.leave(turn);
+    this.#entries.delete(claim);
+    this.#admission.leave(entry);
   }
 
   /** Gives up the place of an adopted call if no claim has taken it. */
   dropAdopted(): void {
-    if (this.#adoptedTurn !== undefined) this.#admission.leave(this.#adoptedTurn);
-    this.#adoptedTurn = undefined;
+    if (this.#adoptedEntry !== undefined) this.#admission.leave(this.#adoptedEntry);
+    this.#adoptedEntry = undefined;
   }
 
   /** True if the number of calls in this process explains why an attempt for this key has had no reply. */
@@ -95,6 +95,6 @@ export class KeyAdmission {
 
   #promote(priority: Priority): void {
     this.#priority = priority;
-    for (const turn of this.#turns.values()) this.#admission.promote(turn, priority);
+    for (const entry of this.#entries.values()) this.#admission.promote(entry, priority);
   }
 }

@@ -60,13 +60,13 @@ export class KeyQueues {
         if (attempt.reply === undefined) admission.free(slot);
       }
     };
-    const turn = whenAdmitted(admission, waiter, held, send);
-    if (turn === undefined) return;
-    attempt.turn = turn;
+    const entry = whenAdmitted(admission, waiter, held, send);
+    if (entry === undefined) return;
+    attempt.entry = entry;
     // A later call for this key must find this one, or it could overtake it.
     this.#queues.set(key, attempt);
     waiter.setCallbacks(
-      () => admission.drop(turn),
+      () => admission.drop(entry),
       () => this.#queues.delete(key),
     );
   }
@@ -77,7 +77,7 @@ export class KeyQueues {
    * call arrives, a queue adopts the attempt.
    */
   #acquireUncontended(attempt: FastPathAttempt, admission: Admission, slot: Slot): void {
-    const { waiter, turn } = attempt;
+    const { waiter, entry } = attempt;
     const { request } = waiter;
     const { key, backendTimeout } = request;
     const isOnFastPath = (): boolean => this.#queues.get(key) === attempt;
@@ -104,7 +104,7 @@ export class KeyQueues {
     if (lost) attempt.unsubscribe = onAbort(lost, fallBackToQueue);
     if (!isOnFastPath()) return;
     const sentAt = monotonicNow();
-    attempt.unansweredSince = turn === undefined ? sentAt : admission.silentSince(turn.since);
+    attempt.unansweredSince = entry === undefined ? sentAt : admission.silentSince(entry.since);
     const deadline = Math.min(waiter.deadline, sentAt + backendTimeout);
     attempt.reply = sendAttempt(tracked, deadline, admission, slot, waiter, (grant) => {
       if (grant === undefined || !isOnFastPath() || monotonicNow() >= waiter.deadline) return fallBackToQueue();

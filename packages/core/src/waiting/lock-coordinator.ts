@@ -81,7 +81,7 @@ export class LockCoordinator {
     // A non-reentrant `tryAcquire` or `tryWithLock` cannot deadlock, so it treats the enclosing section's hold like any
     // other hold.
     const section = request.isTryCall && !request.reentrant ? undefined : enclosingSection(this.#holds, request.key);
-    if (section?.admits(request) === false) return undefined;
+    if (section?.allowsReentry(request) === false) return undefined;
     this.checkOpenFor(request);
     const waiter = new Waiter(request, () => timeoutError(request, { holder: this.#holds.ownerOf(request.key) }));
     this.#waiters.set(waiter.order, waiter);
@@ -126,7 +126,7 @@ export class LockCoordinator {
 
   /** Throws the error that `acquire` would throw if an enclosing section holds the key and cannot be re-entered. */
   checkReentry(request: LockRequest): void {
-    enclosingSection(this.#holds, request.key)?.admits(request);
+    enclosingSection(this.#holds, request.key)?.allowsReentry(request);
   }
 
   /** True if the caller runs inside a section that holds the key. */
@@ -147,7 +147,7 @@ export class LockCoordinator {
     if (this.#state !== "open") throw new LockClosedError(key, method);
   }
 
-  /** Like `checkOpen`, but admits the requests that are allowed while a `close` with a grace period runs. */
+  /** Like `checkOpen`, but accepts the requests that are allowed while a `close` with a grace period runs. */
   checkOpenFor(request: LockRequest): void {
     if (!this.#isOpenFor(request)) throw new LockClosedError(request.key);
   }

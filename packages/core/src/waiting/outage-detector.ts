@@ -24,7 +24,7 @@ export class OutageDetector {
   readonly #key: string;
   readonly #latency: LatencyEstimate;
   readonly #groups: ReadonlyMap<string, WaiterGroup>;
-  readonly #turns: KeyAdmission;
+  readonly #keyAdmission: KeyAdmission;
   /** The claims that are waiting for a reply, oldest first. If a claim's session ends, its group replaces it. */
   readonly #outstanding: (QueuedClaim | WaiterGroup)[] = [];
   /** The most recent error. It is cleared when no reply is outstanding any more. */
@@ -35,18 +35,23 @@ export class OutageDetector {
   /** The shortest `backendTimeout` of any waiter so far. */
   #minTimeoutMs = never;
 
-  constructor(key: string, latency: LatencyEstimate, groups: ReadonlyMap<string, WaiterGroup>, turns: KeyAdmission) {
+  constructor(
+    key: string,
+    latency: LatencyEstimate,
+    groups: ReadonlyMap<string, WaiterGroup>,
+    keyAdmission: KeyAdmission,
+  ) {
     this.#key = key;
     this.#latency = latency;
     this.#groups = groups;
-    this.#turns = turns;
+    this.#keyAdmission = keyAdmission;
   }
 
   /** The start of the oldest request without a reply, or `undefined` if no reply is outstanding. */
   get #outageSince(): number | undefined {
     const [oldest] = this.#outstanding;
     if (oldest?.unansweredSince === undefined) return undefined;
-    return oldest.unansweredSince + (oldest instanceof QueuedClaim ? this.#turns.excusedMs(oldest) : 0);
+    return oldest.unansweredSince + (oldest instanceof QueuedClaim ? this.#keyAdmission.excusedMs(oldest) : 0);
   }
 
   /** Records that the claim sends a request at `now`. */

@@ -1,4 +1,4 @@
-import type { Turn } from "../admission/backlog.js";
+import type { BacklogEntry } from "../admission/backlog.js";
 import type { Grant, TrackedClaim } from "../claims/tracked-claim.js";
 import { backoff, delay } from "../time/delay.js";
 import { monotonicNow } from "../time/clock.js";
@@ -37,7 +37,7 @@ const maxPollDelayMs = 200;
 export interface FastPathAttempt {
   readonly waiter: Waiter;
   /** Set if the call had to wait in the backlog. */
-  turn?: Turn;
+  entry?: BacklogEntry;
   tracked?: TrackedClaim;
   /** When the attempt was sent, or earlier if the backend fell silent while the call was in the backlog. */
   unansweredSince?: number;

@@ -14,10 +14,10 @@ import type { Waiter } from "./waiter.js";
 
 const sections = new AsyncLocalStorage<Section | undefined>();
 /**
- * Maps each reentrant handle to the section that admitted it, which may have ended before the handle's own section
+ * Maps each reentrant handle to the section that it re-entered, which may have ended before the handle's own section
  * starts.
  */
-const admittedBy = new WeakMap<LockHandle, Section>();
+const enteredThrough = new WeakMap<LockHandle, Section>();
 
 /**
  * A critical section, which is a task that `withLock` runs while it holds a lock. Reentrant calls inside it share its
@@ -37,7 +37,7 @@ export class Section {
   constructor(lock: LockHandle, outer: Section | undefined) {
     this.lock = lock;
     this.#outer = outer;
-    this.#parent = admittedBy.get(lock);
+    this.#parent = enteredThrough.get(lock);
     lock.hold.isLent = false;
   }
 
@@ -62,7 +62,7 @@ export class Section {
    * Returns true if the call may re-enter. Returns false for a `tryAcquire` or `tryWithLock` that would need an upgrade
    * from shared to exclusive, and throws for any other call that may not re-enter.
    */
-  admits({ key, mode, limit, alive, reentrant, isTryCall }: LockRequest): boolean {
+  allowsReentry({ key, mode, limit, alive, reentrant, isTryCall }: LockRequest): boolean {
     const isUpgrade = this.hold.mode === "shared" && mode === "exclusive";
     if (!reentrant || (isUpgrade && !isTryCall)) throw new LockReentryError(key, { upgrade: isUpgrade });
     const limitInUse = this.hold.request.limit;
@@ -78,12 +78,12 @@ export class Section {
    * of waiting.
    */
   join(waiter: Waiter): void {
-    if (this.#canAdmit) return this.#admit(waiter);
+    if (this.#hasRoom) return this.#serve(waiter);
     const { emitter } = this.hold.context;
     waiter.reportContended(emitter);
     // A `contended` listener may have ended the wait or released the handle that blocks it.
     if (!waiter.isWaiting) return;
-    if (this.#canAdmit) return this.#admit(waiter);
+    if (this.#hasRoom) return this.#serve(waiter);
     if (waiter.request.waitTimeout === 0) return waiter.refuse();
     const warnAfterMs = 2 * this.hold.keepAlive.ttl;
     const idleCheck = new IdleCheck();
@@ -109,11 +109,11 @@ export class Section {
     this.hold.onEnd(this.#onHoldEnd);
   }
 
-  get #canAdmit(): boolean {
+  get #hasRoom(): boolean {
     return this.#handleCount === 0 || this.hold.mode === "shared";
   }
 
-  #admit(waiter: Waiter): void {
+  #serve(waiter: Waiter): void {
     const { key, mode } = waiter.request;
     // The hold was downgraded while the call was waiting.
     if (mode === "exclusive" && this.hold.mode === "shared") {
@@ -122,7 +122,7 @@ export class Section {
     waiter.take(() => {
       this.#enter();
       const lock = new LockHandle(this.hold, () => this.#leave(), mode);
-      admittedBy.set(lock, this);
+      enteredThrough.set(lock, this);
       return lock;
     });
   }
@@ -133,19 +133,19 @@ export class Section {
     if (parent) parent.#enter();
   }
 
-  /** Admits the waiters of this section before those of the enclosing sections. */
+  /** Serves the waiters of this section before those of the enclosing sections. */
   #leave(): void {
     this.#handleCount -= 1;
-    this.#admitNext();
+    this.#serveNext();
     const parent = this.#findActiveParent();
     if (parent) parent.#leave();
   }
 
-  #admitNext(): void {
+  #serveNext(): void {
     if (this.hold.keepAlive.checkEnded()) return this.#failAll();
     for (const waiter of this.#waiters ?? []) {
-      if (!this.#canAdmit) return;
-      this.#admit(waiter);
+      if (!this.#hasRoom) return;
+      this.#serve(waiter);
     }
   }
 

@@ -13,21 +13,21 @@ import type { Waiter } from "./waiter.js";
 interface Step {
   readonly set: SetProgress;
   readonly waiter: Waiter;
-  /** The slots for this key and the later ones. */
+  /** How much of the capacity this key and the later ones need. */
   readonly needed: number;
-  readonly hasSlots: boolean;
+  readonly usesCapacity: boolean;
   readonly start: () => void;
 }
 
 /**
  * Lets a set begin only when a `HoldCapacity` has room for all its keys. Otherwise the first keys of many sets could
- * take every slot, and none of them would get its second key.
+ * use up the capacity, and none of them would get its second key.
  */
 export class SetReservations {
   readonly #capacity: HoldCapacity;
   readonly #registry: HoldRegistry;
   readonly #holds = new Set<Hold>();
-  /** The slots reserved for each incomplete set that holds or reserves any. */
+  /** The capacity reserved for each incomplete set that holds or reserves any. */
   readonly #reserved = new Map<SetProgress, number>();
   readonly #waitingHolders = new Set<Step>();
   readonly #waitingOthers = new Set<Step>();
@@ -54,11 +54,11 @@ export class SetReservations {
     const needed = (set.keys ?? [])
       .slice(held.length)
       .filter((key) => provider.capacityFor?.(key) === this.#capacity).length;
-    const hasSlots = held.some(({ key }) => provider.capacityFor?.(key) !== undefined);
-    const step = { set, waiter, needed, hasSlots, start };
+    const usesCapacity = held.some(({ key }) => provider.capacityFor?.(key) !== undefined);
+    const step = { set, waiter, needed, usesCapacity, start };
     // A single key cannot deadlock.
-    if (!hasSlots && needed === 1) return start();
-    if (hasSlots) return this.#begin(step);
+    if (!usesCapacity && needed === 1) return start();
+    if (usesCapacity) return this.#begin(step);
     // A set that has lost a lock starts over.
     this.#reserved.delete(set);
     if (this.#waitingCount === 0 && this.#fits(step)) return this.#begin(step);
@@ -82,24 +82,24 @@ export class SetReservations {
 
   #fits({ needed, waiter }: Step): boolean {
     if (this.#holds.size + this.#reservedCount + needed <= this.#capacity.most) return true;
-    // One set may always collect slots as they come free, or single locks could starve it. The caller of a nested set
+    // One set may always collect capacity as it comes free, or single locks could starve it. The caller of a nested set
     // may hold the very key that the other sets wait for.
     return waiter.outerHolds.length > 0 ? this.#reservedCount === 0 : this.#reserved.size === 0;
   }
 
-  #begin({ set, waiter, needed, hasSlots, start }: Step): void {
+  #begin({ set, waiter, needed, usesCapacity, start }: Step): void {
     this.#reserved.set(set, needed);
     set.endListeners ??= [];
     set.endListeners.push(() => {
       this.#reserved.delete(set);
       this.#schedule();
     });
-    // A set that waits for a held key must not keep free slots from the others.
+    // A set that waits for a held key must not keep free capacity from the others.
     waiter.onContended = () => {
-      // Behind a combinator, a refusal for want of a slot looks like contention.
-      const mayLackSlot = this.#holds.size + this.#reservedCount > this.#capacity.most;
-      if (mayLackSlot && !this.#registry.has(waiter.request.key)) return;
-      if (hasSlots) this.#reserved.set(set, 0);
+      // Behind a combinator, a refusal for want of capacity looks like contention.
+      const mayBeOverCapacity = this.#holds.size + this.#reservedCount > this.#capacity.most;
+      if (mayBeOverCapacity && !this.#registry.has(waiter.request.key)) return;
+      if (usesCapacity) this.#reserved.set(set, 0);
       else this.#reserved.delete(set);
       this.#schedule();
     };

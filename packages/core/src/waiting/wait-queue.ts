@@ -36,7 +36,7 @@ export class WaitQueue {
   readonly #contention: Contention;
   readonly #outage: OutageDetector;
   readonly #admission: Admission;
-  readonly #turns: KeyAdmission;
+  readonly #keyAdmission: KeyAdmission;
   readonly #onEmpty: () => void;
   /** Keyed by `groupKeyOf`. */
   readonly #groups = new Map<string, WaiterGroup>();
@@ -52,8 +52,8 @@ export class WaitQueue {
       [...this.#groups.values()].flatMap(({ waiters }) => waiters),
     );
     this.#admission = holds.admissionFor(key);
-    this.#turns = new KeyAdmission(this.#admission);
-    this.#outage = new OutageDetector(key, holds.claims.latency, this.#groups, this.#turns);
+    this.#keyAdmission = new KeyAdmission(this.#admission);
+    this.#outage = new OutageDetector(key, holds.claims.latency, this.#groups, this.#keyAdmission);
     this.#onEmpty = onEmpty;
   }
 
@@ -63,7 +63,7 @@ export class WaitQueue {
     const groupKey = groupKeyOf(request);
     const group = this.#groups.get(groupKey) ?? new WaiterGroup(request, groupKey);
     this.#groups.set(groupKey, group);
-    if (isHolder) this.#turns.recordHolder();
+    if (isHolder) this.#keyAdmission.recordHolder();
     waiter.setCallbacks(
       () => this.#timeoutError(group, waiter),
       () => this.#leave(group, waiter),
@@ -80,7 +80,7 @@ export class WaitQueue {
     const backlog = { calls: this.#admission.callCount, noEffect: !group.hasAttempted };
     return timeoutError(waiter.request, {
       silence: this.#outage.silenceFor(waiter),
-      backlog: this.#turns.wasCrowdedOut ? backlog : undefined,
+      backlog: this.#keyAdmission.wasCrowdedOut ? backlog : undefined,
       wasTaken: this.#contention.wasTaken || isBlockedLocally,
       holder: this.#contention.holder ?? this.#holds.ownerOf(this.#key),
     });
@@ -88,20 +88,20 @@ export class WaitQueue {
 
   /** Takes over an attempt from the fast path, as if this queue had sent it. */
   adopt(attempt: FastPathAttempt): void {
-    const { waiter, turn, tracked, unansweredSince, unsubscribe } = attempt;
+    const { waiter, entry, tracked, unansweredSince, unsubscribe } = attempt;
     const group = this.join(waiter);
     waiter.backlogged = undefined;
-    if (turn !== undefined) this.#turns.adopt(turn);
-    if (turn?.isSent === false) {
+    if (entry !== undefined) this.#keyAdmission.adopt(entry);
+    if (entry?.isSent === false) {
       this.openClaims();
-      return this.#turns.dropAdopted();
+      return this.#keyAdmission.dropAdopted();
     }
     if (tracked === undefined) return;
     unsubscribe?.();
     const claim = new QueuedClaim(tracked);
     if (unansweredSince === undefined) return this.#startClaim(group, claim);
     this.#outage.recordRequest(claim, unansweredSince);
-    if (turn !== undefined) this.#outage.watch(group);
+    if (entry !== undefined) this.#outage.watch(group);
     // If a second call for this key was made from inside the attempt, `attempt.reply` is not set yet. Wait a microtask
     // for it, because a claim must not have two attempts in flight.
     this.#startClaim(group, claim, attempt.reply ?? Promise.resolve().then(() => attempt.reply));
@@ -164,7 +164,7 @@ export class WaitQueue {
   async #runClaim(group: WaiterGroup, claim: QueuedClaim, pendingReply?: Promise<Grant | undefined>): Promise<void> {
     if (!claim.isWaiting) return;
     const round = claim.interrupt();
-    this.#turns.leave(claim);
+    this.#keyAdmission.leave(claim);
     let adoptedReply = pendingReply;
     while (claim.round === round) {
       try {
@@ -196,7 +196,7 @@ export class WaitQueue {
     // If the claim leaves the backlog, this promise never settles, which ends a loop that is obsolete by then.
     return new Promise((resolve) => {
       const context = new AsyncResource("LOCK_QUEUE");
-      this.#turns.enqueue(group, claim, (given) =>
+      this.#keyAdmission.enqueue(group, claim, (given) =>
         resolve(context.runInAsyncScope(() => this.#send(group, claim, given))),
       );
       this.#outage.watch(group);
@@ -210,7 +210,7 @@ export class WaitQueue {
 
   #onRefused(group: WaiterGroup, claim: QueuedClaim): void {
     this.#recordReply(group, claim);
-    if (lacksSlot(claim.tracked.claim)) return this.#turns.recordLackOfSlot();
+    if (lacksSlot(claim.tracked.claim)) return this.#keyAdmission.recordOverCapacity();
     this.#contention.recordRefusal(group.request, claim.tracked.claim.holder);
     group.reportContended(this.#holds.emitter);
   }
@@ -230,7 +230,7 @@ export class WaitQueue {
   /** Treats the end of a claim's session as a retryable failure. A new claim replaces it after a backoff. */
   #onSessionLost(group: WaiterGroup, claim: QueuedClaim, cause: unknown): void {
     const key = this.#key;
-    this.#turns.leave(claim);
+    this.#keyAdmission.leave(claim);
     this.#outage.transferToGroup(claim, group);
     this.#arrivals.invalidate();
     this.#abandon(group, claim);
@@ -242,7 +242,7 @@ export class WaitQueue {
 
   #recordReply(group: WaiterGroup, claim: QueuedClaim): void {
     group.sessionLosses = 0;
-    this.#turns.recordReply();
+    this.#keyAdmission.recordReply();
     this.#outage.clear(claim);
     this.#outage.clear(group);
   }
@@ -280,7 +280,7 @@ export class WaitQueue {
   }
 
   #abandon(group: WaiterGroup, claim: QueuedClaim): void {
-    const isUnsent = this.#turns.has(claim) && !claim.tracked.hasAttempted;
+    const isUnsent = this.#keyAdmission.has(claim) && !claim.tracked.hasAttempted;
     this.#outage.clear(claim);
     this.#remove(group, claim);
     if (!isUnsent) this.#holds.releases.abandon(claim.tracked, group.request.backendTimeout);
@@ -288,7 +288,7 @@ export class WaitQueue {
 
   #remove(group: WaiterGroup, claim: QueuedClaim): void {
     claim.stop();
-    this.#turns.leave(claim);
+    this.#keyAdmission.leave(claim);
     group.removeClaim(claim);
     if (group.claims.length === 0) this.#activeGroups -= 1;
     this.#holds.successors.remove(this.#key, claim.tracked);

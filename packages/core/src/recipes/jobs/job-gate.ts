@@ -20,7 +20,7 @@ export class JobGate {
 
   /** Resolves with false if another call has the gate. Rejects only with retryable errors. */
   async tryEnter(deadline: number): Promise<boolean> {
-    // A backend with a limited pool has no marks, so no run is replaced there, and the gate would only take a slot.
+    // A backend with a limited pool has no marks, so no run is replaced there, and the gate would only take a connection.
     if (this.#holds.provider.capacityFor?.(this.#request.key) !== undefined) return true;
     const request = { ...this.#request, key: jobGateKeyOf(this.#request.key), maxHold: Number.POSITIVE_INFINITY };
     this.leave();

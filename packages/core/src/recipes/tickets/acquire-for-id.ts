@@ -51,11 +51,11 @@ async function findHoldOrWait(call: TicketCall, claimTtlMs: number): Promise<Fen
   const { coordinator, request } = call;
   const { key, waitTimeout } = request;
   const deadline = monotonicNow() + waitTimeout;
-  const turn = {
+  const backlog = {
     priority: isInAnySection() ? "holder" : "new",
     deadline: waitTimeout === 0 ? Number.POSITIVE_INFINITY : deadline,
   } as const;
-  let token = await extend({ ...call, turn, request: withInternal(request, { roundTrips }) });
+  let token = await extend({ ...call, backlog, request: withInternal(request, { roundTrips }) });
   if (token !== undefined) return token;
 
   const done = new AbortController();
@@ -89,8 +89,9 @@ async function findHoldOrWait(call: TicketCall, claimTtlMs: number): Promise<Fen
  * id's token in that case, and with `undefined` when the signal aborts.
  */
 async function pollForId(call: TicketCall, signal: Signal): Promise<FencingToken | undefined> {
-  const turn = { priority: "due", deadline: Number.POSITIVE_INFINITY } as const;
-  const poll = (): Promise<FencingToken | undefined> => extend({ ...call, turn, request: { ...call.request, signal } });
+  const backlog = { priority: "due", deadline: Number.POSITIVE_INFINITY } as const;
+  const poll = (): Promise<FencingToken | undefined> =>
+    extend({ ...call, backlog, request: { ...call.request, signal } });
   for (let step = firstPollStep; !signal.aborted; step++) {
     await delay(backoff(step, maxPollDelayMs), { background: true, signal });
     if (signal.aborted) break;

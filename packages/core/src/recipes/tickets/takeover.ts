@@ -1,4 +1,4 @@
-import type { TurnOptions } from "../../admission/send-in-turn.js";
+import type { BacklogOptions } from "../../admission/send-when-admitted.js";
 import { callInfo, type LockRequest, withInternal } from "../../api/lock-request.js";
 import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
@@ -28,7 +28,7 @@ export interface TicketCall {
   /** For the ticket of a job, the monotonic time before which a release must not free the lock. */
   readonly tickUntil?: number | undefined;
   /** Default: the priority of a holder, without a deadline. */
-  readonly turn?: TurnOptions | undefined;
+  readonly backlog?: BacklogOptions | undefined;
 }
 
 /** A request without a reply has to be waited out, so it gets a short timeout, which doubles if the backend is slow. */

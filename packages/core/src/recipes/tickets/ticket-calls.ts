@@ -1,4 +1,4 @@
-import { sendInTurn } from "../../admission/send-in-turn.js";
+import { sendWhenAdmitted } from "../../admission/send-when-admitted.js";
 import { callInfo, withInternal } from "../../api/lock-request.js";
 import type { Locks } from "../../api/locks.js";
 import type { TryOptions } from "../../api/options.js";
@@ -60,7 +60,7 @@ export async function sendHarmless<Reply>(
 
 /** Like `sendHarmless`, for a request that needs no claim. */
 export function sendWithRetries<Reply>(call: TicketCall, send: (deadline: number) => Promise<Reply>): Promise<Reply> {
-  const { coordinator, request, turn = { priority: "holder", deadline: Number.POSITIVE_INFINITY } } = call;
+  const { coordinator, request, backlog = { priority: "holder", deadline: Number.POSITIVE_INFINITY } } = call;
   const { key, signal } = request;
   const onRetry = (error: unknown): void => coordinator.emitter.emit("backendFailed", { ...callInfo(request), error });
   const attempt = (deadline: number): Promise<Reply> => {
@@ -68,7 +68,7 @@ export function sendWithRetries<Reply>(call: TicketCall, send: (deadline: number
     coordinator.checkOpenFor(request);
     return send(deadline);
   };
-  return sendInTurn(coordinator.admissionFor(key), request, turn, (deadline) =>
+  return sendWhenAdmitted(coordinator.admissionFor(key), request, backlog, (deadline) =>
     withRetries(() => attempt(deadline), { key, deadline, signal, onRetry }),
   );
 }
@@ -96,7 +96,7 @@ export function extend(call: TicketCall): Promise<FencingToken | undefined> {
   });
 }
 
-/** Like `extend`, for a caller that holds the lock already. A running `close` admits the call and waits for it. */
+/** Like `extend`, for a caller that holds the lock already. A running `close` allows the call and waits for it. */
 export function extendHeld(call: TicketCall): Promise<FencingToken | undefined> {
   return extend(allowWhileClosing(call)).finally(call.coordinator.releases.begin());
 }

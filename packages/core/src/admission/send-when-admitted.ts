@@ -8,17 +8,17 @@ import type { Admission } from "./admission.js";
 import type { Slot } from "./request-window.js";
 
 /** How a request that belongs to no `Waiter` waits in the backlog. */
-export interface TurnOptions {
+export interface BacklogOptions {
   readonly priority: Priority;
   /** The monotonic time at which its caller gives up. */
   readonly deadline: number;
 }
 
-/** Calls `send` when it is the request's turn, with the deadline for its reply. */
-export async function sendInTurn<Reply>(
+/** Calls `send` when the request has a slot, with the deadline for its reply. */
+export async function sendWhenAdmitted<Reply>(
   admission: Admission,
   request: LockRequest,
-  options: TurnOptions,
+  options: BacklogOptions,
   send: (deadline: number) => Promise<Reply>,
 ): Promise<Reply> {
   if (admission.isFull) return admission.refuse(request);
@@ -29,12 +29,16 @@ export async function sendInTurn<Reply>(
   return reply;
 }
 
-function waitForSlot(admission: Admission, request: LockRequest, { priority, deadline }: TurnOptions): Promise<Slot> {
+function waitForSlot(
+  admission: Admission,
+  request: LockRequest,
+  { priority, deadline }: BacklogOptions,
+): Promise<Slot> {
   const { signal } = request;
   if (signal?.aborted) throw signal.reason;
   return new Promise((resolve, reject) => {
     const leave = (): void => {
-      admission.leave(turn);
+      admission.leave(entry);
       timer.clear();
       unsubscribe?.();
     };
@@ -46,10 +50,10 @@ function waitForSlot(admission: Admission, request: LockRequest, { priority, dea
       leave();
       reject(error as Error);
     };
-    const turn = admission.enqueue(request, priority, { deadline, send, fail });
-    const timer = new DeadlineTimer(() => fail(admission.drop(turn)), { background: false });
+    const entry = admission.enqueue(request, priority, { deadline, send, fail });
+    const timer = new DeadlineTimer(() => fail(admission.drop(entry)), { background: false });
     const unsubscribe = signal && onAbort(signal, () => fail(signal.reason));
     timer.set(deadline);
-    admission.watch(turn);
+    admission.watch(entry);
   });
 }
