@@ -76,11 +76,11 @@ test("a job that is blocked for a day is critical, but an outage during the chec
   expect(instances.map(({ warnings }) => warnings)).toEqual([["JOB_BLOCKED critical"], ["JOB_BLOCKED info"]]);
 });
 
-test.each([
-  [100, []],
-  [3_500, ["NO_ANSWER warning", "JOB_BLOCKED info"]],
-])("a job with a period of three seconds that is refused after %d ms emits %j", async (delayMs, expected) => {
+test("a job that is refused in time skips its tick without a warning, and one without a reply in its tick rejects", async () => {
+  let delayMs = 100;
   const { locks, warnings } = await open(faulty({ tryAcquire: () => sleep(delayMs).then(() => undefined) }));
   expect(await once(locks, "report", { every: 3_000 }, () => {})).toBeUndefined();
-  expect(warnings).toEqual(expected);
+  expect(warnings).toEqual([]);
+  delayMs = 3_500;
+  await expect(once(locks, "report", { every: 3_000 }, () => {})).rejects.toMatchObject({ code: "LOCK_BACKEND" });
 });

@@ -29,8 +29,6 @@ export function readableDuration(ms: number): string {
 const sameTickMs = 300_000;
 /** Latency in writing or reading a mark can make it seem to outlast its lock by up to this long. */
 const markLatencyMs = 5_000;
-/** A call that is late in its tick has little time left, so a faster reply than this does not suggest an outage. */
-const minSlowReplyMs = 1_000;
 /** Even a call that is late in its tick, or has to connect first, needs time for its request. */
 const minGrantMs = 500;
 /** The default ttl of `runNow`, whose run can last across a tick of any schedule. */
@@ -65,7 +63,6 @@ export class TickPlan implements TryPlan {
 
   async onRefusal(refusal: Refusal): Promise<boolean> {
     const { provider, key } = refusal;
-    const tookMs = monotonicNow() - this.#calledAt;
     if (provider.inspect && isDecidedByVote(guaranteesOfKey(provider, key))) {
       const status = await refusal.send(async () => provider.inspect?.(key, { holdersOnly: true }));
       if (status?.holders.length === 0) return this.#retrySplitVote(key);
@@ -77,17 +74,7 @@ export class TickPlan implements TryPlan {
       const message = `Cannot tell whether the job "${key}" runs: a failed attempt of this process may have blocked the others on one backend of the migration. Check whether it ran, and use runNow if it did not.`;
       throw new LockBackendError(message, { key, retryable: true });
     }
-    this.#warnIfTickIsOver(refusal, tookMs);
     return false;
-  }
-
-  /** A slow request may have kept the other processes out, only to be refused because of the next tick's run. */
-  #warnIfTickIsOver(refusal: Refusal, tookMs: number): void {
-    const { key } = refusal;
-    const { periodMs, minTickGapMs } = this.#settings;
-    if (periodMs === undefined || tookMs < Math.max(minTickGapMs, minSlowReplyMs)) return;
-    const message = `"${key}" was skipped, but the backend took ${readableDuration(tookMs)} to refuse its lock, so this tick may not have run anywhere. Check the server and the network.`;
-    refusal.warn({ code: "JOB_BLOCKED", severity: "info", message, key });
   }
 
   /** A quorum can refuse every process. If they all skipped the tick, the job would be missed without an error. */
