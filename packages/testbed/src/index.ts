@@ -24,6 +24,9 @@ export { openPostgres, startPostgres, type PostgresConfig } from "./servers/sql/
 export { addPostgresUser, postgresTls, type PostgresTls } from "./servers/sql/postgres-tls.js";
 export { addMysqlUser, mysqlTls, type MysqlTls } from "./servers/sql/mysql-tls.js";
 export { openMariadb, openMysql, startMariadb, startMysql, type MysqlConfig } from "./servers/sql/mysql.js";
+export type { ReplicatedDatabase } from "./servers/sql/replicated-database.js";
+export { startReplicatedPostgres } from "./servers/sql/postgres-replication.js";
+export { startReplicatedMariadb, startReplicatedMysql, untilReplicated } from "./servers/sql/mysql-replication.js";
 export { startPgbouncer, type Pgbouncer, type PgbouncerConfig } from "./servers/sql/pgbouncer.js";
 export { startPgpool, type Pgpool } from "./servers/sql/pgpool.js";
 export {

@@ -45,6 +45,8 @@ const flavours = {
 const setup = (flavour: Flavour): string => `
 mkdir tmp
 ${copyOrInitializeData(flavour, `mkdir db\n${flavours[flavour].initialize}`)}
+# A copy of the template must get a server UUID of its own, or it could not replicate from another copy.
+rm -f db/auto.cnf
 cat > init.sql <<END
 CREATE DATABASE IF NOT EXISTS dlock;
 ALTER USER root@localhost IDENTIFIED BY '$PASSWORD';

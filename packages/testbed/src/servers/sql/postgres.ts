@@ -1,7 +1,7 @@
 import { createHash, randomUUID } from "node:crypto";
 import { engineFor } from "../../engine/choose-engine.js";
 import { copyOrInitializeData } from "../../engine/data-templates.js";
-import type { ServerOptions } from "../../engine/engine.js";
+import type { Program, ServerOptions } from "../../engine/engine.js";
 import { recordServer } from "../../engine/run-record.js";
 import { externalUrl } from "../../engine/selected-backends.js";
 import { Server } from "../../engine/server.js";
@@ -24,8 +24,10 @@ const defaults: PostgresConfig = {
   dynamic_shared_memory_type: "mmap",
 };
 
-const initdb = `"$(dirname "$(readlink -f "$SERVER")")/initdb" -D db -U postgres -A password --pwfile=password -E UTF8 --locale=C -N`;
-const setup = `
+const tools = `"$(dirname "$(readlink -f "$SERVER")")"`;
+const copyPrimary = `${tools}/pg_basebackup -d "$PRIMARY" -D db --write-recovery-conf --checkpoint=fast --no-sync`;
+const initdb = `${tools}/initdb -D db -U postgres -A password --pwfile=password -E UTF8 --locale=C -N`;
+const createData = `
 printf %s "$PASSWORD" > password
 ${copyOrInitializeData("postgres", initdb)}
 printf "alter user postgres password '%s'" "$HASH" | "$SERVER" --single -D db postgres > /dev/null
@@ -50,18 +52,29 @@ export async function openPostgres(): Promise<Database> {
 }
 
 /** Starts a server. Its data survives `server.restart({ keepData: true })`. */
-export async function startPostgres(
-  config: PostgresConfig = {},
-  { clock, files }: ServerOptions = {},
+export function startPostgres(config: PostgresConfig = {}, options: ServerOptions = {}): Promise<StartedDatabase> {
+  const password = randomUUID();
+  // Use MD5, because SCRAM costs the server 4,096 hash rounds per login and the tests log in thousands of times.
+  const env = { PASSWORD: password, HASH: `md5${createHash("md5").update(`${password}postgres`).digest("hex")}` };
+  return start(config, password, { setup: createData, env, clock: options.clock, files: options.files });
+}
+
+/** Starts a streaming standby from a base backup of `primary`. */
+export function startPostgresStandby(primary: Database, config: PostgresConfig = {}): Promise<StartedDatabase> {
+  return start(config, new URL(primary.url).password, { setup: copyPrimary, env: { PRIMARY: primary.url } });
+}
+
+async function start(
+  config: PostgresConfig,
+  password: string,
+  details: Pick<Program, "setup" | "env" | "clock" | "files">,
 ): Promise<StartedDatabase> {
   const { isPostgresReady, PostgresAdmin } = await loadAdmin();
-  const [port, password] = [await freePort(), randomUUID()];
+  const port = await freePort();
   const url = `postgres://postgres:${password}@${loopback}:${port}/postgres`;
   const directives = Object.entries({ ...defaults, ...config, port: String(port) });
   const args = ["-D", "db", ...directives.flatMap(([name, value]) => ["-c", `${name}=${value}`])];
-  // Use MD5, because SCRAM costs the server 4,096 hash rounds per login and the tests log in thousands of times.
-  const env = { PASSWORD: password, HASH: `md5${createHash("md5").update(`${password}postgres`).digest("hex")}` };
-  const program = { software: software("postgres"), args, setup, undo, env, clock, files };
+  const program = { software: software("postgres"), args, undo, ...details };
   const server = await Server.start(await engineFor(program.software), program, () => isPostgresReady(url));
   return new Database(url, new PostgresAdmin(url), server) as StartedDatabase;
 }
