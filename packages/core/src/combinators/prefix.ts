@@ -27,6 +27,7 @@ export function prefix(provider: LockProvider, start: string): LockProvider {
   const prefixed: LockProvider = {
     subscribeToNotices: noticeSourceOf(provider),
     guarantees: provider.guarantees,
+    lastReplyAt: () => provider.lastReplyAt?.(),
     capacityFor: (key) => provider.capacityFor?.(addPrefix(key)),
     backendFor: (key) => provider.backendFor?.(addPrefix(key)) ?? provider,
     maxInFlightFor: (key) => provider.maxInFlightFor?.(addPrefix(key)),

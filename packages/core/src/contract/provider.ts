@@ -78,6 +78,8 @@ export interface LockProvider {
   readonly subscribeToNotices?: ((listener: (notice: ProviderNotice) => void) => () => void) | undefined;
   /** Lets a quorum with this member notice other processes whose lists of members allow a second holder. */
   readonly memberStore?: MemberStore | undefined;
+  /** Returns the `monotonicNow` of the server's last reply, so that a slow first lock causes no `NO_ANSWER` warning. */
+  readonly lastReplyAt?: (() => number | undefined) | undefined;
   /** Verifies that the backend is reachable. Rejects with `LockBackendError` if it is not. */
   readonly connect?: (() => Promise<void>) | undefined;
   /** Closes the connections that the provider opened. It must never close a client that the application passed in. */

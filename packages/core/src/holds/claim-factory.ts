@@ -19,7 +19,7 @@ export class ClaimFactory {
   constructor(provider: LockProvider, emitter: Emitter) {
     this.#provider = provider;
     this.#emitter = emitter;
-    this.noReplyWarning = new NoReplyWarning(emitter, this.latency);
+    this.noReplyWarning = new NoReplyWarning(emitter, this.latency, provider);
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { Emitter } from "../api/emitter.js";
+import type { LockProvider } from "../contract/provider.js";
 import { messageOf } from "../errors/masked.js";
 import type { LatencyEstimate } from "../time/latency-estimate.js";
 import { monotonicNow } from "../time/clock.js";
@@ -8,20 +9,22 @@ import { DeadlineTimer } from "../time/deadline-timer.js";
 const warnAfterMs = 1_000;
 
 /**
- * Warns once if a call is pending and the backend has never replied. That usually means that the address is wrong or
- * the server is not running.
+ * Warns once if a call is pending and the backend has never completed an attempt. That usually means that the address
+ * is wrong or the server is not running.
  */
 export class NoReplyWarning {
   readonly #emitter: Emitter;
   readonly #latency: LatencyEstimate;
+  readonly #provider: LockProvider;
   readonly #timer = new DeadlineTimer(() => this.#warn(), { background: true });
   #pendingCalls = 0;
   #lastFailure: unknown;
   #hasWarned = false;
 
-  constructor(emitter: Emitter, latency: LatencyEstimate) {
+  constructor(emitter: Emitter, latency: LatencyEstimate, provider: LockProvider) {
     this.#emitter = emitter;
     this.#latency = latency;
+    this.#provider = provider;
   }
 
   callStarted(): void {
@@ -42,6 +45,10 @@ export class NoReplyWarning {
 
   #warn(): void {
     if (this.#latency.isKnown) return;
+    // A first attempt can take dozens of round trips, for the login and the setup. On a slow link, that is no silence.
+    const silentAt = (this.#provider.lastReplyAt?.() ?? Number.NEGATIVE_INFINITY) + warnAfterMs;
+    const isMakingProgress = this.#lastFailure === undefined && monotonicNow() < silentAt;
+    if (isMakingProgress) return this.#timer.set(silentAt);
     this.#hasWarned = true;
     const why = this.#lastFailure === undefined ? "" : ` (${messageOf(this.#lastFailure)})`;
     const remedy =
