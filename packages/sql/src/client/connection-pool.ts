@@ -51,7 +51,7 @@ export class ConnectionPool {
   constructor(connector: Connector, size: number, onWarmUpFailed: (error: unknown) => void = () => {}) {
     this.#serverLabel = connector.source.label;
     this.#size = size;
-    const message = `statements are waiting for one of ${size} connections, because the server is slow or accepts no more connections. Check the server's load. With the strategy "version", you can also raise the "connections" option`;
+    const message = `statements are waiting for one of ${size} connections, because the server is slow or accepts no more connections, or its pooler is paused. Check the server's load. With the strategy "version", you can also raise the "connections" option`;
     this.#queue = new ConnectionQueue(connector.emit, message);
     this.#busy = new BusyConnections(this.#sizeWithReserve, () => this.#queue.wakeNext());
     this.#opener = new ConnectionOpener(connector, {
@@ -116,7 +116,7 @@ export class ConnectionPool {
       const suspectSince = now - suspectAfterMs;
       const isHostGone = usedAt < suspectSince && !this.#idle.hasReplySince(suspectSince);
       if (isHostGone) this.#idle.closeAll();
-    } else if (isSurplus) {
+    } else if (isSurplus || opened.connection.isRetired) {
       void opened.connection.close();
     } else {
       void this.#opener.warmUp(opened);

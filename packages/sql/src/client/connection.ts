@@ -2,10 +2,8 @@ import { LockBackendError, type Signal } from "@dlock/core";
 import { monotonicNow, onAbort, withDeadline } from "@dlock/core/adapter";
 import type { BoundStatement, Reply, Row } from "../families/contract/database.js";
 import type { DriverConnection } from "../families/contract/driver/driver-connection.js";
+import { markRefusedByFormerPrimary } from "./former-primary.js";
 import { endsConnection, isReadOnly, toStatementError } from "./server-failure.js";
-
-/** A connection to a read-only server is dropped once it is this old, because a new one may reach the new primary. */
-const minReadOnlyAgeMs = 1_000;
 
 /** A group of statements that the caller submitted together. */
 interface Call {
@@ -26,13 +24,13 @@ export class Connection {
   readonly #driver: DriverConnection;
   readonly #server: string;
   readonly #lost = new AbortController();
-  readonly #openedAt = monotonicNow();
   /** The call that was sent and is waiting for its reply. */
   #running: Call | undefined;
   readonly #waiting = new Set<Call>();
   /** Resolves when the server has been notified that the connection is destroyed. */
   #destroyed: Promise<void> | undefined;
   readonly #onReadOnly: () => void;
+  #isRetired = false;
   #lastConfirmedSendAt = Number.NEGATIVE_INFINITY;
   #lastReplyAt = Number.NEGATIVE_INFINITY;
 
@@ -64,6 +62,24 @@ export class Connection {
   /** When the last reply arrived. */
   get lastReplyAt(): number {
     return this.#lastReplyAt;
+  }
+
+  /** Whether the connection may lead to a former primary. A pool replaces such a connection instead of reusing it. */
+  get isRetired(): boolean {
+    return this.#isRetired;
+  }
+
+  retire(): void {
+    this.#isRetired = true;
+  }
+
+  /** Ends the connection because its server has turned out to be read-only, and returns the error for the caller. */
+  leaveFormerPrimary(): LockBackendError {
+    const error = new LockBackendError("the server does not accept writes any more", { retryable: true });
+    this.#onReadOnly();
+    markRefusedByFormerPrimary(error);
+    void this.destroy(error);
+    return error;
   }
 
   /** Calls the listener when the connection ends, even if it has already ended. Returns a function that removes it. */
@@ -177,9 +193,10 @@ export class Connection {
     // Mark the connection as lost before the caller sees the error.
     const isReadOnlyError = isReadOnly(error);
     if (isReadOnlyError) this.#onReadOnly();
-    const isStandby = isReadOnlyError && monotonicNow() > this.#openedAt + minReadOnlyAgeMs;
-    if (isStandby || endsConnection(error)) void this.destroy(error);
-    call.reject(toStatementError(error, this.#server));
+    const failure = toStatementError(error, this.#server);
+    if (isReadOnlyError && this.#isRetired) markRefusedByFormerPrimary(failure);
+    if (endsConnection(error)) void this.destroy(error);
+    call.reject(failure);
   }
 
   #cancelRunning(reason: string): LockBackendError {

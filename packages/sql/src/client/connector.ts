@@ -13,6 +13,7 @@ import type { ServerVersion, SessionId, SessionIdentity, SessionSettings } from 
 import type { Row, Strategy } from "../families/contract/database.js";
 import { noConnectionError } from "./connection-queue.js";
 import { Connection } from "./connection.js";
+import { AttemptLookup, HostLookups } from "./host-lookups.js";
 import { logIn } from "./log-in.js";
 import { hasDedicatedSessions } from "./dedicated-sessions.js";
 import { toServerError } from "./server-failure.js";
@@ -21,6 +22,8 @@ import { SessionTerminator } from "./session-terminator.js";
 
 /** `READ_ONLY` is reported again only after this long without a rejected write. */
 const readOnlyQuietMs = 60_000;
+/** As long as the address leads to a read-only server, the connections are replaced at most this often. */
+const minRetireIntervalMs = 1_000;
 
 /** An open connection, with what is known about its server and session. */
 export interface OpenConnection extends ServerVersion {
@@ -33,10 +36,14 @@ export interface OpenConnection extends ServerVersion {
   readonly id: SessionId;
 }
 
-/**
- * Opens connections to one server. Each attempt has a single deadline. If the attempt fails, its `failed` signal aborts
- * and destroys everything that it opened.
- */
+/** One attempt to open a connection. */
+interface Attempt {
+  /** Aborts if the attempt fails, which destroys everything that it opened. */
+  readonly failed: AbortSignal;
+  readonly lookup: AttemptLookup;
+}
+
+/** Opens connections to one server. Each attempt has a single deadline, which the DNS lookup does not count against. */
 export class Connector {
   readonly source: ServerSource;
   /** Emits warnings about the connections. */
@@ -46,9 +53,12 @@ export class Connector {
   readonly #dropped = new AbortController();
   readonly #terminator: SessionTerminator;
   readonly #backoff: ConnectBackoff;
+  readonly #lookups = new HostLookups();
+  #lastReplyAt = Number.NEGATIVE_INFINITY;
   /** When the last connection attempt started, or 0 before the first. */
   #triedAt = 0;
   #writeRejectedAt = Number.NEGATIVE_INFINITY;
+  #retiredAt = Number.NEGATIVE_INFINITY;
   /** Whether a connection has ever succeeded, which proves that the configuration is valid. */
   #hasConnected = false;
   #hasInspected = false;
@@ -65,7 +75,7 @@ export class Connector {
     this.emit = emit;
     this.#strategy = strategy;
     this.#backoff = ConnectBackoff.to(source.address);
-    const dial = async (failed: AbortSignal) => (await this.#dial(failed)).connection;
+    const dial = async (attempt: Attempt) => (await this.#dial(attempt)).connection;
     // Ignore `#isClosed` here, because sessions may have to be terminated after the connector is closed.
     const connect = (deadline: number) => this.#afterBackoff(deadline, dial, () => false);
     this.#terminator = new SessionTerminator(source.family.session, connect);
@@ -75,13 +85,18 @@ export class Connector {
     return this.#isClosed;
   }
 
+  /** When the server last sent anything on any connection, including one that is still logging in. */
+  get lastReplyAt(): number {
+    return this.#lastReplyAt;
+  }
+
   /**
    * Opens a new connection by `deadline`. If an earlier attempt failed, it first backs off for up to two seconds.
    * Rejects with a dlock error and leaves nothing open.
    */
   open(deadline: number, settings: SessionSettings = {}): Promise<OpenConnection> {
-    const attempt = (failed: AbortSignal) => this.#attempt(settings, failed);
-    return this.#afterBackoff(deadline, attempt, () => this.#isClosed);
+    const open = (attempt: Attempt) => this.#open(settings, attempt);
+    return this.#afterBackoff(deadline, open, () => this.#isClosed);
   }
 
   /** Applies other settings to a direct session that has no open transaction. A failure destroys the connection. */
@@ -113,7 +128,7 @@ export class Connector {
   /** Runs the attempt as soon as the backoff for the server's address allows it. */
   async #afterBackoff<Result>(
     deadline: number,
-    attempt: (failed: AbortSignal) => Promise<Result>,
+    run: (attempt: Attempt) => Promise<Result>,
     isClosed: () => boolean,
   ): Promise<Result> {
     let result: Result | undefined;
@@ -123,7 +138,7 @@ export class Connector {
         return isClosed();
       },
       connect: async () => {
-        result = await this.#attemptByDeadline(deadline, attempt);
+        result = await this.#attemptByDeadline(deadline, run);
       },
     };
     // An open connection proves that the server is up, even if it is slow, so no backoff is needed.
@@ -132,10 +147,7 @@ export class Connector {
     return result;
   }
 
-  async #attemptByDeadline<Result>(
-    deadline: number,
-    attempt: (failed: AbortSignal) => Promise<Result>,
-  ): Promise<Result> {
+  async #attemptByDeadline<Result>(deadline: number, run: (attempt: Attempt) => Promise<Result>): Promise<Result> {
     const { label, hasOtherTransport } = this.source;
     const failed = new AbortController();
     const retryableNoEffect = { retryable: true, noEffect: true };
@@ -149,7 +161,8 @@ export class Connector {
     this.#triedAt = monotonicNow();
     const unsubscribe = onAbort(this.#dropped.signal, () => failed.abort(this.#dropped.signal.reason));
     try {
-      return await withDeadline(() => attempt(failed.signal), deadline, timeoutError, { background: true });
+      const lookup = new AttemptLookup(this.#lookups);
+      return await lookup.withDeadline(run({ failed: failed.signal, lookup }), deadline, timeoutError);
     } catch (error) {
       failed.abort(error);
       this.#dropped.signal.throwIfAborted();
@@ -166,26 +179,32 @@ export class Connector {
     }
   }
 
-  async #attempt(settings: SessionSettings, failed: AbortSignal): Promise<OpenConnection> {
+  async #open(settings: SessionSettings, attempt: Attempt): Promise<OpenConnection> {
     if (this.#isClosed) throw new LockClosedError();
-    const { connection, driver } = await this.#dial(failed);
+    const { connection, driver } = await this.#dial(attempt);
     this.#connections.add(connection);
     connection.onLost(() => this.#connections.delete(connection));
-    const opened = await this.#setUp(connection, driver, settings, failed);
+    const opened = await this.#setUp(connection, driver, settings, attempt);
     if (this.#isClosed) throw new LockClosedError();
     this.#hasConnected = true;
     return opened;
   }
 
   /** Connects and logs in. On PostgreSQL, `name` becomes the name of the session. */
-  async #dial(failed: AbortSignal, name?: string): Promise<{ connection: Connection; driver: DriverConnection }> {
+  async #dial(
+    { failed, lookup }: Attempt,
+    name?: string,
+  ): Promise<{ connection: Connection; driver: DriverConnection }> {
     const { family, driver: module, label, checksHost } = this.source;
     try {
       const settings = await this.source.settings();
       failed.throwIfAborted();
-      const driver = family.driver.open(module, settings, checksHost, name);
+      const onReceive = (): void => {
+        this.#lastReplyAt = monotonicNow();
+      };
+      const driver = family.driver.open(module, settings, checksHost, name, { lookUp: lookup.lookUp, onReceive });
       await logIn(driver, !this.#hasConnected, failed);
-      const connection = new Connection(driver, label, () => this.#warnReadOnly());
+      const connection = new Connection(driver, label, () => this.#onWriteRejected());
       onAbort(failed, () => {
         void connection.destroy(failed.reason);
       });
@@ -201,7 +220,7 @@ export class Connector {
     connection: Connection,
     driver: DriverConnection,
     settings: SessionSettings,
-    failed: AbortSignal,
+    attempt: Attempt,
   ): Promise<OpenConnection> {
     // Skip the queries behind a known pooler. Each query would wait for a pooled session, and the caller's statement
     // already has to wait for one.
@@ -210,7 +229,7 @@ export class Connector {
     const identity = await session.identify((sql) => connection.queryRows(sql));
     const { id, dialect, version } = identity;
     const server = { dialect, version };
-    const isDirect = await this.#isDirect(identity, connection, driver, settings, failed);
+    const isDirect = await this.#isDirect(identity, connection, driver, settings, attempt);
     if (identity.isShared) driver.enableInlineValues?.();
     // PGlite has one session, in which the application has already applied the same settings. That session's search
     // path determines where the table is.
@@ -259,7 +278,7 @@ export class Connector {
     connection: Connection,
     driver: DriverConnection,
     { needsOwnSession: alone, holdsLocks }: SessionSettings,
-    failed: AbortSignal,
+    attempt: Attempt,
   ): Promise<boolean> {
     if (isShared) return false;
     // If the server sees our own socket address, there is no pooler. Skipping the probe keeps its error out of the
@@ -270,15 +289,15 @@ export class Connector {
       if (this.#hasHiddenPooler) return false;
     }
     return (
-      id.backend === String(driver.connectionId) || (alone === true && (await this.#checkDedicatedSessions(failed)))
+      id.backend === String(driver.connectionId) || (alone === true && (await this.#checkDedicatedSessions(attempt)))
     );
   }
 
   /** Checks, once, whether each connection has a dedicated session even though the session IDs suggest a pooler. */
-  async #checkDedicatedSessions(failed: AbortSignal): Promise<boolean> {
+  async #checkDedicatedSessions(attempt: Attempt): Promise<boolean> {
     const { initialName } = this.source.family.session;
     if (initialName === undefined) return false;
-    const connect = async (name: string) => (await this.#dial(failed, name)).connection;
+    const connect = async (name: string) => (await this.#dial(attempt, name)).connection;
     this.#hasDedicatedSessions ??= await hasDedicatedSessions(connect, initialName);
     return this.#hasDedicatedSessions;
   }
@@ -294,6 +313,14 @@ export class Connector {
     if (Number(role?.["writes"]) === 0) this.#warnReadOnly();
     const notice = this.#strategy && (await family.inspect?.((sql) => connection.queryRows(sql), this.#strategy));
     if (notice !== undefined) this.emit(notice);
+  }
+
+  /** After a switchover, all open connections lead to the former primary, and only a new one can reach its successor. */
+  #onWriteRejected(): void {
+    this.#warnReadOnly();
+    if (monotonicNow() < this.#retiredAt + minRetireIntervalMs) return;
+    this.#retiredAt = monotonicNow();
+    for (const connection of this.#connections) connection.retire();
   }
 
   /** Warns that the server is read-only, once for each series of rejected writes. */

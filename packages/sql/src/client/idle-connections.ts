@@ -41,8 +41,12 @@ export class IdleConnections {
     this.#closeExpired();
   }
 
+  /** Closes the retired connections that it comes across. */
   take(): OpenConnection | undefined {
-    return this.#stack.pop()?.opened;
+    const opened = this.#stack.pop()?.opened;
+    if (!opened?.connection.isRetired) return opened;
+    void opened.connection.close();
+    return this.take();
   }
 
   /** Returns the most recently used connection first. */

@@ -57,7 +57,7 @@ export function toStatementError(error: unknown, server: string): LockError {
   const failure = toServerError(error, server);
   if (!isServerErrorOfKind("lockTimeout", error)) return failure;
   const cause =
-    "Another session has locked dlock's table or a row of it: a backup (give mysqldump --single-transaction), a restore, a migration or LOCK TABLES";
+    "Another session has locked dlock's table or a row of it: a backup (give mysqldump --single-transaction), a restore, a migration, VACUUM FULL, OPTIMIZE TABLE, LOCK TABLES, or a commit that waits for a synchronous standby";
   return new LockBackendError(`${failure.message}. ${cause}`, { cause: error, retryable: true, noEffect: true });
 }
 

@@ -20,6 +20,7 @@ export class SessionTerminator {
     { background: true },
   );
   #connection: Connection | undefined;
+  #connectedAt = Number.NEGATIVE_INFINITY;
   #queueTail: Promise<unknown> = Promise.resolve();
   #lastConnectFailure: { readonly at: number; readonly error: unknown } | undefined;
 
@@ -47,6 +48,7 @@ export class SessionTerminator {
     }
     try {
       this.#connection = await this.#open(monotonicNow() + timeoutMs);
+      this.#connectedAt = monotonicNow();
       return this.#connection;
     } catch (error) {
       this.#lastConnectFailure = { at: monotonicNow(), error };
@@ -59,7 +61,8 @@ export class SessionTerminator {
    * kill.
    */
   async #terminate(connection: Connection, id: SessionId, requestedAt: number): Promise<number> {
-    const deadline = requestedAt + timeoutMs;
+    // Connecting may have taken much longer than the timeout, because of a slow DNS lookup.
+    const deadline = Math.max(requestedAt, this.#connectedAt) + timeoutMs;
     const [countSql, killSql] = this.#statements.terminate(id);
     let remaining: number;
     try {

@@ -149,7 +149,8 @@ export function openServer(source: ServerSource, options: SqlOptions): SqlProvid
   const parts = { ...settings, connector, location };
   const diagnose = () => keepProcessAlive(diagnoseServer(parts));
   const open = settings.keys === "numeric" ? openNumeric : strategies[settings.strategy];
-  const provider = Object.assign(notices.attachTo(open(parts)), { diagnose });
+  const lastReplyAt = () => connector.lastReplyAt;
+  const provider = Object.assign(notices.attachTo(open(parts)), { diagnose, lastReplyAt });
   serverProviders.set(provider, { provider, settings, source, location });
   return provider;
 }

@@ -214,8 +214,9 @@ export class LeasePinning {
     const { family } = this.#trx;
     const { key, table } = this.#wait;
     this.#pin.recordClaim(rowWaitPrefix + this.#id);
+    const isFreeLease = `${family.quote("key")} = ? AND ${family.rowWait?.isExpired}`;
     const sql = `UPDATE ${this.#trx.tableIn(schema, table)} SET claim = ${family.empty}, owner = ?, expires = 0
-WHERE ${family.quote("key")} = ? AND ${family.rowWait?.isExpired}`;
+WHERE ${this.#trx.onlyOnPrimary(isFreeLease)}`;
     const count = await this.#rowWait.run(sql, [rowWaitPrefix + this.#id, family.stored(key)]);
     if (count === 1) return true;
     this.#pin.forgetClaim();

@@ -138,7 +138,8 @@ WHERE ${this.#pinCondition} FOR UPDATE SKIP LOCKED`;
   /** An SQL condition that matches the key's lease if the claim holds it or has already pinned it. */
   get #pinCondition(): string {
     const { family } = this.#trx;
-    return `${family.quote("key")} = ? AND (claim = ? OR (claim = ${family.empty} AND owner = ?))`;
+    const isOwnLease = `${family.quote("key")} = ? AND (claim = ? OR (claim = ${family.empty} AND owner = ?))`;
+    return this.#trx.onlyOnPrimary(isOwnLease);
   }
 
   /**

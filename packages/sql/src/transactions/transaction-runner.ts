@@ -1,4 +1,5 @@
 import { LockBackendError, LockConfigError } from "@dlock/core";
+import type { Row } from "../families/contract/database.js";
 import type { KnexClient } from "../families/contract/knex-client.js";
 import { isExecutor, type SqlAnswer, type SqlExecutor } from "../families/contract/sql-executor.js";
 import type { ServerFamily } from "../families/contract/server-family.js";
@@ -87,6 +88,12 @@ export class TransactionRunner {
     return this.locks?.source ?? knexSource({ client: this.client });
   }
 
+  /** Extends the condition of a statement that acquires a lock, so that the statement fails on a read-only replica. */
+  onlyOnPrimary(condition: string): string {
+    const { writeGuard } = this.family;
+    return writeGuard === undefined ? condition : `${condition} AND ${writeGuard.condition}`;
+  }
+
   /** Returns the quoted, schema-qualified name of a table. */
   tableIn(schema: string, table: string): string {
     return `${this.family.quote(schema)}.${this.family.quote(table)}`;
@@ -154,7 +161,7 @@ export class TransactionRunner {
         this.#markerSet ??= this.#send(marker.set, []);
         await this.#markerSet;
       }
-      const reply = await this.#send(sql, bindings);
+      const reply = await this.#sendGuarded(sql, bindings);
       this.#isOpen = reply.isOpen;
       return reply;
     } catch (error) {
@@ -166,6 +173,13 @@ export class TransactionRunner {
       const { message, noEffect } = failure as LockBackendError;
       throw new LockBackendError(message, { cause: error, noEffect });
     }
+  }
+
+  /** The companion connections cannot check the server for the transaction, because they may lead to another one. */
+  #sendGuarded(sql: string, bindings: readonly unknown[]): Promise<SqlAnswer> {
+    const run = (text: string) => this.#send(text, bindings);
+    const query = async (text: string) => (await this.#send(text, [])).rows as readonly Row[];
+    return this.family.writeGuard?.run(sql, { run, query }) ?? run(sql);
   }
 
   async #send(sql: string, bindings: readonly unknown[]): Promise<SqlAnswer> {

@@ -22,6 +22,7 @@ test.skipIf(node === undefined).each(["version", "for-update", "advisory"] as co
     onTestFinished(() => locks.close());
     for (const key of [newKey(), newKey()]) await (await locks.acquire(key)).release();
     expect(notices.map(({ code }) => code)).toEqual(["GALERA"]);
+    expect(notices[0]?.severity).toBe(strategy === "version" ? "warning" : "critical");
     expect(notices[0]?.message).toMatch(/a Galera cluster \(1 now\).*: let all processes use one node$/);
   },
 );

@@ -52,6 +52,6 @@ test.runIf(isSelected("postgres") && isSelected("pgbouncer"))(
     await client.connect();
     onTestFinished(() => client.end());
     await client.query("BEGIN");
-    await expect.poll(() => warnings.join()).toContain("Give dlock a pool of its own");
+    await expect.poll(() => warnings.join()).toContain("give dlock a pool of its own");
   },
 );

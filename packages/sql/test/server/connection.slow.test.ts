@@ -291,8 +291,8 @@ test("the token for a locked row is issued first, and then the connection proves
   const readers = {};
   let alive = true;
   const session = {
-    run: async (sql: string) => {
-      steps.push(sql);
+    verify: async () => {
+      steps.push("verify");
       if (!alive) throw new LockBackendError("gone");
     },
   };
@@ -300,7 +300,7 @@ test("the token for a locked row is issued first, and then the connection proves
   const step = { session: session as never, target: wanted, deadline: now() + 1_000 };
   const rows = new RowLock(postgresLockRows("t"), tokens as never, readers as never);
   expect(await rows.nextToken(step)).toBe(7n);
-  expect(steps).toEqual(["draw", "SELECT 1"]);
+  expect(steps).toEqual(["draw", "verify"]);
   alive = false;
   await expect(rows.nextToken(step)).rejects.toThrow("gone");
 });

@@ -5,6 +5,7 @@ import {
   addPostgresUser,
   type Database,
   isSelected,
+  Proxy,
   startMariadb,
   startMysql,
   startPostgres,
@@ -138,6 +139,29 @@ describe.each(servers.filter(({ name }) => name === "postgres"))(
   },
 );
 
+describe.each(servers.filter(({ name }) => name === "postgres"))("a read-only former primary", ({ database }) => {
+  test.each(strategies)("does not fail a single try under %s after the address has moved", async (strategy) => {
+    const next = await startPostgres();
+    onTestFinished(() => next.stop());
+    await next.query(`ALTER ROLE postgres PASSWORD '${new URL(database.url).password}'`);
+    const address = await Proxy.start(database.port);
+    onTestFinished(() => address.close());
+    const locks = await open(Object.assign(new URL(database.url), { port: address.port }).href, strategy);
+    await locks.withLock(newKey(), () => {});
+    const setReadOnly = async (value: "on" | "off") => {
+      await database.query(`ALTER SYSTEM SET default_transaction_read_only = ${value}`);
+      await database.query("SELECT pg_reload_conf()");
+      const read = () => database.query("SELECT current_setting('default_transaction_read_only') AS value");
+      await until(async () => (await read())[0]?.["value"] === value);
+    };
+    onTestFinished(() => setReadOnly("off"));
+    await setReadOnly("on");
+    address.moveTo(next.port);
+
+    expect(await locks.tryWithLock(newKey(), () => "granted")).toMatchObject({ result: "granted" });
+  });
+});
+
 describe.each(servers.filter(({ name }) => name !== "postgres"))("with read_only on $name", ({ database, url }) => {
   test.each(["version", "for-update"] as const)("a transaction gets no lock under %s", async (strategy) => {
     const [knex, key] = [application(url), newKey()];
@@ -158,5 +182,14 @@ describe.each(servers.filter(({ name }) => name !== "postgres"))("with read_only
 
     expect(await locks.withLock(newKey(), () => "granted")).toBe("granted");
     await until(() => notices.some(({ code }) => code === "READ_ONLY"));
+  });
+
+  test.each(strategies)("an administrator who was connected before still gets a lock under %s", async (strategy) => {
+    const locks = await open(database.url, strategy);
+    await locks.withLock(newKey(), () => {});
+    onTestFinished(async () => void (await database.query("SET GLOBAL read_only = 0")));
+    await database.query("SET GLOBAL read_only = 1");
+
+    expect(await locks.tryWithLock(newKey(), () => "granted")).toMatchObject({ result: "granted" });
   });
 });

@@ -1,4 +1,4 @@
-import { createLocks, LockLostError } from "@dlock/core";
+import { createLocks, LockLostError, type Locks } from "@dlock/core";
 import type { Strategy } from "@dlock/sql";
 import { addMysqlUser, type Database, isSelected, Proxy, startMariadb, startMysql } from "@dlock/testbed";
 import { sleep, until } from "@dlock/testbed/kit";
@@ -19,13 +19,13 @@ const pairs = await Promise.all(
 // PostgreSQL ends the sessions of a server that becomes a standby.
 describe.each(pairs)("a planned change of the primary on $name, which leaves sessions alone", ({ servers }) => {
   /** Returns the primary's address, and a function that switches over to the other server. */
-  async function primary(strategy: Strategy, test: string) {
+  async function primary(strategy: Strategy, test: string, scope = "dlock.*") {
     const [before, after] = servers;
     const user = `${test}_${strategy.replace("-", "_")}`;
-    // Not a user who may write to a standby.
     const url = new URL(await addMysqlUser(before, "NONE", user));
     const createdAs = `CREATE USER ${user}@'%' IDENTIFIED BY '${url.password}'`;
-    for (const sql of [createdAs, `GRANT ALL ON dlock.* TO ${user}@'%'`]) await after.query(sql);
+    await after.query(createdAs);
+    for (const server of servers) await server.query(`GRANT ALL ON ${scope} TO ${user}@'%'`);
     // A replica has the tables of its primary.
     await using there = await createLocks(`${after.url}?strategy=${strategy}`);
     await there.withLock(newKey(), async () => {});
@@ -48,16 +48,32 @@ describe.each(pairs)("a planned change of the primary on $name, which leaves ses
     return locks;
   };
 
-  test.each(["version", "for-update", "advisory"] as const)(
-    "%s: the next lock is acquired on the new primary",
-    async (strategy) => {
-      const { url, change } = await primary(strategy, "next");
-      const locks = await locksAt(url, strategy, { ttl: 3_000 });
-      await locks.withLock(newKey(), async () => {});
-      await change();
-      await (await locks.acquire(newKey())).release();
-    },
-  );
+  async function expectOnNewPrimary(locks: Locks, strategy: Strategy, options = {}) {
+    const key = newKey();
+    await using lock = await locks.tryAcquire(key, options);
+    await using there = await createLocks(`${servers[1].url}?strategy=${strategy}`);
+    expect(lock).toBeDefined();
+    expect(await there.tryAcquire(key)).toBeUndefined();
+  }
+
+  describe.each([
+    { account: "ordinary", scope: "dlock.*" },
+    { account: "administrator", scope: "*.*" },
+  ])("with an $account account", ({ account, scope }) => {
+    test.each(["version", "for-update", "advisory"] as const)(
+      "%s: the next try is made on the new primary",
+      async (strategy) => {
+        const { url, change } = await primary(strategy, account, scope);
+        const locks = await locksAt(url, strategy);
+        // Leave several idle connections on the former primary.
+        for (let round = 0; round < 2; round++) {
+          await Promise.all([1, 2, 3, 4].map((ttl) => locks.withLock(newKey(), { ttl: ttl * 30_000 }, () => {})));
+        }
+        await change();
+        await expectOnNewPrimary(locks, strategy);
+      },
+    );
+  });
 
   test.each(["for-update", "advisory"] as const)(
     "%s: a client that connected to the new primary before it accepted writes keeps its lock",
@@ -78,14 +94,11 @@ describe.each(pairs)("a planned change of the primary on $name, which leaves ses
   test.each(["for-update", "advisory"] as const)(
     "%s: a connection that is reused for another ttl still notices the change",
     async (strategy) => {
-      // This user may write to a standby.
-      const [database] = servers;
-      await using locks = await createLocks(`${database.url}?strategy=${strategy}&connections=1`);
+      const { url, change } = await primary(strategy, "reused", "*.*");
+      await using locks = await createLocks(`${url}?strategy=${strategy}&connections=1&allowPublicKeyRetrieval=true`);
       await locks.withLock(newKey(), { ttl: 30_000 }, async () => {});
-      await database.query("SET GLOBAL read_only = 1");
-      onTestFinished(async () => void (await database.query("SET GLOBAL read_only = 0")));
-      const lock = await locks.acquire(newKey(), { ttl: 3_000 });
-      await until(() => lock.signal.aborted, 3_000);
+      await change();
+      await expectOnNewPrimary(locks, strategy, { ttl: 3_000 });
     },
   );
 

@@ -28,7 +28,7 @@ export class ServerDatabase implements Database {
   readonly #pool: ConnectionPool;
   readonly #warmUpStatements: readonly (readonly [sql: string, Bindings])[];
   readonly #creating = new Map<readonly string[], Promise<void>>();
-  readonly #stalls: StallWarnings;
+  readonly stalls: StallWarnings;
 
   /**
    * `warmUpStatements` are statements that cannot afford an extra round trip. If the driver prepares a statement on its
@@ -43,9 +43,9 @@ export class ServerDatabase implements Database {
     this.#connector = connector;
     this.#family = connector.source.family;
     this.#location = location;
-    this.#stalls = new StallWarnings(connector);
+    this.stalls = new StallWarnings(connector);
     // The warm-up is a no-op renewal. Real renewals queue behind it, so its failure is reported like theirs.
-    this.#pool = new ConnectionPool(connector, connections, (error) => this.#stalls.onRenewalError(error));
+    this.#pool = new ConnectionPool(connector, connections, (error) => this.stalls.onRenewalError(error));
     this.#warmUpStatements = this.#family.preparesStatements ? warmUpStatements : [];
   }
 
@@ -60,7 +60,7 @@ export class ServerDatabase implements Database {
       const schema = await this.#location.find(opened, deadline);
       const statements = sql.split(";\n").map((statement) => this.#bind(opened, statement, bindings, schema));
       // Do not pass the abort signal: cancelling a statement that was already sent would destroy the connection.
-      const replies = await this.#stalls.watch(opened.connection.runAll(statements, deadline), opened, limits);
+      const replies = await this.stalls.watch(opened.connection.runAll(statements, deadline), opened, limits);
       // The warm-up statements can be bound only after the tables have been located.
       if (this.#location.isFound) {
         this.#pool.warmUpStatements ??= this.#warmUpStatements.map((warmUpStatements) =>

@@ -1,3 +1,4 @@
+import type { ProviderNotice } from "@dlock/core";
 import { DeadlineTimer, messageOf, monotonicNow } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
 import { hasCode } from "../../families/transport/error-code.js";
@@ -8,14 +9,19 @@ const maxPoolerWaitMs = 1_500;
 /** A slow renewal of a short lease is reported before `maxPoolerWaitMs`, but never sooner than this. */
 const minPoolerWaitMs = 250;
 const reportIntervalMs = 60_000;
+const diagnosisTimeoutMs = 2_000;
+
+type Cause = "pooler" | "table";
 
 /**
- * Warns about a full pooler and about a locked table. Both make holders lose their locks, and without a warning the
+ * Warns about a stalled pooler and about a locked table. Both make holders lose their locks, and without a warning the
  * holders would only learn that a renewal was late.
  */
 export class StallWarnings {
   readonly #connector: Connector;
-  readonly #reportedAt = new Map<string, number>();
+  /** When each cause was last reported. */
+  readonly #reportedAt = new Map<Cause, number>();
+  #isDiagnosing = false;
 
   constructor(connector: Connector) {
     this.#connector = connector;
@@ -34,19 +40,57 @@ export class StallWarnings {
   }
 
   onRenewalError(error: unknown): void {
-    if (!hasCode(error, this.#connector.source.family.codes.lockTimeout)) return;
-    const message = `locks cannot be renewed, so held ones are lost at their ttl: ${messageOf(error)}`;
-    this.#report({ code: "TABLE_LOCKED", message });
+    void this.#warnIfLocked(error, "locks cannot be renewed, so held ones are lost at their ttl");
+  }
+
+  /** For the strategies whose locks have no renewals that could notice a locked table. */
+  onAttemptError(error: unknown): void {
+    void this.#warnIfLocked(error, "locks cannot be acquired");
+  }
+
+  async #warnIfLocked(error: unknown, effect: string): Promise<void> {
+    const { family, label } = this.#connector.source;
+    if (!hasCode(error, family.codes.lockTimeout) || this.#isDiagnosing || !this.#isDue("table")) return;
+    this.#isDiagnosing = true;
+    const isStandbyAway = await this.#isStandbyAway();
+    this.#isDiagnosing = false;
+    if (isStandbyAway) {
+      const message = `${effect}: commits on ${label} are waiting for a synchronous standby, and keep their rows locked. Bring the standby back, or turn synchronous replication off`;
+      this.#report("table", { code: "TABLE_LOCKED", severity: "warning", message });
+    } else {
+      this.#report("table", { code: "TABLE_LOCKED", message: `${effect}: ${messageOf(error)}` });
+    }
+  }
+
+  /** A lock timeout does not say what it waited for. The check has its own connection, because the pool is stalled. */
+  async #isStandbyAway(): Promise<boolean> {
+    const { findStalledCommit } = this.#connector.source.family.session;
+    const deadline = monotonicNow() + diagnosisTimeoutMs;
+    try {
+      const { connection } = await this.#connector.open(deadline);
+      try {
+        return (await connection.queryRows(findStalledCommit, deadline)).length > 0;
+      } finally {
+        void connection.close();
+      }
+    } catch {
+      // The general warning lists the standby among the possible causes.
+      return false;
+    }
   }
 
   #warnSlowPooler(): void {
-    const message = `statements are waiting at the connection pooler of ${this.#connector.source.label}: its pool is probably full. Renewals wait there too, so held locks are lost if the delay exceeds their ttl. Give dlock a pool of its own (in pgbouncer, another database name), or connect directly to the server`;
-    this.#report({ code: "CONNECTIONS_TAKEN", message });
+    const message = `statements are waiting at the connection pooler of ${this.#connector.source.label}: it is paused, cannot reach its server, or has a full pool. Renewals wait there too, so held locks are lost if the delay exceeds their ttl. If it is paused, resume it. If the pool is full, give dlock a pool of its own (in pgbouncer, another database name), or connect directly to the server`;
+    this.#report("pooler", { code: "CONNECTIONS_TAKEN", message });
   }
 
-  #report({ code, message }: { readonly code: string; readonly message: string }): void {
-    if (monotonicNow() < (this.#reportedAt.get(code) ?? Number.NEGATIVE_INFINITY) + reportIntervalMs) return;
-    this.#reportedAt.set(code, monotonicNow());
-    this.#connector.emit({ code, message });
+  #isDue(cause: Cause): boolean {
+    return monotonicNow() >= (this.#reportedAt.get(cause) ?? Number.NEGATIVE_INFINITY) + reportIntervalMs;
+  }
+
+  #report(cause: Cause, notice: ProviderNotice): void {
+    if (!this.#isDue(cause)) return;
+    this.#reportedAt.set(cause, monotonicNow());
+    this.#connector.emit(notice);
   }
 }

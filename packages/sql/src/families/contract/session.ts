@@ -86,6 +86,16 @@ export interface SessionStatements {
    * did when the session began.
    */
   readonly heartbeat: string;
+  /**
+   * Resolves with false if a read-only server is known not to be a replica. Omitted if no account can acquire a lock on
+   * a read-only server.
+   */
+  mayBeReplica?(query: QuerySession): Promise<boolean>;
+  /**
+   * Returns a row if a commit has been waiting for a synchronous standby for about a second. It needs no privilege to
+   * see the sessions of its own user.
+   */
+  readonly findStalledCommit: string;
   /** The codes with which `terminate` fails when the process list is temporarily unreadable. */
   readonly processListUnavailable: Codes;
   /** The codes with which `terminate` fails when the session no longer exists. */

@@ -1,5 +1,6 @@
 import type { Strategy } from "./database.js";
 import type { Codes } from "./failure-codes.js";
+import type { QuerySession } from "./session.js";
 import type { SqlAnswer, SqlExecutor } from "./sql-executor.js";
 
 /** A lock that an application transaction acquires on its own connection and holds until the transaction ends. */
@@ -91,6 +92,14 @@ interface RowWaitStatements {
   readonly isExpired: string;
 }
 
+/** Support for servers that let some accounts write on a replica. */
+interface WriteGuard {
+  /** An SQL condition for each statement that acquires a lock. It is true on a writable server. */
+  readonly condition: string;
+  /** Runs a statement. If it contains the condition, the call rejects on a read-only replica. */
+  run<Result>(sql: string, session: { run(sql: string): Promise<Result>; query: QuerySession }): Promise<Result>;
+}
+
 /** Everything that dlock needs to know about a database family to acquire a lock in an application transaction. */
 export interface TransactionFamily {
   /** The strategies that support locking in a transaction. */
@@ -113,6 +122,7 @@ export interface TransactionFamily {
    */
   isBehindSnapshot(error: unknown): boolean;
   readonly singleWriter?: SingleWriter;
+  readonly writeGuard?: WriteGuard;
   /** A statement that notifies waiters when the transaction commits. Its placeholders are the table and the key. */
   readonly notify?: string;
   /**

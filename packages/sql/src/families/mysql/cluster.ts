@@ -2,7 +2,8 @@ import type { ProviderNotice } from "@dlock/core";
 import type { Strategy } from "../contract/database.js";
 import type { QuerySession } from "../contract/session.js";
 
-const perNode = "locks of this strategy exist only on the node that granted them: let all processes use one node";
+const perNode =
+  "locks of this strategy exist only on the node that granted them, so each node can have a holder: let all processes use one node";
 const risks: Readonly<Record<Strategy, string>> = {
   version:
     "each node checks leases against its own clock, so clock skew makes them expire early: let all processes use one node",
@@ -22,10 +23,13 @@ export const singlePrimary = "SHOW GLOBAL VARIABLES LIKE 'group_replication_sing
  */
 export async function inspectCluster(query: QuerySession, strategy: Strategy): Promise<ProviderNotice | undefined> {
   const where = `where ${risks[strategy]}`;
+  // A lease needs clock skew to get a second holder, whereas the other locks only need a process on another node.
+  const severity = strategy === "version" ? "warning" : "critical";
   const nodes = Number((await query(galeraSize))[0]?.["Value"] ?? 0);
   if (nodes > 0) {
-    return { code: "GALERA", message: `the server is a node of a Galera cluster (${nodes} now), ${where}` };
+    return { code: "GALERA", severity, message: `the server is a node of a Galera cluster (${nodes} now), ${where}` };
   }
   if ((await query(singlePrimary))[0]?.["Value"] !== "OFF") return undefined;
-  return { code: "GROUP_REPLICATION", message: `the server belongs to a group with several primaries, ${where}` };
+  const message = `the server belongs to a group with several primaries, ${where}`;
+  return { code: "GROUP_REPLICATION", severity, message };
 }

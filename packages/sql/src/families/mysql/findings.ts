@@ -1,8 +1,9 @@
 import type { Finding } from "@dlock/core";
 import type { QueryRows } from "../contract/table-search.js";
+import { isServerReadOnly } from "./session.js";
 
 const settings = `SELECT VERSION() AS version, @@innodb_flush_log_at_trx_commit AS flushes,
-  CAST(@@read_only AS CHAR) NOT IN ('0', 'OFF') AS frozen`;
+  ${isServerReadOnly} AS frozen`;
 
 /** Checks the MySQL or MariaDB server settings that affect locks. */
 export async function diagnoseMysql(query: QueryRows): Promise<readonly Finding[]> {

@@ -1,6 +1,7 @@
 import { delay } from "@dlock/core/adapter";
 import type { QuerySession, ServerDialect, ServerVersion, SessionId, SessionStatements } from "../contract/session.js";
 import { codeOf } from "../transport/error-code.js";
+import { hasReadOnlySet, mayBeReplica } from "./read-only.js";
 
 /** The session time zone. In UTC, `SYSDATE` is the same for all clients and never jumps for daylight saving time. */
 export const utc = "+00:00";
@@ -22,6 +23,11 @@ const isSessionReadOnly = "(0 /*!80000 + @@SESSION.transaction_read_only */ /*M!
 const initialRole = "@dlock_role";
 /** A session that is configured again must not forget that its server was the primary. */
 const recordRole = `${initialRole} = IF(CONCAT(${initialRole}) IN ('0', 'OFF'), '0', CONCAT(${role}))`;
+const beganOnPrimary = `CONCAT(${initialRole}) IN ('0', 'OFF')`;
+/** Returns a row if the server accepted writes at the start of the session. Behind a proxy, it never does. */
+export const findPrimaryAtStart: string = `SELECT 1 AS wrote FROM DUAL WHERE ${beganOnPrimary}`;
+/** True if the server is read-only. The readers of Amazon Aurora set only `innodb_read_only`. */
+export const isServerReadOnly: string = `(${hasReadOnlySet} OR @@GLOBAL.innodb_read_only)`;
 const identity = "SELECT CONNECTION_ID() AS backend, VERSION() AS version, @@GLOBAL.performance_schema AS instrumented";
 
 /**
@@ -87,8 +93,10 @@ export const mysqlSession: SessionStatements = {
       ", ",
     );
   },
-  // Some servers report `read_only` as OFF or ON instead of 0 or 1.
-  heartbeat: `SELECT CONCAT(${role}) IN ('0', 'OFF') AND NOT ${isSessionReadOnly} AS writes, CONCAT(${initialRole}) IN ('0', 'OFF') AS wrote`,
+  heartbeat: `SELECT NOT (${isServerReadOnly} OR ${isSessionReadOnly}) AS writes, ${beganOnPrimary} AS wrote`,
+  mayBeReplica,
+  findStalledCommit:
+    "SELECT 1 FROM information_schema.processlist WHERE state LIKE 'Waiting for semi-sync ACK%' AND time >= 1",
   processListUnavailable: [processListUnavailable],
   unknownSession: [1094],
   isSharedByPoolers: false,

@@ -1,6 +1,7 @@
 import { LockConfigError } from "@dlock/core";
 import type { LocatedTable, TableSearch } from "../contract/table-search.js";
 import { checkMysqlSchema } from "./names.js";
+import { assertWritable } from "./read-only.js";
 
 /**
  * Compares names case-insensitively, because some servers fold case. It returns the name that the database was created
@@ -37,6 +38,8 @@ export async function createInMysql(
   statementsIn: (schema: string) => readonly string[],
 ): Promise<string> {
   const { schema } = await locateInMysql(search);
+  // DDL cannot contain the condition itself.
+  await search.query(`SELECT ${assertWritable} AS writable`, {});
   for (const sql of statementsIn(schema)) await search.run(sql);
   return schema;
 }

@@ -5,6 +5,7 @@ import { hasCode } from "../transport/error-code.js";
 import { flatRows } from "../transport/flat-rows.js";
 import { galeraSize, singlePrimary } from "./cluster.js";
 import { checkMysqlSchema, quoteWithBackticks } from "./names.js";
+import { assertWritable, runUnlessReplica } from "./read-only.js";
 import { isInTransaction } from "./transaction-check.js";
 import { now } from "./statements/leases.js";
 
@@ -48,6 +49,7 @@ export const mysqlTransactions: TransactionFamily = {
   heartbeat: "SELECT 1",
   isBehindSnapshot: (error) => hasCode(error, [1020]),
   isOpen: isInTransaction,
+  writeGuard: { condition: assertWritable, run: runUnlessReplica },
   nodes: {
     find: [galeraSize, singlePrimary],
     name: "CONCAT(@@hostname, ':', @@port)",

@@ -95,6 +95,8 @@ export const postgresSession: SessionStatements = {
   // open, so `writes` must be checked.
   heartbeat: `SELECT CASE WHEN pg_catalog.current_setting('default_transaction_read_only') = 'off' AND NOT pg_catalog.pg_is_in_recovery()
   THEN 1 ELSE 0 END AS writes, 1 AS wrote`,
+  findStalledCommit: `SELECT 1 FROM ${sessionOf("CAST(NULL AS integer)")}
+  WHERE session.wait_event = 'SyncRep' AND session.query_start < pg_catalog.clock_timestamp() - interval '500 ms'`,
   processListUnavailable: [],
   unknownSession: [],
   isSharedByPoolers: true,

@@ -21,12 +21,19 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
   readonly guard: Guard;
   /** Whether the server has sent any data, including during TLS negotiation before a socket was attached. */
   hasReceivedData = false;
+  readonly #onReceive: (() => void) | undefined;
   readonly #destroyController = new AbortController();
   #socket: Duplex | undefined;
 
-  constructor(guard: Guard) {
+  constructor(guard: Guard, onReceive?: () => void) {
     super({ allowHalfOpen: false });
     this.guard = guard;
+    this.#onReceive = onReceive;
+  }
+
+  protected recordReceived(): void {
+    this.hasReceivedData = true;
+    this.#onReceive?.();
   }
 
   /** Aborts when this stream is destroyed. */
@@ -123,7 +130,7 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
   }
 
   #receive(data: Buffer): void {
-    this.hasReceivedData = true;
+    this.recordReceived();
     try {
       const validated = this.guard.onReceive(data);
       if (validated.length === 0) return;

@@ -1,9 +1,10 @@
-import { Socket } from "node:net";
+import { type LookupFunction, Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect, type ConnectionOptions, type TLSSocket } from "node:tls";
 import { LockConfigError } from "@dlock/core";
 import { onAbort } from "@dlock/core/adapter";
 import { tlsOptionsFor } from "@dlock/core/tls";
+import type { LookUp } from "../contract/driver/server-driver.js";
 
 export interface ServerAddress {
   readonly host: string;
@@ -12,6 +13,7 @@ export interface ServerAddress {
   readonly path?: string | undefined;
   /** Creates the socket, if the application supplies its own through the driver's `stream` setting. */
   readonly dial?: (() => Socket) | undefined;
+  readonly lookUp?: LookUp | undefined;
 }
 
 /**
@@ -19,7 +21,7 @@ export interface ServerAddress {
  * socket always has an error listener, and aborting `signal` destroys it even after it has connected.
  */
 export async function dial(
-  { host, port, path, dial: createSocket }: ServerAddress,
+  { host, port, path, dial: createSocket, lookUp }: ServerAddress,
   signal: AbortSignal,
 ): Promise<Socket> {
   signal.throwIfAborted();
@@ -33,8 +35,9 @@ export async function dial(
     // Without a host string, Node would connect to localhost.
     if (typeof host !== "string") throw new Error("the host is not a string");
     // Use the same `connect` signatures as the drivers, because a custom stream may support no others.
-    if (path === undefined) socket.connect(port, host);
-    else socket.connect(path);
+    if (path !== undefined) socket.connect(path);
+    else if (createSocket !== undefined) socket.connect(port, host);
+    else socket.connect({ port, host, lookup: lookUp as LookupFunction | undefined });
   } catch (error) {
     socket.destroy();
     throw addressError({ host, port, path }, error);

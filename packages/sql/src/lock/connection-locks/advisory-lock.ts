@@ -119,10 +119,10 @@ export class AdvisoryLock implements LockPrimitive {
     return isAlone ? this.#tokens.nextTokenOn(step) : this.#issueTokenSeparately(step);
   }
 
-  /** Issues the token on another connection, then verifies that the session is alive and so still holds the lock. */
+  /** Issues the token on another connection, then verifies that the session still holds the lock on the primary. */
   async #issueTokenSeparately(step: TokenStep): Promise<FencingToken> {
     const { session, target, deadline } = step;
-    const verifyLock = () => session.run("SELECT 1", [], deadline);
+    const verifyLock = () => session.verify(deadline);
     const token = await this.#tokens.nextToken(step, verifyLock);
     if (target.mode === "shared") await this.#addReader(step, token);
     await verifyLock();

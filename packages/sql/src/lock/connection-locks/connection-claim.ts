@@ -10,6 +10,7 @@ import {
   withAnySignal,
   withDeadline,
 } from "@dlock/core/adapter";
+import { retryOnNewPrimary } from "../../client/former-primary.js";
 import { ClaimSessions, type ConnectionContext } from "./claim-sessions.js";
 import type { AcquiredLock } from "./lock-primitive.js";
 import type { LockSession } from "./lock-session.js";
@@ -69,11 +70,12 @@ export class ConnectionClaim implements SessionClaim {
   }
 
   tryAcquire(deadline: number): Promise<FencingToken | undefined> {
-    return this.#steps.tryAcquire(
-      deadline,
-      () => this.#attempt(deadline),
-      () => this.#undo(),
-    );
+    const attempt = () =>
+      retryOnNewPrimary(() => this.#attempt(deadline), deadline).catch((error: unknown) => {
+        this.#context.tokens.warnIfTableLocked(error);
+        throw error;
+      });
+    return this.#steps.tryAcquire(deadline, attempt, () => this.#undo());
   }
 
   async #waitTurn(signal: Signal): Promise<void> {

@@ -3,8 +3,14 @@ import { driftMargin, monotonicNow, withDeadline } from "@dlock/core/adapter";
 import type { BoundStatement, Reply } from "../../families/contract/database.js";
 import type { Connection } from "../../client/connection.js";
 import type { Connector, OpenConnection } from "../../client/connector.js";
+import { wasRefusedByFormerPrimary } from "../../client/former-primary.js";
 
 const maxUnusedMs = 10_000;
+/**
+ * The longest time between two heartbeats. Load balancers close a connection that carries no data, some after less than
+ * a minute, and TCP keepalives do not count.
+ */
+const maxHeartbeatIntervalMs = 15_000;
 /** A session that is still opening after this long is not worth waiting for. */
 const maxOpeningMs = 3_000;
 
@@ -15,8 +21,8 @@ const toPrimary = new WeakSet<Connection>();
  * A connection that holds locks.
  *
  * The server ends the session after `idleTimeoutMs` without a statement, which frees its locks if this process stalls
- * or becomes unreachable. A heartbeat at every third of that time keeps it alive. The client trusts the session for
- * slightly less than the timeout, counted from when it sent the last statement that got a reply.
+ * or becomes unreachable. A heartbeat at every third of that time, or more often, keeps it alive. The client trusts the
+ * session for slightly less than the timeout, counted from when it sent the last statement that got a reply.
  */
 export class LockSession {
   /** The server ends the session after this long without a statement. */
@@ -63,14 +69,19 @@ export class LockSession {
     return !this.#hasEnded && this.#opened === undefined && monotonicNow() - this.#createdAt < maxOpeningMs;
   }
 
-  /** Whether the session has ended, or has been idle for so long that the server may end it or a NAT drop it. */
+  /**
+   * Whether the session has ended, may lead to a former primary, or has been idle for so long that the server may end it
+   * or a NAT drop it.
+   */
   get isStale(): boolean {
     if (this.#hasEnded) return true;
     if (this.#opened === undefined) return false;
     const now = monotonicNow();
+    const { isRetired, lastConfirmedSendAt } = this.#opened.connection;
+    const isUnused = this.isEmpty && !this.isDedicated;
+    if (isUnused && isRetired) return true;
     // A timer closes such a session, but in a process that was frozen, the next call can run before that timer.
-    const isLongUnused =
-      this.isEmpty && !this.isDedicated && now - this.#opened.connection.lastConfirmedSendAt > maxUnusedMs;
+    const isLongUnused = isUnused && now - lastConfirmedSendAt > maxUnusedMs;
     return isLongUnused || this.certainUntil - now < this.idleTimeoutMs / 2;
   }
 
@@ -94,7 +105,8 @@ export class LockSession {
   }
 
   get #heartbeatDueAt(): number {
-    return (this.#opened?.connection.lastConfirmedSendAt ?? Number.NEGATIVE_INFINITY) + this.idleTimeoutMs / 3;
+    const intervalMs = Math.min(this.idleTimeoutMs / 3, maxHeartbeatIntervalMs);
+    return (this.#opened?.connection.lastConfirmedSendAt ?? Number.NEGATIVE_INFINITY) + intervalMs;
   }
 
   /** Whether more than one lock is registered. */
@@ -147,8 +159,16 @@ export class LockSession {
    */
   async runAll(statements: readonly BoundStatement[], deadline: number, signal?: Signal): Promise<readonly Reply[]> {
     const { connection } = await this.#assertAlive(await this.opened(deadline));
-    if (this.isShared) return connection.runAll(statements, Math.max(deadline, monotonicNow() + this.idleTimeoutMs));
-    return connection.runAll(statements, deadline, signal);
+    const replies = this.isShared
+      ? connection.runAll(statements, Math.max(deadline, monotonicNow() + this.idleTimeoutMs))
+      : connection.runAll(statements, deadline, signal);
+    try {
+      return await replies;
+    } catch (error) {
+      // The new primary may grant the session's other locks, so their holders must be told.
+      if (wasRefusedByFormerPrimary(error)) void connection.destroy(error);
+      throw error;
+    }
   }
 
   /** Like `runAll`, for a single statement. */
@@ -163,8 +183,7 @@ export class LockSession {
    */
   heartbeat(): Promise<unknown> {
     this.#pendingHeartbeat ??= this.#ready
-      .then((opened) => this.#assertAlive(opened))
-      .then((opened) => this.#checkStillPrimary(opened))
+      .then(() => this.verify(monotonicNow() + this.idleTimeoutMs))
       .finally(() => {
         this.#pendingHeartbeat = undefined;
         this.#scheduleHeartbeat();
@@ -173,18 +192,19 @@ export class LockSession {
   }
 
   /**
-   * Ends the session and rejects if the server has become read-only. After a failover, the new primary may grant the
-   * same locks.
+   * Resolves if the session is alive and its locks still exclude others. If the server has become read-only or a
+   * replica, it ends the session and rejects, because the new primary may grant the same locks.
    */
-  async #checkStillPrimary({ connection }: OpenConnection): Promise<void> {
-    const { heartbeat } = this.#connector.source.family.session;
-    const [role] = await connection.queryRows(heartbeat, monotonicNow() + this.idleTimeoutMs);
+  async verify(deadline: number): Promise<void> {
+    const { connection } = await this.opened(deadline);
+    const { session } = this.#connector.source.family;
+    const query = async (sql: string) => (await this.run(sql, [], deadline)).rows;
+    const [role] = await query(session.heartbeat);
     const [isWritable, wasWritable] = [Number(role?.["writes"]) === 1, Number(role?.["wrote"]) === 1];
     if (isWritable || wasWritable) toPrimary.add(connection);
-    if (isWritable || !toPrimary.has(connection)) return;
-    const replaced = new LockBackendError("the server does not accept writes any more", { retryable: true });
-    await connection.destroy(replaced);
-    throw replaced;
+    if (isWritable) return;
+    const isReplaced = toPrimary.has(connection) || (await session.mayBeReplica?.(query));
+    if (isReplaced) throw connection.leaveFormerPrimary();
   }
 
   /**

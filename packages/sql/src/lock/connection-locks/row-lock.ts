@@ -77,12 +77,12 @@ export class RowLock implements LockPrimitive {
   }
 
   /**
-   * Verifies the lock after issuing the token. A claim whose session has died in between can still get a token, and
-   * must not be told that it holds the lock.
+   * Verifies the lock after issuing the token. A claim whose session has died in between, or is on a former primary,
+   * can still get a token, and must not be told that it holds the lock.
    */
   async nextToken(step: TokenStep): Promise<FencingToken> {
     const { session, target, deadline } = step;
-    const verifyLock = () => session.run("SELECT 1", [], deadline);
+    const verifyLock = () => session.verify(deadline);
     const token = await this.#tokens.nextToken(step, verifyLock);
     if (target.mode === "exclusive") {
       await verifyLock();

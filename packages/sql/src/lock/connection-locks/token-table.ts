@@ -77,6 +77,11 @@ export class TokenTable {
     if (this.#database.isMissingTable(error)) this.#setup.isDone = false;
   }
 
+  /** Warns if the error is a lock timeout. Pass only the errors of statements that do not wait for a holder. */
+  warnIfTableLocked(error: unknown): void {
+    this.#database.stalls.onAttemptError(error);
+  }
+
   /** Runs an autocommit statement on a connection that holds no locks. */
   query(sql: string, bindings: Bindings, deadline: number): Promise<Reply> {
     return this.#withTables(() => this.#database.query(sql, bindings, { deadline }), deadline);

@@ -11,6 +11,7 @@ import {
 } from "@dlock/core/adapter";
 import { wasCrowdedOut } from "../../client/connection-pool.js";
 import { statementTimeoutMs } from "../../client/database/server-database.js";
+import { retryOnNewPrimary } from "../../client/former-primary.js";
 import type { CallLimits, Row } from "../../families/contract/database.js";
 import { textOf } from "../../families/tables/stored-key.js";
 import { transferLease } from "../leases/lease-transfer.js";
@@ -76,7 +77,7 @@ export class VersionClaim implements LeaseClaim {
   tryAcquire(deadline: number): Promise<FencingToken | undefined> {
     return this.#steps.tryAcquire(
       deadline,
-      () => this.#attempt(deadline),
+      () => retryOnNewPrimary(() => this.#attempt(deadline), deadline),
       (token) => this.#undo(token),
     );
   }

@@ -30,6 +30,17 @@ export interface ServerConfig {
   readonly password?: ReadSecret | undefined;
 }
 
+/** The `lookup` option of `net.connect`. Its types are loose because users may not have `@types/node` installed. */
+export type LookUp = (host: string, options: object, callback: (...answer: readonly unknown[]) => void) => void;
+
+/** Lets the owner of a connection take part in what its socket does. */
+export interface SocketHooks {
+  /** Resolves the host name, unless the application supplies the socket. */
+  readonly lookUp?: LookUp | undefined;
+  /** Called whenever the server has sent something. */
+  readonly onReceive?: (() => void) | undefined;
+}
+
 /** Opens connections to one database family, using the driver package that the application installed. */
 export interface ServerDriver {
   /** The driver's package name, which is also its client name in knex. */
@@ -42,7 +53,7 @@ export interface ServerDriver {
    * Creates a connection without connecting it. `checksHost` is the MySQL default for verifying the host name in the
    * server's certificate. `name` is the PostgreSQL `application_name`.
    */
-  open(module: unknown, settings: object, checksHost: boolean, name?: string): DriverConnection;
+  open(module: unknown, settings: object, checksHost: boolean, name?: string, hooks?: SocketHooks): DriverConnection;
   /**
    * Converts a login failure that retrying cannot fix into a `LockConfigError`, and returns `undefined` for any other
    * failure. `server` identifies the server in the message.

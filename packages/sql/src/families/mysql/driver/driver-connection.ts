@@ -1,5 +1,8 @@
 import type { BoundStatement, Reply, Row } from "../../contract/database.js";
 import type { DriverConnection } from "../../contract/driver/driver-connection.js";
+import type { SocketHooks } from "../../contract/driver/server-driver.js";
+import { assertWritable, runUnlessReplica } from "../read-only.js";
+import { findPrimaryAtStart } from "../session.js";
 import { createConnection, type Done, type MysqlClient, type MysqlDriver, type StreamSetting } from "./mysql2.js";
 import { MysqlStream } from "./stream.js";
 import { connectionOptions } from "./url-settings.js";
@@ -9,14 +12,17 @@ export class MysqlDriverConnection implements DriverConnection {
   readonly raw: MysqlClient;
   #stream: MysqlStream | undefined;
   #error: unknown;
+  /** Whether a statement has found the server writable. It may have been promoted since the session began. */
+  #hasSeenPrimary = false;
   #terminate: (() => Promise<void>) | undefined;
 
-  constructor(driver: MysqlDriver, settings: object, checksHost: boolean) {
+  constructor(driver: MysqlDriver, settings: object, checksHost: boolean, { lookUp, onReceive }: SocketHooks = {}) {
     const { stream: streamSetting } = settings as { readonly stream?: StreamSetting };
     const stream: StreamSetting = (options) => {
       const { host = "localhost", port = 3306, socketPath: path, keepAliveInitialDelay = 0 } = options.config;
       const customStream = typeof streamSetting === "function" ? streamSetting(options) : streamSetting;
-      this.#stream = new MysqlStream({ host, port: Number(port), path }, keepAliveInitialDelay, customStream);
+      const address = { host, port: Number(port), path, lookUp };
+      this.#stream = new MysqlStream(address, keepAliveInitialDelay, customStream, onReceive);
       return this.#stream;
     };
     const secure = ({ config }: MysqlClient, done: (error?: unknown) => void) => {
@@ -57,8 +63,23 @@ export class MysqlDriverConnection implements DriverConnection {
 
   async query(statements: readonly BoundStatement[]): Promise<readonly Reply[]> {
     const replies: Reply[] = [];
-    for (const statement of statements) replies.push(await this.#run(statement));
+    for (const statement of statements) replies.push(await this.#runGuarded(statement));
     return replies;
+  }
+
+  #runGuarded(statement: BoundStatement): Promise<Reply> {
+    if (!statement.text.includes(assertWritable)) return this.#run(statement);
+    const query = async (text: string) => (await this.#run({ text, values: [] })).rows;
+    return runUnlessReplica(statement.text, {
+      run: async (text) => {
+        const reply = await this.#run({ text, values: statement.values });
+        // A statement that matched no row may not have evaluated the condition.
+        this.#hasSeenPrimary ||= text === statement.text && reply.affected > 0;
+        return reply;
+      },
+      query,
+      wasPrimary: async () => this.#hasSeenPrimary || (await query(findPrimaryAtStart)).length > 0,
+    });
   }
 
   #run({ text: sql, values }: BoundStatement): Promise<Reply> {

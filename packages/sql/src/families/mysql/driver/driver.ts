@@ -39,7 +39,9 @@ export const mysqlDriver: ServerDriver = {
   name: "mysql2",
   settingsOf: mysqlSettings,
   settingsFromUrl: (url) => ({ uri: url }),
-  open: (module, settings, checksHost) =>
-    new MysqlDriverConnection(module as MysqlDriver, { ...withoutLocalInfile(settings), ...fixedSettings }, checksHost),
+  open(module, settings, checksHost, _, hooks) {
+    const allSettings = { ...withoutLocalInfile(settings), ...fixedSettings };
+    return new MysqlDriverConnection(module as MysqlDriver, allSettings, checksHost, hooks);
+  },
   toLoginError: mysqlLoginError,
 };

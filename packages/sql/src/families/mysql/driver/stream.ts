@@ -14,8 +14,13 @@ export class MysqlStream extends DriverStream<MysqlReplyGuard> {
   readonly address: { readonly host: string; readonly port: number } | undefined;
 
   /** If the application supplies a `customStream`, it is used instead of connecting to `address`. */
-  constructor(address: ServerAddress, keepAliveDelayMs: number, customStream: Duplex | undefined) {
-    super(new MysqlReplyGuard());
+  constructor(
+    address: ServerAddress,
+    keepAliveDelayMs: number,
+    customStream: Duplex | undefined,
+    onReceive?: () => void,
+  ) {
+    super(new MysqlReplyGuard(), onReceive);
     this.#host = address.host;
     this.address = customStream === undefined && address.path === undefined ? address : undefined;
     if (customStream !== undefined) this.attach(customStream);

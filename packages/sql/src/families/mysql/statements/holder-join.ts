@@ -1,5 +1,6 @@
 import { groupColumn as group, type HolderStatements } from "../../contract/statements/holders.js";
 import { queueGroup } from "../../contract/statements/queue.js";
+import { assertWritable, ifWritable } from "../read-only.js";
 import { type HolderTables, lockLeaseThenHolders } from "./holder-tables.js";
 import { beforeDeadline, hexColumn, now, today, ttl } from "./leases.js";
 
@@ -40,7 +41,7 @@ export function joinStatements(
       return (await run(moveLeaseToGroup(tables), bindings)).affected > 0;
     },
     deletePending: `DELETE FROM ${tables.holders}
-WHERE \`key\` = :key AND claim IN (:claims) AND ${group} = '${pendingGroup}'`,
+WHERE \`key\` = :key AND claim IN (:claims) AND ${group} = '${pendingGroup}' AND ${assertWritable}`,
   };
 }
 
@@ -56,7 +57,7 @@ FROM JSON_TABLE(:entering, '$[*]' COLUMNS (
   id VARCHAR(100) CHARACTER SET utf8mb4 PATH '$.claim',
   ${hexColumn("label", "owner")},
   place INT PATH '$.place'
-)) AS wanted
+)) AS wanted WHERE ${assertWritable}
 ON DUPLICATE KEY UPDATE ${overwriteIfExpired.join(", ")}`;
 }
 
@@ -109,7 +110,7 @@ WHERE lease.\`key\` = :key AND mine.claim IN (:claims) AND mine.${group} = lease
  */
 function insertPendingRowForDowngrade({ holders }: HolderTables): string {
   return `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
-VALUES (:key, :claim, '${pendingGroup}', '', 0, ${now})
+VALUES (:key, :claim, '${pendingGroup}', '', ${ifWritable("0")}, ${now})
 ON DUPLICATE KEY UPDATE
   expires = IF(${group} = '${queueGroup}', ${now}, expires),
   ${group} = IF(${group} = '${queueGroup}', '${pendingGroup}', ${group})`;
@@ -124,5 +125,5 @@ SET lease.claim = :group,
   mine.owner = lease.owner,
   mine.token = lease.version,
   mine.expires = lease.expires
-WHERE lease.claim = :claim AND lease.expires > ${now}`;
+WHERE lease.claim = :claim AND lease.expires > ${now} AND ${assertWritable}`;
 }

@@ -10,6 +10,7 @@ import {
 } from "../../contract/statements/holders.js";
 import { isStaleQueueEntry, queueGroup } from "../../contract/statements/queue.js";
 import { storedKeyLength } from "../../tables/stored-key.js";
+import { assertWritable, ifWritable } from "../read-only.js";
 import { joinStatements, pendingGroup } from "./holder-join.js";
 import { type HolderTables, holderTables, lockLeaseThenHolders } from "./holder-tables.js";
 import {
@@ -61,7 +62,7 @@ export function mysqlHolders(name: string): HolderStatements {
 
     // Step 1.
     insertLease: `INSERT INTO ${leases} (\`key\`, claim, owner, version, expires, day)
-VALUES (:key, '', '', 0, 0, ${today}) ON DUPLICATE KEY UPDATE version = version`,
+VALUES (:key, '', '', 0, ${ifWritable("0")}, ${today}) ON DUPLICATE KEY UPDATE version = version`,
     readOccupancy: readOccupancy(tables),
     addWaitingWriter: addWaitingWriter(tables),
 
@@ -83,18 +84,18 @@ WHERE lease.\`key\` = :key AND mine.\`key\` = :key AND mine.claim IN (:claim, :r
     raise: `UPDATE (SELECT CAST(:floor AS SIGNED) AS floor LIMIT 1) AS moment
 ${lockLeaseThenHolders(tables, ":key", ":claim")}
 SET lease.version = GREATEST(lease.version, moment.floor)
-WHERE ${isLiveMember}`,
+WHERE ${isLiveMember} AND ${assertWritable}`,
 
     // Step 6.
-    leave: `DELETE FROM ${holders} WHERE \`key\` = :key AND claim IN (:claims)`,
+    leave: `DELETE FROM ${holders} WHERE \`key\` = :key AND claim IN (:claims) AND ${assertWritable}`,
     syncLease: syncLease(tables),
 
     // Inspection, forced release and housekeeping.
     holders: `SELECT claim, owner, CAST(token AS CHAR) AS token, (expires - ${now}) / 1000 AS remaining FROM ${holders}
 WHERE \`key\` = :key AND ${group} = :group AND expires > ${now} ORDER BY ${holders}.token`,
-    revoke: `UPDATE ${holders} SET claim = :revoked WHERE ${isHoldWithToken}`,
-    evict: `DELETE FROM ${holders} WHERE ${isHoldWithToken}`,
-    deleteStale: `DELETE FROM ${holders} WHERE \`key\` IN (:keys) AND ${isStaleWaiter}`,
+    revoke: `UPDATE ${holders} SET claim = :revoked WHERE ${isHoldWithToken} AND ${assertWritable}`,
+    evict: `DELETE FROM ${holders} WHERE ${isHoldWithToken} AND ${assertWritable}`,
+    deleteStale: `DELETE FROM ${holders} WHERE \`key\` IN (:keys) AND ${isStaleWaiter} AND ${assertWritable}`,
     sweep: deleteOldRows(tables),
   };
 }
@@ -127,7 +128,7 @@ GROUP BY lease.\`key\`, lease.claim, lease.version, lease.expires, lease.clock, 
 
 function addWaitingWriter({ holders }: HolderTables): string {
   return `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
-VALUES (:key, :claim, '${writerGroup}', '', 0, ${now} + ${ttl})
+VALUES (:key, :claim, '${writerGroup}', '', ${ifWritable("0")}, ${now} + ${ttl})
 ON DUPLICATE KEY UPDATE
   expires = IF(${group} IN ('${writerGroup}', '${queueGroup}'), ${now} + ${ttl}, expires),
   ${group} = IF(${group} = '${queueGroup}', '${writerGroup}', ${group})`;
@@ -155,7 +156,8 @@ function syncLease({ leases, holders }: HolderTables): string {
 ) AS seen
 STRAIGHT_JOIN ${leases} AS lease FORCE INDEX (PRIMARY) ON lease.\`key\` = seen.\`key\`
 SET lease.claim = IF(seen.last IS NULL, '', seen.claim),
-  lease.expires = COALESCE(seen.last, ${emptyGroupExpiry})`;
+  lease.expires = COALESCE(seen.last, ${emptyGroupExpiry})
+WHERE ${assertWritable}`;
 }
 
 /** A DELETE has no SKIP LOCKED, so it joins a SELECT that does. */
@@ -165,5 +167,6 @@ function deleteOldRows({ holders }: HolderTables): string {
   WHERE expires < ${dayAgo} OR (${isStaleWaiter}) OR (${isStaleQueueEntry(now)})
   LIMIT 128 FOR UPDATE SKIP LOCKED
 ) AS dead
-STRAIGHT_JOIN ${holders} AS old FORCE INDEX (PRIMARY) ON old.\`key\` = dead.\`key\` AND old.claim = dead.claim`;
+STRAIGHT_JOIN ${holders} AS old FORCE INDEX (PRIMARY) ON old.\`key\` = dead.\`key\` AND old.claim = dead.claim
+WHERE ${assertWritable}`;
 }

@@ -3,6 +3,7 @@ import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKey, storedKeyLength } from "../../tables/stored-key.js";
 import { codeOf } from "../../transport/error-code.js";
+import { assertWritable, ifWritable } from "../read-only.js";
 import { utc } from "../session.js";
 
 const layout = 1;
@@ -28,8 +29,8 @@ export const dayAgo: string = `${now} - 86400000000`;
 const isOld = `day < ${yesterday} AND version >= 0 AND version < ${dayAgo} AND expires < ${dayAgo}`;
 /** The `:ttl` binding, converted from ms to µs. */
 export const ttl: string = "CAST(:ttl AS SIGNED) * 1000";
-/** An SQL condition that is true until the statement's deadline. */
-export const beforeDeadline: string = `${now} < CAST(:deadline AS SIGNED)`;
+/** An SQL condition that is true until the statement's deadline. It includes `assertWritable`. */
+export const beforeDeadline: string = `${assertWritable} AND ${now} < CAST(:deadline AS SIGNED)`;
 
 /**
  * Returns an SQL condition that is true if the `RenewalBindings` allow a hold's expiry to become `ends`. Without a
@@ -46,7 +47,7 @@ export const tableExists = (name: string, columns = "1"): string =>
   `SELECT ${columns} FROM information_schema.tables WHERE table_schema = :schema AND table_name = '${name}'`;
 
 /** The values of a row that only issues tokens and is not a lease. */
-export const tokenRow: string = `:key, :claim, :owner, LAST_INSERT_ID(${now}), 0, ${today}`;
+export const tokenRow: string = `:key, :claim, :owner, LAST_INSERT_ID(${now}), ${ifWritable("0")}, ${today}`;
 
 /**
  * Builds the part after INSERT of a statement that issues the next token as its insert ID. `source` is a VALUES list or
@@ -105,8 +106,8 @@ SELECT :key, :claim, :owner, LAST_INSERT_ID(${now}), ${now} + ${ttl}, ${today} F
   const touch = `UPDATE ${table} SET day = day WHERE FALSE`;
   const incrementVersion = `INSERT ${issueToken(table, `VALUES (${tokenRow})`)}`;
   const guardedIncrement = `INSERT ${issueToken(table, `VALUES (${tokenRow})`, passesGuard)}`;
-  const insertLayout = `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
-VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON DUPLICATE KEY UPDATE day = 2147483647`;
+  const insertLayout = (version: string): string => `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
+VALUES ('', '', 'layout of dlock', ${version}, ${2n ** 63n - 1n}, 2147483647) ON DUPLICATE KEY UPDATE day = 2147483647`;
   return {
     layout,
     stored: storedKey,
@@ -120,9 +121,9 @@ VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON 
   day INT NOT NULL,                          -- day of last use since 1970, for purging (negative while clients wait)
   KEY (day)
 ) ENGINE=InnoDB`,
-      insertLayout,
+      insertLayout(String(layout)),
     ],
-    insertLayout,
+    insertLayout: insertLayout(ifWritable(String(layout))),
     exists: tableExists(name),
     readLayout: `SELECT version AS layout, ${now} AS clock, (SELECT MIN(day) FROM ${table}) < ${yesterday} AS has_old
 FROM ${table} WHERE \`key\` = ''`,
@@ -162,7 +163,8 @@ FROM ${table} WHERE \`key\` = ''`,
       const { insertId } = await run(guard ? guardedIncrement : incrementVersion, { ...bindings, ...guard });
       return insertId === 0n ? undefined : insertId;
     },
-    raiseAny: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS SIGNED)), day = ${today} WHERE \`key\` = :key`,
+    raiseAny: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS SIGNED)), day = ${today}
+WHERE \`key\` = :key AND ${assertWritable}`,
     last: `SELECT claim, owner, version AS token FROM ${table} WHERE \`key\` = :key`,
     renew: `UPDATE ${table} SET expires = ${now} + ${ttl} WHERE \`key\` = :key AND claim = :claim AND expires > ${now}
   AND ${mayRenew()}`,
@@ -173,7 +175,7 @@ FROM ${table} WHERE \`key\` = ''`,
     readHold: `SELECT claim, expires, ${now} AS clock FROM ${table}
 WHERE \`key\` = :key AND claim IN (:claim, :revoked) AND expires > ${now}`,
     raise: `UPDATE ${table} SET version = GREATEST(version, CAST(:floor AS SIGNED))
-WHERE \`key\` = :key AND claim = :claim AND expires > ${now}`,
+WHERE \`key\` = :key AND claim = :claim AND expires > ${now} AND ${assertWritable}`,
     // MySQL assigns columns from left to right, so `claim` has to come last. The `+ 1` makes every matched row count as
     // affected, also on a connection without the flag FOUND_ROWS.
     //
@@ -187,26 +189,26 @@ WHERE \`key\` = :key AND claim = :claim AND expires > ${now}`,
 WHERE \`key\` = :key AND expires > ${now} AND ${beforeDeadline}
   AND (claim = :claim OR claim = :source AND ${canIncrement("version")}
     AND (${isClockRunning} OR version = CAST(:version AS SIGNED) AND expires = CAST(:until AS SIGNED)))`,
-    release: `UPDATE ${table} SET claim = '', expires = 0 WHERE \`key\` = :key AND claim = :claim`,
+    release: `UPDATE ${table} SET claim = '', expires = 0 WHERE \`key\` = :key AND claim = :claim AND ${assertWritable}`,
     releaseAll: `UPDATE (
   SELECT \`key\` FROM ${table} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) AND claim IN (:claims) LIMIT 1000 FOR UPDATE SKIP LOCKED
-) AS own ${joined} ON lease.\`key\` = own.\`key\` SET lease.claim = '', lease.expires = 0`,
+) AS own ${joined} ON lease.\`key\` = own.\`key\` SET lease.claim = '', lease.expires = 0 WHERE ${assertWritable}`,
     // Without GREATEST, a corrupt minimum `expires` would overflow the subtraction and fail the query for all keys.
     remaining: `SELECT \`key\`, (GREATEST(expires, ${now}) - ${now}) / 1000 AS remaining FROM ${table} WHERE \`key\` IN (:keys)`,
     holder: `SELECT claim, owner, version AS token, expires, (expires - ${now}) / 1000 AS remaining FROM ${table}
 WHERE \`key\` = :key AND claim <> '' AND expires > ${now}`,
     keys: `SELECT \`key\`, HEX(\`key\`) AS position FROM ${table} WHERE \`key\` > UNHEX(:after) AND (:all = 1 OR expires > ${now}) ORDER BY \`key\` LIMIT 1000`,
     evict: `UPDATE ${table} SET claim = '', expires = 0 WHERE \`key\` = :key AND claim = :claim
-  AND version = CAST(:version AS SIGNED) AND expires > ${now}`,
+  AND version = CAST(:version AS SIGNED) AND expires > ${now} AND ${assertWritable}`,
     revoke: `UPDATE ${table} SET claim = :revoked
-WHERE \`key\` = :key AND claim = :claim AND version = CAST(:version AS SIGNED) AND expires > ${now}`,
+WHERE \`key\` = :key AND claim = :claim AND version = CAST(:version AS SIGNED) AND expires > ${now} AND ${assertWritable}`,
     // A locking scan would also lock rows that are not old, so the keys are selected first.
     sweep: `SELECT \`key\` FROM ${table} WHERE ${isOld} LIMIT 128`,
     mayBeSwept: `SELECT 1 FROM ${table} WHERE \`key\` = :key AND ${isOld}`,
     deleteOld: `DELETE lease FROM (
   SELECT \`key\` FROM ${table} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) AND ${isOld}
   LIMIT 128 FOR UPDATE SKIP LOCKED
-) AS old ${joined} ON lease.\`key\` = old.\`key\``,
+) AS old ${joined} ON lease.\`key\` = old.\`key\` WHERE ${assertWritable}`,
     sweepTimeoutMs: 2_000,
   };
 }

@@ -1,6 +1,7 @@
 import type { LockRowStatements } from "../../contract/statements/lock-rows.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKeyLength } from "../../tables/stored-key.js";
+import { assertWritable, ifWritable } from "../read-only.js";
 import { lockId, lockName } from "./advisory-locks.js";
 import { now, today } from "./leases.js";
 
@@ -29,21 +30,21 @@ export function mysqlLockRows(table: string): LockRowStatements {
     free: ["ROLLBACK"],
     take: { exclusive: `${grant} FOR UPDATE SKIP LOCKED`, shared: `${grant} ${forShare} SKIP LOCKED` },
     inTransaction: {
-      take: `${find} FOR UPDATE NOWAIT`,
+      take: `${find} AND ${assertWritable} FOR UPDATE NOWAIT`,
       // Unlike `innodb_lock_wait_timeout`, these limits can be less than a second, and leave the session unchanged.
       wait: (timeoutMs) => `/*M! SET STATEMENT max_statement_time = ${timeoutMs / 1_000} FOR */
-SELECT /*+ MAX_EXECUTION_TIME(${timeoutMs}) */ \`key\` FROM ${rows} WHERE \`key\` = :key FOR UPDATE`,
+SELECT /*+ MAX_EXECUTION_TIME(${timeoutMs}) */ \`key\` FROM ${rows} WHERE \`key\` = :key AND ${assertWritable} FOR UPDATE`,
       // NOWAIT, the lock wait timeout, and the statement timeouts of MySQL and MariaDB.
       locked: [3572, 1205, 3024, 1969],
       findKept: `${find} AND EXISTS (${findLease} AND day >= ${today})`,
       keep: `INSERT INTO ${leases} (\`key\`, claim, owner, version, expires, day)
-VALUES (:key, '', '', ${now}, 0, ${today}) ON DUPLICATE KEY UPDATE day = GREATEST(day, ${today})`,
+VALUES (:key, '', '', ${now}, ${ifWritable("0")}, ${today}) ON DUPLICATE KEY UPDATE day = GREATEST(day, ${today})`,
     },
     wait: { exclusive: `${grant} FOR UPDATE`, shared: `${grant} ${forShare}` },
     find,
     explain: { exclusive: explain, shared: explain },
-    insert: `INSERT INTO ${rows} (\`key\`) VALUES (:key)`,
-    insertIfMissing: `INSERT INTO ${rows} (\`key\`) SELECT :key FROM DUAL WHERE NOT EXISTS (${find})`,
+    insert: `INSERT INTO ${rows} (\`key\`) SELECT :key FROM DUAL WHERE ${assertWritable}`,
+    insertIfMissing: `INSERT INTO ${rows} (\`key\`) SELECT :key FROM DUAL WHERE ${assertWritable} AND NOT EXISTS (${find})`,
     // A duplicate key, or a timeout while waiting for the session that inserted and locked the row first.
     insertConflicts: [1062, 1205],
     insertMutex: {
@@ -57,6 +58,7 @@ AND NOT EXISTS (${find} ${forShare} SKIP LOCKED)`,
     // Skip locked rows. While waiting for one, the DELETE would keep all the other rows in the batch locked.
     remove: `DELETE idle FROM (
   SELECT \`key\` FROM ${rows} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) LIMIT 128 FOR UPDATE SKIP LOCKED
-) AS free STRAIGHT_JOIN ${rows} AS idle FORCE INDEX (PRIMARY) ON idle.\`key\` = free.\`key\` WHERE ${isIdle}`,
+) AS free STRAIGHT_JOIN ${rows} AS idle FORCE INDEX (PRIMARY) ON idle.\`key\` = free.\`key\`
+WHERE ${isIdle} AND ${assertWritable}`,
   };
 }

@@ -7,22 +7,28 @@ import {
   type QueueStatements,
 } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
+import { assertWritable } from "../read-only.js";
 import { encodeForJson, hexColumn, now } from "./leases.js";
 
 /** The queue statements for MySQL and MariaDB. */
 export function mysqlQueue(name: string): QueueStatements {
   const [leases, holders] = [`${inSchema}\`${name}\``, `${inSchema}\`${holderTable(name)}\``];
+  const common = commonQueueStatements({ leases, holders, key: "`key`", now });
   return {
-    ...commonQueueStatements({ leases, holders, key: "`key`", now }),
+    ...common,
+    dequeue: `${common.dequeue} AND ${assertWritable}`,
+    deleteAhead: `${common.deleteAhead} AND ${assertWritable}`,
     encodeForJson,
     enqueue: `INSERT INTO ${holders} (\`key\`, claim, ${group}, owner, token, expires)
 SELECT UNHEX(name), id, '${queueGroup}', :process, COALESCE(NULLIF(arrival, 0), ${now}), ${now} + ${queueEntryTtlMs * 1_000}
 FROM JSON_TABLE(:places, '$[*]' COLUMNS (
   ${hexColumn("name", "key")}, id VARCHAR(100) CHARACTER SET utf8mb4 PATH '$.claim', arrival BIGINT PATH '$.arrival'
-)) AS wanted ON DUPLICATE KEY UPDATE expires = IF(${group} = '${queueGroup}', VALUES(expires), expires),
+)) AS wanted WHERE ${assertWritable}
+ON DUPLICATE KEY UPDATE expires = IF(${group} = '${queueGroup}', VALUES(expires), expires),
   token = IF(${group} = '${queueGroup}', LEAST(token, ${now}), token)`,
     flag: `UPDATE (
   SELECT \`key\` FROM ${leases} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) AND ${isUnflagged(now)} LIMIT 1000 FOR UPDATE SKIP LOCKED
-) AS held STRAIGHT_JOIN ${leases} AS lease FORCE INDEX (PRIMARY) ON lease.\`key\` = held.\`key\` SET lease.day = -lease.day`,
+) AS held STRAIGHT_JOIN ${leases} AS lease FORCE INDEX (PRIMARY) ON lease.\`key\` = held.\`key\` SET lease.day = -lease.day
+WHERE ${assertWritable}`,
   };
 }

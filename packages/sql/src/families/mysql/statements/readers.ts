@@ -1,6 +1,7 @@
 import type { ReaderStatements } from "../../contract/statements/readers.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKeyLength } from "../../tables/stored-key.js";
+import { assertWritable } from "../read-only.js";
 import { dayAgo } from "./leases.js";
 
 /** The statements for the readers table on MySQL and MariaDB. */
@@ -18,15 +19,16 @@ export function mysqlReaders(table: string): ReaderStatements {
   PRIMARY KEY (\`key\`, claim)
 ) ENGINE=InnoDB`,
     ],
-    add: `INSERT INTO ${readers} (\`key\`, claim, owner, token) VALUES (:key, :claim, :owner, :token)
+    add: `INSERT INTO ${readers} (\`key\`, claim, owner, token) SELECT :key, :claim, :owner, :token FROM DUAL WHERE ${assertWritable}
 ON DUPLICATE KEY UPDATE token = VALUES(token)`,
-    remove: `DELETE FROM ${readers} WHERE \`key\` = :key AND claim = :claim`,
-    lock: `SELECT 1 FROM ${readers} WHERE \`key\` = :key AND claim = :claim FOR UPDATE`,
+    remove: `DELETE FROM ${readers} WHERE \`key\` = :key AND claim = :claim AND ${assertWritable}`,
+    lock: `SELECT 1 FROM ${readers} WHERE \`key\` = :key AND claim = :claim AND ${assertWritable} FOR UPDATE`,
     locked: `SELECT owner, token FROM ${readers} WHERE \`key\` = :key
 AND claim NOT IN (SELECT claim FROM ${readers} WHERE \`key\` = :key FOR UPDATE SKIP LOCKED)`,
     sweep: `DELETE reader FROM (
   SELECT \`key\`, claim FROM ${readers}
   WHERE token < ${dayAgo} LIMIT 128 FOR UPDATE SKIP LOCKED
-) AS old STRAIGHT_JOIN ${readers} AS reader FORCE INDEX (PRIMARY) ON reader.\`key\` = old.\`key\` AND reader.claim = old.claim`,
+) AS old STRAIGHT_JOIN ${readers} AS reader FORCE INDEX (PRIMARY) ON reader.\`key\` = old.\`key\` AND reader.claim = old.claim
+WHERE ${assertWritable}`,
   };
 }

@@ -4,6 +4,7 @@ import { delay } from "@dlock/core/adapter";
 import type { BoundStatement, Reply } from "../../contract/database.js";
 import { codeOf } from "../../transport/error-code.js";
 import type { DriverConnection } from "../../contract/driver/driver-connection.js";
+import type { SocketHooks } from "../../contract/driver/server-driver.js";
 import type { PgClient, PgDriver, PgResult, StreamSetting } from "./pg.js";
 import { PostgresReplyGuard } from "./reply-guard.js";
 import { openSocket, type PostgresAddress } from "./socket.js";
@@ -47,9 +48,9 @@ export class PostgresDriverConnection implements DriverConnection {
   /** The result of the most recent `query` call. */
   #lastReply: Promise<unknown> = Promise.resolve();
 
-  constructor(driver: PgDriver, settings: object, name?: string) {
+  constructor(driver: PgDriver, settings: object, name?: string, { lookUp, onReceive }: SocketHooks = {}) {
     const { stream, mustBind = false, directTls } = settings as ExtraSettings;
-    this.#stream = new PostgresStream(new PostgresReplyGuard(mustBind));
+    this.#stream = new PostgresStream(new PostgresReplyGuard(mustBind), onReceive);
     this.raw = new driver.Client({ ...settings, stream: this.#stream });
     const { host, port, ssl, sslNegotiation, enableChannelBinding } = this.raw;
     if (mustBind && !enableChannelBinding) {
@@ -61,7 +62,8 @@ export class PostgresDriverConnection implements DriverConnection {
     }
     const dial = stream && (() => (typeof stream === "function" ? stream(settings) : stream));
     this.#hasSingleSocket = typeof stream === "object";
-    this.#address = { host, port, tls: tlsOf(ssl), direct: directTls ?? sslNegotiation === "direct", dial };
+    const direct = directTls ?? sslNegotiation === "direct";
+    this.#address = { host, port, tls: tlsOf(ssl), direct, dial, lookUp };
     this.#stream.address = this.#address;
     // The stream negotiates TLS itself. If the driver did, that traffic would bypass the reply guard.
     this.raw.ssl = false;

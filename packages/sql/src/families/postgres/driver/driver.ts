@@ -12,7 +12,7 @@ export const postgresDriver: ServerDriver = {
   name: "pg",
   settingsOf: postgresSettings,
   settingsFromUrl: (url) => ({ connectionString: url }),
-  open: (module, settings, _, name) =>
-    new PostgresDriverConnection(module as PgDriver, { ...settings, ...fixedSettings }, name),
+  open: (module, settings, _, name, hooks) =>
+    new PostgresDriverConnection(module as PgDriver, { ...settings, ...fixedSettings }, name, hooks),
   toLoginError: postgresLoginError,
 };

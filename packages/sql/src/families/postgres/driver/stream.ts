@@ -20,9 +20,7 @@ export class PostgresStream extends DriverStream<PostgresReplyGuard> {
   }
 
   async #open(address: PostgresAddress): Promise<void> {
-    const socket = await openSocket(address, this.destroySignal, () => {
-      this.hasReceivedData = true;
-    });
+    const socket = await openSocket(address, this.destroySignal, () => this.recordReceived());
     // The driver needs `getPeerCertificate` on its stream for channel binding.
     if (socket instanceof TLSSocket) {
       Object.assign(this, { getPeerCertificate: (detailed: boolean) => socket.getPeerCertificate(detailed) });
