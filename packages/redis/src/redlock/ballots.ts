@@ -4,7 +4,7 @@ import { Ballot } from "./ballot.js";
 import { crossSlotMessage } from "./cross-slot.js";
 import type { Emitting } from "./emitter.js";
 import { ExecutionError, ResourceLockedError } from "./errors.js";
-import type { Script, Scripts } from "./scripts.js";
+import { extendArguments, type Script, type Scripts } from "./scripts.js";
 import { nextRetryDelayMs, type Settings, validityMsOf } from "./settings.js";
 import type { Client, ExecutionStats } from "./stats.js";
 import { runFromSource, voteOf } from "./vote.js";
@@ -59,11 +59,17 @@ export class Ballots {
     }
   }
 
-  async extend(resources: readonly string[], value: string, duration: number, settings: Settings): Promise<Agreement> {
+  async extend(
+    resources: readonly string[],
+    value: string,
+    duration: number,
+    isShortening: boolean,
+    settings: Settings,
+  ): Promise<Agreement> {
     let validUntil = 0;
     const attempts = await this.#voteWithRetries(settings, (earlier) => {
       validUntil = validUntilOf(duration, settings);
-      const ballot = this.#vote(this.#scripts.extendScript, resources, [value, duration]);
+      const ballot = this.#vote(this.#scripts.extendScript, resources, extendArguments(value, duration, isShortening));
       const allAttempts = [...earlier, ballot.stats];
       void ballot.locked.then(() => this.#lossListeners.get(value)?.(new ExecutionError(noMajority, allAttempts)));
       return ballot;

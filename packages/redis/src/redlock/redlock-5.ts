@@ -7,7 +7,7 @@ import { Emitter } from "./emitter.js";
 import { ExecutionError } from "./errors.js";
 import { AutoExtendedLock, type RedlockAbortSignal } from "./auto-extended-lock.js";
 import { type Callback, Lock } from "./lock.js";
-import { type Scripts, type ScriptSettings, scriptsOf } from "./scripts.js";
+import { type Scripts, type ScriptSettings, scriptsOf, shortens } from "./scripts.js";
 import { type Settings, settingsFrom, validityMsOf } from "./settings.js";
 import type { Client, ExecutionResult, AnyClient } from "./stats.js";
 import { checkClient } from "./vote.js";
@@ -83,9 +83,10 @@ export abstract class Redlock5 extends Emitter {
     if (lock.expiration < Date.now()) throw new ExecutionError("Cannot extend an already-expired lock.", []);
     const { resources, value } = lock;
     const allSettings = this.#settingsWith(settings);
+    const isShortening = shortens(duration, lock.expiration);
     // A shorter duration may take effect even if the call fails. Redis refuses one that is not positive.
     if (duration > 0) lock.expiration = Math.min(lock.expiration, Date.now() + validityMsOf(duration, allSettings));
-    const { attempts, validUntil } = await this.#ballots.extend(resources, value, duration, allSettings);
+    const { attempts, validUntil } = await this.#ballots.extend(resources, value, duration, isShortening, allSettings);
     if (this.#renewedInPlace.has(lock)) {
       // Do not revive a lock that was released during the extension.
       return lock.expiration === 0 ? lock : Object.assign(lock, { attempts, expiration: toEpochMs(validUntil) });

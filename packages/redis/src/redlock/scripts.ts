@@ -23,8 +23,8 @@ export interface ScriptSettings {
 }
 
 /**
- * The scripts of one `Redlock`. KEYS are the resources, and ARGV is the lock's value and the duration in ms. Each
- * script returns the number of resources that it changed.
+ * The scripts of one `Redlock`. KEYS are the resources, and ARGV is the lock's value and the duration in ms. An
+ * extension that may shorten the lock has a third argument. Each script returns the number of resources that it changed.
  */
 export interface Scripts {
   readonly acquireScript: Script;
@@ -35,6 +35,7 @@ export interface Scripts {
 // The arguments are named here rather than in Lua, because an application's override may search the text of a script.
 const lockValue = "ARGV[1]";
 const durationMs = "ARGV[2]";
+const mayShorten = "ARGV[3]";
 
 const setKey = `redis.call("set", key, ${lockValue}, "PX", ${durationMs})`;
 const isNotOurs = `redis.pcall("get", key) ~= ${lockValue}`;
@@ -53,11 +54,16 @@ const acquire = acquireUnless(`redis.call("exists", key) == 1 and ${isNotOurs}`,
 // A program for redlock 4 may override `_random`, so an equal value does not prove that the lock is the caller's.
 const lock = acquireUnless(`redis.call("exists", key) == 1`);
 
+// A copy of an extension can arrive after a later and longer one. PTTL uses `pcall` because an ACL that was written for
+// redlock may not allow it.
 const extend = `
 for _, key in ipairs(KEYS) do
   if redis.call("get", key) ~= ${lockValue} then return 0 end
 end
-for _, key in ipairs(KEYS) do ${setKey} end
+for _, key in ipairs(KEYS) do
+  local remaining = redis.pcall("pttl", key)
+  if ${mayShorten} or type(remaining) ~= "number" or remaining < tonumber(${durationMs}) then ${setKey} end
+end
 return #KEYS`;
 
 const release = `
@@ -66,6 +72,17 @@ for _, key in ipairs(KEYS) do
   if redis.call("get", key) == ${lockValue} then count = count + redis.call("del", key) end
 end
 return count`;
+
+/** Returns the ARGV of the script that renews the keys. */
+export function extendArguments(value: string, duration: number, isShortening: boolean): (string | number)[] {
+  return isShortening ? [value, duration, "shorten"] : [value, duration];
+}
+
+/** Returns true unless `duration` certainly reaches the lock's `expiration`. Redis refuses a duration that is invalid. */
+export function shortens(duration: number, expiration: number): boolean {
+  const isLonger = Date.now() + duration >= expiration;
+  return !isLonger;
+}
 
 /** Returns the scripts with the application's overrides applied. */
 export function scriptsOf(overrides: ScriptSettings): Scripts {

@@ -1,4 +1,5 @@
 import Redlock from "@dlock/redis/redlock";
+import Redlock4 from "@dlock/redis/redlock4";
 import { openRedis } from "@dlock/testbed";
 import { name } from "@dlock/testbed/kit";
 import { Redis } from "ioredis";
@@ -31,3 +32,22 @@ test.each(["acquire", "lock"] as const)("an unanswered shortening lowers the exp
   await expect(lock.extend(minute)).rejects.toThrow(/quorum|Exceeded/);
   expect(lock.expiration).toBeLessThan(Date.now() + minute);
 });
+
+test.each([4, 5])(
+  "redlock %i: a late extension keeps a longer one, and a shorter duration still shortens",
+  async (version) => {
+    const { client, redlock, key } = setUp();
+    const acquiring = version === 4 ? new Redlock4([client]).lock(key, minute) : redlock.acquire([key], minute);
+    // The first extension loads the script.
+    const lock = await (await acquiring).extend(minute);
+    const evalsha = vi.spyOn(client, "evalsha");
+    const extended = await lock.extend(minute);
+    const request = evalsha.mock.calls.flat(2).filter((argument) => typeof argument !== "function") as string[];
+    const longer = await extended.extend(10 * minute);
+
+    expect(await client.call("evalsha", request)).toBe(1);
+    expect(await client.pttl(key)).toBeGreaterThan(9 * minute);
+    await longer.extend(minute);
+    expect(await client.pttl(key)).toBeLessThanOrEqual(minute);
+  },
+);

@@ -4,7 +4,7 @@ import Bluebird from "bluebird";
 import type { RedisClient } from "../../client/driver/redis-client.js";
 import { crossSlotMessage, isCrossSlot } from "../cross-slot.js";
 import { Emitter } from "../emitter.js";
-import { type Script, version4ScriptsOf } from "../scripts.js";
+import { extendArguments, type Script, shortens, version4ScriptsOf } from "../scripts.js";
 import { nextRetryDelayMs, settingsFrom, validityMsOf } from "../settings.js";
 import type * as clients from "./clients.js";
 import { checkClients, runScript } from "./clients.js";
@@ -13,6 +13,12 @@ import { LockError } from "./lock-error.js";
 import type * as options from "./options.js";
 import type * as promise from "./promise.js";
 import type { BluebirdPromise, Callback, Disposer } from "./promise.js";
+
+/**
+ * Marks an extension that must not shorten the lock. It passes through `_lock`, which programs override. A program that
+ * calls `_lock` itself gives no `expiration` to compare with, so its ttl always applies.
+ */
+const lengthening: RetryOptions = Object.freeze({});
 
 type Resource = string | string[];
 type RetryOptions = Pick<options.Options, "retryCount" | "retryDelay">;
@@ -190,11 +196,12 @@ export class Redlock extends Emitter {
       const message = `Cannot extend lock on resource "${lock.resource}" because the lock has already expired.`;
       return Bluebird.reject(new LockError(message, 0)).nodeify(callback as Callback<Lock>);
     }
+    const retry = shortens(Number(ttl), lock.expiration) ? undefined : lengthening;
     // A shorter ttl may take effect even if the call fails.
     const earliestExpiration = Date.now() + validityMsOf(Number(ttl), this);
     if (earliestExpiration < lock.expiration) lock.expiration = earliestExpiration;
     // Do not revive a lock that was released during the extension.
-    return this._lock(lock.resource, lock.value, ttl)
+    return this._lock(lock.resource, lock.value, ttl, retry)
       .then(({ value, expiration }) => (lock.expiration === 0 ? lock : Object.assign(lock, { value, expiration })))
       .nodeify(callback as Callback<Lock>);
   }
@@ -257,13 +264,14 @@ async function lockOrExtend(
   const isNew = heldValue === null;
   const value = isNew ? redlock._random() : heldValue;
   const script = isNew ? redlock.scripts.lockScript : redlock.scripts.extendScript;
+  const args = isNew ? [value, ttl] : extendArguments(value, ttl, retry !== lengthening);
   for (let attempts = 1; ; attempts++) {
     const retryCount = retry.retryCount || redlock.retryCount;
     const retryDelay = retry.retryDelay || redlock.retryDelay;
     // A ttl from an environment variable is a string.
     const validityMs = validityMsOf(Number(ttl), redlock);
     const [expiration, deadline] = [Date.now() + validityMs, monotonicNow() + validityMs];
-    const { passed, refused, crossSlot } = await vote(redlock, script, keys, [value, ttl]);
+    const { passed, refused, crossSlot } = await vote(redlock, script, keys, args);
     const lock = new Lock(redlock, keys, value, expiration, attempts, retryCount - attempts);
     if (passed && monotonicNow() < deadline && Date.now() < expiration) return lock;
 
