@@ -24,6 +24,7 @@ const adapters = {
       "sockets/",
       "servers/",
       "errors/",
+      "lock/close",
       "notifications/",
       "ioredis/",
       "node-redis/",
@@ -32,7 +33,17 @@ const adapters = {
   },
   mongodb: {
     drivers: { mongodb: "4.17.0" },
-    tests: ["conformance", "clients", "fencing-recipe", "hot-keys", "layout", "options", "permissions"],
+    tests: [
+      "conformance",
+      "clients",
+      "close",
+      "own-client",
+      "fencing-recipe",
+      "hot-keys",
+      "layout",
+      "options",
+      "permissions",
+    ],
     except: [],
   },
   sql: {

@@ -8,7 +8,7 @@ type ConnectionClass = new (socket: Duplex, options: unknown) => object;
  */
 export class DriverSockets {
   readonly #open = new Set<Duplex>();
-  #client: { readonly topology?: { close(): unknown } } | undefined;
+  #client: { topology?: { close(): unknown } | undefined } | undefined;
   #isDestroyed = false;
 
   setClient(client: object): void {
@@ -36,10 +36,23 @@ export class DriverSockets {
   /** Destroys all current and future sockets. */
   destroy(): void {
     this.#isDestroyed = true;
-    // A client that is still ending its sessions would reconnect. The method is internal, so it may fail.
-    const stopMonitors = async (): Promise<unknown> => this.#client?.topology?.close();
-    stopMonitors().catch(() => {});
+    this.#stopMonitors();
     for (const socket of this.#open) socket.destroy();
+  }
+
+  /** A client that is still ending its sessions would reconnect, and keep the process alive. */
+  #stopMonitors(): void {
+    const client = this.#client;
+    const topology = client?.topology;
+    if (client === undefined || topology === undefined) return;
+    try {
+      // The client's `close` also takes its topology away before it closes it, so only one of the two calls does. Up to
+      // driver 6.3, overlapping calls throw where nobody can catch it.
+      client.topology = undefined;
+      topology.close();
+    } catch {
+      // The method is internal, so it may fail.
+    }
   }
 
   #track(socket: Duplex): void {

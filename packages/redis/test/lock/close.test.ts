@@ -1,6 +1,6 @@
 import { createLocks } from "@dlock/core";
 import { assertFasterThan, name, sleep, took } from "@dlock/testbed/kit";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { start } from "../own-server.js";
 
 const topologies = {
@@ -42,3 +42,19 @@ test.each(drivers)("with %s: what may have reached the server is still undone by
   expect(await redis.client.exists(`dlock:${key}`)).toBe(0);
   await link.close();
 });
+
+test.each(drivers)(
+  "with %s: close() with a timeout gives up on a silent server, and throws nothing",
+  async (driver) => {
+    const link = await (await start()).link();
+    onTestFinished(() => link.close());
+    const codes: string[] = [];
+    const locks = await createLocks(`${link.url}?driver=${driver}`, {
+      on: { warning: ({ code }) => codes.push(code) },
+    });
+    await locks.acquire(name());
+    link.freeze();
+    await locks.close({ grace: 0, timeout: 200 });
+    expect(codes).toContain("NOT_RELEASED");
+  },
+);
