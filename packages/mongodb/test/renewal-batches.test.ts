@@ -92,32 +92,56 @@ test("a renewal that has waited for a shortening does not wait for another gap b
   expect(sentDuringGap).toBe(1);
 });
 
-test("with a URL, six renewals that cannot share a write need no handshake", async () => {
+/** Opens a provider for a URL, and records the events of its clients for renewals. */
+async function watchRenewalClients() {
   const link = await mongodb.link();
   onTestFinished(() => link.close());
   const emit = vi.spyOn(MongoClient.prototype, "emit");
   onTestFinished(() => emit.mockRestore());
-  const provider = providerFor({ url: link.url });
-  const keys = Array.from({ length: 6 }, () => name());
-  const claims = keys.map((key) => provider.claim(requestFor(key, { ttl: 60_000 })));
-  for (const claim of claims) await claim.tryAcquire(deadlineIn(30_000));
-  // Only the client for renewals has a `minPoolSize`.
-  const renewalEvents = (type: string) =>
+  // Only the clients for renewals have a `minPoolSize`.
+  const count = (type: string) =>
     (emit.mock.contexts as MongoClient[]).filter(
       ({ options }, index) => options.minPoolSize > 0 && emit.mock.calls[index]?.[0] === type,
-    );
-  await until(() => {
-    const ready = renewalEvents("connectionReady");
-    // dlock begins to use the client once its ping has returned.
-    const returned = renewalEvents("connectionCheckedIn").length;
-    const isIdle = returned > 0 && returned === renewalEvents("connectionCheckOutStarted").length;
-    return isIdle && ready.length >= (ready[0]?.options.minPoolSize ?? Infinity);
-  });
+    ).length;
+  const provider = providerFor({ url: link.url });
+  const hold = async () => {
+    const claim = provider.claim(requestFor(name(), { ttl: 60_000 }));
+    await claim.tryAcquire(deadlineIn(30_000));
+    return claim;
+  };
+  // dlock begins to use a client once its pings have returned.
+  const untilOpen = (connections: number) =>
+    until(() => {
+      const returned = count("connectionCheckedIn");
+      const isIdle = returned >= connections && returned === count("connectionCheckOutStarted");
+      return isIdle && count("connectionReady") - count("connectionClosed") === connections;
+    });
+  return { link, emit, count, hold, untilOpen };
+}
+
+test("with a URL, the connections for renewals grow with the held locks", async () => {
+  const { count, hold, untilOpen } = await watchRenewalClients();
+  await (await hold()).release();
+  await hold();
+  await untilOpen(2);
+  await sleep(500);
+  expect(count("connectionCreated")).toBe(2);
+  await hold();
+  await untilOpen(4);
+});
+
+test("with a URL, six renewals that cannot share a write need no handshake", async () => {
+  const { link, emit, count, hold, untilOpen } = await watchRenewalClients();
+  const claims = await Promise.all(Array.from({ length: 6 }, hold));
+  await until(
+    () => count("connectionReady") >= 6 && count("connectionPoolCreated") === count("connectionPoolClosed") + 1,
+  );
+  await untilOpen(6);
 
   emit.mockClear();
   link.freeze("replies");
   const renewals = claims.map((claim, index) => claim.renew(60_000 + index));
-  await until(() => renewalEvents("connectionCheckOutStarted").length === 6).finally(() => link.heal());
+  await until(() => count("connectionCheckOutStarted") === 6).finally(() => link.heal());
   expect(await Promise.all(renewals)).not.toContain(false);
-  expect(renewalEvents("connectionCreated").length).toBe(0);
+  expect(count("connectionCreated")).toBe(0);
 });

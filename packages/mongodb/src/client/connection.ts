@@ -15,7 +15,7 @@ import {
 } from "./deployment.js";
 import { writeDurably } from "./durable-write.js";
 import { IdleProbe } from "./idle-probe.js";
-import { RenewalPool } from "./renewal-pool.js";
+import { RenewalPools } from "./renewal-pools.js";
 import { type Request, type RequestOptions, RequestSender, type SendOptions } from "./request-sender.js";
 
 /** How often a sharded cluster is checked again, because its collection can be sharded at any time. */
@@ -38,8 +38,9 @@ export class Connection {
   readonly collection: string;
   readonly clock: ServerClock = new ServerClock();
   readonly sender: RequestSender;
+  /** Undefined for the application's client. */
+  readonly renewalPools: RenewalPools | undefined;
   readonly #source: DatabaseSource;
-  readonly #renewalPool: RenewalPool | undefined;
   readonly #idleProbe = new IdleProbe((options) => this.sender.send(ping, undefined, options));
   #handshake: Promise<Hello> | undefined;
   #shardClockRead: Promise<void> | undefined;
@@ -50,10 +51,10 @@ export class Connection {
     this.#source = source;
     this.collection = collection;
     this.sender = new RequestSender(source, collection);
-    const reserved = source.createForRenewals?.();
-    if (reserved === undefined) return;
-    this.#renewalPool = new RenewalPool(reserved, (options) =>
-      this.sender.send(ping, undefined, { ...options, source: reserved }),
+    if (source.createForRenewals === undefined) return;
+    this.renewalPools = new RenewalPools(
+      source.createForRenewals.bind(source),
+      (reserved) => (options) => this.sender.send(ping, undefined, { ...options, source: reserved }),
     );
   }
 
@@ -77,14 +78,15 @@ export class Connection {
    * right before the command is sent, when `clock` is known.
    */
   write<Reply>(build: (now: Now) => Document, options?: RequestOptions): Promise<Reply> {
-    const pool = options?.isRenewal && this.#renewalPool?.isOpen ? this.#renewalPool : undefined;
+    const pool = options?.isRenewal ? this.renewalPools?.current : undefined;
     const ready = this.#ready(pool?.idleProbe).then(async (hello) => {
-      this.#renewalPool?.prepare();
+      this.renewalPools?.prepare();
       if (!this.clock.known) await this.#readShardClock();
       return hello;
     });
     if (pool === undefined) return this.#write(build, ready, options);
-    return this.#write<Reply>(build, ready, { ...options, source: pool.source }).catch((error: unknown) => {
+    const reply = this.#write<Reply>(build, ready, { ...options, source: pool.source });
+    return pool.track(reply).catch((error: unknown) => {
       pool.recordFailure();
       throw error;
     });
@@ -120,12 +122,12 @@ export class Connection {
     const deadline = monotonicNow() + closeTimeoutMs;
     const createTimeoutError = (): Error => this.sender.timeoutError();
     const close = async (): Promise<void> => {
-      await Promise.all([this.#source.close(), this.#renewalPool?.source.close()]);
+      await Promise.all([this.#source.close(), this.renewalPools?.close()]);
     };
     const closing = withDeadline(close, deadline, createTimeoutError, { background: true });
     await waitUnlessAborted(closing, signal).catch(() => {});
     this.#source.destroy?.();
-    this.#renewalPool?.source.destroy?.();
+    this.renewalPools?.destroy();
   }
 
   #write<Reply>(build: (now: Now) => Document, ready: Promise<Hello>, options?: SendOptions): Promise<Reply> {

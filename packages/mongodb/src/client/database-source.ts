@@ -10,8 +10,8 @@ export interface DatabaseSource {
   readonly lookupDelayMs?: number;
   /** Runs a request on the current client. After a failure, repairs a client that would otherwise keep failing. */
   use<Reply>(request: (database: Db) => Promise<Reply>): Promise<Reply>;
-  /** Creates a second client with the same settings. dlock cannot do that for the application's client. */
-  createForRenewals?(): DatabaseSource;
+  /** Creates another client that keeps this many connections open. dlock cannot copy the application's client. */
+  createForRenewals?(connections: number): DatabaseSource;
   /** Closes the client if dlock opened it. */
   close(): Promise<void>;
   /** Drops the connections that `close` has left open. */

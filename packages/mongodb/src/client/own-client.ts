@@ -11,8 +11,6 @@ import { errorName, isLoginRejected, transientError } from "./lock-error.js";
 /** Finds the driver that the application has installed. */
 export const driverModules: DriverModules = new DriverModules();
 
-/** About three batches of `Renewals` overlap on a slow link. This allows each two writes, as for two different ttls. */
-const renewalConnections = 6;
 /** The driver resolves the hosts of the URL, and then the names that the members have for each other. */
 const maxSelectionRepeats = 2;
 const certificateOptions = ["tlsCAFile", "tlsCertificateKeyFile", "tlsCRLFile"] as const;
@@ -57,14 +55,9 @@ export class OwnClient implements DatabaseSource {
     return this.#lookups.delayMs;
   }
 
-  createForRenewals(): DatabaseSource {
-    const minPoolSize = Math.min(renewalConnections, this.#maxPoolSize);
-    return new OwnClient(
-      this.#url,
-      this.#readPassword,
-      { minPoolSize, maxConnecting: renewalConnections },
-      this.#lookups,
-    );
+  createForRenewals(connections: number): DatabaseSource {
+    const options = { minPoolSize: Math.min(connections, this.#maxPoolSize), maxConnecting: connections };
+    return new OwnClient(this.#url, this.#readPassword, options, this.#lookups);
   }
 
   use<Reply>(request: (database: Db) => Promise<Reply>): Promise<Reply> {

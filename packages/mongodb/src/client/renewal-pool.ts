@@ -10,15 +10,23 @@ const reopenDelayMs = 1_000;
  */
 export class RenewalPool {
   readonly source: DatabaseSource;
+  readonly size: number;
   readonly idleProbe: IdleProbe;
   readonly #ping: Ping;
+  readonly #onOpen: () => void;
+  readonly #inFlight = new Set<Promise<unknown>>();
   #state: "closed" | "opening" | "open" = "closed";
+  #hasOpened = false;
+  #isRetired = false;
 
-  /** `ping` must use `source`. */
-  constructor(source: DatabaseSource, ping: Ping) {
+  /** `ping` must use `source`, which keeps `size` connections open. */
+  constructor(source: DatabaseSource, size: number, ping: Ping, onOpen: () => void) {
     this.source = source;
-    this.#ping = ping;
-    this.idleProbe = new IdleProbe(ping);
+    this.size = size;
+    // A request on a retired pool would open its client again.
+    this.#ping = async (options) => (this.#isRetired ? undefined : this.track(ping(options)));
+    this.#onOpen = onOpen;
+    this.idleProbe = new IdleProbe(this.#ping);
   }
 
   /** While this is false, renewals share the other pool. The server may, for example, accept no further connection. */
@@ -39,11 +47,30 @@ export class RenewalPool {
     if (this.#state === "open") this.#state = "closed";
   }
 
+  /** Keeps `retire` from interrupting the request. */
+  track<Reply>(request: Promise<Reply>): Promise<Reply> {
+    this.#inFlight.add(request);
+    return request.finally(() => this.#inFlight.delete(request));
+  }
+
+  /** Closes the client once its requests have settled. */
+  async retire(): Promise<void> {
+    this.#isRetired = true;
+    await Promise.allSettled(this.#inFlight);
+    await this.source.close();
+    this.source.destroy?.();
+  }
+
   async #open(): Promise<void> {
     try {
       await this.idleProbe.beforeRequest();
-      await this.#ping({});
+      // The driver fills a pool one connection after the other, but opens one for each concurrent request.
+      const pings = Array.from({ length: this.#hasOpened ? 1 : this.size }, () => this.#ping({}));
+      await Promise.allSettled(pings);
+      await Promise.any(pings);
+      this.#hasOpened = true;
       this.#state = "open";
+      this.#onOpen();
     } catch {
       // No caller needs this error. The requests on the other pool report an outage.
       await delay(reopenDelayMs, { background: true });

@@ -88,8 +88,12 @@ export class MongoDBClaim implements LeaseClaim {
     this.#isPollDue = false;
     const askedAt = monotonicNow();
     return this.#steps.tryAcquire(deadline, async () => {
+      const { renewalPools } = this.#context.connection;
+      if (!this.#isGranted) renewalPools?.recordAttempt(this, this.#request.ttl);
       const token = await (isPoll ? this.#attemptIfAtFront(deadline) : this.#attempt(deadline));
       this.#isGranted = token !== undefined;
+      if (this.#isGranted) renewalPools?.recordGrant(this, askedAt, this.#request.ttl);
+      else renewalPools?.forget(this);
       this.#isRenewalOverdue = this.#isGranted && monotonicNow() - askedAt > this.#request.ttl / 3;
       return token;
     });
@@ -109,6 +113,7 @@ export class MongoDBClaim implements LeaseClaim {
   renew(ttl: number): Promise<boolean> {
     const timing = { askedAt: monotonicNow(), isOverdue: this.#isRenewalOverdue };
     this.#isRenewalOverdue = false;
+    this.#context.connection.renewalPools?.recordRenewal(this, ttl);
     return this.#steps.renew(ttl, {
       firstTtl: this.#request.ttl,
       timeoutMs: (mayShorten) => (mayShorten ? Math.max(ttl / 2, minShorteningTimeoutMs) : defaultBackendTimeout),
@@ -139,6 +144,7 @@ export class MongoDBClaim implements LeaseClaim {
     const sourceId = fromTicket === undefined ? id : `ticket/${fromTicket}`;
     const targetId = toTicket === undefined ? id : `ticket/${toTicket}`;
     return this.#steps.tryAcquire(deadline, async () => {
+      const askedAt = monotonicNow();
       if (targetId === id) this.#attemptsToUndo += 1;
       const send = (seenToken?: FencingToken) => {
         const change = transfer(sourceId, targetId, owner, ttl, seenToken);
@@ -149,13 +155,18 @@ export class MongoDBClaim implements LeaseClaim {
       const skipped = holds.find((entry) => entry.id !== targetId);
       if (skipped !== undefined && !skipped.revoked) holds = await send(tokenOf(skipped));
       const hold = holds.find((entry) => entry.id === targetId);
-      return hold?.revoked ? undefined : tokenOf(hold);
+      const token = hold?.revoked ? undefined : tokenOf(hold);
+      const { renewalPools } = this.#context.connection;
+      if (token !== undefined && targetId === id) renewalPools?.recordGrant(this, askedAt, ttl);
+      else if (token !== undefined) renewalPools?.forget(this);
+      return token;
     });
   }
 
   release(): Promise<void> {
     return this.#steps.release(async () => {
-      const { writes, renewals } = this.#context;
+      const { connection, writes, renewals } = this.#context;
+      connection.renewalPools?.forget(this);
       const { key, id } = this.#request;
       if (this.#attemptsToUndo > 0) await writes.release(key, id, renewals.headStartOf(id));
     });
