@@ -1,10 +1,12 @@
 import { LockConfigError } from "@dlock/core";
 import {
   checkFields,
+  Notices,
   type Password,
   passwordFields,
   type ProviderContext,
   type ProviderEntry,
+  warnOfStrayText,
 } from "@dlock/core/adapter";
 import { existingClient } from "./client/existing-client.js";
 import { OwnClient } from "./client/own-client.js";
@@ -37,10 +39,17 @@ export type MongoDBClient =
  * ```
  */
 export function mongodbProvider(where: MongoDBServer | MongoDBClient, options: MongoDBOptions = {}): MongoDBProvider {
+  const notices = new Notices();
+  const provider = open(where, options, notices);
+  warnOfStrayText({ url: isServer(where) ? where.url : undefined, ...options }, { emit: options.emit ?? notices.emit });
+  return provider;
+}
+
+function open(where: MongoDBServer | MongoDBClient, options: MongoDBOptions, notices: Notices): MongoDBProvider {
   const settings = readOptions(options);
   const source = existingClient(where);
   if (source !== undefined) {
-    const provider = openProvider(source, settings);
+    const provider = openProvider(source, settings, notices);
     registerSharedClient(provider, where);
     return provider;
   }
@@ -51,16 +60,16 @@ export function mongodbProvider(where: MongoDBServer | MongoDBClient, options: M
   checkFields("where", where, ["url", ...passwordFields]);
   const { driverUrl, readPassword, collection } = parseUrl(where);
   const merged = readOptions({ ...options, collection: options.collection ?? collection });
-  return openProvider(new OwnClient(driverUrl, readPassword), merged);
+  return openProvider(new OwnClient(driverUrl, readPassword), merged, notices);
 }
 
 /** Creates the provider for a `mongodb:` or `mongodb+srv:` URL in dlock's configuration. Throws `LockConfigError`. */
 export function createProvider(entry: ProviderEntry, context: ProviderContext): MongoDBProvider {
   const { url, ...options } = entry;
   checkFields("entry", options, ["collection", ...passwordFields]);
-  // `mongodbProvider` checks the types of the values.
+  // `open` checks the types of the values.
   const { collection, ...secret } = options as Password & MongoDBOptions;
-  return mongodbProvider({ url, ...secret }, { collection, emit: (notice) => context.emit(notice) });
+  return open({ url, ...secret }, { collection, emit: (notice) => context.emit(notice) }, new Notices());
 }
 
 function isServer(where: unknown): where is MongoDBServer {

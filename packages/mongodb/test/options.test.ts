@@ -40,3 +40,13 @@ test.each([
 test("a pool size in the URL replaces dlock's default", () => {
   expect(() => mongodbProvider({ url: "mongodb://127.0.0.1/shop?maxPoolSize=1" })).not.toThrow();
 });
+
+test("a collection that ends in an invisible character warns once, in code and in an entry", async () => {
+  const codes: string[] = [];
+  const emit = ({ code }: { code: string }) => codes.push(code);
+  const url = "mongodb://127.0.0.1:1/shop";
+  await mongodbProvider({ url }, { collection: "locks\r", emit }).close();
+  await mongodbProvider({ url: `${url}?collection=locks%20` }, { emit }).close();
+  await using _ = await createLocks({ url, collection: "locks " }, { on: { warning: emit } });
+  expect(codes).toEqual(["STRAY_TEXT", "STRAY_TEXT", "STRAY_TEXT"]);
+});

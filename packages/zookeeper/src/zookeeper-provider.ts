@@ -1,5 +1,13 @@
 import type { FencingToken, LockProvider, LockStatus } from "@dlock/core";
-import { checkFields, type ClaimRequest, type Password, passwordFields, type SessionClaim } from "@dlock/core/adapter";
+import {
+  checkFields,
+  type ClaimRequest,
+  Notices,
+  type Password,
+  passwordFields,
+  type SessionClaim,
+  warnOfStrayText,
+} from "@dlock/core/adapter";
 import { openProvider } from "./lock/session-provider.js";
 import { isClient, readClient } from "./config/external-client.js";
 import type { ZooKeeperOptions } from "./config/options.js";
@@ -65,13 +73,24 @@ export function zookeeperProvider(
   where: ZooKeeperServer | ZooKeeperClient,
   options: ZooKeeperOptions = {},
 ): ZooKeeperProvider {
+  const notices = new Notices();
+  const provider = open(where, options, notices);
+  warnOfStrayText({ url: "url" in where ? where.url : undefined, ...options }, { emit: options.emit ?? notices.emit });
+  return provider;
+}
+
+function open(
+  where: ZooKeeperServer | ZooKeeperClient,
+  options: ZooKeeperOptions,
+  notices: Notices,
+): ZooKeeperProvider {
   if (isClient(where)) {
     const { address, sessionTimeout } = readClient(where);
-    return openProvider(address, options, { sessionTimeout });
+    return openProvider(address, options, { sessionTimeout }, notices);
   }
   checkFields("where", where, ["url", "tls", ...passwordFields]);
   // `parseUrl` checks the types of the values.
   const { address, query } = parseUrl(where as ZooKeeperServer);
   checkFields("url", query, []);
-  return openProvider(address, options);
+  return openProvider(address, options, undefined, notices);
 }

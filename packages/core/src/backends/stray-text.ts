@@ -1,5 +1,5 @@
 import { schemeOf } from "../config/check-config.js";
-import type { ProviderContext, ProviderEntry } from "../contract/provider.js";
+import type { ProviderContext } from "../contract/provider.js";
 import { isSecret } from "../errors/masked-text.js";
 
 /** A trailing comment. `docker --env-file` and systemd keep it as part of the variable's value. */
@@ -10,35 +10,62 @@ const comment = /\s(?:[#;]|\/\/|--\s|\/\*)/;
  */
 const strayWhitespace = /\?.*\s|\.(?:db|sqlite)3?\s[^/]*$|\s$/s;
 const invisible = /[\p{Cc}\p{Cf}\u00a0]/u;
+const invisibleEnd = /^[\s\p{Cc}\p{Cf}]|[\s\p{Cc}\p{Cf}]$/u;
+const invisibleEndProblem = "begins or ends with a space or an invisible character";
 /**
  * Trailing punctuation. A name may intentionally end in `:`, `/`, `-` or `_`, and a trailing `&` in a query is
  * harmless.
  */
 const punctuation = /(?![:/&?])[\p{Po}\p{Ps}\p{Pi}\p{Pf}|<>`~^$]$|^[^?]*&$/u;
+/** A certificate in an option of a third-party adapter normally ends with a line break. */
+const pemBlock = /-----BEGIN /;
 const openingBrackets: Readonly<Record<string, string>> = { ")": "(", "]": "[", "}": "{" };
 
 /**
  * Warns about text that probably ended up in an entry by accident. Adapters treat such text as part of a namespace or
  * file name, so this process would not exclude a process that has the clean value. The warning never quotes the text,
  * because it may contain a password.
+ *
+ * `createLocks` checks every entry. An adapter calls this only for the URL and the options that it gets from code.
  */
-export function warnOfStrayText({ url, ...options }: ProviderEntry, context: ProviderContext): void {
+export function warnOfStrayText(entry: object, context: ProviderContext): void {
+  const { url, ...options } = entry as Readonly<Record<string, unknown>>;
   const report = (subject: string, problem: string, remedy: string): void => {
     const risk = "That can select another namespace or file, so that two processes hold the same lock.";
     context.emit({ code: "STRAY_TEXT", message: `${subject} ${problem}. ${risk} ${remedy}` });
   };
-  const problem = strayTextIn(url);
-  if (problem !== undefined) {
-    report(
-      `The ${schemeOf(url)} URL`,
-      problem,
-      "Remove it, also from DLOCK_URL, or percent-encode it if it is intended.",
-    );
+  if (typeof url === "string") {
+    const problem = strayTextIn(url);
+    const subject = `The ${schemeOf(url)} URL`;
+    if (problem !== undefined) {
+      report(subject, problem, "Remove it, also from DLOCK_URL, or percent-encode it if it is intended.");
+    } else if (decodedNamesIn(url).some((name) => invisibleEnd.test(name))) {
+      report(subject, `has a name that ${invisibleEndProblem}`, "Remove it from all processes at the same time.");
+    }
   }
-  // An environment variable can also carry a comment into an option, as in "namespace": "${NAMESPACE}".
+  // An environment variable can also carry such text into an option, as in "namespace": "${NAMESPACE}".
   for (const [name, value] of Object.entries(options)) {
-    const hasComment = typeof value === "string" && !isSecret(name) && /^.*[ \t]#/.test(value);
-    if (hasComment) report(`The option ${name}`, "contains a comment", "Put the comment on a line of its own.");
+    if (typeof value !== "string" || isSecret(name) || pemBlock.test(value)) continue;
+    if (/^.*[ \t]#/.test(value)) {
+      report(`The option ${name}`, "contains a comment", "Put the comment on a line of its own.");
+    } else if (invisibleEnd.test(value)) {
+      report(`The option ${name}`, invisibleEndProblem, "Remove it from all processes at the same time.");
+    }
+  }
+}
+
+/** Encoding does not show that such a character is intended, because a program encodes whatever a variable contains. */
+function decodedNamesIn(url: string): readonly string[] {
+  return withoutSecrets(url)
+    .split(/[/?&=]/)
+    .map(decodeIfValid);
+}
+
+function decodeIfValid(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
   }
 }
 

@@ -3,6 +3,7 @@ import { checkDefaults } from "../api/lock-request.js";
 import type { Locks } from "../api/locks.js";
 import type { LocksOptions } from "../api/options.js";
 import { type BackendSource, openBackend } from "../backends/backend.js";
+import { warnOfStrayText } from "../backends/stray-text.js";
 import { noticeSourceOf } from "../combinators/notices.js";
 import { checkFields, checkOneOf } from "../contract/check.js";
 import { locksOptionNames } from "../contract/misplaced-option.js";
@@ -64,6 +65,7 @@ export async function createLocks(where?: BackendSource, options: LocksOptions =
     await close().catch(() => {}); // The original error is more useful than a failure to close.
     throw error;
   }
+  warnOfStrayText({ prefix }, context);
   replyToPings();
   const onClosed = trackOpenLocks(where, emitter);
   return new ScopedLocks(new LockCoordinator(provider, emitter), defaults, prefix, (closeOptions) => {

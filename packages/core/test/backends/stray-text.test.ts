@@ -9,9 +9,10 @@ const folder = mkdtempSync(join(tmpdir(), "dlock-stray-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Opening connects to no server. */
-async function warningsOf(where: Parameters<typeof createLocks>[0]): Promise<readonly string[]> {
+async function warningsOf(where: Parameters<typeof createLocks>[0], prefix = ""): Promise<readonly string[]> {
   const messages: string[] = [];
   const locks = await createLocks(where, {
+    prefix,
     on: { warning: ({ code, message }) => messages.push(`${code} ${message}`) },
   });
   await locks.close();
@@ -91,4 +92,24 @@ test("a process without a listener prints the warning about its DLOCK_URL", () =
   expect(spawnSync(process.execPath, ["--input-type=module", "-e", program], options).stderr).toContain(
     "DLOCK_STRAY_TEXT",
   );
+});
+
+const invisibleEnds = ["shop ", " shop", "shop\r", "shop\u00a0", "\ufeffshop", "shop\u200b"];
+
+test.each(invisibleEnds)("%j warns once in an option, in a URL and in the prefix", async (name) => {
+  const encoded = encodeURIComponent(name);
+  for (const where of [
+    { url: "redis://localhost", namespace: name },
+    `redis://localhost?namespace=${encoded}&order=fifo`,
+    `redis+quorum://localhost:1,localhost:2,localhost:3?namespace=${encoded}`,
+    `postgres://localhost/${encoded}`,
+  ]) {
+    expect(await warningsOf(where), JSON.stringify(where)).toEqual([expect.stringMatching(/^STRAY_TEXT /)]);
+  }
+  expect(await warningsOf("memory:", name)).toEqual([expect.stringMatching(/^STRAY_TEXT The option prefix /)]);
+});
+
+test("a space inside a name or at the end of a password causes no warning", async () => {
+  const entry = { url: "redis://localhost", namespace: "my shop:", password: "secret " };
+  expect(await warningsOf(entry, "my app:")).toEqual([]);
 });

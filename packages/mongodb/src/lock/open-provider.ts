@@ -1,5 +1,5 @@
 import type { Guarantees, LockStatus } from "@dlock/core";
-import { checkKey, checkRequest, listLocks, Notices, type ProviderCloseOptions } from "@dlock/core/adapter";
+import { checkKey, checkRequest, listLocks, type Notices, type ProviderCloseOptions } from "@dlock/core/adapter";
 import { Connection } from "../client/connection.js";
 import type { DatabaseSource } from "../client/database-source.js";
 import type { Settings } from "../config/options.js";
@@ -15,9 +15,12 @@ import { TtlIndex } from "./ttl-index.js";
 import { WriteQueue } from "./write-queue.js";
 
 /** Assembles the provider. It sends no request yet. */
-export function openProvider(source: DatabaseSource, { collection, emit }: Settings): MongoDBProvider {
+export function openProvider(
+  source: DatabaseSource,
+  { collection, emit }: Settings,
+  notices: Notices,
+): MongoDBProvider {
   const connection = new Connection(source, collection);
-  const notices = new Notices();
   const store = new LockStore(connection, new TtlIndex(connection, emit ?? notices.emit));
   const reader = new LockReader(connection);
   const context = {

@@ -20,8 +20,8 @@ export function renameDeprecated<Options extends object>(
   const { prefix, namespace = prefix, ...rest } = options as { prefix?: unknown; namespace?: unknown };
   if (prefix === undefined) return { ...rest, namespace } as unknown as Options;
   if (namespace !== prefix) throw new LockConfigError("prefix", prefix, "only namespace, which replaces it");
-  const message = `the Redis option prefix was renamed to namespace. Write namespace: ${JSON.stringify(prefix)}`;
+  const message = `The Redis option prefix is the old name of namespace, and selects other locks than the prefix of createLocks. To keep these locks, write namespace: ${JSON.stringify(prefix)}. To share the locks of createLocks(url, { prefix }), remove the option and put the prefix before each key.`;
   // Option validation rejects an `emit` that is not a function later.
-  if (typeof emit === "function") emit({ code: "FORMER_NAME", message });
+  if (typeof emit === "function") emit({ code: "FORMER_NAME", severity: "warning", message });
   return { ...rest, namespace } as unknown as Options;
 }

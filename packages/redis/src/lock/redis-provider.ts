@@ -1,5 +1,5 @@
 import { LockConfigError, type LockProvider, type LockStatus } from "@dlock/core";
-import { checkFields, type ClaimRequest, type LeaseClaim, Notices } from "@dlock/core/adapter";
+import { checkFields, type ClaimRequest, type LeaseClaim, Notices, warnOfStrayText } from "@dlock/core/adapter";
 import {
   type DriverName,
   identifyUnsupported,
@@ -8,6 +8,7 @@ import {
   type RedisClient,
   unwrapClient,
 } from "../client/driver/redis-client.js";
+import type { ConnectionSource } from "../client/driver/driver.js";
 import { ioredisSource } from "../client/ioredis/ioredis-source.js";
 import { nodeRedisSource } from "../client/node-redis/node-redis-source.js";
 import { type RedisServer, serverFields } from "../config/redis-server.js";
@@ -50,12 +51,19 @@ const acceptedTargets = '{ url: "redis://…" }, or a client of ioredis or node-
  */
 export function redisProvider(where: RedisClient | RedisServer, options: RedisOptions = {}): RedisProvider {
   const notices = new Notices();
-  const resolvedOptions = renameDeprecated(options, options?.emit ?? notices.emit);
+  const emit = options?.emit ?? notices.emit;
+  const resolvedOptions = renameDeprecated(options, emit);
+  const provider = openProvider(sourceOf(where), resolvedOptions, notices);
+  warnOfStrayText(resolvedOptions, { emit });
+  return provider;
+}
+
+function sourceOf(where: RedisClient | RedisServer): ConnectionSource {
   const client = unwrapClient(where);
-  if (isNodeRedis(client)) return openProvider(nodeRedisSource(client), resolvedOptions, notices);
+  if (isNodeRedis(client)) return nodeRedisSource(client);
   const unsupported = identifyUnsupported(where);
   if (unsupported) throw new LockConfigError("where", unsupported.name, `{ url } with ${unsupported.url}`);
-  if (isIoredis(where)) return openProvider(ioredisSource(where), resolvedOptions, notices);
+  if (isIoredis(where)) return ioredisSource(where);
   if (typeof where !== "object" || where === null || !("url" in where)) {
     const awaitHint = "then" in Object(where) ? " (await the promise first)" : "";
     // Do not show a string, which may be a URL with a password.
@@ -64,5 +72,5 @@ export function redisProvider(where: RedisClient | RedisServer, options: RedisOp
   checkFields("where", where, ["url", ...serverFields]);
   const { source, query } = parseUrl(where);
   checkFields("url", query, []);
-  return openProvider(source, resolvedOptions, notices);
+  return source;
 }

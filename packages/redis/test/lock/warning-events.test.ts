@@ -22,3 +22,19 @@ test("the locks receive a warning from the creation of a quorum", async () => {
   await using _ = await createLocks(provider, { on: { warning: ({ code }) => codes.push(code) } });
   expect(codes).toEqual(["FORMER_NAME"]);
 });
+
+test("the old option prefix has a severity that is printed, because createLocks has another option of that name", async () => {
+  const warnings: object[] = [];
+  await using _ = await createLocks("redis://127.0.0.1:1?prefix=a:", {
+    on: { warning: (event) => warnings.push(event) },
+  });
+  expect(warnings).toMatchObject([{ code: "FORMER_NAME", severity: "warning" }]);
+});
+
+test("a namespace in code that ends in an invisible character warns once", async () => {
+  const codes: string[] = [];
+  const options = { namespace: "a:\r", emit: ({ code }: { code: string }) => codes.push(code) };
+  await redisProvider({ url: "redis://127.0.0.1:1" }, options).close();
+  await redisQuorum({ url: "redis+quorum://127.0.0.1:1,127.0.0.1:2,127.0.0.1:3" }, options).close?.();
+  expect(codes).toEqual(["STRAY_TEXT", "STRAY_TEXT"]);
+});

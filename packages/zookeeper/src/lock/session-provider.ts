@@ -31,8 +31,8 @@ export function openProvider(
   address: EnsembleAddress,
   options: ZooKeeperOptions,
   client?: { readonly sessionTimeout: number },
+  notices: Notices = new Notices(),
 ): SessionProvider {
-  const notices = new Notices();
   const settings = checkOptions(options, address, notices.emit, client?.sessionTimeout);
   const chroot = resolveChroot(address.chroot, options.chroot, client !== undefined);
   const deployment = new Deployment(address, chroot, settings, (session) => {

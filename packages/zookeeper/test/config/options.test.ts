@@ -201,3 +201,12 @@ test("an unreachable server makes the first call and connect fail", async () => 
   await locks.close();
   await expect(createLocks(url, { connect: true })).rejects.toMatchObject({ code: "LOCK_BACKEND" });
 });
+
+test("a chroot in code that ends in a space warns", async () => {
+  const codes: string[] = [];
+  await zookeeperProvider(
+    { url: "zk://127.0.0.1:1" },
+    { chroot: "/locks ", emit: ({ code }) => codes.push(code) },
+  ).close();
+  expect(codes).toEqual(["STRAY_TEXT"]);
+});

@@ -1,4 +1,4 @@
-import { checkFields, Notices } from "@dlock/core/adapter";
+import { checkFields, Notices, warnOfStrayText } from "@dlock/core/adapter";
 import { refuseClient } from "../../client/driver/redis-client.js";
 import { renameDeprecated } from "../../config/deprecated-options.js";
 import { quorumServerFields, type RedisServer } from "../../config/redis-server.js";
@@ -30,5 +30,9 @@ export function redisQuorum(
   const { servers, query } = parseQuorumUrl(where);
   checkFields("url", query, []);
   const notices = new Notices();
-  return openQuorum(servers, renameDeprecated(options, options?.emit ?? notices.emit), notices);
+  const emit = options?.emit ?? notices.emit;
+  const resolvedOptions = renameDeprecated(options, emit);
+  const provider = openQuorum(servers, resolvedOptions, notices);
+  warnOfStrayText(resolvedOptions, { emit });
+  return provider;
 }
