@@ -2,6 +2,7 @@ export { warnProcess } from "./api/process-warning.js";
 export { prefixOf, resolveKey } from "./client/resolve-key.js";
 export { warnOfTaskFailures } from "./client/task-failures.js";
 export { warnOfStrayText } from "./backends/stray-text.js";
+export { isOfProcess } from "./holds/process-holds.js";
 export type { KeyTarget } from "./combinators/key-target.js";
 export { Notices } from "./combinators/notices.js";
 export { type Address, formatAddress, parseAddresses, tcpKeepAliveDelay } from "./connection/address.js";

@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
-import { LockBackendError, type LockStatus, type Signal } from "@dlock/core";
-import { helpUrl, monotonicNow, withAnySignal } from "@dlock/core/adapter";
+import { LockBackendError, type HolderStatus, type LockStatus, type Signal } from "@dlock/core";
+import { helpUrl, isOfProcess, monotonicNow, withAnySignal } from "@dlock/core/adapter";
 import type { TransactionPool } from "../client/server-source.js";
 
 /** The pool counts as exhausted once all of its connections have been waiting for this long. */
@@ -70,10 +70,14 @@ async function checkExhaustion(
   }
   hasWarned = true;
   const status = await newest.inspect().catch(() => undefined);
-  // Holders in this process are recognized by the default owner label.
-  const holder = status?.holders.find(({ owner }) => owner === `${hostname()}:${process.pid}`)?.fencingToken;
+  const holder = status?.holders.find((candidate) => isLocal(newest.key, candidate))?.fencingToken;
   const isSame = holder !== undefined && holder === newest.holder;
   newest.holder = holder;
   if (!isSame) return;
   newest.controller.abort(new LockBackendError(message, { key: newest.key, retryable: true, noEffect: true }));
+}
+
+/** The default owner label also identifies a holder that core does not track, such as a lock that is held by its ID. */
+function isLocal(key: string, holder: HolderStatus): boolean {
+  return isOfProcess(key, holder) || holder.owner === `${hostname()}:${process.pid}`;
 }

@@ -37,10 +37,10 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     }
   };
 
-  test("when waiting transactions exhaust the pool, one is rejected so that the holder gets a connection", async () => {
+  test("when waiting transactions exhaust the pool, one is rejected so that a holder with any owner gets a connection", async () => {
     const knex = application(database.url, { pool: { min: 0, max: size } });
     const { locks, key } = await setUp(sqlProvider(knex));
-    const held = await locks.acquire(key);
+    const held = await locks.acquire(key, { owner: "api-1" });
     const request = () => knex.transaction((trx) => lockInTransaction(trx, key));
     await starve(
       request,
