@@ -10,6 +10,7 @@ import {
   type Password,
   passwordFields,
   takePassword,
+  warnOfStrayText,
 } from "@dlock/core/adapter";
 import type { KnexLike } from "../families/contract/knex-client.js";
 import {
@@ -100,6 +101,14 @@ export function sqlProvider(
 /** Creates a provider for any strategy. Only the `version` strategy supports `forceRelease`. */
 export function sqlProvider(where: SqlSource, options?: SqlOptions): SqlProvider;
 export function sqlProvider(where: SqlSource, options: SqlOptions = {}): SqlProvider {
+  const provider = openSource(where, options);
+  const { url, filename } = where as Partial<SqlServer & SqliteFile>;
+  const notices = new Notices();
+  warnOfStrayText({ url, filename, ...options }, { emit: options.emit ?? notices.emit });
+  return notices.attachTo(provider, [provider]);
+}
+
+function openSource(where: SqlSource, options: SqlOptions): SqlProvider {
   const pool = poolSource(where);
   if (pool !== undefined) return openServer(pool, options);
   if (isKnex(where)) {

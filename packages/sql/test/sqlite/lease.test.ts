@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { Stopwatch } from "@dlock/conformance";
-import { LockBackendError, LockClosedError } from "@dlock/core";
+import { createLocks, LockBackendError, LockClosedError } from "@dlock/core";
 import { assertFasterThan, now, sleep } from "@dlock/testbed/kit";
 import { expect, test } from "vitest";
 import { claim, directory, foreign, open, tryAcquire } from "../helpers/store.js";
@@ -211,4 +211,20 @@ test("a tight loop of lock calls does not starve timers", async () => {
   }
   clearInterval(timer);
   expect(ticks).toBeGreaterThan(10);
+});
+
+test("a forced release is not certain of a holder whose token was raised by one for a hand-off", async () => {
+  const provider = open(join(directory(), "locks.db"));
+  const holder = claim(provider, "key", 60_000);
+  const fencingToken = (await tryAcquire(holder)) ?? 0n;
+  await holder.raise?.(fencingToken + 1n);
+  await using operator = await createLocks(provider);
+  expect(await operator.forceRelease("key", { fencingToken, grace: 0 })).toMatchObject({ ended: [], certain: false });
+});
+
+test("a file name in code that ends in a space warns", async () => {
+  const codes: string[] = [];
+  const provider = open(join(directory(), "locks.db "));
+  await using _ = await createLocks(provider, { on: { warning: ({ code }) => codes.push(code) } });
+  expect(codes).toEqual(["STRAY_TEXT"]);
 });

@@ -9,10 +9,10 @@ const maxRaise = 100n;
  * the key's counter, so reserving tokens for local hand-offs raises the token that `inspect` shows. The token of a new
  * holder comes from the clock in microseconds, so it is rarely that close.
  */
-export function markRaisedTokens(status: LockStatus, { knownTokens }: InspectOptions = {}, minRaise = 1n): LockStatus {
+export function markRaisedTokens(status: LockStatus, { knownTokens }: InspectOptions = {}): LockStatus {
   if (knownTokens === undefined) return status;
   const mayBeRaised = ({ fencingToken }: HolderStatus): boolean =>
-    knownTokens.some((known) => fencingToken >= known + minRaise && fencingToken <= known + maxRaise);
+    knownTokens.some((known) => fencingToken > known && fencingToken <= known + maxRaise);
   // A downgrade keeps the raised token, and the readers that join afterwards have larger ones.
   const isOldest = ({ fencingToken }: HolderStatus): boolean =>
     status.holders.every((other) => other.fencingToken >= fencingToken);

@@ -136,9 +136,7 @@ export class LeaseProvider implements VersionProvider {
   }
 
   async inspect(key: string, options?: InspectOptions): Promise<LockStatus> {
-    // SQLite's clock counts milliseconds, so a token that is larger by one usually belongs to the next holder.
-    const minRaise = this.guarantees.exclusion === "host" ? 2n : 1n;
-    return markRaisedTokens(await this.#inspect(checkKey(key), options), options, minRaise);
+    return markRaisedTokens(await this.#inspect(checkKey(key), options), options);
   }
 
   async #inspect(key: string, options: InspectOptions = {}): Promise<LockStatus> {
