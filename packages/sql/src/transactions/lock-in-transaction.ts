@@ -8,6 +8,7 @@ import { checkTable } from "../families/tables/table-name.js";
 import type { TransactionWait } from "./lock-attempts.js";
 import { type ApplicationTransaction, noOpenTransactionError } from "./executors/knex.js";
 import { shareLeases } from "./companion-leases.js";
+import { checkSameDatabase } from "./same-database.js";
 import { whileWaiting } from "./waiting-transactions.js";
 import { lockAdvisory } from "./direct-lock.js";
 import { lockLease } from "./transaction-lease.js";
@@ -95,6 +96,7 @@ export async function lockInTransaction(
   const keys = parts?.settings.keys ?? checkKeysOption(tableOptions.keys, strategy);
   if (schema !== undefined) runner.family.checkSchema(schema);
   checkDuration("waitTimeout", waitTimeout, 0, checkKey(fullKey));
+  if (parts !== undefined) await checkSameDatabase(runner, parts, signal);
   const deadline = waitTimeout === 0 ? Number.POSITIVE_INFINITY : monotonicNow() + waitTimeout;
   const locked = lockedKeys.get(runner.outermost) ?? new Set();
   lockedKeys.set(runner.outermost, locked);

@@ -12,6 +12,7 @@ import { sqliteTransactions } from "../families/sqlite/transaction.js";
 import { numberPlaceholders } from "../families/tables/schema-prefix.js";
 import { hasCode } from "../families/transport/error-code.js";
 import { type ApplicationTransaction, knexExecutor, noOpenTransactionError } from "./executors/knex.js";
+import { executorConnections } from "./executors/connections.js";
 
 /**
  * Runs statements in the application's transaction, and knows how to open companion connections to the same database.
@@ -31,6 +32,7 @@ export class TransactionRunner {
   /** Settles when the marker that `isOpen` checks has been set in the transaction. Undefined if no marker was sent. */
   #markerSet: Promise<unknown> | undefined;
   #isDeadlocked = false;
+  #isolation: string | undefined;
   /** The provider that the caller passed as the `locks` option, if any. */
   readonly locks: ServerProvider | undefined;
 
@@ -73,6 +75,11 @@ export class TransactionRunner {
   /** Identifies the database: all transactions on it have the same object. */
   get databaseId(): object {
     return this.locks?.provider ?? this.client.config;
+  }
+
+  /** The knex or the connection that the transaction came from, if known. All of its transactions are in one database. */
+  get origin(): object | undefined {
+    return this.#client?.config ?? executorConnections.get(this.#executor);
   }
 
   /** The pool that the transaction's connection came from, if known. */
@@ -126,9 +133,11 @@ export class TransactionRunner {
    */
   async strictIsolation(): Promise<string | undefined> {
     if (this.family.isolation === undefined) return undefined;
-    const [row] = await this.rows(this.family.isolation, []);
-    const level = String(Object.values(row ?? {})[0]);
-    return level === "read committed" ? undefined : level;
+    if (this.#isolation === undefined) {
+      const [row] = await this.rows(this.family.isolation, []);
+      this.#isolation = String(Object.values(row ?? {})[0]);
+    }
+    return this.#isolation === "read committed" ? undefined : this.#isolation;
   }
 
   /**

@@ -43,6 +43,14 @@ export interface UncertainTransaction {
   savepoint?(): Promise<void>;
 }
 
+/** Where a session's locks are. A member is `undefined` if a difference in it would prove nothing. */
+export interface LockDomain {
+  /** Identifies the running server, whatever address leads to it. */
+  readonly server: string | undefined;
+  /** The server's own name for the database. */
+  readonly database: string | undefined;
+}
+
 /** Support for databases that allow only one writing transaction at a time. */
 interface SingleWriter {
   /**
@@ -144,6 +152,8 @@ export interface TransactionFamily {
    * ends, even on a lease that turns out to be held, and if reading the row first would pin its snapshot.
    */
   readonly inTransactionLocks?: InTransactionLocks;
+  /** Finds out where a session's locks are, with statements that need no privilege. Omitted for a file. */
+  findLockDomain?(query: QuerySession): Promise<LockDomain>;
   readonly nodes?: ClusterStatements;
   /** Omitted if the family waits through `inTransactionLocks` instead. */
   readonly rowWait?: RowWaitStatements;

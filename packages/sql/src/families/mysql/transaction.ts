@@ -4,6 +4,7 @@ import { storedKey } from "../tables/stored-key.js";
 import { hasCode } from "../transport/error-code.js";
 import { flatRows } from "../transport/flat-rows.js";
 import { galeraSize, singlePrimary } from "./cluster.js";
+import { findLockDomain } from "./lock-domain.js";
 import { checkMysqlSchema, quoteWithBackticks } from "./names.js";
 import { assertWritable, runUnlessReplica } from "./read-only.js";
 import { isInTransaction } from "./transaction-check.js";
@@ -54,6 +55,7 @@ export const mysqlTransactions: TransactionFamily = {
     find: [galeraSize, singlePrimary],
     name: "CONCAT(@@hostname, ':', @@port)",
   },
+  findLockDomain,
   rowWait: {
     isHarmless: "SELECT 1 AS harmless FROM DUAL WHERE @@GLOBAL.innodb_rollback_on_timeout = 0",
     begin: "SET @dlock_wait = @@SESSION.innodb_lock_wait_timeout, SESSION innodb_lock_wait_timeout = 2",

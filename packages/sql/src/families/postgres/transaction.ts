@@ -3,6 +3,7 @@ import { strategyNames } from "../contract/database.js";
 import type { TransactionFamily } from "../contract/transaction-family.js";
 import { storedKey } from "../tables/stored-key.js";
 import { hasCode } from "../transport/error-code.js";
+import { findLockDomain } from "./lock-domain.js";
 import { policyFor } from "./missing-grant.js";
 import { checkPostgresSchema, quoteWithDoubleQuotes } from "./names.js";
 import {
@@ -111,6 +112,7 @@ WHERE class.relname = ? AND class.relkind IN ('r', 'p') AND pg_catalog.left(spac
     row: rowLockInTransaction,
     advisory: advisoryLockInTransaction,
   },
+  findLockDomain,
   marker: {
     set: "SET LOCAL dlock.open = 'yes'",
     find: "SELECT 1 AS open WHERE pg_catalog.current_setting('dlock.open', true) = 'yes'",

@@ -1,6 +1,7 @@
 import { LockConfigError } from "@dlock/core";
 import type { SqlExecutor } from "../../families/contract/sql-executor.js";
 import { inTransactionFlag, mysqlTransactions } from "../../families/mysql/transaction.js";
+import { executorConnections } from "./connections.js";
 
 /** The members of a `mysql2/promise` connection or pool that dlock uses. */
 export interface Mysql2Queryable {
@@ -51,7 +52,7 @@ export function mysql2Executor(client: Mysql2Queryable): SqlExecutor {
   const checkTransaction = async () => {
     if (connection !== undefined) recordStatus((await client.query("DO 0"))[0] as Mysql2Status);
   };
-  return {
+  const executor: SqlExecutor = {
     dialect: "mysql",
     get transaction() {
       return transaction;
@@ -67,4 +68,6 @@ export function mysql2Executor(client: Mysql2Queryable): SqlExecutor {
       return mysqlTransactions.parseResponse(reply);
     },
   };
+  executorConnections.set(executor, connection ?? client);
+  return executor;
 }

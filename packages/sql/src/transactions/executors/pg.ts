@@ -2,6 +2,7 @@ import { LockConfigError } from "@dlock/core";
 import type { SqlExecutor } from "../../families/contract/sql-executor.js";
 import { postgresTransactions } from "../../families/postgres/transaction.js";
 import { isNative } from "../../client/pool-source.js";
+import { executorConnections } from "./connections.js";
 
 /** The members of a `pg` client or pool that dlock uses. */
 export interface PgQueryable {
@@ -111,7 +112,7 @@ export function pgExecutor(client: PgQueryable): SqlExecutor {
     trackers.set(client, new TransactionTracker(client as PgSession, connection));
   }
   const tracker = trackers.get(client);
-  return {
+  const executor: SqlExecutor = {
     dialect: "postgres",
     get transaction() {
       return tracker?.current;
@@ -124,4 +125,6 @@ export function pgExecutor(client: PgQueryable): SqlExecutor {
     },
     run: async (sql, values) => postgresTransactions.parseResponse(await client.query(sql, [...values])),
   };
+  executorConnections.set(executor, client);
+  return executor;
 }
