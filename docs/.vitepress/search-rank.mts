@@ -8,7 +8,8 @@ export function searchRank(address: string, word: string): number {
     ["throughput latency", "/docs/performance#"],
     ["instances", "/docs/jobs#scheduled-jobs"],
     ["deadlock deadlocks", "/docs/recipes/several-keys#"],
-    ["permissions", "/docs/production#permissions"],
+    ["permissions", "/docs/sql#permissions"],
+    ["contention", "/docs/hot-keys#hot-keys"],
     ["release", "/docs/locks#releasing"],
     ["add adding", "/docs/writing-an-adapter#"],
   ];
@@ -17,7 +18,8 @@ export function searchRank(address: string, word: string): number {
   }
   // People search for what an error says.
   if (address.startsWith("/docs/errors")) return 1.2;
-  if (/^\/(?:tools|docker|CONTRIBUTING|packages\/testbed|docs\/(?:architecture|design))/.test(address)) return 0.2;
-  if (/^\/docs\/(?:#|api|configuration-reference|glossary)|^\/examples/.test(address)) return 0.3;
+  if (/^\/(?:tools|docker|CONTRIBUTING|CHANGELOG|packages\/testbed|docs\/(?:architecture|design))/.test(address))
+    return 0.2;
+  if (/^\/docs\/(?:#|api|configuration-reference|glossary|known-limits)|^\/examples/.test(address)) return 0.3;
   return address.startsWith("/docs/") ? 1 : 0.6;
 }

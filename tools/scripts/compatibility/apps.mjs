@@ -84,7 +84,7 @@ const apps = {
     "@nestjs/core": "11",
     ioredis: "5",
   }),
-  // These are the permissions that docs/platforms.md lists.
+  // These are the permissions that docs/bundlers.md lists.
   deno: runtimeApp({ deno: "2" }, [
     "deno run --allow-net --allow-env --allow-read --allow-sys contend.mjs",
     "deno run --allow-write=. --allow-env --allow-read --allow-sys contend.mjs sqlite:./locks.db",

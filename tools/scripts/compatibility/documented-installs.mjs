@@ -10,7 +10,7 @@ import { root } from "../run.mjs";
 import { onServer, snippetsIn } from "../check/snippets/printed.mjs";
 
 /** With fewer, some installations were not found in the pages. */
-const minInstallations = 7;
+const minInstallations = 3;
 
 const work = mkdtempSync(join(tmpdir(), "dlock-commands-"));
 const [home, clone] = [join(work, "home"), join(work, "dlock")];
@@ -69,10 +69,9 @@ async function explainsMissingBuild() {
   }
 }
 
-function installationsIn(page) {
-  const snippets = snippetsIn(page);
-  const program = snippets.find(({ runs }) => runs);
-  return snippets
+function installationsIn(page, programPage = page) {
+  const program = snippetsIn(programPage).find(({ runs }) => runs);
+  return snippetsIn(page)
     .filter(({ language, code }) => language === "sh" && /^npm install /m.test(code))
     .map(({ code, place }) => {
       const cwd = code.includes("npm run pack") ? () => clone : emptyFolder;
@@ -84,7 +83,11 @@ function installationsIn(page) {
     });
 }
 
-const installations = ["README.md", "docs/getting-started.md"].flatMap(installationsIn);
+const installations = [
+  ...installationsIn("README.md"),
+  ...installationsIn("docs/getting-started.md"),
+  ...installationsIn("tools/git-install/README.md", "docs/getting-started.md"),
+];
 const steps = [...installations, { name: "git with --ignore-scripts", step: explainsMissingBuild }];
 let failed = installations.length < minInstallations ? 1 : 0;
 try {

@@ -1,9 +1,6 @@
 // Generates the guarantees table in docs/guarantees.md and its copy in core, for `recommend`, from the providers
-// themselves; none of them connects. Also generates the README's table of backends, with latencies from the benchmark
-// results. With `--check`, it writes nothing and fails if a file is out of date.
-import { readFileSync } from "node:fs";
+// themselves; none of them connects. With `--check`, it writes nothing and fails if a file is out of date.
 import { createLocks } from "@dlock/core";
-import { csvParse } from "d3-dsv";
 import { between, update } from "./generated-file.mjs";
 
 const known = [
@@ -70,87 +67,3 @@ export const knownBackends: readonly { readonly name: string; readonly guarantee
 
 await update("packages/core/src/backends/known-backends.ts", () => data);
 await update("docs/guarantees.md", between("guarantees", table));
-
-const medians = csvParse(readFileSync("tools/bench/results/medians.csv", "utf8"));
-const tradeOffs = [
-  {
-    backend: "[Redis, Valkey](docs/redis.md)",
-    useCase: "High throughput, contended keys",
-    drawbacks: "Eviction or a restart can lose locks",
-    failover: "Can lose locks",
-    latency: latencyOf("redis"),
-  },
-  {
-    backend: "[Redis quorum](docs/combinators.md#quorum)",
-    useCase: "Redis with a server down",
-    drawbacks: "Three servers, no semaphores or tickets",
-    failover: "Needs [delayed restarts](docs/combinators.md#restarting-a-member)",
-    latency: latencyOf("redis-quorum"),
-  },
-  {
-    backend: "[PostgreSQL](docs/sql.md)",
-    useCase: "Locks in your transactions",
-    drawbacks: "Extra writes, polling by default",
-    failover: "Can lose locks if asynchronous",
-    latency: latencyOf("postgres-version"),
-  },
-  {
-    backend: "[MySQL, MariaDB](docs/sql.md)",
-    useCase: "Locks in your transactions",
-    drawbacks: "Extra writes, polling by default",
-    failover: "Can lose locks",
-    latency: `${latencyOf("mariadb-version")} (MariaDB)`,
-  },
-  {
-    backend: "[MongoDB](docs/mongodb.md)",
-    useCase: "Fair locks beside your documents",
-    drawbacks: "Journaled writes, polling",
-    failover: "Keeps locks",
-    latency: latencyOf("mongodb"),
-  },
-  {
-    backend: "[ZooKeeper](docs/zookeeper.md)",
-    useCase: "Fair locks by consensus",
-    drawbacks: "Lower throughput, no tickets or `ttl` per lock",
-    failover: "Keeps locks",
-    latency: `${latencyOf("zookeeper")}; ensemble ${latencyOf("zookeeper-ensemble")}`,
-  },
-  {
-    backend: "[SQLite](docs/sqlite.md)",
-    useCase: "One machine, no server",
-    drawbacks: "Local disk only, polling in no order",
-    failover: "None",
-    latency: latencyOf("sqlite"),
-  },
-  {
-    backend: "[Memory](docs/testing.md)",
-    useCase: "Tests",
-    drawbacks: "One process only",
-    failover: "None",
-    latency: latencyOf("memory"),
-  },
-];
-const headings = {
-  backend: "Backend",
-  useCase: "Good for",
-  drawbacks: "Drawbacks",
-  failover: "Failover",
-  latency: "Latency",
-};
-const cellsOf = (row) => Object.keys(headings).map((column) => row[column]);
-const lines = [cellsOf(headings), cellsOf(headings).fill("---"), ...tradeOffs.map(cellsOf)];
-await update(
-  "README.md",
-  between(
-    "choice",
-    lines.map((cells) => `| ${cells.join(" | ")} |`),
-  ),
-);
-
-/** Returns the median time to acquire an uncontended lock, as the benchmarks measured it. */
-function latencyOf(name) {
-  const row = medians.find(
-    ({ comparison, workload, subject }) => comparison === name && workload === "uncontended-1" && subject === "dlock",
-  );
-  return row === undefined ? "not measured" : `${Number(Number(row.p50).toPrecision(1))} ms`;
-}

@@ -421,11 +421,11 @@ describe("a user without channel permissions", () => {
 });
 
 test.each(["allchannels", "resetchannels"])(
-  "the permissions in the README are enough when new users have %s",
+  "the permissions in the manual are enough when new users have %s",
   async (channels) => {
     // Before Redis 7 it was the other one.
     await redis.client.config("SET", "acl-pubsub-default", channels);
-    const text = await readFile(new URL("../../README.md", import.meta.url), "utf8");
+    const text = await readFile(new URL("../../../../docs/redis.md", import.meta.url), "utf8");
     const [, permissions = ""] = /ACL SETUSER app on >… ([^`]*)```/.exec(text) ?? [];
     await redis.client.acl("SETUSER", "app", "reset", "on", ">secret", ...permissions.trim().split(/\s+/));
     const url = redis.url.replace("//", "//app:secret@");

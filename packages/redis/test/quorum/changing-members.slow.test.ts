@@ -13,8 +13,8 @@ beforeEach(async () => {
   await Promise.all(group.nodes.map(({ client }) => client.flushall()));
 });
 
-const readme = readFileSync(new URL("../../README.md", import.meta.url), "utf8");
-const documentedRules = /ACL SETUSER app on >… ([^`]+)/.exec(readme)![1]!.trim().split(/\s+/);
+const manual = readFileSync(new URL("../../../../docs/redis.md", import.meta.url), "utf8");
+const documentedRules = /ACL SETUSER app on >… ([^`]+)/.exec(manual)![1]!.trim().split(/\s+/);
 await Promise.all(group.nodes.map(({ client }) => client.acl("SETUSER", "app", "on", ">secret", ...documentedRules)));
 
 /** The letters A to E stand for the five servers. */

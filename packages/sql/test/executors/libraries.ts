@@ -67,7 +67,7 @@ function library<Transaction>(
 
 async function postgresLibraries(database: Database): Promise<readonly Library[]> {
   const pool = new pg.Pool({ connectionString: database.url });
-  // Kysely and Drizzle add no error listener, so the application must (see docs/lock-in-transaction.md).
+  // Kysely and Drizzle add no error listener, so the application must (see docs/transactions.md).
   pool.on("connect", (client) => client.on("error", () => {}));
   closeAfterAll(database, () => pool.end());
   const postgresJs = postgres(database.url, { onnotice: () => {} });
@@ -173,7 +173,7 @@ async function typeormLibrary(
   return library(parts, scoped, (manager) => typeormExecutor(manager, dialect));
 }
 
-/** Uses the executor that docs/lock-in-transaction.md shows for this library. */
+/** Uses the executor that docs/transactions-in-detail.md shows for this library. */
 function sequelizeLibrary({ url }: Database, pool: SqlSource): Library {
   const sequelize = new Sequelize(url, { logging: false });
   afterAll(() => sequelize.close());

@@ -2,7 +2,7 @@ import { memoryProvider } from "@dlock/core/memory";
 import { acquireClaim, requestFor, staysPending } from "@dlock/testbed/kit";
 import { expect, test } from "vitest";
 
-test("win waits while somebody else holds the lock, and resolves with a larger token afterwards", async () => {
+test("acquireClaim waits while somebody else holds the lock, and resolves with a larger token afterwards", async () => {
   const provider = memoryProvider();
   const [holder, waiter] = [provider.claim(requestFor("k")), provider.claim(requestFor("k"))];
   const token = await acquireClaim(holder);
@@ -12,7 +12,7 @@ test("win waits while somebody else holds the lock, and resolves with a larger t
   expect(await won).toBeGreaterThan(token);
 });
 
-test("win rejects when the lock does not become free in time", async () => {
+test("acquireClaim rejects when the lock does not become free in time", async () => {
   const provider = memoryProvider();
   await acquireClaim(provider.claim(requestFor("k")));
   await expect(acquireClaim(provider.claim(requestFor("k")), 30)).rejects.toThrow();

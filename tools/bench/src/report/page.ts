@@ -99,7 +99,7 @@ ${markdown(subjectTable(results, "clients-16", [...throughput("Throughput", "cli
 function overload(): string {
   return `## Overload
 
-This table from \`pnpm --filter bench overload\` shows what happens when one process [makes more calls than it can complete](production.md#overload). Every call has a new key, the server is on loopback, and each figure comes from one run. **The row for one Redis server [varies widely](../tools/bench/README.md#overload), and some runs do not recover at half the capacity.**
+This table from \`pnpm --filter bench overload\` shows what happens when one process [makes more calls than it can complete](hot-keys.md#overload). Every call has a new key, the server is on loopback, and each figure comes from one run. **The row for one Redis server [varies widely](../tools/bench/README.md#overload), and some runs do not recover at half the capacity.**
 
 ${markdown(overloadTable(readRows("overload")), 1)}
 
@@ -143,7 +143,7 @@ function advice(results: readonly ComparisonResult[]): string {
   return `## Improving throughput
 
 - Use more keys. One contended key allows one critical section at a time, so the hold time and the hand-off limit its throughput.
-- For many short critical sections on one key, use [local hand-offs](locks.md#reducing-contention), which need no round trip. With 64 callers and Redis on loopback, they raised the throughput from ${remote} to ${local}.
+- For many short critical sections on one key, use [local hand-offs](hot-keys.md), which need no round trip. With 64 callers and Redis on loopback, they raised the throughput from ${remote} to ${local}.
 - On MySQL and MariaDB, each acquisition needs its own statement, because an update returns only one token there. For many keys, prefer the \`version\` strategy on these two, which batches renewals and releases.
 - On SQL, acquiring a semaphore's permit counts the other holders, so its cost grows with their number. Concurrent calls share that count.
 

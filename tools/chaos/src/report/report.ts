@@ -59,9 +59,9 @@ dlock is tested under failures on real servers. Worker processes compete for loc
 | --- | --: | --: | --: | --- |
 ${rows.join("\n")}
 
-The figures were measured on ${day}, with dlock ${version} at commit \`${commit}\`.${earlierNote}
+The tool's page explains [the faults](../tools/chaos/README.md#faults), of which \`all\` is a mix. The figures were measured on ${day}, with dlock ${version} at commit \`${commit}\`.${earlierNote}
 ${missingSetupsNote(missing)}
-[cells.csv](../tools/chaos/results/cells.csv) has one row per cell, and the [known gaps](../tools/chaos/README.md#known-gaps) list what is not tested. This command repeats the run, and rewrites both this page and that file. It sets the minimum for all cells, and some ran with a larger one.
+[cells.csv](../tools/chaos/results/cells.csv) has one row per cell, and the [known gaps](../tools/chaos/README.md#known-gaps) list what is not tested. This command repeats the run, and rewrites both this page and that file. Its counts are the minimum per cell.
 
 \`\`\`sh
 pnpm --filter chaos start --backend all --nemesis each --parallel 3 \\

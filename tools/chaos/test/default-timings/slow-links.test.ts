@@ -17,7 +17,7 @@ interface Server {
 }
 
 const strategies = ["?strategy=version", "?strategy=advisory", "?strategy=for-update"];
-/** Each round trip is a little below the limit in docs/guarantees.md, which leaves time for a busy machine. */
+/** Each round trip is a little below the limit in docs/known-limits.md, which leaves time for a busy machine. */
 const backends = [
   ["redis", 2_000, startRedis, ["?driver=ioredis", "?driver=node-redis"]],
   ["zookeeper", 3_000, () => startZooKeeper(zooKeeperTimings), [""]],

@@ -19,7 +19,7 @@ export const supported = [
   },
   {
     name: "pgbouncer",
-    range: "all; 1.18 has [a defect](docs/sql.md#behind-a-connection-pooler)",
+    range: "all; 1.18 has [a defect](docs/known-limits.md#sql)",
     byOtherTests: "1.18, 1.26",
   },
   {
