@@ -71,6 +71,20 @@ export interface BaseClaim {
    */
   readonly retryAt?: number | undefined;
   /**
+   * True if the last attempt was refused only because this process has no room for it, as in a full connection pool,
+   * and nothing shows that the key is taken. Core then reports an overload instead of contention.
+   */
+  readonly isOverCapacity?: boolean | undefined;
+  /** @deprecated The earlier name of `isOverCapacity`, which core still reads. */
+  readonly lacksSlot?: boolean | undefined;
+  /**
+   * For a claim that acquires several backends one after the other: set once a failed attempt may have left it holding
+   * only some of them. Resolves with true if that may cause every claim to be refused, although none holds the lock.
+   */
+  readonly mayBlockWinner?: (() => Promise<boolean>) | undefined;
+  /** For a claim that needs several backends: its claim on each of them, so that a ticket can be released on any. */
+  readonly backendClaims?: readonly Claim[] | undefined;
+  /**
    * Releases the hold or leaves the queue. It may be called at any time, even while another call is pending; if that
    * call succeeds later, the release must undo it. It must be idempotent and must never affect another holder.
    */
@@ -153,6 +167,11 @@ export interface SessionClaim extends BaseClaim {
 
 /** One client's request for one lock. See `BaseClaim` for the rules that an adapter must follow. */
 export type Claim = LeaseClaim | SessionClaim;
+
+/** Reads `isOverCapacity` under either of its names. */
+export function isOverCapacity(claim: Claim): boolean {
+  return (claim.isOverCapacity ?? claim.lacksSlot) === true;
+}
 
 /** True if the hold expires at a set time, rather than when its session or connection ends. */
 export function isLease(claim: Claim): claim is LeaseClaim {

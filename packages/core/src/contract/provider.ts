@@ -121,14 +121,6 @@ export interface HoldCapacity {
 }
 
 /**
- * A claim that can be refused for want of a slot sets `lacksSlot` while it has no evidence that its key is taken. Core
- * then reports an overload instead of contention.
- */
-export function lacksSlot(claim: Claim & { readonly lacksSlot?: boolean }): boolean {
-  return claim.lacksSlot === true;
-}
-
-/**
  * Something that a provider reports about itself, such as a raised ttl, a reconnect, or an eviction policy that can
  * drop locks. The application receives it as a `warning` event.
  */

@@ -36,6 +36,7 @@ describe("migrate", () => {
       const full: LockProvider = {
         ...member("full"),
         claim: () => ({
+          // This is the name that the adapters of 0.6.0 use.
           lacksSlot: true,
           tryAcquire: async () => undefined,
           renew: async () => false,
@@ -44,7 +45,7 @@ describe("migrate", () => {
       };
       const claim = claimOf(migrate({ from: member("a"), to: member("b"), [side]: full, names }));
       expect(await claim.tryAcquire(deadlineIn())).toBeUndefined();
-      expect(claim).toHaveProperty("lacksSlot", true);
+      expect(claim).toHaveProperty("isOverCapacity", true);
       await claim.release();
     },
   );

@@ -56,7 +56,7 @@ describe.each(await openServers("postgres", "mariadb"))("a busy pool on $name", 
       const { provider } = await openCrowdedProvider();
       const waiting = claim(provider, newKey(), 60_000, { join: true });
       expect(await tryAcquire(waiting, 2_000)).toBeUndefined();
-      expect(waiting).toHaveProperty("lacksSlot", true);
+      expect(waiting).toHaveProperty("isOverCapacity", true);
     });
 
     test("rejects a call that does not wait, because its key may be free", async () => {

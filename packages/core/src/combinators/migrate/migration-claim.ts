@@ -1,5 +1,5 @@
 import type { ClaimRequest } from "../../contract/claim-request.js";
-import type { Claim } from "../../contract/claim.js";
+import { type BaseClaim, type Claim, isOverCapacity } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { Signal } from "../../contract/signal.js";
 import { hadNoEffect, isLockError, isRetryable } from "../../errors/classify.js";
@@ -12,7 +12,7 @@ import { onAbort } from "../../time/on-abort.js";
 import { withDeadline } from "../../time/with-deadline.js";
 import { MemberClaim, newClaim } from "../member-claim.js";
 import { PendingReleases } from "../pending-releases.js";
-import { lacksSlot, type LockProvider } from "../../contract/provider.js";
+import type { LockProvider } from "../../contract/provider.js";
 
 /** One value for each of the two backends. */
 export type Pair<Value> = readonly [Value, Value];
@@ -34,7 +34,7 @@ export interface MigrationState {
 const maxCallTimeoutMs = 4_000;
 
 /** A claim on two backends. It always acquires the first before the second, which prevents deadlocks. */
-export abstract class MigrationClaim {
+export abstract class MigrationClaim implements Required<Pick<BaseClaim, "backendClaims" | "isOverCapacity" | "mayBlockWinner">> {
   readonly raise?: (floor: FencingToken) => Promise<boolean>;
   readonly request: ClaimRequest;
   readonly #lost = new AbortController();
@@ -70,9 +70,6 @@ export abstract class MigrationClaim {
     if (state.raisesTokens) this.raise = raise;
   }
 
-  /**
-   * Lets a ticket be released on either backend. A member of the claim passes through prefixes, routes and observers.
-   */
   get backendClaims(): readonly Claim[] {
     return this.#claims.map(({ claim }) => claim);
   }
@@ -93,13 +90,13 @@ export abstract class MigrationClaim {
     return this.#claims.map(({ claim }) => claim.silentSince).find((since) => since !== undefined);
   }
 
-  get lacksSlot(): boolean {
-    return this.#claims.some(({ claim }) => lacksSlot(claim));
+  get isOverCapacity(): boolean {
+    return this.#claims.some(({ claim }) => isOverCapacity(claim));
   }
 
   /**
-   * Implements `Refusal.mayBlockWinner`, if there is a reason to ask. An earlier attempt has turned others away on the
-   * first backend, and its late request can do so on the second. Only another holder there shows a winner.
+   * An earlier attempt has turned others away on the first backend, and its late request can do so on the second.
+   * Only another holder there shows a winner.
    */
   get mayBlockWinner(): (() => Promise<boolean>) | undefined {
     if (!this.#mayHaveBlockedOthers) return undefined;

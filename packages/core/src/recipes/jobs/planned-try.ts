@@ -3,7 +3,6 @@ import type { Slot } from "../../admission/request-window.js";
 import type { Refusal, TryPlan } from "./try-plan.js";
 import { timeoutError } from "../../api/timeout-error.js";
 import type { TrackedClaim } from "../../claims/tracked-claim.js";
-import type { Claim } from "../../contract/claim.js";
 import { asLockError, hadNoEffect, isRetryable } from "../../errors/classify.js";
 import { LockClosedError } from "../../errors/errors.js";
 import type { HoldRegistry } from "../../holds/hold-registry.js";
@@ -48,10 +47,6 @@ export class PlannedTry implements PreparedTry {
     this.#admission = admission;
     this.#gate = new JobGate(holds, waiter.request);
     this.#claim = holds.claims.open(waiter.request, { join: false });
-  }
-
-  get #backendClaim(): Claim & { readonly mayBlockWinner?: () => Promise<boolean> } {
-    return this.#claim.claim;
   }
 
   /** A job that asks later could find the lock free although another instance has already run this tick. */
@@ -108,7 +103,7 @@ export class PlannedTry implements PreparedTry {
       key: this.#waiter.request.key,
       send: (request) => this.#send(request),
       mayBlockWinner: async () => {
-        const { mayBlockWinner } = this.#backendClaim;
+        const { mayBlockWinner } = this.#claim.claim;
         return mayBlockWinner !== undefined && this.#send(mayBlockWinner);
       },
       warn: (notice) => emitter.warn(notice),
@@ -157,7 +152,7 @@ export class PlannedTry implements PreparedTry {
         return await this.#attempt(deadline);
       } catch (error) {
         // In a migration, the request that failed may have followed one that acquired the first backend.
-        const mayHoldPart = this.#backendClaim.mayBlockWinner !== undefined;
+        const mayHoldPart = this.#claim.claim.mayBlockWinner !== undefined;
         if (!hadNoEffect(error) || (mayHoldPart && isRetryable(error))) this.#uncertainError ??= error;
         // No request has had any effect, so the caller can safely retry from scratch.
         if (this.#uncertainError === undefined) throw error;

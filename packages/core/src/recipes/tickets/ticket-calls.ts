@@ -140,7 +140,7 @@ export async function release(call: TicketCall): Promise<boolean> {
 }
 
 /** A migration's claim consists of one claim for each backend. */
-function backendClaimsOf(claim: Claim & { readonly backendClaims?: readonly Claim[] }): readonly Claim[] {
+function backendClaimsOf(claim: Claim): readonly Claim[] {
   return claim.backendClaims?.flatMap(backendClaimsOf) ?? [claim];
 }
 

@@ -54,7 +54,7 @@ export class ClaimSessions {
   readonly #abandoned = new Set<LockSession>();
   /** When a healthy server must have replied to the current wait, at the latest with a timeout. */
   #replyDueAt = Number.POSITIVE_INFINITY;
-  #lacksSlot = false;
+  #isOverCapacity = false;
 
   constructor(context: ConnectionContext, target: LockTarget, willWait: boolean, ttl: number, released: Signal) {
     this.#context = context;
@@ -65,8 +65,8 @@ export class ClaimSessions {
   }
 
   /** True if the last attempt got no connection, and the lock seemed to be free. */
-  get lacksSlot(): boolean {
-    return this.#lacksSlot;
+  get isOverCapacity(): boolean {
+    return this.#isOverCapacity;
   }
 
   /** Since when the server's reply has been overdue, or `undefined` if it is not. */
@@ -82,13 +82,15 @@ export class ClaimSessions {
     await this.#context.tokens.prepare({ deadline });
     const session = await this.#findSession(deadline);
     if (session !== undefined) return this.#tryOn(session, deadline);
-    if (!this.#released.aborted) this.#lacksSlot = !(await this.#context.heldChecks.isKnownHeld(this.target, deadline));
+    if (!this.#released.aborted) {
+      this.#isOverCapacity = !(await this.#context.heldChecks.isKnownHeld(this.target, deadline));
+    }
     return undefined;
   }
 
   async #tryOn(session: LockSession, deadline: number, signal?: Signal): Promise<SessionLock | undefined> {
     const { pool, primitive, tokens } = this.#context;
-    this.#lacksSlot = false;
+    this.#isOverCapacity = false;
     try {
       const acquired = await primitive.tryAcquire({ session, target: this.target, deadline, signal });
       if (acquired !== undefined) {
@@ -123,7 +125,7 @@ export class ClaimSessions {
       const session = await pool.wait(find, sliceDeadline, signal, yieldToWaiters);
       if (session === undefined) return undefined;
       // If the key is taken after all, core has to hear of it from another attempt.
-      if (this.#lacksSlot && !primitive.sharesSessions) return this.#tryOn(session, defaultDeadline(), signal);
+      if (this.#isOverCapacity && !primitive.sharesSessions) return this.#tryOn(session, defaultDeadline(), signal);
       const acquired = await this.#waitOn(session, signal);
       if (acquired !== undefined) return { ...acquired, session };
       if (this.#abandoned.has(session)) return undefined;

@@ -65,8 +65,8 @@ export class ConnectionClaim implements SessionClaim {
     return this.#sessions.silentSince;
   }
 
-  get lacksSlot(): boolean {
-    return this.#sessions.lacksSlot;
+  get isOverCapacity(): boolean {
+    return this.#sessions.isOverCapacity;
   }
 
   tryAcquire(deadline: number): Promise<FencingToken | undefined> {

@@ -104,13 +104,13 @@ export class LeaseProvider implements VersionProvider {
   /** Like `claim`, but reads the queue before its first try, because waiters never flag the lease of a transaction. */
   claimBehindQueue(request: ClaimRequest): LeaseClaim {
     checkRequest(this.guarantees, request);
-    return new VersionClaim({ ...this.#context, readsQueueFirst: true, ignoresLackOfSlot: true }, request);
+    return new VersionClaim({ ...this.#context, readsQueueFirst: true, failsOverCapacity: true }, request);
   }
 
   /** Like `claim`, but bypasses the queue. */
   claimOutsideQueue(request: ClaimRequest): LeaseClaim {
     checkRequest(this.guarantees, request);
-    return new VersionClaim({ ...this.#context, queues: undefined, ignoresLackOfSlot: true }, request);
+    return new VersionClaim({ ...this.#context, queues: undefined, failsOverCapacity: true }, request);
   }
 
   /** Makes sure that the lease table exists. */

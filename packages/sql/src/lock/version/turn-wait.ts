@@ -26,7 +26,7 @@ export interface LeaseContext {
   /** Whether a claim looks for waiters itself, instead of relying on the flag of the lease. */
   readonly readsQueueFirst?: boolean;
   /** Whether the claim's caller takes every refusal for a held key, so that a crowded pool must be an error. */
-  readonly ignoresLackOfSlot?: boolean;
+  readonly failsOverCapacity?: boolean;
 }
 
 /** The timeout for a call that has no deadline of its own. Core retries after it. */

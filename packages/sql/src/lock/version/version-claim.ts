@@ -43,7 +43,7 @@ function releaseLimits(): CallLimits {
 export class VersionClaim implements LeaseClaim {
   revoked = false;
   /** True if the last attempt got no connection from a pool that was busy with other calls. */
-  lacksSlot = false;
+  isOverCapacity = false;
   readonly #context: LeaseContext;
   readonly #request: ClaimRequest;
   readonly #turnWait: TurnWait;
@@ -84,7 +84,7 @@ export class VersionClaim implements LeaseClaim {
 
   waitTurn(signal: Signal): Promise<void> {
     // The key may be free, and a poll would need a connection too.
-    return this.lacksSlot ? Promise.resolve() : this.#turnWait.wait(signal);
+    return this.isOverCapacity ? Promise.resolve() : this.#turnWait.wait(signal);
   }
 
   async renew(ttl: number): Promise<boolean> {
@@ -168,7 +168,7 @@ export class VersionClaim implements LeaseClaim {
   }
 
   async #attempt(deadline: number): Promise<FencingToken | undefined> {
-    this.lacksSlot = false;
+    this.isOverCapacity = false;
     try {
       const waitersAhead = this.#context.readsQueueFirst ? await this.#turnWait.peekAtQueue(deadline) : 0;
       if (waitersAhead > 0) return undefined;
@@ -183,9 +183,9 @@ export class VersionClaim implements LeaseClaim {
       this.#mayHold ||= !isRetryable(error);
       if (this.#steps.released.aborted) return undefined;
       // Core would count the error as an outage. A refusal is only true if the claim cannot hold the lease.
-      const waitsForSlot = this.#request.join && !this.#context.ignoresLackOfSlot;
-      this.lacksSlot = waitsForSlot && wasCrowdedOut(error) && !this.#mayHold && !this.#isOutcomeUnknown;
-      if (this.lacksSlot) return undefined;
+      const waitsForCapacity = this.#request.join && !this.#context.failsOverCapacity;
+      this.isOverCapacity = waitsForCapacity && wasCrowdedOut(error) && !this.#mayHold && !this.#isOutcomeUnknown;
+      if (this.isOverCapacity) return undefined;
       throw error;
     }
   }
