@@ -337,7 +337,7 @@ export const lines = [
   {
     name: "quorum: a member that joins is raised",
     file: "packages/core/src/combinators/quorum/late-members.ts",
-    edits: [["await slot.raise(this.#round.floor);", ""]],
+    edits: [["await seat.raise(this.#round.floor);", ""]],
     test: "packages/core/test/combinators/proposal.test.ts",
     title: "raises a member that joins with a smaller token",
   },

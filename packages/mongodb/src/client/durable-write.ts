@@ -4,7 +4,9 @@ import type { RequestLimits } from "./request-sender.js";
 
 /** A healthy replica set can take this long, so a shorter wait would blame replication for a tight deadline. */
 const minReplicationWaitMs = 250;
-/** A router hides the failover of its shard, so only this limit frees the slots of writes to a silent primary. */
+/**
+ * A router hides the failover of its shard, so only this limit frees the reservations of writes to a silent primary.
+ */
 const maxRouterWriteMs = 5_000;
 
 /** Runs a command with the write concern that this kind of server needs to keep it through a crash or a failover. */

@@ -12,16 +12,16 @@ const lostPrimaryGraceMs = 2_000;
 const limiters = new WeakMap<MongoClient, RequestLimiter>();
 
 /** A request's place in the limiter. */
-export interface Slot {
+export interface Reservation {
   /** Resolves when the request may be sent. */
   readonly granted: Promise<void>;
-  /** Gives up the slot, or the wait for it. May be called more than once. */
+  /** Gives up the reservation, or the wait for it. May be called more than once. */
   free(isAnswered?: boolean): void;
 }
 
 /**
  * Limits dlock's requests in flight, each of which occupies a connection of the client's pool. Renewals go first, and a
- * quarter of the slots is reserved for them, so that a burst of other calls cannot cost a holder its lock.
+ * quarter of the limit is reserved for them, so that a burst of other calls cannot cost a holder its lock.
  *
  * While the server keeps answering, a burst borrows the rest of a small pool. The driver's queue stays empty, so the
  * application and renewals get the next free connection. If the replies stop, the borrowing requests are aborted.
@@ -64,7 +64,7 @@ export class RequestLimiter {
   }
 
   /** The limiter uses `aborter` to take a borrowed connection back, and to end a request to a lost server. */
-  request(isRenewal: boolean, aborter: AbortController): Slot {
+  request(isRenewal: boolean, aborter: AbortController): Reservation {
     const waiting = isRenewal ? this.#waitingRenewals : this.#waitingOthers;
     let start: () => void;
     let startedAt = 0;

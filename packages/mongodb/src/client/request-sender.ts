@@ -12,7 +12,7 @@ import {
   serverCode,
 } from "./lock-error.js";
 import { RequestDeadline } from "./request-deadline.js";
-import { RequestLimiter, type Slot } from "./request-limiter.js";
+import { RequestLimiter, type Reservation } from "./request-limiter.js";
 
 export interface RequestOptions {
   /** Default: `defaultBackendTimeout` from now, not counting slow DNS lookups. That is also the maximum. */
@@ -83,15 +83,18 @@ export class RequestSender {
     const deadline = new RequestDeadline(options.deadline ?? Infinity, source);
     const aborter = new AbortController();
     let namespace = this.#collection;
-    let slot: Slot | undefined;
+    let reservation: Reservation | undefined;
     let wasSent = false;
     const createTimeoutError = (): LockBackendError => this.timeoutError(!wasSent);
-    const sendInSlot = async (database: Db): Promise<Reply> => {
+    const sendReserved = async (database: Db): Promise<Reply> => {
       namespace = `${database.databaseName}.${this.#collection}`;
-      slot = RequestLimiter.of(clientOf(database), source.poolShare).request(options.isRenewal ?? false, aborter);
+      reservation = RequestLimiter.of(clientOf(database), source.poolShare).request(
+        options.isRenewal ?? false,
+        aborter,
+      );
       let isAnswered = false;
       try {
-        await slot.granted;
+        await reservation.granted;
         this.#checkOpen();
         const maxTimeMS = Math.ceil(deadline.at - monotonicNow());
         if (maxTimeMS <= 0 || options.isAbandoned?.()) throw createTimeoutError();
@@ -102,13 +105,13 @@ export class RequestSender {
         this.#hasLoggedIn = true;
         return reply;
       } finally {
-        slot.free(isAnswered);
+        reservation.free(isAnswered);
       }
     };
     const call = async (): Promise<Reply> => {
       await ready;
       this.#checkOpen();
-      return source.use(sendInSlot);
+      return source.use(sendReserved);
     };
     try {
       return await deadline.limit(call(), createTimeoutError);
@@ -116,8 +119,8 @@ export class RequestSender {
       if (isReplicationTimeout(error)) this.#stalledUntil = monotonicNow() + 2 * defaultBackendTimeout;
       void delay(abortDelayMs, { background: true }).then(() => {
         aborter.abort();
-        // Drivers before 6.13 ignore the signal, and their dead connections would use up the slots.
-        slot?.free();
+        // Drivers before 6.13 ignore the signal, and their dead connections would use up the limit.
+        reservation?.free();
       });
       throw this.#explain(error, namespace, wasSent);
     }

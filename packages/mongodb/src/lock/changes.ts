@@ -91,7 +91,7 @@ export function waiterTtl({ ttl }: ClaimRequest, position: number): number {
 /**
  * Appends the claims that are not in the queue yet, and grants the lock to each that has no conflicting entry ahead of
  * it. A claim that already holds the lock restarts its lease. The others keep their positions if they join. Entries are
- * never reordered, so an admitted claim stays admitted. The requests may differ only in `id` and `owner`.
+ * never reordered, so a granted claim stays granted. The requests may differ only in `id` and `owner`.
  */
 export function acquire(requests: readonly [ClaimRequest, ...ClaimRequest[]]): Change {
   const [{ key, mode, limit, ttl, join }] = requests;
@@ -103,12 +103,12 @@ export function acquire(requests: readonly [ClaimRequest, ...ClaimRequest[]]): C
   const newcomers = bind({ known }, { $filter: { input: { $literal: [...entries.values()] }, cond: isNew } });
   const all = { $concatArrays: ["$queue", newcomers] };
 
-  const admittedCount =
+  const grantedCount =
     mode === "shared"
       ? { $indexOfArray: [{ $concatArrays: ["$$all.mode", ["exclusive"]] }, "exclusive"] }
       : { $min: [limit, { $size: "$$all" }] };
-  const admitted = { $slice: ["$$all", "$$admittedCount"] };
-  const blocked = { $slice: ["$$all", "$$admittedCount", { $add: [{ $size: "$$all" }, 1] }] };
+  const granted = { $slice: ["$$all", "$$grantedCount"] };
+  const blocked = { $slice: ["$$all", "$$grantedCount", { $add: [{ $size: "$$all" }, 1] }] };
 
   const token = { $toLong: { $add: [nextToken, { $indexOfArray: [idList(ids), "$$this.id"] }] } };
   // The stored entry overrides the new fields, so a hold keeps its token and its start.
@@ -120,7 +120,7 @@ export function acquire(requests: readonly [ClaimRequest, ...ClaimRequest[]]): C
     $map: { input, in: { $cond: [isEntryOf(ids), entry, "$$this"] } },
   });
   const waiting = join ? replaceOwn(blocked, waiter) : { $filter: { input: blocked, cond: { $not: isEntryOf(ids) } } };
-  const queue = bind({ all }, bind({ admittedCount }, { $concatArrays: [replaceOwn(admitted, hold), waiting] }));
+  const queue = bind({ all }, bind({ grantedCount }, { $concatArrays: [replaceOwn(granted, hold), waiting] }));
 
   const fields = { key: text(key), limit, token: { $max: ["$token", { $max: "$$queue.token" }] }, queue: "$$queue" };
   const isLimitCompatible = { $or: [{ $eq: ["$queue", []] }, { $eq: ["$limit", limit] }] };

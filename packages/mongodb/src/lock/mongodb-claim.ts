@@ -105,7 +105,7 @@ export class MongoDBClaim implements LeaseClaim {
       if (!stop.aborted) this.#wakeUp.now();
     };
     // A failed poll wakes the waiter too: its next attempt reports the error.
-    this.#pollUntilAdmitted(stop.signal).then(wake, wake);
+    this.#pollUntilGranted(stop.signal).then(wake, wake);
     await this.#wakeUp.wait(signal);
     stop.abort("the wait is over");
   }
@@ -212,7 +212,7 @@ export class MongoDBClaim implements LeaseClaim {
     this.#wakeUp.in(delayMs);
   }
 
-  /** Polls and acquires in one request, which writes nothing until the claim is admitted. */
+  /** Polls and acquires in one request, which writes nothing until the claim is granted. */
   async #attemptIfAtFront(deadline: number): Promise<FencingToken | undefined> {
     const request = this.#request;
     this.#wakeUp.asking();
@@ -225,7 +225,7 @@ export class MongoDBClaim implements LeaseClaim {
   }
 
   /** Polls with reads, which do not conflict with the writes of the holder. */
-  async #pollUntilAdmitted(signal: Signal): Promise<void> {
+  async #pollUntilGranted(signal: Signal): Promise<void> {
     while (this.#schedule !== undefined && this.#blockers > 0) {
       const delayMs = this.#schedule.delayMs(this.#blockers);
       await delay(delayMs, { signal, background: false });

@@ -47,8 +47,8 @@ export function queueView(ids: readonly string[], now: Now): Document {
 }
 
 /**
- * Returns how many entries have to leave before a claim is admitted, by the same rule as `acquire`. For a shared claim
- * that is not admitted, this is an upper bound.
+ * Returns how many entries have to leave before a claim is granted the lock, by the same rule as `acquire`. For a
+ * shared claim that is not granted, this is an upper bound.
  */
 export function countBlockers(view: QueueView, { id, mode, limit }: ClaimRequest): number {
   const position = view.entries.find((entry) => entry.id === id)?.position ?? view.length;

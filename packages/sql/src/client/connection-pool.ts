@@ -99,7 +99,7 @@ export class ConnectionPool {
         if (this.#mayTakeConnection(request)) return this.#checkOut(opened, limits);
         this.release(opened);
       } else {
-        await this.#waitForTurn(request);
+        await this.#waitInQueue(request);
       }
     }
   }
@@ -157,7 +157,7 @@ export class ConnectionPool {
     return this.#responsiveCount + openingCount < maxConnections;
   }
 
-  async #waitForTurn(request: ConnectionRequest): Promise<void> {
+  async #waitInQueue(request: ConnectionRequest): Promise<void> {
     if (request.isOutOfTime) throw this.#fullPoolError(request);
     this.#queuedCount += 1;
     try {
@@ -176,10 +176,10 @@ export class ConnectionPool {
 
   /** Queues a new call. If it could have had a connection, the first call in the queue gets that chance instead. */
   #yieldToQueuedCalls(request: ConnectionRequest): Promise<void> {
-    const turn = this.#waitForTurn(request);
+    const woken = this.#waitInQueue(request);
     const hasIdleConnection = this.#mayTakeConnection(request) && !this.#idle.isEmpty;
     if (hasIdleConnection || this.#hasRoomFor(request)) this.#queue.wakeNext();
-    return turn;
+    return woken;
   }
 
   #checkOut(opened: OpenConnection, { slowAt }: CallLimits): OpenConnection {

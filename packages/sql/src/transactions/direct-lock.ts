@@ -47,8 +47,8 @@ export async function tryLockDirectly(
     const { take, values, prepare, confirm } = lock;
     const remainingMs = waitTimeout === 0 ? 1 : Math.max(1, Math.ceil(deadline - monotonicNow()));
     if (!maySend()) return false;
-    const [name = "", gate = ""] = values;
-    const [state] = await trx.rows(prepare, [name, gate, String(remainingMs), String(waitSliceMs)]);
+    const [name = "", turnstile = ""] = values;
+    const [state] = await trx.rows(prepare, [name, turnstile, String(remainingMs), String(waitSliceMs)]);
     if (state === undefined) {
       isPossible = confirm !== undefined && (await hasRow(take, values));
       return true;
@@ -59,7 +59,7 @@ export async function tryLockDirectly(
     if (!isPossible) return true;
     isLeased = holder !== null && holder !== undefined;
     if (waitTimeout === 0 && !isLeased && (await isBeingSwept(lock, hasRow)) && maySend()) {
-      await trx.rows(prepare, [name, gate, String(maxSweepWaitMs), String(maxSweepWaitMs)]);
+      await trx.rows(prepare, [name, turnstile, String(maxSweepWaitMs), String(maxSweepWaitMs)]);
     }
     if (!maySend()) return false;
     if (!isLeased) waitSliceMs = Math.min(2 * waitSliceMs, maxWaitMs);

@@ -36,7 +36,7 @@ export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Pr
     return inTransactionLocks.row(
       trx.tableIn(schema, sql.name),
       String(family.stored(wait.key)),
-      sql.gateOf?.(wait.key) ?? "",
+      sql.turnstileOf?.(wait.key) ?? "",
     );
   });
 }

@@ -1,7 +1,7 @@
 import { now, until } from "@dlock/testbed/kit";
 import { afterEach, expect, test, vi } from "vitest";
 import type { Database } from "../../src/families/contract/database.js";
-import { turns } from "../../src/families/contract/statements/leases.js";
+import { precedences } from "../../src/families/contract/statements/leases.js";
 import { postgresLeases } from "../../src/families/postgres/statements/leases.js";
 import { LeaseTable } from "../../src/lock/leases/lease-table.js";
 
@@ -41,7 +41,7 @@ async function handOver() {
   const table = new LeaseTable(database, statements, "t");
   const limits = { deadline: now() + 60_000 };
   await table.acquire(holder, limits);
-  const taken = table.acquire({ ...holder, id: "waiter" }, limits, turns.newcomer);
+  const taken = table.acquire({ ...holder, id: "waiter" }, limits, precedences.newcomer);
   void table.release(holder, limits);
   return { sent, answer, taken };
 }

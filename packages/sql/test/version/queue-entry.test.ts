@@ -1,5 +1,5 @@
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { turns } from "../../src/families/contract/statements/leases.js";
+import { precedences } from "../../src/families/contract/statements/leases.js";
 import { QueueEntry } from "../../src/lock/queue/queue-entry.js";
 import type { QueueSnapshot } from "../../src/lock/queue/queue-rows.js";
 
@@ -35,7 +35,7 @@ test("a notified waiter polls during the hold before its turn, not between the r
   expect(entry.onReleaseNotification()).toBe(20);
   expect(entry.onReleaseNotification()).toBe(2);
   delayAfterPoll(entry, { at: 113, taken: 112, ahead: 0 }, true);
-  expect([entry.onReleaseNotification(), entry.turn]).toEqual([undefined, turns.beforeOthers]);
+  expect([entry.onReleaseNotification(), entry.precedence]).toEqual([undefined, precedences.beforeOthers]);
 });
 
 test("false notifications trigger that poll only once", () => {
@@ -54,13 +54,13 @@ test("a waiter that has moved to the front retries without delay only near the e
   expect(delayAfterPoll(entry, { at: 119, taken: 118, ahead: 0 }, false)).toBe(0);
   const seen = [121, 123, 125, 136].map((at) => {
     time = at;
-    return [entry.turn, entry.isHoldEnding];
+    return [entry.precedence, entry.isHoldEnding];
   });
   expect(seen).toEqual([
-    [turns.early, false],
-    [turns.early, true],
-    [turns.early, false],
-    [turns.beforeOthers, false],
+    [precedences.early, false],
+    [precedences.early, true],
+    [precedences.early, false],
+    [precedences.beforeOthers, false],
   ]);
   expect(delayAfterPoll(entry, { at: 136, taken: 118, ahead: 0 }, false)).toBeGreaterThan(0);
 });
@@ -82,5 +82,5 @@ test("a queue is fast after several brief holds, and slow during a long one", ()
 test("a waiter that was first from the start only polls", () => {
   const entry = new QueueEntry("key", "mine");
   expect(delayAfterPoll(entry, { at: 101, taken: 100, ahead: 0 }, false)).toBeGreaterThan(0);
-  expect(entry.turn).toBe(turns.beforeOthers);
+  expect(entry.precedence).toBe(precedences.beforeOthers);
 });

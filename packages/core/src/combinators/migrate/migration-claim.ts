@@ -34,7 +34,9 @@ export interface MigrationState {
 const maxCallTimeoutMs = 4_000;
 
 /** A claim on two backends. It always acquires the first before the second, which prevents deadlocks. */
-export abstract class MigrationClaim implements Required<Pick<BaseClaim, "backendClaims" | "isOverCapacity" | "mayBlockWinner">> {
+export abstract class MigrationClaim implements Required<
+  Pick<BaseClaim, "backendClaims" | "isOverCapacity" | "mayBlockWinner">
+> {
   readonly raise?: (floor: FencingToken) => Promise<boolean>;
   readonly request: ClaimRequest;
   readonly #lost = new AbortController();

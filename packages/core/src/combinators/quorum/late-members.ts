@@ -2,7 +2,7 @@ import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import { monotonicNow } from "../../time/clock.js";
 import { DeadlineTimer } from "../../time/deadline-timer.js";
-import type { MemberSlot } from "./member-slot.js";
+import type { MemberSeat } from "./member-seat.js";
 import type { RoundContext } from "./round-context.js";
 
 /** The pauses before a hold asks again for the members that refused it. The loser of a race soon frees them. */
@@ -24,31 +24,31 @@ interface RoundState {
 export class LateMembers {
   readonly #context: RoundContext;
   readonly #round: RoundState;
-  readonly #slots: readonly MemberSlot[];
+  readonly #seats: readonly MemberSeat[];
   #retryTimer: DeadlineTimer | undefined;
 
-  constructor(context: RoundContext, round: RoundState, slots: readonly MemberSlot[]) {
+  constructor(context: RoundContext, round: RoundState, seats: readonly MemberSeat[]) {
     this.#context = context;
     this.#round = round;
-    this.#slots = slots;
+    this.#seats = seats;
   }
 
   /** `votes` is by member. */
   awaitVotes(votes: readonly Promise<boolean>[]): void {
-    for (const [index, slot] of this.#slots.entries()) {
+    for (const [index, seat] of this.#seats.entries()) {
       const vote = votes[index];
-      if (vote === undefined || slot.held) continue;
-      this.#join(slot, vote).catch(async () => {
+      if (vote === undefined || seat.held) continue;
+      this.#join(seat, vote).catch(async () => {
         // A healthy member misses the vote if the caller's deadline was near, or if earlier rounds were in the way.
         // The release only has to be over: the next attempt has its own claim, which a late release cannot end.
-        await slot.released().catch(() => {});
-        if (!slot.isFailing) this.#rejoin(slot);
+        await seat.released().catch(() => {});
+        if (!seat.isFailing) this.#rejoin(seat);
       });
     }
   }
 
   rejoinAll(): void {
-    for (const slot of this.#slots) this.#rejoin(slot);
+    for (const seat of this.#seats) this.#rejoin(seat);
   }
 
   cancelRetry(): void {
@@ -57,7 +57,7 @@ export class LateMembers {
 
   #scheduleRetry(retries: number): void {
     const delayMs = retryDelaysMs[retries];
-    if (delayMs === undefined || this.#round.isClosed || this.#slots.every((slot) => slot.held)) return;
+    if (delayMs === undefined || this.#round.isClosed || this.#seats.every((seat) => seat.held)) return;
     const next = (): void => this.#scheduleRetry(retries + 1);
     const retry = (): void => {
       this.#retryMissing().then(next, next);
@@ -67,34 +67,34 @@ export class LateMembers {
   }
 
   async #retryMissing(): Promise<void> {
-    const missing = this.#slots.filter((slot) => slot.canRejoin && !slot.isFailing);
+    const missing = this.#seats.filter((seat) => seat.canRejoin && !seat.isFailing);
     if (missing.length === 0 || this.#round.token === undefined) return;
     // A hold that was ended by force must not regain a majority. Unlike a renewal, `raise` leaves the lease as it is.
     const checks = await Promise.all(this.#round.holding.map(async ({ claim }) => claim.raise?.(this.#round.floor)));
     const wasEnded = checks.includes(false) || this.#round.isRevoked;
     if (wasEnded || this.#round.checkMajorityDeadline() <= monotonicNow()) return;
-    for (const slot of missing) this.#rejoin(slot);
+    for (const seat of missing) this.#rejoin(seat);
   }
 
-  #rejoin(slot: MemberSlot): void {
-    if (!slot.canRejoin) return;
+  #rejoin(seat: MemberSeat): void {
+    if (!seat.canRejoin) return;
     const { request, callTimeoutMs } = this.#context;
-    const vote = slot.tryAcquire({ ...request, ttl: this.#round.ttl }, monotonicNow() + callTimeoutMs);
+    const vote = seat.tryAcquire({ ...request, ttl: this.#round.ttl }, monotonicNow() + callTimeoutMs);
     // The majority holds the lock without this member, so a failure to join is not an error.
-    this.#join(slot, vote).catch(() => {});
+    this.#join(seat, vote).catch(() => {});
   }
 
-  async #join(slot: MemberSlot, vote: Promise<boolean>): Promise<void> {
+  async #join(seat: MemberSeat, vote: Promise<boolean>): Promise<void> {
     // A larger token may follow that of another holder, unless a majority has kept the lock all along.
-    await slot.join(
+    await seat.join(
       vote,
       (token) => token <= this.#round.agreedToken || this.#round.checkMajorityDeadline() > monotonicNow(),
     );
-    if (!slot.held) {
+    if (!seat.held) {
       this.#context.isContended = true;
       if (this.#retryTimer === undefined) this.#scheduleRetry(0);
     }
-    if (!this.#context.renewsLeases) slot.held?.stopRenewing();
-    await slot.raise(this.#round.floor);
+    if (!this.#context.renewsLeases) seat.held?.stopRenewing();
+    await seat.raise(this.#round.floor);
   }
 }

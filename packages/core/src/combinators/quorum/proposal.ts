@@ -5,7 +5,7 @@ import type { FencingToken } from "../../contract/fencing-token.js";
 import { DeadlineTimer } from "../../time/deadline-timer.js";
 import { Instant } from "../../time/instant.js";
 import { afterPendingReplies, invoke } from "../../time/with-deadline.js";
-import type { MemberSlot } from "./member-slot.js";
+import type { MemberSeat } from "./member-seat.js";
 import type { QuorumMember } from "./quorum-members.js";
 
 /**
@@ -30,7 +30,7 @@ export function tokenToPropose(claims: readonly Claim[], needed: number): Fencin
  * issues only larger ones afterwards, and every other majority includes at least one of them.
  *
  * A proposal never retries or rolls back. On the first denial, different token, error or timeout, it ends and hands its
- * attempts to the `MemberSlot`s.
+ * attempts to the `MemberSeat`s.
  */
 export class Proposal {
   readonly attempts: SentAttempt[] = [];
@@ -73,7 +73,7 @@ export class Proposal {
       answer.then((grantedToken) => {
         if (this.#hasEnded) return;
         if (grantedToken !== undefined) health.recordReply();
-        // Any other reply is left to the member's slot, which decides whether it may join.
+        // Any other reply is left to the member's seat, which decides whether it may join.
         if (grantedToken === token) attempt.token = token;
         // After a release, the token no longer matters: a released claim undoes a late grant on its own.
         if (grantedToken !== token && !this.#isReleased) return this.#onFallback();
@@ -100,16 +100,16 @@ export class Proposal {
   }
 
   /**
-   * Ends the proposal, hands each attempt to its member's slot, and returns the attempts' votes. With `keepAlive`, the
-   * slots renew their grants.
+   * Ends the proposal, hands each attempt to its member's seat, and returns the attempts' votes. With `keepAlive`, the
+   * seats renew their grants.
    */
-  transferTo(slots: readonly MemberSlot[], request: ClaimRequest, keepAlive: boolean): readonly Promise<boolean>[] {
+  transferTo(seats: readonly MemberSeat[], request: ClaimRequest, keepAlive: boolean): readonly Promise<boolean>[] {
     this.#hasEnded = true;
     this.#timer.clear();
     this.#settle(false);
     return this.attempts.map((attempt, index) => {
-      const slot = slots[index] as MemberSlot; // There is one slot per member.
-      const vote = slot.adopt(request, attempt, keepAlive);
+      const seat = seats[index] as MemberSeat; // There is one seat per member.
+      const vote = seat.adopt(request, attempt, keepAlive);
       // After a release, nothing awaits the votes. Prevent an unhandled rejection.
       vote.catch(() => {});
       return vote;

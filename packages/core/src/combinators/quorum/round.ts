@@ -6,7 +6,7 @@ import type { MemberClaim } from "../member-claim.js";
 import { PendingReleases } from "../pending-releases.js";
 import { countVotes, type VoteCount } from "./count-votes.js";
 import { LateMembers } from "./late-members.js";
-import { MemberSlot } from "./member-slot.js";
+import { MemberSeat } from "./member-seat.js";
 import { Proposal, tokenToPropose } from "./proposal.js";
 import { lastsLongEnough, majorityHolder, noMajorityError } from "./quorum-members.js";
 import type { RoundContext } from "./round-context.js";
@@ -24,14 +24,14 @@ export type Awaited = "all" | "responsive" | "none";
  * One vote of all members and, if it is won, the hold that results. A round opens its own claims and can release no
  * others, so however late it finishes, it cannot harm a later round.
  *
- * It starts on the fast path, a `Proposal`, whenever possible. All other cases use one `MemberSlot` per member.
+ * It starts on the fast path, a `Proposal`, whenever possible. All other cases use one `MemberSeat` per member.
  */
 export class Round {
   readonly #context: RoundContext;
-  /** Set while the round is on the fast path, which ends when the slots are created. */
+  /** Set while the round is on the fast path, which ends when the seats are created. */
   #proposal: Proposal | undefined;
-  #createdSlots: readonly MemberSlot[] | undefined;
-  /** Created together with the slots. */
+  #createdSeats: readonly MemberSeat[] | undefined;
+  /** Created together with the seats. */
   #lateMembers: LateMembers | undefined;
   /** By member. Each promise resolves with true if its member grants the lock. */
   #votes: readonly Promise<boolean>[] = [];
@@ -98,7 +98,7 @@ export class Round {
     const canPropose = unused !== undefined && lost === undefined && request.mode === "exclusive";
     const proposed = canPropose ? tokenToPropose(unused, needed) : undefined;
     if (canPropose && proposed !== undefined) {
-      this.#proposal = new Proposal(members, needed, () => this.#createSlots());
+      this.#proposal = new Proposal(members, needed, () => this.#createSeats());
       await this.#proposal.acquire(request.key, unused, proposed, replyDeadline);
       if (this.#proposal !== undefined && lastsLongEnough(sentAt, request.ttl)) {
         this.#token = proposed;
@@ -107,9 +107,9 @@ export class Round {
         return proposed;
       }
     } else {
-      this.#votes = this.#slots.map((slot, index) => slot.tryAcquire(request, replyDeadline, unused?.[index]));
+      this.#votes = this.#seats.map((seat, index) => seat.tryAcquire(request, replyDeadline, unused?.[index]));
     }
-    const isDispensable = this.#slots.map((slot) => awaited === "none" || (awaited === "responsive" && slot.isFailing));
+    const isDispensable = this.#seats.map((seat) => awaited === "none" || (awaited === "responsive" && seat.isFailing));
     const votes = await countVotes(this.#votes, needed, sentAt, isDispensable);
     if (votes.no > 0) this.#context.isContended = true;
     if (this.#isClosed) return undefined;
@@ -121,12 +121,12 @@ export class Round {
 
   /** Resolves with true if a majority still holds the lock, which also restarts the leases. */
   confirm(deadline: number): Promise<boolean> {
-    return this.#sendToHolders((slot) => slot.confirm(deadline, this.#context.renewsLeases));
+    return this.#sendToHolders((seat) => seat.confirm(deadline, this.#context.renewsLeases));
   }
 
   async renew(ttl: number): Promise<boolean> {
     this.#ttl = ttl;
-    const isAlive = !this.isRevoked && (await this.#sendToHolders((slot) => slot.renew(ttl))) && !this.isRevoked;
+    const isAlive = !this.isRevoked && (await this.#sendToHolders((seat) => seat.renew(ttl))) && !this.isRevoked;
     // Reacquire the lock on members that lost it. Otherwise every transient failure would shrink the majority
     // permanently.
     if (isAlive) this.#lateMembers?.rejoinAll();
@@ -135,21 +135,21 @@ export class Round {
 
   raise(floor: FencingToken): Promise<boolean> {
     if (floor > this.#floor) this.#floor = floor;
-    return this.#sendToHolders((slot) => slot.raise(floor));
+    return this.#sendToHolders((seat) => seat.raise(floor));
   }
 
   /** Releases the claims on all members in the background. */
   close(): void {
     this.#isClosed = true;
     this.#lateMembers?.cancelRetry();
-    for (const slot of this.#slots) slot.close();
+    for (const seat of this.#seats) seat.close();
   }
 
   /** Like `close`, but waits until `deadline` for the members that had granted the lock. */
   async rollBack(deadline: number): Promise<void> {
-    const holding = this.#slots.filter((slot) => slot.held);
+    const holding = this.#seats.filter((seat) => seat.held);
     this.close();
-    const releases = holding.map((slot) => slot.released());
+    const releases = holding.map((seat) => seat.released());
     await settledWithin(Math.max(1, deadline - monotonicNow()), releases);
   }
 
@@ -160,40 +160,40 @@ export class Round {
     this.#isClosed = true;
     if (proposal !== undefined && (await proposal.release(monotonicNow() + callTimeoutMs))) return;
     this.close();
-    const releases = this.#slots.map((slot) => slot.released().then(() => true));
+    const releases = this.#seats.map((seat) => seat.released().then(() => true));
     const freed = await countVotes(releases, needed);
-    if (freed.yes < needed) throw noMajorityError(this.#slots, needed, freed.failed, request.key);
+    if (freed.yes < needed) throw noMajorityError(this.#seats, needed, freed.failed, request.key);
   }
 
   get #heldClaims(): readonly MemberClaim[] {
-    return this.#slots.map((slot) => slot.held).filter((claim) => claim !== undefined);
+    return this.#seats.map((seat) => seat.held).filter((claim) => claim !== undefined);
   }
 
-  get #slots(): readonly MemberSlot[] {
-    return this.#createdSlots ?? this.#createSlots();
+  get #seats(): readonly MemberSeat[] {
+    return this.#createdSeats ?? this.#createSeats();
   }
 
-  /** Leaves the fast path: creates the slots, which take over the attempts of the proposal, if there is one. */
-  #createSlots(): readonly MemberSlot[] {
+  /** Leaves the fast path: creates the seats, which take over the attempts of the proposal, if there is one. */
+  #createSeats(): readonly MemberSeat[] {
     const { request, members, callTimeoutMs, releases } = this.#context;
     const options = { callTimeoutMs, onUncertain: (reason: unknown) => this.#onMemberUncertain(reason) };
-    const slots = members.map((member, index) => {
+    const seats = members.map((member, index) => {
       releases[index] ??= new PendingReleases();
-      return new MemberSlot(member, request.key, options, releases[index]);
+      return new MemberSeat(member, request.key, options, releases[index]);
     });
-    this.#createdSlots = slots;
-    this.#lateMembers = new LateMembers(this.#context, this, slots);
-    this.#votes = this.#proposal?.transferTo(slots, request, !this.#isWon) ?? [];
+    this.#createdSeats = seats;
+    this.#lateMembers = new LateMembers(this.#context, this, seats);
+    this.#votes = this.#proposal?.transferTo(seats, request, !this.#isWon) ?? [];
     this.#proposal = undefined;
     // `release` may already have resolved on a majority, so the remaining members have to be released from here.
     if (this.#isClosed) this.close();
     else if (this.#isWon) this.#lateMembers?.awaitVotes(this.#votes);
-    return slots;
+    return seats;
   }
 
   async #lose(votes: VoteCount, deadline: number): Promise<Outcome> {
     const { request, needed } = this.#context;
-    const holders = this.#slots.map((slot) => slot.holder);
+    const holders = this.#seats.map((seat) => seat.holder);
     this.#context.holder = majorityHolder(holders, needed);
     await this.rollBack(deadline);
     // Throw only if fewer than a majority responded and the failed members could have completed a majority of grants.
@@ -201,7 +201,7 @@ export class Round {
     // majority, but they already rule out a win.
     const isUnknown = votes.yes + votes.failed.size >= needed;
     if (isUnknown && votes.yes + votes.no < needed) {
-      throw noMajorityError(this.#slots, needed, votes.failed, request.key);
+      throw noMajorityError(this.#seats, needed, votes.failed, request.key);
     }
     // If no member granted the lock, another client holds it or is about to, so an immediate retry is pointless.
     if (votes.yes === 0) return undefined;
@@ -221,12 +221,12 @@ export class Round {
     this.#token = token;
     this.#floor = token;
     this.#lateMembers?.awaitVotes(this.#votes);
-    const slots = this.#slots.filter((slot) => slot.held);
-    const raises = slots.map((slot) => slot.raise(token, deadline));
+    const seats = this.#seats.filter((seat) => seat.held);
+    const raises = seats.map((seat) => seat.raise(token, deadline));
     const votes = await countVotes(raises, needed);
     if (votes.yes < needed) {
       await this.rollBack(Math.min(deadline, monotonicNow() + callTimeoutMs));
-      if (votes.yes + votes.failed.size >= needed) throw noMajorityError(slots, needed, votes.failed, request.key);
+      if (votes.yes + votes.failed.size >= needed) throw noMajorityError(seats, needed, votes.failed, request.key);
       return undefined;
     }
     this.#isWon = true;
@@ -246,13 +246,13 @@ export class Round {
    * Sends a request to each member that holds the lock. Resolves with true if a majority confirms, and with false if a
    * majority is impossible. Rejects if failed requests leave the outcome unknown.
    */
-  async #sendToHolders(send: (slot: MemberSlot) => Promise<boolean>): Promise<boolean> {
+  async #sendToHolders(send: (seat: MemberSeat) => Promise<boolean>): Promise<boolean> {
     if (this.token === undefined) return false;
     const { request, needed } = this.#context;
-    const slots = this.#slots.filter((slot) => slot.held !== undefined || slot.isJoining);
-    const votes = await countVotes(slots.map(send), needed);
+    const seats = this.#seats.filter((seat) => seat.held !== undefined || seat.isJoining);
+    const votes = await countVotes(seats.map(send), needed);
     if (votes.yes >= needed) return !this.#isClosed;
     if (votes.yes + votes.failed.size < needed) return false;
-    throw noMajorityError(slots, needed, votes.failed, request.key);
+    throw noMajorityError(seats, needed, votes.failed, request.key);
   }
 }

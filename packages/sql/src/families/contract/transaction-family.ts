@@ -72,8 +72,8 @@ interface InTransactionLocks {
   readonly tables: string;
   /** Returns the lock for the `version` strategy: a row lock on a free lease. */
   lease(table: string, key: string): InTransactionLock;
-  /** Returns the lock for the `for-update` strategy. `gate` is the ID of the advisory lock that guards the row. */
-  row(table: string, key: string, gate: string): InTransactionLock;
+  /** Returns the lock for the `for-update` strategy. `turnstile` is the ID of the advisory lock that guards the row. */
+  row(table: string, key: string, turnstile: string): InTransactionLock;
   /** Returns the lock for the `advisory` strategy. */
   advisory(advisory: string): InTransactionLock;
 }

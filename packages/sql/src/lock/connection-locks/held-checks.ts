@@ -7,7 +7,7 @@ import { bindingsOf, defaultDeadline, type TokenTable } from "./token-table.js";
 /** The share of an attempt's remaining time that a check may take on a busy server. */
 const maxShareOfTime = 0.8;
 /** A check that takes longer may be stuck on a dead connection, so the next one starts without it. */
-const maxTurnMs = 1_000;
+const maxCheckMs = 1_000;
 
 /**
  * Checks whether a lock is held, for attempts that got no session. A caller that times out on a full pool thus still
@@ -20,7 +20,7 @@ export class HeldChecks {
   readonly #pool: SessionPool;
   readonly #tokens: TokenTable;
   readonly #query: string;
-  #lastTurn: Promise<unknown> = Promise.resolve();
+  #lastCheck: Promise<unknown> = Promise.resolve();
 
   constructor(pool: SessionPool, tokens: TokenTable, query: string) {
     this.#pool = pool;
@@ -34,7 +34,7 @@ export class HeldChecks {
     const startedAt = monotonicNow();
     const giveUpAt = startedAt + maxShareOfTime * (deadline - startedAt);
     let isWanted = true;
-    const check = this.#runInTurn(async () => {
+    const check = this.#runAfterOthers(async () => {
       if (!isWanted || monotonicNow() >= deadline) return false;
       return this.#isHeld(target);
     });
@@ -45,9 +45,9 @@ export class HeldChecks {
     return false;
   }
 
-  #runInTurn(check: () => Promise<boolean>): Promise<boolean> {
-    const result = this.#lastTurn.then(check);
-    this.#lastTurn = this.#lastTurn.then(() => settlesBy(result, monotonicNow() + maxTurnMs));
+  #runAfterOthers(check: () => Promise<boolean>): Promise<boolean> {
+    const result = this.#lastCheck.then(check);
+    this.#lastCheck = this.#lastCheck.then(() => settlesBy(result, monotonicNow() + maxCheckMs));
     return result;
   }
 

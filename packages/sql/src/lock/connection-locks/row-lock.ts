@@ -13,7 +13,8 @@ type RowAttempt = AcquiredLock & { readonly isLocked: boolean };
 /**
  * A row lock held by an open transaction. A transaction cannot weaken a row lock, so there is no downgrade.
  *
- * On PostgreSQL a claim first takes the key's "gate", an advisory lock that stops readers from overtaking a writer.
+ * On PostgreSQL a claim first takes the key's "turnstile", an advisory lock that stops readers from overtaking a
+ * writer.
  */
 export class RowLock implements LockPrimitive {
   readonly sharesSessions = false;
@@ -33,7 +34,7 @@ export class RowLock implements LockPrimitive {
   }
 
   idOf(key: string): string {
-    return this.#rows.gateOf?.(key) ?? key;
+    return this.#rows.turnstileOf?.(key) ?? key;
   }
 
   async tryAcquire(step: LockStep): Promise<AcquiredLock | undefined> {
@@ -41,8 +42,8 @@ export class RowLock implements LockPrimitive {
     for (;;) {
       const { isLocked, token, clock } = await this.#tryLockRow(step);
       if (isLocked) return { token, clock };
-      // Keep the gate for the next try, or the first claims for a key could all make each other fail. Limit the tries,
-      // because an application can lock the row without the gate too.
+      // Keep the turnstile for the next try, or the first claims for a key could all make each other fail. Limit the
+      // tries, because an application can lock the row without the turnstile too.
       const isLastTry = sweepWait?.isOver === true;
       const row = await this.#endFailedTry(step, token !== undefined && !isLastTry);
       if (row === undefined) {
@@ -106,34 +107,41 @@ export class RowLock implements LockPrimitive {
   }
 
   /**
-   * Tries to lock the row. If there is a gate, the session holds it from before the token is issued until the release.
-   * A token in the result therefore means that the session has the gate.
+   * Tries to lock the row. If there is a turnstile, the session holds it from before the token is issued until the
+   * release. A token in the result therefore means that the session has the turnstile.
    */
   async #tryLockRow(step: LockStep): Promise<RowAttempt> {
-    const { begin, takeGate, insertIfMissing, take, releaseSnapshot, free } = this.#rows;
-    if (takeGate === undefined || step.target.mode === "shared") return this.#lockRow("take", step);
+    const { begin, takeTurnstile, insertIfMissing, take, releaseSnapshot, free } = this.#rows;
+    if (takeTurnstile === undefined || step.target.mode === "shared") return this.#lockRow("take", step);
     // The token must be committed before the holder uses it, and a new row before other sessions wait for it.
-    const statements = [...begin, ...takeGate, insertIfMissing, "COMMIT AND CHAIN", take.exclusive, ...releaseSnapshot];
+    const statements = [
+      ...begin,
+      ...takeTurnstile,
+      insertIfMissing,
+      "COMMIT AND CHAIN",
+      take.exclusive,
+      ...releaseSnapshot,
+    ];
     try {
       const replies = await this.#tokens.runAllOn(step, statements);
-      const gateReply = replies[begin.length + takeGate.length - 1];
-      const token = this.#tokens.tokenFromResult(gateReply?.rows[0], step.target.key);
+      const turnstileReply = replies[begin.length + takeTurnstile.length - 1];
+      const token = this.#tokens.tokenFromResult(turnstileReply?.rows[0], step.target.key);
       return { isLocked: hasRow(replies[statements.indexOf(take.exclusive)]), token };
     } catch (error) {
       if (!this.#tokens.isLockTimeout(error)) throw error;
     }
-    // Another session has locked the lease table, but the row can still be tried. First release the gate, which the
-    // session may have acquired.
+    // Another session has locked the lease table, but the row can still be tried. First release the turnstile, which
+    // the session may have acquired.
     await this.#tokens.runAllOn(step, free);
     return this.#lockRow("take", step);
   }
 
   /** Rolls back a failed try. Resolves with the result of `explain`, or with `undefined` if the row is missing. */
-  async #endFailedTry(step: LockStep, keepsGate: boolean): Promise<Row | undefined> {
+  async #endFailedTry(step: LockStep, keepsTurnstile: boolean): Promise<Row | undefined> {
     const { free, insertMutex } = this.#rows;
     const explain = this.#rows.explain[step.target.mode];
     if (insertMutex === undefined) {
-      const [reply] = await this.#tokens.runAllOn(step, keepsGate ? [explain, "ROLLBACK"] : [explain, ...free]);
+      const [reply] = await this.#tokens.runAllOn(step, keepsTurnstile ? [explain, "ROLLBACK"] : [explain, ...free]);
       return reply?.rows[0];
     }
     const [reply] = await this.#tokens.runAllOn(step, [explain]);

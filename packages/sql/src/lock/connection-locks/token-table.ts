@@ -231,7 +231,7 @@ export function grantOf(row: Row): AcquiredLock {
 
 /** Returns every binding that a statement about a lock can use. */
 export function bindingsOf({ id, key, claim, owner }: Omit<LockTarget, "mode">): Bindings {
-  return { id, gate: id, key: storedKey(key), claim, owner };
+  return { id, turnstile: id, key: storedKey(key), claim, owner };
 }
 
 /** The deadline for a call that has none of its own. It matches core's default backend timeout. */

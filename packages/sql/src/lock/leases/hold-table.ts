@@ -1,7 +1,7 @@
 import type { FencingToken } from "@dlock/core";
 import type { ClaimRequest } from "@dlock/core/adapter";
 import type { CallLimits, Row } from "../../families/contract/database.js";
-import type { RenewalBindings, Turn } from "../../families/contract/statements/leases.js";
+import type { RenewalBindings, Precedence } from "../../families/contract/statements/leases.js";
 
 const revokedPrefix = "revoked/";
 
@@ -23,7 +23,7 @@ export interface HoldTable {
    * Acquires the lease if it is available or the claim already holds it. Rejects with `LockConfigError` if the current
    * holders use a different limit.
    */
-  acquire(request: ClaimRequest, limits: CallLimits, turn: Turn): Promise<AcquireResult>;
+  acquire(request: ClaimRequest, limits: CallLimits, precedence: Precedence): Promise<AcquireResult>;
   /** Resolves with false if the hold is gone or a guard stopped the statement. `readHold` tells which. */
   renew(request: ClaimRequest, renewal: RenewalBindings, limits: CallLimits): Promise<boolean>;
   /** Resolves with the row of `LeaseStatements.readHold` if the claim has a hold, even a revoked one. */

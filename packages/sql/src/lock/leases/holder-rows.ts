@@ -88,7 +88,7 @@ export class HolderRows {
   }
 
   /**
-   * Adds the claims to a group, in order, until it is full. Resolves with the tokens of the admitted claims, by claim
+   * Adds the claims to a group, in order, until it is full. Resolves with the tokens of the granted claims, by claim
    * id.
    */
   async join(

@@ -3,7 +3,7 @@ import { type ClaimRequest, delay, monotonicNow } from "@dlock/core/adapter";
 import type { CallLimits, Row } from "../../families/contract/database.js";
 import type { HolderStatements } from "../../families/contract/statements/holders.js";
 import type { RenewalBindings } from "../../families/contract/statements/leases.js";
-import { decideAdmission } from "./admission.js";
+import { decideSharing } from "./sharing.js";
 import { newGroupName } from "./holder-group.js";
 import { type ClaimKey, HolderRows } from "./holder-rows.js";
 import { KeyBatch } from "./key-batch.js";
@@ -92,7 +92,9 @@ export class HolderTable implements HoldTable {
     if (group !== undefined) await this.rows.end(action, key, group, token, limits);
   }
 
-  /** Admits a batch of claims that have the same key and options, in order. It repeats steps 1 to 4 while there is room. */
+  /**
+   * Serves a batch of claims that have the same key and options, in order. It repeats steps 1 to 4 while there is room.
+   */
   async #joinAll(requests: readonly ClaimRequest[], limits: CallLimits): Promise<readonly AcquireResult[]> {
     const tokens = new Map<string, FencingToken>();
     // A claim may retry before it gets a reply, so it can appear in the batch twice.
@@ -111,7 +113,7 @@ export class HolderTable implements HoldTable {
         for (const [id, token] of recovered) tokens.set(id, token);
         continue;
       }
-      const { join: group } = decideAdmission(first, snapshot);
+      const { join: group } = decideSharing(first, snapshot);
       const state = `${snapshot.version} ${snapshot.expires}`;
       failedJoins = state === previousState ? failedJoins + 1 : 0;
       previousState = state;
@@ -121,9 +123,9 @@ export class HolderTable implements HoldTable {
       }
       hasTried = true;
       for (const request of waiting) this.#attempted.add(request);
-      const admitted = await this.rows.join(waiting, group, snapshot, limits);
-      for (const [id, token] of admitted) tokens.set(id, token);
-      if (admitted.size > 0) {
+      const granted = await this.rows.join(waiting, group, snapshot, limits);
+      for (const [id, token] of granted) tokens.set(id, token);
+      if (granted.size > 0) {
         const isSweepDue = this.#leases.recordAcquisition();
         if (isSweepDue) void this.rows.sweep.run();
       } else {

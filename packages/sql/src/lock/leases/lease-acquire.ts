@@ -1,6 +1,6 @@
 import { type ClaimRequest, delay, monotonicNow } from "@dlock/core/adapter";
 import type { Bindings } from "../../families/contract/database.js";
-import type { RunStatement, TakeBindings, Turn } from "../../families/contract/statements/leases.js";
+import type { RunStatement, TakeBindings, Precedence } from "../../families/contract/statements/leases.js";
 import { corruptRow } from "../../families/tables/corrupt-row.js";
 import { checkLimit } from "./holder-group.js";
 import type { BatchOperation } from "./lease-batch.js";
@@ -13,21 +13,21 @@ const lockedRowDelayMs = 20;
 /** One attempt to acquire an exclusive lease. */
 export interface Attempt {
   readonly request: ClaimRequest;
-  readonly turn: Turn;
+  readonly precedence: Precedence;
 }
 
 /** Creates the operation that acquires exclusive leases, singly or in a batch. */
 export function acquireOperation(table: PreparedTable): BatchOperation<Attempt, AcquireResult> {
   const { statements } = table;
   const bindingsOf = (
-    { request: { key, id, owner, ttl }, turn }: Attempt,
+    { request: { key, id, owner, ttl }, precedence }: Attempt,
     deadline: number,
   ): TakeBindings & Bindings => ({
     key: statements.stored(key),
     claim: id,
     owner,
     ttl: Math.ceil(ttl),
-    turn,
+    precedence,
     deadline,
   });
 

@@ -11,8 +11,8 @@ import type { Bindings, CallLimits, Database, Row } from "../../families/contrac
 import {
   type LeaseStatements,
   type RenewalBindings,
-  type Turn,
-  turns,
+  type Precedence,
+  precedences,
 } from "../../families/contract/statements/leases.js";
 import { corruptRow, remainingOf, parseToken } from "../../families/tables/corrupt-row.js";
 import { nameOfTruncated, textOf } from "../../families/tables/stored-key.js";
@@ -54,18 +54,22 @@ export class LeaseTable implements HoldTable {
     this.#releases = new LeaseBatch(updateOperation(this.table, release, releaseAll));
   }
 
-  async acquire(request: ClaimRequest, limits: CallLimits, turn: Turn = turns.alone): Promise<AcquireResult> {
-    if (turn === turns.newcomer) {
+  async acquire(
+    request: ClaimRequest,
+    limits: CallLimits,
+    precedence: Precedence = precedences.alone,
+  ): Promise<AcquireResult> {
+    if (precedence === precedences.newcomer) {
       // The next local waiter starts its attempt as soon as the previous one gets the lock. If that attempt overtook
       // the previous holder's release, it would have to join the queue.
       await afterPendingCallbacks();
       const releasing = this.#releasing.get(request.key);
       if (releasing) await Promise.race([releasing, waitForRelease(limits)]);
     }
-    let result = await this.#acquisitions.run({ request, turn }, limits);
+    let result = await this.#acquisitions.run({ request, precedence }, limits);
     if (result.isOld) {
       await this.table.waitForSweep(request.key, limits);
-      result = await this.#acquisitions.run({ request, turn }, limits);
+      result = await this.#acquisitions.run({ request, precedence }, limits);
     }
     if (result.token !== undefined) this.recordAcquisition();
     return result;

@@ -10,7 +10,7 @@ export interface Occupancy {
   readonly version: bigint;
   readonly expires: bigint;
   readonly clock: bigint;
-  /** The number of members in the holder group. Admission uses it only for claims that are not members. */
+  /** The number of members in the holder group. `decideSharing` uses it only for claims that are not members. */
   readonly memberCount: number;
   /**
    * The number of expired rows in the group, if the database reports it. A renewal for such a row may still be in

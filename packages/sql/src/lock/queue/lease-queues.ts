@@ -1,7 +1,7 @@
 import type { Signal } from "@dlock/core";
 import { isRetryable, monotonicNow } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
-import { turns } from "../../families/contract/statements/leases.js";
+import { precedences } from "../../families/contract/statements/leases.js";
 import { LeasePoller } from "../leases/lease-poller.js";
 import type { QueueEntry } from "./queue-entry.js";
 import type { QueueRows, QueueSnapshot } from "./queue-rows.js";
@@ -85,7 +85,7 @@ export class LeaseQueues {
         (snapshot) => this.#updateEntry(entry, snapshot),
         () => entry.onReleaseNotification(),
       );
-      return wasHeld || entry.turn === turns.early;
+      return wasHeld || entry.precedence === precedences.early;
     } catch (error) {
       void this.leave(entry);
       if (isRetryable(error)) throw error;

@@ -1,5 +1,5 @@
 import { monotonicNow } from "@dlock/core/adapter";
-import { type Turn, turns } from "../../families/contract/statements/leases.js";
+import { type Precedence, precedences } from "../../families/contract/statements/leases.js";
 import { type NewQueueEntry, queueEntryTtlMs } from "../../families/contract/statements/queue.js";
 import { isReaderGroup } from "../leases/holder-group.js";
 import type { QueueSnapshot } from "./queue-rows.js";
@@ -47,7 +47,7 @@ export class QueueEntry implements NewQueueEntry {
   /** The number of entries ahead of this one at the last poll. */
   ahead = 0;
   /** The priority with which the claim may acquire the lease, as of the last poll. */
-  #turn: Turn = turns.newcomer;
+  #precedence: Precedence = precedences.newcomer;
   /** When the row must be rewritten so that it does not expire. */
   #refreshAt = 0;
   /** How many releases must happen before the release that frees the lease for this claim. */
@@ -82,9 +82,11 @@ export class QueueEntry implements NewQueueEntry {
   }
 
   /** The priority with which the claim may acquire the lease now. */
-  get turn(): Turn {
-    if (!this.isInQueue) return turns.alone;
-    return this.#turn === turns.beforeOthers && monotonicNow() < this.#earlyUntil ? turns.early : this.#turn;
+  get precedence(): Precedence {
+    if (!this.isInQueue) return precedences.alone;
+    return this.#precedence === precedences.beforeOthers && monotonicNow() < this.#earlyUntil
+      ? precedences.early
+      : this.#precedence;
   }
 
   /** Whether the current hold is expected to end sooner than a timer could fire. */
@@ -120,8 +122,8 @@ export class QueueEntry implements NewQueueEntry {
     const isNext = this.ahead === 0 || remainingMs <= 0;
     // Only a free lease counts: while it is still held, more claims may join the queue.
     const isAlone = free && snapshot.length === (snapshot.entries.has(this.claim) ? 1 : 0);
-    if (isNext) this.#turn = isAlone ? turns.alone : turns.beforeOthers;
-    else this.#turn = turns.newcomer;
+    if (isNext) this.#precedence = isAlone ? precedences.alone : precedences.beforeOthers;
+    else this.#precedence = precedences.newcomer;
     if (remainingMs <= 0) return 0;
     if (!free) {
       // Make an attempt now: it either finds that this claim already holds the lease, or that it must request
@@ -129,7 +131,7 @@ export class QueueEntry implements NewQueueEntry {
       if (snapshot.holder === this.claim || isReaderGroup(snapshot.holder)) return 0;
       if (isSubscribed) return remainingMs;
       if (this.ahead === 0) this.#predictHoldEnd(snapshot, now);
-      if (this.turn === turns.early) return 0;
+      if (this.precedence === precedences.early) return 0;
     }
     // The first entry polls often enough to be late by at most an eighth of the hold. The others estimate their wait
     // from how long the first has waited, and poll a little earlier. The second must learn that it has become first
@@ -146,7 +148,7 @@ export class QueueEntry implements NewQueueEntry {
   onReleaseNotification(): number | undefined {
     const releasesAhead = Math.max(0, this.#releasesAhead);
     this.#releasesAhead -= 1;
-    if (this.#turn !== turns.newcomer && !this.#hasSkippedPoll) {
+    if (this.#precedence !== precedences.newcomer && !this.#hasSkippedPoll) {
       this.#hasSkippedPoll = true;
       return undefined;
     }

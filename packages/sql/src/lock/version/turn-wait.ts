@@ -2,8 +2,8 @@ import type { Signal } from "@dlock/core";
 import { backoff, type ClaimRequest, type ClaimSteps, monotonicNow, delay, withAnySignal } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
 import { writerPriorityMs } from "../../families/contract/statements/holders.js";
-import { type Turn, turns } from "../../families/contract/statements/leases.js";
-import { timeUntilAdmission } from "../leases/admission.js";
+import { type Precedence, precedences } from "../../families/contract/statements/leases.js";
+import { timeUntilJoin } from "../leases/sharing.js";
 import { isReaderGroup } from "../leases/holder-group.js";
 import type { HolderTable } from "../leases/holder-table.js";
 import type { LeasePoller } from "../leases/lease-poller.js";
@@ -71,8 +71,8 @@ export class TurnWait {
   }
 
   /** The priority with which the claim may acquire the lease now. */
-  get turn(): Turn {
-    return this.#entry?.turn ?? (this.#queues === undefined ? turns.alone : turns.newcomer);
+  get precedence(): Precedence {
+    return this.#entry?.precedence ?? (this.#queues === undefined ? precedences.alone : precedences.newcomer);
   }
 
   /** Before the first try, resolves with the number of waiters ahead. Later it resolves with 0: `wait` decides then. */
@@ -97,13 +97,13 @@ export class TurnWait {
   /** Decides whether a claim whose try failed should try again within the same attempt. */
   async shouldTryAgain(deadline: number): Promise<boolean> {
     const entry = this.#entry;
-    if (entry?.turn === turns.newcomer && !this.#holder) {
+    if (entry?.precedence === precedences.newcomer && !this.#holder) {
       // The lease is free but flagged as having a queue. The flag outlives waiters that left or died, so check the
       // queue.
       await this.#queues?.peek(entry, deadline);
-      return entry.turn !== turns.newcomer;
+      return entry.precedence !== precedences.newcomer;
     }
-    if (entry?.turn !== turns.early || deadline - monotonicNow() < minTryBudgetMs) return false;
+    if (entry?.precedence !== precedences.early || deadline - monotonicNow() < minTryBudgetMs) return false;
     if (!entry.isHoldEnding) await delay(0, { background: false });
     return true;
   }
@@ -132,7 +132,7 @@ export class TurnWait {
     const { leases, holders, leasePoller, groupPoller } = this.#context;
     const key = leases.storedKey(this.#request.key);
     if (!this.#isShared) return leasePoller.wait(key, signal);
-    return groupPoller.wait(key, signal, (snapshot) => timeUntilAdmission(this.#request, snapshot, holders.rows.perMs));
+    return groupPoller.wait(key, signal, (snapshot) => timeUntilJoin(this.#request, snapshot, holders.rows.perMs));
   }
 
   /**

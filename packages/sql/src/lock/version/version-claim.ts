@@ -195,7 +195,7 @@ export class VersionClaim implements LeaseClaim {
       const result = await location.table.acquire(
         location.request,
         { deadline, signal: this.#steps.released },
-        this.#turnWait.turn,
+        this.#turnWait.precedence,
       );
       this.#turnWait.recordTry(result);
       if (result.token === undefined) continue;

@@ -14,12 +14,13 @@ import type { LeaseStatements, RunStatement } from "./leases.js";
  * A row is a live member only if it has not expired and its group is the one that the lease names. The lease lasts as
  * long as its last member, so an exclusive claim checks only the lease. `HolderTable` takes these steps:
  *
- * 1. Read the lease and count its live members (`readOccupancy`). `decideAdmission` chooses to wait, to join the current
+ * 1. Read the lease and count its live members (`readOccupancy`). `decideSharing` chooses to wait, to join the current
  *    group, or to start a group if the lease is free. It rejects a limit other than the one in the group's name. This
  *    read locks nothing, so it may be out of date at once.
  * 2. Lock the lease row. Go on only if it still names the group, or is exactly as step 1 saw it.
  * 3. Count the live members again, under that lock. The limit minus this count is the number of free permits.
- * 4. Admit at most that many claims, and write their rows and the lease. Steps 2 to 4 are one transaction (`join`).
+ * 4. Grant the lock to at most that many claims, and write their rows and the lease. Steps 2 to 4 are one transaction
+ *    (`join`).
  * 5. To renew, lock the lease row, and extend both it and the member's row, if that is still live (`renew`).
  * 6. To release, delete the member's row (`leave`), and then shorten the lease to the remaining members (`syncLease`).
  *
@@ -65,7 +66,7 @@ export interface HolderStatements {
   /**
    * Adds the claims in `:entering` to the group, in order, until the group has `:room` holders. The lease must either
    * belong to the group, in which case the statement waits for its row lock, or be unchanged since the caller read it
-   * (`:seen`, `:version` and `:until`). Resolves with the `claim` and `token` of each admitted claim.
+   * (`:seen`, `:version` and `:until`). Resolves with the `claim` and `token` of each granted claim.
    */
   join(run: RunStatement, bindings: JoinBindings): Promise<readonly Row[]>;
   /** Selects `claim` and `token` for each of the `:claims` that belongs to the group holding the lease. */

@@ -119,8 +119,8 @@ export interface ServerLeaseStatements extends LeaseStatements {
 /** Runs one statement in autocommit mode. */
 export type RunStatement = (sql: string, bindings: Bindings) => Promise<Reply>;
 
-/** Values for the `:turn` binding, which tells `take` how to treat a lease that is flagged as having a queue. */
-export const turns = {
+/** Values for the `:precedence` binding, which tells `take` how to treat a lease that is flagged as having a queue. */
+export const precedences = {
   /** The claim must not overtake the queue, so it does not acquire a flagged lease. */
   newcomer: 0,
   /** The claim ignores the flag, and clears it when it acquires the lease. */
@@ -131,7 +131,7 @@ export const turns = {
   early: -2,
 } as const;
 
-export type Turn = (typeof turns)[keyof typeof turns];
+export type Precedence = (typeof precedences)[keyof typeof precedences];
 
 /** A claim's request for a lease. */
 export interface TakeBindings {
@@ -139,7 +139,7 @@ export interface TakeBindings {
   readonly claim: string;
   readonly owner: string;
   readonly ttl: number;
-  readonly turn: Turn;
+  readonly precedence: Precedence;
   /**
    * The time on the server's clock, in microseconds, from which the statement must not acquire the lease. It is 0 if
    * statements cannot arrive late, as on SQLite.

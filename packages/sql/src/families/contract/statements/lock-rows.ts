@@ -4,7 +4,7 @@ import type { AuxiliaryTable } from "../database.js";
 
 /**
  * The statements of the `for-update` strategy. Each key has a row that is never updated: holding the row lock is
- * holding the lock. `:key` is a stored key, and `:gate` is the result of `gateOf`.
+ * holding the lock. `:key` is a stored key, and `:turnstile` is the result of `turnstileOf`.
  */
 export interface LockRowStatements extends AuxiliaryTable {
   /** Begins the transaction that keeps the row locked. Empty if `SessionSettings.locksRows` turns autocommit off. */
@@ -18,10 +18,11 @@ export interface LockRowStatements extends AuxiliaryTable {
   /** Ends the transaction and releases any other locks that the session holds. */
   readonly free: readonly string[];
   /**
-   * Acquires `:gate` as a session-level lock and issues the next token, like an advisory lock batch. (`take` acquires
-   * the gate only for the transaction.) PostgreSQL only; if omitted, the token is issued after the row is locked.
+   * Acquires `:turnstile` as a session-level lock and issues the next token, like an advisory lock batch. (`take`
+   * acquires the turnstile only for the transaction.) PostgreSQL only; if omitted, the token is issued after the row is
+   * locked.
    */
-  readonly takeGate?: readonly string[] | undefined;
+  readonly takeTurnstile?: readonly string[] | undefined;
   /** Locks the row if it exists and is free, and returns the server's time as `clock`. */
   readonly take: Readonly<Record<LockMode, string>>;
   /** MySQL and MariaDB only. */
@@ -35,7 +36,7 @@ export interface LockRowStatements extends AuxiliaryTable {
   readonly insert: string;
   /**
    * Like `insert`, but does not touch an existing row, and so does not wait for its holder. It needs READ COMMITTED.
-   * If there is a gate, it inserts nothing while another session has that.
+   * If there is a turnstile, it inserts nothing while another session has that.
    */
   readonly insertIfMissing: string;
   /** The codes with which `insert` fails when another session inserted the row first. */
@@ -49,10 +50,10 @@ export interface LockRowStatements extends AuxiliaryTable {
     | { readonly acquire: string; readonly release: string; readonly idOf: (key: string) => string }
     | undefined;
   /**
-   * Returns the ID of the key's gate: an advisory lock that `take` and `wait` acquire with the row, so that readers
-   * cannot starve a writer. PostgreSQL only.
+   * Returns the ID of the key's turnstile: an advisory lock that `take` and `wait` acquire with the row, so that
+   * readers cannot starve a writer. PostgreSQL only.
    */
-  readonly gateOf?: ((key: string) => string) | undefined;
+  readonly turnstileOf?: ((key: string) => string) | undefined;
   /** Returns a row if the key's row is locked exclusively or, on MySQL, if a session waits to do that. */
   readonly held: string;
   /** Selects a batch of `key`s that no longer have a row in the lease table, so that `remove` can delete them. */

@@ -21,8 +21,8 @@ export function joinStatements(
   const insertPending = insertPendingRows(tables);
   // It is safe to wait for a group's lease, because only dlock's own statements lock that row. A free lease must be
   // skipped if it is locked, because an application transaction may keep it locked for a long time.
-  const joinGroup = admitPendingRows(tables, "FOR UPDATE");
-  const startGroup = admitPendingRows(tables, "FOR UPDATE SKIP LOCKED");
+  const joinGroup = grantPendingRows(tables, "FOR UPDATE");
+  const startGroup = grantPendingRows(tables, "FOR UPDATE SKIP LOCKED");
   const tokens = selectTokens(tables);
   return {
     async join(run, bindings) {
@@ -62,7 +62,7 @@ ON DUPLICATE KEY UPDATE ${overwriteIfExpired.join(", ")}`;
 }
 
 /** Steps 2 to 4 of the protocol in `HolderStatements`, as one statement. */
-function admitPendingRows(tables: HolderTables, lockClause: string): string {
+function grantPendingRows(tables: HolderTables, lockClause: string): string {
   // 2. Lock the lease, if it is as the caller saw it or still belongs to the group.
   const isUnchanged = "claim = :seen AND version = CAST(:version AS SIGNED) AND expires = CAST(:until AS SIGNED)";
   const isHeldByGroup = `claim = :group AND expires > ${now}`;
@@ -75,8 +75,9 @@ function admitPendingRows(tables: HolderTables, lockClause: string): string {
   const memberCount = `(SELECT COUNT(*) FROM ${tables.holders} AS other
       WHERE other.\`key\` = :key AND other.${group} = :group AND other.expires > ${now})`;
 
-  // 4. Admit the first claims of the batch, one for each free permit. The index in a pending row's `token` is not
-  // used: a late insert from an earlier batch can overwrite it, and two claims would then share one permit and token.
+  // 4. Grant the lock to the first claims of the batch, one for each free permit. The index in a pending row's `token`
+  //    is not used: a late insert from an earlier batch can overwrite it, and two claims would then share one permit
+  //    and token.
   const indexInBatch = "(FIELD(mine.claim, :claims) - 1)";
   return `UPDATE (
   SELECT \`key\`,
@@ -84,18 +85,18 @@ function admitPendingRows(tables: HolderTables, lockClause: string): string {
     ${now} + ${ttl} AS ends,
     CAST(:room AS SIGNED) - ${memberCount} AS free_permits
   ${fromLockedLease}
-) AS admission
-${lockLeaseThenHolders(tables, "admission.`key`", ":claims")}
+) AS vacancy
+${lockLeaseThenHolders(tables, "vacancy.`key`", ":claims")}
   AND mine.${group} = '${pendingGroup}'
-  AND ${indexInBatch} < admission.free_permits
-SET lease.version = admission.first_token + CAST(:count AS SIGNED) - 1,
+  AND ${indexInBatch} < vacancy.free_permits
+SET lease.version = vacancy.first_token + CAST(:count AS SIGNED) - 1,
   lease.claim = :group,
   lease.owner = :owner,
-  lease.expires = GREATEST(lease.expires + 1, admission.ends),
+  lease.expires = GREATEST(lease.expires + 1, vacancy.ends),
   lease.day = ${today},
-  mine.token = LAST_INSERT_ID(admission.first_token + ${indexInBatch}),
+  mine.token = LAST_INSERT_ID(vacancy.first_token + ${indexInBatch}),
   mine.${group} = :group,
-  mine.expires = admission.ends`;
+  mine.expires = vacancy.ends`;
 }
 
 function selectTokens({ leases, holders }: HolderTables): string {

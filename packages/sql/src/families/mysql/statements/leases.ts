@@ -1,4 +1,4 @@
-import { readerPrefix, type ServerLeaseStatements, turns } from "../../contract/statements/leases.js";
+import { readerPrefix, type ServerLeaseStatements, precedences } from "../../contract/statements/leases.js";
 import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKey, storedKeyLength } from "../../tables/stored-key.js";
@@ -74,8 +74,8 @@ export function mysqlLeases(name: string): ServerLeaseStatements {
   // An UPDATE must not wait for a row that a transaction has locked, but it has no SKIP LOCKED, so it joins a SELECT
   // that does. The index is forced because the server would scan a small table, and wait for the rows of other keys.
   const joined = `STRAIGHT_JOIN ${table} AS lease FORCE INDEX (PRIMARY)`;
-  const isFree = `expires <= ${now} AND ${canIncrement("version")} AND (day >= 0 OR CAST(:turn AS SIGNED) <> 0)`;
-  const day = `${today} * IF(CAST(:turn AS SIGNED) < 0, -1, 1)`;
+  const isFree = `expires <= ${now} AND ${canIncrement("version")} AND (day >= 0 OR CAST(:precedence AS SIGNED) <> 0)`;
+  const day = `${today} * IF(CAST(:precedence AS SIGNED) < 0, -1, 1)`;
   let isMariadb: boolean | undefined;
   const readLease = `SELECT ${now} AS clock, (SELECT IF(expires > ${now}, claim, X'') FROM ${table} WHERE \`key\` = :key) AS holder,
   (SELECT expires <= ${now} FROM ${table} WHERE \`key\` = :key) AS free,
@@ -137,8 +137,8 @@ FROM ${table} WHERE \`key\` = ''`,
         return {};
       }
       if (updated !== undefined && updated.affected > 0 && updated.insertId !== 0n) return { token: updated.insertId };
-      if (bindings.turn === turns.early) return {};
-      const [found] = (await run(readLease, { key: bindings.key, turn: bindings.turn })).rows;
+      if (bindings.precedence === precedences.early) return {};
+      const [found] = (await run(readLease, { key: bindings.key, precedence: bindings.precedence })).rows;
       const clock = Number(found?.["clock"]);
       const holder = found?.["holder"] as Uint8Array | null | undefined;
       const column = found?.["odd"] as "version" | "expires" | null | undefined;

@@ -147,15 +147,15 @@ function joinGroup(leases: string, holders: string): string {
     FROM (SELECT ${now} AS clock LIMIT 1) AS moment, ${holders} AS other
     WHERE other.key = :key AND other.${group} = :group AND other.expires > moment.clock)`;
 
-  // 4. Admit the first claims of the batch, one for each free permit. A claim that is a member already is skipped, or
-  // a late join would replace the token and expiry of its hold.
+  // 4. Grant the lock to the first claims of the batch, one for each free permit. A claim that is a member already is
+  //    skipped, or a late join would replace the token and expiry of its hold.
   const isNewMember = `(SELECT 1 FROM ${holders} AS mine WHERE mine.key = :key AND mine.claim = wanted.claim
       AND mine.${group} = :group AND mine.expires > ${now}) IS NULL`;
-  return `${lockLeaseIf(leases, "claim = :group")}WITH admission AS (
+  return `${lockLeaseIf(leases, "claim = :group")}WITH vacancy AS (
   ${lockLease}
 ), entering AS (
-  SELECT wanted.claim, wanted.owner, admission.first_token + wanted.place AS token, admission.ends
-  FROM admission, pg_catalog.json_to_recordset(CAST(:entering AS json)) AS wanted (claim text, owner text, place bigint)
+  SELECT wanted.claim, wanted.owner, vacancy.first_token + wanted.place AS token, vacancy.ends
+  FROM vacancy, pg_catalog.json_to_recordset(CAST(:entering AS json)) AS wanted (claim text, owner text, place bigint)
   WHERE wanted.place < ${freePermits} AND ${isNewMember}
 ), lease AS (
   UPDATE ${leases} AS lease SET claim = :group, owner = :owner, version = entered.version,

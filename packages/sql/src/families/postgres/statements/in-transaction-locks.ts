@@ -13,10 +13,10 @@ const settingMs = (name: string) =>
  * of the application's `statement_timeout`.
  */
 const prepare = (columns: string, condition: string) =>
-  `SELECT ${columns}, pg_catalog.set_config('dlock.wanted', wanted, true) AS wanted, pg_catalog.set_config('dlock.gate', gate, true) AS gate,
+  `SELECT ${columns}, pg_catalog.set_config('dlock.wanted', wanted, true) AS wanted, pg_catalog.set_config('dlock.turnstile', turnstile, true) AS turnstile,
   pg_catalog.set_config('dlock.wait', CAST(greatest(1, least(rest, CASE WHEN enough < 1000 THEN enough ELSE 2 * ${settingMs("deadlock_timeout")} END,
     ${settingMs("statement_timeout")} / 2 + CASE ${settingMs("statement_timeout")} WHEN 0 THEN rest ELSE 0 END)) AS text), true) AS ms
-FROM (SELECT CAST(? AS text) AS wanted, CAST(? AS text) AS gate, CAST(? AS bigint) AS rest, CAST(? AS bigint) AS enough) AS asked
+FROM (SELECT CAST(? AS text) AS wanted, CAST(? AS text) AS turnstile, CAST(? AS bigint) AS rest, CAST(? AS bigint) AS enough) AS asked
 WHERE EXISTS (SELECT 1 FROM pg_catalog.pg_language WHERE lanname = 'plpgsql' AND pg_catalog.has_language_privilege(oid, 'USAGE'))${condition}`;
 
 /**
@@ -45,8 +45,8 @@ const noHolderColumns = "NULL AS holder, NULL AS odd";
 const tryAdvisoryLock = (call: (name: string) => string) => `CASE WHEN ${call("pg_try_advisory_xact_lock")}
   THEN CAST(${call("pg_advisory_xact_lock_shared")} AS text) = '' ELSE false END`;
 
-/** Tries to acquire a gate, whose ID must be bound twice. */
-const tryGate = tryAdvisoryLock((name) => `pg_catalog.${name}(CAST(? AS bigint))`);
+/** Tries to acquire a turnstile, whose ID must be bound twice. */
+const tryTurnstile = tryAdvisoryLock((name) => `pg_catalog.${name}(CAST(? AS bigint))`);
 
 /** Returns the in-transaction lock for the `advisory` strategy. */
 export function advisoryLockInTransaction(id: string): InTransactionLock {
@@ -60,20 +60,21 @@ WHERE CASE standby WHEN 'true' THEN true ELSE ${tryAdvisoryLock((name) => adviso
 }
 
 /**
- * Returns the in-transaction lock for the `for-update` strategy: the key's row and its gate. If the row does not exist
- * yet, the gate alone is enough, because any claim that inserts the row must acquire the gate too. Inserting the row
- * here would make other inserts wait for this transaction. `table` is a quoted, schema-qualified name.
+ * Returns the in-transaction lock for the `for-update` strategy: the key's row and its turnstile. If the row does not
+ * exist yet, the turnstile alone is enough, because any claim that inserts the row must acquire the turnstile too.
+ * Inserting the row here would make other inserts wait for this transaction. `table` is a quoted, schema-qualified
+ * name.
  */
-export function rowLockInTransaction(table: string, key: string, gate: string): InTransactionLock {
+export function rowLockInTransaction(table: string, key: string, turnstile: string): InTransactionLock {
   return {
-    take: `SELECT 1 AS taken FROM (SELECT key FROM ${table} WHERE key = ? AND ${tryGate} FOR UPDATE SKIP LOCKED) AS locked
-UNION ALL SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = ?) AND ${tryGate}`,
-    values: [key, gate, gate, key, gate, gate],
+    take: `SELECT 1 AS taken FROM (SELECT key FROM ${table} WHERE key = ? AND ${tryTurnstile} FOR UPDATE SKIP LOCKED) AS locked
+UNION ALL SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = ?) AND ${tryTurnstile}`,
+    values: [key, turnstile, turnstile, key, turnstile, turnstile],
     sweepChecks: [
-      "SELECT 1 AS swept WHERE pg_catalog.pg_try_advisory_xact_lock(CAST(pg_catalog.current_setting('dlock.gate') AS bigint))",
+      "SELECT 1 AS swept WHERE pg_catalog.pg_try_advisory_xact_lock(CAST(pg_catalog.current_setting('dlock.turnstile') AS bigint))",
     ],
     prepare: prepare(noHolderColumns, ""),
-    wait: wait(`PERFORM pg_catalog.pg_advisory_xact_lock(CAST(pg_catalog.current_setting('dlock.gate') AS bigint));
+    wait: wait(`PERFORM pg_catalog.pg_advisory_xact_lock(CAST(pg_catalog.current_setting('dlock.turnstile') AS bigint));
   PERFORM 1 FROM ${table} WHERE key = dlock_wanted FOR UPDATE;`),
   };
 }

@@ -53,14 +53,14 @@ export const mayRenew = (expires = "expires", ends = `${now} + ${ttl}`): string 
   `${beforeDeadline} AND ${expires} >= CAST(:held AS bigint) AND (${expires} <= ${ends}
   OR CAST(:shorten AS integer) = 1 AND ${expires} > ${now} + ${ttl})`;
 
-/** Returns an SQL condition that is true if a claim with this `Turn` may acquire the lease. */
-const isFree = (turn: string): string =>
-  `expires <= ${now} AND ${canIncrement("version")} AND (day >= 0 OR ${turn} <> 0)`;
+/** Returns an SQL condition that is true if a claim with this `Precedence` may acquire the lease. */
+const isFree = (precedence: string): string =>
+  `expires <= ${now} AND ${canIncrement("version")} AND (day >= 0 OR ${precedence} <> 0)`;
 /**
- * Returns the `day` to store when a claim with this `Turn` acquires the lease. A negative day is the queue flag: it
- * shows that claims are waiting, which makes a newcomer's attempt fail.
+ * Returns the `day` to store when a claim with this `Precedence` acquires the lease. A negative day is the queue flag:
+ * it shows that claims are waiting, which makes a newcomer's attempt fail.
  */
-const dayAfter = (turn: string): string => `${today} * CASE WHEN ${turn} < 0 THEN -1 ELSE 1 END`;
+const dayAfter = (precedence: string): string => `${today} * CASE WHEN ${precedence} < 0 THEN -1 ELSE 1 END`;
 
 type TakeRow = Readonly<Record<"token" | "holder" | "is_old", string | null>> & {
   readonly clock: string;
@@ -110,12 +110,12 @@ export function postgresLeases(
   // step through all the old versions of the row.
   const take = `WITH ${setLocal("lock_timeout", "200ms")}, free AS (
   SELECT key, CASE WHEN claim = :claim AND expires > ${now} THEN version ELSE greatest(version + 1, ${now}) END AS next
-  FROM ${table} WHERE key = :key AND (claim = :claim AND expires > ${now} OR ${isFree("CAST(:turn AS integer)")}) AND ${beforeDeadline}
+  FROM ${table} WHERE key = :key AND (claim = :claim AND expires > ${now} OR ${isFree("CAST(:precedence AS integer)")}) AND ${beforeDeadline}
   FOR UPDATE SKIP LOCKED
 ), updated AS (
   UPDATE ${table} AS lease
   SET claim = :claim, owner = :owner, version = free.next, expires = greatest(lease.expires, ${now} + ${ttl}),
-    day = ${dayAfter("CAST(:turn AS integer)")}
+    day = ${dayAfter("CAST(:precedence AS integer)")}
   FROM free WHERE lease.key = free.key RETURNING lease.version
 ), inserted AS (
   INSERT INTO ${table} (key, claim, owner, version, expires, day)
@@ -126,7 +126,7 @@ export function postgresLeases(
 SELECT CAST(taken.version AS text) AS token, ${now} AS clock, seen.holder, seen.odd, seen.is_old
 FROM setting LEFT JOIN taken ON true LEFT JOIN LATERAL (
   SELECT CASE WHEN expires > ${now} THEN claim END AS holder, ${corruptColumn(now, 1_000)} AS odd,
-    CAST(${isOld} AND (day >= 0 OR CAST(:turn AS integer) <> 0) AS integer) AS is_old
+    CAST(${isOld} AND (day >= 0 OR CAST(:precedence AS integer) <> 0) AS integer) AS is_old
   FROM ${table} WHERE key = :key AND taken.version IS NULL
 ) AS seen ON true`;
   // LATERAL looks up each lease separately, whereas a plain join might scan the whole table. All leases share one
@@ -136,18 +136,18 @@ FROM setting LEFT JOIN taken ON true LEFT JOIN LATERAL (
   // whole batch waits for such a row, and the key order keeps the inserts of two batches from deadlocking.
   const takeAll = `WITH ${setLocal("lock_timeout", "20ms")}, wanted AS (
   SELECT * FROM pg_catalog.json_to_recordset(CAST(:leases AS json))
-    AS wanted (key text COLLATE "C", claim text, owner text, ttl bigint, turn integer)
+    AS wanted (key text COLLATE "C", claim text, owner text, ttl bigint, precedence integer)
 ), free AS (
   SELECT wanted.*, lease.next FROM wanted, LATERAL (
     SELECT CASE WHEN claim = wanted.claim AND expires > ${now} THEN version ELSE greatest(version + 1, ${now}) END AS next
     FROM ${table} WHERE key = wanted.key AND ${beforeDeadline}
-      AND (claim = wanted.claim AND expires > ${now} OR ${isFree("wanted.turn")})
+      AND (claim = wanted.claim AND expires > ${now} OR ${isFree("wanted.precedence")})
     FOR UPDATE SKIP LOCKED
   ) AS lease
 ), updated AS (
   UPDATE ${table} AS lease
   SET claim = free.claim, owner = free.owner, version = free.next,
-    expires = greatest(lease.expires, ${now} + free.ttl * 1000), day = ${dayAfter("free.turn")}
+    expires = greatest(lease.expires, ${now} + free.ttl * 1000), day = ${dayAfter("free.precedence")}
   FROM free WHERE lease.key = free.key RETURNING lease.claim, lease.version
 ), inserted AS (
   INSERT INTO ${table} (key, claim, owner, version, expires, day)

@@ -5,18 +5,19 @@ import { now } from "./leases.js";
 
 /**
  * PostgreSQL lets new readers overtake a writer that is waiting for a row, which can starve the writer. Advisory locks
- * are granted in order, so every claim first acquires this advisory lock as a gate, and holds it as long as the row.
+ * are granted in order, so every claim first acquires this advisory lock as a turnstile, and holds it as long as the
+ * row.
  */
-const gate = "CAST(:gate AS bigint)";
-const gateId = "CAST(:gate AS text)";
+const turnstile = "CAST(:turnstile AS bigint)";
+const turnstileId = "CAST(:turnstile AS text)";
 
 /** The statements of the `for-update` strategy on PostgreSQL. */
 export function postgresLockRows(table: string): LockRowStatements {
   const rows = `${inSchema}"${table}_rows"`;
   const isIdle = `NOT EXISTS (SELECT 1 FROM ${inSchema}"${table}" AS lease WHERE lease.key = idle.key)`;
-  // Every holder has the gate, and a sweep does not.
-  const explain = (tryGate: string): string =>
-    `SELECT CAST(pg_catalog.${tryGate}(${gate}) AS integer) AS may_be_swept FROM ${rows} WHERE key = :key`;
+  // Every holder has the turnstile, and a sweep does not.
+  const explain = (tryTurnstile: string): string =>
+    `SELECT CAST(pg_catalog.${tryTurnstile}(${turnstile}) AS integer) AS may_be_swept FROM ${rows} WHERE key = :key`;
   return {
     name: `${table}_rows`,
     schema: [
@@ -29,25 +30,28 @@ export function postgresLockRows(table: string): LockRowStatements {
     begin: ["BEGIN ISOLATION LEVEL READ COMMITTED"],
     releaseSnapshot: ["SHOW lock_timeout"],
     free: ["ROLLBACK", freeAll],
-    takeGate: takeAndIssueTokens(table, `(VALUES (${gateId}, :key, :claim, :owner)) AS wanted (id, key, claim, owner)`),
+    takeTurnstile: takeAndIssueTokens(
+      table,
+      `(VALUES (${turnstileId}, :key, :claim, :owner)) AS wanted (id, key, claim, owner)`,
+    ),
     take: {
-      exclusive: `SELECT ${now} AS clock FROM ${rows} WHERE key = :key AND pg_catalog.pg_try_advisory_xact_lock(${gate}) FOR UPDATE SKIP LOCKED`,
-      shared: `SELECT ${now} AS clock FROM ${rows} WHERE key = :key AND pg_catalog.pg_try_advisory_xact_lock_shared(${gate}) FOR SHARE SKIP LOCKED`,
+      exclusive: `SELECT ${now} AS clock FROM ${rows} WHERE key = :key AND pg_catalog.pg_try_advisory_xact_lock(${turnstile}) FOR UPDATE SKIP LOCKED`,
+      shared: `SELECT ${now} AS clock FROM ${rows} WHERE key = :key AND pg_catalog.pg_try_advisory_xact_lock_shared(${turnstile}) FOR SHARE SKIP LOCKED`,
     },
     wait: {
-      exclusive: `SELECT ${now} AS clock FROM ${rows} WHERE key = :key AND CAST(pg_catalog.pg_advisory_xact_lock(${gate}) AS text) = '' FOR UPDATE`,
-      shared: `SELECT ${now} AS clock FROM ${rows} WHERE key = :key AND CAST(pg_catalog.pg_advisory_xact_lock_shared(${gate}) AS text) = '' FOR SHARE`,
+      exclusive: `SELECT ${now} AS clock FROM ${rows} WHERE key = :key AND CAST(pg_catalog.pg_advisory_xact_lock(${turnstile}) AS text) = '' FOR UPDATE`,
+      shared: `SELECT ${now} AS clock FROM ${rows} WHERE key = :key AND CAST(pg_catalog.pg_advisory_xact_lock_shared(${turnstile}) AS text) = '' FOR SHARE`,
     },
     find: `SELECT key FROM ${rows} WHERE key = :key`,
     explain: { exclusive: explain("pg_try_advisory_xact_lock"), shared: explain("pg_try_advisory_xact_lock_shared") },
     insert: `INSERT INTO ${rows} (key) VALUES (:key) ON CONFLICT DO NOTHING`,
     insertIfMissing: `INSERT INTO ${rows} (key) SELECT CAST(:key AS text)
-WHERE CASE WHEN EXISTS (SELECT 1 FROM ${rows} WHERE key = :key) THEN false ELSE pg_catalog.pg_try_advisory_xact_lock(${gate}) END
+WHERE CASE WHEN EXISTS (SELECT 1 FROM ${rows} WHERE key = :key) THEN false ELSE pg_catalog.pg_try_advisory_xact_lock(${turnstile}) END
 ON CONFLICT DO NOTHING`,
     insertConflicts: [],
-    gateOf: (key) => advisoryLockId(`${table}_rows`, key),
-    // Check the gate instead of the row, because probing the row would briefly lock it.
-    held: advisoryHeld(gateId),
+    turnstileOf: (key) => advisoryLockId(`${table}_rows`, key),
+    // Check the turnstile instead of the row, because probing the row would briefly lock it.
+    held: advisoryHeld(turnstileId),
     idle: `SELECT key FROM ${rows} AS idle WHERE ${isIdle} LIMIT 128`,
     // Skip locked rows. While waiting for one, the DELETE would keep all the other rows in the batch locked.
     remove: `DELETE FROM ${rows} WHERE key IN (SELECT key FROM ${rows} AS idle WHERE key IN (:keys) AND ${isIdle} FOR UPDATE SKIP LOCKED)`,

@@ -15,8 +15,8 @@ import type { QuorumMember } from "./quorum-members.js";
  */
 const maxPendingReleases = 3;
 
-/** One round's claim on one member. Once the slot is closed, it never holds the lock again. */
-export class MemberSlot {
+/** One round's claim on one member. Once the seat is closed, it never holds the lock again. */
+export class MemberSeat {
   readonly name: string;
   readonly #member: QuorumMember;
   readonly #key: string;
@@ -49,7 +49,7 @@ export class MemberSlot {
     return this.#member.health.isFailing;
   }
 
-  /** True if the slot is open, and has neither a claim nor a pending release. */
+  /** True if the seat is open, and has neither a claim nor a pending release. */
   get canRejoin(): boolean {
     return !this.#isClosed && this.#claim === undefined && this.#releases.size === 0;
   }

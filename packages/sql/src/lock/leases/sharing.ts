@@ -5,7 +5,7 @@ import { checkLimit, newGroupName, isGroup, isReaderGroup, type SharingOptions }
 import type { Occupancy } from "./occupancy.js";
 
 /** Whether a reader or a semaphore claim may join a lease. */
-export type Admission =
+export type SharingDecision =
   /** The claim may join the holder group with this name. */
   | { readonly join: string; readonly until?: undefined }
   /** The claim must wait until this database time, unless a holder releases earlier. */
@@ -16,10 +16,10 @@ export type Admission =
  * new readers are held back if readers had the lease last. Throws `LockConfigError` if the current holders use a
  * different limit.
  */
-export function decideAdmission(
+export function decideSharing(
   options: SharingOptions,
   { claim, expires, clock, memberCount, firstExpiry, writerWaitsUntil }: Occupancy,
-): Admission {
+): SharingDecision {
   const isHeld = isGroup(claim) ? memberCount > 0 : expires > clock;
   if (isHeld) checkLimit(options, claim);
   const isReader = options.mode === "shared";
@@ -34,9 +34,9 @@ export function decideAdmission(
  * Returns the milliseconds until a claim may join, unless a holder releases earlier. `perMs` is the number of database
  * time units in a millisecond.
  */
-export function timeUntilAdmission(options: SharingOptions, snapshot: Occupancy, perMs: bigint): number {
+export function timeUntilJoin(options: SharingOptions, snapshot: Occupancy, perMs: bigint): number {
   try {
-    const { until } = decideAdmission(options, snapshot);
+    const { until } = decideSharing(options, snapshot);
     return until === undefined ? 0 : remainingOf(Number(until - snapshot.clock) / Number(perMs));
   } catch (error) {
     // The limits conflict. End the wait, so that the claim's next attempt reports the error.
