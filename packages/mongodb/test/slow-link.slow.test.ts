@@ -11,6 +11,7 @@ afterAll(() => mongodb.stop());
 
 const ttl = 9_000;
 
+// `roundTrip` is a share of the ttl. Opening a connection takes further round trips, so that case gets a shorter one.
 test.each([
   { renewal: "has to open a connection", minPoolSize: 2, roundTrip: 0.25, opens: true },
   { renewal: "finds an open connection", minPoolSize: 6, roundTrip: 0.4, opens: false },
@@ -47,16 +48,17 @@ test("with a URL, many locks survive round trips of 0.38 ttl while other calls o
   onTestFinished(() => link.close());
   await using locks = await createLocks(link.url, { on: { warning() {} } });
   const held = [];
-  // Locks that begin at different times are not due together.
-  for (let count = 0; count < 12; count++) {
+  const lockCount = 12;
+  // The locks begin evenly spread over one renewal interval, so that they are not due together.
+  for (let count = 0; count < lockCount; count++) {
     held.push(await locks.acquire(name(), { ttl }));
-    await sleep(ttl / 36);
+    await sleep(ttl / 3 / lockCount);
   }
 
   link.delay(0.38 * ttl, "replies");
   const others = Promise.allSettled(Array.from({ length: 30 }, () => locks.withLock(name(), () => {})));
   await sleep(ttl / 2);
-  for (const lock of held.splice(0, 6)) {
+  for (const lock of held.splice(0, lockCount / 2)) {
     void lock.extend().catch(() => {});
     await sleep(50);
     void lock.release();

@@ -11,6 +11,10 @@ afterAll(() => Promise.all(servers.map((server) => server.stop())));
 /** The round-trip time in ms, which is more than a third of the ttl. */
 const roundTrip = 360;
 const ttl = 1_000;
+/** The round-trip time for a first lock, whose round trips add up to a large part of its ttl. */
+const connectingRoundTrip = 150;
+/** That time grows only this much on a busy machine, because the timeouts do not grow at all. */
+const maxLinkScale = 3;
 
 type OnFinished = TestContext["onTestFinished"];
 
@@ -20,11 +24,11 @@ async function linksTo(count: number, onTestFinished: OnFinished): Promise<reado
   return links;
 }
 
-const one = async (onTestFinished: OnFinished) => {
+const openServer = async (onTestFinished: OnFinished) => {
   const links = await linksTo(1, onTestFinished);
   return { links, provider: redisProvider({ url: links[0]!.url }) };
 };
-const several = async (onTestFinished: OnFinished) => {
+const openQuorum = async (onTestFinished: OnFinished) => {
   const links = await linksTo(3, onTestFinished);
   const hosts = links.map(({ port }) => `127.0.0.1:${port}`).join(",");
   return { links, provider: redisQuorum({ url: `redis+quorum://${hosts}` }) };
@@ -35,10 +39,10 @@ const openMigration = async (onTestFinished: OnFinished) => {
   const close = async () => void (await Promise.all([from!.close(), to!.close()]));
   return { links, provider: { ...migrate({ from: from!, to: to!, names: { from: "a", to: "b" } }), close } };
 };
-const setUps = { "one server": one, "a quorum": several, "a migration": openMigration };
+const setUps = { "one server": openServer, "a quorum": openQuorum, "a migration": openMigration };
 
 describe.each(Object.keys(setUps) as (keyof typeof setUps)[])("over a slow link to %s", (setUp) => {
-  async function slow(
+  async function openBehindLinks(
     onTestFinished: OnFinished,
   ): Promise<{ readonly locks: Locks; readonly delay: (ms: number) => void }> {
     const { links, provider } = await setUps[setUp](onTestFinished);
@@ -54,17 +58,18 @@ describe.each(Object.keys(setUps) as (keyof typeof setUps)[])("over a slow link 
   test.concurrent(
     "a hold survives although no reply arrives within a third of its ttl",
     paced(async (pace, { onTestFinished }: TestContext) => {
-      const { locks, delay } = await slow(onTestFinished);
-      const notified: string[] = [];
-      for (const event of ["renewed", "renewFailed", "lost"] as const) locks.on(event, () => notified.push(event));
+      const { locks, delay } = await openBehindLinks(onTestFinished);
+      const events: string[] = [];
+      for (const event of ["renewed", "renewFailed", "lost"] as const) locks.on(event, () => events.push(event));
       await locks.withLock(name(), async () => {});
       const lock = await locks.acquire(name(), { ttl: pace * ttl });
       delay(pace * roundTrip);
       await sleep(5 * lock.ttl);
       lock.throwIfLost();
-      expect(notified.filter((event) => event === "renewed").length).toBeGreaterThan(8);
-      expect(notified).toContain("renewFailed");
-      expect(notified).not.toContain("lost");
+      // Five ttls have 15 renewals on a fast link, and fewer on this one.
+      expect(events.filter((event) => event === "renewed").length).toBeGreaterThan(8);
+      expect(events).toContain("renewFailed");
+      expect(events).not.toContain("lost");
       delay(0);
       expect(await lock.release()).toBe(true);
     }),
@@ -74,11 +79,11 @@ describe.each(Object.keys(setUps) as (keyof typeof setUps)[])("over a slow link 
     test.concurrent(
       `the first lock, for which the connection is made, has most of its ttl left: ${call}`,
       paced(async (pace, { onTestFinished }: TestContext) => {
-        const { locks, delay } = await slow(onTestFinished);
-        // Several round trips have to fit into the time that a backend has for its answer. That of a quorum's members does not grow with
-        // the ttl: a slower link would leave a busy machine less time to spare, not more.
+        const { locks, delay } = await openBehindLinks(onTestFinished);
+        // Connecting takes several round trips, which must fit within the timeout. A quorum's timeout for its members
+        // does not grow with the ttl, so a slower link would leave a busy machine less time to spare.
         const scale = setUp === "a quorum" ? 2 : Math.max(pace, 2);
-        delay(Math.min(scale, 3) * 150);
+        delay(Math.min(scale, maxLinkScale) * connectingRoundTrip);
         const lock = await locks[call](name(), { ttl: scale * ttl });
         expect(lock).toBeDefined();
         lock!.throwIfLost(lock!.ttl / 2);
@@ -93,12 +98,13 @@ describe.each(Object.keys(setUps) as (keyof typeof setUps)[])("over a slow link 
 test(
   "extend takes effect although its reply arrives after the timeout",
   paced(async (pace, { onTestFinished }: TestContext) => {
-    const { links, provider } = await one(onTestFinished);
+    const { links, provider } = await openServer(onTestFinished);
     await using locks = await createLocks(provider);
     const lock = await locks.acquire(name(), { ttl: pace * ttl, autoRenew: false });
     links[0]!.freeze("replies");
     await expect(lock.extend(5 * lock.ttl)).rejects.toMatchObject({ code: "LOCK_BACKEND" });
     links[0]!.heal();
+    // Let the withheld reply arrive.
     await sleep(pace * 200);
     lock.throwIfLost(pace * 4 * ttl);
     expect(lock.ttl).toBe(pace * 5 * ttl);
@@ -108,17 +114,18 @@ test(
   }),
 );
 
-for (const [there, back] of [
+// Each pair splits the same round trip differently, which the client cannot see when it measures the server's clock.
+for (const [requestMs, replyMs] of [
   [180, 180],
   [60, 300],
   [300, 60],
 ] as const) {
   test(
-    `shortening the ttl does not lose the hold, even if the server's clock was measured over the slow link: ${there} and ${back} ms`,
+    `shortening the ttl does not lose the hold, even if the server's clock was measured over the slow link: ${requestMs} and ${replyMs} ms`,
     paced(async (pace) => {
       const link = await servers[0]!.link();
-      link.delay(pace * there, "requests");
-      link.delay(pace * back, "replies");
+      link.delay(pace * requestMs, "requests");
+      link.delay(pace * replyMs, "replies");
       const provider = redisProvider({ url: link.url });
       await using locks = await createLocks(provider);
       const lock = await locks.acquire(name(), { ttl: pace * 3 * ttl });
@@ -137,7 +144,7 @@ for (const [there, back] of [
 test("a lock lasts as long as was requested, even after a request for a longer lease failed", async ({
   onTestFinished,
 }) => {
-  const { links, provider } = await one(onTestFinished);
+  const { links, provider } = await openServer(onTestFinished);
   await using locks = await createLocks(provider);
   const key = name();
   const lock = await locks.acquire(key, { ttl: 60_000, autoRenew: false });
@@ -154,7 +161,7 @@ test("a lock lasts as long as was requested, even after a request for a longer l
 });
 
 test("the error for a connection that ends before the reply says what to check", async ({ onTestFinished }) => {
-  const { links, provider } = await one(onTestFinished);
+  const { links, provider } = await openServer(onTestFinished);
   onTestFinished(() => provider.close());
   await using locks = await createLocks(provider);
   const lock = await locks.acquire(name(), { ttl: 60_000, autoRenew: false });
@@ -167,7 +174,7 @@ test("the error for a connection that ends before the reply says what to check",
 test(
   "a downgrade whose reply arrives after the timeout does not lose the hold",
   paced(async (pace, { onTestFinished }: TestContext) => {
-    const { links, provider } = await one(onTestFinished);
+    const { links, provider } = await openServer(onTestFinished);
     const locks = await createLocks(provider);
     const [key, others] = [name(), await createLocks(servers[0]!.url)];
     const lock = await locks.acquire(key, { ttl: pace * ttl });

@@ -1,3 +1,4 @@
+import type { Signal } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
 import type { TransactionRowStatements } from "../families/contract/statements/lock-rows.js";
 import { putSchema } from "../families/tables/schema-prefix.js";
@@ -41,63 +42,98 @@ export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Pr
   });
 }
 
-/**
- * Waits in the server's queue for the row, so that newcomers cannot overtake. It polls instead if the server is
- * configured to roll back the whole transaction on a lock wait timeout.
- */
 async function lockWithCompanion(
   trx: TransactionRunner,
   wait: TransactionWait,
   sql: TransactionRowStatements,
   { value: rows, release }: SharedResource<CompanionRows>,
 ): Promise<void> {
-  const name = resourceName("for-update", wait) + wait.key;
-  const lockedByTransaction = lockedRows.get(trx.outermost) ?? new Set();
-  lockedRows.set(trx.outermost, lockedByTransaction);
-  const isNew = !lockedByTransaction.has(name);
-  let hasBlocked = false;
-  let maxBlockMs = firstBlockMs;
-  let probe: Probe | undefined;
-  const attempt = async (deadline: number) => {
-    // Skip the check for a row that this transaction has already locked, because the companion would see it as taken.
-    const isOwn = lockedByTransaction.has(name);
-    if (isOwn) await rows.ensure(wait.key, sql, deadline);
-    probe = isOwn ? { state: "own" } : await rows.ensureAndProbe(wait, sql, deadline);
-    const { state } = probe;
+  try {
+    await new RowAcquisition(trx, wait, sql, rows).run();
+  } finally {
+    release();
+  }
+}
+
+/**
+ * Waits in the server's queue for the row, so that newcomers cannot overtake. It polls instead if the server is
+ * configured to roll back the whole transaction on a lock wait timeout.
+ */
+class RowAcquisition {
+  readonly #trx: TransactionRunner;
+  readonly #wait: TransactionWait;
+  readonly #sql: TransactionRowStatements;
+  readonly #rows: CompanionRows;
+  readonly #name: string;
+  readonly #lockedByTransaction: Set<string>;
+  #maxBlockMs = firstBlockMs;
+  /** True if the last attempt waited in the server, so the next one needs no backoff. */
+  #hasBlocked = false;
+  #lastProbe: Probe | undefined;
+
+  constructor(trx: TransactionRunner, wait: TransactionWait, sql: TransactionRowStatements, rows: CompanionRows) {
+    this.#trx = trx;
+    this.#wait = wait;
+    this.#sql = sql;
+    this.#rows = rows;
+    this.#name = resourceName("for-update", wait) + wait.key;
+    this.#lockedByTransaction = lockedRows.get(trx.outermost) ?? new Set();
+    lockedRows.set(trx.outermost, this.#lockedByTransaction);
+  }
+
+  async run(): Promise<void> {
+    const isNew = !this.#lockedByTransaction.has(this.#name);
+    const [heartbeat, backoff] = [new Heartbeat(this.#trx), createBackoff()];
+    const pause = async (signal: Signal): Promise<void> => {
+      if (!this.#hasBlocked) await heartbeat.during(backoff, signal);
+    };
+    await retryUntilAcquired(this.#wait, (deadline) => this.#attempt(deadline), pause);
+    if (isNew) await this.#rows.recordHolder(this.#wait.key, this.#lastProbe?.clock, () => this.#verifyLock());
+  }
+
+  async #attempt(deadline: number): Promise<boolean> {
+    this.#lastProbe = await this.#probe(deadline);
+    const { state } = this.#lastProbe;
     // Some libraries use one object for consecutive transactions, so an "own" row may have another holder by now.
-    const blockMs = state === "free" ? 0 : Math.min(maxBlockMs, await allowedBlockMs(trx, wait, deadline));
-    hasBlocked = blockMs > 0;
-    if (hasBlocked && !wait.isAbortable) maxBlockMs *= 2;
-    if (state === "held" && !hasBlocked) return false;
-    const statement = hasBlocked ? sql.wait(blockMs) : sql.take;
-    if (mustStop(wait, deadline)) return false;
+    const allowedMs = state === "free" ? 0 : await allowedBlockMs(this.#trx, this.#wait, deadline);
+    const blockMs = Math.min(this.#maxBlockMs, allowedMs);
+    this.#hasBlocked = blockMs > 0;
+    if (this.#hasBlocked && !this.#wait.isAbortable) this.#maxBlockMs *= 2;
+    if (state === "held" && !this.#hasBlocked) return false;
+    if (mustStop(this.#wait, deadline)) return false;
+    return this.#lock(this.#hasBlocked ? this.#sql.wait(blockMs) : this.#sql.take);
+  }
+
+  async #probe(deadline: number): Promise<Probe> {
+    if (!this.#lockedByTransaction.has(this.#name)) return this.#rows.ensureAndProbe(this.#wait, this.#sql, deadline);
+    // The companion would see a row that this transaction has already locked as taken.
+    await this.#rows.ensure(this.#wait.key, this.#sql, deadline);
+    return { state: "own" };
+  }
+
+  async #lock(statement: string): Promise<boolean> {
+    const trx = this.#trx;
+    const { key, signal } = this.#wait;
     try {
-      const text = putSchema(statement, trx.family.quote(rows.schema)).replace(":key", "?");
-      const isTaken = (await trx.count(text, [trx.family.stored(wait.key)])) > 0;
-      if (isTaken) lockedByTransaction.add(name);
+      const text = putSchema(statement, trx.family.quote(this.#rows.schema)).replace(":key", "?");
+      const isTaken = (await trx.count(text, [trx.family.stored(key)])) > 0;
+      if (isTaken) this.#lockedByTransaction.add(this.#name);
       return isTaken;
     } catch (error) {
       // Another transaction locked the row first.
-      if (!hasCode(error, sql.locked)) throw error;
-      if (!wait.signal?.aborted) await trx.checkOpen(wait.key);
+      if (!hasCode(error, this.#sql.locked)) throw error;
+      if (!signal?.aborted) await trx.checkOpen(key);
       return false;
     }
-  };
-  const verifyLock = async (): Promise<void> => {
+  }
+
+  async #verifyLock(): Promise<void> {
+    const { signal } = this.#wait;
     // After an abort, the connection may already serve another transaction.
-    if (wait.signal?.aborted) throw wait.signal.reason;
+    if (signal?.aborted) throw signal.reason;
     // `isOpen` alone may answer from the previous reply.
-    await trx.count("SELECT 1");
-    if (!(await trx.isOpen())) throw noOpenTransactionError();
-  };
-  try {
-    const [heartbeat, backoff] = [new Heartbeat(trx), createBackoff()];
-    await retryUntilAcquired(wait, attempt, async (signal) => {
-      if (!hasBlocked) await heartbeat.during(backoff, signal);
-    });
-    if (isNew) await rows.recordHolder(wait.key, probe?.clock, verifyLock);
-  } finally {
-    release();
+    await this.#trx.count("SELECT 1");
+    if (!(await this.#trx.isOpen())) throw noOpenTransactionError();
   }
 }
 

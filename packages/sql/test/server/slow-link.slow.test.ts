@@ -7,13 +7,17 @@ import { describe, expect, test, type TestContext } from "vitest";
 import { newKey, openServers, provide } from "../helpers/server.js";
 
 const servers = await openServers("postgres", "mariadb", "mysql");
-const places = servers.flatMap((server) =>
+const setups = servers.flatMap((server) =>
   (["version", "for-update", "advisory"] as const).map((strategy) => ({ ...server, strategy })),
 );
 
 /** The round-trip time in milliseconds, which is more than a third of the ttl. */
 const roundTrip = 360;
 const ttl = 1_000;
+/** The delay in each direction for a first lock, whose many round trips add up to most of its ttl or more. */
+const connectingDelayMs = 60;
+/** That delay grows only this much on a busy machine, because the round trips must still fit within the timeout. */
+const maxLinkScale = 3;
 
 /**
  * Like `paced`, with a pace of at least 2. When a renewal waits for the reply to the previous one, a hold has only a
@@ -22,10 +26,10 @@ const ttl = 1_000;
 const withExtraTime = (run: (pace: number, context: TestContext) => Promise<void>) =>
   paced((pace, context: TestContext) => run(Math.max(2, pace), context));
 
-describe.concurrent.each(places)(
+describe.concurrent.each(setups)(
   "over a slow link, strategy $strategy on $name",
   ({ database, postgres, strategy }) => {
-    async function slow(
+    async function openBehindLink(
       onTestFinished: TestContext["onTestFinished"],
       options: SqlOptions = {},
     ): Promise<{ readonly locks: Locks; readonly link: UrlLink }> {
@@ -41,12 +45,12 @@ describe.concurrent.each(places)(
       return { link, locks };
     }
 
-    const holds: readonly SqlOptions[] = strategy === "version" ? [{}, { connections: 1 }] : [{}];
-    for (const options of holds) {
+    const poolOptions: readonly SqlOptions[] = strategy === "version" ? [{}, { connections: 1 }] : [{}];
+    for (const options of poolOptions) {
       test(
         `a hold survives even if no reply arrives within a third of its ttl: ${JSON.stringify(options)}`,
         withExtraTime(async (pace, { onTestFinished }) => {
-          const { link, locks } = await slow(onTestFinished, options);
+          const { link, locks } = await openBehindLink(onTestFinished, options);
           const reported: string[] = [];
           for (const event of ["renewFailed", "lost"] as const) locks.on(event, () => reported.push(event));
           const lock = await locks.acquire(newKey(), { ttl: pace * ttl });
@@ -62,9 +66,11 @@ describe.concurrent.each(places)(
     }
 
     test.runIf(strategy === "version")(
-      "so does the first reader, which creates the tables",
+      "the hold of the first reader, which creates the tables, survives such a link too",
       withExtraTime(async (pace, { onTestFinished }) => {
-        const { link, locks } = await slow(onTestFinished, { table: `leases_${crypto.randomUUID().slice(0, 8)}` });
+        const { link, locks } = await openBehindLink(onTestFinished, {
+          table: `leases_${crypto.randomUUID().slice(0, 8)}`,
+        });
         const lock = await locks.acquire(newKey(), { ttl: pace * ttl, mode: "shared" });
         link.delay((pace * roundTrip) / 2);
         await sleep(3 * lock.ttl);
@@ -78,11 +84,10 @@ describe.concurrent.each(places)(
       "the first lock, which opens the connection, has most of its ttl left",
       paced(async (pace, { onTestFinished }: TestContext) => {
         for (const call of ["tryAcquire", "acquire"] as const) {
-          const { link, locks } = await slow(onTestFinished);
+          const { link, locks } = await openBehindLink(onTestFinished);
           await locks.withLock(newKey(), async () => {});
-          const other = await slow(onTestFinished);
-          // Many round trips must fit within the backend timeout.
-          other.link.delay(Math.min(pace, 3) * 60);
+          const other = await openBehindLink(onTestFinished);
+          other.link.delay(Math.min(pace, maxLinkScale) * connectingDelayMs);
           const lock = await other.locks[call](newKey(), { ttl: pace * ttl });
           expect(lock).toBeDefined();
           lock!.throwIfLost();
@@ -109,8 +114,8 @@ describe.concurrent.each(places)(
     test.skipIf(strategy === "for-update" || !postgres)(
       "a late reply to a downgrade does not lose the hold (skipped on for-update, which cannot downgrade, and on MySQL, where it takes several round trips)",
       withExtraTime(async (pace, { onTestFinished }) => {
-        const { link, locks } = await slow(onTestFinished);
-        const [key, others] = [newKey(), (await slow(onTestFinished)).locks];
+        const { link, locks } = await openBehindLink(onTestFinished);
+        const [key, others] = [newKey(), (await openBehindLink(onTestFinished)).locks];
         await others.withLock(newKey(), { mode: "shared" }, async () => {});
         const lock = await locks.acquire(key, { ttl: pace * ttl });
         // The downgrade and the renewal behind it need three quarters of a lease. On a busy server, this first
@@ -141,10 +146,12 @@ describe.each(servers.filter(({ postgres }) => postgres))("on $name", ({ databas
       const provider = sqlProvider({ url: database.url }, { strategy: "version", connections: 1 });
       await using locks = await createLocks(provider);
       const keys = [newKey(), newKey(), newKey()];
-      const held = await Promise.all(keys.map((key) => locks.acquire(key, { ttl: pace * 2_400 })));
+      const leaseMs = pace * 2_400;
+      const held = await Promise.all(keys.map((key) => locks.acquire(key, { ttl: leaseMs })));
       const [backend] = (await database.sessions()).filter(({ id }) => !before.has(id));
       process.kill(backend!.id, "SIGSTOP");
-      await sleep(pace * 6_000);
+      // Without renewals on another connection, the leases would have ended long before this.
+      await sleep(2.5 * leaseMs);
       const ends = held.map((lock) => lock.signal.aborted);
       process.kill(backend!.id, "SIGCONT");
       expect(ends).toEqual([false, false, false]);
@@ -156,7 +163,7 @@ describe.each(servers.filter(({ postgres }) => postgres))("on $name", ({ databas
 });
 
 describe.each(servers.filter(({ postgres }) => !postgres))("over a slow link to $name", ({ database }) => {
-  test("a burst waits its turn, although its first calls need the pool for longer than backendTimeout", async (context) => {
+  test("a burst succeeds, although its first calls need the pool for longer than backendTimeout", async (context) => {
     const link = await database.link();
     context.onTestFinished(() => link.close());
     await using locks = await createLocks(provide(link.url, { connections: 1 }), { backendTimeout: 3_000 });

@@ -1,9 +1,8 @@
 import { groupColumn as group, maxWriterTtlMs, writerGroup } from "./holders.js";
 
 /**
- * One dialect's statements for the queue of waiters on a lease. A queue entry is a row in the holders table, and its
- * `token` column holds the time at which the claim arrived. While claims are waiting, the lease is flagged by
- * a negative `day`, which makes a newcomer's attempt fail.
+ * One dialect's statements for the queue of waiters on a lease. A queue entry is a row in the holders table. While
+ * claims are waiting, the lease has the queue flag, which makes a newcomer's attempt fail.
  *
  * The queue only provides fairness. Mutual exclusion does not depend on it, and earlier dlock versions ignore it.
  */
@@ -44,6 +43,11 @@ export interface NewQueueEntry {
 
 /** The group name in the row of a queue entry. */
 export const queueGroup = "place";
+/** A queue entry has no fencing token, so that column stores when the claim arrived, in Unix microseconds. */
+const arrivalColumn = "token";
+const arrivalOfWaiter = `waiter.${arrivalColumn}`;
+/** The queue flag is the sign of the lease's `day`, which is negative while claims are waiting. */
+const lacksQueueFlag = "day > 0";
 /** How long a queue entry lasts unless it is renewed. */
 export const queueEntryTtlMs = 10_000;
 /** The furthest ahead that a queue entry can expire, allowing for clock corrections. Clients ignore later entries. */
@@ -56,7 +60,7 @@ export const transactionOwnerSuffix = "in a transaction";
  * a transaction, because writing to that row could make the transaction fail.
  */
 export const isUnflagged = (now: string): string =>
-  `day > 0 AND expires > ${now} AND owner NOT LIKE '%${transactionOwnerSuffix}'`;
+  `${lacksQueueFlag} AND expires > ${now} AND owner NOT LIKE '%${transactionOwnerSuffix}'`;
 
 /** Returns an SQL condition that is true for a queue entry that was written while the clock was far ahead. */
 export const isStaleQueueEntry = (now: string): string =>
@@ -80,8 +84,8 @@ export function commonQueueStatements({
   const read = `SELECT * FROM (
   SELECT lease.${key}, lease.claim AS holder, lease.version, lease.clock, lease.unflagged,
     (greatest(lease.expires, lease.clock) - lease.clock) / 1000.0 AS remaining,
-    waiter.claim, waiter.token AS arrival, (lease.clock - waiter.token) / 1000.0 AS waited, waiter.owner = :process AS mine,
-    row_number() OVER (PARTITION BY lease.${key} ORDER BY waiter.token, waiter.claim) AS nth,
+    waiter.claim, ${arrivalOfWaiter} AS arrival, (lease.clock - ${arrivalOfWaiter}) / 1000.0 AS waited, waiter.owner = :process AS mine,
+    row_number() OVER (PARTITION BY lease.${key} ORDER BY ${arrivalOfWaiter}, waiter.claim) AS nth,
     count(waiter.claim) OVER (PARTITION BY lease.${key}) AS places
   FROM (
     SELECT ${key}, claim, version, expires, ${now} AS clock, CASE WHEN ${isUnflagged(now)} THEN 1 ELSE 0 END AS unflagged
@@ -95,8 +99,8 @@ export function commonQueueStatements({
 WHERE waiter.${key} = :key AND waiter.${group} IN ('${queueGroup}', '${writerGroup}') AND waiter.claim <> lease.claim
   AND waiter.expires BETWEEN ${now} AND ${now} +
     CASE WHEN waiter.${group} = '${queueGroup}' THEN ${maxQueueEntryTtlUs} ELSE ${1_000 * maxWriterTtlMs} END
-ORDER BY waiter.token, waiter.claim`,
+ORDER BY ${arrivalOfWaiter}, waiter.claim`,
     dequeue: `DELETE FROM ${holders} WHERE ${key} IN (:keys) AND claim IN (:claims) AND ${group} = '${queueGroup}'`,
-    deleteAhead: `DELETE FROM ${holders} WHERE ${key} = :key AND ${group} = '${queueGroup}' AND token < :arrival`,
+    deleteAhead: `DELETE FROM ${holders} WHERE ${key} = :key AND ${group} = '${queueGroup}' AND ${arrivalColumn} < :arrival`,
   };
 }

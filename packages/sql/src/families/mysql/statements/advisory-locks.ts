@@ -30,16 +30,27 @@ const waitSliceSeconds = Math.ceil(waitSliceMs / 1_000);
 const insertWithoutWaiting =
   "/*M! SET STATEMENT lock_wait_timeout = 0 FOR */ INSERT /*+ SET_VAR(lock_wait_timeout = 1) */";
 
+const quoted = (table: string): string => `${inSchema}\`${table}\``;
+
+/** Issues a token only if it gets the lock. */
+function takeWithToken(table: string): string {
+  const rowIfAcquired = `SELECT ${tokenRow} FROM DUAL WHERE ${isAcquired(0)}`;
+  return `${insertWithoutWaiting} ${issueToken(quoted(table), rowIfAcquired)}`;
+}
+
 /**
  * A compound statement, which MySQL allows only in stored programs, opens the table after the wait, so DDL does not
  * queue behind a waiter. GET_LOCK returns 0 after a timeout, which SIGNAL turns into the error for a lock timeout.
  */
 function mariadbWaitWithToken(table: string): WaitWithTokenStatements {
-  const insert = `SET STATEMENT lock_wait_timeout = 0, innodb_lock_wait_timeout = 0 FOR
-INSERT ${issueToken(`${inSchema}\`${table}\``, `VALUES (${tokenRow})`)}`;
+  const row = `VALUES (${tokenRow})`;
+  const insertToken = `SET STATEMENT lock_wait_timeout = 0, innodb_lock_wait_timeout = 0 FOR
+INSERT ${issueToken(quoted(table), row)}`;
+  const selectToken = "SELECT LAST_INSERT_ID() AS token FROM DUAL WHERE LAST_INSERT_ID() <> 0";
+  const raiseLockTimeout = "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1205";
   const wait = `BEGIN NOT ATOMIC IF ${isAcquired(waitSliceSeconds)}
-THEN ${insert}; SELECT LAST_INSERT_ID() AS token FROM DUAL WHERE LAST_INSERT_ID() <> 0;
-ELSE SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1205; END IF; END`;
+THEN ${insertToken}; ${selectToken};
+ELSE ${raiseLockTimeout}; END IF; END`;
   return { wait: [wait], recover: [`SELECT IF(${isAcquired(0)}, 't', 'f') AS taken`] };
 }
 
@@ -51,8 +62,7 @@ export const mysqlAdvisoryLocks: AdvisoryLockStatements = {
     wait: `SELECT GET_LOCK(${lockName}, ${waitSliceSeconds}) AS taken, ${now} AS clock`,
     free: `SELECT RELEASE_LOCK(${lockName})`,
   },
-  takeWithToken: (table) =>
-    `${insertWithoutWaiting} ${issueToken(`${inSchema}\`${table}\``, `SELECT ${tokenRow} FROM DUAL WHERE ${isAcquired(0)}`)}`,
+  takeWithToken,
   waitWithToken: (table, dialect) => (dialect === "mariadb" ? mariadbWaitWithToken(table) : undefined),
   held: `SELECT 1 AS held FROM DUAL WHERE IS_USED_LOCK(${lockName}) IS NOT NULL`,
 };

@@ -3,24 +3,68 @@ import { LockConfigError } from "@dlock/core";
 /** The authentication methods that the driver does not support, by protocol code. */
 const unsupportedAuthMethods: Readonly<Record<number, string>> = { 2: "Kerberos", 6: "SCM", 7: "GSSAPI", 9: "SSPI" };
 
+/** The first byte of each message that a server can send, under its name in the PostgreSQL protocol. */
+const types = {
+  authentication: "R",
+  backendKeyData: "K",
+  bindComplete: "2",
+  closeComplete: "3",
+  commandComplete: "C",
+  copyData: "d",
+  copyDone: "c",
+  copyInResponse: "G",
+  copyOutResponse: "H",
+  dataRow: "D",
+  emptyQueryResponse: "I",
+  errorResponse: "E",
+  noData: "n",
+  noticeResponse: "N",
+  notificationResponse: "A",
+  parameterDescription: "t",
+  parameterStatus: "S",
+  parseComplete: "1",
+  portalSuspended: "s",
+  readyForQuery: "Z",
+  rowDescription: "T",
+} as const;
+
 /** The body length, in bytes, of each fixed-size message type. */
-const fixedLengths: Readonly<Record<string, number>> = { "1": 0, "2": 0, "3": 0, I: 0, K: 8, Z: 1, c: 0, n: 0, s: 0 };
+const fixedLengths: Readonly<Record<string, number>> = {
+  [types.backendKeyData]: 8,
+  [types.bindComplete]: 0,
+  [types.closeComplete]: 0,
+  [types.copyDone]: 0,
+  [types.emptyQueryResponse]: 0,
+  [types.noData]: 0,
+  [types.parseComplete]: 0,
+  [types.portalSuspended]: 0,
+  [types.readyForQuery]: 1,
+};
+
+/** A column's name is followed by its table, position, type, size, modifier and format. */
+const columnDetailBytes = 18;
 
 /** For each variable-size message type, a function that consumes a body as the PostgreSQL protocol defines it. */
 const bodyReaders: Readonly<Record<string, (body: MessageReader) => unknown>> = {
-  R: (body) => readAuthentication(body, body.readInt(4)),
-  A: (body) => [body.skip(4), body.readString(), body.readString()],
-  C: (body) => body.readString(),
-  D: (body) => body.repeat(() => body.skip(Math.max(0, body.readInt(4)))),
-  E: (body) => readFields(body),
-  G: (body) => [body.skip(1), body.repeat(() => body.skip(2))],
-  H: (body) => [body.skip(1), body.repeat(() => body.skip(2))],
-  N: (body) => readFields(body),
-  S: (body) => [body.readString(), body.readString()],
-  T: (body) => body.repeat(() => [body.readString(), body.skip(18)]),
-  d: (body) => body.skip(body.remaining),
-  t: (body) => body.repeat(() => body.skip(4)),
+  [types.authentication]: (body) => readAuthentication(body, body.readInt(4)),
+  [types.commandComplete]: (body) => body.readString(),
+  [types.copyData]: (body) => body.skip(body.remaining),
+  [types.copyInResponse]: readCopyFormats,
+  [types.copyOutResponse]: readCopyFormats,
+  [types.dataRow]: (body) => body.repeat(() => body.skip(Math.max(0, body.readInt(4)))),
+  [types.errorResponse]: readFields,
+  [types.noticeResponse]: readFields,
+  [types.notificationResponse]: (body) => [body.skip(4), body.readString(), body.readString()],
+  [types.parameterDescription]: (body) => body.repeat(() => body.skip(4)),
+  [types.parameterStatus]: (body) => [body.readString(), body.readString()],
+  [types.rowDescription]: (body) => body.repeat(() => [body.readString(), body.skip(columnDetailBytes)]),
 };
+
+/** Reads the overall format, and that of each column. */
+function readCopyFormats(body: MessageReader): void {
+  body.skip(1);
+  body.repeat(() => body.skip(2));
+}
 
 function readAuthentication(body: MessageReader, code: number): void {
   // The codes are 0 (success), 3 (cleartext password), 5 (MD5 salt), 10 (SASL mechanisms), and 11 and 12 (SASL data).
