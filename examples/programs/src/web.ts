@@ -31,6 +31,7 @@ async function buy(disconnected: AbortSignal): Promise<Reply> {
     // The lock was lost, but the sale completed. A retry would sell a second unit.
     if (error instanceof LockLostError && "result" in error) return error.result as Reply;
     // The lock is contended or the backend is unavailable. In both cases, the client can retry later.
+    // A busy lock is usually 409, but this shop uses that status for "sold out".
     if (error instanceof LockError || disconnected.aborted) return { status: 503, text: "try again" };
     throw error;
   }
