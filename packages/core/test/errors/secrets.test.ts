@@ -92,8 +92,9 @@ describe("a configuration error shows no secret", () => {
         expect(everyView(error.within("backends.a").within("file.json: "))).not.toContain(forbidden);
       }
     }
-    for (const value of values.slice(1))
+    for (const value of values.slice(1)) {
       expect(everyView(new LockConfigError("x", value, "y"))).not.toContain(forbidden);
+    }
     const unknown = { url: "memory:", [secret]: "x", tls: { key: secret, passphrase: secret } };
     expect(everyView(await failureOf(() => createLocks(unknown)))).not.toContain(forbidden);
   });
