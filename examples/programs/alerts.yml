@@ -9,7 +9,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} has held a lock {{ $labels.dlock_pattern }} for more than 15 minutes."
-          description: "Find it with: dlock list --older-than 15m. Free it with: dlock release KEY --token TOKEN"
+          description: "Find it with: dlock list --older-than 15m (leaders are listed too). Free it with: dlock release KEY --token TOKEN"
 
       - alert: DlockLockLost
         expr: >

@@ -44,7 +44,11 @@ export class LockLostError extends LockError {
     why: string,
     options: { readonly cause?: unknown; readonly result?: unknown; readonly revoked?: boolean } = {},
   ) {
-    super("LOCK_LOST", `the hold on "${key}" ${why}`, key, options.cause);
+    const subject = `the hold on "${key}"`;
+    // Many logs show only the message, so it repeats the reason of the loss that caused this error.
+    const earlier = options.cause instanceof LockLostError ? options.cause.message : "";
+    const reason = earlier.startsWith(subject) ? `: it${earlier.slice(subject.length)}` : "";
+    super("LOCK_LOST", `${subject} ${why}${reason}`, key, options.cause);
     if ("result" in options) this.result = options.result;
     if (options.revoked) this.revoked = true;
   }

@@ -36,7 +36,9 @@ export class HolderLookup {
   }
 
   get holder(): string | undefined {
-    return this.#answer?.holder;
+    // A waiter's timer can fire late, so the answer gets some extra time. After that, the holder may be another one.
+    const isRecent = this.#answer !== undefined && monotonicNow() < this.#answer.usableUntil + maxLeadMs;
+    return isRecent ? this.#answer?.holder : undefined;
   }
 
   /** Call this when the lock has changed hands. */

@@ -31,6 +31,11 @@ test.each<[string, (locks: Locks, task: typeof hang) => Promise<unknown>]>([
   expect(reason).toMatchObject({ code: "LOCK_LOST", message: expect.stringContaining("its maxHold") });
 });
 
+test("withLock names maxHold when a task that ignored its signal returns", async () => {
+  const call = (await limited()).withLock("k", () => sleep(100_000));
+  await expect(call).rejects.toThrow(/before its task returned: it .*its maxHold/);
+});
+
 test.each<[string, (locks: Locks) => unknown]>([
   ["a call that lifts it", (locks) => locks.acquire("k", { maxHold: Infinity })],
   ["a job that lifts it", (locks) => void once(locks, "k", { ttl: 30_000, maxHold: Infinity }, hang).catch(() => {})],

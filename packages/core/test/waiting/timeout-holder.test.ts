@@ -52,6 +52,15 @@ test("a later timeout names the holder of that time", async () => {
   expect((await late).holder).toBe("pod-2");
 });
 
+test("a later timeout whose lookup has no answer does not name the earlier holder", async () => {
+  const { holding, inspect, timeOut } = await clients();
+  await holding.acquire("k");
+  const [early, late] = [timeOut("k", 500), timeOut("k", 5_000)];
+  expect((await early).holder).toBe("pod-1");
+  inspect.mockImplementation(never);
+  expect((await late).holder).toBeUndefined();
+});
+
 test("free locks, tries and waits that end in time cost no lookup", async () => {
   const { holding, waiting, inspect } = await clients();
   await waiting.withLock("free", { waitTimeout: 100 }, () => {});
