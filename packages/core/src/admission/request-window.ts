@@ -137,8 +137,8 @@ export class RequestWindow {
 
   recordFailure(slot: Slot, now: number): void {
     const limitMs = timeLimitOf(slot.request);
-    // A call that has less time than the distance takes would fail with any window.
-    const hasRunOutOfTime = now - slot.sentAt > limitMs / 2 && limitMs > this.#distanceMs;
+    // A call that has less time than other requests take says nothing new. Their replies show whether there is a queue.
+    const hasRunOutOfTime = now - slot.sentAt > limitMs / 2 && limitMs > this.#lastLatencyMs;
     const isOvertaken = slot.sequence < this.#newestAnswered;
     if (this.#isEvidence(slot) && hasRunOutOfTime && !isOvertaken) this.#shrink(slot, minSize);
   }

@@ -62,3 +62,19 @@ test.each(cases)(
     expect(errors.length, errors[0]?.message).toBe(0);
   },
 );
+
+test("calls that have less time than the round trip do not make others fail", async () => {
+  const server = new LimitedServer(200_000, 250);
+  server.maxInFlight = undefined;
+  await using locks = await createLocks(server.provider, { waitTimeout: 1_000, on: { warning() {} } });
+  const impatient = [500, 1_200, 1_900].map(async (afterMs) => {
+    await sleep(afterMs);
+    return locks.withLock(`impatient ${afterMs}`, { waitTimeout: 100 }, () => {});
+  });
+  const [steady, timeouts] = await Promise.all([
+    callAtRates([100, 100, 100], (index) => locks.withLock(`${index}`, () => {})),
+    errorsOf(impatient),
+  ]);
+  expect(timeouts).toHaveLength(3);
+  expect(steady.errors.length, steady.errors[0]?.message).toBe(0);
+});
