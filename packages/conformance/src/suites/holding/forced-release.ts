@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import type { AcquireOptions } from "@dlock/core";
 import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
-import { sleep } from "../../time/clock.js";
 import { handledLater, settledWithin, until } from "../../time/deadlines.js";
 
 /** Tests of `Locks.forceRelease` and of the provider methods that it uses, `revoke` and `evict`. */
@@ -34,11 +33,9 @@ export const forcedRelease: readonly ConformanceTest[] = [
     async run(context) {
       const { key, remote, holder, operator, lock: earlier, shown } = await setUpHold(context, {});
       await earlier.release();
-      // With a clock in milliseconds, an immediate successor gets the next token, as a hand-off would also reserve it.
-      await sleep(2);
       const lock = await holder.acquire(key, { ttl: 2 * context.ttl });
       const isAmbiguous = async (): Promise<boolean> => {
-        const status = await remote.provider.inspect?.(key, { keepTokens: true });
+        const status = await remote.provider.inspect?.(key, { keepTokens: true, knownTokens: [shown] });
         return status?.holders.some(({ tokenMayDiffer }) => tokenMayDiffer) === true;
       };
       // A quorum's token is ambiguous until its slowest member has joined the hold.
