@@ -120,15 +120,17 @@ export class QueueEntry {
   }
 
   /**
-   * Creates the claim's node and reads the queue, in one round trip if the lock node exists. Creates the lock node if
-   * it is missing. Resolves with `undefined` if another claim owns the sole node.
+   * Creates the claim's node and reads the queue, and creates the lock node if it is missing. That takes one round
+   * trip, or two if the lock node is missing unexpectedly. Resolves with `undefined` if another claim owns the sole node.
    *
    * Even a claim that will not wait creates its node first. Reading first would cost an uncontended lock two round
    * trips, and a lagging server could show a free lock as taken.
    */
   async #createNodes(session: Session): Promise<QueueSnapshot | undefined | typeof readAgain> {
-    const first = await this.#createNode(session);
-    if (first !== lockNodeMissing) return first;
+    if (!this.#namespace.isProbablyMissing(this.#lockPath)) {
+      const first = await this.#createNode(session);
+      if (first !== lockNodeMissing) return first;
+    }
     const created = this.#namespace.createLockNode(session, this.#lockPath);
     created.catch(() => {});
     try {

@@ -54,6 +54,10 @@ export class ContainerSweeper {
     this.#start();
   }
 
+  isTracking(path: string): boolean {
+    return this.#containers.has(path);
+  }
+
   /** Records that a claim has left the lock node, which may be empty now. */
   vacated(path: string): void {
     const container = this.#containers.get(path);

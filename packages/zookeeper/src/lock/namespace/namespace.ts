@@ -27,6 +27,8 @@ export class Namespace {
    * Avoids creating the chroot for each new key. Even a rejected `create` writes a transaction to the servers' disks.
    */
   #hasChroot = false;
+  /** Whether the last attempt to create a lock node made a new container. */
+  #wasLastKeyNew = false;
 
   constructor(
     chroot: string,
@@ -46,6 +48,14 @@ export class Namespace {
   /** Returns the path of the key's lock node, whose children are the claims on the lock. */
   lockPath(key: string): string {
     return `${this.#chroot}/${nodeName(key)}`;
+  }
+
+  /**
+   * Guesses that a key is new if the last one was, as with `order:<id>`. A wrong guess costs one rejected `create` but
+   * no round trip, and ends the guessing until a lock node is missing again.
+   */
+  isProbablyMissing(lockPath: string): boolean {
+    return this.#wasLastKeyNew && !this.#sweeper.isTracking(lockPath);
   }
 
   /** Resolves with the keys that have a lock node, including nodes that other applications created. */
@@ -71,6 +81,7 @@ export class Namespace {
     // create nodes under it.
     const last = outcomes.at(-1);
     this.#hasChroot = last?.status === "fulfilled";
+    this.#wasLastKeyNew = last?.status === "fulfilled" && last.value === true;
     if (last?.status !== "rejected") return;
     if (hadChroot && failedWith(last.reason, "NO_NODE")) return;
     // If the parent is missing, the root cause is the error of the deepest ancestor whose own parent exists. Those
@@ -93,9 +104,12 @@ export class Namespace {
     }
   }
 
-  async #create(session: Session, path: string, kind: NodeKind): Promise<void> {
+  /** Resolves with true if it has created a container. */
+  async #create(session: Session, path: string, kind: NodeKind): Promise<boolean> {
     const created = await session.create(path, noData, { kind, acl: this.acl }).catch(ignoring("NODE_EXISTS"));
-    if (created !== undefined && kind === "container") this.#sweeper.add(path, created.czxid);
+    if (created === undefined || kind !== "container") return false;
+    this.#sweeper.add(path, created.czxid);
+    return true;
   }
 }
 
