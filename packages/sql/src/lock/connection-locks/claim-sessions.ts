@@ -79,6 +79,7 @@ export class ClaimSessions {
    * not available.
    */
   async tryAcquire(deadline: number): Promise<SessionLock | undefined> {
+    this.#context.pool.openFirst(this.#ttl);
     await this.#context.tokens.prepare({ deadline });
     const session = await this.#findSession(deadline);
     if (session !== undefined) return this.#tryOn(session, deadline);

@@ -14,6 +14,7 @@ export class SessionPool {
   readonly #sessions = new Set<LockSession>();
   readonly #queue: ConnectionQueue;
   #isClosed = false;
+  #hasTriedToOpen = false;
   /** True if the last attempt to connect failed in a way that a retry does not fix, such as a garbled reply. */
   #failsPermanently = false;
 
@@ -68,6 +69,14 @@ export class SessionPool {
     }
     found.isDedicated = true;
     return found;
+  }
+
+  /**
+   * Starts to open the pool's first session, so that it logs in while another connection checks the tables. Later calls
+   * do nothing, because they would double the connection attempts during an outage.
+   */
+  openFirst(idleTimeoutMs: number): void {
+    if (!this.#hasTriedToOpen && !this.#isClosed) this.#openAnother(idleTimeoutMs);
   }
 
   hasLock(id: string): boolean {
@@ -127,6 +136,7 @@ export class SessionPool {
   #openAnother(idleTimeoutMs: number): LockSession | undefined {
     if (this.#sessions.size >= this.size) return undefined;
     if (this.hasUsableSession && this.#queue.isBackingOff) return undefined;
+    this.#hasTriedToOpen = true;
     const opened = this.#open(idleTimeoutMs, monotonicNow() + defaultBackendTimeout);
     opened.then(
       () => {
