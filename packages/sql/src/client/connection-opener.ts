@@ -17,7 +17,7 @@ interface OpenerListener {
 
 /** Opens a pool's connections, warms them up, and counts them until they are closed. */
 export class ConnectionOpener {
-  /** No-op statements that each connection runs once, for drivers that prepare a statement on its first use. */
+  /** No-op statements that each connection to a pooler runs once, if its driver prepares a statement on first use. */
   warmUpStatements: readonly BoundStatement[] | undefined;
   readonly #connector: Connector;
   readonly #listener: OpenerListener;
@@ -56,6 +56,8 @@ export class ConnectionOpener {
 
   /** Starts the connection's warm-up unless it has had one. The result resolves when that is over. */
   warmUp(opened: OpenConnection): Promise<unknown> | undefined {
+    // A direct session prepares a statement only while round trips are short.
+    if (opened.isDirect) return undefined;
     if (this.warmUpStatements !== undefined && !this.#warmUps.has(opened)) {
       const deadline = monotonicNow() + openTimeoutMs;
       const runs = this.warmUpStatements.map((statement) =>

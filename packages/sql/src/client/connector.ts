@@ -239,6 +239,7 @@ export class Connector {
     if (isDirect) {
       driver.setTerminator?.(() => this.terminateSession(id));
       driver.enableNamedStatements?.();
+      driver.enableTextRequests?.();
       role = await this.#applySettings(connection, settings, server);
     } else {
       for (const sql of session.proxied) await connection.queryRows(sql);

@@ -20,7 +20,7 @@ export function refusal(code: number, why: string, number = 1): Buffer {
  * set in sessions. `splits`: reads go to another server, except those of a client that has set something. Returns its URL.
  */
 export async function startPooler(
-  { url, host, port }: Database,
+  { url, host, port }: Pick<Database, "url" | "host" | "port">,
   { splits = false }: { readonly splits?: boolean } = {},
 ): Promise<string> {
   const sockets = new Set<Socket>();

@@ -4,8 +4,14 @@ import { vi } from "vitest";
 /**
  * Counts the round trips to the server at `url` that complete while `work` runs. A round trip ends when a socket that
  * has written receives data, so the count does not depend on timing or on how a reply is split into chunks.
+ *
+ * On MySQL and MariaDB, it does depend on timing when a statement is prepared. `skipsPrepare` leaves that request out.
  */
-export async function countRoundTrips(url: string, work: () => Promise<unknown>): Promise<number> {
+export async function countRoundTrips(
+  url: string,
+  work: () => Promise<unknown>,
+  { skipsPrepare = false } = {},
+): Promise<number> {
   const port = Number(new URL(url).port);
   const answeredBytes = new Map<Socket, number>();
   let count = 0;
@@ -14,7 +20,7 @@ export async function countRoundTrips(url: string, work: () => Promise<unknown>)
   const spy = vi.spyOn(Socket.prototype, "push").mockImplementation(function (this: Socket, chunk, encoding) {
     if (chunk !== null && this.remotePort === port && this.bytesWritten > (answeredBytes.get(this) ?? 0)) {
       answeredBytes.set(this, this.bytesWritten);
-      count += 1;
+      if (!(skipsPrepare && isPrepareReply(chunk as Buffer))) count += 1;
     }
     return push.call(this, chunk, encoding);
   });
@@ -24,4 +30,9 @@ export async function countRoundTrips(url: string, work: () => Promise<unknown>)
   } finally {
     spy.mockRestore();
   }
+}
+
+/** MySQL's reply to a prepare starts with a packet of 12 bytes that has the sequence ID 1 and the status 0. */
+function isPrepareReply(chunk: Buffer): boolean {
+  return chunk.subarray(0, 5).equals(Buffer.from([12, 0, 0, 1, 0]));
 }

@@ -39,9 +39,8 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("the sweep on $
     for (let round = 0; round < 101; round++) {
       const holder = claim(provider, "key", 60_000, { mode });
       await tryAcquire(holder);
-      counts.push(await countRoundTrips(url, () => holder.release()));
+      counts.push(await countRoundTrips(url, () => holder.release(), { skipsPrepare: true }));
     }
-    // The first release may have to prepare its statements.
-    expect([...new Set(counts.slice(1))]).toEqual([mode === "exclusive" ? 1 : 2]);
+    expect([...new Set(counts)]).toEqual([mode === "exclusive" ? 1 : 2]);
   });
 });

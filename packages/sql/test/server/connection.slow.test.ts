@@ -10,7 +10,9 @@ import { postgresLockRows } from "../../src/families/postgres/statements/lock-ro
 import { ConnectionPool } from "../../src/client/connection-pool.js";
 import { Connector } from "../../src/client/connector.js";
 import { urlSource } from "../../src/client/server-source.js";
+import { FrequentStatements } from "../../src/families/mysql/driver/frequent-statements.js";
 import { codeOf } from "../../src/families/transport/error-code.js";
+import { startPooler } from "../helpers/pooler.js";
 import { application, newKey, newTable, openServers } from "../helpers/server.js";
 
 const servers = await openServers("postgres", "mariadb", "mysql");
@@ -55,9 +57,15 @@ describe.each(servers)("connections to $name", ({ name, database, postgres }) =>
     const [link, table] = [await database.link(), newTable()];
     await database.query(`CREATE TABLE ${table} (id int)`);
     const insert = (value: string, ...values: number[]) => ({ text: `INSERT INTO ${table} VALUES (${value})`, values });
-    // The second one is prepared before it is run.
-    for (const statements of [[{ text: "SELECT 1", values: [] }, insert("1")], [insert("?", 2)]]) {
-      const { connection, id } = await connectorOf(link.url).open(deadlineIn());
+    const proxyUrl = await startPooler({ url: link.url, host: "127.0.0.1", port: Number(new URL(link.url).port) });
+    const isFrequent = vi.spyOn(FrequentStatements.prototype, "isFrequent").mockReturnValue(true);
+    onTestFinished(() => isFrequent.mockRestore());
+    // A proxy gets one statement at a time, and a frequent statement is prepared before it is run.
+    for (const { url, statements } of [
+      { url: proxyUrl, statements: [{ text: "SELECT 1", values: [] }, insert("1")] },
+      { url: link.url, statements: [insert("?", 2)] },
+    ]) {
+      const { connection, id } = await connectorOf(url).open(deadlineIn());
       link.freeze("replies");
       const outcome = connection.runAll(statements, deadlineIn(200));
       await expect(outcome).rejects.toMatchObject({ code: "LOCK_BACKEND", noEffect: false });

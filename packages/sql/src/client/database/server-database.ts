@@ -32,7 +32,7 @@ export class ServerDatabase implements Database {
 
   /**
    * `warmUpStatements` are statements that cannot afford an extra round trip. If the driver prepares a statement on its
-   * first use, they are run once on each new connection.
+   * first use, they are run once on each new connection to a pooler.
    */
   constructor(
     connector: Connector,

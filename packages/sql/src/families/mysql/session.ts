@@ -23,7 +23,8 @@ const isSessionReadOnly = "(0 /*!80000 + @@SESSION.transaction_read_only */ /*M!
 const initialRole = "@dlock_role";
 /** A session that is configured again must not forget that its server was the primary. */
 const recordRole = `${initialRole} = IF(CONCAT(${initialRole}) IN ('0', 'OFF'), '0', CONCAT(${role}))`;
-const beganOnPrimary = `CONCAT(${initialRole}) IN ('0', 'OFF')`;
+/** True if the server accepted writes at the start of the session. */
+export const beganOnPrimary: string = `CONCAT(${initialRole}) IN ('0', 'OFF')`;
 /** Returns a row if the server accepted writes at the start of the session. Behind a proxy, it never does. */
 export const findPrimaryAtStart: string = `SELECT 1 AS wrote FROM DUAL WHERE ${beganOnPrimary}`;
 /** True if the server is read-only. The readers of Amazon Aurora set only `innodb_read_only`. */
@@ -60,6 +61,8 @@ export const mysqlSession: SessionStatements = {
       character_set_client: "utf8mb4",
       character_set_connection: "utf8mb4",
       character_set_results: "utf8mb4",
+      // An inlined value can be compared with a quoted string only if both have the same collation.
+      collation_connection: "COLLATION(_utf8mb4 X'')",
       sql_mode: "'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION'",
       autocommit: locksRows ? 0 : 1,
       completion_type: 0,

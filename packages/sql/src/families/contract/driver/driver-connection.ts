@@ -18,8 +18,8 @@ export interface DriverConnection {
   /** Connects and logs in. */
   connect(): Promise<void>;
   /**
-   * Runs statements in order and stops at the first failure. PostgreSQL receives them all in one round trip. A batch of
-   * several statements must be safe to roll back and run again.
+   * Runs statements in order and stops at the first failure. They take one round trip, except behind a MySQL proxy. A
+   * batch of several statements must be safe to roll back and run again.
    */
   query(statements: readonly BoundStatement[]): Promise<readonly Reply[]>;
   /** Cancels the running statement through a separate connection. Never rejects. */
@@ -31,6 +31,11 @@ export interface DriverConnection {
   setTerminator?(terminate: () => Promise<void>): void;
   /** Starts using named prepared statements for repeated SQL. Call it only if there is no pooler. PostgreSQL only. */
   enableNamedStatements?(): void;
+  /**
+   * Starts sending batches and infrequent statements as text, which takes one round trip. Call it only if there is no
+   * pooler, which may be unable to route such a request. MySQL and MariaDB only.
+   */
+  enableTextRequests?(): void;
   /**
    * Starts sending each call as a single message with its values inlined. Call it if other clients use the same session
    * concurrently. PostgreSQL only.

@@ -1,8 +1,11 @@
 import type { BoundStatement, Reply, Row } from "../../contract/database.js";
 import type { DriverConnection } from "../../contract/driver/driver-connection.js";
 import type { SocketHooks } from "../../contract/driver/server-driver.js";
+import { ProtocolError } from "../../transport/error-code.js";
 import { assertWritable, runUnlessReplica } from "../read-only.js";
 import { findPrimaryAtStart } from "../session.js";
+import { FrequentStatements } from "./frequent-statements.js";
+import { inlineValues } from "./inline-values.js";
 import { createConnection, type Done, type MysqlClient, type MysqlDriver, type StreamSetting } from "./mysql2.js";
 import { MysqlStream } from "./stream.js";
 import { connectionOptions } from "./url-settings.js";
@@ -14,6 +17,8 @@ export class MysqlDriverConnection implements DriverConnection {
   #error: unknown;
   /** Whether a statement has found the server writable. It may have been promoted since the session began. */
   #hasSeenPrimary = false;
+  #sendsText = false;
+  readonly #statements = new FrequentStatements();
   #terminate: (() => Promise<void>) | undefined;
 
   constructor(driver: MysqlDriver, settings: object, checksHost: boolean, { lookUp, onReceive }: SocketHooks = {}) {
@@ -61,37 +66,64 @@ export class MysqlDriverConnection implements DriverConnection {
     });
   }
 
+  enableTextRequests(): void {
+    this.#sendsText = true;
+  }
+
   async query(statements: readonly BoundStatement[]): Promise<readonly Reply[]> {
+    if (this.#sendsText && statements.length > 1) return this.#runGuarded(statements);
     const replies: Reply[] = [];
-    for (const statement of statements) replies.push(await this.#runGuarded(statement));
+    for (const statement of statements) replies.push(...(await this.#runGuarded([statement])));
     return replies;
   }
 
-  #runGuarded(statement: BoundStatement): Promise<Reply> {
-    if (!statement.text.includes(assertWritable)) return this.#run(statement);
-    const query = async (text: string) => (await this.#run({ text, values: [] })).rows;
-    return runUnlessReplica(statement.text, {
+  /** Sends the statements as one request. The server stops at the first one that fails. */
+  #runGuarded(statements: readonly BoundStatement[]): Promise<readonly Reply[]> {
+    const sql = statements.map(({ text }) => text).join(";\n");
+    const values = statements.flatMap((statement) => statement.values);
+    const run = (text: string) =>
+      statements.length > 1
+        ? this.#runSeveral({ text, values }, statements.length)
+        : this.#runOne({ text, values }).then((reply) => [reply]);
+    const guardedIndex = statements.findIndex(({ text }) => text.includes(assertWritable));
+    if (guardedIndex === -1) return run(sql);
+    const query = async (text: string) => (await this.#runOne({ text, values: [] })).rows;
+    return runUnlessReplica(sql, {
       run: async (text) => {
-        const reply = await this.#run({ text, values: statement.values });
+        const replies = await run(text);
         // A statement that matched no row may not have evaluated the condition.
-        this.#hasSeenPrimary ||= text === statement.text && reply.affected > 0;
-        return reply;
+        this.#hasSeenPrimary ||= text === sql && (replies[guardedIndex]?.affected ?? 0) > 0;
+        return replies;
       },
       query,
       wasPrimary: async () => this.#hasSeenPrimary || (await query(findPrimaryAtStart)).length > 0,
     });
   }
 
-  #run({ text: sql, values }: BoundStatement): Promise<Reply> {
-    const response = new Promise<unknown>((resolve, reject) => {
-      const done: Done = (error, result) => (error ? reject(error) : resolve(result));
-      // Let the server bind the values, because client-side escaping would depend on its sql_mode. Statements without
-      // values are sent as plain queries, since some of them cannot be prepared.
-      if (values.length === 0) this.raw.query({ sql }, done);
-      else this.raw.execute({ sql }, values, done);
-    });
-    // Convert the result outside `done`. `replyOf` throws on a malformed number, and nothing would catch that there.
-    return response.then(replyOf);
+  async #runOne(statement: BoundStatement): Promise<Reply> {
+    const { text, values } = statement;
+    // Some statements without values cannot be prepared.
+    if (values.length === 0) return replyOf(await this.#sendText(text));
+    this.#statements.recordUse(text);
+    const isPrepared = !this.#sendsText || this.#statements.isFrequent(text);
+    return replyOf(await (isPrepared ? this.#execute(statement) : this.#sendText(inlineValues(statement))));
+  }
+
+  async #runSeveral(joined: BoundStatement, count: number): Promise<readonly Reply[]> {
+    const results = await this.#sendText(inlineValues(joined));
+    if (!Array.isArray(results) || results.length !== count) {
+      throw new ProtocolError("the server did not reply to each statement of a request");
+    }
+    return results.map(replyOf);
+  }
+
+  /** Never pass values to the driver's `query`, because its escaping depends on the server's sql_mode. */
+  #sendText(sql: string): Promise<unknown> {
+    return resultOf((done) => this.raw.query({ sql }, done));
+  }
+
+  #execute({ text: sql, values }: BoundStatement): Promise<unknown> {
+    return resultOf((done) => this.raw.execute({ sql }, values, done));
   }
 
   setTerminator(terminate: () => Promise<void>): void {
@@ -122,6 +154,13 @@ export class MysqlDriverConnection implements DriverConnection {
     // If the connection is reset during a statement, the driver fails that statement but emits no event.
     this.#stream?.on("close", end);
   }
+}
+
+/** Callers convert the result afterwards. `replyOf` throws on a malformed number, and nothing would catch that in `done`. */
+function resultOf(send: (done: Done) => unknown): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    send((error, result) => (error ? reject(error) : resolve(result)));
+  });
 }
 
 function replyOf(result: unknown): Reply {

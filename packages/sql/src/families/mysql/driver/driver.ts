@@ -19,7 +19,8 @@ const fixedSettings = {
   rowsAsArray: false,
   nestTables: false,
   namedPlaceholders: false,
-  multipleStatements: false,
+  // These connections are dlock's own, and every value on them is bound or is a hexadecimal literal.
+  multipleStatements: true,
   // The reply guard can only inspect uncompressed packets.
   compress: false,
   flags: ["-LOCAL_FILES"],
