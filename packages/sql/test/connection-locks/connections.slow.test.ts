@@ -354,9 +354,8 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
     expect((await locks.acquire(key, { waitTimeout: 3_000 })).fencingToken).toBeGreaterThan(fencingToken);
   });
 
-  // On MySQL and MariaDB, `for-update` locks the row, issues the token on another connection, proves that it still has
-  // the row, and rolls back.
-  const roundTrips = !postgres && strategy === "for-update" ? 4 : 2;
+  // On MySQL and MariaDB, `for-update` locks the row, issues the token on another connection, and rolls back.
+  const roundTrips = !postgres && strategy === "for-update" ? 3 : 2;
   test(`an uncontended lock costs ${roundTrips} round trips`, async () => {
     const locks = await locksOf(provide());
     const key = newKey();

@@ -3,6 +3,7 @@ import { lockInTransaction } from "@dlock/sql";
 import { until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { openProvider } from "../helpers/fresh-database.js";
+import { hasValue } from "../helpers/requests.js";
 import { application, keyColumn, newTable, openServers, type Server } from "../helpers/server.js";
 
 const servers = await openServers("postgres", "mariadb", "mysql");
@@ -23,7 +24,7 @@ const places = servers.flatMap((server) =>
 
 /**
  * Opens a link that can delay requests. After `stallAt(owner, n)`, it holds back the nth request that names the owner,
- * and all that follow it, until `deliver`.
+ * and all that follow it, until `deliver`. `beforeFirst` runs before the first one that names the owner.
  */
 async function openStallingLink({ database }: Server) {
   const link = await database.link();
@@ -31,12 +32,14 @@ async function openStallingLink({ database }: Server) {
   let isStalled = false;
   let deliver = () => {};
   const delivered = new Promise<void>((resolve) => (deliver = resolve));
-  const stallAt = (owner: string, position = 1) => {
+  const stallAt = (owner: string, position = 1, beforeFirst?: () => Promise<unknown>) => {
     let matches = 0;
     link.intercept((data) => {
-      if (Buffer.from(data).includes(owner)) matches++;
+      const isMatch = hasValue(data, owner);
+      if (isMatch) matches++;
       isStalled = matches >= position;
-      return isStalled ? delivered : undefined;
+      if (isStalled) return delivered;
+      return isMatch && matches === 1 ? beforeFirst?.() : undefined;
     });
   };
   return { url: link.url, stallAt, untilStalled: () => until(() => isStalled), deliver };
@@ -54,13 +57,16 @@ describe.each(places)("with $strategy on $name, in $mode mode", (server) => {
     async (example) => {
       const table = newTable();
       const link = await openStallingLink(server);
-      link.stallAt("former holder", example.position);
+      const advance = () =>
+        database.query(
+          `UPDATE ${table} SET version = version + ${example.aheadMicros} WHERE ${keyColumn(server)} = 'k'`,
+        );
+      // A writer names the token that it has read, so only a later change refuses its first request.
+      link.stallAt("former holder", example.position, advance);
       await using locks = await createLocks(openProvider(database.url, { strategy, table }), { owner: "next holder" });
       await using former = await createLocks(openProvider(link.url, { strategy, table }), { owner: "former holder" });
       await locks.withLock("k", () => {});
-      await database.query(
-        `UPDATE ${table} SET version = version + ${example.aheadMicros} WHERE ${keyColumn(server)} = 'k'`,
-      );
+      await advance();
 
       const attempt = Promise.allSettled([former.tryAcquire("k", { mode, ttl: 2_000, backendTimeout: 60_000 })]);
       await link.untilStalled();
@@ -81,7 +87,7 @@ describe.each(places)("with $strategy on $name, in $mode mode", (server) => {
     await using locks = await createLocks(openProvider(link.url, { strategy, table }), { owner: "new reader" });
     await locks.withLock("k", () => {});
     const takeToken = `UPDATE ${table} SET claim = 'old', version = version + 60000000 WHERE ${keyColumn(server)} = 'k'`;
-    link.intercept((data) => (Buffer.from(data).includes("new reader") ? database.query(takeToken) : undefined));
+    link.intercept((data) => (hasValue(data, "new reader") ? database.query(takeToken) : undefined));
 
     await using lock = await locks.tryAcquire("k", { mode });
     expect(lock).toBeDefined();
@@ -143,7 +149,7 @@ describe.each(servers.filter(({ postgres }) => !postgres))("with for-update on $
     const transaction = application(link.url).transaction(async (trx) => {
       const [[{ id }]] = await trx.raw("SELECT CONNECTION_ID() AS id");
       link.intercept((data) => {
-        if (!Buffer.from(data).includes("a transaction")) return takeover;
+        if (!hasValue(data, "a transaction")) return takeover;
         takeover ??= database.terminate(id).then(() => locks.acquire("k"));
         return takeover;
       });
@@ -171,7 +177,7 @@ describe.each(servers.filter(({ postgres }) => !postgres))("with for-update on $
     await until(async () => {
       const controller = new AbortController();
       link.intercept((data) => {
-        if (Buffer.from(data).includes("a transaction")) controller.abort(reason);
+        if (hasValue(data, "a transaction")) controller.abort(reason);
       });
       const { signal } = controller;
       const transaction = knex.transaction((trx) => lockInTransaction(trx, "k", { ...options, signal }));

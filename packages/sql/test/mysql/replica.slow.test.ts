@@ -11,7 +11,9 @@ import {
 } from "@dlock/testbed";
 import { until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { openProvider } from "../helpers/fresh-database.js";
 import { application, newKey, newTable } from "../helpers/server.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 const strategies: readonly Strategy[] = ["version", "for-update", "advisory"];
 const families = [
@@ -102,6 +104,24 @@ describe.each(families.filter(({ name }) => isSelected(name)))(
     });
   },
 );
+
+test.runIf(isSelected("mariadb"))("a for-update lock from after a promotion ends with the next demotion", async () => {
+  const database = await startMariadb();
+  onTestFinished(() => database.stop());
+  const provider = openProvider(database.url, { strategy: "for-update", emit() {} });
+  await provider.createSchema();
+  await database.query("SET GLOBAL read_only = 1");
+  // This attempt opens the session. A held key gives it no reason to check the server's role.
+  const blocker = claim(openProvider(database.url, { strategy: "for-update", emit() {} }), "held");
+  await tryAcquire(blocker, 20_000);
+  expect(await tryAcquire(claim(provider, "held"), 20_000)).toBeUndefined();
+  await database.query("SET GLOBAL read_only = 0");
+  const holder = claim(provider, "key");
+  expect(await tryAcquire(holder, 20_000)).toBeTypeOf("bigint");
+
+  await database.query("SET GLOBAL read_only = 1");
+  expect(await holder.renew?.(60_000)).toBe(false);
+});
 
 test.runIf(isSelected("mariadb"))("the diagnosis reports a server that has only innodb_read_only set", async () => {
   const database = await startMariadb({ "innodb-read-only": "ON" });

@@ -132,3 +132,32 @@ describe.each(Object.entries(fresh))("on %s", (name, newDatabase) => {
     },
   );
 });
+
+describe.each(await openServers("mariadb", "mysql"))("with for-update on $name", (server) => {
+  const old = released("0.6.0");
+
+  test.runIf(old)("processes of 0.6.0 and of the current code exclude each other on new and known keys", async () => {
+    const url = `${(await freshDatabase(server)).url}?strategy=for-update`;
+    const core = old?.("@dlock/core") as { readonly createLocks: typeof createLocks };
+    const fleet: Locks[] = [];
+    for (const create of [core.createLocks, createLocks, core.createLocks, createLocks]) {
+      const locks = await create(url);
+      onTestFinished(() => locks.close());
+      await locks.withLock("first use", () => {});
+      fleet.push(locks);
+    }
+    for (let round = 0; round < rounds; round++) {
+      const key = `key ${round}`;
+      let [inside, lastToken] = [0, 0n];
+      const work = (locks: Locks) =>
+        locks.withLock(key, { waitTimeout }, async ({ fencingToken }) => {
+          assertNoOverlap(++inside);
+          expect(fencingToken).toBeGreaterThan(lastToken);
+          lastToken = fencingToken;
+          expect((await locks.inspect(key)).holders).toMatchObject([{ fencingToken }]);
+          inside--;
+        });
+      await Promise.all(fleet.map((locks) => work(locks).then(() => work(locks))));
+    }
+  });
+});

@@ -25,8 +25,10 @@ test.concurrent.for(["postgres", "mysql"].flatMap((scheme) => ["version", "advis
     const watch = new Stopwatch();
     const { stdout } = await promisify(execFile)(process.execPath, [program, url, strategy ?? ""]);
     expect(stdout).toBe("LOCK_BACKEND\n");
-    // No request was sent, so there is nothing to undo. The second connection probes what is listening.
-    expect(sockets.size).toBeLessThanOrEqual(2);
+    // No request was sent, so there is nothing to undo. Each login has a second connection, which probes what is
+    // listening. With `advisory`, the lock's session logs in beside the connection for the tables.
+    const logins = strategy === "advisory" ? 2 : 1;
+    expect(sockets.size).toBeLessThanOrEqual(2 * logins);
     assertFasterThan(await watch.elapsed(), 15_000);
   },
 );

@@ -154,13 +154,14 @@ export class ConnectionClaim implements SessionClaim {
   /** Turns an acquired lock into a hold with a fencing token. `issuedToken` is set if the token came with the lock. */
   async #establishHold(
     session: LockSession,
-    { token: issuedToken, clock }: AcquiredLock,
+    { token: issuedToken, clock, lastToken }: AcquiredLock,
     deadline: number,
   ): Promise<FencingToken> {
     const { target } = this.#sessions;
     this.#mayHaveReaderRow ||= target.mode === "shared";
     try {
-      const token = issuedToken ?? (await this.#context.primitive.nextToken({ session, target, deadline, clock }));
+      const step = { session, target, deadline, clock, lastToken };
+      const token = issuedToken ?? (await this.#context.primitive.nextToken(step));
       // A forced release could not list this reader until now, and may have reported the token as unused.
       if (target.mode === "shared" && (await this.#context.revocations.isWithdrawn(target.key, token, deadline))) {
         throw new LockBackendError("a forced release ended the attempt", { retryable: true });

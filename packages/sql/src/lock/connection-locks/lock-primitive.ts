@@ -26,10 +26,12 @@ export interface AcquiredLock {
   readonly token?: FencingToken | undefined;
   /** The server's time at the grant or before it, in µs. Every later holder gets a larger token. */
   readonly clock?: bigint | undefined;
+  /** The key's last token, or 0, as read just before the grant. Every later holder gets a larger one. */
+  readonly lastToken?: bigint | undefined;
 }
 
 /** The step that issues the token for an acquired lock. */
-export type TokenStep = LockStep & Pick<AcquiredLock, "clock">;
+export type TokenStep = LockStep & Pick<AcquiredLock, "clock" | "lastToken">;
 
 /**
  * A kind of server lock that is tied to a connection: an advisory lock or a row lock. Operations run on the lock's own
@@ -48,7 +50,7 @@ export interface LockPrimitive {
   tryAcquire(step: LockStep): Promise<AcquiredLock | undefined>;
   /** Waits for the lock for a limited time. Resolves with `undefined` on a timeout. */
   wait(step: LockStep): Promise<AcquiredLock | undefined>;
-  /** Issues the fencing token, and afterwards verifies that the session still holds the lock. */
+  /** Issues the fencing token. Rejects if a later holder may have received one first. */
   nextToken(step: TokenStep): Promise<FencingToken>;
   release(step: LockStep): Promise<void>;
   /** Atomically converts an exclusive lock to a shared lock. */

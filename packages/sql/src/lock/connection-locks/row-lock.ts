@@ -1,6 +1,6 @@
 import { type FencingToken, type Guarantees, type HolderStatus } from "@dlock/core";
 import type { Reply, Row } from "../../families/contract/database.js";
-import type { LockRowStatements } from "../../families/contract/statements/lock-rows.js";
+import type { InsertMutex, LockRowStatements } from "../../families/contract/statements/lock-rows.js";
 import { hasCode } from "../../families/transport/error-code.js";
 import { type Sweep, SweepWait } from "../leases/sweep.js";
 import type { LockPrimitive, LockStep, AcquiredLock, TokenStep } from "./lock-primitive.js";
@@ -40,8 +40,8 @@ export class RowLock implements LockPrimitive {
   async tryAcquire(step: LockStep): Promise<AcquiredLock | undefined> {
     let sweepWait: SweepWait | undefined;
     for (;;) {
-      const { isLocked, token, clock } = await this.#tryLockRow(step);
-      if (isLocked) return { token, clock };
+      const { isLocked, token, clock, lastToken } = await this.#tryLockRow(step);
+      if (isLocked) return { token, clock, lastToken };
       // Keep the turnstile for the next try, or the first claims for a key could all make each other fail. Limit the
       // tries, because an application can lock the row without the turnstile too.
       const isLastTry = sweepWait?.isOver === true;
@@ -78,10 +78,23 @@ export class RowLock implements LockPrimitive {
   }
 
   /**
+   * If the key's last token is still the one from before the grant, no later holder has a token yet, so the new one is
+   * in order and needs no verification. A session that has ended meanwhile is like one that ends just after the grant.
+   */
+  async nextToken(step: TokenStep): Promise<FencingToken> {
+    const { session, lastToken, deadline } = step;
+    const token = lastToken === undefined ? undefined : await this.#tokens.nextUpTo(lastToken, step);
+    if (token === undefined) return this.#nextVerifiedToken(step);
+    // After a slow reply, the hold would start with little or none of its ttl.
+    if (session.isHeartbeatDue) await session.verify(deadline);
+    return token;
+  }
+
+  /**
    * Verifies the lock after issuing the token. A claim whose session has died in between, or is on a former primary,
    * can still get a token, and must not be told that it holds the lock.
    */
-  async nextToken(step: TokenStep): Promise<FencingToken> {
+  async #nextVerifiedToken(step: TokenStep): Promise<FencingToken> {
     const { session, target, deadline } = step;
     const verifyLock = () => session.verify(deadline);
     const token = await this.#tokens.nextToken(step, verifyLock);
@@ -111,8 +124,10 @@ export class RowLock implements LockPrimitive {
    * release. A token in the result therefore means that the session has the turnstile.
    */
   async #tryLockRow(step: LockStep): Promise<RowAttempt> {
-    const { begin, takeTurnstile, insertIfMissing, take, releaseSnapshot, free } = this.#rows;
-    if (takeTurnstile === undefined || step.target.mode === "shared") return this.#lockRow("take", step);
+    const { begin, takeTurnstile, insertIfMissing, insertMutex, take, releaseSnapshot, free } = this.#rows;
+    if (step.target.mode === "shared") return this.#lockRow("take", step);
+    if (insertMutex !== undefined) return this.#insertAndLockRow(step, insertMutex);
+    if (takeTurnstile === undefined) return this.#lockRow("take", step);
     // The token must be committed before the holder uses it, and a new row before other sessions wait for it.
     const statements = [
       ...begin,
@@ -133,6 +148,24 @@ export class RowLock implements LockPrimitive {
     // Another session has locked the lease table, but the row can still be tried. First release the turnstile, which
     // the session may have acquired.
     await this.#tokens.runAllOn(step, free);
+    return this.#lockRow("take", step);
+  }
+
+  /**
+   * Inserts a missing row and locks it in one round trip. The token cannot be issued in the same one: its commit would
+   * unlock the row for a moment, and the late token request of a session that got it then could hide this holder.
+   */
+  async #insertAndLockRow(step: LockStep, mutex: InsertMutex): Promise<RowAttempt> {
+    try {
+      const replies = await this.#tokens.runAllOn(stepFor(mutex, step), mutex.insertAndTake);
+      const row = replies.at(-1)?.rows[0];
+      if (row === undefined) return { isLocked: false };
+      return { isLocked: true, ...grantOf(row), lastToken: lastTokenIn(replies[0]) };
+    } catch (error) {
+      if (!hasCode(error, this.#rows.insertConflicts)) throw error;
+    }
+    // An application transaction has inserted the row, or a table is locked. The row can still be tried.
+    await this.#tokens.runAllOn(step, mutex.undo);
     return this.#lockRow("take", step);
   }
 
@@ -164,7 +197,7 @@ export class RowLock implements LockPrimitive {
       await this.#tokens.runOn(step, insert);
       return;
     }
-    const insertLock = { ...step, target: { ...step.target, id: insertMutex.idOf(step.target.key) } };
+    const insertLock = stepFor(insertMutex, step);
     await this.#tokens.runOn(insertLock, insertMutex.acquire);
     // No `finally` is needed: after a failure the caller ends the session. It must, because the session still has
     // this insert lock, and is in autocommit mode, in which it could not keep a row locked.
@@ -174,6 +207,16 @@ export class RowLock implements LockPrimitive {
     });
     await this.#tokens.runOn(insertLock, insertMutex.release);
   }
+}
+
+function stepFor(mutex: InsertMutex, step: LockStep): LockStep {
+  return { ...step, target: { ...step.target, id: mutex.idOf(step.target.key) } };
+}
+
+/** Ignores a missing or damaged value. The writer then gets its token like a waiter, which reports any damage. */
+function lastTokenIn(reply: Reply | undefined): bigint | undefined {
+  const last = String(reply?.rows[0]?.["last"]);
+  return /^\d+$/.test(last) ? BigInt(last) : undefined;
 }
 
 function hasRow(reply: Reply | undefined): boolean {

@@ -105,7 +105,7 @@ export class TokenTable {
     let ceiling = step.clock ?? (await readCeiling());
     for (let refusals = 0; ; refusals++) {
       const isStarving = target.mode === "shared" && refusals >= maxReaderRefusals;
-      const token = await this.#nextUpTo(isStarving ? largestToken : ceiling, step);
+      const token = await this.nextUpTo(isStarving ? largestToken : ceiling, step);
       if (token !== undefined) return token;
       // The lock may still be held, because the counter can be ahead of the clock.
       const refusedCeiling = ceiling;
@@ -115,7 +115,7 @@ export class TokenTable {
   }
 
   /** Issues the next token on a separate connection, unless the last one exceeds `ceiling`. */
-  #nextUpTo(ceiling: bigint, { target, deadline }: SeparateTokenStep): Promise<FencingToken | undefined> {
+  nextUpTo(ceiling: bigint, { target, deadline }: SeparateTokenStep): Promise<FencingToken | undefined> {
     const run: RunStatement = (sql, bindings) => this.#database.query(sql, bindings, { deadline });
     const isReader = target.mode === "shared";
     const request = isReader ? { ...target, claim: readerPrefix + target.claim } : target;
@@ -184,7 +184,7 @@ export class TokenTable {
     const raise = () => this.query(this.statements.raiseAny, bindings, defaultDeadline());
     if ((await raise()).affected > 0) return;
     // The row was swept during a hold that lasted for days, so create it again.
-    await this.#nextUpTo(0n, { target, deadline: defaultDeadline() });
+    await this.nextUpTo(0n, { target, deadline: defaultDeadline() });
     await raise();
   }
 

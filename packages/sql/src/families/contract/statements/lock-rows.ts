@@ -43,12 +43,9 @@ export interface LockRowStatements extends AuxiliaryTable {
   readonly insertConflicts: Codes;
   /**
    * A mutex around `insert`, for servers on which an insert blocks if another session has inserted and locked the same
-   * row in the meantime. A claim runs `enter` with `:id` set to `idOf(key)`, and then `insertIfMissing`.
-   * The session is in autocommit mode between `enter` and `leave`, so it must be ended if `leave` did not run.
+   * row in the meantime. MySQL and MariaDB only.
    */
-  readonly insertMutex?:
-    | { readonly acquire: string; readonly release: string; readonly idOf: (key: string) => string }
-    | undefined;
+  readonly insertMutex?: InsertMutex | undefined;
   /**
    * Returns the ID of the key's turnstile: an advisory lock that `take` and `wait` acquire with the row, so that
    * readers cannot starve a writer. PostgreSQL only.
@@ -60,6 +57,22 @@ export interface LockRowStatements extends AuxiliaryTable {
   readonly idle: string;
   /** Deletes those of the `:keys` that are unlocked and still have no row in the lease table. */
   readonly remove: string;
+}
+
+/** The statements that insert a lock row under a mutex. `:id` is the result of `idOf`. */
+export interface InsertMutex {
+  idOf(key: string): string;
+  /** Precedes `insertIfMissing`. The session is in autocommit mode until `release`, and must be ended without that. */
+  readonly acquire: string;
+  readonly release: string;
+  /**
+   * A writer's whole attempt, for one request. The first statement fails on a former primary. It returns the key's
+   * `last` token, 0 for a new key, or NULL if the lock must be verified. The next ones insert a missing row under the
+   * mutex, and the last one is `take`.
+   */
+  readonly insertAndTake: readonly string[];
+  /** Ends the transaction and releases the mutex after `insertAndTake` has failed. */
+  readonly undo: readonly string[];
 }
 
 /** The statements with which an application's transaction gets a lock row on MySQL and MariaDB. */

@@ -2,11 +2,19 @@ import type { LockRowStatements } from "../../contract/statements/lock-rows.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKeyLength } from "../../tables/stored-key.js";
 import { assertWritable, ifWritable } from "../read-only.js";
+import { beganOnPrimary } from "../session.js";
 import { lockId, lockName } from "./advisory-locks.js";
 import { now, today } from "./leases.js";
 
 /** MySQL and MariaDB need different syntax for a shared lock with SKIP LOCKED. Each treats the other's as a comment. */
 const forShare = "/*!80001 FOR SHARE *//*M! LOCK IN SHARE MODE */";
+
+/** Starts a statement that waits as briefly as each server allows if a backup has locked a table. */
+const withoutWaiting = (verb: "SELECT" | "INSERT"): string =>
+  `/*M! SET STATEMENT lock_wait_timeout = 0 FOR */ ${verb} /*+ SET_VAR(lock_wait_timeout = 1) */`;
+
+/** Named locks are reentrant, so a request that is run again may have acquired the insert mutex twice. */
+const releaseMutex = "DO RELEASE_ALL_LOCKS()";
 
 /** The statements of the `for-update` strategy on MySQL and MariaDB. */
 export function mysqlLockRows(table: string): LockRowStatements {
@@ -18,6 +26,12 @@ export function mysqlLockRows(table: string): LockRowStatements {
   const isIdle = `NOT EXISTS (SELECT 1 FROM ${leases} AS lease WHERE lease.\`key\` = idle.\`key\`)`;
   // Every holder gets a token as soon as it has the row, and a sweep deletes only rows without one.
   const explain = `SELECT NOT EXISTS (${findLease} AND LENGTH(owner) > 0) AS may_be_swept FROM ${rows} WHERE \`key\` = :key`;
+  const take = `${grant} FOR UPDATE SKIP LOCKED`;
+  const missingRow = `INTO ${rows} (\`key\`) SELECT :key FROM DUAL WHERE ${assertWritable} AND NOT EXISTS (${find})`;
+  const readToken = `COALESCE((SELECT version FROM ${leases} WHERE \`key\` = :key), 0)`;
+  // A session that began on a read-only server verifies its locks, because that is how it learns of a promotion.
+  const lastToken = `IF(${beganOnPrimary}, ${readToken}, NULL)`;
+  const mutexIfMissing = `IF(EXISTS (${find}), 0, GET_LOCK(${lockName}, 1))`;
   return {
     name: `${table}_rows`,
     schema: [
@@ -28,7 +42,7 @@ export function mysqlLockRows(table: string): LockRowStatements {
     begin: [],
     releaseSnapshot: [],
     free: ["ROLLBACK"],
-    take: { exclusive: `${grant} FOR UPDATE SKIP LOCKED`, shared: `${grant} ${forShare} SKIP LOCKED` },
+    take: { exclusive: take, shared: `${grant} ${forShare} SKIP LOCKED` },
     inTransaction: {
       take: `${find} AND ${assertWritable} FOR UPDATE NOWAIT`,
       // Unlike `innodb_lock_wait_timeout`, these limits can be less than a second, and leave the session unchanged.
@@ -44,13 +58,22 @@ VALUES (:key, '', '', ${now}, ${ifWritable("0")}, ${today}) ON DUPLICATE KEY UPD
     find,
     explain: { exclusive: explain, shared: explain },
     insert: `INSERT INTO ${rows} (\`key\`) SELECT :key FROM DUAL WHERE ${assertWritable}`,
-    insertIfMissing: `INSERT INTO ${rows} (\`key\`) SELECT :key FROM DUAL WHERE ${assertWritable} AND NOT EXISTS (${find})`,
+    insertIfMissing: `INSERT ${missingRow}`,
     // A duplicate key, or a timeout while waiting for the session that inserted and locked the row first.
     insertConflicts: [1062, 1205],
     insertMutex: {
       acquire: `SET SESSION autocommit = 1, @dlock_inserting = GET_LOCK(${lockName}, 1)`,
       release: `SET SESSION autocommit = 0, @dlock_inserting = RELEASE_LOCK(${lockName})`,
       idOf: (key) => lockId(`${table}_rows`, key),
+      insertAndTake: [
+        // The token is read before the commit, or the holder's transaction would block DDL on the lease table.
+        `${withoutWaiting("SELECT")} ${assertWritable} AS writable, ${lastToken} AS last, ${mutexIfMissing} AS inserts`,
+        `${withoutWaiting("INSERT")} ${missingRow}`,
+        "COMMIT",
+        releaseMutex,
+        take,
+      ],
+      undo: ["ROLLBACK", releaseMutex],
     },
     held: `SELECT 1 AS held FROM ${rows} WHERE \`key\` = :key
 AND NOT EXISTS (${find} ${forShare} SKIP LOCKED)`,
