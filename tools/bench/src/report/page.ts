@@ -30,8 +30,8 @@ export function writePage(): void {
 }
 
 function page(results: readonly ComparisonResult[]): string {
-  return [summary, uncontended, contended, overload, flushes, loopback, advice, method]
-    .map((section) => section(results))
+  return [summary, uncontended, contended, longHolds, overload, flushes, loopback, advice, method]
+    .flatMap((section) => section(results) ?? [])
     .join("\n\n");
 }
 
@@ -65,6 +65,8 @@ This is the throughput at a 1 ms round trip. Every lock has a new key, like \`or
 
 ${markdown(rates, 2)}
 
+A quorum takes a second round trip for the first lock in each of its 16,384 hash slots, which creates the slot's token counter. Its rows are measured on new servers, where many slots have no counter yet, unless they are marked as _warm_.
+
 On a slower network, count the round trips that a caller waits for. The first lock includes the login, but not the TCP and TLS handshakes.
 
 ${markdown(trips, 1)}`;
@@ -85,7 +87,7 @@ Sixteen clients contend for one key at a 1 ms round trip, and hold it for 1 to 9
 
 ${markdown(table, 2)}
 
-Without a queue, the lock goes to the caller that happens to try first, which is often the previous holder. That keeps the throughput high and the hand-off and the median latency low while other callers starve, some of them for the whole round. In a queue, each caller waits for the others once. redlock 5 has no row on the quorum because it does not finish: after a split vote, its waiters block each other until their locks expire.
+Without a queue, the lock goes to the caller that happens to try first, which is often the previous holder. That keeps the throughput high and the hand-off and the median latency low while other callers starve, some of them for the whole round. In a queue, each caller waits for the others once. redlock 5 has no row on the quorum because it does not finish: after a split vote, its waiters block each other until their locks expire. With \`notify=true\`, waiters poll here too, because dlock stops listening while holds take less than 16 ms.
 
 ${chart("redis-p99", "The p99 latency of a contended lock on Redis", plotSubjects(readResult("redis"), [workload], "p99"))}
 
@@ -94,6 +96,22 @@ ${chart("redis-p99", "The p99 latency of a contended lock on Redis", plotSubject
 A queue costs the most when holds are short. Here the 16 clients hold the key for 1 ms each, on loopback.
 
 ${markdown(subjectTable(results, "clients-16", [...throughput("Throughput", "clients-16"), figure("Longest wait", "clients-16", "maxWait")]), 2)}`;
+}
+
+function longHolds(results: readonly ComparisonResult[]): string | undefined {
+  const workload = "network-long-holds";
+  const table = subjectTable(results, workload, [
+    ...throughput("Throughput", workload),
+    figure("Hand-off", workload, "handOff"),
+    figure("Requests", workload, "requests"),
+  ]);
+  const hasRows = table.length > 1;
+  if (!hasRows) return undefined;
+  return `### Long holds
+
+Here the 16 clients hold the key for 1 to 99 ms, at a 1 ms round trip. That is long enough for waiters with \`notify=true\` to listen instead of polling.
+
+${markdown(table, 2)}`;
 }
 
 function overload(): string {

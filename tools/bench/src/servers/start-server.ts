@@ -17,6 +17,7 @@ import {
 import type { Figures } from "../report/figures.js";
 import type { Load } from "../workloads/workload.js";
 import { redisKeyBytes, redisUsage } from "./redis-usage.js";
+import { warmSlots } from "./warm-slots.js";
 import { zooKeeperUsage } from "./zookeeper-usage.js";
 
 /** The name of a backend. The testbed starts a server for all except `memory` and `sqlite`. */
@@ -139,6 +140,11 @@ const starters = {
   "redis-quorum": async (): Promise<BenchServer> => {
     const quorum = await startRedisQuorum(5, { appendonly: "no" });
     return severalServers(quorum, async () => quorum.nodes.slice(0, 2));
+  },
+  "redis-quorum-warm": async (): Promise<BenchServer> => {
+    const quorum = await startRedisQuorum(5, { appendonly: "no" });
+    await warmSlots(quorum.url);
+    return basicsOf(quorum);
   },
   "zookeeper-ensemble": async (): Promise<BenchServer> => {
     const ensemble = await startZooKeeperEnsemble(3, withoutCleanUp);

@@ -150,6 +150,13 @@ export const comparisons: readonly Comparison[] = [
     ],
   },
   {
+    name: "redis-quorum-warm",
+    title: "Redis, quorum of five, warm",
+    server: "redis-quorum-warm",
+    workloads: ["uncontended-1", "network-1", "network-64"],
+    subjects: [redisSemaphore, dlock()],
+  },
+  {
     name: "redis-handoff",
     title: "Redis, local hand-offs",
     server: "redis",
@@ -165,6 +172,13 @@ export const comparisons: readonly Comparison[] = [
     subjects: [stripes(1), stripes(2), stripes(5), stripes(10)],
   },
   ...onSql("postgres", "PostgreSQL", ["notify=true", "queue=false"]),
+  {
+    name: "postgres-notify",
+    title: "PostgreSQL",
+    server: "postgres",
+    workloads: ["network-long-holds"],
+    subjects: [dlock(), withSetting("notify=true")],
+  },
   {
     name: "postgres-handoff",
     title: "PostgreSQL, version, local hand-offs",

@@ -50,6 +50,7 @@ export const workloads: readonly Workload[] = [
     work: { task: "round-trips" },
   },
   load("network-contended", "1 ms round trip, 16 clients, held for 1 to 9 ms", { ...clients, holdMs: 5 }, network),
+  load("network-long-holds", "1 ms round trip, 16 clients, held for 1 to 99 ms", { ...clients, holdMs: 50 }, network),
   load(
     "hand-off",
     "10 ms round trip, 16 clients, held for 1 to 19 ms",
