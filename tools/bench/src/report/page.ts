@@ -17,22 +17,19 @@ import { plotSubjects } from "./plots.js";
 import { type ComparisonResult, readResult, readRows } from "./results.js";
 import type { Table } from "./workload-table.js";
 
-const docs = new URL("../../../docs/", import.meta.url);
+const root = new URL("../../../../", import.meta.url);
 
-/** Writes docs/performance.md and its chart from the stored results. */
+/** Writes the manual's page, the full tables and their chart from the stored results. */
 export function writePage(): void {
   const results = comparisons.map(({ name }) => readResult(name));
-  writeFileSync(new URL("performance.md", docs), page(results));
-  const root = new URL("..", docs);
-  execFileSync("oxfmt", ["docs/performance.md"], { cwd: root });
-  // The README also quotes the results.
-  execFileSync(process.execPath, ["tools/scripts/generate/generate.mjs"], { cwd: root });
-}
-
-function page(results: readonly ComparisonResult[]): string {
-  return [summary, uncontended, contended, longHolds, overload, flushes, loopback, advice, method]
-    .flatMap((section) => section(results) ?? [])
-    .join("\n\n");
+  const pages = {
+    "docs/performance.md": [summary, overload, advice],
+    "tools/bench/RESULTS.md": [introduction, uncontended, contended, longHolds, flushes, loopback, scaling, method],
+  };
+  for (const [path, sections] of Object.entries(pages)) {
+    writeFileSync(new URL(path, root), sections.flatMap((section) => section(results) ?? []).join("\n\n"));
+  }
+  execFileSync("oxfmt", Object.keys(pages), { cwd: root });
 }
 
 function summary(results: readonly ComparisonResult[]): string {
@@ -42,9 +39,17 @@ These are dlock's figures with its default settings, for one process whose serve
 
 ${markdown(summaryTable(results), 1)}
 
-- **For an occasional lock, choose by [guarantees](guarantees.md), not by speed.** By default, a free key takes one or two round trips on every backend. In production, SQL and ZooKeeper also [wait for the disk](#disk-flushes), which only MongoDB does in this table.
+- **For an occasional lock, choose by [guarantees](guarantees.md), not by speed.** By default, a free key takes one or two round trips on every backend. In production, SQL and ZooKeeper also [wait for the disk](../tools/bench/RESULTS.md#disk-flushes), which only MongoDB does in this table.
 - **For many keys at once,** choose Redis or PostgreSQL, where dlock batches the concurrent calls of a process.
-- **For a hot key,** choose Redis, ZooKeeper or the \`advisory\` strategy of SQL. On MongoDB and with the default SQL strategy, waiters poll, which takes more requests and is slow for [short holds](#short-holds).
+- **For a hot key,** choose Redis, ZooKeeper or the \`advisory\` strategy of SQL. On MongoDB and with the default SQL strategy, waiters poll, which takes more requests and is slow for [short holds](../tools/bench/RESULTS.md#short-holds).
+
+[The full results](../tools/bench/RESULTS.md) compare each backend with other libraries, and describe the method.`;
+}
+
+function introduction(): string {
+  return `# Benchmark results
+
+These are the tables behind the manual's page on [performance](../../docs/performance.md).
 
 _Throughput_ is the number of locks acquired and released per second, and _latency_ is the time until a caller holds the lock. _Ratio_ is the throughput of the backend's first row divided by that of the row, so dlock is faster where it is above 1. A _bare driver_ sends only the minimal commands for a lock, such as an insert and a delete: it has no fencing tokens, no renewal and usually no way to wait.`;
 }
@@ -151,7 +156,7 @@ Without a network, CPU time decides the throughput of uncontended locks. Every l
 
 ${markdown(table, 2)}
 
-[A quorum](combinators.md#quorum) grants a lock as soon as a majority has replied. With two of five Redis servers paused, the median latency is ${formatFigure(paused, "p50")}.`;
+[A quorum](../../docs/combinators.md#quorum) grants a lock as soon as a majority has replied. With two of five Redis servers paused, the median latency is ${formatFigure(paused, "p50")}.`;
 }
 
 function advice(results: readonly ComparisonResult[]): string {
@@ -161,13 +166,15 @@ function advice(results: readonly ComparisonResult[]): string {
   return `## Improving throughput
 
 - Use more keys. One contended key allows one critical section at a time, so the hold time and the hand-off limit its throughput.
-- For many short critical sections on one key, use [local hand-offs](hot-keys.md), which need no round trip. With 64 callers and Redis on loopback, they raised the throughput from ${remote} to ${local}.
+- For many short critical sections on one key, use [local hand-offs](hot-keys.md#local-hand-offs), which need no round trip. With 64 callers and Redis on loopback, they raised the throughput from ${remote} to ${local}.
 - On MySQL and MariaDB, each acquisition needs its own statement, because an update returns only one token there. For many keys, prefer the \`version\` strategy on these two, which batches renewals and releases.
 - On SQL, acquiring a semaphore's permit counts the other holders, so its cost grows with their number. Concurrent calls share that count.
 
-[Sizing](sizing.md) covers the load that a large fleet puts on its server.
+[Sizing](sizing.md) covers the load that a large fleet puts on its server.`;
+}
 
-## Scaling
+function scaling(): string {
+  return `## Scaling
 
 This table from \`pnpm --filter bench growth\` shows the factor by which the cost grows with the size of the work. In the last two cases, the number of callers is fixed and the size is the number of readers per key.
 
@@ -197,14 +204,14 @@ function method(results: readonly ComparisonResult[]): string {
 - A release measures again only the rows that it may have changed.
 - ZooKeeper runs without a chroot, and its JVM is tuned for a fast start instead of throughput.
 
-[medians.csv](../tools/bench/results/medians.csv) contains every figure, and [runs.csv](../tools/bench/results/runs.csv) the command, date, commit and versions. [Benchmarks](../tools/bench/README.md) explains how to repeat the run and regenerate this page.
+[medians.csv](results/medians.csv) contains every figure, and [runs.csv](results/runs.csv) the command, date, commit and versions. [Benchmarks](README.md) explains how to repeat the run and regenerate this page.
 `;
 }
 
 /** Writes the chart to its file, and returns the Markdown that shows it. */
 function chart(name: string, title: string, svg: string): string {
-  writeFileSync(new URL(`performance-${name}.svg`, docs), svg);
-  return `![${title}](performance-${name}.svg)`;
+  writeFileSync(new URL(`tools/bench/results/${name}.svg`, root), svg);
+  return `![${title}](results/${name}.svg)`;
 }
 
 /** The columns after the first `textColumns` contain numbers and are aligned right. */

@@ -6,7 +6,7 @@ export interface Comparison {
   readonly name: string;
   readonly title: string;
   readonly server: ServerName;
-  /** The names of the workloads that docs/performance.md shows. */
+  /** The names of the workloads that RESULTS.md shows. */
   readonly workloads: readonly string[];
   /** The names of workloads for tuning, which run only if `--workload` selects them. */
   readonly extras?: readonly string[];
