@@ -75,10 +75,11 @@ describe.each(await openServers("mariadb", "mysql"))("on $name", ({ name, databa
     expect(await locks.withLock(newName("k"), () => "held")).toBe("held");
   });
 
-  test("the name of the database may contain a quote, which does not hide a placeholder", async () => {
-    const schema = `${newName("d")}'s`;
-    await database.query(`CREATE DATABASE \`${schema}\``);
-    onTestFinished(async () => void (await database.query(`DROP DATABASE \`${schema}\``)));
+  test("the name of the database may contain quotes, which neither hide a placeholder nor end the statement", async () => {
+    const schema = `${newName("d")}'s\`;DO 1;\`b`;
+    const quoted = `\`${schema.replaceAll("`", "``")}\``;
+    await database.query(`CREATE DATABASE ${quoted}`);
+    onTestFinished(async () => void (await database.query(`DROP DATABASE ${quoted}`)));
     await using locks = await createLocks(openProvider(database.url, { strategy: "for-update", schema }));
     expect(await locks.withLock("key", () => "held")).toBe("held");
   });

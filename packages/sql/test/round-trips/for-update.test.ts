@@ -1,3 +1,4 @@
+import { setTimeout } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { lockId, lockName } from "../../src/families/mysql/statements/advisory-locks.js";
 import { openProvider } from "../helpers/fresh-database.js";
@@ -33,6 +34,22 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("for-update on 
     });
     await tryAcquire(claim(provider, "key", 60_000, { owner: "the writer" }), 20_000);
     expect(sent).toEqual(["token", "token", "verify"]);
+  });
+
+  test.skipIf(postgres)("a writer verifies its lock if its token took more than a second", async () => {
+    const link = await database.link();
+    onTestFinished(() => link.close());
+    const provider = openProvider(link.url, { strategy: "for-update", table: newTable() });
+    await tryAcquire(claim(provider, "other"), 20_000);
+    const sent: string[] = [];
+    link.intercept((data) => {
+      if (Buffer.from(data).includes("AS writes")) sent.push("verify");
+      if (!hasValue(data, "the writer")) return undefined;
+      sent.push("token");
+      return setTimeout(1_100);
+    });
+    await tryAcquire(claim(provider, "key", 60_000, { owner: "the writer" }), 20_000);
+    expect(sent).toEqual(["token", "verify"]);
   });
 
   test.skipIf(postgres)(

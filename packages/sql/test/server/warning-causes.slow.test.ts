@@ -45,10 +45,12 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
   test("a first lock that takes many slow round trips causes no warning", async () => {
     const link = await database.link();
     onTestFinished(() => link.close());
-    link.delay(40);
+    link.delay(100);
     const { locks, warnings } = await open(`${link.url}?strategy=for-update&table=${newTable()}`);
 
+    const startedAt = performance.now();
     await locks.withLock(newKey(), { waitTimeout: 60_000, backendTimeout: 60_000 }, () => {});
+    expect(performance.now() - startedAt).toBeGreaterThan(1_000);
     expect(warnings.map(({ code }) => code)).not.toContain("NO_ANSWER");
   });
 });

@@ -6,6 +6,8 @@ import type { Connector, OpenConnection } from "../../client/connector.js";
 import { wasRefusedByFormerPrimary } from "../../client/former-primary.js";
 
 const maxUnusedMs = 10_000;
+/** Two round trips rarely take this long, so verifying a grant after this time costs little. */
+const maxUnverifiedMs = 1_000;
 /**
  * The longest time between two heartbeats. Load balancers close a connection that carries no data, some after less than
  * a minute, and TCP keepalives do not count.
@@ -102,6 +104,13 @@ export class LockSession {
 
   get isHeartbeatDue(): boolean {
     return monotonicNow() >= this.#heartbeatDueAt;
+  }
+
+  /** Whether the session may lead to a former primary, or its last confirmation is too old to base a grant on. */
+  get isInDoubt(): boolean {
+    if (this.#opened === undefined) return true;
+    const { isRetired, lastConfirmedSendAt } = this.#opened.connection;
+    return isRetired || this.isHeartbeatDue || monotonicNow() - lastConfirmedSendAt > maxUnverifiedMs;
   }
 
   get #heartbeatDueAt(): number {

@@ -85,8 +85,8 @@ export class RowLock implements LockPrimitive {
     const { session, lastToken, deadline } = step;
     const token = lastToken === undefined ? undefined : await this.#tokens.nextUpTo(lastToken, step);
     if (token === undefined) return this.#nextVerifiedToken(step);
-    // After a slow reply, the hold would start with little or none of its ttl.
-    if (session.isHeartbeatDue) await session.verify(deadline);
+    // After a slow reply, the hold could start with little of its ttl, or on a session that is long gone.
+    if (session.isInDoubt) await session.verify(deadline);
     return token;
   }
 
