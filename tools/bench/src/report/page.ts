@@ -17,7 +17,7 @@ import { plotSubjects } from "./plots.js";
 import { type ComparisonResult, readResult, readRows } from "./results.js";
 import type { Table } from "./workload-table.js";
 
-const root = new URL("../../../../", import.meta.url);
+const root = new URL("../../../", import.meta.url);
 
 /** Writes the manual's page, the full tables and their chart from the stored results. */
 export function writePage(): void {
