@@ -15,6 +15,8 @@ const never = Number.POSITIVE_INFINITY;
  * time out together, and each of them runs this scan.
  */
 const maxSamples = 100;
+/** A longer silence can count as an outage, however long the wait was. */
+const maxHiccupMs = 500;
 
 /**
  * Detects a backend outage for one key. It tracks how long the backend has gone without a successful reply, and fails
@@ -125,7 +127,10 @@ export class OutageDetector {
     const outageMs = waiter.deadline - Math.max(silentSince, waiter.since);
     // Either no reply is outstanding, or this process was slow and only sent the request after the waiter's deadline.
     if (!(outageMs > 0)) return undefined;
-    const isOverdue = this.#latency.isOverdue(outageMs);
+    // A busy server is often a little late, which does not explain why a much longer wait has failed.
+    const isNegligible =
+      this.#latency.isKnown && outageMs < Math.min((waiter.deadline - waiter.since) / 10, maxHiccupMs);
+    const isOverdue = !isNegligible && this.#latency.isOverdue(outageMs);
     return { durationMs: outageMs, isOverdue, failure: this.#lastFailure, noEffect: false };
   }
 

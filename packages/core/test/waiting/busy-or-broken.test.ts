@@ -88,6 +88,19 @@ test("a wait that ends while a call is unanswered reports that, with and without
   await holder.release();
 });
 
+test.each([
+  { silentMs: 200, code: "LOCK_TIMEOUT" },
+  { silentMs: 700, code: "LOCK_BACKEND" },
+])("a long wait for a held key that ends in $silentMs ms of silence gets $code", async ({ silentMs, code }) => {
+  let silent = false;
+  const provider = faulty({ waitTurn: () => sleep(20), tryAcquire: (inner) => (silent ? never() : inner()) });
+  const locks = await createLocks(provider);
+  await locks.acquire("k");
+  setTimeout(() => (silent = true), 10_000 - silentMs);
+  expect(await failure(locks.acquire("k", { waitTimeout: 10_000 }))).toMatchObject({ code });
+  await locks.close({ timeout: 100 });
+});
+
 test("a backend that got the request only after the deadline is not blamed", async () => {
   const provider = faulty({ claim: (_, make) => (stall(20), make()) });
   const locks = await createLocks(provider);
