@@ -10,7 +10,7 @@ export interface TickCall {
   ranAt?: number;
   /** When the call settled, or its process was killed. */
   endedAt: number;
-  /** `info` means that the call rejected, warned that the job may not have run, or never settled. */
+  /** `info` means that the call rejected, warned that the job is blocked, or never settled. */
   outcome: "ok" | "skipped" | "info";
 }
 

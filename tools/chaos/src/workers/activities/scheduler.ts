@@ -25,11 +25,8 @@ export async function runTick({ config, opened, record }: WorkerContext, tick: n
   const call = { op: "tick", key: config.keys.job, tick } as const;
   const job = (): void => record({ ...call, phase: "run" });
   record({ ...call, phase: "invoke" });
-  // An earlier warning belongs to the call of another tick.
-  const lateFrom = now() + 0.9 * every;
   let warning: string | undefined;
   const stopListening = opened.locks.on("warning", ({ message }) => {
-    if (now() >= lateFrom && message.includes("may not have run anywhere")) warning = message;
     // A run keeps its lock for an hour if the server's clock was that far ahead. Without a clock fault, `residue`
     // reports such a lock.
     if (/stays blocked for [\d.]+ minutes/.test(message)) warning = message;
