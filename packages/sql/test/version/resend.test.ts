@@ -28,8 +28,9 @@ describe.each(servers)("a forced release on $name", (server) => {
       const holder = claim(others, key, 20_000, { mode });
       await tryAcquire(holder);
       const [lease] = await database.query(`SELECT claim FROM dlock_leases WHERE ${keyColumn(server)} = '${key}'`);
-      // Only the statement that ends the lease names its claim.
-      const done = link.cutAnswer(new RegExp(String(lease?.["claim"])));
+      // Only the statement that ends the lease names its claim, which MySQL gets as a hexadecimal literal.
+      const id = String(lease?.["claim"]);
+      const done = link.cutAnswer(new RegExp(`${id}|${Buffer.from(id).toString("hex")}`));
       await expect(provider.forceRelease(key)).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
       await done;
       const next = claim(others, key, 20_000);
