@@ -109,12 +109,19 @@ async function watchRenewalClients() {
     await claim.tryAcquire(deadlineIn(30_000));
     return claim;
   };
-  // dlock begins to use a client once its pings have returned.
+  // dlock begins to use a client once its pings have returned. The driver fills the pool at the same time, and that race
+  // can open one connection more.
   const untilOpen = (connections: number) =>
     until(() => {
       const returned = count("connectionCheckedIn");
       const isIdle = returned >= connections && returned === count("connectionCheckOutStarted");
-      return isIdle && count("connectionReady") - count("connectionClosed") === connections;
+      const open = count("connectionReady") - count("connectionClosed");
+      return (
+        isIdle &&
+        open === count("connectionCreated") - count("connectionClosed") &&
+        open >= connections &&
+        open <= connections + 1
+      );
     });
   return { link, emit, count, hold, untilOpen };
 }
@@ -125,7 +132,7 @@ test("with a URL, the connections for renewals grow with the held locks", async 
   await hold();
   await untilOpen(2);
   await sleep(500);
-  expect(count("connectionCreated")).toBe(2);
+  expect(count("connectionCreated")).toBeLessThanOrEqual(3);
   await hold();
   await untilOpen(4);
 });
