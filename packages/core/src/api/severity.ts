@@ -31,6 +31,7 @@ const warningCodes: ReadonlySet<string> = new Set([
   "DEAD_HOLDER",
   "FAILOVER_UNWATCHED",
   "FAILED_IN_SHUTDOWN",
+  "FORMER_NAME",
   "GALERA",
   "GROUP_REPLICATION",
   "MANY_LOCKS",

@@ -22,6 +22,6 @@ export function renameDeprecated<Options extends object>(
   if (namespace !== prefix) throw new LockConfigError("prefix", prefix, "only namespace, which replaces it");
   const message = `The Redis option prefix is the old name of namespace, and selects other locks than the prefix of createLocks. To keep these locks, write namespace: ${JSON.stringify(prefix)}. To share the locks of createLocks(url, { prefix }), remove the option and put the prefix before each key.`;
   // Option validation rejects an `emit` that is not a function later.
-  if (typeof emit === "function") emit({ code: "FORMER_NAME", severity: "warning", message });
+  if (typeof emit === "function") emit({ code: "FORMER_NAME", message });
   return { ...rest, namespace } as unknown as Options;
 }
