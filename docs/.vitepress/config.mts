@@ -10,8 +10,11 @@ import { sidebar } from "./sidebar.mts";
 
 /** Returns the first sentences of a page without their marks: search engines show them. */
 function firstParagraph(text: string): string {
-  const paragraph = text.split(/\n{2,}/).find((block) => /^[\w`[*]/.test(block)) ?? "";
+  const prose = text.replaceAll(/^```[^]*?^```$/gm, "");
+  const paragraph = prose.split(/\n{2,}/).find((block) => /^[\w`[*]/.test(block)) ?? "";
+  // VitePress does not escape the description, so a double quote would end its attribute.
   return paragraph
+    .replaceAll('"', "'")
     .replaceAll(/\[([^\]]*)\]\([^)]*\)/g, "$1")
     .replaceAll(/[`*_]|\s+/g, (mark) => (mark.trim() === "" ? " " : ""));
 }

@@ -35,7 +35,7 @@ export function writePage(): void {
 function summary(results: readonly ComparisonResult[]): string {
   return `# Performance
 
-These are dlock's figures with its default settings, for one process whose server is a 1 ms round trip away:
+This is dlock's latency and throughput with its default settings, for one process whose server is a 1 ms round trip away:
 
 ${markdown(summaryTable(results), 1)}
 
