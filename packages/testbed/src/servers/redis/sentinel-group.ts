@@ -85,6 +85,14 @@ export class SentinelGroup {
     const primary = this.#primary;
     for (const node of this.nodes) if (node !== primary) await node.client.replicaof(primary.host, primary.port);
     await this.untilReplicated();
+    // A sentinel that still takes a replica for a stray primary would undo its promotion in the next failover.
+    const isUpToDate = async (sentinel: StartedRedis): Promise<boolean> => {
+      const replicas = (await sentinel.client.call("SENTINEL", "REPLICAS", name)) as readonly (readonly string[])[];
+      return replicas.map(toRecord).every((replica) => replica["role-reported"] === "slave");
+    };
+    const areUpToDate = async (): Promise<boolean> =>
+      (await Promise.all(this.sentinels.map(isUpToDate))).every(Boolean);
+    await until(areUpToDate, timeoutMs, () => "the sentinels did not notice the demotion");
   }
 
   /** Resolves when all other servers replicate from the primary. */
@@ -117,7 +125,10 @@ export class SentinelGroup {
 }
 
 async function stateOf(sentinel: StartedRedis): Promise<Readonly<Record<string, string>>> {
-  const reply = (await sentinel.client.call("SENTINEL", "MASTER", name)) as readonly string[];
+  return toRecord((await sentinel.client.call("SENTINEL", "MASTER", name)) as readonly string[]);
+}
+
+function toRecord(reply: readonly string[]): Readonly<Record<string, string>> {
   return Object.fromEntries(
     reply.flatMap((field, index) => (index % 2 === 0 ? [[field, reply[index + 1] ?? ""]] : [])),
   );
