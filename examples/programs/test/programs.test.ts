@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -99,7 +99,10 @@ describe.concurrent("each example behaves as documented", () => {
   });
 
   test("metrics: the endpoint has the series that the dashboard uses", async ({ expect }) => {
-    const shop = start("metrics", { PORT: String(await freePort()) });
+    // An option that is set twice causes a warning, without which that series would not exist.
+    const config = join(folder, "metrics.json");
+    writeFileSync(config, JSON.stringify({ url: `sqlite:${join(folder, "metrics.db")}?table=one`, table: "other" }));
+    const shop = start("metrics", { PORT: String(await freePort()), DLOCK_URL: config });
     const [url = ""] = await shop.lines(1);
     const read = async () => (await fetch(url)).text();
     const holds = /^dlock_hold_duration_count\{dlock_pattern="stock:\*".*\} [1-9]/m;
