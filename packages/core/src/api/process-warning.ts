@@ -1,7 +1,4 @@
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import type { ProviderNotice } from "../contract/provider.js";
-import { ownFile } from "../kit/own-file.js";
 import { severityOf } from "./severity.js";
 
 /** The warnings emitted so far, each as a code and a key pattern. `order:1` and `order:2` have the same pattern. */
@@ -30,18 +27,7 @@ export function warnProcess(notice: ProviderNotice): void {
 /** No program opens a `dlock:` URL, so this names the installed file that it stands for. */
 function readableHelp(helpUrl: string): string {
   const [, heading] = /^dlock:errors\.md#(.*)/.exec(helpUrl) ?? [];
-  return heading === undefined ? helpUrl : `See ${heading.toUpperCase()} in ${errorReferencePath()}`;
-}
-
-function errorReferencePath(): string {
-  const file = ownFile(
-    () => __filename,
-    () => import.meta.url,
-  );
-  // This file is in `dist` or `dist/cjs` of the package, unless the application has bundled it.
-  const [, root] = /^(.*[/\\]@dlock[/\\]core)[/\\]dist[/\\]/.exec(file ?? "") ?? [];
-  if (root === undefined) return "node_modules/@dlock/core/errors.md";
-  return join(root.startsWith("file:") ? fileURLToPath(root) : root, "errors.md");
+  return heading === undefined ? helpUrl : `See ${heading.toUpperCase()} in node_modules/@dlock/core/errors.md`;
 }
 
 /** Replaces the numbers and UUIDs in a key with `*`. */
