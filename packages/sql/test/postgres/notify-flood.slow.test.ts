@@ -60,8 +60,9 @@ describe.each(await openServers("postgres"))("with notify on $name, a flood of",
         await lock.release();
       });
       await until(async () => (await database.sessions()).some(({ statement }) => statement === `LISTEN "${table}"`));
-      // Without notifications, there are two reads every two seconds.
-      await sleep(2_500);
+      // Without notifications, there are two reads every two seconds. An idle session can report the scans of the setup
+      // ten seconds late, and they must not count as polls.
+      await sleep(10_500);
       const before = await scans(table);
       const delays = monitorEventLoopDelay({ resolution: 5 });
       delays.enable();
