@@ -73,11 +73,14 @@ export function wasCutOff(
   const endedAt = Math.min(lossNoticedAt ?? Number.POSITIVE_INFINITY, releaseStartedAt ?? Number.POSITIVE_INFINITY);
   if (guarantees.alive !== "connection") return false;
   // A stalled process cannot notice anything, so its stalls do not count towards the delay.
-  if (endedAt - stalledBetween(stallsOf(run).get(proc) ?? [], nextGrantAt, endedAt) > nextGrantAt + maxNoticeDelayMs) {
-    return false;
-  }
+  const stalls = stallsOf(run).get(proc) ?? [];
+  const isSoonAfter = (from: number, to: number): boolean =>
+    to - stalledBetween(stalls, from, to) <= from + maxNoticeDelayMs;
+  if (!isSoonAfter(nextGrantAt, endedAt)) return false;
   return incidents.some(({ fault, startedAt, healedAt, spared }) => {
-    if (healedAt < grantedAt || spared?.includes(proc)) return false;
+    // A holder can read its grant after the fault, but before it reads that its connection has closed.
+    const mayPrecedeClose = healedAt >= grantedAt || isSoonAfter(healedAt, grantedAt);
+    if (!mayPrecedeClose || spared?.includes(proc)) return false;
     if (disconnectingFaults.includes(fault)) return startedAt <= nextGrantAt;
     // The nemesis records the end of a fault slightly after it happens.
     return disconnectingOnHealFaults.includes(fault) && healedAt - maxNoticeDelayMs <= nextGrantAt;

@@ -67,6 +67,16 @@ test("after a cut connection, an overlap is allowed only for the short time that
 });
 
 test.each([
+  { grantedAt: 100, announced: true },
+  { grantedAt: 200, announced: false },
+])("a cut at 50 excuses the overlap of a grant that was read at $grantedAt: $announced", ({ grantedAt, announced }) => {
+  const loser = { hold: "a1", token: 1, from: grantedAt, until: 800, lossNoticedAt: 350 };
+  const guarantees = { order: "none", fencing: "always", alive: "connection" } as const;
+  const events = [...holdEvents(loser), ...holdEvents(second), ...fault("link-cut", 40, 50)];
+  expect(overlap(runOf(events, { guarantees, disconnectingFaults: ["link-cut"] }))).toMatchObject([{ announced }]);
+});
+
+test.each([
   ["a", false],
   ["b", true],
 ])("if a cut spares the link of %s, an overlap of a's hold is allowed: %s", (spared, announced) => {
