@@ -4,7 +4,7 @@ import type { StartedRedis } from "@dlock/testbed";
 import { name, sleep, until } from "@dlock/testbed/kit";
 import { expect, onTestFinished } from "vitest";
 
-/** Creates the user `app` with the permissions that the README lists, including those for optional features. */
+/** Creates the user `app` with the permissions that the manual lists, including those for optional features. */
 export async function createAppUser(servers: readonly StartedRedis[]): Promise<void> {
   const rule = `reset on >secret ~dlock:* ~{*}?dlock:* resetchannels &dlock2.* -@all +hello +ping +time +eval +evalsha
     +subscribe +publish +get +set +del +exists +type +pexpire +pttl +incr +zadd +zcard +zrange +zrangebyscore +zrank +zrem

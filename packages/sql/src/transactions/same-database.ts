@@ -89,6 +89,7 @@ class DatabaseCheck {
       this.#retryAt = monotonicNow() + retryDelayMs;
       return undefined;
     } finally {
+      // The connection held no lock, so a failure to close it does not concern the caller.
       connector.close().catch(() => {});
     }
   }
