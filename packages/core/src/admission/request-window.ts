@@ -8,6 +8,8 @@ const defaultSize = 2_048;
 const minSize = 4;
 /** A link can become this long at any moment. A steady latency below this is no sign of a queue. */
 const maxDistanceMs = 750;
+/** The number of requests in flight that represent all of them. */
+const sampleSize = 32;
 
 /** An overload is over once it has shown no sign for this long. */
 export const recoveryMs = 1_000;
@@ -126,7 +128,7 @@ export class RequestWindow {
     this.#rises = hasRisen ? slot.earlierRises + 1 : 0;
     if (queueShare > 1 && this.#isQueueToBlame(slot, allowedMs)) {
       // By Little's law, the latency is proportional to the load.
-      this.#shrink(slot, (slot.load * (this.#distanceMs + allowedMs)) / latencyMs);
+      this.#shrink(slot, latencyMs, (slot.load * (this.#distanceMs + allowedMs)) / latencyMs);
     } else if (this.#size * queueShare < slot.load) {
       // The attempt will be followed by a release, so this doubles the window with each round trip.
       this.#size = Math.min(this.#size + 2, this.#fullSize);
@@ -137,10 +139,11 @@ export class RequestWindow {
 
   recordFailure(slot: Slot, now: number): void {
     const limitMs = timeLimitOf(slot.request);
+    const waitedMs = now - slot.sentAt;
     // A call that has less time than other requests take says nothing new. Their replies show whether there is a queue.
-    const hasRunOutOfTime = now - slot.sentAt > limitMs / 2 && limitMs > this.#lastLatencyMs;
+    const hasRunOutOfTime = waitedMs > limitMs / 2 && limitMs > this.#lastLatencyMs;
     const isOvertaken = slot.sequence < this.#newestAnswered;
-    if (this.#isEvidence(slot) && hasRunOutOfTime && !isOvertaken) this.#shrink(slot, minSize);
+    if (this.#isEvidence(slot) && hasRunOutOfTime && !isOvertaken) this.#shrink(slot, waitedMs, minSize);
   }
 
   /** Releases add to the load, but they may take a faster way than attempts. */
@@ -159,11 +162,24 @@ export class RequestWindow {
     return isLimiting || isQueueGrowing || isLateAgain;
   }
 
-  #shrink(slot: Slot, fittingSize: number): void {
+  #shrink(slot: Slot, delayMs: number, fittingSize: number): void {
     // The window is not to blame for a request that had few others ahead of it, or that just as many have overtaken.
     if (slot.load <= minSize || slot.sequence + slot.load < this.#newestAnswered) return;
+    // The delay may be mere distance. A smaller window would not help this call, and would make more patient ones fail.
+    if (delayMs <= maxDistanceMs && this.#isImpatient(slot)) return;
     this.#size = Math.min(this.#size, Math.max(minSize, Math.floor(fittingSize)));
     this.#lastFullAt = monotonicNow();
+  }
+
+  /** True if over a quarter of the newest requests have more time. Their replies will show whether there is a queue. */
+  #isImpatient({ request }: Slot): boolean {
+    const limitMs = timeLimitOf(request);
+    let [sampled, morePatient] = [0, 0];
+    for (let other = this.#slots.last; other && sampled < sampleSize; other = other.previous) {
+      sampled += 1;
+      if (timeLimitOf(other.request) > limitMs) morePatient += 1;
+    }
+    return morePatient > sampled / 4;
   }
 
   /**

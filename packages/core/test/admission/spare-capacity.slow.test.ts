@@ -78,3 +78,24 @@ test("calls that have less time than the round trip do not make others fail", as
   expect(timeouts).toHaveLength(3);
   expect(steady.errors.length, steady.errors[0]?.message).toBe(0);
 });
+
+const mixes = Object.entries(links).flatMap(([link, trips]) => [10, 50].map((rate) => ({ link, trips, rate })));
+
+test.each(mixes)(
+  "$rate impatient calls per second do not make 100 others fail on a link that is $link",
+  async ({ trips, rate }) => {
+    const server = new LimitedServer(200_000, trips[0]);
+    server.maxInFlight = undefined;
+    await using locks = await createLocks(server.provider, { waitTimeout: 1_500, on: { warning() {} } });
+    for (const [index, ms] of trips.entries()) setTimeout(() => (server.roundTripMs = ms), 520 * index);
+    // Some of these have less time than the round trip, and some have barely enough.
+    const callImpatiently = (index: number) =>
+      locks.withLock(`impatient ${index}`, { waitTimeout: 100 + ((index * 70) % 600) }, () => {});
+
+    const [, steady] = await Promise.all([
+      callAtRates([rate, rate, rate, rate], callImpatiently),
+      callAtRates([100, 100, 100, 100], (index) => locks.withLock(`${index}`, () => {})),
+    ]);
+    expect(steady.errors.length, steady.errors[0]?.message).toBe(0);
+  },
+);
