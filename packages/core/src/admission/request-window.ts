@@ -142,8 +142,7 @@ export class RequestWindow {
     const waitedMs = now - slot.sentAt;
     // A call that has less time than other requests take says nothing new. Their replies show whether there is a queue.
     const hasRunOutOfTime = waitedMs > limitMs / 2 && limitMs > this.#lastLatencyMs;
-    const isOvertaken = slot.sequence < this.#newestAnswered;
-    if (this.#isEvidence(slot) && hasRunOutOfTime && !isOvertaken) this.#shrink(slot, waitedMs, minSize);
+    if (this.#isEvidence(slot) && hasRunOutOfTime && !this.#isOvertaken(slot)) this.#shrink(slot, waitedMs, minSize);
   }
 
   /** Releases add to the load, but they may take a faster way than attempts. */
@@ -155,11 +154,16 @@ export class RequestWindow {
    * Waiting for the first timeout would be too late, because all requests sent until then would time out too. A stall
    * or a longer link raises the latency at most twice, once for each direction, whereas a queue keeps raising it.
    */
-  #isQueueToBlame({ earlierLatencyMs }: Slot, allowedMs: number): boolean {
+  #isQueueToBlame(slot: Slot, allowedMs: number): boolean {
     const isLimiting = this.#size < this.#fullSize || !this.hasRoomFor("attempt");
     const isQueueGrowing = this.#rises > 2;
-    const isLateAgain = this.#lastLatencyMs > maxDistanceMs && earlierLatencyMs > this.#distanceMs + allowedMs / 2;
-    return isLimiting || isQueueGrowing || isLateAgain;
+    const isLateAgain = this.#lastLatencyMs > maxDistanceMs && slot.earlierLatencyMs > this.#distanceMs + allowedMs / 2;
+    return isLimiting || isQueueGrowing || (isLateAgain && !this.#isOvertaken(slot));
+  }
+
+  /** A queue would have delayed the later requests too, so this one was slow for a reason of its own. */
+  #isOvertaken({ sequence }: Slot): boolean {
+    return sequence < this.#newestAnswered;
   }
 
   #shrink(slot: Slot, delayMs: number, fittingSize: number): void {

@@ -99,3 +99,21 @@ test.each(mixes)(
     expect(steady.errors.length, steady.errors[0]?.message).toBe(0);
   },
 );
+
+test("one slow attempt does not make others fail on a link that has become longer", async () => {
+  const server: LimitedServer = new LimitedServer(200_000, 50, {
+    async tryAcquire(inner, _, { key }) {
+      if (key === "slow") await sleep(300);
+      return server.serve(inner);
+    },
+  });
+  server.maxInFlight = undefined;
+  await using locks = await createLocks(server.provider, { waitTimeout: 1_200, on: { warning() {} } });
+  setTimeout(() => (server.roundTripMs = 500), 520);
+
+  const [steady] = await Promise.all([
+    callAtRates([300, 300, 300, 300, 300], (index) => locks.withLock(`${index}`, () => {})),
+    sleep(1_500).then(() => locks.withLock("slow", () => {})),
+  ]);
+  expect(steady.errors.length, steady.errors[0]?.message).toBe(0);
+});
