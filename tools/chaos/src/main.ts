@@ -4,7 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { shareDataTemplates } from "@dlock/testbed";
-import { environmentNamed, environments, faultsOn, surgeSetups } from "./environments/all-environments.js";
+import {
+  environmentNamed,
+  environments,
+  faultsOn,
+  solitarySetups,
+  surgeSetups,
+} from "./environments/all-environments.js";
 import { type Environment, withAllDrivers } from "./environments/environment.js";
 import { onRelease } from "./environments/released-fleet.js";
 import { surge } from "./faults/surge.js";
@@ -79,6 +85,13 @@ function forThisRun(environment: Environment): Environment {
   return withAllDrivers(nemesis === "each" ? { ...environment, skippedFaults: [surge.name] } : environment);
 }
 
+/** Runs each setup in its own process. Resolves like `runInParallel`. */
+async function runSetups(names: readonly string[], args: readonly string[]): Promise<readonly string[]> {
+  const solitary = names.filter((name) => solitarySetups.includes(name));
+  const others = names.filter((name) => !solitary.includes(name));
+  return [...(await runInParallel(others, Number(values.parallel), args)), ...(await runInParallel(solitary, 1, args))];
+}
+
 /** A surge needs all processors, so `each` runs these cells last, and one at a time. Resolves like `runInParallel`. */
 function runSurges(names: readonly string[], args: readonly string[]): Promise<readonly string[]> {
   const chosen = nemesis === "each" ? names.filter((name) => surgeSetups.includes(name)) : [];
@@ -142,7 +155,7 @@ async function main(): Promise<void> {
   const removeTemplates = shareDataTemplates();
   const controls = values.report === undefined ? [] : await runControls(history, seed);
   const args = [...process.argv.slice(2), "--seed", String(seed), "--history", history, "--commit", commit];
-  const crashed = names.length > 1 ? await runInParallel(names, Number(values.parallel), args) : [];
+  const crashed = names.length > 1 ? await runSetups(names, args) : [];
   if (names.length === 1) await runOn(only);
   const crashedInSurge = await runSurges(names, args);
   removeTemplates();

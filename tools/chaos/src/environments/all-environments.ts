@@ -10,6 +10,7 @@ import {
   type OpenEnvironment,
   withHandoffs,
   withOptions,
+  withSteadyTraffic,
   withTickets,
 } from "./environment.js";
 import { migratingFleet } from "./migrating-fleet.js";
@@ -17,9 +18,10 @@ import { mongodbEnvironment, replicaSetEnvironment } from "./mongodb/mongodb-env
 import { clusterEnvironment } from "./redis/cluster-environment.js";
 import { quorumEnvironment } from "./redis/quorum-environment.js";
 import { redisEnvironment } from "./redis/redis-environment.js";
-import { sentinelEnvironment } from "./redis/sentinel-environment.js";
+import { sentinelEnvironment, sentinelGroupEnvironment } from "./redis/sentinel-environment.js";
 import { withReleases } from "./released-fleet.js";
 import { databaseEnvironment } from "./sql/database-environment.js";
+import { replicatedEnvironment } from "./sql/replicated-environment.js";
 import { rolesEnvironment, searchPathEnvironment } from "./sql/search-path-environments.js";
 import { sqliteEnvironment } from "./sql/sqlite-environment.js";
 import { zookeeperEnvironment } from "./zookeeper/zookeeper-environment.js";
@@ -76,6 +78,8 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   "redis-redisson": withFewerCells(withOptions(redisEnvironment, "redisson", { layout: "redisson" }), "link-frozen"),
   "redis-cluster": clusterEnvironment,
   "redis-sentinel": sentinelEnvironment,
+  "redis-sentinel-group": sentinelGroupEnvironment,
+  "mariadb-replicated": replicatedEnvironment,
   sqlite: sqliteEnvironment,
   "redis-tickets": withFewerCells(withTickets(redisEnvironment), "link-frozen", "link-cut"),
   "postgres-tickets": withFewerCells(withTickets(postgres), "link-frozen", "link-cut"),
@@ -97,7 +101,11 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   "sqlite-released": withReleases(sqliteEnvironment),
   "postgres-pool": databaseEnvironment("postgres", "version", { usesApplicationPool: true }),
   "mariadb-pool": databaseEnvironment("mariadb", "version", { usesApplicationPool: true }),
+  "redis-steady": withSteadyTraffic(redisEnvironment),
 };
+
+/** These setups allow no timeout, and a busy machine would cause one. They run after the others, one at a time. */
+export const solitarySetups: readonly string[] = ["redis-steady"];
 
 /** The setups in which `--nemesis each` injects a surge. Each needs the whole machine for up to a minute. */
 export const surgeSetups: readonly string[] = [

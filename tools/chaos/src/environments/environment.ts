@@ -1,4 +1,5 @@
 import type { Fault, FaultSite } from "../faults/fault.js";
+import { linkSlowsDown } from "../faults/link-slows-down.js";
 import { maxHandoffs } from "../history/hold.js";
 import type { BackendEntry } from "../workers/backend-entry.js";
 
@@ -19,6 +20,8 @@ export interface Environment extends FaultSite {
   readonly localHandoffs?: number;
   /** If true, workers pass each exclusive lock through a ticket, or hold it under an id. */
   readonly usesTickets?: boolean;
+  /** If true, no worker calls `lockInTransaction`. */
+  readonly skipsTransactions?: boolean;
   /** The number of workers, from the first, that only acquire and release. By default, all use the whole API. */
   readonly basicWorkers?: number;
   /** How long after its first wait a process is certain to get queue entries for its claims. The default is 0. */
@@ -64,6 +67,19 @@ export type OpenEnvironment = (workers: number, clock: boolean) => Promise<Envir
 export function withFewerCells(open: OpenEnvironment, ...extraFaults: readonly string[]): OpenEnvironment {
   const cells = ["none", "holder-paused", "holder-killed", "waiter-killed", ...extraFaults, "all"];
   return async (workers, clock) => ({ ...(await open(workers, clock)), cells });
+}
+
+/** Returns the environment with a single fault, for one whose guarantee holds only while nothing else goes wrong. */
+export function withOnlyFault(environment: Environment, fault: Fault): Environment {
+  return { ...environment, faults: [fault], onlyFaults: [fault.name], cells: [fault.name] };
+}
+
+/** Returns a setup in which a link slows down under steady traffic. */
+export function withSteadyTraffic(open: OpenEnvironment): OpenEnvironment {
+  return async (workers, clock) => {
+    const environment = await open(workers, clock);
+    return withOnlyFault({ ...environment, name: `${environment.name}-steady` }, linkSlowsDown);
+  };
 }
 
 /** Returns a setup whose workers hand locks off within their own process. */

@@ -70,6 +70,7 @@ export async function runCampaign(options: CampaignOptions): Promise<Outcome> {
       localHandoffs,
       usesTickets: environment.usesTickets,
       usesWholeApi: index >= (environment.basicWorkers ?? 0),
+      skipsTransactions: environment.skipsTransactions,
       defect,
     };
     return WorkerProcess.start(config, registers, record);

@@ -21,6 +21,8 @@ export interface WorkerConfig {
   readonly usesTickets?: boolean | undefined;
   /** If true, the worker also extends, downgrades, forces releases, runs a job and locks in transactions. */
   readonly usesWholeApi?: boolean | undefined;
+  /** If true, the worker does not lock in transactions, even with `usesWholeApi`. */
+  readonly skipsTransactions?: boolean | undefined;
   /** A deliberate bug to add to the provider. */
   readonly defect?: DefectName | undefined;
 }
@@ -63,10 +65,14 @@ export function isLongHeldKey(key: string): boolean {
 
 export const limit = 3;
 
-/** Concurrent calls on free keys, each of which holds its lock for `holdMs`. */
+/** Calls on free keys, each of which holds its lock for `holdMs`. */
 export interface Burst {
   readonly calls: number;
   readonly holdMs: number;
+  /** The time between the starts of two calls. By default, all calls start at once. */
+  readonly intervalMs?: number;
+  /** By default, the calls have no timeout. */
+  readonly waitTimeout?: number;
 }
 
 /** A command for a running worker. */

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { startRedisSentinel } from "@dlock/testbed";
+import { startRedisSentinel, startSentinelGroup } from "@dlock/testbed";
 import type { Fault } from "../../faults/fault.js";
-import type { Environment } from "../environment.js";
+import { plannedChange } from "../../faults/planned-change.js";
+import { type Environment, withOnlyFault } from "../environment.js";
 import { redisDrivers, maxSubscribeMs } from "./redis-application.js";
 import { redisCensus, redisResidue } from "./redis-residue.js";
 
@@ -25,16 +26,7 @@ export async function sentinelEnvironment(workers: number): Promise<Environment>
   });
   return {
     name: "redis-sentinel",
-    entries: Array.from({ length: workers }, () => ({ url: redis.url })),
-    drivers: redisDrivers,
-    clientLinks: [],
-    directEntry: { url: redis.url },
-    // A failover takes two to three seconds, and holds must be able to outlive it.
-    ttl: 4_000,
-    timeScaleMs: 1_200,
-    maxRecoveryMs: 10_000,
-    deadWaiterDelayMs: 1_600,
-    maxSubscribeMs,
+    ...settingsFor(redis.url, workers),
     faults: [
       promotion("promoted", "kill", false),
       promotion("promoted-behind", "kill", true),
@@ -43,5 +35,45 @@ export async function sentinelEnvironment(workers: number): Promise<Environment>
     residue: () => redisResidue([redis.primary.client]),
     census: () => redisCensus([redis.primary.client]),
     stop: () => redis.stop(),
+  };
+}
+
+/** Starts a primary, a replica and three sentinels with their default timings, for planned failovers. */
+export async function sentinelGroupEnvironment(workers: number): Promise<Environment> {
+  const group = await startSentinelGroup();
+  const failover = plannedChange("planned-failover", {
+    switchOver: () => group.failOver(),
+    async finish() {
+      // Leave the demotion to the sentinels, so that the former primary accepts writes for as long as in production.
+      await group.untilReplicated();
+      await group.demoteFormerPrimary();
+    },
+  });
+  const environment: Environment = {
+    name: "redis-sentinel-group",
+    ...settingsFor(group.url, workers),
+    faults: [],
+    residue: () => redisResidue([group.primary.client]),
+    census: () => redisCensus([group.primary.client]),
+    stop: () => group.stop(),
+  };
+  return withOnlyFault(environment, failover);
+}
+
+function settingsFor(
+  url: string,
+  workers: number,
+): Omit<Environment, "name" | "faults" | "residue" | "census" | "stop"> {
+  return {
+    entries: Array.from({ length: workers }, () => ({ url })),
+    drivers: redisDrivers,
+    clientLinks: [],
+    directEntry: { url },
+    // A failover takes two to three seconds, and holds must be able to outlive it.
+    ttl: 4_000,
+    timeScaleMs: 1_200,
+    maxRecoveryMs: 10_000,
+    deadWaiterDelayMs: 1_600,
+    maxSubscribeMs,
   };
 }

@@ -31,7 +31,7 @@ interface Software {
 
 const maxConnections = 200;
 const micros = "timestampdiff(microsecond, '1970-01-01', utc_timestamp(6))";
-const mysql = {
+export const mysqlQueries: Omit<Software, "start"> = {
   micros,
   clock: `select cast(${micros} / 1000 as double) as ms`,
   tables: "select table_name as name from information_schema.tables where table_name like 'dlock%'",
@@ -43,8 +43,8 @@ const software: Readonly<Record<"postgres" | "mariadb" | "mysql", Software>> = {
     micros: "cast(extract(epoch from clock_timestamp()) * 1000000 as bigint)",
     tables: "select schemaname || '.' || tablename as name from pg_tables where tablename like 'dlock%'",
   },
-  mariadb: { start: (options) => startMariadb({ "max-connections": `${maxConnections}` }, options), ...mysql },
-  mysql: { start: (options) => startMysql({ "max-connections": `${maxConnections}` }, options), ...mysql },
+  mariadb: { start: (options) => startMariadb({ "max-connections": `${maxConnections}` }, options), ...mysqlQueries },
+  mysql: { start: (options) => startMysql({ "max-connections": `${maxConnections}` }, options), ...mysqlQueries },
 };
 
 /**

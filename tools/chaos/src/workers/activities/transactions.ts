@@ -22,7 +22,7 @@ export async function lockInTransactions(context: WorkerContext): Promise<void> 
   const { url, passwordFile, strategy } = sqlEntry;
   // The advisory locks of MySQL and MariaDB cannot belong to a transaction.
   const isSupported = url.startsWith("postgres") || (/^(?:mysql|mariadb)/.test(url) && strategy !== "advisory");
-  if (!isSupported) return;
+  if (!isSupported || config.skipsTransactions) return;
   const { createProvider } = await opened.loadSql();
   // 0.5.0 accepts only a provider as `locks`.
   const provider = "released" in config.entry ? createProvider(sqlEntry, { emit() {} }) : undefined;
