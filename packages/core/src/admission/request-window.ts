@@ -8,8 +8,8 @@ const defaultSize = 2_048;
 const minSize = 4;
 /** A link can become this long at any moment. A steady latency below this is no sign of a queue. */
 const maxDistanceMs = 750;
-/** The number of requests in flight that represent all of them. */
-const sampleSize = 32;
+/** How many of the newest requests are compared with a late one. Comparing all would slow down a surge. */
+const sampleSize = 128;
 
 /** An overload is over once it has shown no sign for this long. */
 export const recoveryMs = 1_000;
@@ -161,7 +161,7 @@ export class RequestWindow {
     return isLimiting || isQueueGrowing || (isLateAgain && !this.#isOvertaken(slot));
   }
 
-  /** A queue would have delayed the later requests too, so this one was slow for a reason of its own. */
+  /** Such a request may be slow for a reason of its own. If there is a queue, the newest reply shows it too. */
   #isOvertaken({ sequence }: Slot): boolean {
     return sequence < this.#newestAnswered;
   }
@@ -175,15 +175,14 @@ export class RequestWindow {
     this.#lastFullAt = monotonicNow();
   }
 
-  /** True if over a quarter of the newest requests have more time. Their replies will show whether there is a queue. */
+  /** True if most of the newest attempts have more time. The window serves the majority. */
   #isImpatient({ request }: Slot): boolean {
     const limitMs = timeLimitOf(request);
-    let [sampled, morePatient] = [0, 0];
-    for (let other = this.#slots.last; other && sampled < sampleSize; other = other.previous) {
-      sampled += 1;
-      if (timeLimitOf(other.request) > limitMs) morePatient += 1;
+    let patientLead = 0;
+    for (let other = this.#slots.last, count = 0; other && count < sampleSize; other = other.previous, count++) {
+      if (other.kind === "attempt") patientLead += timeLimitOf(other.request) > limitMs ? 1 : -1;
     }
-    return morePatient > sampled / 4;
+    return patientLead > 0;
   }
 
   /**

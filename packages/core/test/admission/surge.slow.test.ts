@@ -37,6 +37,17 @@ test.each([
   expect(contended).not.toHaveBeenCalled();
 });
 
+test("a surge of impatient calls keeps its throughput beside a minority of patient ones", async () => {
+  const capacity = 100;
+  const server = new LimitedServer(2 * capacity);
+  server.maxInFlight = 256;
+  await using locks = await createLocks(server.provider);
+  const { successes } = await callAtRates([capacity / 2, ...repeat(2 * capacity, 8)], (index) =>
+    locks.withLock(`${index}`, { waitTimeout: index % 10 < 3 ? 5_000 : 600 }, () => {}),
+  );
+  expect(Math.min(...successes.slice(4))).toBeGreaterThanOrEqual(0.7 * capacity);
+});
+
 test.each([60, 200])("at a capacity of %i, calls succeed again within three seconds of a freeze", async (capacity) => {
   const server = new LimitedServer(2 * capacity);
   await using locks = await createLocks(server.provider, { waitTimeout: 2_000 });
