@@ -1,4 +1,4 @@
-import { startReplicatedMariadb } from "@dlock/testbed";
+import { startReplicatedMariadb, untilReplicated } from "@dlock/testbed";
 import { plannedChange } from "../../faults/planned-change.js";
 import { type Environment, withOnlyFault } from "../environment.js";
 import { mysqlQueries } from "./database-environment.js";
@@ -24,7 +24,11 @@ export async function replicatedEnvironment(workers: number): Promise<Environmen
     deadWaiterDelayMs: 0,
     queueEntryTtlMs: 10_000,
     faults: [],
-    residue: () => sqlResidue((sql) => pair.primary.query(sql), tables, micros),
+    async residue() {
+      // This rejects if a write on the former primary has stopped the replication, which then counts as a violation.
+      await untilReplicated(pair.replica, pair.primary);
+      return sqlResidue((sql) => pair.primary.query(sql), tables, micros);
+    },
     census: () => sqlCensus(pair.primary, tables),
     stop: () => pair.stop(),
   };
