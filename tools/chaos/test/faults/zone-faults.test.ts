@@ -88,6 +88,19 @@ describe.runIf(isSelected("mariadb"))("a server in a fixed time zone", () => {
     },
   );
 
+  test("a daylight saving fault gives up behind an open transaction, and leaves no table locked", async () => {
+    const client = await createConnection(database.url.replace(/^mariadb:/, "mysql:"));
+    await client.query("begin");
+    await client.query("insert into dlock_leases values (1)");
+    const [ends] = daylightSavingFaults({ database, tables, clock }, zone);
+    const random = Object.assign(new Random(1), { chance: () => true });
+    const failure = await ends?.inject({ random } as unknown as FaultContext).catch((error: unknown) => error);
+    await client.query("commit");
+    await client.end();
+    await database.query("insert into dlock_leases values (1)");
+    expect(failure).toMatchObject({ code: "ER_LOCK_WAIT_TIMEOUT" });
+  });
+
   test("zone-changed sets another zone, terminates some sessions, and restores the old zone", async () => {
     await using _writer = await write();
     const injectFault = (ends: boolean) => {

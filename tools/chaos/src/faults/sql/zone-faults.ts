@@ -31,6 +31,8 @@ export function daylightSavingFaults(
     async inject({ random }) {
       const names = (await query(tables)).map(({ name }) => `${String(name)} read`);
       const barrier = random.chance(0.5) ? `lock tables ${names.join(", ")}` : "flush tables with read lock";
+      // Another fault may keep a transaction open. If only the client gave up, the server would lock the tables later.
+      await query("set session lock_wait_timeout = 5");
       const lockTables = async (): Promise<{ readonly due: number; readonly ahead: number }> => {
         const now = await readClock();
         const due = zone.next(change, now + 2 * lockBeforeMs);
