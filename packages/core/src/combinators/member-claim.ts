@@ -1,5 +1,5 @@
 import { KeepAlive } from "../claims/keep-alive.js";
-import { leaseEnd, LeaseValidity } from "../claims/lease-validity.js";
+import { LeaseValidity } from "../claims/lease-validity.js";
 import { Renewal } from "../claims/renewal.js";
 import { type Grant, type SentAttempt, TrackedClaim } from "../claims/tracked-claim.js";
 import { type ClaimRequest, newClaimId } from "../contract/claim-request.js";
@@ -14,6 +14,7 @@ import { monotonicNow } from "../time/clock.js";
 import { pollDelay } from "../time/poll-delay.js";
 import { onAbort } from "../time/on-abort.js";
 import { noReplyError, withDeadline } from "../time/with-deadline.js";
+import type { CombinedRenewal } from "./pending-renewals.js";
 
 const maxPollDelayMs = 200;
 /** How long `release` retries before it settles and leaves further retries to the background. */
@@ -184,11 +185,12 @@ export class MemberClaim {
   }
 
   /**
-   * Restarts the lease at `ttl` ms. Resolves with false if the hold is certainly gone. A late response is still
+   * Restarts the lease. Resolves with false if the hold is certainly gone. A late response is still
    * accepted for as long as the renewed lease could last. Rejects if the outcome is unknown, which includes the case
-   * that an earlier renewal is still in flight and could shorten the lease.
+   * that an earlier renewal, which the caller no longer waits for, is still in flight and could shorten the lease.
    */
-  async renew(ttl: number): Promise<boolean> {
+  async renew(combined: Readonly<CombinedRenewal>): Promise<boolean> {
+    const { ttl } = combined;
     const callTimeout = Math.max(ttl, this.#options.callTimeoutMs);
     const validity = this.#validity;
     if (validity === undefined) return false;
@@ -196,7 +198,7 @@ export class MemberClaim {
     // The caller applies its own, shorter timeout, so this long timer must not keep the process alive.
     if (!(await this.#withTimeout(() => renewal.send(this.claim), { callTimeout, background: true }))) return false;
     renewal.confirm();
-    if (validity.end >= leaseEnd(renewal.sentAt, ttl)) return true;
+    if (validity.end >= combined.trustedUntil) return true;
     const { key } = this.#request;
     const message = `Cannot confirm the renewal of "${key}": an earlier renewal with a shorter ttl may still be in flight.`;
     throw new LockBackendError(message, { key, retryable: true });

@@ -12,6 +12,7 @@ import { onAbort } from "../../time/on-abort.js";
 import { withDeadline } from "../../time/with-deadline.js";
 import { MemberClaim, newClaim } from "../member-claim.js";
 import { PendingReleases } from "../pending-releases.js";
+import { PendingRenewals } from "../pending-renewals.js";
 import type { LockProvider } from "../../contract/provider.js";
 
 /** One value for each of the two backends. */
@@ -44,6 +45,7 @@ export abstract class MigrationClaim implements Required<
   readonly #state: MigrationState;
   readonly #renewsLeases: boolean;
   readonly #releases = new PendingReleases();
+  readonly #renewals = new PendingRenewals();
   readonly #attempts = new ClaimSteps("the migration");
   #claims: Pair<MemberClaim>;
   /** True while the lock is held on both backends and the caller has received the token. */
@@ -179,7 +181,7 @@ export abstract class MigrationClaim implements Required<
   }
 
   protected renewAll(ttl: number): Promise<boolean> {
-    return this.#sendToBoth((claim) => claim.renew(ttl));
+    return this.#renewals.track(ttl, (renewal) => this.#sendToBoth((claim) => claim.renew(renewal)));
   }
 
   /**

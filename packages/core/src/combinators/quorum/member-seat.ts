@@ -7,6 +7,7 @@ import { messageOf } from "../../errors/masked.js";
 import { monotonicNow } from "../../time/clock.js";
 import { MemberClaim, type MemberClaimOptions, newClaim } from "../member-claim.js";
 import type { PendingReleases } from "../pending-releases.js";
+import type { CombinedRenewal } from "../pending-renewals.js";
 import type { QuorumMember } from "./quorum-members.js";
 
 /**
@@ -106,8 +107,8 @@ export class MemberSeat {
     });
   }
 
-  renew(ttl: number): Promise<boolean> {
-    return this.#whileHeld((claim) => this.#send(() => claim.renew(ttl)));
+  renew(renewal: CombinedRenewal): Promise<boolean> {
+    return this.#whileHeld((claim) => this.#send(() => claim.renew(renewal)));
   }
 
   raise(floor: FencingToken, deadline?: number): Promise<boolean> {

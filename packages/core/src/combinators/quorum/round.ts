@@ -4,6 +4,7 @@ import { monotonicNow } from "../../time/clock.js";
 import { settledWithin } from "../../time/delay.js";
 import type { MemberClaim } from "../member-claim.js";
 import { PendingReleases } from "../pending-releases.js";
+import { type CombinedRenewal, PendingRenewals } from "../pending-renewals.js";
 import { countVotes, type VoteCount } from "./count-votes.js";
 import { LateMembers } from "./late-members.js";
 import { MemberSeat } from "./member-seat.js";
@@ -40,6 +41,8 @@ export class Round {
   /** All later tokens must exceed this value. Members that join the hold have their tokens raised to it too. */
   #floor: FencingToken = 0n;
   #ttl: number;
+  /** Created at the first renewal, which most holds never reach. */
+  #renewals: PendingRenewals | undefined;
   #winners: readonly MemberClaim[] = [];
   #isWon = false;
   #isClosed = false;
@@ -126,7 +129,9 @@ export class Round {
 
   async renew(ttl: number): Promise<boolean> {
     this.#ttl = ttl;
-    const isAlive = !this.isRevoked && (await this.#sendToHolders((seat) => seat.renew(ttl))) && !this.isRevoked;
+    this.#renewals ??= new PendingRenewals();
+    const send = (renewal: CombinedRenewal) => this.#sendToHolders((seat) => seat.renew(renewal));
+    const isAlive = !this.isRevoked && (await this.#renewals.track(ttl, send)) && !this.isRevoked;
     // Reacquire the lock on members that lost it. Otherwise every transient failure would shrink the majority
     // permanently.
     if (isAlive) this.#lateMembers?.rejoinAll();
