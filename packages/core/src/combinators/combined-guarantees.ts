@@ -39,10 +39,15 @@ export function smallestCapacity(
   return capacity === unlimited ? undefined : capacity;
 }
 
+/**
+ * A combined attempt takes a request for each member, and often another to raise its token. With more of them in
+ * flight, a burst would delay the members' replies and the renewals beyond their timeouts.
+ */
+const maxCombinedInFlight = 256;
+
 /** Implements `maxInFlightFor` for a provider that sends each attempt to all of these. */
-export function smallestMaxInFlight(all: readonly LockProvider[], key: string): number | undefined {
-  const declared = all.flatMap((provider) => provider.maxInFlightFor?.(key) ?? []);
-  return declared.length === 0 ? undefined : Math.min(...declared);
+export function smallestMaxInFlight(all: readonly LockProvider[], key: string): number {
+  return Math.min(maxCombinedInFlight, ...all.flatMap((provider) => provider.maxInFlightFor?.(key) ?? []));
 }
 
 /** Maps a wrapper, such as `route` or `prefix`, to the providers that it delegates to. */

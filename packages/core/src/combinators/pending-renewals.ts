@@ -9,7 +9,7 @@ export interface CombinedRenewal {
 }
 
 /**
- * The renewals that the caller of a quorum or migration is waiting for. The caller knows that they overlap, and trusts
+ * The renewals that the caller of a quorum or migration is waiting for. `KeepAlive` knows that they overlap, and trusts
  * none of them for longer than the shortest would leave. A member has to prove only that much. Otherwise a longer
  * renewal that overlaps a shorter one would prove nothing, and on a slow link the lock would be lost.
  */

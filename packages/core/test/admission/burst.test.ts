@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { createLocks, type Locks } from "@dlock/core";
+import { createLocks, type LockProvider, type Locks } from "@dlock/core";
+import { migrate, quorum } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { leader, once, withLocks, withPermits } from "@dlock/core/recipes";
 import { expect, test, vi } from "vitest";
@@ -29,6 +30,23 @@ test.each<[string, (locks: Locks, key: string, task: () => void) => Promise<unkn
   expect(run).toHaveBeenCalledTimes(600);
   expect(backendFailed).not.toHaveBeenCalled();
   expect(server.peakInFlight).toBeLessThan(300);
+  expect(await held.release()).toBe(true);
+});
+
+test.each<[string, (members: LockProvider[]) => LockProvider]>([
+  ["quorum", (members) => quorum(members)],
+  ["migration", ([from, to]) => migrate({ from: from!, to: to!, names: { from: "a", to: "b" } })],
+])("a burst on a %s makes no member time out, and loses no lock", async (_, combine) => {
+  const servers = keysOf(3).map(() => Object.assign(new LimitedServer(700), { maxInFlight: undefined }));
+  const backendFailed = vi.fn();
+  await using locks = await createLocks(combine(servers.map(({ provider }) => provider)), {
+    ttl: 2_000,
+    backendTimeout: 2_000,
+    on: { backendFailed, warning() {} },
+  });
+  const held = await locks.acquire("held");
+  expect(await burst(locks, 1_500)).toEqual([]);
+  expect(backendFailed).not.toHaveBeenCalled();
   expect(await held.release()).toBe(true);
 });
 

@@ -64,9 +64,9 @@ class SessionProvider implements LockProvider {
     };
   }
 
-  /** Requests are pipelined, but the server writes each one to its log. */
+  /** Requests are pipelined, but the server writes each one to its log, and heartbeats wait behind all of them. */
   maxInFlightFor(): number {
-    return 1_024;
+    return 256;
   }
 
   claim(request: ClaimRequest): ZooKeeperClaim {

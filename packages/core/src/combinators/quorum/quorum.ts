@@ -160,8 +160,7 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
     ...(providers.some((provider) => provider.capacityFor) && {
       capacityFor: (key) => smallestCapacity(providers, key, needed),
     }),
-    // This is half of the default, because each attempt costs a request to every member.
-    maxInFlightFor: (key) => smallestMaxInFlight(providers, key) ?? 1_024,
+    maxInFlightFor: (key) => smallestMaxInFlight(providers, key),
     claim(request) {
       checkRequest(guarantees, request);
       // A job's finished mark lets a later tick evict the job's lease by its token. But members have their own tokens,
