@@ -35,6 +35,7 @@ export function writeReport(page: string, data: ReportData): void {
 export function formatPage(data: ReportData): string {
   const { summaries, controls, setups, sections, faults, seed, commit, version } = data;
   const total = (count: (summary: CellSummary) => number): string => sumOf(summaries, count);
+  const forbidden = total(unannounced);
   const rows = [...new Set(summaries.map(serverOf))].toSorted().map((name) => formatRow(name, summaries));
   const day = new Date(Math.max(...summaries.map(({ begun }) => begun))).toISOString().slice(0, 10);
   const earlier = summaries.filter((cell) => cell.commit !== commit).length;
@@ -50,7 +51,7 @@ dlock is tested under failures on real servers. Worker processes compete for loc
 ## Results
 
 - **${total((cell) => cell.sections)} critical sections** ran under **${total((cell) => cell.effective)} faults** that took effect, in ${summaries.length} cells. A cell tests one kind of fault, or a mix of all kinds, on one [setup](../tools/chaos/README.md#setups). A setup is a server with a particular strategy, deployment or mix of dlock versions, or a migration between two servers.
-- **The checkers found ${total(unannounced)} violations that the guarantees forbid.**${failedCellsNote(summaries)}
+- **The checkers found ${forbidden} ${forbidden === "1" ? "violation" : "violations"} that the guarantees forbid.**${failedCellsNote(summaries)}
 - They found ${total((cell) => cell.announced)} violations that the guarantees allow. In these cases, the backend forgot a lock or expired it early, fencing tokens went backwards after both data loss and a clock jump, a job ran again after its session or connection had ended, or the server noticed a closed connection milliseconds before the holder did.
 - A resource that checks fencing tokens accepted **${total((cell) => cell.violations["stale"] ?? 0)} stale writes** from former holders, and rejected ${total((cell) => cell.refused)}. A resource without that check accepted ${total((cell) => cell.unfenced)}.
 - As a control, the checkers caught ${controls.filter(({ caughtBy }) => caughtBy.length > 0).length} of ${controls.length} deliberately broken providers.
@@ -89,7 +90,9 @@ function failedCellsNote(summaries: readonly CellSummary[]): string {
       .filter(([checker, count]) => count > (announcedBy[checker] ?? 0))
       .map(([checker]) => `\`${checker}\` in \`${backend}\` × \`${fault}\``),
   );
-  return failures.length === 0 ? "" : ` They are ${failures.join(", and ")}.`;
+  return failures.length === 0
+    ? ""
+    : ` See ${failures.join(", and ")}, and the [known gaps](../tools/chaos/README.md#known-gaps).`;
 }
 
 function serverOf({ backend }: CellSummary): string {
