@@ -1,4 +1,3 @@
-import { Socket } from "node:net";
 import { spawnHolder, Stopwatch } from "@dlock/conformance";
 import { createLocks, type LockProvider, type Locks, type LocksOptions, type ProviderNotice } from "@dlock/core";
 import { lockInTransaction, type SqlOptions, sqlProvider, type SqlProvider } from "@dlock/sql";
@@ -6,7 +5,7 @@ import { isSelected, startPgbouncer } from "@dlock/testbed";
 import { assertFasterThan, now, sleep, until } from "@dlock/testbed/kit";
 import createKnex from "knex";
 import { Pool } from "pg";
-import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { application, newKey, newTable, openServers } from "../helpers/server.js";
 import { claim, tryAcquire } from "../helpers/store.js";
 
@@ -357,13 +356,19 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
   // On MySQL and MariaDB, `for-update` locks the row, issues the token on another connection, and rolls back.
   const roundTrips = !postgres && strategy === "for-update" ? 3 : 2;
   test(`an uncontended lock costs ${roundTrips} round trips`, async () => {
-    const locks = await locksOf(provide());
+    const link = await database.link();
+    onTestFinished(() => link.close());
+    const locks = await locksOf(provide({}, link.url));
     const key = newKey();
-    for (let times = 0; times < 3; times++) await locks.withLock(key, async () => {});
-    const write = vi.spyOn(Socket.prototype, "write");
-    onTestFinished(() => write.mockRestore());
+    for (let times = 0; times < 2; times++) await locks.withLock(key, async () => {});
+    const since = now();
     await locks.withLock(key, async () => {});
-    expect(write).toHaveBeenCalledTimes(roundTrips);
+    const requests: string[] = [];
+    link.intercept((data) => void requests.push(Buffer.from(data).toString()));
+    await locks.withLock(key, async () => {});
+    // A connection that has not been confirmed for a second is verified with another request.
+    assertFasterThan(now() - since, 1_000);
+    expect(requests).toHaveLength(roundTrips);
   });
 
   // Creating an index blocks all writes to the table. A row lock blocks writes to that row.
