@@ -8,6 +8,8 @@ const defaultSize = 2_048;
 const minSize = 4;
 /** A link can become this long at any moment. A steady latency below this is no sign of a queue. */
 const maxDistanceMs = 750;
+/** A latency of up to this multiple of that under a light load shows that the backend has capacity to spare. */
+const maxSlowdown = 1.5;
 /** How many of the newest requests are compared with a late one. Comparing all would slow down a surge. */
 const sampleSize = 128;
 
@@ -49,10 +51,12 @@ export class Slot implements Linked<Slot> {
 /**
  * Limits the requests in flight. The window keeps its full size, however far away the backend is, until requests run
  * out of time behind each other. It then shrinks to what the backend answers in time, and grows with timely replies.
+ * The full size is the declared one, or more if a long link needs more and the load does not slow down the replies.
  */
 export class RequestWindow {
   readonly #slots = new LinkedList<Slot>();
-  readonly #fullSize: number;
+  readonly #declaredSize: number;
+  #fullSize: number;
   #size: number;
   #lastFullAt = Number.NEGATIVE_INFINITY;
   #sentCount = 0;
@@ -60,12 +64,15 @@ export class RequestWindow {
   #newestAnswered = 0;
   /** The latency without a queue. A window that keeps shrinking ends up measuring it again. */
   #distanceMs = 0;
+  /** The latency of the fastest reply since the load was last light. */
+  #lightLatencyMs = 0;
   #lastLatencyMs = 0;
   #expectedLatencyMs = 0;
   #rises = 0;
 
   constructor(declaredSize: number | undefined) {
-    this.#fullSize = declaredSize !== undefined && declaredSize >= 1 ? declaredSize : defaultSize;
+    this.#declaredSize = declaredSize !== undefined && declaredSize >= 1 ? declaredSize : defaultSize;
+    this.#fullSize = this.#declaredSize;
     this.#size = this.#fullSize;
   }
 
@@ -120,13 +127,16 @@ export class RequestWindow {
     this.#lastLatencyMs = latencyMs;
     // One stall delays all requests in flight and says nothing about the next, so only a repeated delay counts.
     this.#expectedLatencyMs = Math.min(latencyMs, slot.earlierLatencyMs);
-    this.#distanceMs = slot.load <= minSize ? this.#expectedLatencyMs : Math.min(this.#distanceMs, latencyMs);
+    // The first requests have no earlier reply to confirm their delay. Any faster reply corrects the distance.
+    const confirmedMs = slot.earlierLatencyMs === 0 ? latencyMs : this.#expectedLatencyMs;
+    this.#distanceMs = slot.load <= minSize ? confirmedMs : Math.min(this.#distanceMs, latencyMs);
     // A request may spend a quarter of the time that the distance leaves it behind other requests.
     const allowedMs = Math.max(1, timeLimitOf(slot.request) - this.#distanceMs) / 4;
     const queueShare = (latencyMs - this.#distanceMs) / allowedMs;
     const hasRisen = latencyMs - slot.earlierLatencyMs > Math.max(slot.earlierLatencyMs / 2, allowedMs / 16);
     this.#rises = hasRisen ? slot.earlierRises + 1 : 0;
-    if (queueShare > 1 && this.#isQueueToBlame(slot, allowedMs)) {
+    const hasGrown = this.#fitFullSize(slot, latencyMs);
+    if (!hasGrown && queueShare > 1 && this.#isQueueToBlame(slot, allowedMs)) {
       // By Little's law, the latency is proportional to the load.
       this.#shrink(slot, latencyMs, (slot.load * (this.#distanceMs + allowedMs)) / latencyMs);
     } else if (this.#size * queueShare < slot.load) {
@@ -148,6 +158,17 @@ export class RequestWindow {
   /** Releases add to the load, but they may take a faster way than attempts. */
   #isEvidence(slot: Slot): boolean {
     return slot.kind === "attempt" && this.#slots.has(slot);
+  }
+
+  /** Moves the full size by one request, between the declared size and the default. Returns true if it has grown. */
+  #fitFullSize(slot: Slot, latencyMs: number): boolean {
+    const wasLoadLight = slot.load <= this.#declaredSize / 8;
+    this.#lightLatencyMs = wasLoadLight ? latencyMs : Math.min(this.#lightLatencyMs, latencyMs);
+    const isNeeded = this.#size === this.#fullSize && this.inFlight > this.#fullSize / 2;
+    const grows = isNeeded && this.#fullSize < defaultSize && latencyMs < maxSlowdown * this.#lightLatencyMs;
+    this.#fullSize = grows ? this.#fullSize + 1 : Math.max(this.#fullSize - 1, this.#declaredSize);
+    this.#size = grows ? this.#fullSize : Math.min(this.#size, this.#fullSize);
+    return grows;
   }
 
   /**

@@ -63,6 +63,32 @@ test.each(cases)(
   },
 );
 
+test.each([
+  { roundTripMs: 300, rate: 1_300 },
+  { roundTripMs: 800, rate: 200 },
+])("$rate calls per second over $roundTripMs ms may exceed the declared limit", async ({ roundTripMs, rate }) => {
+  const server = new LimitedServer(200_000, roundTripMs);
+  server.maxInFlight = 256;
+  await using locks = await createLocks(server.provider, { waitTimeout: 2_000, on: { warning() {} } });
+  const { errors } = await callAtRates(Array(8).fill(rate), (index) => locks.withLock(`${index}`, () => {}));
+  expect(errors.length, errors[0]?.message).toBe(0);
+  expect(server.peakInFlight).toBeGreaterThan(256);
+});
+
+test("the declared limit applies again when a long link has become short and the server slow", async () => {
+  const server = new LimitedServer(200_000, 300);
+  await using locks = await createLocks(server.provider, { on: { warning() {} } });
+  const callAll = (prefix: string) => errorsOf(keysOf(1_000, prefix).map((key) => locks.withLock(key, () => {})));
+  await callAll("far");
+  expect(server.peakInFlight).toBeGreaterThan(256);
+  Object.assign(server, { roundTripMs: 2, requestsPerSecond: 500 });
+  await callAll("near");
+  server.peakInFlight = 0;
+  expect(await callAll("again")).toEqual([]);
+  // Releases have a limit of their own.
+  expect(server.peakInFlight).toBeLessThan(2 * 64);
+});
+
 test("calls that have less time than the round trip do not make others fail", async () => {
   const server = new LimitedServer(200_000, 250);
   server.maxInFlight = undefined;
