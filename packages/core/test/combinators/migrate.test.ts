@@ -1,4 +1,4 @@
-import { createLocks, type LockProvider } from "@dlock/core";
+import { createLocks, LockConfigError, type LockProvider } from "@dlock/core";
 import { type SessionClaim } from "@dlock/core/adapter";
 import { migrate, route } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
@@ -64,6 +64,45 @@ describe("migrate", () => {
       ),
     );
     await Promise.all(work);
+  });
+
+  describe.each([{ limit: 2 }, { mode: "shared" }] as const)("with %o", (request) => {
+    // Both clocks stand still, so the sides count up by ones, and the larger token is the next of the other side.
+    const nextToEachOther = (behind: "a" | "b") =>
+      moving({ a: () => (behind === "a" ? 1_000 : 1_000.001_5), b: () => (behind === "b" ? 1_000 : 1_000.001_5) });
+
+    test.each(["a", "b"] as const)("does not return a token that %s issued before it was raised", async (behind) => {
+      const move = nextToEachOther(behind);
+      move[behind].delay = 10;
+      const granted = claimOf(move.there(), { ...request, join: false }).tryAcquire(deadlineIn());
+      await sleep(15);
+      const other = await claimOf(move[behind].inner, request).tryAcquire(deadlineIn());
+      expect(other).toBe(1_000_001n);
+      expect(await granted).toBeGreaterThan(1_000_001n);
+      expect([(await holdersOf(move.a)).length, (await holdersOf(move.b)).length].toSorted()).toEqual([1, 2]);
+    });
+
+    test("keeps a hold whose own token has changed, and one on a side that cannot be inspected", async () => {
+      const ownHold = { key: "k", holders: [{ owner: "test", mode: "shared", fencingToken: 1_000_001n }], waiters: [] };
+      for (const inspect of [async () => ownHold, () => Promise.reject(new LockConfigError("user", "x", "another"))]) {
+        const { a, there } = nextToEachOther("a");
+        Object.assign(a, { inspect });
+        expect(await claimOf(there(), request).tryAcquire(deadlineIn())).toBe(1_000_001n);
+      }
+    });
+
+    test("grants the lock even if every token is in use", async () => {
+      const { a, b, there } = moving({ a: () => 1_000, b: () => 2_000 });
+      const inspect = async (key: string) => {
+        const [own, other] = await Promise.all([a.inner.inspect!(key), b.inner.inspect!(key)]);
+        // The next token of `b` is ahead again.
+        await claimOf(b.inner, { key: "other", mode: "shared" }).tryAcquire(deadlineIn());
+        return { ...own, holders: [...own.holders, ...other.holders] };
+      };
+      Object.assign(a, { inspect });
+      expect(await claimOf(there(), request).tryAcquire(deadlineIn())).toBeTypeOf("bigint");
+      expect(a.log.filter((call) => call === "a.tryAcquire")).toHaveLength(9);
+    });
   });
 
   test("excludes clients that use only one side", async () => {

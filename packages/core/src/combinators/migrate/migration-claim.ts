@@ -1,6 +1,7 @@
 import type { ClaimRequest } from "../../contract/claim-request.js";
 import { type BaseClaim, type Claim, isOverCapacity } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
+import type { HolderStatus } from "../../contract/lock-status.js";
 import type { Signal } from "../../contract/signal.js";
 import { hadNoEffect, isLockError, isRetryable } from "../../errors/classify.js";
 import { LockBackendError } from "../../errors/errors.js";
@@ -33,6 +34,8 @@ export interface MigrationState {
 
 /** The maximum timeout for one renewal, raise or release request. */
 const maxCallTimeoutMs = 4_000;
+/** After this many, an attempt keeps a token that another holder has, which does less harm than refusing a free lock. */
+const maxTokenRetries = 8;
 
 /** A claim on two backends. It always acquires the first before the second, which prevents deadlocks. */
 export abstract class MigrationClaim implements Required<
@@ -128,7 +131,7 @@ export abstract class MigrationClaim implements Required<
     return this.#attempts.run(() => this.#attempt(deadline));
   }
 
-  async #attempt(deadline: number): Promise<FencingToken | undefined> {
+  async #attempt(deadline: number, tokenRetries: number = 0): Promise<FencingToken | undefined> {
     if (this.#isReleased) return undefined;
     this.#replace((claim) => claim.isSessionOver);
     const claims = this.#claims;
@@ -139,14 +142,22 @@ export abstract class MigrationClaim implements Required<
     const token = first.token > second.token ? first.token : second.token;
     // Raise both backends before returning the token: the next holder may use only one of them, and must get a larger
     // token.
-    const raised = await Promise.all(claims.map((claim) => claim.raise(token, deadline))).catch((error: unknown) => {
+    const fail = (error: unknown): never => {
       throw withoutNoEffect(error, this.request.key);
-    });
+    };
+    const raised = await Promise.all(claims.map((claim) => claim.raise(token, deadline))).catch(fail);
     if (this.#isReleased) return undefined;
     if (raised.includes(false)) {
       this.#replace(() => true);
       return undefined;
     }
+    const checksToken = !this.#isComplete && admitsSeveral(this.request) && tokenRetries < maxTokenRetries;
+    if (checksToken && (await this.#isTokenInUse(claims, token, deadline).catch(fail))) {
+      // The next try may need the permit that this one has taken.
+      await this.#releaseAndWait(claims, deadline);
+      return this.#attempt(deadline, tokenRetries + 1);
+    }
+    if (this.#isReleased) return undefined;
     if (!this.#renewsLeases) {
       for (const claim of claims) claim.stopRenewing();
     }
@@ -228,21 +239,38 @@ export abstract class MigrationClaim implements Required<
     if (first.token === undefined) this.#replace((claim) => claim === second);
   }
 
-  /**
-   * Rejects if the second backend is unreachable, so that the first is not locked for nothing. Non-retryable errors are
-   * ignored here: if they affect locking, the attempt itself reports them.
-   */
+  /** Rejects if the second backend is unreachable, so that the first is not locked for nothing. */
   async #probeSecond(deadline: number): Promise<void> {
-    const { key } = this.request;
-    const [, second] = this.#state.sides;
-    const timeoutError = () =>
-      new LockBackendError(`no answer about "${key}" in time`, { key, retryable: true, noEffect: true });
-    const probe = async () => second.inspect?.(key, { holdersOnly: true });
-    await withDeadline(probe, deadline, timeoutError, { background: false }).catch((error: unknown) => {
-      if (isRetryable(error)) throw error;
-    });
+    await this.#readHolders(1, deadline);
     this.#state.isSecondDown = false;
     this.#isSecondDown = false;
+  }
+
+  /**
+   * The backend with the smaller token may have issued the larger one to another reader or permit before it was raised.
+   * That is common next to ZooKeeper, whose tokens are ahead of the clock, so that both backends count up by ones.
+   */
+  async #isTokenInUse(claims: Pair<MemberClaim>, token: FencingToken, deadline: number): Promise<boolean> {
+    const side = claims[0].token === token ? 1 : 0;
+    const ownToken = claims[side].token;
+    if (ownToken === token) return false;
+    const tokens = (await this.#readHolders(side, deadline)).map(({ fencingToken }) => fencingToken);
+    // If its own token is missing, the backend may be showing this very hold with the raised one.
+    return tokens.includes(token) && tokens.some((listed) => listed === ownToken);
+  }
+
+  /** Ignores errors that are not retryable. If they affect locking, the attempt itself reports them. */
+  async #readHolders(side: 0 | 1, deadline: number): Promise<readonly HolderStatus[]> {
+    const { key } = this.request;
+    const timeoutError = () =>
+      new LockBackendError(`no answer about "${key}" in time`, { key, retryable: true, noEffect: true });
+    const inspect = async () => this.#state.sides[side].inspect?.(key, { holdersOnly: true });
+    try {
+      return (await withDeadline(inspect, deadline, timeoutError, { background: false }))?.holders ?? [];
+    } catch (error) {
+      if (isRetryable(error)) throw error;
+      return [];
+    }
   }
 
   /** A claim that waits keeps what it holds or has queued. Any other claim releases both backends. */
@@ -250,9 +278,13 @@ export abstract class MigrationClaim implements Required<
     this.#isComplete = false;
     this.#holder = claims.find(({ token }) => token === undefined)?.claim.holder;
     if (this.request.join || this.#isReleased) return undefined;
+    await this.#releaseAndWait(claims, deadline);
+    return undefined;
+  }
+
+  async #releaseAndWait(claims: Pair<MemberClaim>, deadline: number): Promise<void> {
     this.#replace((claim) => claims.includes(claim));
     await settledWithin(Math.max(1, deadline - monotonicNow()), [this.#releases.confirmed(this.request.key)]);
-    return undefined;
   }
 
   /** Releases each used claim that matches the predicate, and replaces it with a new claim. */
@@ -296,6 +328,10 @@ export abstract class MigrationClaim implements Required<
       throw error;
     }
   }
+}
+
+function admitsSeveral({ mode, limit }: ClaimRequest): boolean {
+  return mode === "shared" || limit > 1;
 }
 
 /**
