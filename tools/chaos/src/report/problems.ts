@@ -1,4 +1,4 @@
-import { isRecent, maxCommitsBehind } from "../run/build.js";
+import { isSameVersion } from "../run/build.js";
 import { lacksStaleWrite } from "../run/cell-minimum.js";
 import type { CellSummary } from "../run/cell-summary.js";
 import type { Control } from "../run/controls.js";
@@ -36,12 +36,9 @@ export function reportProblems(summaries: readonly CellSummary[], controls: read
   ];
 }
 
-/** Returns a message for each build whose cells are too old to count as evidence for the `current` commit. */
+/** Returns a message for each build whose cells are no evidence for the version of the `current` commit. */
 export function oldBuildProblems(summaries: readonly CellSummary[], current: string): readonly string[] {
   return [...new Set(summaries.map(({ commit }) => commit))]
-    .filter((commit) => !isRecent(commit, current))
-    .map(
-      (commit) =>
-        `cells ran on ${commit}, which is not within ${maxCommitsBehind} commits of packages/ from ${current}`,
-    );
+    .filter((commit) => !isSameVersion(commit, current))
+    .map((commit) => `cells ran on ${commit}, which is not a commit of the same version as ${current}`);
 }

@@ -1,5 +1,4 @@
 import { writeFileSync } from "node:fs";
-import { maxCommitsBehind } from "../run/build.js";
 import type { CellMinimum } from "../run/cell-minimum.js";
 import type { CellSummary } from "../run/cell-summary.js";
 import type { Control } from "../run/controls.js";
@@ -40,9 +39,7 @@ export function formatPage(data: ReportData): string {
   const day = new Date(Math.max(...summaries.map(({ begun }) => begun))).toISOString().slice(0, 10);
   const earlier = summaries.filter((cell) => cell.commit !== commit).length;
   const earlierNote =
-    earlier === 0
-      ? ""
-      : ` Of the ${summaries.length} cells, ${earlier} ran on earlier builds, whose packages were at most ${maxCommitsBehind} commits behind.`;
+    earlier === 0 ? "" : ` Of the ${summaries.length} cells, ${earlier} ran on earlier builds of this version.`;
   const missing = setups.filter((name) => !summaries.some(({ backend }) => backend === name)).toSorted();
   return `# Fault injection
 

@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 
-/** The number of commits to `packages/` by which a cell's build may differ from the current build. */
-export const maxCommitsBehind = 5;
+/** The number of commits to `packages/` after which a setup that runs again repeats its cells. */
+const maxCommitsBehind = 5;
 
 /** The paths that affect a build, as git pathspecs. */
 const sources = [":/packages", ":/tools/chaos/src"];
@@ -20,7 +20,7 @@ export function currentCommit(): string {
 /** Returns the version of the packages that the workers run. */
 export function currentVersion(): string {
   const manifest = new URL("../package.json", import.meta.resolve("@dlock/core"));
-  return (JSON.parse(readFileSync(manifest, "utf8")) as { readonly version: string }).version;
+  return versionIn(readFileSync(manifest, "utf8"));
 }
 
 /**
@@ -29,6 +29,21 @@ export function currentVersion(): string {
  */
 export function isRecent(commit: string, current: string): boolean {
   return Number(git("rev-list", "--count", `${commit}...${current}`, "--", ":/packages")) <= maxCommitsBehind;
+}
+
+/** Returns true if both commits belong to the same version. Returns false if git does not know one of them. */
+export function isSameVersion(commit: string, current: string): boolean {
+  const version = versionAt(commit);
+  return version !== undefined && version === versionAt(current);
+}
+
+function versionAt(commit: string): string | undefined {
+  const manifest = git("show", `${commit}:packages/core/package.json`);
+  return manifest === undefined ? undefined : versionIn(manifest);
+}
+
+function versionIn(manifest: string): string {
+  return (JSON.parse(manifest) as { readonly version: string }).version;
 }
 
 /**

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { isRecent, isSameBuild } from "./build.js";
+import { isRecent, isSameBuild, isSameVersion } from "./build.js";
 import { minimumProblems, type CellMinimum } from "./cell-minimum.js";
 import { type CellSummary, hasPassed } from "./cell-summary.js";
 
@@ -18,9 +18,9 @@ export function writeSummary(folder: string, summary: CellSummary): void {
   writeFileSync(join(folder, file), JSON.stringify(summary, null, 1));
 }
 
-/** Imports the summaries of a run on another machine, if their builds are recent and they supersede the local ones. */
+/** Imports the summaries of a run on another machine, if they are of this version and supersede the local ones. */
 export function importSummaries(root: string, summaries: readonly CellSummary[], current: string): void {
-  for (const summary of summaries.filter(({ commit }) => isRecent(commit, current))) {
+  for (const summary of summaries.filter(({ commit }) => isSameVersion(commit, current))) {
     const { backend, fault } = summary;
     const path = join(root, backend, fault, file);
     if (!existsSync(path) || supersedes(summary, read(path))) {

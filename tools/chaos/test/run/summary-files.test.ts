@@ -10,17 +10,18 @@ import { importSummaries, resetCellFolder, isDone, readSummaries, writeSummary }
 import { summary } from "./summary.js";
 
 const [home, root] = [process.cwd(), mkdtempSync(join(tmpdir(), "dlock-commits-"))];
-/** Seven commits to `packages/`, followed by one that changes only a page. */
+/** Seven commits to `packages/`, followed by one that changes only a page. The first has an older version. */
 const commits: string[] = [];
 
 beforeAll(() => {
   process.chdir(root);
   const git = (...args: string[]) => execFileSync("git", ["-c", "user.name=a", "-c", "user.email=a@a", ...args]);
   git("init", "--quiet");
-  mkdirSync("packages");
+  mkdirSync("packages/core", { recursive: true });
   for (const [n, file] of [...Array<string>(7).fill("packages/source"), "page"].entries()) {
     writeFileSync(file, String(n));
-    git("add", file);
+    writeFileSync("packages/core/package.json", JSON.stringify({ version: n === 0 ? "1.0.0" : "1.1.0" }));
+    git("add", ".");
     git("commit", "--quiet", "--no-gpg-sign", "--message", file);
     commits.push(currentCommit());
   }
@@ -65,7 +66,7 @@ test("the later of a local and an imported cell counts, unless that would hide a
   expect(kept({ begun: 1 }, { begun: 2, fault: "flushall", commit: commits[0]! })).toEqual([1]);
 });
 
-test("a report names the builds that are old or uncommitted", () => {
+test("a report names the builds that are of another version or uncommitted", () => {
   writeFileSync("packages/source", "changed");
   const builds = [commits[0]!, commits[1]!, currentCommit()];
   const problems = oldBuildProblems(
