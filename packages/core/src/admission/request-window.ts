@@ -8,8 +8,8 @@ const defaultSize = 2_048;
 const minSize = 4;
 /** A link can become this long at any moment. A steady latency below this is no sign of a queue. */
 const maxDistanceMs = 750;
-/** A latency of up to this multiple of that under a light load shows that the backend has capacity to spare. */
-const maxSlowdown = 1.5;
+/** A latency below this multiple of that under a light load shows that the backend has capacity to spare. */
+const maxSlowdown = 1.25;
 /** How many of the newest requests are compared with a late one. Comparing all would slow down a surge. */
 const sampleSize = 128;
 
@@ -19,6 +19,11 @@ export const recoveryMs = 1_000;
 /** Returns how long one request of this call may take. */
 function timeLimitOf({ waitTimeout, backendTimeout, ttl, internal: { roundTrips = 1 } }: LockRequest): number {
   return Math.min(waitTimeout === 0 ? Number.POSITIVE_INFINITY : waitTimeout / roundTrips, backendTimeout, ttl);
+}
+
+/** True if renewals, which wait behind the same requests, would still be in time after several such delays. */
+function isHarmlessDelay({ backendTimeout, ttl }: LockRequest, delayMs: number): boolean {
+  return delayMs < Math.min(backendTimeout, ttl) / 8;
 }
 
 export type RequestKind = "attempt" | "release";
@@ -64,7 +69,7 @@ export class RequestWindow {
   #newestAnswered = 0;
   /** The latency without a queue. A window that keeps shrinking ends up measuring it again. */
   #distanceMs = 0;
-  /** The latency of the fastest reply since the load was last light. */
+  /** The latency of the last request that was sent under a light load, which is half of the declared size. */
   #lightLatencyMs = 0;
   #lastLatencyMs = 0;
   #expectedLatencyMs = 0;
@@ -128,7 +133,8 @@ export class RequestWindow {
     // One stall delays all requests in flight and says nothing about the next, so only a repeated delay counts.
     this.#expectedLatencyMs = Math.min(latencyMs, slot.earlierLatencyMs);
     // The first requests have no earlier reply to confirm their delay. Any faster reply corrects the distance.
-    const confirmedMs = slot.earlierLatencyMs === 0 ? latencyMs : this.#expectedLatencyMs;
+    const isTrusted = slot.earlierLatencyMs === 0 && isHarmlessDelay(slot.request, latencyMs);
+    const confirmedMs = isTrusted ? latencyMs : this.#expectedLatencyMs;
     this.#distanceMs = slot.load <= minSize ? confirmedMs : Math.min(this.#distanceMs, latencyMs);
     // A request may spend a quarter of the time that the distance leaves it behind other requests.
     const allowedMs = Math.max(1, timeLimitOf(slot.request) - this.#distanceMs) / 4;
@@ -162,10 +168,10 @@ export class RequestWindow {
 
   /** Moves the full size by one request, between the declared size and the default. Returns true if it has grown. */
   #fitFullSize(slot: Slot, latencyMs: number): boolean {
-    const wasLoadLight = slot.load <= this.#declaredSize / 8;
-    this.#lightLatencyMs = wasLoadLight ? latencyMs : Math.min(this.#lightLatencyMs, latencyMs);
-    const isNeeded = this.#size === this.#fullSize && this.inFlight > this.#fullSize / 2;
-    const grows = isNeeded && this.#fullSize < defaultSize && latencyMs < maxSlowdown * this.#lightLatencyMs;
+    if (slot.load <= this.#declaredSize / 2) this.#lightLatencyMs = latencyMs;
+    const isNeeded = this.#size === this.#fullSize && slot.load > (3 / 4) * this.#fullSize;
+    const hasCapacity = latencyMs < maxSlowdown * this.#lightLatencyMs && isHarmlessDelay(slot.request, latencyMs);
+    const grows = isNeeded && hasCapacity && this.#fullSize < defaultSize;
     this.#fullSize = grows ? this.#fullSize + 1 : Math.max(this.#fullSize - 1, this.#declaredSize);
     this.#size = grows ? this.#fullSize : Math.min(this.#size, this.#fullSize);
     return grows;

@@ -50,6 +50,21 @@ test.each<[string, (members: LockProvider[]) => LockProvider]>([
   expect(await held.release()).toBe(true);
 });
 
+test.each([
+  { capacity: 300, roundTripMs: 150, connectMs: 0 },
+  { capacity: 500, roundTripMs: 2, connectMs: 400 },
+  { capacity: 400, roundTripMs: 2, connectMs: 700 },
+])("a burst on a quorum does not mistake a slow first reply for spare capacity: %o", async (link) => {
+  const servers = keysOf(3).map(() => new LimitedServer(link.capacity, link.roundTripMs));
+  for (const server of servers) server.maxInFlight = undefined;
+  const options = { ttl: 2_000, backendTimeout: 2_000, on: { warning() {} } };
+  await using locks = await createLocks(quorum(servers.map(({ provider }) => provider)), options);
+  for (const server of servers) server.freeze(link.connectMs);
+  const calls = keysOf(1_500).map((key, index) => locks.withLock(key, () => (index < 5 ? sleep(5_000) : undefined)));
+  const errors = await errorsOf(calls);
+  expect(errors.length, errors[0]?.message).toBe(0);
+});
+
 test("a long link is filled, even if it was short before", async () => {
   const server = new LimitedServer(100_000);
   server.maxInFlight = undefined;
