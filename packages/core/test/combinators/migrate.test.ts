@@ -3,7 +3,7 @@ import { type SessionClaim } from "@dlock/core/adapter";
 import { migrate, route } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { describe, expect, test } from "vitest";
-import { sleep, until, useVirtualTime } from "../support.js";
+import { never, sleep, until, useVirtualTime } from "../support.js";
 import { claimOf, deadlineIn, holdersOf, type Member, member } from "./member.js";
 
 /** Two backends, and those who go from one to the other and back. */
@@ -79,7 +79,8 @@ describe("migrate", () => {
       const other = await claimOf(move[behind].inner, request).tryAcquire(deadlineIn());
       expect(other).toBe(1_000_001n);
       expect(await granted).toBeGreaterThan(1_000_001n);
-      expect([(await holdersOf(move.a)).length, (await holdersOf(move.b)).length].toSorted()).toEqual([1, 2]);
+      expect(await holdersOf(move[behind])).toHaveLength(2);
+      expect(await holdersOf(behind === "a" ? move.b : move.a)).toHaveLength(1);
     });
 
     test("keeps a hold whose own token has changed, and one on a side that cannot be inspected", async () => {
@@ -92,7 +93,7 @@ describe("migrate", () => {
     });
 
     test("grants the lock even if every token is in use", async () => {
-      const { a, b, there } = moving({ a: () => 1_000, b: () => 2_000 });
+      const { a, b, there } = nextToEachOther("a");
       const inspect = async (key: string) => {
         const [own, other] = await Promise.all([a.inner.inspect!(key), b.inner.inspect!(key)]);
         // The next token of `b` is ahead again.
@@ -103,6 +104,22 @@ describe("migrate", () => {
       expect(await claimOf(there(), request).tryAcquire(deadlineIn())).toBeTypeOf("bigint");
       expect(a.log.filter((call) => call === "a.tryAcquire")).toHaveLength(9);
     });
+
+    test("grants the lock in time if the holders cannot be read", async () => {
+      const { a, there } = nextToEachOther("a");
+      Object.assign(a, { inspect: never });
+      const deadline = deadlineIn(600);
+      expect(await claimOf(there(), request).tryAcquire(deadline)).toBe(1_000_001n);
+      expect(performance.now()).toBeLessThan(deadline);
+    });
+  });
+
+  test("concurrent readers share their reads of the holders", async () => {
+    const { a, log, there } = moving({ a: () => 1_000, b: () => 1_000.5 });
+    a.delay = 10;
+    await using locks = await createLocks(there());
+    await Promise.all(Array.from({ length: 200 }, () => locks.acquire("k", { mode: "shared" })));
+    expect(log.filter((call) => call === "a.inspect")).toHaveLength(2);
   });
 
   test("excludes clients that use only one side", async () => {

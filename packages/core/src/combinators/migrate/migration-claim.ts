@@ -1,7 +1,6 @@
 import type { ClaimRequest } from "../../contract/claim-request.js";
 import { type BaseClaim, type Claim, isOverCapacity } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
-import type { HolderStatus } from "../../contract/lock-status.js";
 import type { Signal } from "../../contract/signal.js";
 import { hadNoEffect, isLockError, isRetryable } from "../../errors/classify.js";
 import { LockBackendError } from "../../errors/errors.js";
@@ -15,6 +14,7 @@ import { MemberClaim, newClaim } from "../member-claim.js";
 import { PendingReleases } from "../pending-releases.js";
 import { PendingRenewals } from "../pending-renewals.js";
 import type { LockProvider } from "../../contract/provider.js";
+import type { HolderTokens } from "./holder-tokens.js";
 
 /** One value for each of the two backends. */
 export type Pair<Value> = readonly [Value, Value];
@@ -23,6 +23,7 @@ export type Pair<Value> = readonly [Value, Value];
 export interface MigrationState {
   /** The two backends, in locking order. */
   readonly sides: Pair<LockProvider>;
+  readonly holderTokens: Pair<HolderTokens>;
   /**
    * True if a claim acquired the first backend and then could not reach the second. Claims then probe the second
    * backend first.
@@ -34,7 +35,7 @@ export interface MigrationState {
 
 /** The maximum timeout for one renewal, raise or release request. */
 const maxCallTimeoutMs = 4_000;
-/** After this many, an attempt keeps a token that another holder has, which does less harm than refusing a free lock. */
+/** A backend whose `inspect` always lists the token must not keep an attempt from ending. */
 const maxTokenRetries = 8;
 
 /** A claim on two backends. It always acquires the first before the second, which prevents deadlocks. */
@@ -133,6 +134,8 @@ export abstract class MigrationClaim implements Required<
 
   async #attempt(deadline: number, tokenRetries: number = 0): Promise<FencingToken | undefined> {
     if (this.#isReleased) return undefined;
+    // A token that another holder has does less harm than a failed call, so half of the time is kept for a retry.
+    const lastRetryAt = (monotonicNow() + deadline) / 2;
     this.#replace((claim) => claim.isSessionOver);
     const claims = this.#claims;
     const [first, second] = claims;
@@ -142,18 +145,17 @@ export abstract class MigrationClaim implements Required<
     const token = first.token > second.token ? first.token : second.token;
     // Raise both backends before returning the token: the next holder may use only one of them, and must get a larger
     // token.
-    const fail = (error: unknown): never => {
+    const raised = await Promise.all(claims.map((claim) => claim.raise(token, deadline))).catch((error: unknown) => {
       throw withoutNoEffect(error, this.request.key);
-    };
-    const raised = await Promise.all(claims.map((claim) => claim.raise(token, deadline))).catch(fail);
+    });
     if (this.#isReleased) return undefined;
     if (raised.includes(false)) {
       this.#replace(() => true);
       return undefined;
     }
-    const checksToken = !this.#isComplete && admitsSeveral(this.request) && tokenRetries < maxTokenRetries;
-    if (checksToken && (await this.#isTokenInUse(claims, token, deadline).catch(fail))) {
-      // The next try may need the permit that this one has taken.
+    const mayRetry = !this.#isComplete && admitsSeveral(this.request) && tokenRetries < maxTokenRetries;
+    if (mayRetry && (await this.#isTokenInUse(claims, token, lastRetryAt))) {
+      // The retry may need the permit that this try has taken.
       await this.#releaseAndWait(claims, deadline);
       return this.#attempt(deadline, tokenRetries + 1);
     }
@@ -239,9 +241,19 @@ export abstract class MigrationClaim implements Required<
     if (first.token === undefined) this.#replace((claim) => claim === second);
   }
 
-  /** Rejects if the second backend is unreachable, so that the first is not locked for nothing. */
+  /**
+   * Rejects if the second backend is unreachable, so that the first is not locked for nothing. Non-retryable errors are
+   * ignored here: if they affect locking, the attempt itself reports them.
+   */
   async #probeSecond(deadline: number): Promise<void> {
-    await this.#readHolders(1, deadline);
+    const { key } = this.request;
+    const [, second] = this.#state.sides;
+    const timeoutError = () =>
+      new LockBackendError(`no answer about "${key}" in time`, { key, retryable: true, noEffect: true });
+    const probe = async () => second.inspect?.(key, { holdersOnly: true });
+    await withDeadline(probe, deadline, timeoutError, { background: false }).catch((error: unknown) => {
+      if (isRetryable(error)) throw error;
+    });
     this.#state.isSecondDown = false;
     this.#isSecondDown = false;
   }
@@ -249,28 +261,19 @@ export abstract class MigrationClaim implements Required<
   /**
    * The backend with the smaller token may have issued the larger one to another reader or permit before it was raised.
    * That is common next to ZooKeeper, whose tokens are ahead of the clock, so that both backends count up by ones.
+   * Resolves with false if the answer is not known by `deadline`.
    */
   async #isTokenInUse(claims: Pair<MemberClaim>, token: FencingToken, deadline: number): Promise<boolean> {
     const side = claims[0].token === token ? 1 : 0;
-    const ownToken = claims[side].token;
-    if (ownToken === token) return false;
-    const tokens = (await this.#readHolders(side, deadline)).map(({ fencingToken }) => fencingToken);
-    // If its own token is missing, the backend may be showing this very hold with the raised one.
-    return tokens.includes(token) && tokens.some((listed) => listed === ownToken);
-  }
-
-  /** Ignores errors that are not retryable. If they affect locking, the attempt itself reports them. */
-  async #readHolders(side: 0 | 1, deadline: number): Promise<readonly HolderStatus[]> {
-    const { key } = this.request;
-    const timeoutError = () =>
-      new LockBackendError(`no answer about "${key}" in time`, { key, retryable: true, noEffect: true });
-    const inspect = async () => this.#state.sides[side].inspect?.(key, { holdersOnly: true });
-    try {
-      return (await withDeadline(inspect, deadline, timeoutError, { background: false }))?.holders ?? [];
-    } catch (error) {
-      if (isRetryable(error)) throw error;
-      return [];
-    }
+    const ownToken = claims[side].token ?? token;
+    if (ownToken === token || monotonicNow() >= deadline) return false;
+    let isInUse = false;
+    const check = this.#state.holderTokens[side].read(this.request.key).then((tokens) => {
+      // If its own token is missing, the backend may be showing this very hold with the raised one.
+      isInUse = tokens.has(token) && tokens.has(ownToken);
+    });
+    await settledWithin(deadline - monotonicNow(), [check]);
+    return isInUse;
   }
 
   /** A claim that waits keeps what it holds or has queued. Any other claim releases both backends. */
