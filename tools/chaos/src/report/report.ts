@@ -37,9 +37,11 @@ export function formatPage(data: ReportData): string {
   const forbidden = total(unannounced);
   const rows = [...new Set(summaries.map(serverOf))].toSorted().map((name) => formatRow(name, summaries));
   const day = new Date(Math.max(...summaries.map(({ begun }) => begun))).toISOString().slice(0, 10);
-  const earlier = summaries.filter((cell) => cell.commit !== commit).length;
+  const earlier = summaries.filter((cell) => cell.commit !== commit).toSorted((a, b) => a.begun - b.begun);
   const earlierNote =
-    earlier === 0 ? "" : ` Of the ${summaries.length} cells, ${earlier} ran on earlier builds of this version.`;
+    earlier[0] === undefined
+      ? ""
+      : ` Of the ${summaries.length} cells, ${earlier.length} ran on earlier builds of this version, from \`${earlier[0].commit}\` on.`;
   const missing = setups.filter((name) => !summaries.some(({ backend }) => backend === name)).toSorted();
   return `# Fault injection
 

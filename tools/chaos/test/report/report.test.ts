@@ -13,7 +13,7 @@ const run = { summaries, controls: [], sections: 2_000, faults: 20, seed: 1, com
 test("the page names its version and commit, and has one row for all setups of a server", () => {
   const page = formatPage({ ...run, setups: ["redis", "redis-quorum"] });
   expect(page).toContain("with dlock 1.2.3 at commit `bbbbbbbb`");
-  expect(page).toContain("Of the 2 cells, 1 ran on earlier builds of this version.");
+  expect(page).toContain("Of the 2 cells, 1 ran on earlier builds of this version, from `aaaaaaaa` on.");
   expect(page).toContain("found 1 violation that the guarantees forbid.");
   expect(page).toContain("| redis | 2 | 4,000 | 40 | `flushall` 5 |");
   expect(page).not.toContain("do not include");
