@@ -101,8 +101,11 @@ export interface BaseClaim {
   /**
    * Ensures that all later tokens for this key are larger than `floor`. Resolves with false if the claim does not hold
    * the lock.
+   *
+   * With `mustBeNew`, a reader or permit wants `floor` as its token. The call then also resolves with false if the
+   * key's counter has already reached `floor`, and the claim is released next. A backend may ignore this argument.
    */
-  readonly raise?: ((floor: FencingToken) => Promise<boolean>) | undefined;
+  readonly raise?: ((floor: FencingToken, mustBeNew?: boolean) => Promise<boolean>) | undefined;
   /** Atomically turns an exclusive hold into a shared one. Resolves with false if the hold no longer exists. */
   readonly downgrade?: (() => Promise<boolean>) | undefined;
   /**

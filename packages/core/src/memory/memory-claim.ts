@@ -58,8 +58,8 @@ export class MemoryClaim implements LeaseClaim {
     return this.#store.downgrade(this.#request);
   }
 
-  async raise(floor: FencingToken): Promise<boolean> {
-    return this.#store.raise(this.#request, floor);
+  async raise(floor: FencingToken, mustBeNew?: boolean): Promise<boolean> {
+    return this.#store.raise(this.#request, floor, mustBeNew);
   }
 
   get transfer(): LeaseClaim["transfer"] {

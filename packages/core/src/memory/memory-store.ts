@@ -106,12 +106,12 @@ export class MemoryStore {
     });
   }
 
-  /** Makes all later tokens of the key larger than `floor`. Returns false if the claim does not hold the lock. */
-  raise({ key, id }: ClaimRequest, floor: FencingToken): boolean {
+  /** Implements `Claim.raise`. */
+  raise({ key, id }: ClaimRequest, floor: FencingToken, mustBeNew: boolean = false): boolean {
     return this.#update(key, ({ holds }, now) => {
-      const held = holds.has(id);
-      if (held) this.#tokens.raise(key, floor, now);
-      return held;
+      if (!holds.has(id) || (mustBeNew && this.#tokens.hasReached(key, floor))) return false;
+      this.#tokens.raise(key, floor, now);
+      return true;
     });
   }
 

@@ -1,9 +1,9 @@
-import { createLocks, LockConfigError, type LockProvider } from "@dlock/core";
+import { createLocks, type LockProvider } from "@dlock/core";
 import { type SessionClaim } from "@dlock/core/adapter";
 import { migrate, route } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { describe, expect, test } from "vitest";
-import { never, sleep, until, useVirtualTime } from "../support.js";
+import { sleep, until, useVirtualTime } from "../support.js";
 import { claimOf, deadlineIn, holdersOf, type Member, member } from "./member.js";
 
 /** Two backends, and those who go from one to the other and back. */
@@ -67,59 +67,59 @@ describe("migrate", () => {
   });
 
   describe.each([{ limit: 2 }, { mode: "shared" }] as const)("with %o", (request) => {
-    // Both clocks stand still, so the sides count up by ones, and the larger token is the next of the other side.
-    const nextToEachOther = (behind: "a" | "b") =>
-      moving({ a: () => (behind === "a" ? 1_000 : 1_000.001_5), b: () => (behind === "b" ? 1_000 : 1_000.001_5) });
+    /** Both clocks stand still, so the sides count up by ones. The larger token is the next of the side `behind`. */
+    function counting(behind: "a" | "b") {
+      const now = (side: string) => () => (side === behind ? 1_000 : 1_000.001_5);
+      return moving({ a: now("a"), b: now("b") });
+    }
+    const attemptsOn = ({ log }: Member) => log.filter((call) => call === "a.tryAcquire").length;
 
-    test.each(["a", "b"] as const)("does not return a token that %s issued before it was raised", async (behind) => {
-      const move = nextToEachOther(behind);
-      move[behind].delay = 10;
-      const granted = claimOf(move.there(), { ...request, join: false }).tryAcquire(deadlineIn());
-      await sleep(15);
-      const other = await claimOf(move[behind].inner, request).tryAcquire(deadlineIn());
-      expect(other).toBe(1_000_001n);
-      expect(await granted).toBeGreaterThan(1_000_001n);
-      expect(await holdersOf(move[behind])).toHaveLength(2);
-      expect(await holdersOf(behind === "a" ? move.b : move.a)).toHaveLength(1);
+    describe.each(["a", "b"] as const)("does not return a token that %s issued before it was raised", (behind) => {
+      test.each(["still holds the lock", "has released it"])("to a client that %s", async (state) => {
+        const move = counting(behind);
+        move[behind].delay = 10;
+        const granted = claimOf(move.there(), { ...request, join: false }).tryAcquire(deadlineIn());
+        await sleep(15);
+        const other = claimOf(move[behind].inner, request);
+        expect(await other.tryAcquire(deadlineIn())).toBe(1_000_001n);
+        if (state === "has released it") await other.release();
+        expect(await granted).toBeGreaterThan(1_000_001n);
+        await other.release();
+        expect([await holdersOf(move.a.inner), await holdersOf(move.b.inner)]).toEqual([["test"], ["test"]]);
+      });
     });
 
-    test("keeps a hold whose own token has changed, and one on a side that cannot be inspected", async () => {
-      const ownHold = { key: "k", holders: [{ owner: "test", mode: "shared", fencingToken: 1_000_001n }], waiters: [] };
-      for (const inspect of [async () => ownHold, () => Promise.reject(new LockConfigError("user", "x", "another"))]) {
-        const { a, there } = nextToEachOther("a");
-        Object.assign(a, { inspect });
-        expect(await claimOf(there(), request).tryAcquire(deadlineIn())).toBe(1_000_001n);
-      }
+    /** Returns a migration whose first side is behind, and has passed every token by the time that it is raised. */
+    function alwaysPassed(aMs: number, bMs: number, tokenClock?: number) {
+      const { a, b } = moving({ a: () => aMs, b: () => bMs });
+      const claim: LockProvider["claim"] = (claimRequest) => ({
+        ...a.claim(claimRequest),
+        tokenClock,
+        raise: async (_, mustBeNew) => !mustBeNew,
+      });
+      return { a, provider: migrate({ from: { ...a, claim }, to: b, names }) };
+    }
+
+    test("grants the lock after eight retries if no token is new", async () => {
+      const { a, provider } = alwaysPassed(Date.now(), Date.now() + 100);
+      expect(await claimOf(provider, request).tryAcquire(deadlineIn())).toBeTypeOf("bigint");
+      expect(attemptsOn(a)).toBe(9);
     });
 
-    test("grants the lock even if every token is in use", async () => {
-      const { a, b, there } = nextToEachOther("a");
-      const inspect = async (key: string) => {
-        const [own, other] = await Promise.all([a.inner.inspect!(key), b.inner.inspect!(key)]);
-        // The next token of `b` is ahead again.
-        await claimOf(b.inner, { key: "other", mode: "shared" }).tryAcquire(deadlineIn());
-        return { ...own, holders: [...own.holders, ...other.holders] };
-      };
-      Object.assign(a, { inspect });
-      expect(await claimOf(there(), request).tryAcquire(deadlineIn())).toBeTypeOf("bigint");
-      expect(a.log.filter((call) => call === "a.tryAcquire")).toHaveLength(9);
-    });
-
-    test("grants the lock in time if the holders cannot be read", async () => {
-      const { a, there } = nextToEachOther("a");
-      Object.assign(a, { inspect: never });
-      const deadline = deadlineIn(600);
-      expect(await claimOf(there(), request).tryAcquire(deadline)).toBe(1_000_001n);
+    test("makes no retry that would miss the deadline", async () => {
+      const { a, provider } = alwaysPassed(Date.now(), Date.now() + 60_000);
+      a.delay = 100;
+      const deadline = deadlineIn(700);
+      expect(await claimOf(provider, request).tryAcquire(deadline)).toBeTypeOf("bigint");
       expect(performance.now()).toBeLessThan(deadline);
     });
-  });
 
-  test("concurrent readers share their reads of the holders", async () => {
-    const { a, log, there } = moving({ a: () => 1_000, b: () => 1_000.5 });
-    a.delay = 10;
-    await using locks = await createLocks(there());
-    await Promise.all(Array.from({ length: 200 }, () => locks.acquire("k", { mode: "shared" })));
-    expect(log.filter((call) => call === "a.inspect")).toHaveLength(2);
+    test.each([0, 50])("makes no retry for tokens that follow clocks which are %i ms ahead", async (aheadMs) => {
+      const now = Date.now() + aheadMs;
+      const { a, provider } = alwaysPassed(now - 2, now - 1, aheadMs === 0 ? undefined : now * 1_000);
+      await claimOf(provider, request).tryAcquire(deadlineIn());
+      expect(attemptsOn(a)).toBe(1);
+    });
   });
 
   test("excludes clients that use only one side", async () => {

@@ -182,6 +182,11 @@ export function raise(id: string, floor: FencingToken): Change {
   return { $cond: [holds, { token: { $max: ["$token", long(floor)] } }, {}] };
 }
 
+/** Like `raise`, but ends the hold if the counter has reached `floor`, because the reply shows only the holds. */
+export function raiseIfNew(id: string, floor: FencingToken): Change {
+  return { $cond: [{ $lt: ["$token", long(floor)] }, raise(id, floor), release([id])] };
+}
+
 /** Keeps the hold, but lets its next renewal fail. */
 export function revoke(token: FencingToken): Change {
   return updateEntries({ $eq: ["$$this.token", long(token)] }, { revoked: true });

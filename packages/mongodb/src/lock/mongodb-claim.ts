@@ -14,7 +14,7 @@ import {
   WakeUp,
 } from "@dlock/core/adapter";
 import type { Connection } from "../client/connection.js";
-import { acquire, type Change, downgrade, isAtFront, raise, transfer, waiterTtl } from "./changes.js";
+import { acquire, type Change, downgrade, isAtFront, raise, raiseIfNew, transfer, waiterTtl } from "./changes.js";
 import { tokenOf } from "./lock-document.js";
 import type { LockReader } from "./lock-reader.js";
 import type { LockStore } from "./lock-store.js";
@@ -134,9 +134,9 @@ export class MongoDBClaim implements LeaseClaim {
     return this.#changeHold(downgrade(this.#request.id));
   }
 
-  async raise(floor: FencingToken): Promise<boolean> {
+  async raise(floor: FencingToken, mustBeNew: boolean = false): Promise<boolean> {
     checkFloor(floor, this.#request.key);
-    return this.#changeHold(raise(this.#request.id, floor));
+    return this.#changeHold((mustBeNew ? raiseIfNew : raise)(this.#request.id, floor));
   }
 
   transfer({ fromTicket, toTicket, owner, ttl }: Transfer, deadline: number): Promise<FencingToken | undefined> {

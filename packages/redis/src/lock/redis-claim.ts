@@ -84,10 +84,10 @@ export class RedisClaim implements LeaseClaim {
     return this.#whileHeld(() => this.#run(downgradeScript, {}));
   }
 
-  raise(floor: FencingToken): Promise<boolean> {
+  raise(floor: FencingToken, mustBeNew?: boolean): Promise<boolean> {
     return this.#whileHeld(() => {
       checkFloor(floor, this.#request.key);
-      return this.#run(this.#deployment.scripts.raise, { floor });
+      return this.#run(this.#deployment.scripts.raise, { floor, mustBeNew });
     });
   }
 

@@ -19,7 +19,6 @@ import { listMembers } from "../list-members.js";
 import { Notices } from "../notices.js";
 import type { LeaseClaim, SessionClaim } from "../../contract/claim.js";
 import { commonTtl } from "../member-claim.js";
-import { HolderTokens } from "./holder-tokens.js";
 import { MigrationClaim, type MigrationState } from "./migration-claim.js";
 import { refuseSharedMembers } from "./shared-members.js";
 
@@ -108,8 +107,7 @@ export function migrate({ from, to, names }: Migration): LockProvider {
   const raisesTokens = sides.every(canRaise);
   const effectiveGuarantees: Guarantees = raisesTokens ? guarantees : { ...guarantees, fencing: "best-effort" };
   if (sides.some((side) => isDecidedByVote(side.guarantees))) registerQuorumSide(effectiveGuarantees);
-  const holderTokens = [new HolderTokens(sides[0]), new HolderTokens(sides[1])] as const;
-  const state = { sides, holderTokens, isSecondDown: false, raisesTokens };
+  const state = { sides, isSecondDown: false, raisesTokens };
   const inspect: LockProvider["inspect"] = async (key, options) =>
     mergeStatuses(key, await Promise.all(sides.map(async (side) => side.inspect?.(key, options))));
   const forceRelease = async (key: string) =>

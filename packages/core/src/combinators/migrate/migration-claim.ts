@@ -14,7 +14,6 @@ import { MemberClaim, newClaim } from "../member-claim.js";
 import { PendingReleases } from "../pending-releases.js";
 import { PendingRenewals } from "../pending-renewals.js";
 import type { LockProvider } from "../../contract/provider.js";
-import type { HolderTokens } from "./holder-tokens.js";
 
 /** One value for each of the two backends. */
 export type Pair<Value> = readonly [Value, Value];
@@ -23,7 +22,6 @@ export type Pair<Value> = readonly [Value, Value];
 export interface MigrationState {
   /** The two backends, in locking order. */
   readonly sides: Pair<LockProvider>;
-  readonly holderTokens: Pair<HolderTokens>;
   /**
    * True if a claim acquired the first backend and then could not reach the second. Claims then probe the second
    * backend first.
@@ -35,8 +33,12 @@ export interface MigrationState {
 
 /** The maximum timeout for one renewal, raise or release request. */
 const maxCallTimeoutMs = 4_000;
-/** A backend whose `inspect` always lists the token must not keep an attempt from ending. */
+/** After this many, an attempt accepts a token that may not be unique, which does less harm than a failed call. */
 const maxTokenRetries = 8;
+/** Tokens from two clocks are rarely this close, because a round trip lies between them. */
+const closeTokenGap = 100n;
+/** A token that follows a server's clock can seem to be this far in the future. */
+const clockErrorMicros = 5_000;
 
 /** A claim on two backends. It always acquires the first before the second, which prevents deadlocks. */
 export abstract class MigrationClaim implements Required<
@@ -134,8 +136,7 @@ export abstract class MigrationClaim implements Required<
 
   async #attempt(deadline: number, tokenRetries: number = 0): Promise<FencingToken | undefined> {
     if (this.#isReleased) return undefined;
-    // A token that another holder has does less harm than a failed call, so half of the time is kept for a retry.
-    const lastRetryAt = (monotonicNow() + deadline) / 2;
+    const startedAt = monotonicNow();
     this.#replace((claim) => claim.isSessionOver);
     const claims = this.#claims;
     const [first, second] = claims;
@@ -143,23 +144,24 @@ export abstract class MigrationClaim implements Required<
     if (first.token === undefined || second.token === undefined) return this.#handleDenial(claims, deadline);
     this.#mayHaveBlockedOthers = true;
     const token = first.token > second.token ? first.token : second.token;
+    // A retry repeats every request so far, and also needs time for two raises and a release.
+    const hasTimeToRetry = monotonicNow() + 3 * (monotonicNow() - startedAt) < deadline;
+    const mayRetry = !this.#isComplete && tokenRetries < maxTokenRetries && hasTimeToRetry;
+    const mustBeNew = mayRetry && admitsSeveral(this.request) && areCountingUp(claims, token);
     // Raise both backends before returning the token: the next holder may use only one of them, and must get a larger
     // token.
-    const raised = await Promise.all(claims.map((claim) => claim.raise(token, deadline))).catch((error: unknown) => {
+    const raises = claims.map((claim) => claim.raise(token, deadline, mustBeNew));
+    const raised = await Promise.all(raises).catch((error: unknown) => {
       throw withoutNoEffect(error, this.request.key);
     });
     if (this.#isReleased) return undefined;
     if (raised.includes(false)) {
       this.#replace(() => true);
-      return undefined;
-    }
-    const mayRetry = !this.#isComplete && admitsSeveral(this.request) && tokenRetries < maxTokenRetries;
-    if (mayRetry && (await this.#isTokenInUse(claims, token, lastRetryAt))) {
+      if (!mustBeNew) return undefined;
       // The retry may need the permit that this try has taken.
-      await this.#releaseAndWait(claims, deadline);
+      await this.#awaitReleases(deadline);
       return this.#attempt(deadline, tokenRetries + 1);
     }
-    if (this.#isReleased) return undefined;
     if (!this.#renewsLeases) {
       for (const claim of claims) claim.stopRenewing();
     }
@@ -258,36 +260,18 @@ export abstract class MigrationClaim implements Required<
     this.#isSecondDown = false;
   }
 
-  /**
-   * The backend with the smaller token may have issued the larger one to another reader or permit before it was raised.
-   * That is common next to ZooKeeper, whose tokens are ahead of the clock, so that both backends count up by ones.
-   * Resolves with false if the answer is not known by `deadline`.
-   */
-  async #isTokenInUse(claims: Pair<MemberClaim>, token: FencingToken, deadline: number): Promise<boolean> {
-    const side = claims[0].token === token ? 1 : 0;
-    const ownToken = claims[side].token ?? token;
-    if (ownToken === token || monotonicNow() >= deadline) return false;
-    let isInUse = false;
-    const check = this.#state.holderTokens[side].read(this.request.key).then((tokens) => {
-      // If its own token is missing, the backend may be showing this very hold with the raised one.
-      isInUse = tokens.has(token) && tokens.has(ownToken);
-    });
-    await settledWithin(deadline - monotonicNow(), [check]);
-    return isInUse;
-  }
-
   /** A claim that waits keeps what it holds or has queued. Any other claim releases both backends. */
   async #handleDenial(claims: Pair<MemberClaim>, deadline: number): Promise<undefined> {
     this.#isComplete = false;
     this.#holder = claims.find(({ token }) => token === undefined)?.claim.holder;
     if (this.request.join || this.#isReleased) return undefined;
-    await this.#releaseAndWait(claims, deadline);
+    this.#replace((claim) => claims.includes(claim));
+    await this.#awaitReleases(deadline);
     return undefined;
   }
 
-  async #releaseAndWait(claims: Pair<MemberClaim>, deadline: number): Promise<void> {
-    this.#replace((claim) => claims.includes(claim));
-    await settledWithin(Math.max(1, deadline - monotonicNow()), [this.#releases.confirmed(this.request.key)]);
+  #awaitReleases(deadline: number): Promise<void> {
+    return settledWithin(Math.max(1, deadline - monotonicNow()), [this.#releases.confirmed(this.request.key)]);
   }
 
   /** Releases each used claim that matches the predicate, and replaces it with a new claim. */
@@ -335,6 +319,17 @@ export abstract class MigrationClaim implements Required<
 
 function admitsSeveral({ mode, limit }: ClaimRequest): boolean {
   return mode === "shared" || limit > 1;
+}
+
+/**
+ * Until it is raised, the backend with the smaller token may issue the larger one to another reader or permit. That is
+ * likely if both count up by ones, which they do while tokens are ahead of the clock, as they are next to ZooKeeper.
+ * Other tokens are microseconds, which a busy key has often passed by then, but has hardly ever hit.
+ */
+function areCountingUp(claims: Pair<MemberClaim>, larger: FencingToken): boolean {
+  // This machine's clock may be behind those of the servers.
+  const clock = Math.max(Date.now() * 1_000, ...claims.map(({ claim }) => claim.tokenClock ?? 0));
+  return larger > clock + clockErrorMicros || claims.every(({ token = larger }) => larger - token < closeTokenGap);
 }
 
 /**

@@ -218,7 +218,8 @@ FROM ${table} WHERE key = ''`,
       const [row] = (await run(guard ? guardedIncrement : incrementVersion, { ...bindings, ...guard })).rows;
       return row && BigInt(String(row["token"]));
     },
-    raiseAny: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS bigint)), day = ${today} WHERE key = :key`,
+    raiseAny: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS bigint)), day = ${today}
+WHERE key = :key AND version <= CAST(:ceiling AS bigint)`,
     last: `SELECT claim, owner, version AS token FROM ${table} WHERE key = :key`,
     renew: `WITH ${setLocal("lock_timeout", "1s")}
 UPDATE ${table} AS lease SET expires = ${now} + ${ttl} FROM setting
