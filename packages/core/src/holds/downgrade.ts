@@ -1,8 +1,8 @@
 import { LockConfigError } from "../errors/config-error.js";
 import type { Hold } from "./hold.js";
 
-/** Implements `Lock.downgrade`. */
-export async function downgrade(hold: Hold): Promise<void> {
+/** Implements `Lock.downgrade`. `checkHandle` throws if the caller's handle has been released. */
+export async function downgrade(hold: Hold, checkHandle: () => void): Promise<void> {
   if (hold.confirmedMode === "shared") return;
   const { key, keepAlive } = hold;
   if (!canDowngrade(hold)) {
@@ -11,6 +11,8 @@ export async function downgrade(hold: Hold): Promise<void> {
     throw new LockConfigError({ field: "downgrade", value: hold.mode, accepted, key, message });
   }
   await keepAlive.change(async () => {
+    // This step may have waited behind a renewal, and the only handle left may be that of a nested writer.
+    checkHandle();
     if (hold.handleCount > 1) {
       const message = `Cannot downgrade "${key}": reentrant calls share this lock and rely on it being exclusive. Downgrade after they have released it.`;
       throw new LockConfigError({

@@ -80,7 +80,7 @@ export class LockHandle implements Lock {
 
   async downgrade(): Promise<void> {
     this.#checkNotReleased();
-    await downgrade(this.hold);
+    await downgrade(this.hold, () => this.#checkNotReleased());
   }
 
   async expireIn(ms: number): Promise<boolean> {

@@ -1,4 +1,5 @@
 import { createLocks, type Lock, type Locks } from "@dlock/core";
+import type { LeaseClaim } from "@dlock/core/adapter";
 import { quorum } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
@@ -79,4 +80,22 @@ test("a downgrade that fails costs neither the result of the section nor the loc
   const [locks, other] = await pair(faulty({ claim: (_, make) => Object.assign(make(), { downgrade }) }));
   const reader = await locks.withLock("k", () => locks.acquire("k", reading));
   expect([await other.tryAcquire("k"), await reader.release()]).toEqual([undefined, true]);
+});
+
+test("a downgrade that is still queued when its section ends leaves a nested writer's lock exclusive", async () => {
+  const memory = memoryProvider();
+  const claim: typeof memory.claim = (request) => {
+    const inner = memory.claim(request) as LeaseClaim;
+    const renewNow = inner.renew.bind(inner);
+    return Object.assign(inner, { renew: (ttl: number) => sleep(50).then(() => renewNow(ttl)) });
+  };
+  const [locks, other] = [await createLocks({ guarantees: memory.guarantees, claim }), await createLocks(memory)];
+  const { writer, outcome } = await locks.withLock("k", async (lock) => {
+    void lock.extend();
+    const downgraded = lock.downgrade().catch((error: unknown) => error);
+    return { writer: await locks.acquire("k", { reentrant: true }), outcome: downgraded };
+  });
+  expect(await outcome).toMatchObject({ code: "LOCK_LOST" });
+  expect([writer.mode, await admitsReader(other)]).toEqual(["exclusive", false]);
+  expect(await writer.release()).toBe(true);
 });
