@@ -103,7 +103,8 @@ export interface BaseClaim {
    * the lock.
    *
    * With `mustBeNew`, a reader or permit wants `floor` as its token. The call then also resolves with false if the
-   * key's counter has already reached `floor`, and the claim is released next. A backend may ignore this argument.
+   * key's counter has already reached `floor`, but it must leave the hold as it is, because a retry may have overtaken
+   * it. A backend may ignore this argument.
    */
   readonly raise?: ((floor: FencingToken, mustBeNew?: boolean) => Promise<boolean>) | undefined;
   /** Atomically turns an exclusive hold into a shared one. Resolves with false if the hold no longer exists. */

@@ -182,9 +182,9 @@ export function raise(id: string, floor: FencingToken): Change {
   return { $cond: [holds, { token: { $max: ["$token", long(floor)] } }, {}] };
 }
 
-/** Like `raise`, but ends the hold if the counter has reached `floor`, because the reply shows only the holds. */
-export function raiseIfNew(id: string, floor: FencingToken): Change {
-  return { $cond: [{ $lt: ["$token", long(floor)] }, raise(id, floor), release([id])] };
+/** True if the key's counter has not reached `token`. */
+export function isNewToken(token: FencingToken): Document {
+  return { $lt: ["$token", long(token)] };
 }
 
 /** Keeps the hold, but lets its next renewal fail. */

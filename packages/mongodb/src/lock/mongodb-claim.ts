@@ -13,8 +13,9 @@ import {
   type Transfer,
   WakeUp,
 } from "@dlock/core/adapter";
+import type { Document } from "mongodb";
 import type { Connection } from "../client/connection.js";
-import { acquire, type Change, downgrade, isAtFront, raise, raiseIfNew, transfer, waiterTtl } from "./changes.js";
+import { acquire, type Change, downgrade, isAtFront, isNewToken, raise, transfer, waiterTtl } from "./changes.js";
 import { tokenOf } from "./lock-document.js";
 import type { LockReader } from "./lock-reader.js";
 import type { LockStore } from "./lock-store.js";
@@ -136,7 +137,7 @@ export class MongoDBClaim implements LeaseClaim {
 
   async raise(floor: FencingToken, mustBeNew: boolean = false): Promise<boolean> {
     checkFloor(floor, this.#request.key);
-    return this.#changeHold((mustBeNew ? raiseIfNew : raise)(this.#request.id, floor));
+    return this.#changeHold(raise(this.#request.id, floor), mustBeNew ? () => isNewToken(floor) : undefined);
   }
 
   transfer({ fromTicket, toTicket, owner, ttl }: Transfer, deadline: number): Promise<FencingToken | undefined> {
@@ -242,8 +243,8 @@ export class MongoDBClaim implements LeaseClaim {
   }
 
   /** Resolves with true if the claim holds the lock. */
-  async #changeHold(change: Change): Promise<boolean> {
-    const holds = await this.#context.store.update(this.#request.key, change, [this.#request.id]);
+  async #changeHold(change: Change, onlyIf?: () => Document): Promise<boolean> {
+    const holds = await this.#context.store.update(this.#request.key, change, [this.#request.id], onlyIf && { onlyIf });
     return holds.length > 0;
   }
 }

@@ -16,6 +16,8 @@ export async function assertRaisesOnlyToNewTokens(provider: LockProvider): Promi
     await other.release();
     assert.equal(await claim.raise?.(issued), true);
     assert.equal(await claim.raise?.(issued, true), false, "the token of an earlier holder counted as new");
+    // The refused request may be a late one, whose retry has completed the acquisition.
+    assert.equal(await claim.raise?.(issued), true, "the refusal ended the hold");
     await claim.release();
   }
 }
