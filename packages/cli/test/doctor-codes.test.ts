@@ -29,6 +29,7 @@ const notForDoctor = {
     "CONFIG_REPEATED",
     "CONFIG_FOUND",
     "FORMER_NAME",
+    "IGNORED_SETTING",
     "OPTION_TWICE",
     "PREFIX_TWICE",
     "ROUTE_SPELLING",

@@ -34,6 +34,7 @@ const warningCodes: ReadonlySet<string> = new Set([
   "FORMER_NAME",
   "GALERA",
   "GROUP_REPLICATION",
+  "IGNORED_SETTING",
   "MANY_LOCKS",
   "NOT_RELEASED",
   "NO_ANSWER",
