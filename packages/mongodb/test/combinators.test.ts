@@ -1,7 +1,7 @@
 import { openMongoDB } from "@dlock/testbed";
-import { assertRaisesOnlyToNewTokens, name } from "@dlock/testbed/kit";
+import { name } from "@dlock/testbed/kit";
 import { afterAll, expect, test } from "vitest";
-import { locksFor, providerFor } from "./support.js";
+import { locksFor } from "./support.js";
 
 const mongodb = await openMongoDB();
 const { url } = mongodb;
@@ -29,8 +29,4 @@ test.each(["to", "from"])("a migration %s MongoDB excludes both sides, and its t
   await lock.release();
   expect(lock.fencingToken).toBeGreaterThan(firstToken);
   expect((await after.acquire(key)).fencingToken).toBeGreaterThan(lock.fencingToken);
-});
-
-test("raise can refuse a token that another holder had", async () => {
-  await assertRaisesOnlyToNewTokens(providerFor({ url }));
 });

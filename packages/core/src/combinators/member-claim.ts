@@ -206,12 +206,12 @@ export class MemberClaim {
 
   /**
    * Makes the member issue only tokens above `floor`, if it supports that. Resolves with false if the lock is not held
-   * there, or as `Claim.raise` describes for `mustBeNew`.
+   * there.
    */
-  async raise(floor: FencingToken, deadline: number = Number.POSITIVE_INFINITY, mustBeNew?: boolean): Promise<boolean> {
+  async raise(floor: FencingToken, deadline: number = Number.POSITIVE_INFINITY): Promise<boolean> {
     if (floor <= this.#floor || !this.claim.raise) return true;
     const callTimeout = Math.min(this.#options.callTimeoutMs, Math.max(0, Math.ceil(deadline - monotonicNow())));
-    const raise = async () => (await this.claim.raise?.(floor, mustBeNew)) ?? true;
+    const raise = async () => (await this.claim.raise?.(floor)) ?? true;
     const raised = await this.#withTimeout(raise, { callTimeout, background: false });
     if (raised && floor > this.#floor) this.#floor = floor;
     return raised;

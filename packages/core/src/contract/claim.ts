@@ -102,9 +102,7 @@ export interface BaseClaim {
    * Ensures that all later tokens for this key are larger than `floor`. Resolves with false if the claim does not hold
    * the lock.
    *
-   * With `mustBeNew`, a reader or permit wants `floor` as its token. The call then also resolves with false if the
-   * key's counter has already reached `floor`, but it must leave the hold as it is, because a retry may have overtaken
-   * it. A backend may ignore this argument.
+   * The argument `mustBeNew` is deprecated. Core does not pass it, and a backend may ignore it.
    */
   readonly raise?: ((floor: FencingToken, mustBeNew?: boolean) => Promise<boolean>) | undefined;
   /** Atomically turns an exclusive hold into a shared one. Resolves with false if the hold no longer exists. */

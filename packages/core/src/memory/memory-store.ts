@@ -106,7 +106,10 @@ export class MemoryStore {
     });
   }
 
-  /** Implements `Claim.raise`. */
+  /**
+   * Makes all later tokens of the key larger than `floor`. Returns false if the claim does not hold the lock or, with
+   * `mustBeNew`, if the counter has already reached `floor`.
+   */
   raise({ key, id }: ClaimRequest, floor: FencingToken, mustBeNew: boolean = false): boolean {
     return this.#update(key, ({ holds }, now) => {
       if (!holds.has(id) || (mustBeNew && this.#tokens.hasReached(key, floor))) return false;

@@ -54,10 +54,10 @@ export function member(
         renew: (ttl) => reach("renew", () => claim.renew(ttl)),
         release: () => reach("release", () => claim.release()),
         ...(made.raise !== "left out" && {
-          raise: (floor: FencingToken, mustBeNew?: boolean) =>
+          raise: (floor: FencingToken) =>
             reach("raise", async () => {
               if (made.raise === "failing") throw Object.assign(new Error("no raise"), { retryable: true });
-              return made.raise === "no" ? false : claim.raise!(floor, mustBeNew);
+              return made.raise === "no" ? false : claim.raise!(floor);
             }),
         }),
       };

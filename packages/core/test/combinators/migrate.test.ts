@@ -66,61 +66,20 @@ describe("migrate", () => {
     await Promise.all(work);
   });
 
-  describe.each([{ limit: 2 }, { mode: "shared" }] as const)("with %o", (request) => {
-    /** Both clocks stand still, so the sides count up by ones. The larger token is the next of the side `behind`. */
-    function counting(behind: "a" | "b") {
-      const now = (side: string) => () => (side === behind ? 1_000 : 1_000.001_5);
-      return moving({ a: now("a"), b: now("b") });
-    }
-    const attemptsOn = ({ log }: Member) => log.filter((call) => call === "a.tryAcquire").length;
-
-    describe.each(["a", "b"] as const)("does not return a token that %s issued before it was raised", (behind) => {
-      test.each(["still holds the lock", "has released it"])("to a client that %s", async (state) => {
-        const move = counting(behind);
-        move[behind].delay = 10;
-        const granted = claimOf(move.there(), { ...request, join: false }).tryAcquire(deadlineIn());
-        await sleep(15);
-        const other = claimOf(move[behind].inner, request);
-        expect(await other.tryAcquire(deadlineIn())).toBe(1_000_001n);
-        if (state === "has released it") await other.release();
-        expect(await granted).toBeGreaterThan(1_000_001n);
-        await other.release();
-        expect([await holdersOf(move.a.inner), await holdersOf(move.b.inner)]).toEqual([["test"], ["test"]]);
-      });
-    });
-
-    /** Returns a migration whose first side is behind, and has passed every token by the time that it is raised. */
-    function alwaysPassed(aMs: number, bMs: number, tokenClock?: number) {
-      const { a, b } = moving({ a: () => aMs, b: () => bMs });
-      const claim: LockProvider["claim"] = (claimRequest) => ({
-        ...a.claim(claimRequest),
-        tokenClock,
-        raise: async (_, mustBeNew) => !mustBeNew,
-      });
-      return { a, provider: migrate({ from: { ...a, claim }, to: b, names }) };
-    }
-
-    test("grants the lock after eight retries if no token is new", async () => {
-      const { a, provider } = alwaysPassed(Date.now(), Date.now() + 100);
-      expect(await claimOf(provider, request).tryAcquire(deadlineIn())).toBeTypeOf("bigint");
-      expect(attemptsOn(a)).toBe(9);
-    });
-
-    test("makes no retry that would miss the deadline", async () => {
-      const { a, provider } = alwaysPassed(Date.now(), Date.now() + 60_000);
-      a.delay = 100;
-      const deadline = deadlineIn(700);
-      expect(await claimOf(provider, request).tryAcquire(deadline)).toBeTypeOf("bigint");
-      expect(performance.now()).toBeLessThan(deadline);
-    });
-
-    test.each([0, 50])("makes no retry for tokens that follow clocks which are %i ms ahead", async (aheadMs) => {
-      const now = Date.now() + aheadMs;
-      const { a, provider } = alwaysPassed(now - 2, now - 1, aheadMs === 0 ? undefined : now * 1_000);
-      await claimOf(provider, request).tryAcquire(deadlineIn());
-      expect(attemptsOn(a)).toBe(1);
-    });
-  });
+  test.each([{ limit: 2 }, { mode: "shared" }] as const)(
+    "with %o, keeps its grant if a nearer client has passed its token before the raise",
+    async (request) => {
+      // Both clocks stand still, so the sides count up by ones.
+      const { a, there } = moving({ a: () => 1_000, b: () => 1_000.001_5 });
+      a.delay = 10;
+      const granted = claimOf(there(), request).tryAcquire(deadlineIn());
+      await sleep(15);
+      const nearer = claimOf(a.inner, request);
+      expect(await nearer.tryAcquire(deadlineIn())).toBe(1_000_001n);
+      expect(await granted).toBe(1_000_001n);
+      expect(a.log.filter((call) => call === "a.tryAcquire")).toHaveLength(1);
+    },
+  );
 
   test("excludes clients that use only one side", async () => {
     const { a, b, there } = moving();

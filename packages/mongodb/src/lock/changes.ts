@@ -182,11 +182,6 @@ export function raise(id: string, floor: FencingToken): Change {
   return { $cond: [holds, { token: { $max: ["$token", long(floor)] } }, {}] };
 }
 
-/** True if the key's counter has not reached `token`. */
-export function isNewToken(token: FencingToken): Document {
-  return { $lt: ["$token", long(token)] };
-}
-
 /** Keeps the hold, but lets its next renewal fail. */
 export function revoke(token: FencingToken): Change {
   return updateEntries({ $eq: ["$$this.token", long(token)] }, { revoked: true });

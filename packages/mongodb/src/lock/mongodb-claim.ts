@@ -13,9 +13,8 @@ import {
   type Transfer,
   WakeUp,
 } from "@dlock/core/adapter";
-import type { Document } from "mongodb";
 import type { Connection } from "../client/connection.js";
-import { acquire, type Change, downgrade, isAtFront, isNewToken, raise, transfer, waiterTtl } from "./changes.js";
+import { acquire, type Change, downgrade, isAtFront, raise, transfer, waiterTtl } from "./changes.js";
 import { tokenOf } from "./lock-document.js";
 import type { LockReader } from "./lock-reader.js";
 import type { LockStore } from "./lock-store.js";
@@ -135,9 +134,9 @@ export class MongoDBClaim implements LeaseClaim {
     return this.#changeHold(downgrade(this.#request.id));
   }
 
-  async raise(floor: FencingToken, mustBeNew: boolean = false): Promise<boolean> {
+  async raise(floor: FencingToken): Promise<boolean> {
     checkFloor(floor, this.#request.key);
-    return this.#changeHold(raise(this.#request.id, floor), mustBeNew ? () => isNewToken(floor) : undefined);
+    return this.#changeHold(raise(this.#request.id, floor));
   }
 
   transfer({ fromTicket, toTicket, owner, ttl }: Transfer, deadline: number): Promise<FencingToken | undefined> {
@@ -243,8 +242,8 @@ export class MongoDBClaim implements LeaseClaim {
   }
 
   /** Resolves with true if the claim holds the lock. */
-  async #changeHold(change: Change, onlyIf?: () => Document): Promise<boolean> {
-    const holds = await this.#context.store.update(this.#request.key, change, [this.#request.id], onlyIf && { onlyIf });
+  async #changeHold(change: Change): Promise<boolean> {
+    const holds = await this.#context.store.update(this.#request.key, change, [this.#request.id]);
     return holds.length > 0;
   }
 }

@@ -84,10 +84,10 @@ export class RedisClaim implements LeaseClaim {
     return this.#whileHeld(() => this.#run(downgradeScript, {}));
   }
 
-  raise(floor: FencingToken, mustBeNew?: boolean): Promise<boolean> {
+  raise(floor: FencingToken): Promise<boolean> {
     return this.#whileHeld(() => {
       checkFloor(floor, this.#request.key);
-      return this.#run(this.#deployment.scripts.raise, { floor, mustBeNew });
+      return this.#run(this.#deployment.scripts.raise, { floor });
     });
   }
 

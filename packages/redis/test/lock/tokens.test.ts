@@ -1,7 +1,6 @@
 import { createLocks } from "@dlock/core";
 import { redisProvider } from "@dlock/redis";
 import { CorruptingLink, startRedis } from "@dlock/testbed";
-import { assertRaisesOnlyToNewTokens } from "@dlock/testbed/kit";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 
 const redis = await startRedis();
@@ -27,10 +26,4 @@ test("only a positive integer that resources can compare is accepted as a fencin
   }
   reported = "7";
   expect(await locks.tryAcquire("key")).toMatchObject({ fencingToken: 7n });
-});
-
-test("raise can refuse a token that another holder had", async () => {
-  const provider = redisProvider({ url: redis.url });
-  onTestFinished(() => provider.close());
-  await assertRaisesOnlyToNewTokens(provider);
 });

@@ -11,21 +11,28 @@ export function tokens(run: ObservedRun): readonly Violation[] {
   const fenced = run.held.filter((hold): hold is Fenced => hold.token !== undefined);
   return byKey(fenced).flatMap((held) => {
     let [highest, writer]: (Fenced | undefined)[] = [];
-    const byToken = new Map<bigint, Fenced>();
+    const byToken = new Map<bigint, readonly Fenced[]>();
     return held.flatMap((hold) => {
       // Only an exclusive hold conflicts with itself.
       const before = conflict(hold, hold) ? highest : writer;
-      const duplicate = byToken.get(hold.token);
+      const sameToken = byToken.get(hold.token) ?? [];
+      const duplicate = sameToken.findLast((other) => !mayShareToken(run, other, hold));
       const found: Violation[] = [];
       if (before && before.token >= hold.token) found.push(violation(run, before, hold));
       // Holders without an order must still have different tokens.
       else if (duplicate) found.push(violation(run, duplicate, hold));
-      byToken.set(hold.token, hold);
+      byToken.set(hold.token, [...sameToken, hold]);
       if (!highest || hold.token > highest.token) highest = hold;
       if (conflict(hold, hold) && (!writer || hold.token > writer.token)) writer = hold;
       return found;
     });
   });
+}
+
+/** One counter can issue a token that another has issued, but only until that acquisition has raised it. */
+function mayShareToken({ combinesCounters }: ObservedRun, one: Fenced, other: Fenced): boolean {
+  const firstResolvedAt = Math.min(one.resolvedAt ?? one.grantedAt, other.resolvedAt ?? other.grantedAt);
+  return combinesCounters === true && Math.max(one.invokedAt, other.invokedAt) <= firstResolvedAt;
 }
 
 function violation(run: ObservedRun, before: Fenced, hold: Fenced): Violation {

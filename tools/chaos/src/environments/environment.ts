@@ -18,6 +18,8 @@ export interface Environment extends FaultSite {
   readonly timeScaleMs?: number;
   /** How many consecutive hand-offs a process may make. By default, there are none. */
   readonly localHandoffs?: number;
+  /** True for a quorum or a migration, whose token is the largest of several counters. */
+  readonly combinesCounters?: true;
   /** If true, workers pass each exclusive lock through a ticket, or hold it under an id. */
   readonly usesTickets?: boolean;
   /** If true, no worker calls `lockInTransaction`. */

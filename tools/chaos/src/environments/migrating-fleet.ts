@@ -33,6 +33,7 @@ function combine(from: Environment, to: Environment, stage: Stage): Environment 
   };
   return {
     name: `migration-${to.name}-${stage}`,
+    combinesCounters: true,
     entries: sole.entries.map((entry, n) => (n === 0 ? entry : onBoth((side) => side.entries[n]))),
     clientLinks: sole.entries.map((_, n) => new LinkGroup(sides.flatMap((side) => side.clientLinks[n] ?? []))),
     directEntry: onBoth((side) => side.directEntry),

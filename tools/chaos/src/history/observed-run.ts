@@ -22,6 +22,8 @@ export interface RunConditions {
   readonly deadWaiterDelayMs: number;
   /** How many consecutive hand-offs a process may make while other processes wait. By default, there are none. */
   readonly localHandoffs?: number | undefined;
+  /** True for a quorum or a migration, whose token is the largest of several counters. */
+  readonly combinesCounters?: true | undefined;
   /** How long after its first wait a process is certain to get queue entries for its claims. The default is 0. */
   readonly maxSubscribeMs?: number | undefined;
   /** The names of the faults after which the backend may forget acknowledged holds. */

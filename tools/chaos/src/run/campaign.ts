@@ -124,6 +124,7 @@ export async function runCampaign(options: CampaignOptions): Promise<Outcome> {
     maxRecoveryMs,
     deadWaiterDelayMs,
     localHandoffs,
+    combinesCounters: environment.combinesCounters,
     maxSubscribeMs: environment.maxSubscribeMs,
     forgettingFaults: faultsWith("mayForgetHolds"),
     tokenLosingFaults: faultsWith("losesTokens"),

@@ -12,6 +12,17 @@ describe("tokens", () => {
     }
   });
 
+  test("may be shared only by readers or permits whose acquisitions overlap on several counters", () => {
+    const count = (kind: object, from: number, combinesCounters?: true) => {
+      const holds = [first, { ...second, from, token: first.token }].flatMap((hold) => holdEvents({ ...hold, ...kind }));
+      return tokens(runOf(holds, { combinesCounters })).length;
+    };
+    for (const kind of [{ mode: "shared" }, { limit: 2 }]) {
+      expect([count(kind, 100.5, true), count(kind, 102, true), count(kind, 100.5)]).toEqual([0, 1, 1]);
+    }
+    expect(count({}, 100.5, true)).toBe(1);
+  });
+
   test("may be lower for a hold that was forgotten before its first check, unless it started after the next grant", () => {
     const late = (sentAt: number) =>
       history(

@@ -33,12 +33,6 @@ export interface MigrationState {
 
 /** The maximum timeout for one renewal, raise or release request. */
 const maxCallTimeoutMs = 4_000;
-/** After this many, an attempt accepts a token that may not be unique, which does less harm than a failed call. */
-const maxTokenRetries = 8;
-/** Tokens from two clocks are rarely this close, because a round trip lies between them. */
-const closeTokenGap = 100n;
-/** A token that follows a server's clock can seem to be this far in the future. */
-const clockErrorMicros = 5_000;
 
 /** A claim on two backends. It always acquires the first before the second, which prevents deadlocks. */
 export abstract class MigrationClaim implements Required<
@@ -134,9 +128,8 @@ export abstract class MigrationClaim implements Required<
     return this.#attempts.run(() => this.#attempt(deadline));
   }
 
-  async #attempt(deadline: number, tokenRetries: number = 0): Promise<FencingToken | undefined> {
+  async #attempt(deadline: number): Promise<FencingToken | undefined> {
     if (this.#isReleased) return undefined;
-    const startedAt = monotonicNow();
     this.#replace((claim) => claim.isSessionOver);
     const claims = this.#claims;
     const [first, second] = claims;
@@ -144,23 +137,15 @@ export abstract class MigrationClaim implements Required<
     if (first.token === undefined || second.token === undefined) return this.#handleDenial(claims, deadline);
     this.#mayHaveBlockedOthers = true;
     const token = first.token > second.token ? first.token : second.token;
-    // A retry repeats every request so far, and also needs time for two raises and a release.
-    const hasTimeToRetry = monotonicNow() + 3 * (monotonicNow() - startedAt) < deadline;
-    const mayRetry = !this.#isComplete && tokenRetries < maxTokenRetries && hasTimeToRetry;
-    const mustBeNew = mayRetry && admitsSeveral(this.request) && areCountingUp(claims, token);
     // Raise both backends before returning the token: the next holder may use only one of them, and must get a larger
     // token.
-    const raises = claims.map((claim) => claim.raise(token, deadline, mustBeNew));
-    const raised = await Promise.all(raises).catch((error: unknown) => {
+    const raised = await Promise.all(claims.map((claim) => claim.raise(token, deadline))).catch((error: unknown) => {
       throw withoutNoEffect(error, this.request.key);
     });
     if (this.#isReleased) return undefined;
     if (raised.includes(false)) {
       this.#replace(() => true);
-      if (!mustBeNew) return undefined;
-      // The retry may need the permit that this try has taken.
-      await this.#awaitReleases(deadline);
-      return this.#attempt(deadline, tokenRetries + 1);
+      return undefined;
     }
     if (!this.#renewsLeases) {
       for (const claim of claims) claim.stopRenewing();
@@ -266,12 +251,8 @@ export abstract class MigrationClaim implements Required<
     this.#holder = claims.find(({ token }) => token === undefined)?.claim.holder;
     if (this.request.join || this.#isReleased) return undefined;
     this.#replace((claim) => claims.includes(claim));
-    await this.#awaitReleases(deadline);
+    await settledWithin(Math.max(1, deadline - monotonicNow()), [this.#releases.confirmed(this.request.key)]);
     return undefined;
-  }
-
-  #awaitReleases(deadline: number): Promise<void> {
-    return settledWithin(Math.max(1, deadline - monotonicNow()), [this.#releases.confirmed(this.request.key)]);
   }
 
   /** Releases each used claim that matches the predicate, and replaces it with a new claim. */
@@ -315,21 +296,6 @@ export abstract class MigrationClaim implements Required<
       throw error;
     }
   }
-}
-
-function admitsSeveral({ mode, limit }: ClaimRequest): boolean {
-  return mode === "shared" || limit > 1;
-}
-
-/**
- * Until it is raised, the backend with the smaller token may issue the larger one to another reader or permit. That is
- * likely if both count up by ones, which they do while tokens are ahead of the clock, as they are next to ZooKeeper.
- * Other tokens are microseconds, which a busy key has often passed by then, but has hardly ever hit.
- */
-function areCountingUp(claims: Pair<MemberClaim>, larger: FencingToken): boolean {
-  // This machine's clock may be behind those of the servers.
-  const clock = Math.max(Date.now() * 1_000, ...claims.map(({ claim }) => claim.tokenClock ?? 0));
-  return larger > clock + clockErrorMicros || claims.every(({ token = larger }) => larger - token < closeTokenGap);
 }
 
 /**

@@ -7,18 +7,16 @@ import { lockStringLua } from "./lib/lock-string.js";
 export interface RaiseArgs {
   readonly claimName: string;
   readonly floor: FencingToken;
-  readonly mustBeNew?: boolean | undefined;
 }
 
 /**
  * Makes every later token in the slot exceed a floor, provided that the claim still holds the lock.
  *
- * Reply 1 (decoded as true) on success, 0 if the claim does not hold the lock or the floor is not new although it has
- * to be, or the error DLOCK_COUNTER
+ * Reply 1 (decoded as true) on success, 0 if the claim does not hold the lock, or the error DLOCK_COUNTER
  */
 export const raiseScript: Script<RaiseArgs, boolean> = new Script({
   lua: `${lockStringLua}${lockLayoutLua}${clockTokenLua}${fencingTokenLua}
-local claim, floor, mustBeNew = ARGV[1], ARGV[2], ARGV[3] == '1'
+local claim, floor = ARGV[1], ARGV[2]
 local lock = lockOf(KEYS, claim)
 
 local value, readError = readLock(lock.key)
@@ -27,14 +25,10 @@ if not exclusiveToken(value, claim) then
   local isInGroup = groupOf(lock, value) and redis.call('HEXISTS', lock.tokensKey, claim) == 1
   if not isInGroup then return 0 end
 end
-if mustBeNew then
-  local last = lastToken(lock)
-  if last and not isLess(last, floor) then return 0 end
-end
 local counterError = raiseCounter(lock, floor)
 if counterError then return counterError end
 return 1
 `,
-  argv: ({ claimName, floor, mustBeNew }) => [claimName, String(floor), mustBeNew ? "1" : "0"],
+  argv: ({ claimName, floor }) => [claimName, String(floor)],
   reply: (raw) => raw === 1,
 });

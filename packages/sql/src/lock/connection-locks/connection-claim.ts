@@ -111,12 +111,11 @@ export class ConnectionClaim implements SessionClaim {
     return !isOver();
   }
 
-  async raise(floor: FencingToken, mustBeNew: boolean = false): Promise<boolean> {
+  async raise(floor: FencingToken): Promise<boolean> {
     if (!(await this.#heartbeat())) return false;
     const { target } = this.#sessions;
     checkFloor(floor, target.key);
     if (floor > this.#floor) this.#floor = floor;
-    if (mustBeNew) return this.#context.tokens.raiseUnlessAbove(target.key, floor, floor - 1n);
     await this.#context.tokens.raise(target, floor);
     return true;
   }

@@ -180,17 +180,12 @@ export class TokenTable {
    * It ignores who owns the last token, because a dead claim may have been issued one late.
    */
   async raise(target: TokenRequest, floor: FencingToken): Promise<void> {
-    const raise = () => this.raiseUnlessAbove(target.key, floor, largestToken);
-    if (await raise()) return;
+    const bindings = { key: storedKey(target.key), floor: String(floor) };
+    const raise = () => this.query(this.statements.raiseAny, bindings, defaultDeadline());
+    if ((await raise()).affected > 0) return;
     // The row was swept during a hold that lasted for days, so create it again.
     await this.nextUpTo(0n, { target, deadline: defaultDeadline() });
     await raise();
-  }
-
-  /** Like `raise`, but resolves with false if the last token exceeds `ceiling` or the row is missing. */
-  async raiseUnlessAbove(key: string, floor: FencingToken, ceiling: FencingToken): Promise<boolean> {
-    const bindings = { key: storedKey(key), floor: String(floor), ceiling: String(ceiling) };
-    return (await this.query(this.statements.raiseAny, bindings, defaultDeadline())).affected > 0;
   }
 
   /** Resolves with the owner of the last token. While the lock is held exclusively, that owner is the holder. */

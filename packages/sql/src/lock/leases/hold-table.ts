@@ -28,8 +28,8 @@ export interface HoldTable {
   renew(request: ClaimRequest, renewal: RenewalBindings, limits: CallLimits): Promise<boolean>;
   /** Resolves with the row of `LeaseStatements.readHold` if the claim has a hold, even a revoked one. */
   readHold(request: ClaimRequest, limits: CallLimits): Promise<Row | undefined>;
-  /** Implements `Claim.raise`. */
-  raise(request: ClaimRequest, floor: FencingToken, limits: CallLimits, mustBeNew: boolean): Promise<boolean>;
+  /** Makes every later token for the key exceed `floor`. Resolves with false if the claim does not hold the lock. */
+  raise(request: ClaimRequest, floor: FencingToken, limits: CallLimits): Promise<boolean>;
   release(request: ClaimRequest, limits: CallLimits): Promise<void>;
   /** Ends only the hold with this token, because the claim goes on trying and may hold the lock again. */
   undo(request: ClaimRequest, token: FencingToken, limits: CallLimits): Promise<void>;

@@ -1,5 +1,5 @@
 import type { FencingToken, HolderStatus, LockMode } from "@dlock/core";
-import { type ClaimRequest, largestToken, monotonicNow, ServerClock, tokenTime } from "@dlock/core/adapter";
+import { type ClaimRequest, monotonicNow, ServerClock, tokenTime } from "@dlock/core/adapter";
 import type { Bindings, CallLimits, Reply, Row } from "../../families/contract/database.js";
 import {
   type JoiningClaim,
@@ -142,9 +142,8 @@ export class HolderRows {
     return (await this.#query(this.#statements.readHold, bindings, limits)).rows[0];
   }
 
-  async raise(claim: ClaimKey, floor: FencingToken, limits: CallLimits, mustBeNew: boolean): Promise<boolean> {
-    const ceiling = mustBeNew ? floor - 1n : largestToken;
-    const bindings = { ...this.#bindings(claim), floor: String(floor), ceiling: String(ceiling) };
+  async raise(claim: ClaimKey, floor: FencingToken, limits: CallLimits): Promise<boolean> {
+    const bindings = { ...this.#bindings(claim), floor: String(floor) };
     return (await this.#query(this.#statements.raise, bindings, limits)).affected > 0;
   }
 

@@ -66,8 +66,8 @@ export class HolderTable implements HoldTable {
     return this.rows.readHold(request, limits);
   }
 
-  raise(request: ClaimRequest, floor: FencingToken, limits: CallLimits, mustBeNew: boolean): Promise<boolean> {
-    return this.rows.raise(request, floor, limits, mustBeNew);
+  raise(request: ClaimRequest, floor: FencingToken, limits: CallLimits): Promise<boolean> {
+    return this.rows.raise(request, floor, limits);
   }
 
   /** Converts an exclusive holder to a reader. Resolves with false if the claim does not hold the lock. Idempotent. */

@@ -126,13 +126,11 @@ export class VersionClaim implements LeaseClaim {
     }
   }
 
-  async raise(floor: FencingToken, mustBeNew: boolean = false): Promise<boolean> {
+  async raise(floor: FencingToken): Promise<boolean> {
     if (this.#steps.released.aborted || this.#token === undefined) return false;
     checkFloor(floor, this.#request.key);
     this.#floors.add(floor);
-    const raised = await this.#inAnyLocation(({ table, request }) =>
-      table.raise(request, floor, this.#limits(), mustBeNew),
-    );
+    const raised = await this.#inAnyLocation(({ table, request }) => table.raise(request, floor, this.#limits()));
     if (!raised) this.#floors.delete(floor);
     return raised;
   }

@@ -32,6 +32,7 @@ export async function quorumEnvironment(workers: number): Promise<Environment> {
     application.url(`redis+quorum://${addresses.map(({ host, port }) => `${host}:${port}`).join(",")}`);
   return {
     name: "redis-quorum",
+    combinesCounters: true,
     entries: clientLinks.map(({ addresses }) => ({ url: url(addresses), passwordFile: file.path })),
     drivers: redisDrivers,
     clientLinks,

@@ -82,10 +82,7 @@ export interface HolderStatements {
   readonly readHold: string;
   /** How many rows `renew` and `lengthen` report as affected in addition to the claims' own rows. */
   readonly extraRenewedRows: number;
-  /**
-   * Makes every later version exceed `:floor`, provided that the version is at most `:ceiling`, and that the claim is in
-   * the group and has not expired.
-   */
+  /** Makes every later version exceed `:floor`, provided that the claim is in the group and has not expired. */
   readonly raise: string;
   /** Transfers the claim's exclusive lease to a holder group that contains the claim. */
   downgrade(run: RunStatement, bindings: Bindings): Promise<boolean>;

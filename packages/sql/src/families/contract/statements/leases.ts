@@ -111,7 +111,6 @@ export interface ServerLeaseStatements extends LeaseStatements {
   ): Promise<bigint | undefined>;
   /**
    * Makes every later version exceed `:floor` regardless of who holds the lease, and keeps the row for at least a day.
-   * It does nothing if the version exceeds `:ceiling`.
    */
   readonly raiseAny: string;
   readonly last: string;

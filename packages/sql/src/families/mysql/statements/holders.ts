@@ -84,7 +84,7 @@ WHERE lease.\`key\` = :key AND mine.\`key\` = :key AND mine.claim IN (:claim, :r
     raise: `UPDATE (SELECT CAST(:floor AS SIGNED) AS floor LIMIT 1) AS moment
 ${lockLeaseThenHolders(tables, ":key", ":claim")}
 SET lease.version = GREATEST(lease.version, moment.floor)
-WHERE lease.version <= CAST(:ceiling AS SIGNED) AND ${isLiveMember} AND ${assertWritable}`,
+WHERE ${isLiveMember} AND ${assertWritable}`,
 
     // Step 6.
     leave: `DELETE FROM ${holders} WHERE \`key\` = :key AND claim IN (:claims) AND ${assertWritable}`,

@@ -164,7 +164,7 @@ FROM ${table} WHERE \`key\` = ''`,
       return insertId === 0n ? undefined : insertId;
     },
     raiseAny: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS SIGNED)), day = ${today}
-WHERE \`key\` = :key AND version <= CAST(:ceiling AS SIGNED) AND ${assertWritable}`,
+WHERE \`key\` = :key AND ${assertWritable}`,
     last: `SELECT claim, owner, version AS token FROM ${table} WHERE \`key\` = :key`,
     renew: `UPDATE ${table} SET expires = ${now} + ${ttl} WHERE \`key\` = :key AND claim = :claim AND expires > ${now}
   AND ${mayRenew()}`,

@@ -92,7 +92,7 @@ WHERE lease.key = :key AND ${isLiveHolder(":claims")}`,
     readHold: `SELECT mine.claim, mine.expires, ${now} AS clock FROM ${leases} AS lease, ${holders} AS mine
 WHERE lease.key = :key AND ${isLiveHolder(":claim, :revoked")}`,
     raise: `UPDATE ${leases} AS lease SET version = greatest(lease.version, CAST(:floor AS bigint))
-FROM ${holders} AS mine WHERE lease.key = :key AND lease.version <= CAST(:ceiling AS bigint) AND ${isLiveHolder(":claim")}`,
+FROM ${holders} AS mine WHERE lease.key = :key AND ${isLiveHolder(":claim")}`,
     async downgrade(run, bindings) {
       return (await run(downgrade, bindings)).affected > 0;
     },

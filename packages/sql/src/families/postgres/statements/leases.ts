@@ -218,8 +218,7 @@ FROM ${table} WHERE key = ''`,
       const [row] = (await run(guard ? guardedIncrement : incrementVersion, { ...bindings, ...guard })).rows;
       return row && BigInt(String(row["token"]));
     },
-    raiseAny: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS bigint)), day = ${today}
-WHERE key = :key AND version <= CAST(:ceiling AS bigint)`,
+    raiseAny: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS bigint)), day = ${today} WHERE key = :key`,
     last: `SELECT claim, owner, version AS token FROM ${table} WHERE key = :key`,
     renew: `WITH ${setLocal("lock_timeout", "1s")}
 UPDATE ${table} AS lease SET expires = ${now} + ${ttl} FROM setting

@@ -98,8 +98,7 @@ FROM (SELECT *, ${now} AS clock FROM ${leases} WHERE key IN (SELECT value FROM j
     extraRenewedRows: 0,
     readHold: `SELECT mine.claim, mine.expires * 1000.0 AS expires, ${now} * 1000 AS clock FROM ${leases} AS lease, ${holders} AS mine
 WHERE lease.key = :key AND ${isLiveMember} AND mine.claim IN (:claim, :revoked)`,
-    raise: `UPDATE ${leases} AS lease SET version = max(version, CAST(:floor AS INTEGER))
-WHERE version <= CAST(:ceiling AS INTEGER) AND ${hasLiveHolder("(:claim)")}`,
+    raise: `UPDATE ${leases} AS lease SET version = max(version, CAST(:floor AS INTEGER)) WHERE ${hasLiveHolder("(:claim)")}`,
     async downgrade(run, bindings) {
       return (await run(downgrade, bindings)).affected > 0;
     },
