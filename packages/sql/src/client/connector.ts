@@ -243,6 +243,7 @@ export class Connector {
       role = await this.#applySettings(connection, settings, server);
     } else {
       for (const sql of session.proxied) await connection.queryRows(sql);
+      await driver.readLogFormat?.((sql) => connection.queryRows(sql));
     }
     const info = { ...server, isDirect, isPrepared, id };
     if (!isPrepared) this.#pooledInfo = info;

@@ -185,10 +185,14 @@ export class TransactionRunner {
   }
 
   /** The companion connections cannot check the server for the transaction, because they may lead to another one. */
-  #sendGuarded(sql: string, bindings: readonly unknown[]): Promise<SqlAnswer> {
+  async #sendGuarded(sql: string, bindings: readonly unknown[]): Promise<SqlAnswer> {
+    const { writeGuard } = this.family;
+    if (writeGuard === undefined || !sql.includes(writeGuard.condition)) return this.#send(sql, bindings);
     const run = (text: string) => this.#send(text, bindings);
     const query = async (text: string) => (await this.#send(text, [])).rows as readonly Row[];
-    return this.family.writeGuard?.run(sql, { run, query }) ?? run(sql);
+    // If a library hides its connections, one of them stands for all.
+    const session = (await this.#client?.acquireConnection()) ?? this.origin ?? this.databaseId;
+    return writeGuard.run(sql, { run, query }, session);
   }
 
   async #send(sql: string, bindings: readonly unknown[]): Promise<SqlAnswer> {

@@ -12,6 +12,7 @@ import {
 import { until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { openProvider } from "../helpers/fresh-database.js";
+import { startPooler } from "../helpers/pooler.js";
 import { application, newKey, newTable } from "../helpers/server.js";
 import { claim, tryAcquire } from "../helpers/store.js";
 
@@ -130,4 +131,22 @@ test.runIf(isSelected("mariadb"))("the diagnosis reports a server that has only 
   onTestFinished(() => provider.close());
 
   expect(await provider.diagnose?.()).toContainEqual(expect.objectContaining({ check: "replica", level: "fail" }));
+});
+
+describe.each(families.filter(({ name }) => isSelected(name)))("$name behind a proxy", ({ start }) => {
+  test.each(["STATEMENT", "MIXED"])("goes on replicating with the log format %s", async (format) => {
+    const pair = await start({ "binlog-format": format });
+    onTestFinished(() => pair.stop());
+    const locks = await open(await startPooler(pair.primary), "version");
+    const knex = application(`${pair.primary.url}?allowPublicKeyRetrieval=true`);
+
+    for (const mode of ["exclusive", "shared"] as const) await locks.withLock("k", { mode }, (lock) => lock.extend());
+    await Promise.all(Array.from({ length: 20 }, () => locks.withLock(newKey(), () => {})));
+    await knex.transaction((trx) => lockInTransaction(trx, "k", { locks }));
+    await expect(untilReplicated(pair.replica, pair.primary)).resolves.toBeUndefined();
+
+    if (format === "STATEMENT") return;
+    const onReplica = await open(await startPooler(pair.replica), "version");
+    await expect(onReplica.tryAcquire("k")).rejects.toMatchObject(refusal);
+  });
 });

@@ -104,8 +104,12 @@ interface RowWaitStatements {
 interface WriteGuard {
   /** An SQL condition for each statement that acquires a lock. It is true on a writable server. */
   readonly condition: string;
-  /** Runs a statement. If it contains the condition, the call rejects on a read-only replica. */
-  run<Result>(sql: string, session: { run(sql: string): Promise<Result>; query: QuerySession }): Promise<Result>;
+  /** Runs a statement that contains the condition, and rejects on a read-only replica. `id` identifies the session. */
+  run<Result>(
+    sql: string,
+    session: { run(sql: string): Promise<Result>; query: QuerySession },
+    id: object,
+  ): Promise<Result>;
 }
 
 /** Everything that dlock needs to know about a database family to acquire a lock in an application transaction. */

@@ -1,9 +1,10 @@
 import { messageOf } from "@dlock/core/adapter";
 import type { QuerySession } from "../contract/session.js";
-import { codeOf } from "../transport/error-code.js";
+import { codeOf, hasCode } from "../transport/error-code.js";
 
 const outOfRange = 1690;
 const accessDenied = 1227;
+const unknownVariable = 1193;
 /** ER_OPTION_PREVENTS_STATEMENT, which an ordinary account gets from a read-only server. */
 const forbiddenByOption = 1290;
 
@@ -21,6 +22,26 @@ export const assertWritable: string = `(~0 + (${hasReadOnlySet}) > 0)`;
 
 /** Like `assertWritable`, for a statement without a WHERE clause. It evaluates to `value`. */
 export const ifWritable = (value: string): string => `IF(${assertWritable}, ${value}, NULL)`;
+
+export const withoutGuard = (sql: string): string => sql.replaceAll(assertWritable, "TRUE");
+
+/** FOR UPDATE locks nothing here. It makes a proxy send the query to the server that gets the writes. */
+const findStatementLog =
+  "SELECT 1 AS logs FROM DUAL WHERE @@GLOBAL.log_bin AND @@SESSION.binlog_format = 'STATEMENT' FOR UPDATE";
+
+/**
+ * Resolves with true if the session logs its writes as text. They must then not contain `assertWritable`, because a
+ * read-only replica would evaluate it, and stop replicating. The format MIXED logs such a write as rows.
+ */
+export async function logsStatements(query: QuerySession): Promise<boolean> {
+  try {
+    return (await query(findStatementLog)).length > 0;
+  } catch (error) {
+    // MySQL has deprecated `binlog_format`, and will then log only rows.
+    if (hasCode(error, [unknownVariable])) return false;
+    throw error;
+  }
+}
 
 /** The connection on which `runUnlessReplica` works. */
 export interface GuardedSession<Result> {
@@ -46,7 +67,7 @@ export async function runUnlessReplica<Result>(sql: string, session: GuardedSess
   const mustRefuse = async () => (await session.wasPrimary?.()) || mayBeReplica(session.query);
   // If a proxy rejects these checks, the read-only server is still the reason why the statement failed.
   if (await mustRefuse().catch(() => true)) throw readOnlyError();
-  return session.run(sql.replaceAll(assertWritable, "TRUE"));
+  return session.run(withoutGuard(sql));
 }
 
 /**

@@ -6,12 +6,15 @@ import { flatRows } from "../transport/flat-rows.js";
 import { galeraSize, singlePrimary } from "./cluster.js";
 import { findLockDomain } from "./lock-domain.js";
 import { checkMysqlSchema, quoteWithBackticks } from "./names.js";
-import { assertWritable, runUnlessReplica } from "./read-only.js";
+import { assertWritable, logsStatements, runUnlessReplica, withoutGuard } from "./read-only.js";
 import { isInTransaction } from "./transaction-check.js";
 import { now } from "./statements/leases.js";
 
 /** The protocol's SERVER_STATUS_IN_TRANS flag, which is set while the session is in a transaction. */
 export const inTransactionFlag = 1;
+
+/** Caches `logsStatements` for each session of the application. */
+const statementLogs = new WeakMap<object, boolean>();
 
 /** The server's reply to a statement that returns no rows. */
 interface OkPacket {
@@ -50,7 +53,13 @@ export const mysqlTransactions: TransactionFamily = {
   heartbeat: "SELECT 1",
   isBehindSnapshot: (error) => hasCode(error, [1020]),
   isOpen: isInTransaction,
-  writeGuard: { condition: assertWritable, run: runUnlessReplica },
+  writeGuard: {
+    condition: assertWritable,
+    async run(sql, session, id) {
+      if (!statementLogs.has(id)) statementLogs.set(id, await logsStatements(session.query));
+      return statementLogs.get(id) ? session.run(withoutGuard(sql)) : runUnlessReplica(sql, session);
+    },
+  },
   nodes: {
     find: [galeraSize, singlePrimary],
     name: "CONCAT(@@hostname, ':', @@port)",

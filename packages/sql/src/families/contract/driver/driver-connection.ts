@@ -1,4 +1,5 @@
 import type { BoundStatement, Reply } from "../database.js";
+import type { QuerySession } from "../session.js";
 
 /** A driver-independent view of one database connection. */
 export interface DriverConnection {
@@ -41,6 +42,11 @@ export interface DriverConnection {
    * concurrently. PostgreSQL only.
    */
   enableInlineValues?(): void;
+  /**
+   * Makes later writes safe for a statement-based binary log. Call it behind a pooler. A direct session runs at READ
+   * COMMITTED, where the server refuses to log statements. MySQL and MariaDB only.
+   */
+  readLogFormat?(query: QuerySession): Promise<void>;
   end(): Promise<void>;
   destroy(): void;
   /** Registers a listener for the end of the connection, whatever the cause. */

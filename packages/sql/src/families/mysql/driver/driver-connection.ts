@@ -1,8 +1,9 @@
 import type { BoundStatement, Reply, Row } from "../../contract/database.js";
 import type { DriverConnection } from "../../contract/driver/driver-connection.js";
 import type { SocketHooks } from "../../contract/driver/server-driver.js";
+import type { QuerySession } from "../../contract/session.js";
 import { ProtocolError } from "../../transport/error-code.js";
-import { assertWritable, runUnlessReplica } from "../read-only.js";
+import { assertWritable, logsStatements, runUnlessReplica, withoutGuard } from "../read-only.js";
 import { findPrimaryAtStart } from "../session.js";
 import { FrequentStatements } from "./frequent-statements.js";
 import { inlineValues } from "./inline-values.js";
@@ -18,6 +19,7 @@ export class MysqlDriverConnection implements DriverConnection {
   /** Whether a statement has found the server writable. It may have been promoted since the session began. */
   #hasSeenPrimary = false;
   #sendsText = false;
+  #logsStatements = false;
   readonly #statements = new FrequentStatements();
   #terminate: (() => Promise<void>) | undefined;
 
@@ -70,6 +72,10 @@ export class MysqlDriverConnection implements DriverConnection {
     this.#sendsText = true;
   }
 
+  async readLogFormat(query: QuerySession): Promise<void> {
+    this.#logsStatements = await logsStatements(query);
+  }
+
   async query(statements: readonly BoundStatement[]): Promise<readonly Reply[]> {
     if (this.#sendsText && statements.length > 1) return this.#runGuarded(statements);
     const replies: Reply[] = [];
@@ -87,6 +93,7 @@ export class MysqlDriverConnection implements DriverConnection {
         : this.#runOne({ text, values }).then((reply) => [reply]);
     const guardedIndex = statements.findIndex(({ text }) => text.includes(assertWritable));
     if (guardedIndex === -1) return run(sql);
+    if (this.#logsStatements) return run(withoutGuard(sql));
     const query = async (text: string) => (await this.#runOne({ text, values: [] })).rows;
     return runUnlessReplica(sql, {
       run: async (text) => {
