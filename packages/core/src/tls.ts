@@ -1,4 +1,4 @@
-export { lookUpAhead } from "./connection/look-up-ahead.js";
+export { HostLookups, isResolvedByPlatform, lookUpAhead } from "./connection/host-lookups.js";
 export { checkPem } from "./connection/pem.js";
 export { askInClear, leadingText, probe, speaksTls } from "./connection/probe.js";
 export { type TlsFailure, tlsFailure } from "./connection/tls-failure.js";

@@ -86,7 +86,7 @@ const apps = {
   }),
   // These are the permissions that docs/bundlers.md lists.
   deno: runtimeApp({ deno: "2" }, [
-    "deno run --allow-net --allow-env --allow-read --allow-sys contend.mjs",
+    "deno run --allow-net=$ADDRESSES --allow-env --allow-read --allow-sys contend.mjs",
     "deno run --allow-write=. --allow-env --allow-read --allow-sys contend.mjs sqlite:./locks.db",
   ]),
   workers: {
@@ -114,7 +114,7 @@ const apps = {
 /** Contends for a lock on every backend, in a runtime other than Node. */
 function runtimeApp(runtime, commands) {
   return {
-    with: { ...runtime, ioredis: "6", pg: "8", mysql2: "3", mongodb: "7" },
+    with: { ...runtime, ioredis: "6", redis: "6", pg: "8", mysql2: "3", mongodb: "7" },
     files: ["tools/scripts/compatibility/apps/runtimes"],
     needsAllServers: true,
     steps: commands.map((command) => `node_modules/.bin/${command}`),
@@ -207,7 +207,10 @@ const selected = names.length > 0 ? names : Object.keys(apps);
 const needsAllServers = selected.some((name) => apps[name].needsAllServers);
 const openers = [openRedis, openPostgres, ...(needsAllServers ? [openMariadb, openMongoDB, openZooKeeper] : [])];
 const servers = await Promise.all(openers.map((open) => open()));
-const [REDIS_URL, POSTGRES_URL, MYSQL_URL, MONGODB_URL, ZOOKEEPER_URL] = servers.map(({ url }) => url);
+// Runtimes differ in how they resolve a host name, which an IP address would not show.
+const urls = servers.map(({ url }) => url.replace("127.0.0.1", "localhost"));
+const [REDIS_URL, POSTGRES_URL, MYSQL_URL, MONGODB_URL, ZOOKEEPER_URL] = urls;
+const addresses = urls.map((url) => new URL(url).host).join();
 let failed = 0;
 try {
   const dlock = await packInto(work, ["core", "redis", "sql", "mongodb", "zookeeper", "nestjs"]);
@@ -255,7 +258,7 @@ async function use(
       timeout: 300_000,
       env: { ...noTelemetry, ...env, REDIS_URL, POSTGRES_URL, MYSQL_URL, MONGODB_URL, ZOOKEEPER_URL },
     };
-    const [program, ...args] = command.split(" ");
+    const [program, ...args] = command.replace("$ADDRESSES", addresses).split(" ");
     const { status, output } = await run(program, args, options);
     printed = output;
     if (status !== 0) return `${command}\n${output}`;

@@ -1,11 +1,11 @@
 import { readFile } from "node:fs/promises";
 import { LockConfigError } from "@dlock/core";
 import { DriverModules, messageOf, passwordHint, type ReadSecret } from "@dlock/core/adapter";
+import { HostLookups, isResolvedByPlatform } from "@dlock/core/tls";
 import type { Db, MongoClient, MongoClientOptions } from "mongodb";
 import { type DatabaseSource, expectsReplication } from "./database-source.js";
 import { DriverSockets } from "./driver-sockets.js";
 import { HandshakeWatch } from "./handshake-watch.js";
-import { HostLookups } from "./host-lookups.js";
 import { errorName, isLoginRejected, transientError } from "./lock-error.js";
 
 /** Finds the driver that the application has installed. */
@@ -45,7 +45,8 @@ export class OwnClient implements DatabaseSource {
     this.#url = url;
     this.#readPassword = readPassword;
     const [, load] = driverModules.installed(["mongodb"]).next().value ?? [];
-    this.#options = { ...defaultsFor(url), ...this.#sockets.clientOptions(load), lookup: lookups.lookup, ...options };
+    const lookup = isResolvedByPlatform() ? {} : { lookup: lookups.lookup };
+    this.#options = { ...defaultsFor(url), ...this.#sockets.clientOptions(load), ...lookup, ...options };
     const client = createClient(url, this.#options);
     this.isReplicated = expectsReplication(client);
     this.#maxPoolSize = client.options.maxPoolSize || Infinity;

@@ -8,12 +8,13 @@ import {
   type ProviderContext,
   withDeadline,
 } from "@dlock/core/adapter";
+import { HostLookups, isResolvedByPlatform } from "@dlock/core/tls";
 import type { DriverConnection } from "../families/contract/driver/driver-connection.js";
 import type { ServerVersion, SessionId, SessionIdentity, SessionSettings } from "../families/contract/session.js";
 import type { Row, Strategy } from "../families/contract/database.js";
 import { noConnectionError } from "./connection-queue.js";
 import { Connection } from "./connection.js";
-import { AttemptLookup, HostLookups } from "./host-lookups.js";
+import { AttemptLookup } from "./attempt-lookup.js";
 import { logIn } from "./log-in.js";
 import { hasDedicatedSessions } from "./dedicated-sessions.js";
 import { toServerError } from "./server-failure.js";
@@ -202,7 +203,8 @@ export class Connector {
       const onReceive = (): void => {
         this.#lastReplyAt = monotonicNow();
       };
-      const driver = family.driver.open(module, settings, checksHost, name, { lookUp: lookup.lookUp, onReceive });
+      const lookUp = isResolvedByPlatform() ? undefined : lookup.lookUp;
+      const driver = family.driver.open(module, settings, checksHost, name, { lookUp, onReceive });
       await logIn(driver, !this.#hasConnected, failed);
       const connection = new Connection(driver, label, () => this.#onWriteRejected());
       onAbort(failed, () => {

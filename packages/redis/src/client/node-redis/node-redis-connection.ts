@@ -1,5 +1,5 @@
 import { isNativeError } from "node:util/types";
-import { lookUpAhead } from "@dlock/core/tls";
+import { isResolvedByPlatform, lookUpAhead } from "@dlock/core/tls";
 import type { ConnectionEvents, OpenConnection, SingleConnection } from "../driver/single-connection.js";
 import { isPasswordUnneeded, isReadOnly } from "../errors/error-reply.js";
 import type { ScriptCall } from "../driver/script.js";
@@ -20,9 +20,10 @@ export function nodeRedisOpener(
 ): OpenConnection {
   return async (events) => {
     const { socket = {}, ...current } = await options();
-    const lookup = socket.path === undefined ? await lookUpAhead(socket.host ?? "localhost", socket) : undefined;
+    const needsLookup = socket.path === undefined && !isResolvedByPlatform();
+    const resolved = needsLookup ? { lookup: await lookUpAhead(socket.host ?? "localhost", socket) } : {};
     return new NodeRedisConnection(
-      newClient(safeOptions({ ...current, socket: { ...socket, lookup } })),
+      newClient(safeOptions({ ...current, socket: { ...socket, ...resolved } })),
       events,
       observer,
     );

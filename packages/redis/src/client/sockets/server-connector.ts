@@ -1,6 +1,6 @@
 import { connect, type LookupFunction, type NetConnectOpts, type Socket } from "node:net";
 import { connect as connectSecurely, type ConnectionOptions } from "node:tls";
-import { lookUpAhead, tlsOptionsFor } from "@dlock/core/tls";
+import { isResolvedByPlatform, lookUpAhead, tlsOptionsFor } from "@dlock/core/tls";
 import type { RedisOptions as DriverOptions } from "ioredis";
 import { tlsOptionsError } from "../errors/tls-error.js";
 
@@ -46,8 +46,11 @@ export class ServerConnector {
   async connect(): Promise<Socket> {
     this.#isConnecting = true;
     const { path, host = "localhost", family, tls } = this.#options;
+    const needsLookup = !path && !isResolvedByPlatform();
     // The driver's timeout for connecting starts when it gets the socket.
-    const lookup = await (path ? Promise.resolve(undefined) : lookUpAhead(host, { family, lookup: tls?.lookup }));
+    const lookup = await (needsLookup
+      ? lookUpAhead(host, { family, lookup: tls?.lookup })
+      : Promise.resolve(tls?.lookup));
     if (!this.#isConnecting) throw new Error("Connection is closed.");
     this.#stream = this.#open(lookup);
     this.#stream.once("error", (error) => {

@@ -5,7 +5,7 @@ import { createLocks } from "@dlock/core";
 
 const ttl = 4_000;
 const servers = ["REDIS", "POSTGRES", "MYSQL", "MONGODB", "ZOOKEEPER"].map((name) => process.env[`${name}_URL`]);
-const urls = process.argv[2] === undefined ? servers : [process.argv[2]];
+const urls = process.argv[2] === undefined ? [...servers, `${servers[0]}?driver=node-redis`] : [process.argv[2]];
 
 async function contend(url) {
   let count = 0;

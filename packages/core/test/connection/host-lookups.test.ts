@@ -1,8 +1,7 @@
 import dns from "node:dns";
-import { sleep } from "@dlock/testbed/kit";
+import { HostLookups } from "@dlock/core/tls";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { useVirtualTime } from "../../../core/test/virtual-time.js";
-import { HostLookups } from "../../src/client/host-lookups.js";
+import { sleep, useVirtualTime } from "../support.js";
 
 useVirtualTime();
 
@@ -13,7 +12,8 @@ function slowResolver(...answer: readonly unknown[]) {
   });
   onTestFinished(() => resolver.mockRestore());
   const lookups = new HostLookups();
-  return { resolver, lookUp: () => lookups.resolve("database.test", {}) };
+  const lookUp = () => new Promise((resolve) => lookups.lookup("database.test", {}, (...result) => resolve(result)));
+  return { resolver, lookUp };
 }
 
 test("connections share a slow lookup, and reuse its answer for as long as it took", async () => {

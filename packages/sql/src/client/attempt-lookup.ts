@@ -1,5 +1,5 @@
-import dns from "node:dns";
 import { monotonicNow, withDeadline } from "@dlock/core/adapter";
+import type { HostLookups } from "@dlock/core/tls";
 import type { LookUp } from "../families/contract/driver/server-driver.js";
 
 /** A resolver has given up on all its name servers by then, so dlock no longer waits for such a lookup. */
@@ -7,40 +7,6 @@ const maxLookupMs = 30_000;
 
 /** The arguments with which `dns.lookup` called back. */
 type Answer = readonly unknown[];
-
-interface Lookup {
-  readonly answer: Promise<Answer>;
-  reusableUntil: number;
-}
-
-/**
- * Shares slow DNS lookups among the connections to one server. While a name server is down, each lookup takes five
- * seconds, and one lock can need several connections in a row.
- *
- * An answer is reused for as long as it took. A fast resolver is thus asked for every connection, so that a name that
- * has moved is followed immediately.
- */
-export class HostLookups {
-  readonly #lookups = new Map<string, Lookup>();
-
-  resolve(host: string, options: object): Promise<Answer> {
-    const startedAt = monotonicNow();
-    const known = this.#lookups.get(host);
-    if (known !== undefined && startedAt < known.reusableUntil) return known.answer;
-    const answer = new Promise<Answer>((resolve) => dns.lookup(host, options, (...result) => resolve(result)));
-    const lookup = { answer, reusableUntil: startedAt + maxLookupMs };
-    this.#lookups.set(host, lookup);
-    const forget = (): void => {
-      lookup.reusableUntil = startedAt;
-    };
-    answer.then(([error]) => {
-      const endedAt = monotonicNow();
-      if (error) forget();
-      else lookup.reusableUntil = endedAt + (endedAt - startedAt);
-    }, forget);
-    return answer;
-  }
-}
 
 /** The DNS lookup of one connection attempt. Its duration does not count against the time for connecting. */
 export class AttemptLookup {
@@ -85,10 +51,10 @@ export class AttemptLookup {
 
   async #resolve(host: string, options: object): Promise<Answer> {
     this.#startedAt ??= monotonicNow();
-    try {
-      return await this.#lookups.resolve(host, options);
-    } finally {
-      this.#endedAt ??= monotonicNow();
-    }
+    const answer = await new Promise<Answer>((resolve) => {
+      this.#lookups.lookup(host, options, (...result) => resolve(result));
+    });
+    this.#endedAt ??= monotonicNow();
+    return answer;
   }
 }
