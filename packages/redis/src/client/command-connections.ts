@@ -12,6 +12,7 @@ import type { ServerName } from "./driver/server-name.js";
 import { errorCodeOf, isErrorReply, isReadOnly, isUnknownScript } from "./errors/error-reply.js";
 import {
   connectTimeoutError,
+  failoverPauseError,
   isInterruptedByFailover,
   isNotConnected,
   notConnectedError,
@@ -30,6 +31,8 @@ import { ServerClocks } from "./server-clocks.js";
 
 /** Throttles the reloads of a cluster's slot map that connection failures trigger. */
 const minRefreshIntervalMs = 250;
+/** A failover is reported this long before the deadline, or core would first report a backend that does not answer. */
+const failoverLeadMs = 50;
 
 interface ReadyOptions {
   /** Decides whether to keep waiting after a failed connection attempt. By default the first failure rejects. */
@@ -117,6 +120,13 @@ export class CommandConnections implements Connectable {
         this.#connecting = undefined;
       });
       const connecting = this.#connecting;
+      if (this.#client.isFailingOver !== undefined) {
+        // The wait below reports a failure.
+        await withDeadline(() => connecting, deadline - failoverLeadMs, connectTimeoutError, { background }).catch(
+          () => {},
+        );
+        if (this.#client.isFailingOver && monotonicNow() >= deadline - failoverLeadMs) throw failoverPauseError();
+      }
       try {
         await withDeadline(() => connecting, deadline, connectTimeoutError, { background });
       } catch (error) {

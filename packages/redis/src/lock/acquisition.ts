@@ -245,7 +245,7 @@ export class Acquisition {
     this.#rolledBackToken = token;
     const args = { claimName, arrival: this.#queueEntry?.arrival, polls: this.#queueEntry?.polls === true, token };
     await connections.run(scripts.undo, keys, args, monotonicNow() + rollbackTimeoutMs);
-    const tooFew = `got timely acknowledgements from fewer than ${settings.replicas} replicas`;
+    const tooFew = `got timely acknowledgements from fewer than ${settings.replicas} replicas. After a failover, that lasts until the former primary has become a replica`;
     throw waitError === undefined ? claimError(this.#request.key, tooFew) : toLockError(waitError, this.#request.key);
   }
 }

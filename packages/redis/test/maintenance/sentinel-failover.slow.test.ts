@@ -147,7 +147,7 @@ test("each sentinel has one subscription per provider, which is restored after a
 });
 
 // This test comes last, because the sentinel stays in its failover for three minutes.
-test("calls resume on the old primary if the promotion does not happen", async () => {
+test("if the promotion does not happen, calls name the failover, and then resume on the old primary", async () => {
   const locks = await locksAt(url);
   const held = await locks.acquire(name());
   await until(async () => (await countSubscribers(last)) > 0);
@@ -155,6 +155,13 @@ test("calls resume on the old primary if the promotion does not happen", async (
   await until(async () => (await last.client.call("SENTINEL", "FAILOVER", group.name).catch(() => {})) === "OK");
   await until(async () => !String(await group.primary.client.client("LIST")).includes("user=app"));
   const call = locks.tryWithLock(name(), () => {});
+  const newcomer = await locksAt(url);
+  const impatient = [
+    locks.acquire(name(), { waitTimeout: 500 }),
+    locks.tryAcquire(name(), { backendTimeout: 500 }),
+    newcomer.acquire(name(), { waitTimeout: 2_000 }),
+  ];
+  await Promise.all(impatient.map((each) => expect(each).rejects.toThrow("the sentinels are running a failover")));
   expect(await staysPending(call, 500)).toBe(true);
   expect(await call).toBeDefined();
   expect(await held.release()).toBe(true);

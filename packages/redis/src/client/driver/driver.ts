@@ -50,6 +50,8 @@ export interface Subscriber {
  */
 export interface DriverClient extends Pick<ServerConnection, "connect" | "run"> {
   readonly isCluster: boolean;
+  /** True while `connect` waits for a failover of the sentinels. It is undefined without sentinels. */
+  readonly isFailingOver?: boolean | undefined;
   readonly connected: boolean;
   /** A fingerprint of the slot map, which changes when a slot gets a new primary. Empty outside a cluster. */
   readonly slotOwners: string;

@@ -19,8 +19,10 @@ const channels = [failoverStart, primarySwitch, ...failoverEnds, ...peerChanges]
 
 /** A load balancer closes a silent connection, and only a request reveals one that the network has dropped. */
 const pingIntervalMs = 15_000;
-/** A sentinel that has just restarted must be watched again soon, so the delay grows slowly. */
-const retryStepMs = 250;
+/** An attempt that takes longer than this has probably run into a timeout. */
+const slowAttemptMs = 1_000;
+/** By default, the other sentinels consider a peer down after this long, and then announce its return. */
+const downAfterMs = 30_000;
 const maxRetryDelayMs = 30_000;
 
 /** Receives what a sentinel says about our primary. Its methods must not throw. */
@@ -55,6 +57,7 @@ export class Sentinel {
   #pingAt = 0;
   #failures = 0;
   #retryAt = 0;
+  #lostAt = Number.NEGATIVE_INFINITY;
 
   /** `name` is the name of the primary. */
   constructor(name: string, connect: ConnectToSentinel, listener: SentinelListener) {
@@ -133,16 +136,20 @@ export class Sentinel {
     this.#isSubscribed = subscriber.connected;
     this.#pingAt = monotonicNow() + pingIntervalMs;
     void subscriber.ended().then(() => {
-      if (this.#isSubscribed) this.#listener.peersChanged();
+      if (!this.#isSubscribed) return;
       this.#isSubscribed = false;
+      this.#lostAt = monotonicNow();
+      this.#listener.peersChanged();
     });
   }
 
   #scheduleRetry(startedAt: number): void {
     const now = monotonicNow();
-    this.#failures = this.#isSubscribed ? 0 : this.#failures + 1;
-    // A socket keeps the process alive while it connects, so a slow attempt is followed by a longer pause.
-    const delayMs = this.#failures * Math.max(retryStepMs, now - startedAt);
+    // A sentinel that has just restarted may run the next failover, so it is retried at once. But a socket keeps the
+    // process alive while it connects, so attempts that go on timing out are followed by longer and longer pauses.
+    const isUnreachable = !this.#isSubscribed && now - startedAt > slowAttemptMs && now - this.#lostAt > downAfterMs;
+    this.#failures = isUnreachable ? this.#failures + 1 : 0;
+    const delayMs = this.#failures * (now - startedAt);
     this.#retryAt = now + (this.#subscribeRefusal ? maxRetryDelayMs : Math.min(delayMs, maxRetryDelayMs));
   }
 

@@ -64,7 +64,7 @@ export class Sentinels {
    */
   async findPrimary(user: PrimaryUser): Promise<Address> {
     for (;;) {
-      while (this.#isPaused) await delay(pausePollMs, { background: true });
+      while (this.isPaused) await delay(pausePollMs, { background: true });
       const eventCount = this.#eventCount;
       const reports = await this.#members.askAll();
       if (!this.#isWatching) void this.#keepWatching();
@@ -89,7 +89,8 @@ export class Sentinels {
     this.#members.close();
   }
 
-  get #isPaused(): boolean {
+  /** True while `findPrimary` waits for a failover. */
+  get isPaused(): boolean {
     const isPromoting = ({ failoverSince }: Sentinel) =>
       failoverSince !== undefined && monotonicNow() < failoverSince + maxPauseMs;
     return !this.#isClosed && this.#members.all.some(isPromoting);

@@ -21,6 +21,10 @@ export class ServerClient extends Connection implements DriverClient {
     this.#sentinels = sentinels;
   }
 
+  get isFailingOver(): boolean | undefined {
+    return this.#sentinels?.isPaused;
+  }
+
   override async connect(): Promise<void> {
     try {
       await super.connect();

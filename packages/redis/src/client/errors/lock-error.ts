@@ -74,6 +74,13 @@ export function isInterruptedByFailover(error: unknown): boolean {
   return error instanceof LockBackendError && error.message === failoverMessage;
 }
 
+/** Returns the error for a call that runs out of time while it waits for the end of a failover. */
+export function failoverPauseError(): LockBackendError {
+  const message =
+    "the sentinels are running a failover, during which calls wait for up to five seconds. Retry, and check SENTINEL MASTER if it does not end.";
+  return new LockBackendError(message, { retryable: true, noEffect: true });
+}
+
 /** Returns the error for a call whose deadline passed while it waited for a connection. */
 export function connectTimeoutError(): LockBackendError {
   return new LockBackendError("redis did not answer in time", { retryable: true, noEffect: true });
