@@ -23,7 +23,7 @@ const urlAt = (ports: readonly number[]) =>
   `redis+quorum://app:secret@${ports.map((port) => `127.0.0.1:${port}`).join()}`;
 const urlOf = (letters: string) => urlAt(letters.split("").map((letter) => nodeOf(letter).port));
 
-async function open(url: string, mismatches: ProviderNotice[] = []): Promise<Locks> {
+async function open(url: Parameters<typeof createLocks>[0], mismatches: ProviderNotice[] = []): Promise<Locks> {
   const locks = await createLocks(url);
   onTestFinished(() => locks.close());
   locks.on("warning", (notice) => {
@@ -70,6 +70,19 @@ test("one member per rollout, with a wait for job marks, replaces two servers wi
   const repeated = runs.filter(({ startedAt }, n) => n > 0 && startedAt < runs[n - 1]!.calledAt + atLeast - 5);
   expect(repeated).toEqual([]);
   expect(mismatches).toEqual([]);
+});
+
+test("a migration between quorums with a common member causes a warning only beside a real rival", async () => {
+  const backends = { before: urlOf("ABC"), after: urlOf("CDE"), moving: { migrate: { from: "before", to: "after" } } };
+  const [ofMoving, ofOld]: [ProviderNotice[], ProviderNotice[]] = [[], []];
+  await open({ backends, default: "moving" }, ofMoving);
+  await open(urlOf("ABC"), ofOld);
+  // The lists are compared after one, three and seven seconds.
+  await sleep(8_000);
+  expect([...ofMoving, ...ofOld]).toEqual([]);
+
+  await open(urlOf("ABD"));
+  await until(() => ofMoving.length > 0, 60_000);
 });
 
 test.for([

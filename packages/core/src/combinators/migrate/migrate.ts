@@ -17,6 +17,7 @@ import {
 import { forcedReleaseMethods } from "../forced-release.js";
 import { listMembers } from "../list-members.js";
 import { Notices } from "../notices.js";
+import { listChecks } from "../quorum/member-list-check.js";
 import type { LeaseClaim, SessionClaim } from "../../contract/claim.js";
 import { commonTtl } from "../member-claim.js";
 import { MigrationClaim, type MigrationState } from "./migration-claim.js";
@@ -99,6 +100,7 @@ export function migrate({ from, to, names }: Migration): LockProvider {
   // client.
   const sides = (source.name < target.name ? [from, to] : [to, from]) as [LockProvider, LockProvider];
   refuseSharedMembers(...sides);
+  listChecks.get(from)?.pairWith(listChecks.get(to));
   const guarantees: Guarantees = {
     ...combinedGuarantees(sides.map((side) => side.guarantees)),
     // Processes that use one backend and processes that use both wait in different queues, so there is no FIFO order.

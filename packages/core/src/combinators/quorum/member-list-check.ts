@@ -1,5 +1,5 @@
 import type { MemberList, MemberReport, MemberStore } from "../../contract/member-store.js";
-import type { ProviderContext } from "../../contract/provider.js";
+import type { LockProvider, ProviderContext } from "../../contract/provider.js";
 import { monotonicNow } from "../../time/clock.js";
 import { DeadlineTimer } from "../../time/deadline-timer.js";
 import { withDeadline } from "../../time/with-deadline.js";
@@ -16,6 +16,9 @@ const replyTimeoutMs = 2_000;
 const warningIntervalMs = 600_000;
 
 type MemberIds = MemberList["ids"];
+
+/** The check of each quorum that has one. */
+export const listChecks: WeakMap<LockProvider, MemberListCheck> = new WeakMap();
 
 /**
  * Warns if another process has a list of members with which it can win a lock that this process holds. Each process
@@ -39,10 +42,24 @@ export class MemberListCheck {
   /** A conflicting list, which the next exchange confirms if it finds the own ids unchanged. */
   #suspect: MemberIds | undefined;
   #warnedAt = Number.NEGATIVE_INFINITY;
+  /** The check of the other quorum in a migration. */
+  #partner: MemberListCheck | undefined;
 
   constructor(stores: readonly (MemberStore | undefined)[], emit: ProviderContext["emit"]) {
     this.#stores = stores;
     this.#emit = emit;
+  }
+
+  /** Records that this process takes each lock on both quorums, so that a rival would have to evade both. */
+  pairWith(other: MemberListCheck | undefined): void {
+    if (other === undefined) return;
+    this.#partner = other;
+    other.#partner = this;
+  }
+
+  get #partnerIds(): MemberIds | undefined {
+    const partner = this.#partner;
+    return partner && (partner.#ownList?.ids ?? partner.#stores.map(() => undefined));
   }
 
   /** Starts the checks, or brings the next one forward. It only sets a timer, because a claim must send nothing. */
@@ -89,7 +106,12 @@ export class MemberListCheck {
   async #exchange(): Promise<boolean> {
     const previous = this.#ownList;
     const readAt = monotonicNow();
-    const reports = await Promise.all(this.#stores.map((store) => reportOf(store, previous)));
+    const partnerIds = this.#partnerIds;
+    // On a common server, a process that uses only the other side of the migration would take this list for a rival's.
+    const isMisleading = previous && partnerIds && maxSharedMembers(previous.ids, partnerIds) > 0;
+    const reports = await Promise.all(
+      this.#stores.map((store) => reportOf(store, isMisleading ? undefined : previous)),
+    );
     const ids = reports.map((report) => report?.id);
     const suspect = this.#suspect;
     this.#ownList = { ids, readAt };
@@ -101,7 +123,8 @@ export class MemberListCheck {
     if (suspect !== undefined) this.#warn(ids, suspect);
     this.#unchangedSince ??= reports.map((report) => report?.time);
     const mayWarn = readAt - this.#warnedAt >= warningIntervalMs;
-    if (mayWarn) this.#suspect = this.#comparableLists(reports).find((other) => canBothWin(ids, other));
+    const isRival = (other: MemberIds): boolean => canBothWin(ids, other) && canBothWin(partnerIds ?? ids, other);
+    if (mayWarn) this.#suspect = this.#comparableLists(reports).find(isRival);
     return this.#suspect === undefined;
   }
 

@@ -22,7 +22,7 @@ import { listMembers } from "../list-members.js";
 import { Notices } from "../notices.js";
 import { countVotes } from "./count-votes.js";
 import { MemberHealth } from "./member-health.js";
-import { MemberListCheck } from "./member-list-check.js";
+import { listChecks, MemberListCheck } from "./member-list-check.js";
 import { canHostQueues, QueueDirectory } from "./queue-directory.js";
 import {
   majorityOf,
@@ -206,6 +206,7 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
     },
   };
   notices.attachTo(combined, providers);
+  if (listCheck !== undefined) listChecks.set(combined, listCheck);
   registerQuorum(combined, [...providers]);
   return registerDelegates(combined, [...providers]);
 }
