@@ -8,6 +8,7 @@ import {
   startRedisCluster,
   startRedisQuorum,
   startRedisSentinel,
+  startZooKeeperEnsemble,
 } from "@dlock/testbed";
 import { afterAll, expect, test } from "vitest";
 import { dlock, folder, sqlite, stopAfterTest } from "./dlock.js";
@@ -417,4 +418,13 @@ test.runIf(isSelected("zookeeper"))("dlock release removes a node without a sess
   const url = await withCopiedNode("mended");
   expect((await dlock(url, "release", "copied", "--any", "--yes")).status).toBe(0);
   expect((await dlock(url, "doctor")).stdout).not.toMatch(/^(?:warn|fail)/m);
+});
+
+test.runIf(isSelected("zookeeper"))("dlock doctor shows the lead of ZooKeeper's tokens after an election", async () => {
+  const ensemble = await stopAfterTest(startZooKeeperEnsemble(3));
+  const examine = async () => (await dlock(ensemble.url, "doctor")).stdout;
+  expect(await examine()).not.toMatch(/^ok +tokens/m);
+  await (await ensemble.leader()).server.kill();
+  await ensemble.leader();
+  expect(await examine()).toMatch(/^ok +tokens +they are \d{2,3} min ahead of the clock/m);
 });

@@ -49,6 +49,7 @@ async function testLock(provider: LockProvider, locks: Locks, contender: Locks):
   if (second) return [{ check: "exclusion", level: "fail", message: "two clients got the same lock at the same time" }];
   const since = provider.inspect && (await locks.inspect(key)).holders[0]?.since;
   const findings = [await checkRoundTrip(lock), checkClock(since, requestTime, grantTime)];
+  findings.push(...checkTokenLead(lock.fencingToken, Math.max(since ?? 0, grantTime)));
   if (provider.list) findings.push(...(await checkListing(locks, key)));
   if (!(await lock.release())) throw releaseError ?? lock.signal.reason;
   return [
@@ -91,6 +92,15 @@ function checkClock(since: number | undefined, requestTime: number, grantTime: n
     level: "warn",
     message: `it is ${how}: let NTP correct it slowly, because a jump makes leases expire early`,
   };
+}
+
+/** Tokens are Unix microseconds, unless an election has put those of ZooKeeper ahead. Another backend starts at `now`. */
+function checkTokenLead(token: bigint, now: number): readonly Finding[] {
+  const leadMs = Number(token / 1_000n) - now;
+  if (leadMs < maxClockSkewMs) return [];
+  const lead = `${Math.ceil(leadMs / 60_000)} min`;
+  const message = `they are ${lead} ahead of the clock: to switch to another backend, stay on migrate for that long`;
+  return [{ check: "tokens", level: "ok", message }];
 }
 
 /**
