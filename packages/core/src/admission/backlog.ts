@@ -3,6 +3,7 @@ import type { LockRequest } from "../api/lock-request.js";
 import { type Linked, LinkedList } from "../collections/linked-list.js";
 import type { LockError } from "../errors/lock-error.js";
 import { monotonicNow } from "../time/clock.js";
+import { isHeapShort } from "./heap-watch.js";
 import type { Slot } from "./request-window.js";
 
 /** The code that waits in the backlog. Its methods must not throw. */
@@ -37,24 +38,11 @@ export class BacklogEntry implements Linked<BacklogEntry> {
 /** A batch that runs under a lock consists of holders only, and must not starve the rest of the process. */
 const maxHolderStreak = 3;
 
-/** Even the smallest heap has room for this many calls. */
-const minLimit = 10_000;
-
-let sizeLimit: number | undefined;
 let sizeInProcess = 0;
 
 /** Returns the number of requests in all backlogs. */
 export function backlogOfProcess(): number {
   return sizeInProcess;
-}
-
-/**
- * A process that ran out of memory would lose the locks that it holds. A call takes about 3.4 KB, so the backlogs get
- * less than half of the heap. That excludes the young generation, of up to 192 MB, in which no waiting call stays.
- */
-function readSizeLimit(): number {
-  const heapBytes = process.getBuiltinModule("node:v8").getHeapStatistics().heap_size_limit;
-  return (heapBytes - 192 * 2 ** 20) / 8_000;
 }
 
 /** The requests that wait to be sent to one backend, in FIFO order within each priority. */
@@ -78,9 +66,7 @@ export class Backlog {
 
   /** The backlog of a dead backend may use up the limit, but that does not concern a backend that keeps up. */
   get isFull(): boolean {
-    if (this.#size === 0 || sizeInProcess < minLimit) return false;
-    sizeLimit ??= readSizeLimit();
-    return sizeInProcess >= sizeLimit;
+    return this.#size > 0 && isHeapShort(sizeInProcess);
   }
 
   get newSentCount(): number {

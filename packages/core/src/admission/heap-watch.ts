@@ -1,0 +1,42 @@
+/** A smaller backlog is not what fills a heap. */
+const minBacklog = 1_000;
+/** V8 collects the garbage well before this share of the heap is left, and ends the process soon after it. */
+const minFreeShare = 0.3;
+/** An application that needs most of a large heap may still have a backlog, if this much is free for each call. */
+const spareBytesPerCall = 16_000;
+/** The heap is measured again before calls of this size could have filled it. dlock's own part is about 3.4 KB. */
+const maxBytesPerCall = 256_000;
+
+let callsUntilCheck = 0;
+let isShort = false;
+
+/** True if a backlog of this size must not grow. A process that ran out of memory would lose the locks that it holds. */
+export function isHeapShort(backlog: number): boolean {
+  if (backlog < minBacklog) {
+    callsUntilCheck = 0;
+    return false;
+  }
+  callsUntilCheck -= 1;
+  if (callsUntilCheck > 0) return isShort;
+  const { limit, used } = measureHeap();
+  isShort = limit - used < Math.min(minFreeShare * limit, spareBytesPerCall * backlog);
+  callsUntilCheck = (limit - used) / maxBytesPerCall;
+  return isShort;
+}
+
+/**
+ * Waiting calls end up in the old generation, whose limit V8 reports only together with that of the young one. Unless a
+ * flag sets the former, the latter is small beside it.
+ */
+function measureHeap(): { readonly limit: number; readonly used: number } {
+  try {
+    const heap = process.getBuiltinModule("node:v8").getHeapStatistics();
+    const flags = [process.env["NODE_OPTIONS"], ...process.execArgv].join(" ");
+    const flagMb = Number(/.*--max[-_]old[-_]space[-_]size=(\d+)/.exec(flags)?.[1]);
+    const oldMb = flagMb || process.getBuiltinModule("node:worker_threads").resourceLimits?.maxOldGenerationSizeMb;
+    return { limit: Math.min(heap.heap_size_limit, (oldMb || Infinity) * 2 ** 20), used: heap.used_heap_size };
+  } catch {
+    // Not every runtime has these statistics.
+    return { limit: Infinity, used: 0 };
+  }
+}
