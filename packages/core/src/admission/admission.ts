@@ -36,8 +36,8 @@ export class Admission {
   #lastRefusalAt = Number.NEGATIVE_INFINITY;
   #isSending = false;
 
-  constructor(maxInFlight: number | undefined) {
-    this.#window = new RequestWindow(maxInFlight);
+  constructor(readMaxInFlight: () => number | undefined) {
+    this.#window = new RequestWindow(readMaxInFlight, () => this.#sendNext());
   }
 
   /** True if the number of calls explains why one of them has had no reply. */
@@ -59,7 +59,7 @@ export class Admission {
   isHopeless({ waitTimeout }: LockRequest): boolean {
     // During an outage, the speed of the backlog says nothing about a backend that may return at any moment.
     if (this.#lastFailure !== undefined) return false;
-    return waitTimeout > 0 && this.#refusals.isHopeless(this.#backlog.newCount, waitTimeout);
+    return waitTimeout > 0 && this.#refusals.isHopeless(this.#backlog.newCount, waitTimeout, this.#window.distanceMs);
   }
 
   /** Rejects a call that may not join the backlog. */
@@ -70,13 +70,13 @@ export class Admission {
 
   /** Returns a slot if an attempt may be sent now. Return it with `track`, `answered`, `failed` or `free`. */
   tryAdmit(request: LockRequest, now: number = monotonicNow()): Slot | undefined {
-    const hasRoom = this.#backlog.size === 0 && this.#window.hasRoomFor("attempt");
+    const hasRoom = this.#backlog.size === 0 && this.#window.tryReserve("attempt");
     return hasRoom ? this.#window.take(request, "attempt", now) : undefined;
   }
 
   /** Like `tryAdmit`, for a release. */
   tryAdmitRelease(request: LockRequest): Slot | undefined {
-    return this.#window.hasRoomFor("release") ? this.#window.take(request, "release", monotonicNow()) : undefined;
+    return this.#window.tryReserve("release") ? this.#window.take(request, "release", monotonicNow()) : undefined;
   }
 
   /** Queues a request that was not admitted. The sender is never called before this returns. */
@@ -188,7 +188,7 @@ export class Admission {
     try {
       for (let entry = this.#backlog.next; entry !== undefined; entry = this.#backlog.next) {
         const kind = entry.priority === "release" ? "release" : "attempt";
-        if (!this.#window.hasRoomFor(kind)) return;
+        if (!this.#window.tryReserve(kind)) return;
         const now = monotonicNow();
         if (this.#isDoomed(entry, now)) {
           this.#fail(entry, this.drop(entry));

@@ -4,6 +4,8 @@ import { recoveryMs } from "./request-window.js";
 
 /** Only drops are evidence of an overload. If refusals counted too, callers that retry would sustain them forever. */
 const refusalsPerDrop = 4;
+/** A backlog of this duration evens out the gaps between calls. */
+const minUsefulWaitMs = 30;
 
 /**
  * Refuses calls on arrival once others have run out of time in the backlog. Keeping every call until its deadline takes
@@ -25,11 +27,15 @@ export class Refusals {
     this.#sentInTime = sentMeanwhile;
   }
 
-  /** True if a call with this many others ahead of it would spend over half of its time in the backlog. */
-  isHopeless(ahead: number, waitTimeout: number): boolean {
+  /**
+   * True until the backlog is only as long as it takes to keep the link busy. A call that waits outlives V8's young
+   * generation, which more than doubles its cost, so a long backlog would sustain itself under an ordinary load.
+   */
+  isHopeless(ahead: number, waitTimeout: number, distanceMs: number): boolean {
     // A missed timeout proves nothing about a much longer one.
     const isProven = this.#remaining > 0 && waitTimeout < 2 * this.#missedTimeoutMs;
-    return isProven && ahead > this.#sentInTime / 2 && !this.#isOver;
+    const usefulWaitMs = Math.min(this.#missedTimeoutMs / 2, minUsefulWaitMs + 4 * distanceMs);
+    return isProven && ahead > (this.#sentInTime * usefulWaitMs) / this.#missedTimeoutMs && !this.#isOver;
   }
 
   /** Rejects after a turn of the event loop. A caller that retries in a loop would otherwise block all replies. */

@@ -1,15 +1,22 @@
 import type { LockRequest } from "../api/lock-request.js";
 import { type Linked, LinkedList } from "../collections/linked-list.js";
 import { monotonicNow } from "../time/clock.js";
+import { Pacer } from "./pacer.js";
 
 /** The size for a backend that declares none. It fits a burst of a thousand calls on top of a busy, long link. */
 const defaultSize = 2_048;
+/** With their releases, this many attempts keep a short link busy. */
+const maxUnpacedAttempts = 64;
+/** The releases of one turn's attempts need not wait. */
+const maxUnpacedReleases = 192;
 /** This few requests do not queue behind each other, so their latency is the distance to the backend. */
 const minSize = 4;
 /** A link can become this long at any moment. A steady latency below this is no sign of a queue. */
 const maxDistanceMs = 750;
 /** A latency below this multiple of that under a light load shows that the backend has capacity to spare. */
 const maxSlowdown = 1.25;
+/** A full window that cannot grow measures the latency under a light load this often. That costs half a round trip. */
+const lightLoadIntervalMs = 5_000;
 /** How many of the newest requests are compared with a late one. Comparing all would slow down a surge. */
 const sampleSize = 128;
 
@@ -60,25 +67,49 @@ export class Slot implements Linked<Slot> {
  */
 export class RequestWindow {
   readonly #slots = new LinkedList<Slot>();
-  readonly #declaredSize: number;
-  #fullSize: number;
-  #size: number;
+  readonly #pacers: Readonly<Record<RequestKind, Pacer>>;
+  readonly #readDeclaredSize: () => number | undefined;
+  #declaredSize = defaultSize;
+  /** What a long link has added to the declared size. */
+  #extraSize = 0;
+  #shrunkSize = Number.POSITIVE_INFINITY;
   #lastFullAt = Number.NEGATIVE_INFINITY;
   #sentCount = 0;
+  /** The requests that were sent under another declared size say nothing about this one. */
+  #sentBeforeResize = 0;
   #releaseCount = 0;
   #newestAnswered = 0;
   /** The latency without a queue. A window that keeps shrinking ends up measuring it again. */
   #distanceMs = 0;
   /** The latency of the last request that was sent under a light load, which is half of the declared size. */
   #lightLatencyMs = 0;
+  #lightLoadAt = 0;
+  /** True until the next request has been sent under a light load, to find out whether the link has become longer. */
+  #needsLightLoad = false;
   #lastLatencyMs = 0;
   #expectedLatencyMs = 0;
   #rises = 0;
 
-  constructor(declaredSize: number | undefined) {
-    this.#declaredSize = declaredSize !== undefined && declaredSize >= 1 ? declaredSize : defaultSize;
-    this.#fullSize = this.#declaredSize;
-    this.#size = this.#fullSize;
+  /** `onRoom` is called when time alone has made room. */
+  constructor(readDeclaredSize: () => number | undefined, onRoom: () => void) {
+    this.#readDeclaredSize = readDeclaredSize;
+    this.#pacers = { attempt: new Pacer(maxUnpacedAttempts, onRoom), release: new Pacer(maxUnpacedReleases, onRoom) };
+  }
+
+  get #fullSize(): number {
+    return this.#declaredSize + this.#extraSize;
+  }
+
+  get #size(): number {
+    return Math.min(this.#shrunkSize, this.#needsLightLoad ? this.#lightLoad : this.#fullSize);
+  }
+
+  get #lightLoad(): number {
+    return Math.ceil(this.#declaredSize / 2);
+  }
+
+  get distanceMs(): number {
+    return this.#distanceMs;
   }
 
   get inFlight(): number {
@@ -105,15 +136,22 @@ export class RequestWindow {
   }
 
   /** A release never waits for attempts, because they may be waiting for the connection that it frees. */
-  hasRoomFor(kind: RequestKind): boolean {
-    return kind === "release" ? this.#releaseCount < this.#fullSize : this.#slots.size < this.#size;
+  tryReserve(kind: RequestKind): boolean {
+    if (this.inFlight > 0) this.#updateDeclaredSize();
+    const hasRoom = kind === "release" ? this.#releaseCount < this.#fullSize : this.inFlight < this.#size;
+    const count = kind === "release" ? this.#releaseCount : this.inFlight - this.#releaseCount;
+    return hasRoom && this.#pacers[kind].tryTake(count, this.#expectedLatencyMs);
   }
 
   take(request: LockRequest, kind: RequestKind, now: number): Slot {
     if (kind === "release") this.#releaseCount += 1;
-    else if (now - this.#lastFullAt > recoveryMs) this.#size = this.#fullSize;
+    else if (now - this.#lastFullAt > recoveryMs) this.#shrunkSize = Number.POSITIVE_INFINITY;
     this.#sentCount += 1;
     const slot = new Slot(this, request, kind, now, this.#sentCount);
+    if (kind === "attempt" && slot.load <= this.#lightLoad) {
+      this.#lightLoadAt = now;
+      this.#needsLightLoad = false;
+    }
     this.#slots.push(slot);
     return slot;
   }
@@ -136,18 +174,19 @@ export class RequestWindow {
     const isTrusted = slot.earlierLatencyMs === 0 && isHarmlessDelay(slot.request, latencyMs);
     const confirmedMs = isTrusted ? latencyMs : this.#expectedLatencyMs;
     this.#distanceMs = slot.load <= minSize ? confirmedMs : Math.min(this.#distanceMs, latencyMs);
-    // A request may spend a quarter of the time that the distance leaves it behind other requests.
-    const allowedMs = Math.max(1, timeLimitOf(slot.request) - this.#distanceMs) / 4;
+    // A request may spend a quarter of the time that the distance leaves it behind other requests. If it leaves none,
+    // mere jitter must not look like a queue, or the window would never grow again.
+    const allowedMs = Math.max(1, this.#distanceMs / 2, timeLimitOf(slot.request) - this.#distanceMs) / 4;
     const queueShare = (latencyMs - this.#distanceMs) / allowedMs;
     const hasRisen = latencyMs - slot.earlierLatencyMs > Math.max(slot.earlierLatencyMs / 2, allowedMs / 16);
     this.#rises = hasRisen ? slot.earlierRises + 1 : 0;
-    const hasGrown = this.#fitFullSize(slot, latencyMs);
+    const hasGrown = slot.sequence > this.#sentBeforeResize && this.#fitFullSize(slot, latencyMs);
     if (!hasGrown && queueShare > 1 && this.#isQueueToBlame(slot, allowedMs)) {
       // By Little's law, the latency is proportional to the load.
       this.#shrink(slot, latencyMs, (slot.load * (this.#distanceMs + allowedMs)) / latencyMs);
     } else if (this.#size * queueShare < slot.load) {
       // The attempt will be followed by a release, so this doubles the window with each round trip.
-      this.#size = Math.min(this.#size + 2, this.#fullSize);
+      this.#shrunkSize += 2;
     }
     this.#newestAnswered = Math.max(this.#newestAnswered, slot.sequence);
     this.#freeOvertaken();
@@ -161,6 +200,15 @@ export class RequestWindow {
     if (this.#isEvidence(slot) && hasRunOutOfTime && !this.#isOvertaken(slot)) this.#shrink(slot, waitedMs, minSize);
   }
 
+  #updateDeclaredSize(): void {
+    const declared = this.#readDeclaredSize();
+    const size = declared !== undefined && declared >= 1 ? declared : defaultSize;
+    if (size === this.#declaredSize) return;
+    this.#declaredSize = size;
+    this.#extraSize = 0;
+    this.#sentBeforeResize = this.#sentCount;
+  }
+
   /** Releases add to the load, but they may take a faster way than attempts. */
   #isEvidence(slot: Slot): boolean {
     return slot.kind === "attempt" && this.#slots.has(slot);
@@ -168,12 +216,13 @@ export class RequestWindow {
 
   /** Moves the full size by one request, between the declared size and the default. Returns true if it has grown. */
   #fitFullSize(slot: Slot, latencyMs: number): boolean {
-    if (slot.load <= this.#declaredSize / 2) this.#lightLatencyMs = latencyMs;
+    if (slot.load <= this.#lightLoad) this.#lightLatencyMs = latencyMs;
     const isNeeded = this.#size === this.#fullSize && slot.load > (3 / 4) * this.#fullSize;
-    const hasCapacity = latencyMs < maxSlowdown * this.#lightLatencyMs && isHarmlessDelay(slot.request, latencyMs);
-    const grows = isNeeded && hasCapacity && this.#fullSize < defaultSize;
-    this.#fullSize = grows ? this.#fullSize + 1 : Math.max(this.#fullSize - 1, this.#declaredSize);
-    this.#size = grows ? this.#fullSize : Math.min(this.#size, this.#fullSize);
+    const mayGrow = this.#fullSize < defaultSize && isHarmlessDelay(slot.request, latencyMs);
+    const grows = isNeeded && mayGrow && latencyMs < maxSlowdown * this.#lightLatencyMs;
+    this.#extraSize = Math.max(0, this.#extraSize + (grows ? 1 : -1));
+    const isStuck = isNeeded && mayGrow && this.#extraSize === 0;
+    if (isStuck && slot.sentAt - this.#lightLoadAt > lightLoadIntervalMs) this.#needsLightLoad = true;
     return grows;
   }
 
@@ -182,7 +231,7 @@ export class RequestWindow {
    * or a longer link raises the latency at most twice, once for each direction, whereas a queue keeps raising it.
    */
   #isQueueToBlame(slot: Slot, allowedMs: number): boolean {
-    const isLimiting = this.#size < this.#fullSize || !this.hasRoomFor("attempt");
+    const isLimiting = this.#size < this.#fullSize || this.inFlight >= this.#size;
     const isQueueGrowing = this.#rises > 2;
     const isLateAgain = this.#lastLatencyMs > maxDistanceMs && slot.earlierLatencyMs > this.#distanceMs + allowedMs / 2;
     return isLimiting || isQueueGrowing || (isLateAgain && !this.#isOvertaken(slot));
@@ -198,7 +247,7 @@ export class RequestWindow {
     if (slot.load <= minSize || slot.sequence + slot.load < this.#newestAnswered) return;
     // The delay may be mere distance. A smaller window would not help this call, and would make more patient ones fail.
     if (delayMs <= maxDistanceMs && this.#isImpatient(slot)) return;
-    this.#size = Math.min(this.#size, Math.max(minSize, Math.floor(fittingSize)));
+    this.#shrunkSize = Math.min(this.#shrunkSize, Math.max(minSize, Math.floor(fittingSize)));
     this.#lastFullAt = monotonicNow();
   }
 

@@ -36,7 +36,8 @@ export interface LockProvider {
   /**
    * Returns how many attempts and releases core may have in flight on the key's backend. Default: 2,048, which suits a
    * backend that pipelines or batches its requests. One that serves only a few at a time should return a few times that
-   * number. Core exceeds it, up to the default, only while more requests do not slow down the replies.
+   * number. Core exceeds it, up to the default, only while more requests do not slow down the replies. It asks
+   * before each request, so a provider can lower the number while requests wait for its connections.
    */
   readonly maxInFlightFor?: ((key: string) => number | undefined) | undefined;
   /**

@@ -41,7 +41,7 @@ export class HoldRegistry implements HoldContext {
     const backend = this.provider.backendFor?.(key) ?? this.provider;
     let admission = this.#admissions.get(backend);
     if (admission === undefined) {
-      admission = new Admission(this.provider.maxInFlightFor?.(key));
+      admission = new Admission(() => this.provider.maxInFlightFor?.(key));
       this.#admissions.set(backend, admission);
     }
     return admission;

@@ -29,16 +29,31 @@ export function releaseHandle(hold: Hold, end?: number): Promise<boolean> {
 }
 
 /** Ends the hold by moving its lease to a ticket. Only the sole handle of the hold may call this. */
-export async function releaseToTicket(hold: Hold, target: TicketTarget): Promise<FencingToken> {
+export function releaseToTicket(hold: Hold, target: TicketTarget): Promise<FencingToken> {
+  hold.removeHandle();
+  return admitRelease(
+    hold,
+    (_, deadline, admission, slot) => {
+      const token = sendToTicket(hold, target, deadline);
+      if (slot !== undefined) admission.track(slot, token);
+      return token;
+    },
+    () => Promise.reject(lostBeforeTicketError(hold.key)),
+  );
+}
+
+function lostBeforeTicketError(key: string): LockLostError {
+  return new LockLostError(key, "was lost before its ticket was created");
+}
+
+async function sendToTicket(hold: Hold, target: TicketTarget, deadline: number): Promise<FencingToken> {
   const { key, request, tracked, context } = hold;
   const { ticketId, owner, ttlMs } = target;
-  hold.removeHandle();
-  const deadline = hold.stopRenewing();
   const expiresAt = monotonicNow() + ttlMs;
   const onDone = context.releases.begin();
   try {
     const token = await sendTransfer(tracked.claim, { toTicket: ticketId, owner, ttl: ttlMs }, { key, deadline });
-    if (token === undefined) throw new LockLostError(key, "was lost before its ticket was created");
+    if (token === undefined) throw lostBeforeTicketError(key);
     hold.finishRelease(undefined, expiresAt);
     return token;
   } catch (error) {
@@ -75,36 +90,42 @@ async function handOffLocally(hold: Hold, handoff: LocalHandoff): Promise<boolea
 }
 
 function release(hold: Hold): Promise<boolean> {
-  const admission = hold.context.admissionFor(hold.key);
-  const slot = admission.tryAdmitRelease(hold.request);
-  if (slot === undefined) return releaseFromBacklog(hold, admission).finally(hold.context.releases.begin());
-  return sendRelease(hold, hold.stopRenewing(), admission, slot);
+  return admitRelease(hold, sendRelease, async () => false);
 }
 
-/** The hold is renewed while it waits, because releasing a large set can take longer than a lease. */
-function releaseFromBacklog(hold: Hold, admission: Admission): Promise<boolean> {
-  return new Promise((resolve) => {
+/**
+ * Calls `send` when the request that ends a hold has a slot, or without one if the backend has been unresponsive for
+ * `backendTimeout`. The hold is renewed while it waits, because releasing a large set can take longer than a lease.
+ */
+function admitRelease<Result>(
+  hold: Hold,
+  send: (hold: Hold, until: number, admission: Admission, slot: Slot | undefined) => Promise<Result>,
+  onLost: () => Promise<Result>,
+): Promise<Result> {
+  const admission = hold.context.admissionFor(hold.key);
+  const freeSlot = admission.tryAdmitRelease(hold.request);
+  if (freeSlot !== undefined) return send(hold, hold.stopRenewing(), admission, freeSlot);
+
+  const sendQueued = async (since: number, slot: Slot | undefined): Promise<Result> => {
+    if (hold.keepAlive.checkLoss() !== undefined) {
+      if (slot !== undefined) admission.free(slot);
+      return onLost();
+    }
+    // In an outage no time is left, so the caller gets its result now and the retries continue in the background.
+    const until = Math.min(hold.stopRenewing(), admission.silentSince(since) + hold.request.backendTimeout);
+    return send(hold, until, admission, slot);
+  };
+  return new Promise<Result>((resolve) => {
     const context = new AsyncResource("LOCK_RELEASE");
     // This sends synchronously, or a later attempt for the same key would overtake the release.
-    const send = (slot?: Slot): void => {
+    const leave = (slot?: Slot): void => {
       admission.leave(entry);
-      resolve(context.runInAsyncScope(() => sendQueuedRelease(hold, entry.since, admission, slot)));
+      resolve(context.runInAsyncScope(() => sendQueued(entry.since, slot)));
     };
-    const sender = { deadline: Number.POSITIVE_INFINITY, send, fail: (): void => send() };
+    const sender = { deadline: Number.POSITIVE_INFINITY, send: leave, fail: (): void => leave() };
     const entry = admission.enqueue(hold.request, "release", sender);
     admission.watch(entry);
-  });
-}
-
-/** There is no slot if the backend has been unresponsive for `backendTimeout`. */
-async function sendQueuedRelease(hold: Hold, since: number, admission: Admission, slot?: Slot): Promise<boolean> {
-  if (hold.keepAlive.checkLoss() !== undefined) {
-    if (slot !== undefined) admission.free(slot);
-    return false;
-  }
-  // In an outage no time is left, so the caller gets its result now and the retries continue in the background.
-  const until = Math.min(hold.stopRenewing(), admission.silentSince(since) + hold.request.backendTimeout);
-  return sendRelease(hold, until, admission, slot);
+  }).finally(hold.context.releases.begin());
 }
 
 /**

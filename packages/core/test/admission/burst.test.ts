@@ -2,9 +2,9 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { createLocks, type LockProvider, type Locks } from "@dlock/core";
 import { migrate, quorum } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
-import { leader, once, withLocks, withPermits } from "@dlock/core/recipes";
+import { isFinished, leader, once, runNow, withLocks, withPermits } from "@dlock/core/recipes";
 import { expect, test, vi } from "vitest";
-import { sleep, useVirtualTime } from "../support.js";
+import { faulty, sleep, useVirtualTime } from "../support.js";
 import { errorsOf, keysOf, LimitedServer } from "./limited-server.js";
 
 useVirtualTime();
@@ -227,4 +227,29 @@ test("a queued release is sent in its caller's async context", async () => {
   const held = await Promise.all(keysOf(70).map((key) => locks.acquire(key)));
   await Promise.all(held.map((lock) => caller.run(lock.key, () => lock.release())));
   expect(seen).toEqual(keysOf(70));
+});
+
+test("a burst on a short link keeps only a few hundred requests in flight", async () => {
+  const direct = memoryProvider();
+  let [inFlight, peak] = [0, 0];
+  const tryAcquire = async <Reply>(inner: () => Promise<Reply>) => {
+    inFlight += 1;
+    peak = Math.max(peak, inFlight);
+    await sleep(1);
+    inFlight -= 1;
+    return inner();
+  };
+  await using locks = await createLocks(faulty({ tryAcquire }, direct));
+  expect(await errorsOf(keysOf(1_000).map((key) => locks.withLock(key, () => {})))).toEqual([]);
+  expect(peak).toBeLessThanOrEqual(320);
+});
+
+test("bursts of runNow and isFinished outlast backendTimeout", async () => {
+  const server = new LimitedServer(50);
+  const inspect = (key: string) => server.serve(() => server.direct.inspect!(key));
+  await using locks = await createLocks({ ...server.provider, inspect }, { on: { warning() {} } });
+  expect(await errorsOf(keysOf(300).map((key) => runNow(locks, key, () => {})))).toEqual([]);
+  await locks.acquire("job");
+  const status = await locks.inspect("job");
+  expect(await errorsOf(keysOf(700).map(() => isFinished(locks, status)))).toEqual([]);
 });

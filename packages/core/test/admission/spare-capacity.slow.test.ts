@@ -75,6 +75,23 @@ test.each([
   expect(server.peakInFlight).toBeGreaterThan(256);
 });
 
+test.each([
+  { rate: 400, fromMs: 100, toMs: 300, ttl: 30_000, maxInFlight: 64 },
+  { rate: 30, fromMs: 60, toMs: 800, ttl: 1_200, maxInFlight: 256 },
+])("a link that becomes longer builds no lasting backlog: %j", async ({ rate, fromMs, toMs, ttl, maxInFlight }) => {
+  const server: LimitedServer = new LimitedServer(200_000, fromMs, {
+    // Without jitter, the requests would travel in waves, and the window would be empty between two of them.
+    tryAcquire: (inner) => server.serve(inner).finally(() => sleep(Math.random() * 40)),
+  });
+  server.maxInFlight = maxInFlight;
+  await using locks = await createLocks(server.provider, { ttl, on: { warning() {} } });
+  setTimeout(() => (server.roundTripMs = toMs), 2_000);
+  const since = performance.now();
+  const seconds = Math.min(50, 4_800 / rate);
+  await callAtRates(Array(seconds).fill(rate), (index) => locks.tryWithLock(`${index}`, () => {}));
+  expect(performance.now() - since).toBeLessThan(seconds * 1_000 + 5 * toMs);
+});
+
 test("the declared limit applies again when a long link has become short and the server slow", async () => {
   const server = new LimitedServer(200_000, 300);
   await using locks = await createLocks(server.provider, { on: { warning() {} } });

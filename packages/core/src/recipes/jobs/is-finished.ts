@@ -1,3 +1,5 @@
+import { sendWhenAdmitted } from "../../admission/send-when-admitted.js";
+import { checkLockRequest } from "../../api/lock-request.js";
 import type { Locks } from "../../api/locks.js";
 import { callBackend } from "../../client/call-backend.js";
 import { ScopedLocks } from "../../client/scoped-locks.js";
@@ -23,7 +25,15 @@ export async function isFinished(locks: Locks, { key, keyIsCut, holders }: LockS
   const scope = ScopedLocks.scopeOf(locks);
   const [holder, ...others] = holders;
   if (scope === undefined || keyIsCut || holder?.mode !== "exclusive" || others.length > 0) return false;
-  const mark = await callBackend(() => readMark(scope.coordinator.provider, key), scope.defaults.backendTimeout, key);
+  const { coordinator, defaults } = scope;
+  const request = checkLockRequest(key, {}, defaults, true);
+  const read = () => callBackend(() => readMark(coordinator.provider, key), defaults.backendTimeout, key);
+  const mark = await sendWhenAdmitted(
+    coordinator.admissionFor(key),
+    request,
+    { priority: "new", deadline: Infinity },
+    read,
+  );
   return mark !== undefined && belongsTo(mark, holder);
 }
 

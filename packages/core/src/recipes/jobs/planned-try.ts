@@ -51,6 +51,7 @@ export class PlannedTry implements PreparedTry {
 
   /** A job that asks later could find the lock free although another instance has already run this tick. */
   get deadline(): number {
+    if (this.#plan.isUnscheduled) return Number.POSITIVE_INFINITY;
     const { retryUntil, recheckUntil, grantUntil = Number.POSITIVE_INFINITY } = this.#plan;
     const { since, request } = this.#waiter;
     return Math.min(Math.max(retryUntil, recheckUntil, since + request.backendTimeout), grantUntil);

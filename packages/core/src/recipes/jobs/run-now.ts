@@ -75,6 +75,7 @@ export async function runNow<Result>(
 
 /** Handles contention for `runNow`: replaces a finished run once, and otherwise records the holder for the error. */
 class RunNowPlan implements TryPlan {
+  readonly isUnscheduled = true;
   readonly retryUntil: number;
   readonly recheckUntil: number;
   /** Without the gate, a second call could find the lock free, know nothing of the tick, and release it afterwards. */

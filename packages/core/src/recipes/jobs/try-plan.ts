@@ -7,6 +7,8 @@ import type { LockProvider, ProviderNotice } from "../../contract/provider.js";
 export interface TryPlan {
   /** After a request with an unknown outcome, the claim retries until this time. */
   readonly retryUntil: number;
+  /** True for a run that belongs to no tick, and may therefore wait in the backlog for as long as it takes. */
+  readonly isUnscheduled?: boolean;
   /** Rechecks of a refusal stop at this time, because a free lock then no longer proves that the job has not run. */
   readonly recheckUntil: number;
   /** If set, no attempt may take effect after this time. */

@@ -75,7 +75,9 @@ export class ConnectionClaim implements SessionClaim {
         this.#context.tokens.warnIfTableLocked(error);
         throw error;
       });
-    return this.#steps.tryAcquire(deadline, attempt, () => this.#undo());
+    const token = this.#steps.tryAcquire(deadline, attempt, () => this.#undo());
+    // A reader cannot join a batch.
+    return this.#sessions.target.mode === "shared" ? this.#context.tokens.leases.table.countAsPending(token) : token;
   }
 
   async #waitTurn(signal: Signal): Promise<void> {

@@ -33,7 +33,7 @@ const guarantees: Omit<Guarantees, "modes" | "waiting"> = {
 };
 /** The default limit on connections for held and awaited locks together. */
 const defaultConnections = 20;
-import { maxUnbatchedInFlight } from "../strategy/max-in-flight.js";
+import { maxInFlight } from "../strategy/max-in-flight.js";
 
 /** Creates the provider for the `for-update` strategy. */
 export function openForUpdate(parts: StrategyParts): SqlProvider {
@@ -74,7 +74,7 @@ export class ConnectionProvider implements SqlProvider {
     const capacity = primitive.sharesSessions ? undefined : { most: size };
     this.capacityFor = () => capacity;
     const isBatched = primitive.sharesSessions && tokens.family.advisoryLocks.batch !== undefined;
-    this.maxInFlightFor = () => (isBatched ? undefined : maxUnbatchedInFlight(size));
+    this.maxInFlightFor = maxInFlight(tokens.leases.table, size, isBatched);
     this.#connector = connector;
     this.guarantees = { ...guarantees, waiting: waiting === "poll" ? "poll" : "push", modes: primitive.modes };
     const pool = new SessionPool(connector, size, strategy);

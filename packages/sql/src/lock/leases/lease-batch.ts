@@ -34,7 +34,7 @@ interface Call<Item, Result> {
   readonly resolve: (result: Result | Promise<Result>) => void;
 }
 
-const maxBatchSize = 128;
+export const maxBatchSize = 128;
 /** Deadlines are grouped into buckets of this size. A batch uses the earliest deadline in its bucket. */
 const deadlineBucketMs = 10;
 

@@ -41,6 +41,7 @@ export class PreparedTable {
   #resetCheck: Promise<void> | undefined;
   readonly #setup = new SharedSetup((limits) => this.#prepareNow(limits));
   #mayHaveOldRows = false;
+  #pendingCount = 0;
   #existsRow: Row | undefined;
 
   constructor(database: Database, statements: LeaseStatements, name: string, emit: ProviderContext["emit"]) {
@@ -48,6 +49,19 @@ export class PreparedTable {
     this.#database = database;
     this.statements = statements;
     this.name = name;
+  }
+
+  /** The number of operations that are running or waiting for a connection. It is unknown until the table is ready. */
+  get pendingCount(): number | undefined {
+    return this.#setup.isDone ? this.#pendingCount : undefined;
+  }
+
+  /** Adds an operation to `pendingCount` that has to wait for something else before it sends its statements. */
+  countAsPending<Value>(operation: Promise<Value>): Promise<Value> {
+    this.#pendingCount += 1;
+    return operation.finally(() => {
+      this.#pendingCount -= 1;
+    });
   }
 
   /** The row that the `exists` query returned when the table was prepared. */
@@ -122,7 +136,9 @@ export class PreparedTable {
     create?: () => Promise<void>,
   ): Promise<Value> {
     for (;;) {
-      await this.prepare(limits);
+      // Without an await, the count already includes this operation when core admits the next one.
+      if (!this.#setup.isDone) await this.prepare(limits);
+      this.#pendingCount += 1;
       try {
         return await step((sql, bindings) => this.#database.query(sql, bindings, limits));
       } catch (error) {
@@ -133,6 +149,8 @@ export class PreparedTable {
         // again before this one looks for it.
         if (create === undefined) this.#warnReset("dropped");
         else await create();
+      } finally {
+        this.#pendingCount -= 1;
       }
     }
   }

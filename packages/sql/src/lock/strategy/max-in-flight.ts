@@ -1,7 +1,26 @@
+import { monotonicNow } from "@dlock/core/adapter";
+import { maxBatchSize } from "../leases/lease-batch.js";
+import type { PreparedTable } from "../leases/prepared-table.js";
+
+/** Further batches would exceed core's default limit. */
+const maxBatches = 16;
+/** The operations of a burst end in waves, between which the pool briefly seems to keep up. */
+const pileUpMemoryMs = 500;
+
 /**
- * The `maxInFlightFor` of a strategy that needs a statement for each attempt. A few attempts per connection keep the
- * pool busy, and more would only use up their `backendTimeout` while they wait for it.
+ * Implements `maxInFlightFor`. One full batch or a few single statements per connection keep the pool busy, and more
+ * would only use up their `backendTimeout` while they wait for it. Not every request can join a batch, such as that of a
+ * reader or a ticket, so the lower limit applies whenever statements pile up.
  */
-export function maxUnbatchedInFlight(connections: number): number {
-  return Math.max(64, 4 * connections);
+export function maxInFlight(table: PreparedTable, connections: number, isBatched: boolean): () => number {
+  if (!isBatched) return () => Math.max(64, 4 * connections);
+  // What cannot join a batch takes several statements, each of which waits for a connection.
+  const maxUnbatched = Math.max(32, 2 * connections);
+  let piledUpUntil = 0;
+  return () => {
+    if (table.pendingCount === undefined) return maxUnbatched;
+    const now = monotonicNow();
+    if (table.pendingCount >= (3 / 4) * maxUnbatched) piledUpUntil = now + pileUpMemoryMs;
+    return now < piledUpUntil ? maxUnbatched : Math.min(connections, maxBatches) * maxBatchSize;
+  };
 }

@@ -23,7 +23,7 @@ import type { QueueRows } from "../queue/queue-rows.js";
 import type { ReleaseListener } from "./release-listener.js";
 import type { LeaseContext } from "./turn-wait.js";
 import { VersionClaim } from "./version-claim.js";
-import { maxUnbatchedInFlight } from "../strategy/max-in-flight.js";
+import { maxInFlight } from "../strategy/max-in-flight.js";
 import { markRaisedTokens } from "../strategy/raised-tokens.js";
 
 /** While notifications arrive, polling is only a fallback and can be slow. */
@@ -51,7 +51,7 @@ export class LeaseProvider implements VersionProvider {
   constructor(leases: LeaseTable, holders: HolderTable, settings: LeaseSettings) {
     const { exclusion, failover, pollInterval, listener, queueRows, connections = 1 } = settings;
     const isBatched = leases.table.statements.takeAll !== undefined;
-    this.maxInFlightFor = () => (isBatched ? undefined : maxUnbatchedInFlight(connections));
+    this.maxInFlightFor = maxInFlight(leases.table, connections, isBatched);
     this.guarantees = {
       exclusion,
       failover,

@@ -155,6 +155,8 @@ export class VersionClaim implements LeaseClaim {
       // The statement may take effect without a reply, so from now on a release has to reach the database.
       this.#isOutcomeUnknown ||= isResuming;
       const token = await transferLease(this.#context.leases.table, this.#request, transfer, limits);
+      // The lease belongs to the ticket now, so a release would only cost statements.
+      if (!isResuming && token !== undefined) this.#mayHold = false;
       return isResuming ? this.#tokenOf(token) : token;
     });
   }
