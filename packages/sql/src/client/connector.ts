@@ -50,6 +50,7 @@ export class Connector {
   /** Emits warnings about the connections. */
   readonly emit: ProviderContext["emit"];
   readonly #strategy: Strategy | undefined;
+  readonly #hasListener: boolean;
   readonly #connections = new Set<Connection>();
   readonly #dropped = new AbortController();
   readonly #terminator: SessionTerminator;
@@ -70,10 +71,11 @@ export class Connector {
   #pooledInfo: Omit<OpenConnection, "connection"> | undefined;
   #isClosed = false;
 
-  /** If `strategy` is given, the connector also warns about server types that affect the locks of that strategy. */
-  constructor(source: ServerSource, emit: ProviderContext["emit"] = () => {}, strategy?: Strategy) {
+  /** If `strategy` is given, the connector also refuses or warns about server types that affect its locks. */
+  constructor(source: ServerSource, emit?: ProviderContext["emit"], strategy?: Strategy) {
     this.source = source;
-    this.emit = emit;
+    this.emit = emit ?? (() => {});
+    this.#hasListener = emit !== undefined;
     this.#strategy = strategy;
     this.#backoff = ConnectBackoff.to(source.address);
     const dial = async (attempt: Attempt) => (await this.#dial(attempt)).connection;
@@ -229,6 +231,11 @@ export class Connector {
     if (this.#pooledInfo !== undefined && settings.needsOwnSession !== true) return { connection, ...this.#pooledInfo };
     const { session } = this.source.family;
     const identity = await session.identify((sql) => connection.queryRows(sql));
+    if (identity.isTidb && this.#strategy === "for-update") {
+      const accepted =
+        'another strategy, such as "version": TiDB ignores SKIP LOCKED, so two clients would hold one lock';
+      throw new LockConfigError("strategy", this.#strategy, accepted);
+    }
     const { id, dialect, version } = identity;
     const server = { dialect, version };
     const isDirect = await this.#isDirect(identity, connection, driver, settings, attempt);
@@ -315,6 +322,7 @@ export class Connector {
     const { family } = this.source;
     const role = knownRole ?? (await connection.queryRows(family.session.heartbeat))[0];
     if (Number(role?.["writes"]) === 0) this.#warnReadOnly();
+    if (!this.#hasListener) return;
     const notice = this.#strategy && (await family.inspect?.((sql) => connection.queryRows(sql), this.#strategy));
     if (notice !== undefined) this.emit(notice);
   }

@@ -32,7 +32,7 @@ export class CompanionRows {
 
   constructor(source: ServerSource, { table, schema }: TransactionWait, sql: LockRowStatements) {
     this.#location = new TableLocation(source, resolveSettings({ table, schema }));
-    this.#tokens = new TokenTable(new Connector(source), this.#location, [sql]);
+    this.#tokens = new TokenTable(new Connector(source, undefined, "for-update"), this.#location, [sql]);
     this.#sql = sql;
     this.#sweep = sweepLockRows(this.#tokens, sql);
   }

@@ -54,6 +54,8 @@ export interface SessionIdentity extends ServerVersion {
   readonly client?: string | undefined;
   /** Whether all of the server's clients share a single session, as they do on PGlite. */
   readonly isShared?: boolean | undefined;
+  /** TiDB runs `FOR UPDATE SKIP LOCKED` as a plain read, which locks nothing. */
+  readonly isTidb?: boolean | undefined;
 }
 
 /** A database family's statements for setting up, checking and terminating sessions. */

@@ -45,7 +45,7 @@ export const mysqlSession: SessionStatements = {
     };
     const backend = String(row["backend"]);
     const lists = processListsOf(server, Number(row["instrumented"]) === 1);
-    return { ...server, id: { backend, ...(await findInProcessList(lists, query)) } };
+    return { ...server, isTidb: /TiDB/i.test(banner), id: { backend, ...(await findInProcessList(lists, query)) } };
   },
   // Match the client address too, because a restarted server reuses connection IDs.
   terminate: ({ backend, fingerprint, processList }) => [
