@@ -24,6 +24,25 @@ const clients = [
   },
 ] as const;
 
+/** The clients that no adapter takes. */
+const unsupportedClients = [
+  {
+    members: ["addTelemetry", "evalsha"],
+    value: "a client of @upstash/redis",
+    accepted: "the rediss:// URL of the Upstash database",
+  },
+  {
+    members: ["customCommand", "invokeScript"],
+    value: "a client of Valkey GLIDE",
+    accepted: "the URL of the same server, with ioredis or iovalkey installed",
+  },
+  {
+    members: ["unsafe", "typed"],
+    value: "a client of postgres.js",
+    accepted: "the URL of the same database, with pg installed",
+  },
+] as const;
+
 /**
  * If `where` is a database client instead of a provider, or an object such as `{ client }`, throws a `LockConfigError`
  * that names the function to wrap the client with.
@@ -40,10 +59,11 @@ export function refuseClient(where: unknown): void {
 
 /** `field` is the property of the first argument in which the candidate was found, or `""` for the argument itself. */
 function refuseIfClient(candidate: object, field: string): void {
-  if ("addTelemetry" in candidate && "evalsha" in candidate) {
-    throw new LockConfigError("where", "a client of @upstash/redis", "the rediss:// URL of the Upstash database");
-  }
-  const client = clients.find(({ members }) => members.every((member) => member in candidate));
+  const matches = ({ members }: { readonly members: readonly string[] }): boolean =>
+    members.every((member) => member in candidate);
+  const unsupported = unsupportedClients.find(matches);
+  if (unsupported !== undefined) throw new LockConfigError("where", unsupported.value, unsupported.accepted);
+  const client = clients.find(matches);
   if (client === undefined) return;
   const message =
     field === ""

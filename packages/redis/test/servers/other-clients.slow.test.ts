@@ -5,6 +5,7 @@ import Redlock4 from "@dlock/redis/redlock4";
 import { startRedis, startRedisCluster } from "@dlock/testbed";
 import { name } from "@dlock/testbed/kit";
 import { Redis as Upstash } from "@upstash/redis";
+import { GlideClient, GlideClusterClient } from "@valkey/valkey-glide";
 import { createIORedisClient, createNodeRedisClient, createValkeyGlideClient } from "bullmq";
 import { Cluster, Redis } from "ioredis";
 import { createClient } from "redis";
@@ -60,6 +61,19 @@ test.each([true, false])(
     await expect(new Redlock4([client]).lock("key", 5_000)).rejects.toThrow(advice);
   },
 );
+
+test.each([
+  ["standalone", GlideClient, [{ host: redis.host, port: redis.port }]],
+  ["cluster", GlideClusterClient, seeds],
+])("every entry point refers a %s client of Valkey GLIDE to its URL", async (_, Client, addresses) => {
+  const timeouts = { requestTimeout: 20_000, advancedConfiguration: { connectionTimeout: 20_000 } };
+  const client = await Client.createClient({ addresses, ...timeouts });
+  onTestFinished(() => client.close());
+  const advice = /Valkey GLIDE.*the URL of the same server/;
+  expect(() => redisProvider(client as never)).toThrow(advice);
+  await expect(createLocks(client as never)).rejects.toThrow(advice);
+  expect(() => new Redlock5([client as never])).toThrow(advice);
+});
 
 test.each([false, true])(
   "the drop-ins name CROSSSLOT and do not retry it (pipelining: %s)",

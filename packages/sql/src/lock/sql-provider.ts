@@ -24,6 +24,7 @@ import type { SqlProvider, VersionProvider } from "./strategy/sql-provider.js";
 import { TableLocation } from "../client/database/table-location.js";
 import { Connector } from "../client/connector.js";
 import { serverFamilyOf } from "../client/families.js";
+import { identifyLibrary } from "../client/other-libraries.js";
 import { type Mysql2Pool, type PgPool, poolSource } from "../client/pool-source.js";
 import { knexSource, type ServerSource, urlSource } from "../client/server-source.js";
 import { type Driver, drivers, loadDriver } from "../families/sqlite/driver.js";
@@ -111,6 +112,7 @@ export function sqlProvider(where: SqlSource, options: SqlOptions = {}): SqlProv
 function openSource(where: SqlSource, options: SqlOptions): SqlProvider {
   const pool = poolSource(where);
   if (pool !== undefined) return openServer(pool, options);
+  refuseOtherLibrary(where);
   if (isKnex(where)) {
     const driverName = (where.client as { readonly driverName?: unknown } | undefined)?.driverName;
     if (serverFamilyOf(driverName) !== undefined) return openServer(knexSource(where), options);
@@ -182,6 +184,14 @@ function checkFile(where: unknown): asserts where is SqliteFile {
   }
   const accepted = "a pool of pg or mysql2, a knex, { url } or { filename }";
   throw new LockConfigError("where", where, "query" in fields ? `${accepted}: not a single connection` : accepted);
+}
+
+function refuseOtherLibrary(where: unknown): void {
+  const library = identifyLibrary(where);
+  if (library === undefined) return;
+  const accepted = "{ url } with the URL of the same database, or a pool of pg or mysql2";
+  const message = `sqlProvider does not support ${library.name}. Pass ${accepted}.`;
+  throw new LockConfigError({ field: "where", value: library.name, accepted, message });
 }
 
 function isKnex(where: unknown): where is KnexLike {

@@ -56,6 +56,7 @@ export function identifyUnsupported(client: unknown): UnsupportedClient | undefi
   }
   const url = "the URL of the same server";
   if ("bufferedAmount" in client && "onconnect" in client) return { name: "Bun's Redis client", url };
+  if ("customCommand" in client && "invokeScript" in client) return { name: "a client of Valkey GLIDE", url };
   return isBullMqAdapter(client) ? { name: "BullMQ's adapter for a client other than ioredis", url } : undefined;
 }
 

@@ -2,6 +2,7 @@ import { LockConfigError } from "@dlock/core";
 import type { KnexClient } from "../../families/contract/knex-client.js";
 import type { SqlExecutor } from "../../families/contract/sql-executor.js";
 import { serverFamilyOf } from "../../client/families.js";
+import { refuseUnwrapped } from "../../client/other-libraries.js";
 import { fileDriver } from "../../families/sqlite/file-source.js";
 import { sqliteTransactions } from "../../families/sqlite/transaction.js";
 import { outermostOf } from "./knex-outermost.js";
@@ -36,7 +37,8 @@ function invalidTransactionError(value: unknown, message?: string): LockConfigEr
 /** Wraps a knex transaction, which may also be on SQLite. Throws `LockConfigError` unless the transaction is open. */
 export function knexExecutor(trx: ApplicationTransaction): Omit<SqlExecutor, "dialect"> {
   if (!trx?.isTransaction || trx.executionPromise === undefined) {
-    throw invalidTransactionError(typeof trx === "function" ? "a knex" : trx);
+    refuseUnwrapped("trx", trx, "lockedTransaction");
+    throw invalidTransactionError(typeof trx === "function" && "client" in trx ? "a knex" : trx);
   }
   if (trx.isCompleted()) throw invalidTransactionError("a transaction that has ended");
   // The cast is safe, because every version of knex has these members.

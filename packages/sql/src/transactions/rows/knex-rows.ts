@@ -4,6 +4,7 @@ import type { NamedTable, RowFamily } from "../../families/contract/row-family.j
 import type { RowStore, StoredRow } from "../../families/contract/row-store.js";
 import type { ServerFamily } from "../../families/contract/server-family.js";
 import { families } from "../../client/families.js";
+import { refuseUnwrapped } from "../../client/other-libraries.js";
 import { sqliteRows } from "../../families/sqlite/rows.js";
 import { SqlFragment } from "./sql-fragment.js";
 
@@ -41,7 +42,9 @@ export class KnexRows implements RowStore {
   constructor(knex: ApplicationKnex) {
     const client = typeof knex === "function" ? (knex.client as KnexClient | undefined) : undefined;
     if (client === undefined) {
-      const accepted = "a knex instance or transaction, or an executor such as pgExecutor(pool)";
+      refuseUnwrapped("knex", knex, "pgExecutor(pool) with a pool of pg, or write the UPDATE yourself");
+      const accepted =
+        "a knex instance or transaction, or an executor such as pgExecutor(pool) or mysql2Executor(pool)";
       throw new LockConfigError("knex", knex, accepted);
     }
     // With this flag MySQL counts changed rows instead of matched rows, so an update that changes nothing would look
