@@ -1,4 +1,5 @@
-import { isLockError, type Lock, LockConfigError, type Locks } from "@dlock/core";
+import { isLockError, type Lock, LockConfigError, type Locks, type ProviderNotice } from "@dlock/core";
+import { warnProcess } from "@dlock/core/adapter";
 import { Command, type CommandEnd, forwardedSignals, statusOf } from "../processes/command.js";
 import { type Loss, runHeld } from "../processes/run-held.js";
 import { Watcher } from "../processes/watcher.js";
@@ -41,7 +42,7 @@ export async function runCommand(
     });
   }
 
-  const exit = await withLocks(options, async (locks) => {
+  const runUnderLock = async (locks: Locks): Promise<number> => {
     if (locks.guarantees.exclusion === "process") {
       throw new LockConfigError("url", "memory:", "a backend that other processes share, such as sqlite:./locks.db");
     }
@@ -63,10 +64,17 @@ export async function runCommand(
       if (stopped.signal.aborted) return stopped.signal.reason as number;
       throw error;
     }
-  });
+  };
+  const exit = await withLocks(options, runUnderLock, { warning: printWarning });
   // If a signal caused the exit, dlock has to die from that signal too. Otherwise a shell loop would continue after
   // Ctrl-C, and systemd would not record a clean stop.
   return [...received].find((signal) => statusOf(signal) === exit) ?? exit;
+}
+
+function printWarning(warning: ProviderNotice): void {
+  // This warning would recur on every run, and cron emails any output.
+  if (warning.code === "IGNORED_SETTING" && !process.stderr.isTTY) return;
+  warnProcess(warning);
 }
 
 /** Converts the command's outcome to an exit status, and reports a lost lock or a failure to spawn. */

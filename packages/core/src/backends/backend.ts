@@ -1,6 +1,8 @@
+import { warnOfUnreachableRoutes } from "../combinators/route-prefix.js";
 import type { DefaultOptions } from "../config/config-defaults.js";
 import { withPath } from "../config/config-path.js";
 import type { BackendConfig, Config } from "../config/config.js";
+import { warnOfDroppedDefaults } from "../config/dropped-defaults.js";
 import { loadConfig } from "../config/load-config.js";
 import type { LockProvider, ProviderCloseOptions, ProviderContext } from "../contract/provider.js";
 import { ConfiguredBackends } from "./configured-backends.js";
@@ -53,7 +55,8 @@ export function openProviders(
   context: ProviderContext,
 ): Promise<OpenProviders> {
   return withBackends(where, context, true, async (backends) => {
-    await backends.openRouted();
+    warnOfUnreachableRoutes(await backends.openRouted(), backends.defaults.prefix ?? "", context);
+    if (!where) warnOfDroppedDefaults([backends.defaults], context);
     return { providers: backends.opened, close: () => backends.close() };
   });
 }

@@ -5,6 +5,8 @@ import type { LocksOptions } from "../api/options.js";
 import { type BackendSource, openBackend } from "../backends/backend.js";
 import { warnOfStrayText } from "../backends/stray-text.js";
 import { noticeSourceOf } from "../combinators/notices.js";
+import { warnOfUnreachableRoutes } from "../combinators/route-prefix.js";
+import { warnOfDroppedDefaults } from "../config/dropped-defaults.js";
 import { checkFields, checkOneOf } from "../contract/check.js";
 import { locksOptionNames } from "../contract/misplaced-option.js";
 import type { ProviderContext } from "../contract/provider.js";
@@ -66,6 +68,8 @@ export async function createLocks(where?: BackendSource, options: LocksOptions =
     throw error;
   }
   warnOfStrayText({ prefix }, context);
+  warnOfUnreachableRoutes(provider, prefix, context);
+  if (!where) warnOfDroppedDefaults([options, configured], context);
   replyToPings();
   const onClosed = trackOpenLocks(where, emitter);
   return new ScopedLocks(new LockCoordinator(provider, emitter), defaults, prefix, (closeOptions) => {

@@ -5,6 +5,7 @@ import { checkKey, prefixedKey } from "../contract/text.js";
 import { checkProvider, guaranteesOfKey, registerDelegates, registerKeyGuarantees } from "./combined-guarantees.js";
 import { registerKeyTarget } from "./key-target.js";
 import { noticeSourceOf } from "./notices.js";
+import { registerPrefix } from "./route-prefix.js";
 
 /**
  * Wraps a provider and prepends `start` to every key, so that applications can share a backend without sharing locks.
@@ -53,5 +54,6 @@ export function prefix(provider: LockProvider, start: string): LockProvider {
   };
   registerKeyGuarantees(prefixed, (key) => guaranteesOfKey(provider, start + key));
   registerKeyTarget(prefixed, (key) => ({ provider, key: addPrefix(key) }));
+  registerPrefix(prefixed, start);
   return registerDelegates(prefixed, [provider]);
 }

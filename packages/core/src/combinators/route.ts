@@ -12,6 +12,7 @@ import {
   registerKeyGuarantees,
 } from "./combined-guarantees.js";
 import { PatternIndex } from "./pattern-index.js";
+import { registerRoutes } from "./route-prefix.js";
 import { RouteSpelling } from "./route-spelling.js";
 import { registerKeyTarget } from "./key-target.js";
 
@@ -19,7 +20,7 @@ export const maxRoutes = 100_000;
 
 /** The argument of `route`. */
 export interface RouteTable {
-  /** Maps key patterns to providers. `*` matches zero or more characters. */
+  /** Maps key patterns to providers. `*` matches zero or more characters, and a key includes its prefix. */
   readonly routes: { readonly [pattern: string]: LockProvider };
   /** The provider for keys that match no pattern. Without it, such keys are rejected with `LockConfigError`. */
   readonly default?: LockProvider | undefined;
@@ -104,6 +105,7 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
     return target === undefined ? provider.guarantees : guaranteesOfKey(target, key);
   });
   registerKeyTarget(provider, (key) => ({ provider: find(key), key }));
+  registerRoutes(provider, patterns);
   return registerDelegates(provider, all);
 }
 

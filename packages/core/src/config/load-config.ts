@@ -59,7 +59,7 @@ export async function loadConfig(where: unknown, context: ProviderContext): Prom
  * Reads a URL or path from the environment. Strips the surrounding whitespace and quotes that some env-file loaders
  * leave in.
  */
-function sourceFromEnv(name: string): string | undefined {
+export function sourceFromEnv(name: string): string | undefined {
   const text = readEnv(name)?.trim();
   return text?.replace(/^(["'])(.*)\1$/s, "$2") || undefined;
 }

@@ -12,7 +12,7 @@ import { decode } from "../connection/decode.js";
 import { interpolate } from "./interpolate.js";
 import { JsonSyntaxError, parseJson } from "./parse-json.js";
 
-const jsonFile = /\.jsonc?$/i;
+export const jsonFile: RegExp = /\.jsonc?$/i;
 /** Matches the file extensions that a configuration file may have. */
 export const configFile: RegExp = /\.(jsonc?|[cm]?[jt]s)$/i;
 

@@ -47,7 +47,7 @@ test.each([
   ["defaults.ttl", { ttl: "30" }],
   ["defaults.ttl", { ttl: "Infinity" }],
   ["defaults.ttl", { ttl: 5 }],
-  ["defaults.waitTimeout", { waitTimeout: "5 minutes" }],
+  ["defaults.waitTimeout", { waitTimeout: "5 months" }],
   ["defaults.backendTimeout", { backendTimeout: "30d" }],
   ["defaults.maxHold", { maxHold: null }],
   ["defaults.prefix", { prefix: 7 }],

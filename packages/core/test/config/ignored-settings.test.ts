@@ -1,0 +1,98 @@
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type BackendSource, createLocks, type LocksOptions, type ProviderNotice } from "@dlock/core";
+import { prefix, route } from "@dlock/core/combinators";
+import { memoryProvider } from "@dlock/core/memory";
+import { beforeEach, describe, expect, test, vi } from "vitest";
+
+async function warningsOf(where?: BackendSource, options?: LocksOptions): Promise<string> {
+  const notices: ProviderNotice[] = [];
+  await (await createLocks(where, { ...options, on: { warning: (notice) => notices.push(notice) } })).close();
+  return notices.flatMap(({ code, message }) => (code === "IGNORED_SETTING" ? [message] : [])).join("\n");
+}
+
+describe("a route under a prefix", () => {
+  const routing = (...patterns: string[]) => ({
+    backends: { main: "memory:" },
+    routes: Object.fromEntries(patterns.map((pattern) => [pattern, "main"])),
+    defaults: { prefix: "shop:" },
+  });
+
+  test.each(["payment:*", "report", "shop", "shop:", "shops:*"])(
+    "%s causes a warning with the remedy",
+    async (pattern) => {
+      expect(await warningsOf(routing(pattern))).toContain(`Include the prefix, as in "shop:${pattern}"`);
+    },
+  );
+
+  test("causes no warning if a key can match it", async () => {
+    expect(await warningsOf(routing("shop:payment:*", "shop:report", "shop:*", "*:payment:*", "sh*x", "*"))).toBe("");
+    expect(await warningsOf(routing("payment:*"), { prefix: "" })).toBe("");
+  });
+
+  test("shares one warning with the other routes", async () => {
+    expect(await warningsOf(routing("a", "b", "c", "d", "shop:e"))).toContain('routes "a", "b", "c" and 1 more,');
+  });
+
+  test("is also checked in code, with all prefixes", async () => {
+    const router = route({ routes: { "eu:shop:*": memoryProvider() } });
+    expect(await warningsOf(router, { prefix: "shop:" })).toContain('the route "eu:shop:*"');
+    expect(await warningsOf(prefix(router, "us:"))).toContain('its prefix "us:"');
+    expect(await warningsOf(prefix(router, "eu:"), { prefix: "shop:" })).toBe("");
+  });
+});
+
+describe("DLOCK_URL beside a configuration file", () => {
+  const config = JSON.stringify({ url: "${UNSET_URL}", defaults: { prefix: "shop:", ttl: "1m" } });
+
+  beforeEach(() => {
+    const [before, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), "dlock-ignored-"))];
+    process.chdir(folder);
+    vi.stubEnv("DLOCK_URL", "memory:");
+    vi.stubEnv("DLOCK_CONFIG", undefined);
+    return () => {
+      vi.unstubAllEnvs();
+      vi.unstubAllGlobals();
+      process.chdir(before);
+      rmSync(folder, { recursive: true });
+    };
+  });
+
+  test("warns of the defaults that the code does not set, and does not apply them", async () => {
+    writeFileSync("dlock.config.json", config);
+    expect(await warningsOf()).toMatch(/dlock.config.json and its defaults \(prefix, ttl\).*Unset DLOCK_URL/);
+    expect(await warningsOf(undefined, { prefix: "shop:" })).toContain("(ttl)");
+    expect(await warningsOf(undefined, { prefix: "shop:", ttl: 60_000 })).toBe("");
+    expect(await warningsOf("memory:")).toBe("");
+    await using locks = await createLocks(undefined, { on: { warning() {} } });
+    expect((await locks.acquire("k")).key).toBe("k");
+  });
+
+  test("warns of the file in DLOCK_CONFIG, unless DLOCK_URL names it too", async () => {
+    writeFileSync("locks.jsonc", `// A comment.\n${config.replace("${UNSET_URL}", "memory:")}`);
+    vi.stubEnv("DLOCK_CONFIG", "locks.jsonc");
+    expect(await warningsOf()).toContain("locks.jsonc");
+    vi.stubEnv("DLOCK_URL", "./locks.jsonc");
+    expect(await warningsOf()).toBe("");
+  });
+
+  test.each([
+    ["dlock.config.json", '{ "url": "memory:" }'],
+    ["dlock.config.json", '{ "adapter": "other", "defaults": { "ttl": 1 } }'],
+    ["dlock.config.json", "{ broken"],
+    ["dlock.config.yml", "defaults: {}"],
+    ["dlock.config.mjs", `(await import("node:fs")).mkdirSync("ran"); export default ${config};`],
+  ])("is silent about %s with %s", async (name, text) => {
+    writeFileSync(name, text);
+    expect(await warningsOf()).toBe("");
+    expect(existsSync("ran")).toBe(false);
+  });
+
+  test.each(["env", "read", "sys"])("is not checked if Deno would ask for the permission %s", async (missing) => {
+    writeFileSync("dlock.config.json", config);
+    const querySync = ({ name }: { name: string }) => ({ state: name === missing ? "prompt" : "granted" });
+    vi.stubGlobal("Deno", { permissions: { querySync } });
+    expect(await warningsOf()).toBe("");
+  });
+});
