@@ -51,7 +51,7 @@ export const sections = {
   "@dlock/core/adapter": {
     "The contract": "Provider.* Claim .*Claim ClaimRequest InspectOptions Transfer",
     "Building claims": "ClaimSteps WakeUp Batch KeepAlive.* ServerClock listLocks .*Token tokenTime limitConflict",
-    "Validating input": "check.*",
+    "Validating input": "check.* parseDuration duration.*",
     "URLs and passwords": ".*Url.* queryOf mergeOptions .*Address.* .*[pP]assword.* .*[sS]ecret.* readRenewable",
     "Connections and drivers": "Connect.* DriverModules [rR]equire.* tcpKeepAliveDelay keepProcessAlive",
     "Time and signals": "monotonicNow Instant .*Deadline.* .*[dD]elay backoff driftMargin .*Timeout .*Signal onAbort",

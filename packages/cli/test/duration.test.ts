@@ -7,12 +7,16 @@ test.each([
   [".5s", 500],
   ["5m", 300_000],
   ["1.5h", 5_400_000],
+  [" 30 ", 30_000],
+  ["5 min", 300_000],
+  ["1h30m", 5_400_000],
+  ["PT30S", 30_000],
   ["1d", 86_400_000],
 ])("%s is %i ms", (text, ms) => {
   expect(parseDuration(text)).toBe(ms);
 });
 
-test.each(["", "h", "-1s", "5 m", "1h30m", "2w"])("%j is rejected with examples of valid durations", (text) => {
+test.each(["", "h", "-1s", "1M", "P1M", "1h30", "2w"])("%j is rejected with examples of valid durations", (text) => {
   expect(() => parseDuration(text)).toThrow("such as 500ms");
 });
 

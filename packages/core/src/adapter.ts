@@ -5,6 +5,7 @@ export { warnOfStrayText } from "./backends/stray-text.js";
 export { isOfProcess } from "./holds/process-holds.js";
 export type { KeyTarget } from "./combinators/key-target.js";
 export { Notices } from "./combinators/notices.js";
+export { durationOption } from "./config/durations.js";
 export { type Address, formatAddress, parseAddresses, tcpKeepAliveDelay } from "./connection/address.js";
 export { type Connectable, ConnectBackoff } from "./connection/connect-backoff.js";
 export { DriverModules } from "./connection/driver-modules.js";
@@ -22,6 +23,7 @@ export { decodeUrlPart, mergeOptions, passwordHint, queryOf, refuseUrl, splitUrl
 export { checkDuration, checkFields, checkOneOf } from "./contract/check.js";
 export type { BaseClaim, Claim, LeaseClaim, SessionClaim, Transfer } from "./contract/claim.js";
 export { checkRequest, type ClaimRequest, limitConflict } from "./contract/claim-request.js";
+export { durationHint, parseDuration } from "./contract/duration-text.js";
 export { checkFloor, largestToken } from "./contract/fencing-token.js";
 export type { MemberList, MemberReport, MemberStore } from "./contract/member-store.js";
 export type { InspectOptions, ProviderContext, ProviderEntry, ProviderFactory } from "./contract/provider.js";

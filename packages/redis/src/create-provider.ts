@@ -1,8 +1,14 @@
 import { LockConfigError, type LockProvider } from "@dlock/core";
-import { checkFields, mergeOptions, type ProviderContext, type ProviderEntry } from "@dlock/core/adapter";
+import {
+  checkFields,
+  durationOption,
+  mergeOptions,
+  type ProviderContext,
+  type ProviderEntry,
+} from "@dlock/core/adapter";
 import { renameDeprecated } from "./config/deprecated-options.js";
 import { openProvider } from "./lock/open-provider.js";
-import { optionFields } from "./config/redis-options.js";
+import { maxReplicaTimeoutMs, optionFields } from "./config/redis-options.js";
 import { openQuorum } from "./lock/quorum/open-quorum.js";
 import { quorumFields } from "./lock/quorum/quorum-options.js";
 import { quorumServerFields, type RedisServer, serverFields } from "./config/redis-server.js";
@@ -13,8 +19,6 @@ import { isQuorumUrl, parseQuorumUrl, parseUrl } from "./config/server-url.js";
  * families.
  */
 const ignoredParameters = ["family"];
-/** Options that must be converted from the strings in a URL's query. */
-const numericFields = ["replicas", "replicaTimeout", "memberTimeout"];
 
 /**
  * Creates the provider for a configuration entry with a `redis:`, `rediss:`, `redis+sentinel:`, `redis+cluster:` or
@@ -56,12 +60,19 @@ function optionsOf(
   fields: readonly string[],
   emit: ProviderContext["emit"],
 ): object {
-  const parameters = Object.entries(renameDeprecated(query, emit)).filter(
-    ([field]) => !ignoredParameters.includes(field),
+  const parameters = Object.fromEntries(
+    Object.entries(renameDeprecated(query, emit)).filter(([field]) => !ignoredParameters.includes(field)),
   );
   // `tls` and `driver` were consumed when the URL was parsed, and are listed only for the error message.
-  checkFields("url", Object.fromEntries(parameters), [...fields, "tls", "driver"]);
-  const fromQuery = parameters.map(([field, value]) => [field, numericFields.includes(field) ? Number(value) : value]);
-  const fromEntry = Object.entries(entry).filter(([field]) => fields.includes(field));
-  return { ...mergeOptions(Object.fromEntries(fromQuery), Object.fromEntries(fromEntry)), emit };
+  checkFields("url", parameters, [...fields, "tls", "driver"]);
+  // Text that is no number stays as it is, so that its error shows what was written.
+  const replicas = Number(parameters["replicas"]);
+  if (!Number.isNaN(replicas)) parameters["replicas"] = replicas;
+  const fromEntry = Object.fromEntries(Object.entries(entry).filter(([field]) => fields.includes(field)));
+  return mergeOptions(parameters, {
+    ...fromEntry,
+    replicaTimeout: durationOption("replicaTimeout", parameters, fromEntry, maxReplicaTimeoutMs),
+    memberTimeout: durationOption("memberTimeout", parameters, fromEntry),
+    emit,
+  });
 }

@@ -1,5 +1,6 @@
 import {
   checkFields,
+  durationOption,
   mergeOptions,
   passwordFields,
   type ProviderContext,
@@ -10,7 +11,7 @@ import { optionFields, type ZooKeeperOptions } from "./config/options.js";
 import { parseUrl } from "./config/url.js";
 import type { ZooKeeperProvider, ZooKeeperServer } from "./zookeeper-provider.js";
 
-const numberFields = ["sessionTimeout", "tickTime"];
+const durationFields = ["sessionTimeout", "tickTime"];
 
 /**
  * Creates the provider for a `zookeeper:` or `zk:` URL. `createLocks` calls this for each such entry of its
@@ -23,9 +24,8 @@ export function createProvider(entry: ProviderEntry, context: ProviderContext): 
   // `parseUrl` checks the types of the values.
   const { address, query } = parseUrl({ url, tls, password, passwordFile } as ZooKeeperServer);
   checkFields("url", query, optionFields);
-  const queryOptions: Record<string, unknown> = { ...query };
-  for (const field of numberFields) if (field in query) queryOptions[field] = Number(query[field]);
-  const options = mergeOptions(queryOptions, entryOptions);
+  const options = mergeOptions(query, entryOptions);
+  for (const field of durationFields) options[field] = durationOption(field, query, entryOptions);
   // `openProvider` checks the types of the values.
   return openProvider(address, { ...(options as ZooKeeperOptions), emit: (notice) => context.emit(notice) });
 }

@@ -13,7 +13,9 @@ const options = definitions.entry.anyOf[0].allOf.flatMap((rule) => {
     .map(([name, schema]) => ({ ...resolve(schema), ...schema, name, scheme }));
 });
 
-function typesOf({ name, type, enum: values }) {
+function typesOf({ name, type, enum: values, anyOf }) {
+  // A duration may be text in a file, but it is a number in code.
+  if (anyOf?.some(({ $ref }) => $ref === "#/definitions/durationText")) return ["number"];
   if (values !== undefined) return values.map((value) => JSON.stringify(value));
   // JSON has no functions, so the schema cannot express that a password may be one.
   if (/password$/i.test(name)) return ["Secret"];

@@ -1,3 +1,4 @@
+import { parseDuration as parseWithUnit } from "@dlock/core/adapter";
 import { InvalidArgumentError } from "commander";
 
 const units: Readonly<Record<string, number>> = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };
@@ -9,9 +10,9 @@ export const maxTimerMs: number = 2 ** 31 - 1;
  * Converts a duration such as `5m` to milliseconds. A number without a unit means seconds, as in `flock` and `timeout`.
  */
 export function parseDuration(text: string): number {
-  const [, number, unit = "s"] = /^(\d*\.?\d+)(ms|[smhd])?$/.exec(text) ?? [];
-  if (number === undefined) throw new InvalidArgumentError("Write a time such as 500ms, 30s, 5m, 2h or 1d.");
-  return Math.round(Number(number) * (units[unit] ?? 1));
+  const ms = parseWithUnit(/^[\d.\s]+$/.test(text) ? `${text}s` : text);
+  if (ms === undefined) throw new InvalidArgumentError("Write a time such as 500ms, 30s, 5m, 2h or 1d.");
+  return ms;
 }
 
 /**

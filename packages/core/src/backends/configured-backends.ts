@@ -5,6 +5,7 @@ import { route } from "../combinators/route.js";
 import { membersOf, urlScheme } from "../config/check-config.js";
 import { childPath, withPath } from "../config/config-path.js";
 import type { BackendConfig, BackendEntry, BackendRef, Config, MigrateEntry, QuorumEntry } from "../config/config.js";
+import { durationIn, durationOption } from "../config/durations.js";
 import type { LoadedConfig } from "../config/load-config.js";
 import { checkFields } from "../contract/check.js";
 import type {
@@ -108,7 +109,8 @@ export class ConfiguredBackends {
     for (const [index, member] of members.entries()) {
       providers.push(await this.#openMember(member, childPath("quorum", index)));
     }
-    return quorum(providers, { ...options, names: members.map(nameOf) });
+    const memberTimeout = durationOption("memberTimeout", {}, options) as number | undefined; // `quorum` validates it.
+    return quorum(providers, { memberTimeout, names: members.map(nameOf) });
   }
 
   async #openMigration({ migrate: { from, to }, ...options }: MigrateEntry): Promise<LockProvider> {
@@ -164,7 +166,9 @@ function warnOfConflictingOptions({ url, ...options }: ProviderEntry, context: P
   const query = new URLSearchParams(url.replace(/^[^?]*\??/, ""));
   for (const [name, value] of Object.entries(options)) {
     const text = typeof value === "string" ? value : JSON.stringify(value);
-    if (text === undefined || !query.has(name) || query.get(name) === text) continue;
+    const inUrl = query.get(name);
+    const normalize = (written: string): string => String(durationIn(name, written) ?? written);
+    if (text === undefined || inUrl === null || normalize(inUrl) === normalize(text)) continue;
     const message = `The option ${name} has different values in the URL and in the options, and the URL's value is ignored. Remove it from the URL.`;
     context.emit({ code: "OPTION_TWICE", message });
   }

@@ -1,4 +1,5 @@
 import { schemeOf } from "../config/check-config.js";
+import { durationIn } from "../config/durations.js";
 import type { ProviderContext } from "../contract/provider.js";
 import { isSecret } from "../errors/masked-text.js";
 
@@ -45,7 +46,7 @@ export function warnOfStrayText(entry: object, context: ProviderContext): void {
   }
   // An environment variable can also carry such text into an option, as in "namespace": "${NAMESPACE}".
   for (const [name, value] of Object.entries(options)) {
-    if (typeof value !== "string" || isSecret(name) || pemBlock.test(value)) continue;
+    if (typeof value !== "string" || isExempt(name, value) || pemBlock.test(value)) continue;
     if (/^.*[ \t]#/.test(value)) {
       report(`The option ${name}`, "contains a comment", "Put the comment on a line of its own.");
     } else if (invisibleEnd.test(value)) {
@@ -56,7 +57,7 @@ export function warnOfStrayText(entry: object, context: ProviderContext): void {
 
 /** Encoding does not show that such a character is intended, because a program encodes whatever a variable contains. */
 function decodedNamesIn(url: string): readonly string[] {
-  return withoutSecrets(url)
+  return withoutExemptText(url)
     .split(/[/?&=]/)
     .map(decodeIfValid);
 }
@@ -72,7 +73,7 @@ function decodeIfValid(text: string): string {
 function strayTextIn(url: string): string | undefined {
   // Check this before removing credentials: a comment that contains an @ would be removed as if it were a password.
   if (comment.test(url)) return "contains a comment";
-  const text = withoutSecrets(url);
+  const text = withoutExemptText(url);
   if (text.includes("#")) return "contains a #";
   if (invisible.test(text)) return "contains an invisible character";
   if (strayWhitespace.test(text)) return "contains a space";
@@ -82,11 +83,16 @@ function strayTextIn(url: string): string | undefined {
   return (punctuation.test(text) && !endsInHostName) || isUnbalanced ? "ends with punctuation" : undefined;
 }
 
-/** Removes credentials, which may contain any character and would cause false warnings. */
-function withoutSecrets(url: string): string {
+/** A secret may contain any character, and a duration may contain spaces, so both would cause false warnings. */
+function isExempt(name: string, value: string): boolean {
+  return isSecret(name) || durationIn(name, value) !== undefined;
+}
+
+/** Removes the credentials and the values of exempt options. */
+function withoutExemptText(url: string): string {
   return url
     .replace(/^([^:]*:\/\/)[^/?]*@/, "$1")
-    .replaceAll(/([?&])([\w.-]+)=[^&]*/g, (option, separator: string, name: string) =>
-      isSecret(name) ? `${separator}${name}=` : option,
+    .replaceAll(/([?&])([\w.-]+)=([^&]*)/g, (option, separator: string, name: string, value: string) =>
+      isExempt(name, decodeIfValid(value)) ? `${separator}${name}=` : option,
     );
 }

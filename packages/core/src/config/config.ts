@@ -46,7 +46,7 @@ export type BackendRef = string | BackendConfig;
 
 /**
  * Defaults for the options of `createLocks`, whose own arguments take precedence. A duration is a number of
- * milliseconds, or a string with a unit: `"500ms"`, `"30s"`, `"5m"`, `"2h"` or `"1d"`.
+ * milliseconds, or a string with a unit, such as `"500ms"`, `"30s"`, `"2 minutes"` or `"1h30m"`.
  */
 export interface ConfigDefaults {
   /** A string that is prepended to every key. The command line uses it too. */

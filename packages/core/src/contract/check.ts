@@ -1,5 +1,6 @@
 import { LockConfigError } from "../errors/config-error.js";
 import { maskedName } from "../errors/masked-text.js";
+import { durationHint } from "./duration-text.js";
 import { acceptedInstead } from "./misplaced-option.js";
 import type { Signal } from "./signal.js";
 
@@ -13,7 +14,8 @@ export const minTtlMs = 10;
  */
 export function checkTtl(ttl: unknown, key?: string): number {
   if (Number.isInteger(ttl) && (ttl as number) >= minTtlMs && (ttl as number) <= maxTimerMs) return ttl as number;
-  throw new LockConfigError("ttl", ttl, `a whole number of milliseconds from ${minTtlMs} to ${maxTimerMs}`, key);
+  const accepted = `a whole number of milliseconds from ${minTtlMs} to ${maxTimerMs}`;
+  throw new LockConfigError("ttl", ttl, accepted + durationHint(ttl), key);
 }
 
 /**
@@ -23,7 +25,8 @@ export function checkTtl(ttl: unknown, key?: string): number {
 export function checkDuration(field: string, value: unknown, minMs: number, key?: string): number {
   if (value === Number.POSITIVE_INFINITY) return value;
   if (typeof value === "number" && value >= minMs && value <= maxTimerMs) return value;
-  throw new LockConfigError(field, value, `milliseconds from ${minMs} to ${maxTimerMs}, or Infinity`, key);
+  const accepted = `milliseconds from ${minMs} to ${maxTimerMs}, or Infinity`;
+  throw new LockConfigError(field, value, accepted + durationHint(value), key);
 }
 
 /**
@@ -32,7 +35,7 @@ export function checkDuration(field: string, value: unknown, minMs: number, key?
  */
 export function checkExpiry(field: string, value: unknown, key?: string): number {
   if (typeof value === "number" && value >= 0 && value <= maxTimerMs) return value;
-  throw new LockConfigError(field, value, `milliseconds from 0 to ${maxTimerMs}`, key);
+  throw new LockConfigError(field, value, `milliseconds from 0 to ${maxTimerMs}${durationHint(value)}`, key);
 }
 
 /** Returns the value if it is one of `accepted`. Otherwise throws `LockConfigError`. */

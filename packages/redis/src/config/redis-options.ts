@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import { checkFields, checkOneOf, checkText, type ProviderContext } from "@dlock/core/adapter";
+import { checkFields, checkOneOf, checkText, durationHint, type ProviderContext } from "@dlock/core/adapter";
 import type { DeprecatedOptions } from "./deprecated-options.js";
 
 /** Options for `redisProvider`. */
@@ -39,6 +39,8 @@ export interface Settings {
 
 /** The `RedisOptions` that a configuration entry may set. */
 export const optionFields: readonly string[] = ["namespace", "order", "replicas", "replicaTimeout", "layout"];
+/** WAIT must return before the reply timeout closes the connection. */
+export const maxReplicaTimeoutMs = 2_000;
 
 /** Validates the options and applies defaults. Throws `LockConfigError` for an invalid option. */
 export function settingsOf(options: RedisOptions, defaultEmit: ProviderContext["emit"]): Settings {
@@ -52,8 +54,7 @@ export function settingsOf(options: RedisOptions, defaultEmit: ProviderContext["
     throw new LockConfigError("order", order, `"none": the locks of Redisson have no queue`);
   }
   checkInteger("replicas", replicas, 0, 100);
-  // WAIT must return before the reply timeout closes the connection.
-  checkInteger("replicaTimeout", replicaTimeout, 1, 2_000);
+  checkInteger("replicaTimeout", replicaTimeout, 1, maxReplicaTimeoutMs, durationHint(replicaTimeout));
   if (typeof emit !== "function") throw new LockConfigError("emit", emit, "a function");
   return { layout, namespace: checkNamespace(namespace), order, replicas, replicaTimeout, emit };
 }
@@ -66,7 +67,7 @@ export function checkNamespace(namespace: unknown, field = "namespace"): string 
   return namespace === "" ? namespace : checkText(field, namespace);
 }
 
-function checkInteger(field: string, value: unknown, min: number, max: number): void {
+function checkInteger(field: string, value: unknown, min: number, max: number, hint = ""): void {
   if (Number.isInteger(value) && (value as number) >= min && (value as number) <= max) return;
-  throw new LockConfigError(field, value, `a whole number from ${min} to ${max}`);
+  throw new LockConfigError(field, value, `a whole number from ${min} to ${max}${hint}`);
 }

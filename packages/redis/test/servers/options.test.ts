@@ -101,7 +101,7 @@ describe("URLs", () => {
         value: "namespace",
       });
     }
-    expect(() => createProvider({ url: "redis://h?replicas=many" }, { emit })).toThrow("replicas: NaN");
+    expect(() => createProvider({ url: "redis://h?replicas=many" }, { emit })).toThrow('replicas: "many"');
     expect(() => createProvider({ url: "redis://h?ordre=none" }, { emit })).toThrow("ordre");
   });
 

@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import { checkFields, checkOneOf, type ProviderContext } from "@dlock/core/adapter";
+import { checkFields, checkOneOf, durationHint, type ProviderContext } from "@dlock/core/adapter";
 
 /**
  * The options of `zookeeperProvider`. In dlock's configuration, all except `chroot` and `emit` can also be set in the
@@ -117,5 +117,5 @@ function checkSasl(sasl: unknown, auth: Identity["auth"]): void {
 
 function checkDuration(field: string, value: unknown): void {
   if (Number.isInteger(value) && (value as number) > 0 && (value as number) <= maxDurationMs) return;
-  throw new LockConfigError(field, value, `a whole number of ms from 1 to ${maxDurationMs}`);
+  throw new LockConfigError(field, value, `a whole number of ms from 1 to ${maxDurationMs}${durationHint(value)}`);
 }

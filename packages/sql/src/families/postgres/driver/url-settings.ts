@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import type { ConnectionOptions } from "node:tls";
 import { LockConfigError } from "@dlock/core";
-import { checkOneOf, checkText, readRenewable } from "@dlock/core/adapter";
+import { checkOneOf, checkText, readRenewable, parseDuration } from "@dlock/core/adapter";
 import { checkPem, currentTls, withSecureContext } from "@dlock/core/tls";
 import type { ServerConfig } from "../../contract/driver/server-driver.js";
 
@@ -9,6 +9,8 @@ const modes = ["disable", "require", "verify-ca", "verify-full", "no-verify"] as
 const files = { sslrootcert: "ca", sslcert: "cert", sslkey: "key" } as const;
 const negotiations = ["postgres", "direct"] as const;
 const bindings = ["require", "prefer", "disable"] as const;
+const maxConnectTimeoutMs = 999_999_000;
+
 type Parameter = "ssl" | "sslmode" | "sslnegotiation" | "channel_binding" | "connect_timeout" | keyof typeof files;
 
 /**
@@ -111,10 +113,12 @@ function bindingOf(value: string | undefined, hasTls: boolean): object {
 }
 
 /** Converts `connect_timeout` to milliseconds. 0 leaves only dlock's own timeouts, which are usually shorter anyway. */
-function timeoutOf(seconds: string | undefined): number {
-  if (seconds === undefined) return 0;
-  if (/^\d{1,6}$/.test(seconds)) return Number(seconds) * 1_000;
-  throw new LockConfigError("connect_timeout", seconds, "a whole number of seconds");
+function timeoutOf(text: string | undefined): number {
+  if (text === undefined) return 0;
+  const ms = /^\d+$/.test(text.trim()) ? Number(text) * 1_000 : parseDuration(text);
+  if (ms !== undefined && ms <= maxConnectTimeoutMs) return ms;
+  const accepted = 'a whole number of seconds, or a duration such as "10s", up to 11 days';
+  throw new LockConfigError("connect_timeout", text, accepted);
 }
 
 function checkMode(field: string, mode: string): string {
