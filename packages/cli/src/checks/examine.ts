@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { createLocks, type Finding, isLockError, type Lock, type LockProvider, type Locks } from "@dlock/core";
+import { defaultBackendTimeout, isRetryable, monotonicNow } from "@dlock/core/adapter";
 import { formatDuration } from "../terminal/duration.js";
 import { failure } from "./notices.js";
 
@@ -9,13 +10,15 @@ const slowRoundTripMs = 250;
 const maxClockSkewMs = 2_000;
 /** How long the second client waits for the test lock: long enough to join the backend's queue. */
 const testWaitMs = 300;
+/** The wait also covers this many round trips, which matters for a distant server. */
+const testWaitRoundTrips = 6;
 
 /** Runs the provider's own diagnostics, and then tests a lock with a random key on its server. Never rejects. */
 export async function examine(provider: LockProvider): Promise<readonly Finding[]> {
   // Core's warnings concern waits in this process, not the health of the backend, so they are discarded.
   const open = (): Promise<Locks> => createLocks(provider, { owner: "dlock doctor", on: { warning: () => {} } });
   try {
-    await (await createLocks(provider, { connect: true })).close();
+    await connect(provider);
   } catch (error) {
     if (isLockError(error) && error.code === "LOCK_CONFIG") return [failure("configuration", error)];
     return [failure(/does not accept writes|is a replica/.test(String(error)) ? "replica" : "reachable", error)];
@@ -32,6 +35,19 @@ export async function examine(provider: LockProvider): Promise<readonly Finding[
   return [...found.filter(({ check }) => !isRefused || check !== "server"), ...trial];
 }
 
+/** Creating the tables on a distant server can outlast the timeout, so a server that keeps replying gets more time. */
+async function connect(provider: LockProvider): Promise<void> {
+  const attempt = async (): Promise<void> => (await createLocks(provider, { connect: true })).close();
+  const halfwayAt = monotonicNow() + defaultBackendTimeout / 2;
+  try {
+    await attempt();
+  } catch (error) {
+    const isStillReplying = (provider.lastReplyAt?.() ?? 0) > halfwayAt;
+    if (!isRetryable(error) || !isStillReplying) throw error;
+    await attempt();
+  }
+}
+
 /** Exercises a lock as an application would: acquires it, contends for it, renews it and releases it. */
 async function testLock(provider: LockProvider, locks: Locks, contender: Locks): Promise<readonly Finding[]> {
   const key = `dlock-doctor:${randomUUID()}`;
@@ -43,12 +59,11 @@ async function testLock(provider: LockProvider, locks: Locks, contender: Locks):
   const requestTime = Date.now();
   const lock = await locks.acquire(key);
   const grantTime = Date.now();
-  const second = await contender.acquire(key, { waitTimeout: testWaitMs }).catch((error: unknown) => {
-    if (!isLockError(error) || error.code !== "LOCK_TIMEOUT") throw error;
-  });
+  const roundTripMs = await measureRoundTrip(lock);
+  const second = await contend(contender, key, roundTripMs);
   if (second) return [{ check: "exclusion", level: "fail", message: "two clients got the same lock at the same time" }];
   const since = provider.inspect && (await locks.inspect(key)).holders[0]?.since;
-  const findings = [await checkRoundTrip(lock), checkClock(since, requestTime, grantTime)];
+  const findings = [checkRoundTrip(roundTripMs), checkClock(since, requestTime, grantTime)];
   findings.push(...checkTokenLead(lock.fencingToken, Math.max(since ?? 0, grantTime)));
   if (provider.list) findings.push(...(await checkListing(locks, key)));
   if (!(await lock.release())) throw releaseError ?? lock.signal.reason;
@@ -58,7 +73,24 @@ async function testLock(provider: LockProvider, locks: Locks, contender: Locks):
   ];
 }
 
-async function checkRoundTrip(lock: Lock): Promise<Finding> {
+/** Waits briefly for a lock that is held. Resolves with `undefined` if the backend denies it, as it must. */
+async function contend(contender: Locks, key: string, roundTripMs: number): Promise<Lock | undefined> {
+  const wait = (waitTimeout: number): Promise<Lock | undefined> =>
+    contender.acquire(key, { waitTimeout }).catch((error: unknown) => {
+      if (!isLockError(error, "LOCK_TIMEOUT")) throw error;
+      return undefined;
+    });
+  try {
+    return await wait(testWaitMs + Math.ceil(testWaitRoundTrips * roundTripMs));
+  } catch (error) {
+    if (!isRetryable(error)) throw error;
+    // One slow reply or a new connection can outlast the short wait, so the server gets the time that applications give.
+    return wait(defaultBackendTimeout);
+  }
+}
+
+/** Resolves with the median duration of a renewal, in milliseconds. */
+async function measureRoundTrip(lock: Lock): Promise<number> {
   const times: number[] = [];
   while (times.length < 5) {
     const start = performance.now();
@@ -66,8 +98,12 @@ async function checkRoundTrip(lock: Lock): Promise<Finding> {
     times.push(performance.now() - start);
   }
   const [, , median = 0] = times.sort((a, b) => a - b);
-  const message = `a renewal takes ${median.toFixed(1)} ms`;
-  if (median < slowRoundTripMs) return { check: "round trip", level: "ok", message };
+  return median;
+}
+
+function checkRoundTrip(roundTripMs: number): Finding {
+  const message = `a renewal takes ${roundTripMs.toFixed(1)} ms`;
+  if (roundTripMs < slowRoundTripMs) return { check: "round trip", level: "ok", message };
   return { check: "round trip", level: "warn", message: `${message}: use a closer server, and a long ttl` };
 }
 

@@ -4,7 +4,7 @@ import { withAdvice } from "../checks/advice.js";
 import { examine } from "../checks/examine.js";
 import { failure, findingsOf } from "../checks/notices.js";
 import { exitStatus } from "../terminal/exit-status.js";
-import { colored, print, toJson } from "../terminal/output.js";
+import { colored, isForPerson, print, toJson } from "../terminal/output.js";
 import type { BackendOptions } from "./backend-options.js";
 
 const colors = { ok: "green", warn: "yellow", fail: "red" } as const;
@@ -18,7 +18,9 @@ export async function doctor({ url, config, json }: BackendOptions): Promise<num
     if (!json && backend !== undefined) await print(printable(backend));
     for (const { check, level, message } of all) {
       if (level === "fail") status = exitStatus.no;
-      const text = `${colored(colors[level], level.padEnd(4))}  ${check.padEnd(13)} ${printable(message)}`;
+      // A warning that is written for an application's log may recommend this very command.
+      const shown = isForPerson(process.stdout, json) ? message.replace(/, or run: dlock doctor$/, "") : message;
+      const text = `${colored(colors[level], level.padEnd(4))}  ${check.padEnd(13)} ${printable(shown)}`;
       await print(json ? toJson({ backend, check, level, message }) : text);
     }
   };

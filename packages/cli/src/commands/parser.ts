@@ -134,7 +134,7 @@ export function createParser(
     .addOption(
       new Option("--grace <time>", "how long the holder has to release the lock before it is evicted")
         .argParser(durationWithin(0))
-        .default(30_000, "30s"),
+        .default(30_000, "30s, or at the prompt the remaining lease, up to 10m"),
     )
     .option("-y, --yes", "do not prompt for confirmation");
   releaseCommand.action((key: string, options: ReleaseOptions & { readonly any?: true }) => {
@@ -143,7 +143,8 @@ export function createParser(
         "dlock: specify which hold to end: --token with the number that dlock inspect shows, or --any",
       );
     }
-    return perform(program.opts(), () => release(key, withGlobalOptions(options)));
+    const isDefaultGrace = releaseCommand.getOptionValueSource("grace") === "default";
+    return perform(program.opts(), () => release(key, withGlobalOptions({ ...options, isDefaultGrace })));
   });
 
   subcommand("doctor", "test a lock, and diagnose problems with the backend", "doctor --url redis://localhost").action(

@@ -1,17 +1,15 @@
 import { createInterface } from "node:readline";
-import { type ForceReleaseResult, type HolderStatus, isLockError, type Locks } from "@dlock/core";
-import { printable, warnProcess } from "@dlock/core/adapter";
-import { formatDuration } from "../terminal/duration.js";
+import { type ForceReleaseResult, type HolderStatus, isLockError, type Locks, type LockStatus } from "@dlock/core";
+import { warnProcess } from "@dlock/core/adapter";
 import { exitStatus } from "../terminal/exit-status.js";
-import { print, report, toJson } from "../terminal/output.js";
-import { statusLines } from "../terminal/status-lines.js";
+import { isForPerson, print, report, toJson } from "../terminal/output.js";
+import { statusLines, statusTable } from "../terminal/status-lines.js";
 import { type BackendOptions, withLocks } from "./backend-options.js";
 import { withoutPrefix } from "./key-prefix.js";
+import { extendGrace } from "./release-grace.js";
+import { outcomeForPerson, outcomeForScript, planForPerson, planForScript, waitForPerson } from "./release-messages.js";
 import { withFinished } from "./show.js";
 import { findUnlistedHolds, type UnlistedHolds } from "./unlisted-hold.js";
-
-/** A longer `--grace` is never suggested: such a lease usually belongs to a finished job, which no longer renews it. */
-const maxAdvisedGraceMs = 600_000;
 
 /** The options of `dlock release`. Without a token, every hold matches. */
 export interface ReleaseOptions extends BackendOptions {
@@ -19,11 +17,13 @@ export interface ReleaseOptions extends BackendOptions {
   readonly yes?: boolean | undefined;
   /** In milliseconds. */
   readonly grace: number;
+  /** True if the user did not pass `--grace`. */
+  readonly isDefaultGrace: boolean;
 }
 
 /** Displays the matching holds, prompts for confirmation, and ends them. Resolves with the exit status. */
 export function release(givenKey: string, options: ReleaseOptions): Promise<number> {
-  const { token, yes, grace, json } = options;
+  const { token, yes, json } = options;
   return withLocks(options, async (locks) => {
     const key = withoutPrefix(locks, givenKey);
     // A standby does not know all the holds of its primary.
@@ -44,23 +44,64 @@ export function release(givenKey: string, options: ReleaseOptions): Promise<numb
     const holders = status.holders.filter(({ fencingToken }) => token === undefined || fencingToken === token);
     // `forceRelease` could end an unlisted hold, so it must not run without confirmation.
     if (holders.length === 0 && !yes) return reportNothingEnded([]);
-    if (holders.length > 0 && !(yes && json)) {
-      const lines = [
-        ...statusLines(await withFinished(locks, { ...status, holders, waiters: [] })),
-        describePlan(holders, grace),
-      ];
-      process.stderr.write(`${lines.join("\n")}\n`);
-    }
-    if (!yes && !(await confirm())) return exitStatus.no;
+    const matching = { ...status, holders, waiters: [] };
+    const grace = isForPerson(process.stderr, json)
+      ? await planOnTerminal(locks, key, matching, options)
+      : await planWithoutTerminal(locks, matching, options);
+    if (grace === undefined) return exitStatus.no;
 
-    const results = await endHolds(locks, key, holders, options);
+    const results = await endHolds(locks, key, holders, { ...options, grace });
     const ended = results.flatMap((result) => result.ended);
     if (ended.length === 0) return reportNothingEnded(results);
     const certain = results.every((result) => result.certain);
+    const describeOutcome = isForPerson(process.stdout, json) ? outcomeForPerson : outcomeForScript;
     if (json) await print(toJson({ key, ended, certain }));
     else await print(results.flatMap((result) => describeOutcome(key, result)).join("\n"));
     return exitStatus.ok;
   });
+}
+
+/** Shows the plan and has it confirmed. Resolves with the grace, or with `undefined` if the user declines. */
+async function planOnTerminal(
+  locks: Locks,
+  key: string,
+  status: LockStatus,
+  { yes, grace: givenGrace, isDefaultGrace }: ReleaseOptions,
+): Promise<number | undefined> {
+  if (status.holders.length === 0) return givenGrace;
+  const shown = await withFinished(locks, status);
+  const mayExtend = isDefaultGrace && !yes;
+  let grace = mayExtend ? extendGrace(givenGrace, shown.holders) : givenGrace;
+  tell(...statusTable([shown]), planForPerson(shown.holders, grace));
+  if (!yes && !(await confirm())) {
+    tell("Nothing was released.");
+    return undefined;
+  }
+  if (mayExtend) {
+    // The holder may have renewed its lease while the prompt was open.
+    const tokens = new Set(status.holders.map(({ fencingToken }) => fencingToken));
+    const { holders } = await withFinished(locks, await locks.inspect(key));
+    const confirmed = holders.filter(({ fencingToken }) => tokens.has(fencingToken));
+    grace = extendGrace(grace, confirmed);
+  }
+  if (grace > 0) tell(waitForPerson(shown.holders, grace));
+  return grace;
+}
+
+/** Like `planOnTerminal`, but it never changes the grace, because a script may have a time limit. */
+async function planWithoutTerminal(
+  locks: Locks,
+  status: LockStatus,
+  { yes, grace, json }: ReleaseOptions,
+): Promise<number | undefined> {
+  if (status.holders.length > 0 && !(yes && json)) {
+    tell(...statusLines(await withFinished(locks, status)), planForScript(status.holders, grace));
+  }
+  return yes || (await confirm()) ? grace : undefined;
+}
+
+function tell(...lines: readonly string[]): void {
+  process.stderr.write(`${lines.join("\n")}\n`);
 }
 
 /** Reports that no hold matches. Resolves with the exit status. */
@@ -113,26 +154,6 @@ async function endHolds(
     if (token !== undefined || !isUnsupported) throw error;
     return [await locks.forceRelease(key, { any: true, grace })];
   }
-}
-
-function describePlan(holders: readonly HolderStatus[], grace: number): string {
-  const notice = `The holder is notified at its next renewal, and has ${formatDuration(grace)} to release the lock.`;
-  const maxExpiresInMs = Math.max(...holders.map(({ expiresIn = 0 }) => expiresIn));
-  if (maxExpiresInMs <= grace || !Number.isFinite(maxExpiresInMs)) return notice;
-  const safe = maxExpiresInMs <= maxAdvisedGraceMs ? `: --grace ${Math.ceil(maxExpiresInMs / 1_000)}s is safe` : "";
-  return [
-    `${notice} Its next renewal may come later than that${safe}.`,
-    "If a finished job has left this lease, rerun the job with: dlock once KEY --now -- COMMAND",
-    "If the holder's process is dead, --grace 0 frees the lock immediately.",
-  ].join("\n");
-}
-
-function describeOutcome(key: string, { ended, certain }: ForceReleaseResult): readonly string[] {
-  const how = (owner: string): string =>
-    certain
-      ? `the hold of ${owner} has ended: its holder was notified, or its lease expired`
-      : `the hold of ${owner} has ended without confirmation from its holder, which may still be running`;
-  return ended.map(({ owner }) => printable(`${key}  ${how(owner)}`));
 }
 
 async function confirm(): Promise<boolean> {

@@ -10,6 +10,11 @@ export function colored(color: keyof typeof colors, text: string): string {
   return useColor ? `\u001b[${colors[color]}m${text}\u001b[39m` : text;
 }
 
+/** True if a person reads the stream. Scripts depend on the format of all other output. */
+export function isForPerson(stream: NodeJS.WriteStream, json: boolean | undefined): boolean {
+  return stream.isTTY && !json;
+}
+
 /** Writes a line to stdout. Respects backpressure, so output does not pile up in memory when the reader is slow. */
 export async function print(line: string): Promise<void> {
   if (!process.stdout.write(`${line}\n`)) await once(process.stdout, "drain");
