@@ -131,14 +131,14 @@ services:
       <<: *healthcheck
       test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/$$HOSTNAME/27017"]
 
-  # `docker compose --profile monitoring up` shows the metrics of `npm run example -- metrics` on a dashboard.
+  # `docker compose --profile monitoring up` shows the metrics of `npm run example -- service` on a dashboard.
   prometheus:
     profiles: [monitoring]
     image: prom/prometheus:v3.5.0
     extra_hosts: ["host.docker.internal:host-gateway"]
     volumes:
       - ./monitoring/prometheus.yml:/etc/prometheus/prometheus.yml:ro
-      - ../examples/programs/alerts.yml:/etc/prometheus/alerts.yml:ro
+      - ../examples/service/alerts.yml:/etc/prometheus/alerts.yml:ro
     ports: ["127.0.0.1:9090:9090"]
     healthcheck:
       <<: *healthcheck
@@ -152,7 +152,7 @@ services:
     volumes:
       - ./monitoring/datasource.yml:/etc/grafana/provisioning/datasources/dlock.yml:ro
       - ./monitoring/dashboards.yml:/etc/grafana/provisioning/dashboards/dlock.yml:ro
-      - ../examples/programs/dashboard.json:/dashboards/dlock.json:ro
+      - ../examples/service/dashboard.json:/dashboards/dlock.json:ro
     ports: ["127.0.0.1:3000:3000"]
     healthcheck:
       <<: *healthcheck

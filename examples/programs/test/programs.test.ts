@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { freePort, isSelected, openRedis } from "@dlock/testbed";
+import { isSelected, openRedis } from "@dlock/testbed";
 import { afterAll, describe, expect, test } from "vitest";
 
 const folder = mkdtempSync(join(tmpdir(), "dlock-programs-"));
@@ -43,21 +43,6 @@ function start(name: string, env: Record<string, string> = {}) {
 }
 
 describe.concurrent("each example behaves as documented", () => {
-  test("cron: one instance runs the job at each tick", async () => {
-    const times = (await start("cron").end()).map((line) => line.split(" ")[0]);
-    expect(times.length).toBeGreaterThanOrEqual(3);
-    expect(new Set(times).size).toBe(times.length);
-  });
-
-  test("leader: another instance replaces the killed leader, with a higher token", async () => {
-    const [first = "", , second = ""] = await start("leader").end();
-    const parse = (line: string) =>
-      /^(instance \d) is the leader, with fencing token (\d+)$/.exec(line)?.slice(1) ?? [];
-    const [[leader, token], [successor, next]] = [parse(first), parse(second)];
-    expect(successor).not.toBe(leader);
-    expect(BigInt(next ?? 0)).toBeGreaterThan(BigInt(token ?? 0));
-  });
-
   test("deploy: one instance migrates", async () => {
     const applied = (await start("deploy").end()).map((line) => Number(/applied (\d)/.exec(line)?.[1]));
     expect(applied.toSorted((a, b) => a - b)).toEqual([0, 0, 2]);
@@ -95,24 +80,6 @@ describe.concurrent("each example behaves as documented", () => {
     expect(statuses.filter((status) => status === 200)).toHaveLength(10);
     expect(statuses.filter((status) => status === 409)).toHaveLength(5);
     shop.child.kill("SIGTERM");
-    await shop.end();
-  });
-
-  test("metrics: the endpoint has the series that the dashboard uses", async ({ expect }) => {
-    // An option that is set twice causes a warning, without which that series would not exist.
-    const config = join(folder, "metrics.json");
-    writeFileSync(config, JSON.stringify({ url: `sqlite:${join(folder, "metrics.db")}?table=one`, table: "other" }));
-    const shop = start("metrics", { PORT: String(await freePort()), DLOCK_URL: config });
-    const [url = ""] = await shop.lines(1);
-    const read = async () => (await fetch(url)).text();
-    const holds = /^dlock_hold_duration_count\{dlock_pattern="stock:\*".*\} [1-9]/m;
-    await expect.poll(read, { timeout: 60_000 }).toMatch(holds);
-    // The series of abandoned calls is exempt, because no call may have timed out yet.
-    const dashboard = readFileSync(new URL("../dashboard.json", import.meta.url), "utf8");
-    const series = [...dashboard.matchAll(/(dlock_(?!abandoned)\w+)\[/g)].map(([, name]) => `\n${name}{`);
-    expect(series.length).toBeGreaterThan(5);
-    for (const name of series) await expect.poll(read, { timeout: 60_000 }).toContain(name);
-    shop.child.kill("SIGINT");
     await shop.end();
   });
 

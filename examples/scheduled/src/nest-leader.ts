@@ -24,7 +24,13 @@ class Mailer implements OnApplicationBootstrap, OnModuleDestroy {
   async #lead(stop: AbortSignal): Promise<void> {
     for await (const term of leader(this.locks, "mailer").terms({ signal: stop })) {
       console.log("This instance is the leader");
-      while (!stop.aborted && !term.signal.aborted) await sleep(100); // Send the next mail here.
+      try {
+        while (!stop.aborted && !term.signal.aborted) await sleep(100); // Send the next mail here.
+      } catch (error) {
+        // The term ends, and this instance becomes a candidate again.
+        console.error(error);
+        await sleep(1_000);
+      }
     }
   }
 }

@@ -45,7 +45,8 @@ function examplesIn(folder) {
 
 const inComments = readdirSync("packages").flatMap((name) => examplesIn(join("packages", name, "src")));
 const snippets = writtenPages().flatMap(snippetsIn);
-const typescript = snippets.filter(({ language }) => language === "ts");
+// A block marked `copy` imports its neighbours, so its example compiles it, and tests that the page has the same text.
+const typescript = snippets.filter(({ language, isCopy }) => language === "ts" && !isCopy);
 const programs = snippets.filter(({ runs }) => runs);
 let problems = 0;
 

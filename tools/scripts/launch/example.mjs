@@ -15,6 +15,7 @@ export function runExample([name, ...args]) {
     );
   }
   const start = (env) => run(process.execPath, [file, ...args], { env });
+  if (name === "service") return start(serviceEnv());
   return ["worker", "ticket"].includes(name) ? withRedis(start) : start();
 }
 
@@ -26,6 +27,15 @@ function programs() {
     ...small.filter((name) => !name.startsWith("lock-")).map((name) => [name, `examples/programs/dist/${name}.js`]),
     ...folders.map((name) => [name, `examples/${name}/dist/main.js`]),
   ]);
+}
+
+/** The service's own file has no default URL, because in production each machine would then get its own SQLite file. */
+function serviceEnv() {
+  return {
+    LOCKS_URL: process.env.LOCKS_URL || process.env.DLOCK_URL || `sqlite:${join(tmpdir(), "dlock-examples.db")}`,
+    DLOCK_URL: "",
+    DLOCK_CONFIG: join(root, "examples/service/dlock.config.json"),
+  };
 }
 
 /** BullMQ needs Redis. Without `REDIS_URL`, this starts a temporary server, as the tests do. */

@@ -33,7 +33,8 @@ export function snippetsIn(page) {
     const output = next?.[2].includes("output") ? next[3] : undefined;
     const line = text.slice(0, index).split("\n").length;
     const name = `${page.replaceAll(/[^\w]+/g, "-")}-line-${line}`;
-    return { language, runs: /\brun\b/.test(info), code, before, output, name, place: `${page}:${line}` };
+    const [runs, isCopy] = [/\brun\b/.test(info), /\bcopy\b/.test(info)];
+    return { language, runs, isCopy, code, before, output, name, place: `${page}:${line}` };
   });
 }
 

@@ -25,6 +25,20 @@ const queryOf = (title: string): string => panels.find((panel) => panel.title ==
 type Minute = ((locks: Locks) => Promise<unknown>) | "idle" | "restart" | "down";
 const idle = (minutes: number): Minute[] => Array.from({ length: minutes }, () => "idle");
 
+interface Series {
+  readonly series: string;
+  readonly values: string;
+}
+
+/** The names of the metrics whose unit is seconds, which the scrapes report. */
+const inSeconds = new Set<string>();
+
+/** The translation from OTLP puts the unit after a metric's name, and before the suffixes of a histogram. */
+function withOtlpName({ series, values }: Series): Series {
+  const [name = ""] = /^\w+?(?=(?:_bucket|_count|_sum)?\b)/.exec(series) ?? [];
+  return { series: inSeconds.has(name) ? series.replace(name, `${name}_seconds`) : series, values };
+}
+
 async function startProcess(patterns: string[]): Promise<{ locks: Locks; scrape(): Promise<string> }> {
   const exporter = new PrometheusExporter({ preventServerStart: true });
   const meter = new MeterProvider({ readers: [exporter] }).getMeter("dlock");
@@ -44,7 +58,7 @@ async function scraped(
   minutes: readonly Minute[],
   patterns: string[] = [],
   passMinute?: () => Promise<unknown>,
-): Promise<object[]> {
+): Promise<Series[]> {
   const scrapes: Map<string, string>[] = [];
   let service = await startProcess(patterns);
   for (const minute of minutes) {
@@ -52,6 +66,7 @@ async function scraped(
     if (minute === "restart") service = await startProcess(patterns);
     if (typeof minute === "function") await minute(service.locks);
     const text = minute === "down" ? "" : await service.scrape();
+    for (const [, name = ""] of text.matchAll(/^# UNIT (\w+) s$/gm)) inSeconds.add(name);
     scrapes.push(new Map([...text.matchAll(/^(dlock_.+) (\S+)$/gm)].map(([, name = "", value = ""]) => [name, value])));
   }
   const names = new Set(scrapes.flatMap((scrape) => [...scrape.keys()]));
@@ -60,8 +75,12 @@ async function scraped(
   return [...names].map((series) => ({ series, values: scrapes.map((_, at) => valueAt(series, at)).join(" ") }));
 }
 
-/** Each check is a time, a query and the samples that it has to return, by their labels. */
-function expectQueries(series: object[], checks: readonly [string, string, Record<string, number>][]): void {
+/** Each check is a time, a query and the samples that it has to return, by their labels, under both kinds of names. */
+function expectQueries(
+  series: Series[],
+  checks: readonly [string, string, Record<string, number>][],
+  inputs = [series, series.map(withOtlpName)],
+): void {
   const folder = mkdtempSync(join(tmpdir(), "dlock-promtool-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const queries = checks.map(([time, expr, samples]) => ({
@@ -74,7 +93,7 @@ function expectQueries(series: object[], checks: readonly [string, string, Recor
     file,
     JSON.stringify({
       rule_files: [alerts],
-      tests: [{ interval: "1m", input_series: series, promql_expr_test: queries }],
+      tests: inputs.map((input) => ({ interval: "1m", input_series: input, promql_expr_test: queries })),
     }),
   );
   const { status, stdout, stderr } = spawnSync(promtool, ["test", "rules", file], { encoding: "utf8" });
@@ -100,6 +119,7 @@ test("every query shows a busy service that is scraped once a minute", async () 
   const series = await scraped(Array.from({ length: 15 }, () => everything));
   const queries = panels.flatMap(({ targets }) => targets.map(({ expr }) => expr));
   expect(queries).toHaveLength(12);
+  expect(JSON.stringify(series.map(withOtlpName))).toContain("dlock_wait_duration_seconds_bucket");
   // promtool's clock begins in 1970, so the time since a real run is negative.
   const hasNonZeroValue = (expr: string): string => `count(abs(${expr}) > 0) > bool 0`;
   expectQueries(
@@ -152,14 +172,14 @@ test("a failed scrape does not make an old tick look new", async () => {
 });
 
 /** Like `scraped`, but the process's clocks start at promtool's time 0, and advance by a minute for each scrape. */
-async function scrapedInTime(minutes: readonly Minute[]): Promise<object[]> {
+async function scrapedInTime(minutes: readonly Minute[]): Promise<Series[]> {
   vi.useFakeTimers({ now: -60_000 });
   onTestFinished(() => void vi.useRealTimers());
   return scraped(minutes, ["report"], () => vi.advanceTimersByTimeAsync(60_000));
 }
 
 /** Expects exactly these alerts to fire at each of the times. */
-function expectAlerts(series: object[], firing: Record<string, string[]>): void {
+function expectAlerts(series: Series[], firing: Record<string, string[]>): void {
   const query = 'group by (alertname) (ALERTS{alertstate="firing"})';
   const samplesOf = (names: string[]) => Object.fromEntries(names.map((name) => [`{alertname="${name}"}`, 1]));
   expectQueries(
@@ -204,4 +224,21 @@ test.for<[string, Minute[], Record<string, string[]>]>([
   ["a job that has never succeeded", ["idle", fails("report"), "idle"], { "0m": [], "2m": ["DlockJobDidNotRun"] }],
 ])("%s fires its alert, and no other", async ([, minutes, firing]) => {
   expectAlerts(await scrapedInTime(minutes), firing);
+});
+
+test("a job that has failed once and then succeeded fires no alert", async () => {
+  const failsOnce = (locks: Locks) =>
+    once(locks, "report", { every: 60_000 }, () => Promise.reject(new Error("boom"))).catch(() => {});
+  expectAlerts(await scrapedInTime([failsOnce, runsReport, ...idle(3)]), { "3m": [] });
+});
+
+test.for([
+  ["to", "", "_seconds"],
+  ["from", "_seconds", ""],
+])("a healthy job fires no alert after a move %s OTLP", ([, before, after]) => {
+  const series = [
+    { series: `dlock_job_next_due${before}{dlock_pattern="report"}`, values: "60 stale" },
+    { series: `dlock_job_next_due${after}{dlock_pattern="report"}`, values: "_ 120+60x60" },
+  ];
+  expectQueries(series, [["50m", "ALERTS", {}]], [series]);
 });

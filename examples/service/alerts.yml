@@ -1,10 +1,11 @@
 # Prometheus alert rules for the metrics of @dlock/core/telemetry. Add this file to rule_files, and adjust the thresholds.
 # A counter can appear with the value 1, which increase() misses, so the first half of its query finds new series.
+# A duration that arrives through OTLP has the suffix _seconds, so the queries read both names.
 groups:
   - name: dlock
     rules:
       - alert: DlockLockStuck
-        expr: dlock_held_max_age > 15 * 60
+        expr: (dlock_held_max_age or dlock_held_max_age_seconds) > 15 * 60
         labels:
           severity: critical
         annotations:
@@ -51,13 +52,19 @@ groups:
           description: "The warning is in the application's log, and errors.md in @dlock/core explains it."
 
       # The first half finds a job that is 30 minutes overdue, also if its process has died or restarted since. The
-      # second finds one that fails and has no success to be measured against.
+      # second finds one that fails and has no success to be measured against. The label "unit" keeps the series
+      # from before a move to OTLP from hiding the new one.
       - alert: DlockJobDidNotRun
         expr: >
-          time() - max by (job, dlock_pattern) (max_over_time(dlock_job_next_due[35d])) > 30 * 60
+          time() - max by (job, dlock_pattern) (
+            max_over_time(dlock_job_next_due[35d])
+            or label_replace(max_over_time(dlock_job_next_due_seconds[35d]), "unit", "seconds", "", "")
+          ) > 30 * 60
           or (
             max by (job, dlock_pattern) (max_over_time(dlock_job_ticks_total{dlock_outcome="failed"}[1d])) > 0
-            unless max by (job, dlock_pattern) (max_over_time(dlock_job_last_success[35d]))
+            unless max by (job, dlock_pattern) (
+              max_over_time(dlock_job_last_success[35d]) or max_over_time(dlock_job_last_success_seconds[35d])
+            )
           )
         labels:
           severity: critical

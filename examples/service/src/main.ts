@@ -1,0 +1,36 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { once } from "@dlock/core/recipes";
+import { Cron } from "croner";
+import { locks } from "./locks.js";
+import { runMailer } from "./mailer.js";
+import { server } from "./server.js";
+import { sendReport } from "./shop.js";
+
+const host = process.env["HOST"] ?? "127.0.0.1";
+const port = Number(process.env["PORT"] ?? 8080);
+server.listen(port, host, () => {
+  console.log(`Try: curl -X POST http://${host}:${port}/buy/42`);
+});
+
+const report = new Cron("*/10 * * * * *", async (job) => {
+  const next = job.nextRun();
+  await once(locks, "report", { next }, sendReport).catch(console.error);
+});
+
+const stopping = new AbortController();
+
+async function shutDown(): Promise<void> {
+  if (stopping.signal.aborted) return;
+  stopping.abort();
+  report.stop();
+  const drained = new Promise((resolve) => server.close(resolve));
+  await Promise.race([drained, sleep(5_000)]);
+  await locks.close({ grace: 20_000, timeout: 23_000 });
+  // Close your database pool here, now that the locked work has ended.
+  await Promise.race([drained, sleep(500)]);
+  process.exit();
+}
+process.on("SIGINT", () => void shutDown());
+process.on("SIGTERM", () => void shutDown());
+
+await runMailer(stopping.signal);

@@ -1,0 +1,16 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Lock } from "@dlock/core";
+import type { Term } from "@dlock/core/recipes";
+
+export async function sell(item: string, lock: Lock): Promise<string> {
+  await sleep(50, undefined, { signal: lock.signal });
+  return `Sold item ${item} with token ${lock.fencingToken}`;
+}
+
+export async function sendReport(lock: Lock): Promise<void> {
+  console.log(`Sent the report with token ${lock.fencingToken}`);
+}
+
+export async function sendMails(term: Term): Promise<void> {
+  console.log(`Sent the mails with token ${term.fencingToken}`);
+}
