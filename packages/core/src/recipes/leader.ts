@@ -98,8 +98,13 @@ export interface Election<Yielded extends Term = Term> {
  * import { leader } from "@dlock/core/recipes";
  *
  * for await (const term of leader(locks, "scheduler").terms()) {
- *   while (!term.signal.aborted) {
- *     console.log("Leading with token", term.fencingToken);
+ *   try {
+ *     while (!term.signal.aborted) {
+ *       console.log("Leading with token", term.fencingToken);
+ *       await sleep(1_000);
+ *     }
+ *   } catch (error) {
+ *     console.error(error); // An error that left the loop would end the candidacy.
  *     await sleep(1_000);
  *   }
  * }

@@ -1,6 +1,7 @@
 import { sendWhenAdmitted } from "../admission/send-when-admitted.js";
 import type { Lock } from "../api/lock.js";
 import { checkFields, maxTimerMs } from "../contract/check.js";
+import { durationHint } from "../contract/duration-text.js";
 import { reportsWaiters } from "../contract/provider.js";
 import type { Signal } from "../contract/signal.js";
 import { asLockError, isRetryable } from "../errors/classify.js";
@@ -42,7 +43,12 @@ export function wantedSignal(lock: Lock, options: WantedOptions = {}): Signal {
   checkFields("options", options, ["interval"]);
   const { interval = defaultIntervalMs } = options;
   if (!Number.isFinite(interval) || interval < minIntervalMs || interval > maxTimerMs) {
-    throw new LockConfigError("interval", interval, `milliseconds from ${minIntervalMs} to ${maxTimerMs}`, key);
+    throw new LockConfigError(
+      "interval",
+      interval,
+      `milliseconds from ${minIntervalMs} to ${maxTimerMs}${durationHint(interval)}`,
+      key,
+    );
   }
   if (!reportsWaiters(context.provider, key, request.limit)) {
     const message = `Cannot tell when "${key}" is wanted, because its backend does not report the waiters for this lock. Use a backend that guarantees order "fifo" or, except for semaphores, an SQL server with the strategy "version" and its queue.`;

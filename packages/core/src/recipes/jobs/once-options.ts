@@ -1,4 +1,5 @@
 import { checkDuration, checkExpiry, checkFields, checkOneOf, checkTtl, maxTimerMs } from "../../contract/check.js";
+import { durationHint } from "../../contract/duration-text.js";
 import { checkText } from "../../contract/text.js";
 import { LockConfigError } from "../../errors/config-error.js";
 import { defaultBackendTimeout } from "../../time/with-deadline.js";
@@ -104,7 +105,7 @@ export function checkOnce(options: OnceOptions, key: string | undefined, failove
     throw new LockConfigError("every", every, "the milliseconds between two ticks, unless next or ttl is set", key);
   }
   if (every !== undefined && !(typeof every === "number" && every >= minPeriodMs)) {
-    throw new LockConfigError("every", every, `${minPeriodMs} milliseconds or more`, key);
+    throw new LockConfigError("every", every, `${minPeriodMs} milliseconds or more${durationHint(every)}`, key);
   }
   // The 10% margin allows for clock skew, and for the 23-hour day when daylight saving time starts.
   const tick = 0.9 * (every ?? Number.POSITIVE_INFINITY);

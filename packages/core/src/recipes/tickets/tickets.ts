@@ -3,6 +3,7 @@ import type { Lock } from "../../api/lock.js";
 import type { Locks, Task } from "../../api/locks.js";
 import type { TryOptions } from "../../api/options.js";
 import { checkFields, maxTimerMs, minTtlMs } from "../../contract/check.js";
+import { durationHint } from "../../contract/duration-text.js";
 import { LockConfigError } from "../../errors/config-error.js";
 import { LockHandle } from "../../holds/lock-handle.js";
 import { ticketLabel } from "../../holds/ticket-transfer.js";
@@ -191,7 +192,7 @@ function checkRetryTtl(ttl: number, key: string): number {
   throw new LockConfigError(
     "retryTtl",
     ttl,
-    `0, or a whole number of milliseconds from ${minTtlMs} to ${maxTimerMs}`,
+    `0, or a whole number of milliseconds from ${minTtlMs} to ${maxTimerMs}${durationHint(ttl)}`,
     key,
   );
 }
