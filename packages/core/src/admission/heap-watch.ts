@@ -26,17 +26,23 @@ export function isHeapShort(backlog: number): boolean {
 
 /**
  * Waiting calls end up in the old generation, whose limit V8 reports only together with that of the young one. Unless a
- * flag sets the former, the latter is small beside it.
+ * flag sets one of them, the young one is small beside the old one.
  */
 function measureHeap(): { readonly limit: number; readonly used: number } {
   try {
     const heap = process.getBuiltinModule("node:v8").getHeapStatistics();
-    const flags = [process.env["NODE_OPTIONS"], ...process.execArgv].join(" ");
-    const flagMb = Number(/.*--max[-_]old[-_]space[-_]size=(\d+)/.exec(flags)?.[1]);
-    const oldMb = flagMb || process.getBuiltinModule("node:worker_threads").resourceLimits?.maxOldGenerationSizeMb;
-    return { limit: Math.min(heap.heap_size_limit, (oldMb || Infinity) * 2 ** 20), used: heap.used_heap_size };
+    const { resourceLimits } = process.getBuiltinModule("node:worker_threads");
+    const oldMb = flagValue("max-old-space-size") || resourceLimits?.maxOldGenerationSizeMb || Infinity;
+    const youngMb = 3 * flagValue("max-semi-space-size");
+    return { limit: Math.min(heap.heap_size_limit - youngMb * 2 ** 20, oldMb * 2 ** 20), used: heap.used_heap_size };
   } catch {
     // Not every runtime has these statistics.
     return { limit: Infinity, used: 0 };
   }
+}
+
+/** Returns the last value of a numeric flag of Node, or 0 if it is not set. */
+function flagValue(name: string): number {
+  const flags = [process.env["NODE_OPTIONS"], ...process.execArgv].join(" ").replaceAll("_", "-");
+  return Number(new RegExp(`.*--${name}=(\\d+)`).exec(flags)?.[1] ?? 0);
 }

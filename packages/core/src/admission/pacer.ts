@@ -30,7 +30,11 @@ export class Pacer {
 
   /** Returns true if another request may leave now, and counts it. */
   tryTake(inFlight: number, latencyMs: number): boolean {
-    if (inFlight === 0) this.#allowance = 0;
+    if (inFlight === 0) {
+      this.#allowance = 0;
+      this.#isScheduled = false;
+      this.#timer.clear();
+    }
     if (inFlight < this.#maxUnpaced) return true;
     if (this.#allowance > 0) {
       this.#allowance -= 1;

@@ -140,7 +140,9 @@ export class RequestWindow {
     if (this.inFlight > 0) this.#updateDeclaredSize();
     const hasRoom = kind === "release" ? this.#releaseCount < this.#fullSize : this.inFlight < this.#size;
     const count = kind === "release" ? this.#releaseCount : this.inFlight - this.#releaseCount;
-    return hasRoom && this.#pacers[kind].tryTake(count, this.#expectedLatencyMs);
+    // Until its first reply, a link may have any length.
+    const latencyMs = this.#expectedLatencyMs || this.#lastLatencyMs || Number.POSITIVE_INFINITY;
+    return hasRoom && this.#pacers[kind].tryTake(count, latencyMs);
   }
 
   take(request: LockRequest, kind: RequestKind, now: number): Slot {

@@ -22,20 +22,23 @@ const program = `
   console.log(JSON.stringify({ refusal, other }));
   process.exit();`;
 
-async function run(heapMb: number, load: object) {
-  const args = [`--max-old-space-size=${heapMb}`, "--input-type=module", "-e", program, JSON.stringify(load)];
+async function run(flags: string, load: object) {
+  const args = [...flags.split(" "), "--input-type=module", "-e", program, JSON.stringify(load)];
   return JSON.parse((await promisify(execFile)(process.execPath, args, { cwd: import.meta.dirname })).stdout);
 }
 
 test("a batch that leaves half of a small heap free is not refused", async () => {
-  expect(await run(256, { calls: 30_000, perTurn: 30_000, payloadKb: 0 })).toEqual({ other: "granted" });
+  expect(await run("--max-old-space-size=256", { calls: 30_000, perTurn: 30_000, payloadKb: 0 })).toEqual({
+    other: "granted",
+  });
 });
 
 test.each([
   { calls: 100_000, perTurn: 2_000, payloadKb: 0 },
   { calls: 100_000, perTurn: 100, payloadKb: 30 },
+  { calls: 100_000, perTurn: 2_000, payloadKb: 0, flags: "--max-heap-size=320 --max-semi-space-size=64" },
   { calls: 40_000, perTurn: 40_000, payloadKb: 0 },
 ])("calls are refused before the heap is full, but not those for another backend: %j", async (load) => {
   const refusal = { message: expect.stringMatching(/backlog of \d+ calls/), retryable: true, noEffect: true };
-  expect(await run(128, load)).toMatchObject({ refusal, other: "granted" });
+  expect(await run(load.flags ?? "--max-old-space-size=128", load)).toMatchObject({ refusal, other: "granted" });
 });

@@ -253,3 +253,10 @@ test("bursts of runNow and isFinished outlast backendTimeout", async () => {
   const status = await locks.inspect("job");
   expect(await errorsOf(keysOf(700).map(() => isFinished(locks, status)))).toEqual([]);
 });
+
+test("the first burst on a long link takes little more than one round trip", async () => {
+  const server = new LimitedServer(200_000, 150);
+  server.maxInFlight = undefined;
+  await using locks = await createLocks(server.provider, { waitTimeout: 200 });
+  expect(await errorsOf(keysOf(800).map((key) => locks.acquire(key)))).toHaveLength(0);
+});
