@@ -51,6 +51,7 @@ export { pollDelay } from "./time/poll-delay.js";
 export { Batch } from "./kit/batch.js";
 export { ClaimSteps } from "./kit/claim-steps.js";
 export { listLocks } from "./kit/list-locks.js";
+export { type LocalHold, LocalHolds } from "./kit/local-holds.js";
 export { ownFile } from "./kit/own-file.js";
 export { ServerClock } from "./kit/server-clock.js";
 export { tokenTime } from "./kit/server-clock.js";
