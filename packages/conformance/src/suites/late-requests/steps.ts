@@ -18,10 +18,22 @@ const hastyTimeoutMs = 300;
 const maxExtendMs = 15_000;
 /** After this many requests, a waiter has announced itself and only polls. */
 const queueingRequests = 5;
+const burstSize = 9;
 const id = "story";
 
 export function acquire(options: AcquireOptions): Step {
   return { name: "acquire", run: async (scene) => scene.recordLock(await scene.client.acquire(scene.key, options)) };
+}
+
+/** The call comes last among many, so that a backend that batches attempts sends it in a batch. */
+export function acquireInBurst(options: AcquireOptions): Step {
+  return {
+    name: "acquire along with other keys",
+    async run(scene) {
+      const others = Array.from({ length: burstSize }, () => scene.client.withLock(scene.context.key(), () => {}));
+      await Promise.all([Promise.allSettled(others), acquire(options).run(scene)]);
+    },
+  };
 }
 
 /** A call that times out quickly, and a second one that takes over its claim. */

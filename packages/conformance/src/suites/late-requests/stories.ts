@@ -76,6 +76,13 @@ const stories: readonly StoryTest[] = [
     steps: [step.rivalAcquires(shared), step.waitForRival(exclusive), step.downgrade],
   },
   {
+    id: "batch",
+    when: "a lock is acquired along with others and then extended",
+    access: exclusive,
+    exempt: withoutLease,
+    steps: [step.acquireInBurst(shortLease), step.extend],
+  },
+  {
     id: "cooldown",
     when: "a renewed lock is left to expire",
     access: exclusive,
