@@ -7,4 +7,4 @@ const mongodb = await openMongoDB();
 afterAll(() => mongodb.stop());
 
 const harness = { ...harnessOf("mongodb-late", mongodb, standaloneGuarantees), lateRequests: {} };
-conformance(test.concurrent, harness, (id) => id.startsWith("late/") && portion(0, 2)(id));
+conformance(test.concurrent, harness, (id) => id === "late/batch" || (id.startsWith("late/") && portion(0, 2)(id)));

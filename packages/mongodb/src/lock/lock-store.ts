@@ -18,7 +18,7 @@ import {
 } from "./changes.js";
 import { selectIds } from "./claim-ids.js";
 import { collation, documentId, filterByKeys, type QueueEntry } from "./lock-document.js";
-import { emptyQueue, type EntryView, entryView, type QueueView, queueView } from "./queue-view.js";
+import { emptyQueue, type EntryView, entryView, type QueueView, queueView, soleHolderView } from "./queue-view.js";
 import type { TtlIndex } from "./ttl-index.js";
 
 /** One change in a write to a document. */
@@ -97,7 +97,7 @@ export class LockStore {
     const { first, now } = (await this.#findAndModify<{ first?: QueueEntry }>(build, { deadline, isAbandoned })) ?? {};
     // An older entry with this id would not have had its lease restarted.
     const isGranted = first?.id === request.id && first.since?.getTime() === now?.getTime();
-    return isGranted ? { ...emptyQueue, length: 1, entries: [{ ...first, position: 0 }] } : undefined;
+    return isGranted ? soleHolderView(first) : undefined;
   }
 
   /** Renews holds of one key. The result has no entry for a hold that is gone. */

@@ -8,10 +8,13 @@ import {
   hadNoEffect,
   type LeaseClaim,
   limitConflict,
+  type LocalHold,
+  type LocalHolds,
   monotonicNow,
   PlainSignal,
   type Transfer,
   WakeUp,
+  withAnySignal,
 } from "@dlock/core/adapter";
 import type { Connection } from "../client/connection.js";
 import { acquire, type Change, downgrade, isAtFront, raise, transfer, waiterTtl } from "./changes.js";
@@ -35,10 +38,12 @@ interface ClaimContext {
    */
   readonly restarts: WriteQueue;
   readonly renewals: Renewals;
+  readonly localHolds: LocalHolds;
 }
 
-/** Attempts of different keys cannot share a request as reads do, so only a waiter in a fast queue polls with them. */
+/** The attempts of waiters cannot share a request as reads do, so only a waiter in a fast queue polls with them. */
 const maxAttemptPollDelayMs = 25;
+const pollGridMs = 16;
 /** Leaves time for a replicated write, however short the new lease is. */
 const minShorteningTimeoutMs = 3_000;
 
@@ -59,6 +64,8 @@ export class MongoDBClaim implements LeaseClaim {
   #schedule: PollSchedule | undefined;
   /** Outlasts `waitTurn`, or an outage would seem to begin only with the attempt that follows an unanswered poll. */
   #pollSentAt: number | undefined;
+  /** The hold of this provider that the claim waits behind. It is kept, because it may end during a request. */
+  #localHold: LocalHold | undefined;
   #holder: string | undefined;
   #revoked = false;
   #isGranted = false;
@@ -92,8 +99,8 @@ export class MongoDBClaim implements LeaseClaim {
       if (!this.#isGranted) renewalPools?.recordAttempt(this, this.#request.ttl);
       const token = await (isPoll ? this.#attemptIfAtFront(deadline) : this.#attempt(deadline));
       this.#isGranted = token !== undefined;
-      if (this.#isGranted) renewalPools?.recordGrant(this, askedAt, this.#request.ttl);
-      else renewalPools?.forget(this);
+      if (this.#isGranted) this.#recordGrant(askedAt, this.#request.ttl);
+      else this.#forgetHold();
       this.#isRenewalOverdue = this.#isGranted && monotonicNow() - askedAt > this.#request.ttl / 3;
       return token;
     });
@@ -125,13 +132,14 @@ export class MongoDBClaim implements LeaseClaim {
           timing,
         );
         if (outcome === "revoked") this.#revoked = true;
+        if (outcome === "renewed") this.#context.localHolds.recordRenewal(this.#request, timing.askedAt, ttl);
         return outcome === "skipped" ? outcome : outcome === "renewed";
       },
     });
   }
 
   downgrade(): Promise<boolean> {
-    return this.#changeHold(downgrade(this.#request.id));
+    return this.#changeHold(downgrade(this.#request.id)).finally(() => this.#context.localHolds.end(this.#request));
   }
 
   async raise(floor: FencingToken): Promise<boolean> {
@@ -156,20 +164,31 @@ export class MongoDBClaim implements LeaseClaim {
       if (skipped !== undefined && !skipped.revoked) holds = await send(tokenOf(skipped));
       const hold = holds.find((entry) => entry.id === targetId);
       const token = hold?.revoked ? undefined : tokenOf(hold);
-      const { renewalPools } = this.#context.connection;
-      if (token !== undefined && targetId === id) renewalPools?.recordGrant(this, askedAt, ttl);
-      else if (token !== undefined) renewalPools?.forget(this);
+      if (token !== undefined && targetId === id) this.#recordGrant(askedAt, ttl);
+      else if (token !== undefined) this.#forgetHold();
       return token;
     });
   }
 
   release(): Promise<void> {
     return this.#steps.release(async () => {
-      const { connection, writes, renewals } = this.#context;
-      connection.renewalPools?.forget(this);
+      const { writes, renewals } = this.#context;
+      // This wakes a waiter of this provider in time for its attempt to share the write of the release.
+      this.#forgetHold();
       const { key, id } = this.#request;
       if (this.#attemptsToUndo > 0) await writes.release(key, id, renewals.headStartOf(id));
     });
+  }
+
+  #recordGrant(askedAt: number, ttl: number): void {
+    if (this.#steps.released.aborted) return;
+    this.#context.connection.renewalPools?.recordGrant(this, askedAt, ttl);
+    this.#context.localHolds.recordGrant(this.#request, askedAt);
+  }
+
+  #forgetHold(): void {
+    this.#context.connection.renewalPools?.forget(this);
+    this.#context.localHolds.end(this.#request);
   }
 
   async #attempt(deadline: number): Promise<FencingToken | undefined> {
@@ -177,7 +196,8 @@ export class MongoDBClaim implements LeaseClaim {
     const sentAt = monotonicNow();
     this.#scheduleEntryRenewal(0);
 
-    const mayAssumeFree = request.join && this.#attemptsToUndo === 0;
+    this.#localHold = this.#context.localHolds.get(request.key);
+    const mayAssumeFree = this.#attemptsToUndo === 0 && this.#localHold === undefined;
     this.#attemptsToUndo += 1;
     const queue = this.#isGranted ? this.#context.restarts : this.#context.writes;
     const view = await queue
@@ -227,11 +247,17 @@ export class MongoDBClaim implements LeaseClaim {
   /** Polls with reads, which do not conflict with the writes of the holder. */
   async #pollUntilGranted(signal: Signal): Promise<void> {
     while (this.#schedule !== undefined && this.#blockers > 0) {
-      const delayMs = this.#schedule.delayMs(this.#blockers);
-      await delay(delayMs, { signal, background: false });
-      if (signal.aborted) return;
-      this.#isPollDue = this.#blockers === 1 && this.#request.mode === "exclusive" && delayMs < maxAttemptPollDelayMs;
-      if (this.#isPollDue) return;
+      const hold = this.#context.localHolds.get(this.#request.key);
+      const isNextAfterLocalHold = this.#blockers === 1 && this.#localHold?.ended.aborted === true;
+      if (isNextAfterLocalHold) return;
+      this.#localHold = hold;
+      if (hold === undefined) {
+        await this.#waitForPoll(this.#schedule.delayMs(this.#blockers), signal);
+      } else {
+        await waitBehind(hold, signal);
+      }
+      if (signal.aborted || this.#isPollDue) return;
+      if (hold?.ended.aborted) continue;
       const sentAt = monotonicNow();
       this.#pollSentAt = sentAt;
       const view = await this.#context.reader.poll(this.#request.key, this.#request.id);
@@ -241,9 +267,22 @@ export class MongoDBClaim implements LeaseClaim {
     }
   }
 
+  async #waitForPoll(delayMs: number, signal: Signal): Promise<void> {
+    await delay(delayMs, { signal, background: false });
+    if (signal.aborted) return;
+    this.#isPollDue = this.#blockers === 1 && this.#request.mode === "exclusive" && delayMs < maxAttemptPollDelayMs;
+  }
+
   /** Resolves with true if the claim holds the lock. */
   async #changeHold(change: Change): Promise<boolean> {
     const holds = await this.#context.store.update(this.#request.key, change, [this.#request.id]);
     return holds.length > 0;
   }
+}
+
+/** Resolves when the hold ends, a poll is due, or the signal aborts. */
+function waitBehind({ ended, pollDelayMs }: LocalHold, signal: Signal): Promise<void> {
+  // Rounding up to a common grid makes the polls of different keys coincide, so that they share a request.
+  const delayMs = pollDelayMs + pollGridMs - ((monotonicNow() + pollDelayMs) % pollGridMs);
+  return withAnySignal([signal, ended.signal], (either) => delay(delayMs, { signal: either, background: false }));
 }

@@ -1,5 +1,12 @@
 import type { Guarantees, LockStatus } from "@dlock/core";
-import { checkKey, checkRequest, listLocks, type Notices, type ProviderCloseOptions } from "@dlock/core/adapter";
+import {
+  checkKey,
+  checkRequest,
+  listLocks,
+  LocalHolds,
+  type Notices,
+  type ProviderCloseOptions,
+} from "@dlock/core/adapter";
 import { Connection } from "../client/connection.js";
 import type { DatabaseSource } from "../client/database-source.js";
 import type { Settings } from "../config/options.js";
@@ -11,6 +18,7 @@ import { LockStore } from "./lock-store.js";
 import { MongoDBClaim } from "./mongodb-claim.js";
 import type { MongoDBProvider } from "./provider.js";
 import { Renewals } from "./renewals.js";
+import { SharedAttempts } from "./shared-attempts.js";
 import { TtlIndex } from "./ttl-index.js";
 import { WriteQueue } from "./write-queue.js";
 
@@ -21,15 +29,18 @@ export function openProvider(
   notices: Notices,
 ): MongoDBProvider {
   const connection = new Connection(source, collection);
-  const store = new LockStore(connection, new TtlIndex(connection, emit ?? notices.emit));
+  const index = new TtlIndex(connection, emit ?? notices.emit);
+  const store = new LockStore(connection, index);
+  const sharedAttempts = new SharedAttempts(connection, index);
   const reader = new LockReader(connection);
   const context = {
     connection,
     store,
     reader,
-    writes: new WriteQueue(store),
-    restarts: new WriteQueue(store),
+    writes: new WriteQueue(store, sharedAttempts),
+    restarts: new WriteQueue(store, sharedAttempts),
     renewals: new Renewals(store),
+    localHolds: new LocalHolds(),
   };
   // Guarantees are read before any connection exists, so they assume a standalone server unless that is ruled out.
   const guarantees: Guarantees = {
@@ -45,7 +56,7 @@ export function openProvider(
 
   return notices.attachTo<MongoDBProvider>({
     guarantees,
-    // Each attempt needs a connection, and the driver's pool has 100 by default.
+    // An attempt on a taken key needs its own connection, and the driver's pool has 100 by default.
     maxInFlightFor: () => 256,
     claim(request) {
       checkRequest(guarantees, request);

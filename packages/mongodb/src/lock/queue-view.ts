@@ -26,6 +26,11 @@ export interface QueueView {
 /** The view of a key that has no document. */
 export const emptyQueue: QueueView = { entries: [], length: 0, firstExclusive: -1, exclusiveCount: 0 };
 
+/** Returns the view of a claim that has just got a free lock. */
+export function soleHolderView(hold: QueueEntry): QueueView {
+  return { ...emptyQueue, length: 1, entries: [{ ...hold, position: 0 }] };
+}
+
 /** Returns the expression for an `EntryView`. */
 export function entryView(ids: readonly string[], now: Now): Document {
   return { entries: entriesOf(ids, liveQueue(now), { revoked: "$$this.revoked", expiresAt: "$$this.expiresAt" }) };

@@ -3,12 +3,13 @@ import { Batch, type ClaimRequest, DeadlineTimer, hadNoEffect, monotonicNow } fr
 import { acquire, release } from "./changes.js";
 import { groupForWrites, idsOf } from "./key-groups.js";
 import type { LockStore, Outcome, Step } from "./lock-store.js";
-import { emptyQueue, type QueueView } from "./queue-view.js";
+import { emptyQueue, type QueueView, soleHolderView } from "./queue-view.js";
+import { type QueueHeads, type SharedAttempts, throwAsUnknown } from "./shared-attempts.js";
 
 interface Attempt {
   readonly request: ClaimRequest;
   readonly deadline: number;
-  /** True if the claim has no entry yet, and can afford a second request if the lock turns out to be taken. */
+  /** True if the claim cannot have an entry yet, and the lock is not known to be taken. */
   readonly mayAssumeFree: boolean;
   /** Aborts when the claim is released. The attempt is then dropped unless it has been sent. */
   readonly released: Signal;
@@ -48,17 +49,20 @@ const cautiousAttempts = 20;
 
 /**
  * Sends one write at a time for the attempts and releases of each key, because the server aborts and repeats concurrent
- * writes to a document. Those that have arrived in the meantime share the next write, as do releases of different keys.
+ * writes to a document. Those that have arrived in the meantime share the next write, as do the releases and the
+ * first attempts of different keys.
  */
 export class WriteQueue {
   readonly #store: LockStore;
+  readonly #sharedAttempts: SharedAttempts;
   /** A key is listed while it has a write that is due or awaited. */
   readonly #lines = new Map<string, Line>();
   readonly #due = new Batch<Line>((lines) => this.#send(lines), Infinity);
   #cautiousAttemptsLeft = 0;
 
-  constructor(store: LockStore) {
+  constructor(store: LockStore, sharedAttempts: SharedAttempts) {
     this.#store = store;
+    this.#sharedAttempts = sharedAttempts;
   }
 
   /** Resolves with the claim's view of the queue after its attempt. */
@@ -88,10 +92,11 @@ export class WriteQueue {
 
   #send(lines: readonly Line[]): void {
     const releasesByKey = new Map<string, readonly Release[]>();
+    for (const line of lines) dropReleasedAttempts(line);
+    const sharedWrites = this.#sharedAttempts.send(lines.filter(mayShareWrite).flatMap(({ attempts }) => attempts));
     for (const line of lines) {
-      dropReleasedAttempts(line);
       if (line.pause !== undefined) void this.#resumeAfterPause(line);
-      else if (line.attempts.length > 0) this.#sendAttempts(line);
+      else if (line.attempts.length > 0) this.#sendAttempts(line, sharedWrites.get(line.key));
       else if (line.releases.length > 0) releasesByKey.set(line.key, line.releases.splice(0));
       else this.#lines.delete(line.key);
     }
@@ -110,13 +115,14 @@ export class WriteQueue {
     this.#due.add(line);
   }
 
-  #sendAttempts(line: Line): void {
+  #sendAttempts(line: Line, sharedWrite: Promise<QueueHeads> | undefined): void {
     const releases = line.releases.splice(0);
     const attempts = line.attempts.splice(0, maxAttemptsPerWrite);
     const groups = groupAttempts(attempts);
     // A write can wait long for a connection, and would then only delay the releases behind it.
     const isAbandoned = (): boolean => releases.length === 0 && attempts.every(({ released }) => released.aborted);
-    const done = this.#write(line.key, releases, groups, isAbandoned).catch((error: unknown): Outcome<QueueView> => {
+    const written = this.#write(line.key, releases, groups, isAbandoned, sharedWrite);
+    const done = written.catch((error: unknown): Outcome<QueueView> => {
       if (hadNoEffect(error) && isAbandoned()) return () => emptyQueue;
       throw error;
     });
@@ -133,18 +139,23 @@ export class WriteQueue {
     releases: readonly Release[],
     groups: readonly AttemptGroup[],
     isAbandoned: () => boolean,
+    sharedWrite: Promise<QueueHeads> | undefined,
   ): Promise<Outcome<QueueView>> {
     const attempts = groups.flatMap((group) => group.attempts);
     const [first] = attempts;
     const isAlone = attempts.length === 1 && releases.length === 0;
-    if (isAlone && first?.mayAssumeFree && this.#cautiousAttemptsLeft === 0) {
+    if (first !== undefined && sharedWrite !== undefined) {
+      const hold = (await sharedWrite).get(first.request.id);
+      if (hold?.token !== undefined) return () => soleHolderView(hold);
+    } else if (isAlone && first?.mayAssumeFree && first.request.join && this.#cautiousAttemptsLeft === 0) {
       const view = await this.#store.acquireFree(first.request, first.deadline, isAbandoned);
       if (view !== undefined) return () => view;
     }
     // The releases go first, so that the same write can pass the lock on.
     const releaseSteps = releases.length === 0 ? [] : [{ change: release(releases.map(({ id }) => id)) }];
     const ids = attempts.map(({ request }) => request.id);
-    const outcome = await this.#store.upsert(key, [...releaseSteps, ...groups], ids, isAbandoned);
+    const upserted = this.#store.upsert(key, [...releaseSteps, ...groups], ids, isAbandoned);
+    const outcome = await (sharedWrite === undefined ? upserted : upserted.catch(throwAsUnknown));
     return (step) => {
       const view = outcome(step);
       this.#cautiousAttemptsLeft = view.length > 1 ? cautiousAttempts : Math.max(0, this.#cautiousAttemptsLeft - 1);
@@ -170,6 +181,11 @@ export class WriteQueue {
     };
     write.then(onSettled, onSettled);
   }
+}
+
+function mayShareWrite({ attempts, releases, pause }: Line): boolean {
+  const isAlone = attempts.length === 1 && releases.length === 0 && pause === undefined;
+  return isAlone && attempts.every(({ mayAssumeFree }) => mayAssumeFree);
 }
 
 function groupAttempts(attempts: readonly QueuedAttempt[]): readonly AttemptGroup[] {
