@@ -21,9 +21,14 @@ export function isRevokedId(id: string): boolean {
 export interface HoldTable {
   /**
    * Acquires the lease if it is available or the claim already holds it. Rejects with `LockConfigError` if the current
-   * holders use a different limit.
+   * holders use a different limit. `isFirstTry` means that the claim has sent nothing that could give it a hold.
    */
-  acquire(request: ClaimRequest, limits: CallLimits, precedence: Precedence): Promise<AcquireResult>;
+  acquire(
+    request: ClaimRequest,
+    limits: CallLimits,
+    precedence: Precedence,
+    isFirstTry: boolean,
+  ): Promise<AcquireResult>;
   /** Resolves with false if the hold is gone or a guard stopped the statement. `readHold` tells which. */
   renew(request: ClaimRequest, renewal: RenewalBindings, limits: CallLimits): Promise<boolean>;
   /** Resolves with the row of `LeaseStatements.readHold` if the claim has a hold, even a revoked one. */

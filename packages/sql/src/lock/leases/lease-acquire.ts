@@ -14,6 +14,7 @@ const lockedRowDelayMs = 20;
 export interface Attempt {
   readonly request: ClaimRequest;
   readonly precedence: Precedence;
+  readonly isFirstTry: boolean;
 }
 
 /** Creates the operation that acquires exclusive leases, singly or in a batch. */
@@ -59,6 +60,7 @@ export function acquireOperation(table: PreparedTable): BatchOperation<Attempt, 
 
   return {
     runOne: (attempt, limits) => table.use(limits, (run) => take(run, attempt, limits.deadline)),
+    canBatch: ({ isFirstTry }) => isFirstTry || !statements.batchesOnlyFirstTries,
     runAll:
       statements.takeAll && ((attempts, limits) => table.use(limits, (run) => takeAll(run, attempts, limits.deadline))),
   };

@@ -24,6 +24,8 @@ export interface BatchOperation<Item, Result> {
   readonly runAll:
     | ((items: readonly Item[], limits: CallLimits) => Promise<readonly (Result | undefined)[]>)
     | undefined;
+  /** `run` sends an item alone if this returns false. */
+  canBatch?(item: Item): boolean;
   /** Items are batched only if this returns the same value for them. */
   groupKey?(item: Item): number | string;
 }
@@ -60,7 +62,8 @@ export class LeaseBatch<Item, Result> {
    * delay.
    */
   run(item: Item, limits: CallLimits): Promise<Result> {
-    if (this.#operation.runAll === undefined) return this.#operation.runOne(item, limits);
+    const canBatch = this.#operation.runAll !== undefined && (this.#operation.canBatch?.(item) ?? true);
+    if (!canBatch) return this.#operation.runOne(item, limits);
     const isAlone = this.#inFlight === 0;
     this.#inFlight += 1;
     const result = isAlone ? this.#operation.runOne(item, limits) : this.add(item, limits);

@@ -1,5 +1,5 @@
 import { type Signal } from "@dlock/core";
-import { monotonicNow, delay, onAbort } from "@dlock/core/adapter";
+import { type LocalHolds, monotonicNow, delay, onAbort } from "@dlock/core/adapter";
 import { NotifyRateLimiter } from "./notify-rate-limiter.js";
 
 /** The delay between polls of a lease that stays held. It grows exponentially from `minMs` to `maxMs`. */
@@ -22,6 +22,8 @@ interface Wait<State> {
   onNotification(): number | undefined;
   nextPollAt: number;
   delayMs: number;
+  /** Until this time, polls are skipped while a claim of this provider holds the lease. */
+  skipUntil: number;
   /** Whether any poll found the lease held. */
   wasHeld: boolean;
   end(error?: unknown): void;
@@ -48,13 +50,15 @@ export class LeasePoller<State = number> {
   readonly #poll: Poll<State>;
   readonly #waits = new Set<Wait<State>>();
   readonly #byKey = new Map<string, KeyWaits<State>>();
+  readonly #localHolds: LocalHolds | undefined;
   #pollInterval: PollInterval;
   #sleep = new AbortController();
   #isRunning = false;
   #inFlightSince: number | undefined;
 
-  constructor(poll: Poll<State>, pollInterval: PollInterval) {
+  constructor(poll: Poll<State>, pollInterval: PollInterval, localHolds?: LocalHolds) {
     this.#poll = poll;
+    this.#localHolds = localHolds;
     this.#pollInterval = pollInterval;
   }
 
@@ -85,6 +89,7 @@ export class LeasePoller<State = number> {
         onNotification,
         nextPollAt: monotonicNow(),
         delayMs: this.#pollInterval.minMs,
+        skipUntil: 0,
         wasHeld: false,
         end: (error) => {
           this.#remove(wait);
@@ -136,6 +141,7 @@ export class LeasePoller<State = number> {
         wait.end();
         continue;
       }
+      wait.skipUntil = 0;
       // A delayed poll is expected to find the lease held, so it does not count against the rate limit.
       waits.isNotified ||= requestedMs === 0;
       const pollAt = now + Math.max(requestedMs, rateLimitMs);
@@ -181,11 +187,16 @@ export class LeasePoller<State = number> {
     const keys = new Set<string>();
     const due: Wait<State>[] = [];
     for (const wait of this.#waits) {
-      if (wait.nextPollAt <= cutoffAt && keys.size < maxKeysPerPoll) {
+      if (wait.nextPollAt > cutoffAt) continue;
+      if (cutoffAt < wait.skipUntil && this.#localHolds?.get(wait.key) !== undefined) {
+        // The wait keeps its rhythm. If the release woke it, it would always beat the waiters of other processes.
+        wait.nextPollAt = Math.min(wait.skipUntil, monotonicNow() + this.#takeDelay(wait));
+      } else if (keys.size < maxKeysPerPoll) {
         keys.add(wait.key);
         due.push(wait);
       }
     }
+    if (due.length === 0) return;
     // Reset the schedule first, so that a notification that arrives during this poll triggers another one.
     for (const wait of due) wait.nextPollAt = Number.POSITIVE_INFINITY;
     const notifiedKeys = [...keys].filter((key) => this.#byKey.get(key)?.isNotified);
@@ -212,8 +223,15 @@ export class LeasePoller<State = number> {
     const remainingMs = snapshot === undefined ? 0 : wait.timeLeft(snapshot);
     if (remainingMs <= 0) return wait.end();
     wait.wasHeld = true;
-    const pollAt = monotonicNow() + Math.min(remainingMs, wait.delayMs * (0.5 + Math.random() / 2));
-    wait.nextPollAt = Math.min(wait.nextPollAt, pollAt);
-    wait.delayMs = Math.min(wait.delayMs * 1.5, this.#pollInterval.maxMs);
+    const now = monotonicNow();
+    wait.skipUntil = now + Math.min(remainingMs, this.#localHolds?.get(wait.key)?.pollDelayMs ?? 0);
+    wait.nextPollAt = Math.min(wait.nextPollAt, now + Math.min(remainingMs, this.#takeDelay(wait)));
+  }
+
+  /** Returns the wait's next delay, and lengthens the one after it. */
+  #takeDelay(wait: Wait<State>): number {
+    const { delayMs } = wait;
+    wait.delayMs = Math.min(delayMs * 1.5, this.#pollInterval.maxMs);
+    return delayMs * (0.5 + Math.random() / 2);
   }
 }

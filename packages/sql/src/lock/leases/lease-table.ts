@@ -58,6 +58,7 @@ export class LeaseTable implements HoldTable {
     request: ClaimRequest,
     limits: CallLimits,
     precedence: Precedence = precedences.alone,
+    isFirstTry: boolean = false,
   ): Promise<AcquireResult> {
     if (precedence === precedences.newcomer) {
       // The next local waiter starts its attempt as soon as the previous one gets the lock. If that attempt overtook
@@ -66,10 +67,10 @@ export class LeaseTable implements HoldTable {
       const releasing = this.#releasing.get(request.key);
       if (releasing) await Promise.race([releasing, waitForRelease(limits)]);
     }
-    let result = await this.#acquisitions.run({ request, precedence }, limits);
+    let result = await this.#acquisitions.run({ request, precedence, isFirstTry }, limits);
     if (result.isOld) {
       await this.table.waitForSweep(request.key, limits);
-      result = await this.#acquisitions.run({ request, precedence }, limits);
+      result = await this.#acquisitions.run({ request, precedence, isFirstTry: false }, limits);
     }
     if (result.token !== undefined) this.recordAcquisition();
     return result;

@@ -1,5 +1,5 @@
 import type { Signal } from "@dlock/core";
-import { isRetryable, monotonicNow } from "@dlock/core/adapter";
+import { isRetryable, type LocalHolds, monotonicNow } from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
 import { precedences } from "../../families/contract/statements/leases.js";
 import { LeasePoller } from "../leases/lease-poller.js";
@@ -39,6 +39,7 @@ interface QueueHooks {
 export class LeaseQueues {
   readonly poller: LeasePoller<QueueSnapshot>;
   readonly #rows: QueueRows;
+  readonly #localHolds: LocalHolds;
   /** The entries that are currently waiting, by stored key. */
   readonly #waiting = new Map<string, Set<QueueEntry>>();
   readonly #onPaceChange: () => void;
@@ -46,8 +47,9 @@ export class LeaseQueues {
   #isSubscribed = false;
   #disabledUntil = 0;
 
-  constructor(rows: QueueRows, { onBeforePoll, onPaceChange }: QueueHooks) {
+  constructor(rows: QueueRows, localHolds: LocalHolds, { onBeforePoll, onPaceChange }: QueueHooks) {
     this.#rows = rows;
+    this.#localHolds = localHolds;
     this.#onPaceChange = onPaceChange;
     this.poller = new LeasePoller((keys, deadline) => {
       onBeforePoll();
@@ -143,7 +145,7 @@ export class LeaseQueues {
 
   /** Step 4. Returns the milliseconds until the entry's next poll, or 0 if it is the entry's turn. */
   #updateEntry(entry: QueueEntry, snapshot: QueueSnapshot): number {
-    const delayMs = entry.update(snapshot, this.#isSubscribed);
+    const delayMs = entry.update(snapshot, this.#isSubscribed, this.#localHolds.get(entry.key));
     const { pace } = entry;
     // Notifications are paused for all keys at once, so a fast queue counts only if it is the only one.
     const isOnlyQueue = this.#waiting.size === 1;

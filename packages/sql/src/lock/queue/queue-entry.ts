@@ -1,4 +1,4 @@
-import { monotonicNow } from "@dlock/core/adapter";
+import { type LocalHold, monotonicNow } from "@dlock/core/adapter";
 import { type Precedence, precedences } from "../../families/contract/statements/leases.js";
 import { type NewQueueEntry, queueEntryTtlMs } from "../../families/contract/statements/queue.js";
 import { isReaderGroup } from "../leases/holder-group.js";
@@ -112,9 +112,9 @@ export class QueueEntry implements NewQueueEntry {
 
   /**
    * Updates the entry from a poll. Returns the milliseconds until the next poll, or 0 if the claim should make an
-   * attempt now. `isSubscribed` means that releases arrive as notifications.
+   * attempt now. `isSubscribed` means that releases arrive as notifications. The end of a `localHold` always does.
    */
-  update(snapshot: QueueSnapshot, isSubscribed: boolean): number {
+  update(snapshot: QueueSnapshot, isSubscribed: boolean, localHold?: LocalHold): number {
     const now = monotonicNow();
     this.#recordSnapshot(snapshot, now);
     const { free, since } = this.#lease;
@@ -130,6 +130,7 @@ export class QueueEntry implements NewQueueEntry {
       // precedence over readers.
       if (snapshot.holder === this.claim || isReaderGroup(snapshot.holder)) return 0;
       if (isSubscribed) return remainingMs;
+      if (localHold?.id === snapshot.holder) return Math.min(remainingMs, localHold.pollDelayMs);
       if (this.ahead === 0) this.#predictHoldEnd(snapshot, now);
       if (this.precedence === precedences.early) return 0;
     }

@@ -9,6 +9,7 @@ import {
   type ProviderCloseOptions,
   type LeaseClaim,
   listLocks,
+  LocalHolds,
   monotonicNow,
   waitUnlessAborted,
 } from "@dlock/core/adapter";
@@ -64,22 +65,32 @@ export class LeaseProvider implements VersionProvider {
     this.#listener = listener;
     this.#pollInterval = pollInterval;
     this.#queueRows = queueRows;
+    const localHolds = new LocalHolds();
     this.#context = {
+      localHolds,
       leases,
       holders,
-      leasePoller: new LeasePoller(async (keys, deadline) => {
-        this.#listen();
-        const remaining = await leases.remaining(keys, { deadline });
-        leases.table.checkPolledKeys(keys, remaining);
-        return remaining;
-      }, pollInterval),
-      groupPoller: new LeasePoller((keys, deadline) => {
-        this.#listen();
-        return holders.rows.occupancies(keys, { deadline });
-      }, pollInterval),
+      leasePoller: new LeasePoller(
+        async (keys, deadline) => {
+          this.#listen();
+          const remaining = await leases.remaining(keys, { deadline });
+          leases.table.checkPolledKeys(keys, remaining);
+          return remaining;
+        },
+        pollInterval,
+        localHolds,
+      ),
+      groupPoller: new LeasePoller(
+        (keys, deadline) => {
+          this.#listen();
+          return holders.rows.occupancies(keys, { deadline });
+        },
+        pollInterval,
+        localHolds,
+      ),
       queues:
         queueRows &&
-        new LeaseQueues(queueRows, {
+        new LeaseQueues(queueRows, localHolds, {
           onBeforePoll: () => this.#listen(),
           onPaceChange: () => this.#pauseWhileQueueIsFast(),
         }),
@@ -104,13 +115,19 @@ export class LeaseProvider implements VersionProvider {
   /** Like `claim`, but reads the queue before its first try, because waiters never flag the lease of a transaction. */
   claimBehindQueue(request: ClaimRequest): LeaseClaim {
     checkRequest(this.guarantees, request);
-    return new VersionClaim({ ...this.#context, readsQueueFirst: true, failsOverCapacity: true }, request);
+    return new VersionClaim(
+      { ...this.#context, localHolds: undefined, readsQueueFirst: true, failsOverCapacity: true },
+      request,
+    );
   }
 
   /** Like `claim`, but bypasses the queue. */
   claimOutsideQueue(request: ClaimRequest): LeaseClaim {
     checkRequest(this.guarantees, request);
-    return new VersionClaim({ ...this.#context, queues: undefined, failsOverCapacity: true }, request);
+    return new VersionClaim(
+      { ...this.#context, localHolds: undefined, queues: undefined, failsOverCapacity: true },
+      request,
+    );
   }
 
   /** Makes sure that the lease table exists. */

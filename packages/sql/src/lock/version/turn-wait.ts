@@ -1,5 +1,13 @@
 import type { Signal } from "@dlock/core";
-import { backoff, type ClaimRequest, type ClaimSteps, monotonicNow, delay, withAnySignal } from "@dlock/core/adapter";
+import {
+  backoff,
+  type ClaimRequest,
+  type ClaimSteps,
+  type LocalHolds,
+  monotonicNow,
+  delay,
+  withAnySignal,
+} from "@dlock/core/adapter";
 import type { CallLimits } from "../../families/contract/database.js";
 import { writerPriorityMs } from "../../families/contract/statements/holders.js";
 import { type Precedence, precedences } from "../../families/contract/statements/leases.js";
@@ -23,6 +31,8 @@ export interface LeaseContext {
   readonly groupPoller: LeasePoller<Occupancy>;
   /** For exclusive claims that wait in FIFO order. If it is undefined, they use `leasePoller`. */
   readonly queues: LeaseQueues | undefined;
+  /** By stored key. Undefined for the claim of a transaction, whose commit ends the lease without waking anyone. */
+  readonly localHolds: LocalHolds | undefined;
   /** Whether a claim looks for waiters itself, instead of relying on the flag of the lease. */
   readonly readsQueueFirst?: boolean;
   /** Whether the claim's caller takes every refusal for a held key, so that a crowded pool must be an error. */

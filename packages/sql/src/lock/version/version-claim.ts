@@ -6,6 +6,7 @@ import {
   hadNoEffect,
   isRetryable,
   type LeaseClaim,
+  type LocalHolds,
   monotonicNow,
   type Transfer,
 } from "@dlock/core/adapter";
@@ -46,11 +47,14 @@ export class VersionClaim implements LeaseClaim {
   isOverCapacity = false;
   readonly #context: LeaseContext;
   readonly #request: ClaimRequest;
+  /** The request with its key in the stored form, by which waiters know it. */
+  readonly #storedRequest: ClaimRequest;
   readonly #turnWait: TurnWait;
   /** This has more than one element only while the outcome of a downgrade is unknown. */
   #locations: readonly HoldLocation[];
   /** Serializes the claim's operations. Renewals bypass it, because they must not wait. */
   readonly #steps = new ClaimSteps("the database");
+  #hasTried = false;
   #mayHold = false;
   /**
    * Whether an attempt had an unknown outcome or stopped halfway. A later failed attempt does not clear this. Core
@@ -65,6 +69,7 @@ export class VersionClaim implements LeaseClaim {
   constructor(context: LeaseContext, request: ClaimRequest) {
     this.#context = context;
     this.#request = request;
+    this.#storedRequest = { ...request, key: context.leases.storedKey(request.key) };
     const isShared = request.mode === "shared" || request.limit > 1;
     this.#locations = [{ table: isShared ? context.holders : context.leases, request }];
     this.#turnWait = new TurnWait(context, request, isShared, this.#steps);
@@ -102,7 +107,7 @@ export class VersionClaim implements LeaseClaim {
     let until = "0";
     this.#renewalsInFlight += 1;
     try {
-      return await this.#steps.renew(ttl, {
+      const isRenewed = await this.#steps.renew(ttl, {
         firstTtl: this.#request.ttl,
         // The server refuses the statement from the moment at which this process stops waiting for it.
         timeoutMs: () => statementTimeoutMs(timeoutMs),
@@ -121,6 +126,8 @@ export class VersionClaim implements LeaseClaim {
           return Number(until) > Number(hold["clock"]) + renewal.ttl * 1_000 ? "longer" : "skipped";
         },
       });
+      if (isRenewed) this.#changeLocalHold((holds) => holds.recordRenewal(this.#storedRequest, now, ttl));
+      return isRenewed;
     } finally {
       this.#renewalsInFlight -= 1;
     }
@@ -144,6 +151,7 @@ export class VersionClaim implements LeaseClaim {
       this.#locations = [location, ...before];
       const isDowngraded = await holders.downgrade(this.#request, this.#limits());
       this.#locations = isDowngraded ? [location] : before;
+      this.#endLocalHold();
       return isDowngraded;
     });
   }
@@ -154,15 +162,21 @@ export class VersionClaim implements LeaseClaim {
       const isResuming = transfer.toTicket === undefined;
       // The statement may take effect without a reply, so from now on a release has to reach the database.
       this.#isOutcomeUnknown ||= isResuming;
+      this.#hasTried = true;
+      const askedAt = monotonicNow();
       const token = await transferLease(this.#context.leases.table, this.#request, transfer, limits);
       // The lease belongs to the ticket now, so a release would only cost statements.
       if (!isResuming && token !== undefined) this.#mayHold = false;
+      if (isResuming && token !== undefined) this.#context.localHolds?.recordGrant(this.#storedRequest, askedAt);
+      else this.#endLocalHold();
       return isResuming ? this.#tokenOf(token) : token;
     });
   }
 
   release(): Promise<void> {
     return this.#steps.release(async () => {
+      // The waiters wake after the statement, because an earlier attempt would still find the lease held.
+      this.#context.localHolds?.end(this.#storedRequest);
       const limits = releaseLimits();
       if (this.#mayHold || this.#isOutcomeUnknown) await this.#releaseLease(limits);
       await this.#turnWait.withdraw(limits);
@@ -193,28 +207,48 @@ export class VersionClaim implements LeaseClaim {
   }
 
   async #take(deadline: number): Promise<FencingToken | undefined> {
+    const askedAt = monotonicNow();
+    const isFirstTry = !this.#hasTried;
+    this.#hasTried = true;
     for (const location of this.#locations) {
       const result = await location.table.acquire(
         location.request,
         { deadline, signal: this.#steps.released },
         this.#turnWait.precedence,
+        isFirstTry,
       );
       this.#turnWait.recordTry(result);
       if (result.token === undefined) continue;
       this.#locations = [location];
+      if (location.table === this.#context.leases) this.#context.localHolds?.recordGrant(this.#storedRequest, askedAt);
       return result.token;
     }
+    this.#endLocalHold();
     return undefined;
   }
 
   async #undo(token: FencingToken): Promise<void> {
     for (const { table, request } of this.#locations) await table.undo(request, token, releaseLimits());
+    this.#endLocalHold();
+  }
+
+  #endLocalHold(): void {
+    this.#changeLocalHold((holds) => holds.end(this.#storedRequest));
+  }
+
+  /** Wakes the queued waiters of this provider if the change ends the hold that they rely on. */
+  #changeLocalHold(change: (holds: LocalHolds) => void): void {
+    const { localHolds, queues } = this.#context;
+    if (localHolds === undefined) return;
+    const hold = localHolds.get(this.#storedRequest.key);
+    change(localHolds);
+    if (hold?.ended.aborted) queues?.poller.wake(this.#storedRequest.key);
   }
 
   async #releaseLease(limits: CallLimits): Promise<void> {
     for (const { table, request } of this.#locations) await table.release(request, limits);
     this.#mayHold = false;
-    this.#context.queues?.onLocalRelease(this.#context.leases.storedKey(this.#request.key));
+    this.#context.queues?.onLocalRelease(this.#storedRequest.key);
   }
 
   /**

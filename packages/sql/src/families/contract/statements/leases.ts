@@ -27,6 +27,8 @@ export interface LeaseStatements {
    * the tokens of the successful claims, by claim ID. If omitted, leases are acquired one at a time.
    */
   takeAll?(run: RunStatement, leases: readonly TakeBindings[]): Promise<ReadonlyMap<string, bigint>>;
+  /** True if `takeAll` cannot tell whether it has restarted a lease that a claim already had. */
+  readonly batchesOnlyFirstTries?: boolean;
   /** Renews the lease if it belongs to the claim and has not expired, and the `RenewalBindings` allow it. */
   readonly renew: string;
   /** Selects `claim`, `expires` and `clock`, both in Unix µs, if `:claim` or `:revoked` has an unexpired lease. */

@@ -1,14 +1,22 @@
-import { readerPrefix, type ServerLeaseStatements, precedences } from "../../contract/statements/leases.js";
-import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
+import { LockBackendError } from "@dlock/core";
+import {
+  readerPrefix,
+  type RunStatement,
+  type ServerLeaseStatements,
+  precedences,
+} from "../../contract/statements/leases.js";
+import { corruptColumn, canIncrement, parseToken } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
-import { storedKey, storedKeyLength } from "../../tables/stored-key.js";
-import { codeOf } from "../../transport/error-code.js";
+import { storedKey, storedKeyLength, textOf } from "../../tables/stored-key.js";
+import { codeOf, hasCode } from "../../transport/error-code.js";
+import { mysqlCodes } from "../failure-codes.js";
 import { assertWritable, ifWritable } from "../read-only.js";
 import { utc } from "../session.js";
 
 const layout = 1;
 const duplicateKey = 1062;
 const lockWaitTimeout = 1205;
+const lockNotAvailable = 3572;
 
 /**
  * The current time in Unix µs. It must never be derived from local time, which goes back an hour when daylight saving
@@ -27,6 +35,7 @@ const yesterday = "TIMESTAMPDIFF(DAY, '1970-01-01', UTC_TIMESTAMP()) - 1";
 export const dayAgo: string = `${now} - 86400000000`;
 /** An SQL condition that is true for a lease that the sweep deletes. */
 const isOld = `day < ${yesterday} AND version >= 0 AND version < ${dayAgo} AND expires < ${dayAgo}`;
+const precedenceBinding = "CAST(:precedence AS SIGNED)";
 /** The `:ttl` binding, converted from ms to µs. */
 export const ttl: string = "CAST(:ttl AS SIGNED) * 1000";
 /** An SQL condition that is true until the statement's deadline. It includes `assertWritable`. */
@@ -74,8 +83,10 @@ export function mysqlLeases(name: string): ServerLeaseStatements {
   // An UPDATE must not wait for a row that a transaction has locked, but it has no SKIP LOCKED, so it joins a SELECT
   // that does. The index is forced because the server would scan a small table, and wait for the rows of other keys.
   const joined = `STRAIGHT_JOIN ${table} AS lease FORCE INDEX (PRIMARY)`;
-  const isFree = `expires <= ${now} AND ${canIncrement("version")} AND (day >= 0 OR CAST(:precedence AS SIGNED) <> 0)`;
-  const day = `${today} * IF(CAST(:precedence AS SIGNED) < 0, -1, 1)`;
+  const isFreeFor = (precedence: string): string =>
+    `expires <= ${now} AND ${canIncrement("version")} AND (day >= 0 OR ${precedence} <> 0)`;
+  const dayFor = (precedence: string): string => `${today} * IF(${precedence} < 0, -1, 1)`;
+  const isFree = isFreeFor(precedenceBinding);
   let isMariadb: boolean | undefined;
   const readLease = `SELECT ${now} AS clock, (SELECT IF(expires > ${now}, claim, X'') FROM ${table} WHERE \`key\` = :key) AS holder,
   (SELECT expires <= ${now} FROM ${table} WHERE \`key\` = :key) AS free,
@@ -88,12 +99,18 @@ SELECT :key, :claim, :owner, LAST_INSERT_ID(${now}), ${now} + ${ttl}, ${today} F
   // of them.
   const ifGranted = (column: string, value: string): string =>
     `${column} = IF(LAST_INSERT_ID() <> 0, ${value}, ${column})`;
-  const updateIfFree = `ON DUPLICATE KEY UPDATE version = CASE
-    WHEN claim = :claim AND expires > ${now} THEN LAST_INSERT_ID(version)
-    WHEN ${isFree} AND ${beforeDeadline} THEN LAST_INSERT_ID(GREATEST(version + 1, ${now}))
+  const grantIfFree = (
+    claim: string,
+    owner: string,
+    duration: string,
+    precedence: string,
+  ): string => `ON DUPLICATE KEY UPDATE version = CASE
+    WHEN claim = ${claim} AND expires > ${now} THEN LAST_INSERT_ID(version)
+    WHEN ${isFreeFor(precedence)} AND ${beforeDeadline} THEN LAST_INSERT_ID(GREATEST(version + 1, ${now}))
     ELSE IF(LAST_INSERT_ID(0) = 0, version, NULL) END,
-  ${ifGranted("claim", ":claim")}, ${ifGranted("owner", ":owner")},
-  ${ifGranted("expires", `GREATEST(expires, ${now} + ${ttl})`)}, ${ifGranted("day", day)}`;
+  ${ifGranted("claim", claim)}, ${ifGranted("owner", owner)},
+  ${ifGranted("expires", `GREATEST(expires, ${now} + ${duration})`)}, ${ifGranted("day", dayFor(precedence))}`;
+  const updateIfFree = grantIfFree(":claim", ":owner", ttl, precedenceBinding);
   const mariadbUpsert = `SET STATEMENT innodb_lock_wait_timeout = 0 FOR ${insert} ${updateIfFree}`;
   // MySQL cannot disable lock waits, so it writes only if it has locked the row or finds none. Above READ COMMITTED, as
   // behind a pooler, that second lookup would wait for a locked row, so a new key is left to the separate insert.
@@ -101,6 +118,23 @@ SELECT :key, :claim, :owner, LAST_INSERT_ID(${now}), ${now} + ${ttl}, ${today} F
   EXISTS (SELECT 1 FROM ${table} AS free WHERE \`key\` = :key AND (claim = :claim AND expires > ${now} OR ${isFree}) FOR UPDATE SKIP LOCKED)
   OR @@transaction_isolation = 'READ-COMMITTED' AND NOT EXISTS (SELECT 1 FROM ${table} AS known WHERE \`key\` = :key)
 ) ${updateIfFree}`;
+  // An insert ID is only one token, so a second statement of the same request reads the tokens of a batch.
+  const upsertAll = (condition: string): string => `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
+SELECT UNHEX(hex_key), UNHEX(hex_claim), CONVERT(UNHEX(hex_owner) USING utf8mb4), ${now}, ${now} + ttl_ms * 1000, ${today}
+FROM JSON_TABLE(:leases, '$[*]' COLUMNS (${hexColumn("hex_key", "key")}, ${hexColumn("hex_claim", "claim")},
+  ${hexColumn("hex_owner", "owner")}, ttl_ms BIGINT PATH '$.ttl', precedence INT PATH '$.precedence')) AS wanted
+WHERE ${beforeDeadline} AND (${condition})
+${grantIfFree("UNHEX(hex_claim)", "CONVERT(UNHEX(hex_owner) USING utf8mb4)", "ttl_ms * 1000", "precedence")};
+SELECT \`key\`, claim, version AS token FROM ${table} WHERE \`key\` IN (:keys) AND claim IN (:claims) AND expires > ${now}`;
+  const mariadbUpsertAll = `SET STATEMENT innodb_lock_wait_timeout = 0 FOR ${upsertAll("TRUE")}`;
+  // This follows `mysqlUpsert`. A scalar subquery looks up each key separately, whereas EXISTS might lock the whole
+  // table. NOWAIT fails the batch at an uncommitted insert, for which all its keys would otherwise wait.
+  const findRow = `SELECT 1 FROM ${table} AS known FORCE INDEX (PRIMARY) WHERE known.\`key\` = UNHEX(hex_key)`;
+  const mysqlUpsertAll = upsertAll(`CASE
+  WHEN (${findRow} AND ${isFreeFor("precedence")} LIMIT 1 FOR UPDATE SKIP LOCKED) = 1 THEN TRUE
+  WHEN @@transaction_isolation <> 'READ-COMMITTED' THEN FALSE
+  WHEN (${findRow} LIMIT 1) = 1 THEN FALSE
+  ELSE (${findRow} LIMIT 1 FOR UPDATE NOWAIT) IS NULL END`);
   // This no-op write fails if another session has locked the whole table, which distinguishes that case from a locked
   // row.
   const touch = `UPDATE ${table} SET day = day WHERE FALSE`;
@@ -128,8 +162,7 @@ VALUES ('', '', 'layout of dlock', ${version}, ${2n ** 63n - 1n}, 2147483647) ON
     readLayout: `SELECT version AS layout, ${now} AS clock, (SELECT MIN(day) FROM ${table}) < ${yesterday} AS has_old
 FROM ${table} WHERE \`key\` = ''`,
     async take(run, bindings) {
-      // Only MariaDB executes the `/*M! … */` comment.
-      isMariadb ??= Number((await run("SELECT /*M! 1 + */ 0 AS mariadb", {})).rows[0]?.["mariadb"]) === 1;
+      isMariadb ??= await detectMariadb(run);
       const updated = await run(isMariadb ? mariadbUpsert : mysqlUpsert, bindings).catch(ignoreLockTimeout);
       if (updated === undefined && !isMariadb) {
         // MySQL has already waited, either for an uncommitted insert or for the whole table.
@@ -157,6 +190,28 @@ FROM ${table} WHERE \`key\` = ''`,
         if (code !== duplicateKey && code !== lockWaitTimeout) throw error;
         if (code === lockWaitTimeout) await run(touch, {});
         return { clock };
+      }
+    },
+    batchesOnlyFirstTries: true,
+    async takeAll(run, leases) {
+      isMariadb ??= await detectMariadb(run);
+      // The key order keeps the inserts of two batches from deadlocking.
+      const wanted = leases
+        .toSorted((a, b) => Number(a.key > b.key) - Number(a.key < b.key))
+        .map(({ key, claim, owner, ttl, precedence }) => {
+          return { key: encodeForJson(key), claim: encodeForJson(claim), owner: encodeForJson(owner), ttl, precedence };
+        });
+      const [keys, claims] = [leases.map(({ key }) => key), leases.map(({ claim }) => claim)];
+      const bindings = { leases: JSON.stringify(wanted), keys, claims, deadline: leases[0]?.deadline ?? 0 };
+      try {
+        const { rows } = await run(isMariadb ? mariadbUpsertAll : mysqlUpsertAll, bindings);
+        return new Map(
+          rows.map(({ key, claim, token }) => [textOf(claim), parseToken(textOf(token), name, textOf(key))]),
+        );
+      } catch (error) {
+        // The caller now tries each lease alone, so that a locked row does not affect the others.
+        if (hasCode(error, [lockWaitTimeout, lockNotAvailable])) return new Map();
+        throw asBatchError(error);
       }
     },
     async nextToken(run, bindings, guard) {
@@ -211,6 +266,18 @@ WHERE \`key\` = :key AND claim = :claim AND version = CAST(:version AS SIGNED) A
 ) AS old ${joined} ON lease.\`key\` = old.\`key\` WHERE ${assertWritable}`,
     sweepTimeoutMs: 2_000,
   };
+}
+
+/** Only MariaDB executes the comment in this statement. */
+async function detectMariadb(run: RunStatement): Promise<boolean> {
+  return Number((await run("SELECT /*M! 1 + */ 0 AS mariadb", {})).rows[0]?.["mariadb"]) === 1;
+}
+
+/** A server's error normally proves that nothing took effect. In a batch, it may come from the read after the write. */
+function asBatchError(error: unknown): unknown {
+  const mayFollowWrite = hasCode(error, mysqlCodes.transient) && !hasCode(error, mysqlCodes.readOnly);
+  if (!mayFollowWrite || !(error instanceof LockBackendError)) return error;
+  return new LockBackendError(error.message, { cause: error.cause, retryable: true });
 }
 
 /** Swallows the error for a row that another session has locked, and rethrows any other error. */
