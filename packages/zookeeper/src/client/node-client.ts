@@ -2,6 +2,8 @@ import { type Acl, openAcl, readAcl } from "./protocol/acl.js";
 import { codes, createContainer, RequestWriter } from "./protocol/request-writer.js";
 import {
   type CreatedNode,
+  createWithContainer,
+  deleteAll,
   exists,
   type NodeKind,
   type Operation,
@@ -80,6 +82,21 @@ export abstract class NodeClient {
   /** Rejects with `BAD_VERSION` if the node has a different version. Version -1 matches any version. */
   delete(path: string, version: number): Promise<void> {
     return this.call(write(`delete ${path}`, new RequestWriter(codes.delete).text(path).int(version), () => {}));
+  }
+
+  /** Atomically creates a container and its first child. Resolves with `undefined` if the server refuses either. */
+  createWithContainer(
+    container: string,
+    name: string,
+    data: Uint8Array,
+    acl: readonly Acl[],
+  ): Promise<CreatedNode | undefined> {
+    return this.call(createWithContainer(container, name, data, acl));
+  }
+
+  /** Resolves with false, and deletes nothing, unless all nodes have this version and can be deleted. */
+  async deleteAll(paths: readonly string[], version: number): Promise<boolean> {
+    return (await this.call(deleteAll(paths, version))).every((code) => code === 0);
   }
 
   /** Atomically deletes the node and creates an ephemeral node at `newPath`. */

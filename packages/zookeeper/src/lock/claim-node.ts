@@ -1,6 +1,7 @@
 import { monotonicNow, onAbort } from "@dlock/core/adapter";
 import { downgradedName, maxNameBytes, parseQueueNode, revokedSuffix } from "./queue/queue-node.js";
 import { pathBytes } from "../client/ephemeral-budget.js";
+import type { CreatedNode } from "../client/protocol/operation.js";
 import { failedWith, ZooKeeperError } from "../client/protocol/zookeeper-error.js";
 import { retryOnConnectionLoss } from "../client/retry-on-connection-loss.js";
 import type { Session } from "../client/session.js";
@@ -83,7 +84,16 @@ export class ClaimNode implements RememberedNode {
     const created = await this.#trackOutcome(
       session.create(`${this.#lockPath}/${name}`, data, { kind, acl: this.#spec.acl }),
     );
-    this.#location = { name: created.path.slice(this.#lockPath.length + 1), czxid: created.czxid };
+    this.#recordCreated(created);
+  }
+
+  /** Creates the lock node too. Resolves with false, and creates nothing, if that exists or cannot be created. */
+  async createWithLockNode(session: Session): Promise<boolean> {
+    const { name, data } = this.#identity;
+    this.#createSentAt = monotonicNow();
+    const created = await this.#trackOutcome(session.createWithContainer(this.#lockPath, name, data, this.#spec.acl));
+    if (created !== undefined) this.#recordCreated(created);
+    return created !== undefined;
   }
 
   /**
@@ -230,6 +240,10 @@ export class ClaimNode implements RememberedNode {
     const name = downgradedName(guid, location, this.#spec.markers);
     await this.#trackOutcome(session.replace(this.path, `${this.#lockPath}/${name}`, data, this.#spec.acl));
     this.#location = { ...location, name };
+  }
+
+  #recordCreated({ path, czxid }: CreatedNode): void {
+    this.#location = { name: path.slice(this.#lockPath.length + 1), czxid };
   }
 
   /** Awaits a write, and marks the node as uncertain if the write fails with an unknown outcome. */

@@ -2,9 +2,10 @@ import { type ClaimRequest, limitConflict, type WakeUp } from "@dlock/core/adapt
 import type { Deployment } from "./namespace/deployment.js";
 import type { Namespace } from "./namespace/namespace.js";
 import { otherLibraryOf } from "./queue/markers.js";
-import { type QueueNode, soleNodeName } from "./queue/queue-node.js";
+import { type QueueNode, queueNodesIn, soleNodeName } from "./queue/queue-node.js";
 import { type QueueSnapshot, readQueue } from "./queue/queue-snapshot.js";
 import { findPosition } from "./queue/position.js";
+import { markedVersion } from "../client/protocol/operation.js";
 import { failedWith, ZooKeeperError } from "../client/protocol/zookeeper-error.js";
 import type { NodeAcl } from "../client/node-client.js";
 import type { Session } from "../client/session.js";
@@ -121,7 +122,8 @@ export class QueueEntry {
 
   /**
    * Creates the claim's node and reads the queue, and creates the lock node if it is missing. That takes one round
-   * trip, or two if the lock node is missing unexpectedly. Resolves with `undefined` if another claim owns the sole node.
+   * trip, or two if the lock node is missing or present unexpectedly. Resolves with `undefined` if another claim owns
+   * the sole node.
    *
    * Even a claim that will not wait creates its node first. Reading first would cost an uncontended lock two round
    * trips, and a lagging server could show a free lock as taken.
@@ -130,6 +132,9 @@ export class QueueEntry {
     if (!this.#namespace.isProbablyMissing(this.#lockPath)) {
       const first = await this.#createNode(session);
       if (first !== lockNodeMissing) return first;
+    } else if (this.#mayCreateBothNodes(session)) {
+      const snapshot = await this.#createBothNodes(session);
+      if (snapshot !== undefined) return snapshot;
     }
     const created = this.#namespace.createLockNode(session, this.#lockPath);
     created.catch(() => {});
@@ -142,6 +147,25 @@ export class QueueEntry {
     }
     await created;
     return readAgain;
+  }
+
+  /** The sole node has no sequence number, and an ACL check or an offset that is not cached needs a read anyway. */
+  #mayCreateBothNodes(session: Session): boolean {
+    const { newKeys, aclChecker, tokenOffset } = this.#namespace;
+    const needsRead = aclChecker !== undefined || tokenOffset.node.cached(session) === undefined;
+    return newKeys.isReliable && !this.#node.isSole && !needsRead;
+  }
+
+  /** Takes a new key in one request. A node that was created together with its parent has no other node ahead of it. */
+  async #createBothNodes(session: Session): Promise<QueueSnapshot | undefined> {
+    const { newKeys, tokenOffset } = this.#namespace;
+    await newKeys.track(this.#node.createWithLockNode(session));
+    const { location } = this.#node;
+    if (location === undefined) return undefined;
+    this.#deployment.sweeper.add(this.#lockPath, location.czxid, markedVersion);
+    // As in `readQueue`, the offset must be at least as recent as the queue.
+    const offset = tokenOffset.node.cached(session) ?? (await tokenOffset.node.read(session));
+    return { nodes: queueNodesIn([location.name]), offset };
   }
 
   async #createNode(session: Session): Promise<QueueSnapshot | undefined | typeof lockNodeMissing> {

@@ -1,6 +1,6 @@
 import { type Acl, writeAcl } from "./acl.js";
 import type { FrameReader } from "../frames/frame-reader.js";
-import { codes, RequestWriter } from "./request-writer.js";
+import { codes, createContainer, RequestWriter } from "./request-writer.js";
 import { readStat, type Stat } from "./stat.js";
 
 /** An encoded request with the parser for its reply. An operation can be sent only once. */
@@ -34,6 +34,9 @@ export interface CreatedNode {
 const flags = { persistent: 0, ephemeral: 1, sequential: 2, "ephemeral-sequential": 3, container: 4 } as const;
 /** The result type that marks an error in the reply to a transaction. */
 const errorResultType = -1;
+const noData = new Uint8Array();
+/** A delete that names this version spares a node that another client has since created at the same path. */
+export const markedVersion = 1;
 
 /** Builds an operation that goes through the leader. */
 export function write<Result>(
@@ -97,19 +100,59 @@ export function replace(
   return transaction(`replace ${path}`, request);
 }
 
+/** Deletes all nodes or none. The result has an error code for each node, or 0 on success. */
+export function deleteAll(paths: readonly string[], version: number): Operation<readonly number[]> {
+  const request = new RequestWriter(codes.multi);
+  for (const path of paths) beginStep(request, codes.delete).text(path).int(version);
+  return transaction("delete", request);
+}
+
+/**
+ * Creates a container with `markedVersion` and its first, ephemeral and sequential child in one transaction. The result
+ * is the child, whose czxid is also the container's, or `undefined` if the server refused a step.
+ */
+export function createWithContainer(
+  container: string,
+  name: string,
+  data: Uint8Array,
+  acl: readonly Acl[],
+): Operation<CreatedNode | undefined> {
+  const request = new RequestWriter(codes.multi);
+  writeNode(beginStep(request, createContainer), container, noData, "container", acl);
+  writeNode(beginStep(request, codes.create), `${container}/${name}`, data, "ephemeral-sequential", acl);
+  beginStep(request, codes.setData).text(container).data(noData).int(0);
+  return write(`create ${container}`, endSteps(request), (reply, czxid) => {
+    const { type } = readStepHeader(reply);
+    if (type === errorResultType) return undefined;
+    reply.text();
+    if (type !== codes.create) readStat(reply);
+    if (readStepHeader(reply).type !== codes.create) throw new RangeError("a transaction result lacks the new node");
+    return { path: reply.text(), czxid };
+  });
+}
+
 function transaction(name: string, steps: RequestWriter): Operation<readonly number[]> {
-  return write(name, steps.int(-1).flag(true).int(-1), readErrorCodes);
+  return write(name, endSteps(steps), readErrorCodes);
+}
+
+function endSteps(steps: RequestWriter): RequestWriter {
+  return steps.int(-1).flag(true).int(-1);
 }
 
 function beginStep(request: RequestWriter, code: number): RequestWriter {
   return request.int(code).flag(false).int(-1);
 }
 
+function readStepHeader(reply: FrameReader): { readonly type: number; readonly isLast: boolean } {
+  const header = { type: reply.int(), isLast: reply.flag() };
+  reply.skip(4);
+  return header;
+}
+
 function readErrorCodes(reply: FrameReader): readonly number[] {
   const results: number[] = [];
   for (;;) {
-    const [type, isLast] = [reply.int(), reply.flag()];
-    reply.skip(4);
+    const { type, isLast } = readStepHeader(reply);
     if (isLast) return results;
     results.push(type === errorResultType ? reply.int() : 0);
     if (type === codes.create) reply.text();

@@ -1,4 +1,5 @@
 import { delay, monotonicNow, withDeadline } from "@dlock/core/adapter";
+import { markedVersion } from "../../client/protocol/operation.js";
 import { failedWith } from "../../client/protocol/zookeeper-error.js";
 import type { Session } from "../../client/session.js";
 
@@ -15,10 +16,13 @@ const closeTimeoutMs = 500;
 const minBatchSize = 100;
 /** Batches grow with the backlog, so that the sweeper keeps up with any number of callers. */
 const maxBatches = 10;
+/** One container in use fails a whole transaction, and a path can have 3 KB. */
+const maxDeletesPerRequest = 32;
 
 interface Container {
   readonly path: string;
   readonly czxid: bigint;
+  readonly version: number;
   wasVacated: boolean;
   backoffMs: number;
   dueAt: number;
@@ -48,9 +52,9 @@ export class ContainerSweeper {
   }
 
   /** Starts to track a container that this provider has just created. */
-  add(path: string, czxid: bigint): void {
+  add(path: string, czxid: bigint, version = 0): void {
     const dueAt = monotonicNow() + maxBackoffMs;
-    this.#containers.set(path, { path, czxid, wasVacated: false, backoffMs: maxBackoffMs, dueAt });
+    this.#containers.set(path, { path, czxid, version, wasVacated: false, backoffMs: maxBackoffMs, dueAt });
     this.#start();
   }
 
@@ -117,14 +121,26 @@ export class ContainerSweeper {
       const session = this.#liveSession();
       if (!session?.isReady) return;
       const batch = containers.slice(from, from + batchSize);
+      this.#sweepTogether(session, batch.filter(needsNoRead));
       for (const container of batch) container.attempt ??= this.#sweepOne(session, container);
       await Promise.all(batch.flatMap(({ attempt }) => attempt ?? []));
     }
   }
 
-  async #sweepOne(session: Session, container: Container): Promise<void> {
+  #sweepTogether(session: Session, containers: readonly Container[]): void {
+    for (let from = 0; from < containers.length; from += maxDeletesPerRequest) {
+      const group = containers.slice(from, from + maxDeletesPerRequest);
+      const paths = group.map(({ path }) => path);
+      // After any failure, each container is tried alone.
+      const sharedDelete = session.deleteAll(paths, markedVersion).catch(() => false);
+      for (const container of group) container.attempt = this.#sweepOne(session, container, sharedDelete);
+    }
+  }
+
+  async #sweepOne(session: Session, container: Container, sharedDelete?: Promise<boolean>): Promise<void> {
     const { dueAt } = container;
-    if (await deleteIfEmpty(session, container)) {
+    const isDone = (await sharedDelete) || (await deleteIfEmpty(session, container));
+    if (isDone) {
       // Meanwhile, a claim may have created a new container at the same path.
       if (this.#containers.get(container.path) === container) this.#containers.delete(container.path);
       return;
@@ -136,15 +152,20 @@ export class ContainerSweeper {
   }
 }
 
+/** True if the container's version identifies it, and it has just been vacated, so that it is probably empty. */
+function needsNoRead({ version, backoffMs, attempt }: Container): boolean {
+  return version === markedVersion && backoffMs === idleMs && attempt === undefined;
+}
+
 /** Resolves with false if the container needs another attempt later. Never rejects. */
-async function deleteIfEmpty(session: Session, { path, czxid }: Container): Promise<boolean> {
+async function deleteIfEmpty(session: Session, { path, czxid, version }: Container): Promise<boolean> {
   try {
     const stat = await session.exists(path);
     // The servers have already removed the container. A new node at the same path may be persistent, so leave it.
     if (stat?.czxid !== czxid) return true;
     if (stat.numChildren > 0) return false;
     // The server refuses this if a claim has arrived since the read.
-    await session.delete(path, 0);
+    await session.delete(path, version);
     return true;
   } catch (error) {
     return failedWith(error, "NO_NODE", "NO_AUTH", "BAD_VERSION");

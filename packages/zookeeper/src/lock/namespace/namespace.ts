@@ -4,6 +4,7 @@ import type { NodeKind } from "../../client/protocol/operation.js";
 import { failedWith, ignoring, ZooKeeperError } from "../../client/protocol/zookeeper-error.js";
 import type { Session } from "../../client/session.js";
 import type { ContainerSweeper } from "./container-sweeper.js";
+import { NewKeyStreak } from "./new-key-streak.js";
 import { keyOf, nodeName, offsetName } from "./node-name.js";
 import { AclChecker } from "./acl-checker.js";
 import { TokenOffset } from "./token-offset.js";
@@ -19,6 +20,7 @@ export class Namespace {
   readonly tokenOffset: TokenOffset;
   /** Set only with `acl: "creator"`, where other users must not be able to change the nodes. */
   readonly aclChecker: AclChecker | undefined;
+  readonly newKeys: NewKeyStreak = new NewKeyStreak();
   readonly #chroot: string;
   readonly #sweeper: ContainerSweeper;
   /** Falls back to `persistent` on servers before 3.5, which have no containers. */
@@ -27,8 +29,6 @@ export class Namespace {
    * Avoids creating the chroot for each new key. Even a rejected `create` writes a transaction to the servers' disks.
    */
   #hasChroot = false;
-  /** Whether the last attempt to create a lock node made a new container. */
-  #wasLastKeyNew = false;
 
   constructor(
     chroot: string,
@@ -55,7 +55,7 @@ export class Namespace {
    * no round trip, and ends the guessing until a lock node is missing again.
    */
   isProbablyMissing(lockPath: string): boolean {
-    return this.#wasLastKeyNew && !this.#sweeper.isTracking(lockPath);
+    return this.newKeys.wasLastKeyNew && !this.#sweeper.isTracking(lockPath);
   }
 
   /** Resolves with the keys that have a lock node, including nodes that other applications created. */
@@ -76,12 +76,12 @@ export class Namespace {
     const names = hadChroot ? [] : this.#chroot.split("/").slice(1);
     const parents = names.map((_, depth) => `/${names.slice(0, depth + 1).join("/")}`);
     const created = parents.map((parent) => this.#createAncestor(session, parent));
-    const outcomes = await Promise.allSettled([...created, this.#create(session, path, this.#lockNodeKind)]);
+    const lockNode = this.newKeys.track(this.#create(session, path, this.#lockNodeKind));
+    const outcomes = await Promise.allSettled([...created, lockNode]);
     // An error for an ancestor does not matter if the ancestor exists, because the client may still have permission to
     // create nodes under it.
     const last = outcomes.at(-1);
     this.#hasChroot = last?.status === "fulfilled";
-    this.#wasLastKeyNew = last?.status === "fulfilled" && last.value === true;
     if (last?.status !== "rejected") return;
     if (hadChroot && failedWith(last.reason, "NO_NODE")) return;
     // If the parent is missing, the root cause is the error of the deepest ancestor whose own parent exists. Those
