@@ -24,7 +24,17 @@ export function writePage(): void {
   const results = comparisons.map(({ name }) => readResult(name));
   const pages = {
     "docs/performance.md": [summary, overload, advice],
-    "tools/bench/RESULTS.md": [introduction, uncontended, contended, longHolds, flushes, loopback, scaling, method],
+    "tools/bench/RESULTS.md": [
+      introduction,
+      uncontended,
+      contended,
+      longHolds,
+      ownWaiters,
+      flushes,
+      loopback,
+      scaling,
+      method,
+    ],
   };
   for (const [path, sections] of Object.entries(pages)) {
     writeFileSync(new URL(path, root), sections.flatMap((section) => section(results) ?? []).join("\n\n"));
@@ -40,7 +50,7 @@ This is dlock's latency and throughput with its default settings, for one proces
 ${markdown(summaryTable(results), 1)}
 
 - **For an occasional lock, choose by [guarantees](guarantees.md), not by speed.** By default, a free key takes one or two round trips on every backend. In production, SQL and ZooKeeper also [wait for the disk](../tools/bench/RESULTS.md#disk-flushes), which only MongoDB does in this table.
-- **For many keys at once,** choose Redis or PostgreSQL, where dlock batches the concurrent calls of a process.
+- **For many keys at once,** choose Redis or SQL. The concurrent calls of a process share requests there, as they do on MongoDB.
 - **For a hot key,** choose Redis, ZooKeeper or the \`advisory\` strategy of SQL. On MongoDB and with the default SQL strategy, waiters poll, which takes more requests and is slow for [short holds](../tools/bench/RESULTS.md#short-holds).
 
 [The full results](../tools/bench/RESULTS.md) compare each backend with other libraries, and describe the method.`;
@@ -119,6 +129,21 @@ Here the 16 clients hold the key for 1 to 99 ms, at a 1 ms round trip. That is l
 ${markdown(table, 2)}`;
 }
 
+function ownWaiters(results: readonly ComparisonResult[]): string | undefined {
+  const workload = "network-own-waiters";
+  const table = subjectTable(results, workload, [
+    figure("Hand-off", workload, "handOff"),
+    figure("Requests", workload, "requests"),
+  ]);
+  const hasRows = table.length > 1;
+  if (!hasRows) return undefined;
+  return `### Waiters in one process
+
+Eight callers of one process take turns on a key, at a 1 ms round trip, and hold it for 85 ms on average.
+
+${markdown(table, 2)}`;
+}
+
 function overload(): string {
   return `## Overload
 
@@ -167,7 +192,7 @@ function advice(results: readonly ComparisonResult[]): string {
 
 - Use more keys. One contended key allows one critical section at a time, so the hold time and the hand-off limit its throughput.
 - For many short critical sections on one key, use [local hand-offs](hot-keys.md#local-hand-offs), which need no round trip. With 64 callers and Redis on loopback, they raised the throughput from ${remote} to ${local}.
-- On MySQL and MariaDB, each acquisition needs its own statement, because an update returns only one token there. For many keys, prefer the \`version\` strategy on these two, which batches renewals and releases.
+- On MySQL and MariaDB, prefer the \`version\` strategy for many keys, because the others need a statement for each lock.
 - On SQL, acquiring a semaphore's permit counts the other holders, so its cost grows with their number. Concurrent calls share that count.
 
 [Sizing](sizing.md) covers the load that a large fleet puts on its server.`;

@@ -7,6 +7,7 @@ import {
   startMariadb,
   startMongoDB,
   startMongoDBReplicaSet,
+  startMysql,
   startPgbouncer,
   startPostgres,
   startRedis,
@@ -106,6 +107,11 @@ const starters = {
     const version = async () =>
       `MariaDB ${String((await mariadb.query("SELECT version() AS version"))[0]?.["version"])}`;
     return { ...basicsOf(mariadb), version, size };
+  },
+  mysql: async (): Promise<BenchServer> => {
+    const mysql = await startMysql();
+    const version = async () => `MySQL ${String((await mysql.query("SELECT version() AS version"))[0]?.["version"])}`;
+    return { ...basicsOf(mysql), version };
   },
   "mariadb-flushing": async (): Promise<BenchServer> => {
     const mariadb = await startMariadb({ "innodb-flush-log-at-trx-commit": "1", "innodb-doublewrite": "ON" });

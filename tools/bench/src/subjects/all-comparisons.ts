@@ -73,7 +73,12 @@ function onSql(server: "postgres" | "mariadb", title: string, waysToWait: readon
     subjects: [baseline, dlock(`?strategy=${name}`)],
   });
   return [
-    strategy("version", bare("upsert + delete", lease), ["uncontended-1", ...uncontended, "network-64"]),
+    strategy("version", bare("upsert + delete", lease), [
+      "uncontended-1",
+      ...uncontended,
+      "network-64",
+      "network-own-waiters",
+    ]),
     strategy("for-update", bare("insert + begin + select for update + commit", forUpdate, true), uncontended),
     strategy("advisory", bareAdvisory, uncontended),
     {
@@ -205,6 +210,14 @@ export const comparisons: readonly Comparison[] = [
   },
   ...onSql("mariadb", "MariaDB", ["queue=false"]),
   {
+    name: "mysql-version",
+    title: "MySQL, version",
+    server: "mysql",
+    workloads: ["network-1", "network-64", "network-reused"],
+    extras: tuning,
+    subjects: [bare("upsert + delete", lease), dlock()],
+  },
+  {
     name: "sqlite",
     title: "SQLite",
     server: "sqlite",
@@ -247,7 +260,7 @@ export const comparisons: readonly Comparison[] = [
     name: "mongodb",
     title: "MongoDB",
     server: "mongodb",
-    workloads: ["cold", "uncontended-1", ...network],
+    workloads: ["cold", "uncontended-1", ...network, "network-own-waiters"],
     extras: tuning,
     subjects: [bareMongoDB, dlock()],
   },

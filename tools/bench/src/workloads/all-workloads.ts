@@ -52,6 +52,12 @@ export const workloads: readonly Workload[] = [
   load("network-contended", "1 ms round trip, 16 clients, held for 1 to 9 ms", { ...clients, holdMs: 5 }, network),
   load("network-long-holds", "1 ms round trip, 16 clients, held for 1 to 99 ms", { ...clients, holdMs: 50 }, network),
   load(
+    "network-own-waiters",
+    "1 ms round trip, 8 callers of one process, held for 1 to 169 ms",
+    { callers: 8, keys: "one", holdMs: 85 },
+    { ...network, only: ["dlock"] },
+  ),
+  load(
     "hand-off",
     "10 ms round trip, 16 clients, held for 1 to 19 ms",
     { ...clients, holdMs: 10 },
