@@ -41,11 +41,11 @@ test("a lock is stored as LAYOUT.md describes it", async () => {
 test("the update for a free lock stores the same document, and is not tried again after contention", async () => {
   const { client, commands } = clientFor(url);
   const collection = name();
-  const provider = providerFor(client, { collection });
-  await provider.connect();
-  const join = (id: string) =>
+  const [holder, rival] = [providerFor(client, { collection }), providerFor(client, { collection })];
+  await Promise.all([holder.connect(), rival.connect()]);
+  const join = (id: string, provider = rival) =>
     provider.claim(requestFor("k", { id, owner: id, ttl: 60_000, join: true })).tryAcquire(deadlineIn(10_000));
-  const token = Number(await join("$a"));
+  const token = Number(await join("$a", holder));
   const since = new Date(token / 1_000);
   const expiresAt = new Date(since.getTime() + 60_000);
   expect(await database.collection(collection).findOne()).toEqual({

@@ -134,7 +134,8 @@ test("stalled attempts leave half of the pool to the application, and a connecti
 
   commands.length = 0;
   for (const provider of providers) {
-    const claims = Array.from({ length: 10 }, () => provider.claim(requestFor(name())));
+    // More attempts would share one write.
+    const claims = Array.from({ length: 7 }, () => provider.claim(requestFor(name())));
     void Promise.allSettled(claims.map((claim) => claim.tryAcquire(deadlineIn(10_000))));
   }
   await expect.poll(() => lockCommands(commands).length).toBeGreaterThanOrEqual(3);
@@ -157,6 +158,8 @@ test("a burst borrows the rest of a small pool, and returns it when the server s
       .claim(requestFor(name()))
       .tryAcquire(deadlineIn(10_000))
       .catch((error: Error) => errors.push(error.message));
+    // More attempts in one turn of the event loop would share a write.
+    if (count % 7 === 0) await new Promise(setImmediate);
   }
   await until(() => inUse >= 4);
 
