@@ -94,17 +94,22 @@ describe.each(deployments)("a batch of attempts on $name", ({ name, database, is
     const { provider, query, key, newClaims, useOnce } = await setUp();
     await useOnce();
     const trx = await application(database.url).transaction();
+    onTestFinished(() => trx.rollback());
     await trx.raw(sql, [key]);
     query.mockClear();
     const deadline = deadlineIn(minute);
     const claims = [claim(provider, newKey()), claim(provider, `${key} new`), ...newClaims()];
     const attempts = claims.map((each) => each.tryAcquire(deadline));
+    void Promise.allSettled(attempts);
     expect(await Promise.all(attempts.slice(3))).not.toContain(undefined);
     const batch = query.mock.settledResults[query.mock.calls.findIndex(([, bindings]) => "leases" in bindings)];
     // Only MariaDB reports a lock wait timeout without having waited.
     if (name.startsWith("mysql")) expect(batch).not.toMatchObject({ value: { cause: { errno: 1205 } } });
-    await trx.rollback();
-    await Promise.allSettled(attempts);
+  });
+
+  test("does not raise the limit on requests in flight, because all its keys may have to be tried alone", async () => {
+    const { provider, key } = await setUp();
+    expect(provider.maxInFlightFor?.(key)).toBe(64);
   });
 
   test("takes no repeated attempts, whose old leases it could mistake for new ones", async () => {

@@ -51,7 +51,9 @@ export class LeaseProvider implements VersionProvider {
 
   constructor(leases: LeaseTable, holders: HolderTable, settings: LeaseSettings) {
     const { exclusion, failover, pollInterval, listener, queueRows, connections = 1 } = settings;
-    const isBatched = leases.table.statements.takeAll !== undefined;
+    const { statements } = leases.table;
+    // If every held key of a batch goes on with statements of its own, a higher limit would make them time out.
+    const isBatched = statements.takeAll !== undefined && !statements.batchesOnlyFirstTries;
     this.maxInFlightFor = maxInFlight(leases.table, connections, isBatched);
     this.guarantees = {
       exclusion,
