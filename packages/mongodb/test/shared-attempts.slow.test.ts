@@ -67,8 +67,9 @@ describe.each([
     };
     onTestFinished(() => failReads("off"));
     await failReads("alwaysOn");
-    for (const result of await Promise.allSettled(attempt()))
+    for (const result of await Promise.allSettled(attempt())) {
       expect(result).toMatchObject({ reason: { noEffect: false } });
+    }
     await failReads("off");
     await Promise.all(claims.map((claim) => claim.release()));
     expect(new Set(await storedTokens())).toEqual(new Set([undefined]));

@@ -94,7 +94,9 @@ describe.each(deployments)("a batch of attempts on $name", ({ name, database, is
     const { provider, query, key, newClaims, useOnce } = await setUp();
     await useOnce();
     const trx = await application(database.url).transaction();
-    onTestFinished(() => trx.rollback());
+    onTestFinished(async () => {
+      await trx.rollback();
+    });
     await trx.raw(sql, [key]);
     query.mockClear();
     const deadline = deadlineIn(minute);
