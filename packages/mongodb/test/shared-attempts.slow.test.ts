@@ -22,7 +22,7 @@ describe.each([
       claims.map((claim, index) => claim.tryAcquire(deadlineIn(index === 0 ? firstTimeoutMs : 30_000)));
     const storedTokens = () =>
       Promise.all(keys.map(async (each) => (await other.inspect(each)).holders[0]?.fencingToken));
-    return { client, commands, other, key, claims, attempt, storedTokens };
+    return { client, commands, other, key, keys, claims, attempt, storedTokens };
   }
 
   test.each([{}, { join: false }, { mode: "shared" }] as const)("with %j share a write and a read", async (options) => {
@@ -41,6 +41,18 @@ describe.each([
     expect(tokens).not.toContain(undefined);
     expect(lockCommands(commands)).toEqual(["update", "find", "findAndModify"]);
     expect((await other.inspect(key)).waiters).toHaveLength(1);
+  });
+
+  test("stop sharing after a batch whose keys were mostly held", async () => {
+    const { client, commands, keys, attempt } = await setUp();
+    await Promise.all(attempt());
+    const rival = providerFor(client);
+    await rival.connect();
+    const scan = () => keys.map((key) => rival.claim(requestFor(key, { join: false })).tryAcquire(deadlineIn(30_000)));
+    await Promise.all(scan());
+    commands.length = 0;
+    await Promise.all(scan());
+    expect(lockCommands(commands)).toEqual(keys.map(() => "findAndModify"));
   });
 
   test("each keep their own deadline", async () => {

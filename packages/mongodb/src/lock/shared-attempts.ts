@@ -21,11 +21,14 @@ export type QueueHeads = ReadonlyMap<string, QueueEntry>;
 const minKeysPerWrite = 8;
 /** The number of documents that fit into the first reply of a cursor. */
 const maxKeysPerWrite = 100;
+/** A held key takes three round trips in a batch instead of one, so a batch of mostly held keys causes a pause. */
+const pauseMs = 30_000;
 
 /** Acquires many free keys with one write, and reads their tokens with a second request. */
 export class SharedAttempts {
   readonly #connection: Connection;
   readonly #index: TtlIndex;
+  #pausedUntil = 0;
 
   constructor(connection: Connection, index: TtlIndex) {
     this.#connection = connection;
@@ -35,7 +38,7 @@ export class SharedAttempts {
   /** Sends those attempts for which sharing pays, and returns their outcomes by key. The keys must differ. */
   send(attempts: readonly FirstAttempt[]): ReadonlyMap<string, Promise<QueueHeads>> {
     const outcomes = new Map<string, Promise<QueueHeads>>();
-    if (!this.#connection.isDirect) return outcomes;
+    if (!this.#connection.isDirect || monotonicNow() < this.#pausedUntil) return outcomes;
     for (let from = 0; attempts.length - from >= minKeysPerWrite; from += maxKeysPerWrite) {
       const batch = attempts.slice(from, from + maxKeysPerWrite);
       const heads = this.#write(batch).then(() => this.#read(batch).catch(throwAsUnknown), ignoreStatementError);
@@ -68,7 +71,10 @@ export class SharedAttempts {
       readConcern: { level: "majority" },
     }));
     if (documents[0] !== undefined) this.#connection.clock.learn(documents[0].now.getTime() * 1_000, sentAt);
-    return new Map(documents.flatMap(({ head }) => (head ? [[head.id, head]] : [])));
+    const heads = new Map(documents.flatMap(({ head }) => (head ? [[head.id, head]] : [])));
+    const grants = attempts.filter(({ request }) => heads.has(request.id));
+    if (grants.length < attempts.length / 2) this.#pausedUntil = monotonicNow() + pauseMs;
+    return heads;
   }
 }
 

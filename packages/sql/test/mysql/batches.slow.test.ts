@@ -145,17 +145,22 @@ describe.each(deployments)("a batch of attempts on $name", ({ name, database, is
     expect(new Set(await holders())).toEqual(new Set([undefined]));
   });
 
-  test("has an unknown outcome if the read fails, and the releases free its keys", async () => {
-    const original: ServerDatabase["query"] = Reflect.get(ServerDatabase.prototype, "query");
-    const { query, newClaims, attempt, useOnce, holders } = await setUp();
-    await useOnce();
-    query.mockImplementation(function (this: ServerDatabase, sql, bindings, limits) {
-      const failure = "leases" in bindings ? ";\nSIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1041" : "";
-      return original.call(this, sql + failure, bindings, limits);
-    });
-    const claims = newClaims();
-    await expect(attempt(claims)).rejects.toMatchObject({ retryable: true, noEffect: false });
-    await Promise.all(claims.map((each) => each.release()));
-    expect(new Set(await holders())).toEqual(new Set([undefined]));
-  });
+  test.each([1041, 1047, 1205])(
+    "has an unknown outcome if the read fails with %i, and the releases free its keys",
+    async (errno) => {
+      const original: ServerDatabase["query"] = Reflect.get(ServerDatabase.prototype, "query");
+      const { query, keys, newClaims, attempt, useOnce, holders } = await setUp();
+      await useOnce();
+      query.mockImplementation(function (this: ServerDatabase, sql, bindings, limits) {
+        const signal = "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO =";
+        const isFallback = "precedence" in bindings && keys.includes(String(bindings["key"]));
+        if (isFallback) return original.call(this, `${signal} 1041`, {}, limits);
+        return original.call(this, "leases" in bindings ? `${sql};\n${signal} ${errno}` : sql, bindings, limits);
+      });
+      const claims = newClaims();
+      await expect(attempt(claims)).rejects.toMatchObject({ retryable: true, noEffect: false });
+      await Promise.all(claims.map((each) => each.release()));
+      expect(new Set(await holders())).toEqual(new Set([undefined]));
+    },
+  );
 });

@@ -33,7 +33,7 @@ const guarantees: Omit<Guarantees, "modes" | "waiting"> = {
 };
 /** The default limit on connections for held and awaited locks together. */
 const defaultConnections = 20;
-import { maxInFlight } from "../strategy/max-in-flight.js";
+import { maxInFlight } from "../leases/max-in-flight.js";
 
 /** Creates the provider for the `for-update` strategy. */
 export function openForUpdate(parts: StrategyParts): SqlProvider {

@@ -1,8 +1,9 @@
+import { LockBackendError } from "@dlock/core";
 import { type ClaimRequest, delay, monotonicNow } from "@dlock/core/adapter";
 import type { Bindings } from "../../families/contract/database.js";
 import type { RunStatement, TakeBindings, Precedence } from "../../families/contract/statements/leases.js";
 import { corruptRow } from "../../families/tables/corrupt-row.js";
-import { checkLimit } from "./holder-group.js";
+import { checkLimit, isGroup } from "./holder-group.js";
 import type { BatchOperation } from "./lease-batch.js";
 import type { AcquireResult } from "./hold-table.js";
 import type { PreparedTable } from "./prepared-table.js";
@@ -20,6 +21,8 @@ export interface Attempt {
 /** Creates the operation that acquires exclusive leases, singly or in a batch. */
 export function acquireOperation(table: PreparedTable): BatchOperation<Attempt, AcquireResult> {
   const { statements } = table;
+  /** The attempts that a batch may have granted without reporting it. */
+  const mayBeGranted = new WeakSet<Attempt>();
   const bindingsOf = (
     { request: { key, id, owner, ttl }, precedence }: Attempt,
     deadline: number,
@@ -54,14 +57,31 @@ export function acquireOperation(table: PreparedTable): BatchOperation<Attempt, 
   async function takeAll(run: RunStatement, attempts: readonly Attempt[], localDeadline: number) {
     const deadline = table.clock.at(localDeadline);
     const leases = attempts.map((attempt) => bindingsOf(attempt, deadline));
-    const tokens = await statements.takeAll?.(run, leases);
-    return leases.map(({ claim }) => (tokens?.has(claim) ? { token: tokens.get(claim) } : undefined));
+    if (statements.batchesOnlyFirstTries) {
+      for (const attempt of attempts) mayBeGranted.add(attempt);
+    }
+    const results = await statements.takeAll?.(run, leases);
+    return leases.map(({ claim }): AcquireResult | undefined => {
+      const { token, holder } = results?.get(claim) ?? {};
+      // A group may have another limit, which must fail only this attempt.
+      const isRefused = holder !== undefined && !isGroup(holder);
+      return token !== undefined || isRefused ? { token, holder } : undefined;
+    });
   }
 
   return {
-    runOne: (attempt, limits) => table.use(limits, (run) => take(run, attempt, limits.deadline)),
+    runOne(attempt, limits) {
+      const result = table.use(limits, (run) => take(run, attempt, limits.deadline));
+      return mayBeGranted.has(attempt) ? result.catch(throwAsUnknown) : result;
+    },
     canBatch: ({ isFirstTry }) => isFirstTry || !statements.batchesOnlyFirstTries,
     runAll:
       statements.takeAll && ((attempts, limits) => table.use(limits, (run) => takeAll(run, attempts, limits.deadline))),
   };
+}
+
+/** With `noEffect`, the claim would not release a lease that the batch has granted. */
+function throwAsUnknown(error: unknown): never {
+  if (!(error instanceof LockBackendError && error.noEffect)) throw error;
+  throw new LockBackendError(error.message, { cause: error.cause, retryable: error.retryable });
 }

@@ -24,7 +24,7 @@ import type { QueueRows } from "../queue/queue-rows.js";
 import type { ReleaseListener } from "./release-listener.js";
 import type { LeaseContext } from "./turn-wait.js";
 import { VersionClaim } from "./version-claim.js";
-import { maxInFlight } from "../strategy/max-in-flight.js";
+import { maxInFlight } from "../leases/max-in-flight.js";
 import { markRaisedTokens } from "../strategy/raised-tokens.js";
 
 /** While notifications arrive, polling is only a fallback and can be slow. */

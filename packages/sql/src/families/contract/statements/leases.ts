@@ -24,10 +24,14 @@ export interface LeaseStatements {
   take(run: RunStatement, bindings: TakeBindings & Bindings): Promise<TakeResult>;
   /**
    * Acquires each lease that is free or has no row yet, skipping rows that another session has locked. Resolves with
-   * the tokens of the successful claims, by claim ID. If omitted, leases are acquired one at a time.
+   * a token or another claim's lease for each claim whose outcome is clear, by claim ID. If omitted, leases are
+   * acquired one at a time.
    */
-  takeAll?(run: RunStatement, leases: readonly TakeBindings[]): Promise<ReadonlyMap<string, bigint>>;
-  /** True if `takeAll` cannot tell whether it has restarted a lease that a claim already had. */
+  takeAll?(run: RunStatement, leases: readonly TakeBindings[]): Promise<ReadonlyMap<string, TakeResult>>;
+  /**
+   * True if `takeAll` reads its tokens in a second statement. It then cannot tell whether it has restarted a lease that
+   * a claim already had, and may have granted a lease that it does not report.
+   */
   readonly batchesOnlyFirstTries?: boolean;
   /** Renews the lease if it belongs to the claim and has not expired, and the `RenewalBindings` allow it. */
   readonly renew: string;
@@ -174,7 +178,7 @@ export const emptyRenewal: Bindings = {
   until: "0",
 };
 
-interface TakeResult {
+export interface TakeResult {
   /** True if the lease is free and so old that a sweep may have locked its row. */
   readonly isOld?: boolean | undefined;
   /** The fencing token, or `undefined` if the lease was not acquired. */

@@ -14,6 +14,7 @@ import { assertWritable, ifWritable } from "../read-only.js";
 import { utc } from "../session.js";
 
 const layout = 1;
+const nodeNotReady = 1047;
 const duplicateKey = 1062;
 const lockWaitTimeout = 1205;
 const lockNotAvailable = 3572;
@@ -206,7 +207,7 @@ FROM ${table} WHERE \`key\` = ''`,
       try {
         const { rows } = await run(isMariadb ? mariadbUpsertAll : mysqlUpsertAll, bindings);
         return new Map(
-          rows.map(({ key, claim, token }) => [textOf(claim), parseToken(textOf(token), name, textOf(key))]),
+          rows.map(({ key, claim, token }) => [textOf(claim), { token: parseToken(textOf(token), name, textOf(key)) }]),
         );
       } catch (error) {
         // The caller now tries each lease alone, so that a locked row does not affect the others.
@@ -275,7 +276,8 @@ async function detectMariadb(run: RunStatement): Promise<boolean> {
 
 /** A server's error normally proves that nothing took effect. In a batch, it may come from the read after the write. */
 function asBatchError(error: unknown): unknown {
-  const mayFollowWrite = hasCode(error, mysqlCodes.transient) && !hasCode(error, mysqlCodes.readOnly);
+  const concernsOnlyWrites = hasCode(error, mysqlCodes.readOnly) && !hasCode(error, [nodeNotReady]);
+  const mayFollowWrite = hasCode(error, mysqlCodes.transient) && !concernsOnlyWrites;
   if (!mayFollowWrite || !(error instanceof LockBackendError)) return error;
   return new LockBackendError(error.message, { cause: error.cause, retryable: true });
 }

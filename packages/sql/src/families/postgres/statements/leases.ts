@@ -1,7 +1,7 @@
-import { readerPrefix, type ServerLeaseStatements } from "../../contract/statements/leases.js";
+import { readerPrefix, type ServerLeaseStatements, type TakeResult } from "../../contract/statements/leases.js";
 import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
-import { storedKey } from "../../tables/stored-key.js";
+import { storedKey, textOf } from "../../tables/stored-key.js";
 import { codeOf } from "../../transport/error-code.js";
 
 const layout = 1;
@@ -155,7 +155,12 @@ FROM setting LEFT JOIN taken ON true LEFT JOIN LATERAL (
   WHERE claim NOT IN (SELECT claim FROM updated) AND ${beforeDeadline}
     AND (SELECT 1 FROM ${table} AS lease WHERE lease.key = wanted.key) IS NULL
   ORDER BY key ON CONFLICT DO NOTHING RETURNING claim, version
-) SELECT claim, version AS token FROM updated UNION ALL SELECT claim, version FROM inserted`;
+), taken AS (SELECT claim, version FROM updated UNION ALL SELECT claim, version FROM inserted)
+SELECT claim, version AS token, NULL AS holder FROM taken
+UNION ALL SELECT claim, NULL, (
+  SELECT lease.claim FROM ${table} AS lease
+  WHERE lease.key = wanted.key AND lease.claim <> wanted.claim AND expires > ${now} AND ${corruptColumn(now, 1_000)} IS NULL
+) FROM wanted WHERE claim NOT IN (SELECT claim FROM taken)`;
   // This no-op write distinguishes a locked table from a locked row: it fails only if another session has locked the
   // whole table.
   const touch = `UPDATE ${table} SET day = day WHERE false`;
@@ -206,7 +211,12 @@ FROM ${table} WHERE key = ''`,
     async takeAll(run, leases) {
       try {
         const { rows } = await run(takeAll, { leases: JSON.stringify(leases), deadline: leases[0]?.deadline ?? 0 });
-        return new Map(rows.map(({ claim, token }) => [String(claim), BigInt(String(token))]));
+        const results = new Map<string, TakeResult>();
+        for (const { claim, token, holder } of rows) {
+          if (token !== null) results.set(String(claim), { token: BigInt(textOf(token)) });
+          else if (holder !== null) results.set(String(claim), { holder: textOf(holder) });
+        }
+        return results;
       } catch (error) {
         if (codeOf(error) !== lockNotAvailable) throw error;
         await run(touch, {});

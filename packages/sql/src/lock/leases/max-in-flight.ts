@@ -1,6 +1,6 @@
 import { monotonicNow } from "@dlock/core/adapter";
-import { maxBatchSize } from "../leases/lease-batch.js";
-import type { PreparedTable } from "../leases/prepared-table.js";
+import { maxBatchSize } from "./lease-batch.js";
+import type { PreparedTable } from "./prepared-table.js";
 
 /** Further batches would exceed core's default limit. */
 const maxBatches = 16;
