@@ -17,8 +17,8 @@ export function errorFields(error: Error, depth = 0): object {
 }
 
 /**
- * Returns a JSON-safe copy, or `undefined` if the value cannot be serialized. An error may carry a task's result, which
- * must not make a logger throw.
+ * Returns a JSON-safe copy, or `undefined` if the value cannot be serialized. An application may add any field to an
+ * error, which must not make a logger throw.
  */
 function toJsonSafe(value: unknown): unknown {
   try {

@@ -31,6 +31,7 @@ export class LockLostError extends LockError {
   declare readonly code: "LOCK_LOST";
   /**
    * The return value of the `withLock` task, if the task completed despite the loss. Check with `"result" in error`.
+   * It is not enumerable, so that logs do not show it.
    */
   declare readonly result?: unknown;
   /**
@@ -49,7 +50,9 @@ export class LockLostError extends LockError {
     const earlier = options.cause instanceof LockLostError ? options.cause.message : "";
     const reason = earlier.startsWith(subject) ? `: it${earlier.slice(subject.length)}` : "";
     super("LOCK_LOST", `${subject} ${why}${reason}`, key, options.cause);
-    if ("result" in options) this.result = options.result;
+    if ("result" in options) {
+      Object.defineProperty(this, "result", { value: options.result, writable: true, configurable: true });
+    }
     if (options.revoked) this.revoked = true;
   }
 }
