@@ -13,9 +13,9 @@ export function endsWithProcess(error: unknown): boolean {
 }
 
 /**
- * The fallback that `once` uses instead of `tryWithLock` on a backend without leases. It settles as soon as `run` does.
- * `run` can pass a promise to `keepUntil`, and this process then holds the lock in the background until that promise
- * resolves.
+ * The fallback that `once` uses instead of `tryWithLock` on a backend without leases. `run` can pass a promise to
+ * `keepUntil`. The call then settles as soon as `run` does, and this process holds the lock in the background until that
+ * promise resolves. Otherwise the call settles after the release, so that the next one finds the lock free.
  */
 export function tryInProcess<Result>(
   locks: Locks,
@@ -36,17 +36,17 @@ export function tryInProcess<Result>(
           heldUntil = until;
         });
         // If the lock was lost, let `tryWithLock` reject with the `LockLostError` instead.
-        if (!lock.signal.aborted) resolve({ result });
+        if (heldUntil !== undefined && !lock.signal.aborted) resolve({ result });
         return result;
       } catch (error) {
+        if (heldUntil === undefined) throw error;
         ScopedLocks.scopeOf(locks)?.coordinator.emitter.taskFailed(error, lock.key);
         return reject(error as Error);
       } finally {
         await heldUntil;
       }
     });
-    section.then((outcome) => {
-      if (!outcome) resolve(undefined);
-    }, reject);
+    // The section lacks a result only after this promise has been rejected.
+    (section as Promise<{ readonly result: Result } | undefined>).then(resolve, reject);
   });
 }

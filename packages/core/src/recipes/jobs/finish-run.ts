@@ -54,13 +54,14 @@ function hasLeaseMarks({ context: { provider } }: Hold): boolean {
 /**
  * Marks a run as finished on a backend whose locks end with their process. `marked` resolves when the mark has been
  * written or skipped. `over` resolves when this process should release the lock: at the end of the span, or when
- * another caller revokes the mark. Neither promise rejects.
+ * another caller revokes the mark. It is absent if the lock can be released now. Neither promise rejects.
  */
-export function keepFinished(lock: Lock, span: RunSpan): { marked: Promise<void>; over: Promise<void> } {
+export function keepFinished(lock: Lock, span: RunSpan): { marked: Promise<void>; over?: Promise<void> } {
   if (lock instanceof LockHandle) lock.hold.cooldown = span;
   if (lock instanceof LockHandle && isKeptForTick(lock.hold)) {
-    return { marked: markOverdueRun(lock.hold, span), over: Promise.resolve() };
+    return { marked: markOverdueRun(lock.hold, span) };
   }
+  if (span.until <= monotonicNow()) return { marked: Promise.resolve() };
   const ended = new AbortController();
   const stopListening = onAbort(lock.signal, () => ended.abort());
   const over = delay(span.until - monotonicNow(), { background: false, signal: ended.signal }).then(stopListening);

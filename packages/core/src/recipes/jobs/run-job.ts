@@ -101,7 +101,7 @@ async function tryJob<Result>(
     return runTask(lock, job, task, (span) => {
       const kept = keepFinished(lock, span);
       marked = kept.marked;
-      keep(kept.over);
+      if (kept.over !== undefined) keep(kept.over);
     });
   };
   for (let failures = 0; ; failures++) {
