@@ -17,6 +17,7 @@ export interface LockRequest {
   readonly mode: LockMode;
   readonly limit: number;
   readonly reentrant: boolean;
+  readonly detached: boolean;
   readonly warnInTransaction: boolean;
   readonly autoRenew: boolean;
   readonly maxHold: number;
@@ -48,6 +49,7 @@ const tryOptionNames = [
   "mode",
   "limit",
   "reentrant",
+  "detached",
   "owner",
   "alive",
   "handoff",
@@ -96,6 +98,7 @@ export function checkLockRequest(
     mode: checkOneOf("mode", mode, ["exclusive", "shared"], key),
     limit,
     reentrant: checkOneOf("reentrant", options.reentrant ?? false, [true, false], key),
+    detached: options.detached !== undefined && checkDetached(key, options),
     warnInTransaction: checkOneOf("warnInTransaction", options.warnInTransaction ?? true, [true, false], key),
     autoRenew: checkOneOf("autoRenew", autoRenew, [true, false], key),
     maxHold: checkDuration("maxHold", maxHold, 1, key),
@@ -107,6 +110,12 @@ export function checkLockRequest(
     localHandoffs,
     internal: (options as { readonly [internalOptions]?: InternalOptions })[internalOptions] ?? noInternalOptions,
   };
+}
+
+function checkDetached(key: string, { detached, reentrant }: AcquireOptions): boolean {
+  if (detached !== true || reentrant !== true) return checkOneOf("detached", detached ?? false, [true, false], key);
+  const message = `Cannot combine detached and reentrant for "${key}". Pass reentrant: true if the enclosing task awaits this call, and detached: true if it does not.`;
+  throw new LockConfigError({ field: "detached", value: true, accepted: "either detached or reentrant", key, message });
 }
 
 /** Caps `Infinity` at a finite value, because the timeout is sent to backends as a deadline. */

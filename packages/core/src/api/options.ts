@@ -42,11 +42,17 @@ export interface TryOptions {
   readonly limit?: number | undefined;
   /**
    * Set to true to let a call share the lock of an enclosing `withLock` for the same key in the same async context.
-   * Concurrent nested calls still wait for each other.
+   * Concurrent nested calls still wait for each other. Use it only for a call that the enclosing task awaits.
    *
    * Default: false, so a nested call that would deadlock rejects with `LockReentryError`.
    */
   readonly reentrant?: boolean | undefined;
+  /**
+   * Set to true for a call that the enclosing task does not await, such as an event listener or a queued job. The call
+   * and its task then ignore the locks of the async context that they inherited, and wait for their turn. It cannot be
+   * combined with `reentrant`. Default: false.
+   */
+  readonly detached?: boolean | undefined;
   /**
    * Set to false to turn off the warning `RELEASED_BEFORE_COMMIT`, for a lock that is released inside a
    * `@Transactional()` method but protects nothing in that transaction. Default: true.

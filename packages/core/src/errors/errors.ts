@@ -57,9 +57,12 @@ export class LockLostError extends LockError {
   }
 }
 
+export const detachedAdvice =
+  "If the task does not await this call, as with an event listener or a queued job, pass detached: true to wait for the lock.";
+
 /**
- * The calling async context already holds this key and did not pass `reentrant`, so waiting for the lock would
- * deadlock.
+ * The calling async context already holds this key and passed neither `reentrant` nor `detached`, so waiting for the
+ * lock could deadlock.
  */
 export class LockReentryError extends LockError {
   static {
@@ -73,8 +76,8 @@ export class LockReentryError extends LockError {
     { upgrade = false, message }: { readonly upgrade?: boolean; readonly message?: string } = {},
   ) {
     const held = upgrade
-      ? `"${key}" is held shared by the enclosing withLock, so acquiring it exclusively would deadlock. Acquire it as exclusive first and downgrade() it later.`
-      : `"${key}" is already held by the enclosing withLock, so waiting for it would deadlock. Pass reentrant: true to share that hold.`;
+      ? `"${key}" is held shared by the enclosing withLock, so acquiring it exclusively would deadlock. Acquire it as exclusive first and downgrade() it later. ${detachedAdvice}`
+      : `"${key}" is already held by the enclosing withLock. If its task awaits this call, waiting would deadlock, so pass reentrant: true to share that hold. ${detachedAdvice}`;
     super("LOCK_REENTRY", message ?? held, key);
   }
 }

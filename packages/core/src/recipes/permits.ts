@@ -9,7 +9,7 @@ import { checkDuration, checkFields, checkSignal } from "../contract/check.js";
 import { gateTag, withoutGateTag } from "../contract/mark-key.js";
 import { checkKey, checkTextBefore } from "../contract/text.js";
 import { LockConfigError } from "../errors/config-error.js";
-import { LockLostError, LockReentryError, LockTimeoutError } from "../errors/errors.js";
+import { detachedAdvice, LockLostError, LockReentryError, LockTimeoutError } from "../errors/errors.js";
 import { LockSetHandle, releaseAll } from "../holds/lock-set-handle.js";
 import { monotonicNow } from "../time/clock.js";
 import { onAbort } from "../time/on-abort.js";
@@ -36,6 +36,7 @@ const optionFields = [
   "signal",
   "owner",
   "alive",
+  "detached",
   "warnInTransaction",
 ];
 /** Each permit is an entry in the backend and is renewed separately, so a semaphore is no way to count bytes. */
@@ -64,8 +65,8 @@ export async function acquirePermits(locks: Locks, key: string, options: PermitO
   const { permits, ...lockOptions } = options;
   const request = scope && checkLockRequest(scope.prefix + key, lockOptions, scope.defaults, false);
   // Check before the gate, whose holder may be waiting for a permit of the enclosing section.
-  if (request && scope.coordinator.isInsideSection(request.key)) {
-    const message = `"${request.key}" is already held by the enclosing task, so waiting for more permits could deadlock. Take all permits in the outer call.`;
+  if (request && !request.detached && scope.coordinator.isInsideSection(request.key)) {
+    const message = `"${request.key}" is already held by the enclosing task, so waiting for more permits could deadlock. Take all permits in the outer call. ${detachedAdvice}`;
     throw new LockReentryError(request.key, { message });
   }
   const { waitTimeout = scope?.defaults.waitTimeout, autoRenew = true } = options;
@@ -127,10 +128,10 @@ async function tryEachOnce({ locks, key, permits, options }: PermitCall): Promis
 
 /** Makes one attempt. Rejects with `LockLostError` if the gate or a permit is lost before all permits are there. */
 async function collectUnderGate({ locks, key, permits, options, remainingMs }: PermitCall): Promise<readonly Lock[]> {
-  const { ttl, backendTimeout, owner, signal } = options;
+  const { ttl, backendTimeout, owner, signal, detached } = options;
   // The gate is never handed to the caller, so it is part of a set that never completes.
   const internal: InternalOptions = { set: {}, roundTrips, isHelperLock: true };
-  const gateOptions = { ttl, backendTimeout, owner, signal, [internalOptions]: internal };
+  const gateOptions = { ttl, backendTimeout, owner, signal, detached, [internalOptions]: internal };
   const gate = await locks.acquire(key + gateTag, {
     ...gateOptions,
     waitTimeout: remainingMs(),

@@ -17,7 +17,7 @@ import { monotonicNow } from "../time/clock.js";
 import { settledOrAborted } from "../time/delay.js";
 import { beginCall, endCall } from "../time/keep-process-alive.js";
 import { watchCapacity } from "./capacity.js";
-import { enclosingHolds, enclosingSection, type Section } from "./section.js";
+import { enclosingHolds, enclosingSection, runOutside, type Section } from "./section.js";
 import { countLockCall } from "../warnings/idle-check.js";
 import { hasReservedKey, reservedKeyWarning } from "../warnings/reserved-key.js";
 import { minSafeTtlMs, shortTtlWarning } from "../warnings/short-ttl.js";
@@ -68,6 +68,15 @@ export class LockCoordinator {
     request: LockRequest,
     held: readonly LockHandle[] = [],
     routine: TryRoutine = defaultTry,
+  ): Promise<LockHandle | undefined> {
+    if (request.detached) return runOutside(() => this.#refuseOrAcquire(request, held, routine));
+    return this.#refuseOrAcquire(request, held, routine);
+  }
+
+  #refuseOrAcquire(
+    request: LockRequest,
+    held: readonly LockHandle[],
+    routine: TryRoutine,
   ): Promise<LockHandle | undefined> {
     // This is not async, because a surge consists mostly of refusals, and each promise makes them more expensive.
     return this.#refuseIfOverloaded(request, held) ?? this.#acquire(request, held, routine);
@@ -126,7 +135,7 @@ export class LockCoordinator {
 
   /** Throws the error that `acquire` would throw if an enclosing section holds the key and cannot be re-entered. */
   checkReentry(request: LockRequest): void {
-    enclosingSection(this.#holds, request.key)?.allowsReentry(request);
+    if (!request.detached) enclosingSection(this.#holds, request.key)?.allowsReentry(request);
   }
 
   /** True if the caller runs inside a section that holds the key. */

@@ -157,15 +157,21 @@ export class Section {
 
 /** Runs the task in an async context that lets nested calls find the section of `lock`. */
 export function runInSection<Result>(lock: LockHandle, task: () => Result): Result {
-  const outer = sections.getStore();
+  const outer = inheritedSection(lock);
   return sections.run(new Section(lock, outer?.lock.checkEnded() ? outer.findOuter() : outer), task);
 }
 
 /** Like `runInSection` for several locks. It does not recurse, because a set can be larger than the call stack. */
 export function runInSections<Result>(locks: readonly LockHandle[], task: () => Result): Result {
-  let section = sections.getStore();
+  let section = inheritedSection(locks[0]);
   for (const lock of locks) section = new Section(lock, section?.lock.checkEnded() ? section.findOuter() : section);
   return sections.run(section, task);
+}
+
+/** The task of a detached call is not inside its caller's sections, so its own calls must not re-enter them. */
+function inheritedSection(lock: LockHandle | undefined): Section | undefined {
+  const isDetached = lock?.hold.request.detached === true && !enteredThrough.has(lock);
+  return isDetached ? undefined : sections.getStore();
 }
 
 /**

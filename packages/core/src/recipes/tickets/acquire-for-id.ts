@@ -1,7 +1,13 @@
 import { withInternal } from "../../api/lock-request.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { Signal } from "../../contract/signal.js";
-import { LockBackendError, LockLostError, LockReentryError, LockTimeoutError } from "../../errors/errors.js";
+import {
+  detachedAdvice,
+  LockBackendError,
+  LockLostError,
+  LockReentryError,
+  LockTimeoutError,
+} from "../../errors/errors.js";
 import type { LockHandle } from "../../holds/lock-handle.js";
 import { monotonicNow } from "../../time/clock.js";
 import { backoff, delay } from "../../time/delay.js";
@@ -73,7 +79,7 @@ async function findHoldOrWait(call: TicketCall, claimTtlMs: number): Promise<Fen
   } catch (error) {
     if (token !== undefined) return token;
     if (error instanceof LockReentryError) {
-      const message = `"${key}" is already held by the enclosing withLock, so waiting for it would deadlock. Call acquireById outside that withLock.`;
+      const message = `"${key}" is already held by the enclosing withLock, so waiting for it would deadlock. Call acquireById outside that withLock. ${detachedAdvice}`;
       throw new LockReentryError(key, { message });
     }
     if (!(error instanceof LockTimeoutError)) throw error;

@@ -31,7 +31,8 @@ export interface ExtendByIdOptions extends RequestOptions {
 }
 
 /** The options of `acquireById`. With `waitTimeout: 0`, the call does not wait. */
-export interface AcquireByIdOptions extends ExtendByIdOptions, Pick<AcquireOptions, "waitTimeout" | "owner"> {}
+export interface AcquireByIdOptions
+  extends ExtendByIdOptions, Pick<AcquireOptions, "waitTimeout" | "owner" | "detached"> {}
 
 /** The result of `acquireById`. `JSON.stringify` writes its fencing token as a decimal string. */
 export interface AcquiredById {
@@ -62,7 +63,7 @@ export async function acquireById(
   id: string,
   options: AcquireByIdOptions,
 ): Promise<AcquiredById> {
-  const call = openId(locks, key, id, options, [...requestFields, "ttl", "waitTimeout", "owner"]);
+  const call = openId(locks, key, id, options, [...requestFields, "ttl", "waitTimeout", "owner", "detached"]);
   const label = ticketLabel(call.request.owner, call.publicName);
   return withJson(await acquireForId(call, label, call.defaultTtlMs));
 }
