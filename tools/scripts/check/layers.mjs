@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from "node:fs";
 /** The layers of each package, from lowest to highest. Entry points sit directly in `src` and may import any layer. */
 const layers = {
   "packages/core":
-    "errors collections contract time kit api admission claims holds warnings waiting memory combinators connection config backends client released recipes telemetry",
+    "copies errors collections contract time kit api admission claims holds warnings waiting memory combinators connection config backends client released recipes telemetry",
   "packages/redis": `client/keys client/errors client/sockets client/driver client/ioredis client/node-redis client
     config
     lock/names lock/scripts lock/notifications lock lock/quorum

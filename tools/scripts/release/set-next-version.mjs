@@ -18,3 +18,6 @@ for (const folder of [...published.map((name) => `packages/${name}`), "examples/
   }
   writeFileSync(file, `${JSON.stringify(manifest, null, 2)}\n`);
 }
+
+const source = "packages/core/src/copies/version.ts";
+writeFileSync(source, readFileSync(source, "utf8").replace(/"[\d.]+"/, `"${version}"`));

@@ -1,8 +1,10 @@
+import { version } from "../copies/version.js";
+
 /**
  * The hidden option through which recipes and sets pass `InternalOptions`. Because it is a symbol, it stays out of the
- * public API, it passes through wrappers around `Locks`, and another copy of this package ignores it.
+ * public API, it passes through wrappers around `Locks`, and another version of this package ignores it.
  */
-export const internalOptions: unique symbol = Symbol("internalOptions");
+export const internalOptions: unique symbol = Symbol.for(`@dlock/core/${version}/internalOptions`);
 
 /** What a caller inside this package can ask of the engine. */
 export interface InternalOptions {

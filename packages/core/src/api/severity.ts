@@ -45,6 +45,7 @@ const warningCodes: ReadonlySet<string> = new Set([
   "RESERVED_KEY",
   "SHORT_TTL",
   "TABLE_OPEN",
+  "TWO_COPIES",
   "WAITERS_UNREADABLE",
 ]);
 

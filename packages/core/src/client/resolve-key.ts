@@ -5,7 +5,7 @@ import { ScopedLocks } from "./scoped-locks.js";
 
 /**
  * Returns the provider and the full key that `locks` uses for `key`, so that an adapter can take the same lock in a way
- * of its own. Returns `undefined` if `locks` is a test double or comes from another copy of this package.
+ * of its own. Returns `undefined` if `locks` is a test double or comes from another version of this package.
  */
 export function resolveKey(locks: Locks, key: string): KeyTarget | undefined {
   const located = ScopedLocks.locate(locks, key);

@@ -14,6 +14,7 @@ import type { LockStatus } from "../contract/lock-status.js";
 import { isMark, queueTag } from "../contract/mark-key.js";
 import type { InspectOptions, ProviderNotice } from "../contract/provider.js";
 import { checkText, prefixedKey } from "../contract/text.js";
+import { sharedByCopies } from "../copies/shared.js";
 import { asLockError } from "../errors/classify.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { LockLostError } from "../errors/errors.js";
@@ -23,6 +24,7 @@ import { checkCapacity } from "../waiting/capacity.js";
 import type { LockCoordinator } from "../waiting/lock-coordinator.js";
 import { type TryRoutine, tryRoutine } from "../waiting/try-once.js";
 import { runInSection, runOutside } from "../waiting/section.js";
+import { warnOfOtherVersions } from "../warnings/other-versions.js";
 import { acquireAll } from "./acquire-all.js";
 import { isReceipt } from "../holds/receipt.js";
 import { callBackend } from "./call-backend.js";
@@ -37,6 +39,8 @@ export interface Scope {
   readonly defaults: Defaults;
   readonly prefix: string;
 }
+
+const scopes = sharedByCopies("scopes", new WeakMap<object, Scope>());
 
 /**
  * The implementation of `Locks`. It validates arguments, applies the prefix and the defaults, and delegates to the
@@ -72,13 +76,13 @@ export class ScopedLocks implements Locks {
 
   /**
    * Returns the internals that recipes need, also from behind a wrapper. Returns `undefined` if `locks` is a test
-   * double or comes from another copy of this package.
+   * double or comes from another version of this package.
    */
   static scopeOf(locks: unknown): Scope | undefined {
     if (typeof locks !== "object" || locks === null) return undefined;
-    const own = #coordinator in locks ? locks : probeInstance(locks as Locks);
-    if (own === undefined || !(#coordinator in own)) return undefined;
-    return { coordinator: own.#coordinator, defaults: own.#defaults, prefix: own.#prefix };
+    const own = scopes.has(locks) ? locks : probeInstance(locks as Locks);
+    if (own === undefined) warnOfOtherVersions();
+    return own && scopes.get(own);
   }
 
   /**
@@ -86,7 +90,7 @@ export class ScopedLocks implements Locks {
    * exactly one. A wrapper may rewrite keys, and a recipe that bypassed it would then take a different lock.
    */
   static locate(locks: Locks, key: string): KeyTarget | undefined {
-    return Object(locks) === locks && #coordinator in locks ? { locks, key } : probeKey(locks, key);
+    return scopes.has(locks) ? { locks, key } : probeKey(locks, key);
   }
 
   readonly #coordinator: LockCoordinator;
@@ -99,6 +103,7 @@ export class ScopedLocks implements Locks {
     this.#coordinator = coordinator;
     this.#defaults = defaults;
     this.#prefix = prefix;
+    scopes.set(this, { coordinator, defaults, prefix });
     this.#shutdown = closeProvider && new Shutdown(coordinator, defaults.backendTimeout, closeProvider);
   }
 

@@ -1,6 +1,7 @@
 // A wrapper around `Locks`, such as a tracing proxy, copies no private member. To find the instance behind it, a probe
 // makes a harmless call on the wrapper, and the instance at which that call arrives reports itself.
 import type { Locks } from "../api/locks.js";
+import { sharedByCopies } from "../copies/shared.js";
 import { invoke } from "../time/with-deadline.js";
 
 /** An instance, and a key as that instance receives it. */
@@ -10,8 +11,7 @@ export interface KeyTarget {
 }
 
 /** Each of these is defined only while its probe runs. */
-let reachedInstances: Set<Locks> | undefined;
-let reachedKeys: KeyTarget[] | undefined;
+const probes = sharedByCopies<{ instances?: Set<Locks> | undefined; keys?: KeyTarget[] | undefined }>("probes", {});
 
 /**
  * Returns the one instance to which a wrapper forwards `on`, which is synchronous and sends nothing. The result is not
@@ -19,35 +19,35 @@ let reachedKeys: KeyTarget[] | undefined;
  */
 export function probeInstance(wrapper: Locks): Locks | undefined {
   const reached = new Set<Locks>();
-  reachedInstances = reached;
+  probes.instances = reached;
   // A test double may lack `on`, and a generic wrapper may have made it async.
   const probe = async () => wrapper.on("tickEnded", () => {});
   probe()
     .then((unsubscribe) => unsubscribe())
     .catch(() => {});
-  reachedInstances = undefined;
+  probes.instances = undefined;
   return reached.size === 1 ? [...reached][0] : undefined;
 }
 
 /** Returns what `wrapper.tryAcquire(key)` reaches, or `undefined` unless it immediately reaches exactly one key. */
 export function probeKey(wrapper: Locks, key: string): KeyTarget | undefined {
   const reached: KeyTarget[] = [];
-  reachedKeys = reached;
+  probes.keys = reached;
   // If the wrapper forwards later, the signal rejects that call. If it also drops the signal, the lock is released.
   invoke(() => wrapper.tryAcquire(key, { signal: AbortSignal.abort() }))
     .then((lock) => lock?.release())
     .catch(() => {});
-  reachedKeys = undefined;
+  probes.keys = undefined;
   return reached.length === 1 ? reached[0] : undefined;
 }
 
 /** Tells a running probe that `on` has reached this instance. */
 export function reportInstance(locks: Locks): void {
-  reachedInstances?.add(locks);
+  probes.instances?.add(locks);
 }
 
 /** Tells a running probe that `tryAcquire` has reached this key. Returns false if the call is not a probe. */
 export function reportKey(locks: Locks, key: string): boolean {
-  reachedKeys?.push({ locks, key });
-  return reachedKeys !== undefined;
+  probes.keys?.push({ locks, key });
+  return probes.keys !== undefined;
 }

@@ -5,6 +5,7 @@ import { checkDuration, checkExpiry, checkTtl } from "../contract/check.js";
 import type { LockMode } from "../contract/claim-request.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { Signal } from "../contract/signal.js";
+import { version } from "../copies/version.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { LockLostError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
@@ -20,6 +21,10 @@ import { checkTicketSupport, type TicketTarget } from "./ticket-transfer.js";
 export class LockHandle implements Lock {
   static {
     setInspectOutput(this.prototype, ({ key, fencingToken, ttl }) => ({ key, fencingToken, ttl }));
+    // The recipes' `instanceof` must also match a handle from another copy of this version.
+    const brand = Symbol.for(`@dlock/core/${version}/LockHandle`);
+    Object.defineProperty(this.prototype, brand, {});
+    Object.defineProperty(this, Symbol.hasInstance, { value: (lock: unknown) => brand in Object(lock) });
   }
 
   readonly hold: Hold;

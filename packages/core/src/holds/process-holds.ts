@@ -1,4 +1,6 @@
+import type { Emitter } from "../api/emitter.js";
 import type { HolderStatus, LockStatus } from "../contract/lock-status.js";
+import { version } from "../copies/version.js";
 import type { Hold } from "./hold.js";
 
 const globalKey = Symbol.for("@dlock/core/holds/1");
@@ -8,6 +10,9 @@ const globals = globalThis as { [globalKey]?: Set<WeakRef<HoldSource>> };
  * Provides the holds of one `Locks`. Other copies of this package call these methods, so their names must not change.
  */
 interface HoldSource {
+  /** Absent before 0.8.0. */
+  readonly version?: string;
+  readonly emitter?: Emitter;
   of(key: string): readonly Hold[];
   all(): readonly Hold[];
 }
@@ -25,6 +30,12 @@ export function addHoldsOfProcess(source: HoldSource): void {
     if (reference.deref() === undefined) sources.delete(reference);
   }
   sources.add(new WeakRef(source));
+}
+
+/** Returns the emitters of the `Locks` that other versions of this package have created. */
+export function emittersOfOtherVersions(): readonly Emitter[] {
+  const others = [...sources].map((source) => source.deref()).filter((source) => source?.version !== version);
+  return others.flatMap((source) => source?.emitter ?? []);
 }
 
 /**

@@ -19,7 +19,7 @@ import { withFirstOf } from "./first-of.js";
 const maxSearchedStripes = 1_000_000;
 
 /** Return this from a `withAnyStripe` task to run the task again under another stripe. */
-export const nextStripe: unique symbol = Symbol("the next stripe");
+export const nextStripe: unique symbol = Symbol.for("dlock.nextStripe");
 
 /** A task that runs under the lock of one stripe. `stripe` is the stripe's zero-based index. */
 export type StripeTask<Result> = (lock: Lock, stripe: number) => Result | PromiseLike<Result>;

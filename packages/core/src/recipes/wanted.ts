@@ -12,6 +12,7 @@ import { LockHandle } from "../holds/lock-handle.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { noReplyError, withDeadline } from "../time/with-deadline.js";
+import { refuseForeign } from "../warnings/other-versions.js";
 
 /** The options of `wantedSignal`. */
 export interface WantedOptions {
@@ -38,7 +39,7 @@ const minIntervalMs = 10;
  * ```
  */
 export function wantedSignal(lock: Lock, options: WantedOptions = {}): Signal {
-  if (!(lock instanceof LockHandle)) throw new LockConfigError("lock", lock, "a single lock that dlock returned");
+  if (!(lock instanceof LockHandle)) refuseForeign("lock", lock, "a single lock that dlock returned");
   const { key, context, request } = lock.hold;
   checkFields("options", options, ["interval"]);
   const { interval = defaultIntervalMs } = options;

@@ -6,6 +6,7 @@ import { parseSectionArguments, type SectionArguments } from "../client/section-
 import { LockLostError } from "../errors/errors.js";
 import { LockHandle } from "../holds/lock-handle.js";
 import { runInSections, runOutside } from "../waiting/section.js";
+import { warnOfOtherVersions } from "../warnings/other-versions.js";
 import { acquirePermits, type PermitOptions } from "./permits.js";
 
 /** A critical section that runs while several locks or permits are held. */
@@ -73,6 +74,7 @@ async function runAndReleaseSet<Result>(set: LockSet, task: SetTask<Result>): Pr
   try {
     throwOnLoss(set, "was lost before its task began");
     const handles = set.locks.filter((lock) => lock instanceof LockHandle);
+    if (handles.length < set.locks.length) warnOfOtherVersions();
     const result = await runInSections(handles, () => task(set));
     throwOnLoss(set, "was lost before its task returned", { result });
     return result;

@@ -2,10 +2,11 @@ import type { Lock } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import type { TryOptions } from "../api/options.js";
 import { ScopedLocks } from "../client/scoped-locks.js";
+import { sharedByCopies } from "../copies/shared.js";
 import { isLockError } from "../errors/classify.js";
 
 /** The `Locks` that have already emitted the `ONCE_IN_PROCESS` warning. */
-const warned = new WeakSet<Locks>();
+const warned = sharedByCopies("warnedInProcess", new WeakSet<Locks>());
 
 /** True if the error means that the backend cannot keep a lock after its process exits. */
 export function endsWithProcess(error: unknown): boolean {

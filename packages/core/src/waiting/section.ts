@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { LockRequest } from "../api/lock-request.js";
+import { sharedByCopies } from "../copies/shared.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { LockReentryError } from "../errors/errors.js";
 import { downgradeForReaders } from "../holds/downgrade.js";
@@ -12,12 +13,12 @@ import { IdleCheck } from "../warnings/idle-check.js";
 import { selfDeadlockWarning } from "../warnings/self-deadlock.js";
 import type { Waiter } from "./waiter.js";
 
-const sections = new AsyncLocalStorage<Section | undefined>();
+const sections = sharedByCopies("sections", new AsyncLocalStorage<Section | undefined>());
 /**
  * Maps each reentrant handle to the section that it re-entered, which may have ended before the handle's own section
  * starts.
  */
-const enteredThrough = new WeakMap<LockHandle, Section>();
+const enteredThrough = sharedByCopies("enteredThrough", new WeakMap<LockHandle, Section>());
 
 /**
  * A critical section, which is a task that `withLock` runs while it holds a lock. Reentrant calls inside it share its
@@ -155,16 +156,20 @@ export class Section {
   }
 }
 
+/** Nested sections read each other's private fields, so they must all have the same class. */
+const SharedSection = sharedByCopies("Section", Section);
+
 /** Runs the task in an async context that lets nested calls find the section of `lock`. */
 export function runInSection<Result>(lock: LockHandle, task: () => Result): Result {
   const outer = inheritedSection(lock);
-  return sections.run(new Section(lock, outer?.lock.checkEnded() ? outer.findOuter() : outer), task);
+  return sections.run(new SharedSection(lock, outer?.lock.checkEnded() ? outer.findOuter() : outer), task);
 }
 
 /** Like `runInSection` for several locks. It does not recurse, because a set can be larger than the call stack. */
 export function runInSections<Result>(locks: readonly LockHandle[], task: () => Result): Result {
   let section = inheritedSection(locks[0]);
-  for (const lock of locks) section = new Section(lock, section?.lock.checkEnded() ? section.findOuter() : section);
+  for (const lock of locks)
+    section = new SharedSection(lock, section?.lock.checkEnded() ? section.findOuter() : section);
   return sections.run(section, task);
 }
 

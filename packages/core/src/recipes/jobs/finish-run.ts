@@ -108,7 +108,7 @@ async function watchForRevocation(hold: Hold): Promise<void> {
 
 /**
  * Returns the lock's hold, or `undefined` if it cannot be marked: it has ended or is about to, it comes from another
- * instance of this package, or its provider has no `inspect`.
+ * version of this package, or its provider has no `inspect`.
  */
 function markableHold(lock: Lock, { until }: RunSpan): Hold | undefined {
   if (!(lock instanceof LockHandle) || lock.checkEnded() || until - monotonicNow() < minTtlMs) return undefined;

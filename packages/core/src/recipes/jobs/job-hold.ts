@@ -1,6 +1,7 @@
+import { sharedByCopies } from "../../copies/shared.js";
 import type { Hold } from "../../holds/hold.js";
 
-const tickEnds = new WeakMap<Hold, number | undefined>();
+const tickEnds = sharedByCopies("tickEnds", new WeakMap<Hold, number | undefined>());
 
 /** For the lock of a job, returns the monotonic time until which it must keep other instances from running the job. */
 export function tickEndOf(hold: Hold): number | undefined {

@@ -1,8 +1,9 @@
 import type { Emitter } from "../../api/emitter.js";
 import type { HoldCapacity } from "../../contract/provider.js";
+import { sharedByCopies } from "../../copies/shared.js";
 
 /** For each pool, the number of connections that finished jobs occupy, and the highest number so far. */
-const usages = new WeakMap<HoldCapacity, { count: number; peak: number }>();
+const usages = sharedByCopies("usages", new WeakMap<HoldCapacity, { count: number; peak: number }>());
 
 /**
  * Counts a finished job that keeps a connection of a limited pool, and warns at each new peak from half of the pool on.

@@ -9,6 +9,7 @@ import type { HolderStatus } from "../../contract/lock-status.js";
 import { checkText, prefixedKey } from "../../contract/text.js";
 import { LockConfigError } from "../../errors/config-error.js";
 import { ticketLabel } from "../../holds/ticket-transfer.js";
+import { refuseForeign } from "../../warnings/other-versions.js";
 import { acquireForId } from "./acquire-for-id.js";
 import { releaseForId } from "./release-for-id.js";
 import type { TicketCall } from "./takeover.js";
@@ -142,11 +143,7 @@ function openId(
 ): IdCall {
   const target = ScopedLocks.locate(locks, key);
   if (target === undefined) {
-    throw new LockConfigError(
-      "locks",
-      locks,
-      "the result of createLocks, or a wrapper that forwards tryAcquire immediately",
-    );
+    refuseForeign("locks", locks, "the result of createLocks, or a wrapper that forwards tryAcquire immediately");
   }
   const { coordinator, defaults, prefix } = checkScope(target.locks);
   const fullKey = prefixedKey(prefix, target.key);

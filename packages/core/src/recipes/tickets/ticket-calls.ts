@@ -15,6 +15,7 @@ import { checkTicketSupport, claimForTicket } from "../../holds/ticket-transfer.
 import { monotonicNow } from "../../time/clock.js";
 import { Instant } from "../../time/instant.js";
 import { withRetries } from "../../time/with-retries.js";
+import { refuseForeign } from "../../warnings/other-versions.js";
 import { Takeover, type TicketCall } from "./takeover.js";
 
 /** A call about a ticket or a lock under an id retries until `backendTimeout` has passed or `signal` aborts. */
@@ -29,7 +30,7 @@ export const releaseFields: readonly string[] = [...requestFields, "warnInTransa
 export function checkScope(locks: Locks): Scope {
   const scope = ScopedLocks.scopeOf(locks);
   if (scope === undefined) {
-    throw new LockConfigError("locks", locks, "the result of createLocks, or a wrapper that forwards on() immediately");
+    refuseForeign("locks", locks, "the result of createLocks, or a wrapper that forwards on() immediately");
   }
   return scope;
 }

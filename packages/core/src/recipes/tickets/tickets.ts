@@ -7,6 +7,7 @@ import { durationHint } from "../../contract/duration-text.js";
 import { LockConfigError } from "../../errors/config-error.js";
 import { LockHandle } from "../../holds/lock-handle.js";
 import { ticketLabel } from "../../holds/ticket-transfer.js";
+import { refuseForeign } from "../../warnings/other-versions.js";
 import { tickEndOf } from "../jobs/job-hold.js";
 import { newTicketId, restOfTickMs, tickUntilOf } from "./job-ticket.js";
 import { runWithTicket } from "./run-with-ticket.js";
@@ -67,7 +68,7 @@ const resumeFields = ["ttl", "autoRenew", "maxHold", "backendTimeout", "owner", 
  * ```
  */
 export async function createTicket(lock: Lock, options: TicketOptions): Promise<string> {
-  if (!(lock instanceof LockHandle)) throw new LockConfigError("lock", lock, "a lock that dlock returned");
+  if (!(lock instanceof LockHandle)) refuseForeign("lock", lock, "a lock that dlock returned");
   checkTtlOptions(options, ["ttl"], lock.key);
   const tickUntil = tickEndOf(lock.hold);
   const ticketId = newTicketId(tickUntil);

@@ -1,0 +1,14 @@
+// A bundler can load this package several times into one process, as Next.js does for its pages and its routes. Copies
+// of the same version share their state, so that each works on the other's objects. Internals differ between versions.
+import { version } from "./version.js";
+
+const globalKey = Symbol.for(`@dlock/core/${version}`);
+const globals = globalThis as { [globalKey]?: Map<string, unknown> };
+
+/** Returns the value that the first copy of this version has passed under the name. */
+export function sharedByCopies<Value>(name: string, value: Value): Value {
+  globals[globalKey] ??= new Map();
+  const values = globals[globalKey];
+  if (!values.has(name)) values.set(name, value);
+  return values.get(name) as Value;
+}
