@@ -3,6 +3,12 @@ export { isFinished } from "./recipes/jobs/is-finished.js";
 export { once } from "./recipes/jobs/once.js";
 export { checkOnceOptions, type OnceOptions } from "./recipes/jobs/once-options.js";
 export { runNow, type RunNowOptions } from "./recipes/jobs/run-now.js";
+export {
+  type LockedStream,
+  type Streamable,
+  type StreamTask,
+  streamWithLock,
+} from "./recipes/streams/stream-with-lock.js";
 export { nextStripe, striped, type Striped, type StripeTask } from "./recipes/striped.js";
 export { type SetTask, withLocks, withPermits } from "./recipes/with-set.js";
 export { acquirePermits, type PermitOptions } from "./recipes/permits.js";

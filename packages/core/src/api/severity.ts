@@ -44,6 +44,7 @@ const warningCodes: ReadonlySet<string> = new Set([
   "PREFIX_TWICE",
   "RESERVED_KEY",
   "SHORT_TTL",
+  "STREAM_UNREAD",
   "TABLE_OPEN",
   "TWO_COPIES",
   "WAITERS_UNREADABLE",

@@ -9,6 +9,7 @@ const leadingArguments = {
   tryWithLock: "key, ",
   withAnyStripe: "",
   withLocks: "locks, keys, ",
+  streamWithLock: "locks, key, ",
   withPermits: "locks, key, ",
 } as const;
 

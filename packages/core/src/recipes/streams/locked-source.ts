@@ -1,0 +1,116 @@
+import { AsyncResource } from "node:async_hooks";
+import type { Lock } from "../../api/lock.js";
+import { fieldOf } from "../../errors/thrown-values.js";
+import { monotonicNow } from "../../time/clock.js";
+import { DeadlineTimer } from "../../time/deadline-timer.js";
+import { onAbort } from "../../time/on-abort.js";
+import type { Source } from "./source.js";
+
+/** The call of `withLock` in whose task a source is read. */
+interface StreamSection {
+  readonly lock: Lock;
+  /** Controls the task's signal. The source is canceled when it aborts. */
+  readonly stop: AbortController;
+  /** Settles as that call does, which is after the release. */
+  readonly released: () => Promise<unknown>;
+  readonly onUnread: () => void;
+}
+
+/** Reads a source in the async context of its lock, and tells the reader of the end only after the release. */
+export class LockedSource implements Source {
+  /** Settles when the producer has stopped, and the lock can be released. */
+  readonly ended: Promise<void>;
+  readonly #source: Source;
+  readonly #section: StreamSection;
+  readonly #context = new AsyncResource("LOCK_STREAM");
+  readonly #unreadTimer: DeadlineTimer;
+  /** Assigned in the executor of `ended`. */
+  #resolveEnded!: (outcome?: Promise<void>) => void;
+  #isOpen = true;
+  #cancellation: { readonly reason: unknown } | undefined;
+
+  /** Call this inside the task. */
+  constructor(source: Source, section: StreamSection) {
+    this.#source = source;
+    this.#section = section;
+    this.#unreadTimer = new DeadlineTimer(section.onUnread, { background: true });
+    this.#unreadTimer.set(monotonicNow() + section.lock.ttl);
+    this.ended = new Promise<void>((resolve) => {
+      this.#resolveEnded = resolve;
+    });
+    onAbort(section.stop.signal, () => {
+      if (this.#isOpen) this.#end(this.#cancelSource());
+    });
+  }
+
+  get isCanceled(): boolean {
+    return this.#cancellation !== undefined;
+  }
+
+  async read(): Promise<IteratorResult<unknown, unknown>> {
+    const { lock, stop, released } = this.#section;
+    this.#unreadTimer.clear();
+    let step: IteratorResult<unknown, unknown>;
+    try {
+      this.#throwIfStopped();
+      step = this.#isOpen ? await this.#readUnlessStopped() : { done: true, value: undefined };
+      this.#throwIfStopped();
+    } catch (error) {
+      if (this.isCanceled) return { done: true, value: undefined };
+      // The reader learns of a loss immediately, even if the producer is slow to stop.
+      stop.signal.throwIfAborted();
+      this.#end();
+      await Promise.allSettled([released()]);
+      throw error;
+    }
+    if (step.done) {
+      this.#end();
+      await released();
+    } else if (this.#isOpen) {
+      this.#unreadTimer.set(monotonicNow() + lock.ttl);
+    }
+    return step;
+  }
+
+  async cancel(reason?: unknown): Promise<void> {
+    this.#cancellation ??= { reason };
+    // The reader's reason can be any value, but libraries recognize a cancellation only by an `AbortError`.
+    if (this.#isOpen) this.#context.runInAsyncScope(() => this.#section.stop.abort());
+    await Promise.allSettled([this.#section.released()]);
+    await this.ended;
+  }
+
+  #end(outcome?: Promise<void>): void {
+    this.#isOpen = false;
+    this.#unreadTimer.clear();
+    this.#resolveEnded(outcome);
+  }
+
+  #throwIfStopped(): void {
+    // This reads the clock, and so aborts the signal after an expiry whose timer has not fired yet.
+    this.#section.lock.certainFor();
+    this.#section.stop.signal.throwIfAborted();
+  }
+
+  #readUnlessStopped(): Promise<IteratorResult<unknown, unknown>> {
+    const { signal } = this.#section.stop;
+    return new Promise((resolve, reject) => {
+      const unsubscribe = onAbort(signal, () => reject(signal.reason as Error));
+      const step = this.#context.runInAsyncScope(async () => this.#source.read());
+      step.finally(unsubscribe).then(resolve, reject);
+    });
+  }
+
+  async #cancelSource(): Promise<void> {
+    const { signal } = this.#section.stop;
+    const { reason } = this.#cancellation ?? signal;
+    // The task's other abort listeners run first.
+    await Promise.resolve();
+    try {
+      await this.#context.runInAsyncScope(() => this.#source.cancel(reason));
+    } catch (error) {
+      // A source that follows the signal has already failed because of it.
+      if (error !== signal.reason && fieldOf(error, "name") !== "AbortError") throw error;
+    }
+  }
+}
