@@ -35,6 +35,7 @@ const warningCodes: ReadonlySet<string> = new Set([
   "GALERA",
   "GROUP_REPLICATION",
   "IGNORED_SETTING",
+  "LAZY_RESULT",
   "MANY_LOCKS",
   "NOT_RELEASED",
   "NO_ANSWER",

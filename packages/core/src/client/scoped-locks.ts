@@ -24,6 +24,7 @@ import { checkCapacity } from "../waiting/capacity.js";
 import type { LockCoordinator } from "../waiting/lock-coordinator.js";
 import { type TryRoutine, tryRoutine } from "../waiting/try-once.js";
 import { runInSection, runOutside } from "../waiting/section.js";
+import { warnIfLazy } from "../warnings/lazy-result.js";
 import { warnOfOtherVersions } from "../warnings/other-versions.js";
 import { acquireAll } from "./acquire-all.js";
 import { isReceipt } from "../holds/receipt.js";
@@ -278,6 +279,7 @@ export async function runAndRelease<Result>(lock: LockHandle, task: Task<Result>
     const earlyLoss = lock.hold.keepAlive.checkLoss();
     if (earlyLoss) throw new LockLostError(lock.key, "was lost before its task began", { cause: earlyLoss });
     const result = await runInSection(lock, () => task(lock));
+    warnIfLazy(result, lock.hold);
     const cause = lock.hold.keepAlive.checkLoss();
     if (cause) throw new LockLostError(lock.key, "was lost before its task returned", { cause, result });
     return result;

@@ -6,6 +6,7 @@ import { parseSectionArguments, type SectionArguments } from "../client/section-
 import { LockLostError } from "../errors/errors.js";
 import { LockHandle } from "../holds/lock-handle.js";
 import { runInSections, runOutside } from "../waiting/section.js";
+import { warnIfLazy } from "../warnings/lazy-result.js";
 import { warnOfOtherVersions } from "../warnings/other-versions.js";
 import { acquirePermits, type PermitOptions } from "./permits.js";
 
@@ -76,6 +77,7 @@ async function runAndReleaseSet<Result>(set: LockSet, task: SetTask<Result>): Pr
     const handles = set.locks.filter((lock) => lock instanceof LockHandle);
     if (handles.length < set.locks.length) warnOfOtherVersions();
     const result = await runInSections(handles, () => task(set));
+    if (handles[0] !== undefined) warnIfLazy(result, handles[0].hold);
     throwOnLoss(set, "was lost before its task returned", { result });
     return result;
   } finally {
