@@ -1,5 +1,5 @@
 import { printable } from "../errors/display-value.js";
-import { asLockError } from "../errors/classify.js";
+import { asLockError, isLockError } from "../errors/classify.js";
 import { LockBackendError, LockTimeoutError } from "../errors/errors.js";
 import type { LockRequest } from "./lock-request.js";
 
@@ -39,6 +39,11 @@ export function timeoutError(request: LockRequest, evidence: Evidence): LockBack
   if (isOutage) return outageError(request.key, silence.durationMs, silence.failure, silence.noEffect);
   if (backlog !== undefined && !wasTaken) return overloadError(request, backlog.calls, backlog.noEffect);
   return new LockTimeoutError(request.key, request.waitTimeout, undefined, holder);
+}
+
+/** True for the error of an overload, which has no stack on purpose. */
+export function isStackless(error: unknown): boolean {
+  return isLockError(error, "LOCK_BACKEND") && error.stack?.includes("\n") === false;
 }
 
 function overloadError({ key, waitTimeout }: LockRequest, calls: number, noEffect: boolean): LockBackendError {

@@ -3,6 +3,7 @@ import type { Signal } from "../contract/signal.js";
 import { LockLostError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
 import type { Instant } from "../time/instant.js";
+import { isLongOverdue, pauseText } from "../time/pause.js";
 import { isFresh, leaseEnd, LeaseValidity } from "./lease-validity.js";
 import { type LeaseOptions, maxHoldReason, RequestedLease } from "./requested-lease.js";
 
@@ -88,7 +89,9 @@ export abstract class HoldValidity {
       } else if (this.requested.isOverMaxHold) {
         this.lose(maxHoldReason(this.requested.maxHoldMs), this.failure);
       } else {
-        this.lose(`was not renewed in time${this.#ttlHint}`, this.failure);
+        const wasPaused = this.requested.autoRenew && this.failure === undefined && isLongOverdue(this.deadline);
+        const cause = wasPaused ? `, because ${pauseText}` : "";
+        this.lose(`was not renewed in time${cause}${this.#ttlHint}`, this.failure);
       }
     }
     return this.#endReason instanceof LockLostError ? this.#endReason : undefined;

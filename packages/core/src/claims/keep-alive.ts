@@ -1,3 +1,4 @@
+import { errorForCaller } from "../api/caller-error.js";
 import type { Claim } from "../contract/claim.js";
 import { asLockError } from "../errors/classify.js";
 import { LockBackendError, type LockLostError } from "../errors/errors.js";
@@ -192,7 +193,7 @@ export class KeepAlive extends HoldValidity {
       });
       this.throwIfLost();
     } catch (error) {
-      throw this.checkLoss() ?? asLockError(error, this.key);
+      throw this.checkLoss() ?? errorForCaller(asLockError(error, this.key));
     }
   }
 

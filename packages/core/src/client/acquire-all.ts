@@ -1,3 +1,4 @@
+import { errorForCaller } from "../api/caller-error.js";
 import type { LockSet } from "../api/lock.js";
 import type { AcquireOptions } from "../api/options.js";
 import { type InternalOptions, internalOptions, type SetProgress } from "../api/internal-options.js";
@@ -87,7 +88,7 @@ export async function acquireAll(
     } catch (error) {
       // Report the timeout of the whole call, not the time that remained for this key.
       if (error instanceof LockTimeoutError) {
-        throw new LockTimeoutError(error.key ?? key, waitTimeout, error.cause, error.holder);
+        throw errorForCaller(new LockTimeoutError(error.key ?? key, waitTimeout, error.cause, error.holder), error);
       }
       throw error;
     }

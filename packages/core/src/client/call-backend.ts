@@ -1,3 +1,4 @@
+import { errorForCaller } from "../api/caller-error.js";
 import { asLockError } from "../errors/classify.js";
 import { LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "../time/clock.js";
@@ -13,6 +14,6 @@ export async function callBackend<Reply>(call: () => Promise<Reply>, timeoutMs: 
   try {
     return await withDeadline(call, monotonicNow() + timeoutMs, createTimeoutError, { background: false });
   } catch (error) {
-    throw asLockError(error, key);
+    throw errorForCaller(asLockError(error, key));
   }
 }

@@ -1,3 +1,4 @@
+import { errorForCaller } from "../api/caller-error.js";
 import type { LockEventName, LockEvents, LockListener } from "../api/events.js";
 import type { ForceReleaseOptions, ForceReleaseResult } from "../api/force-release.js";
 import { acquireOptionNames, checkLockRequest, type Defaults, type LockRequest } from "../api/lock-request.js";
@@ -214,7 +215,7 @@ export class ScopedLocks implements Locks {
         if (isMatch && !isInternal) yield statusWithJson(status);
       }
     } catch (error) {
-      throw asLockError(error);
+      throw errorForCaller(asLockError(error));
     }
   }
 

@@ -1,6 +1,7 @@
 import { AsyncResource } from "node:async_hooks";
 import type { Admission } from "../admission/admission.js";
 import type { Slot } from "../admission/request-window.js";
+import { errorForCaller } from "../api/caller-error.js";
 import type { LocalHandoff } from "../claims/local-handoff.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import { LockLostError } from "../errors/errors.js";
@@ -59,7 +60,7 @@ async function sendToTicket(hold: Hold, target: TicketTarget, deadline: number):
   } catch (error) {
     hold.finishRelease(error);
     if (target.isSecret) void discardTicket(hold, ticketId, monotonicNow() + ttlMs);
-    throw error;
+    throw errorForCaller(error);
   } finally {
     // After a success this only clears the adapter's state: the claim can no longer affect the lock.
     context.releases.abandon(tracked, request.backendTimeout);

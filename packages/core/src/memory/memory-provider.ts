@@ -1,5 +1,6 @@
 import { checkRequest } from "../contract/claim-request.js";
 import type { Guarantees } from "../contract/guarantees.js";
+import { inMemoryProviders } from "../contract/in-memory.js";
 import { matchesPattern } from "../contract/key-pattern.js";
 import type { LockProvider } from "../contract/provider.js";
 import { checkKey } from "../contract/text.js";
@@ -64,7 +65,7 @@ export function memoryStore(options: Pick<MemoryOptions, "now"> = {}): MemorySto
  */
 export function memoryProvider(options: MemoryOptions = {}): LockProvider {
   const store = options.store ?? memoryStore(options);
-  return {
+  const provider: LockProvider = {
     guarantees,
     claim(request) {
       checkRequest(guarantees, request);
@@ -81,4 +82,6 @@ export function memoryProvider(options: MemoryOptions = {}): LockProvider {
     revoke: async (key, fencingToken) => store.revoke(checkKey(key), fencingToken),
     evict: async (key, fencingToken) => store.evict(checkKey(key), fencingToken),
   };
+  inMemoryProviders.add(provider);
+  return provider;
 }

@@ -1,3 +1,4 @@
+import { errorForCaller } from "../api/caller-error.js";
 import type { Lock } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import type { AcquireOptions } from "../api/options.js";
@@ -65,5 +66,6 @@ export async function withFirstOf<Result>(
   if (waits.length === 0) throw cancel.signal.reason;
   if (winner !== undefined) return { index: winner, result: (await waits[winner]) as Result };
   const reasons = outcomes.map((outcome) => (outcome as PromiseRejectedResult).reason as unknown);
-  throw reasons.find((reason) => !isLockError(reason, "LOCK_REENTRY")) ?? reasons[0];
+  const failure = reasons.find((reason) => !isLockError(reason, "LOCK_REENTRY")) ?? reasons[0];
+  throw failure === signal?.reason ? failure : errorForCaller(failure);
 }

@@ -1,3 +1,4 @@
+import { errorForCaller } from "../api/caller-error.js";
 import { checkLockRequest } from "../api/lock-request.js";
 import type { Lock, LockSet } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
@@ -90,7 +91,10 @@ export async function acquirePermits(locks: Locks, key: string, options: PermitO
       if (error instanceof LockTimeoutError) {
         // Report the semaphore and the timeout of the whole call, not the gate and the time that was left for it.
         const timeoutMs = waitTimeout ?? error.waitTimeout;
-        throw new LockTimeoutError(withoutGateTag(error.key ?? key), timeoutMs, error.cause, error.holder);
+        throw errorForCaller(
+          new LockTimeoutError(withoutGateTag(error.key ?? key), timeoutMs, error.cause, error.holder),
+          error,
+        );
       }
       const isOwnLoss = error instanceof LockLostError && !options.signal?.aborted;
       // A permit that is not renewed would expire again on every further attempt.

@@ -1,3 +1,4 @@
+import { errorForCaller } from "../api/caller-error.js";
 import { acquireOptionNames } from "../api/lock-request.js";
 import type { Lock } from "../api/lock.js";
 import type { Locks, Task } from "../api/locks.js";
@@ -198,7 +199,7 @@ async function anyStripe(
     } catch (error) {
       // Errors thrown by the task are passed on unchanged.
       if (hasResponse || !isLockError(error, "LOCK_TIMEOUT")) throw error;
-      throw timeoutError(name, waitTimeout ?? error.waitTimeout, true, error.holder);
+      throw errorForCaller(timeoutError(name, waitTimeout ?? error.waitTimeout, true, error.holder), error);
     }
   }
   return undefined;

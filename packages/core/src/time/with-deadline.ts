@@ -3,6 +3,7 @@ import { setImmediate } from "node:timers";
 import { LockBackendError } from "../errors/errors.js";
 import { monotonicNow } from "./clock.js";
 import { DeadlineTimer, type TimerOptions } from "./deadline-timer.js";
+import { notePause } from "./pause.js";
 
 /** The default timeout for a request to a backend, in milliseconds. */
 export const defaultBackendTimeout = 10_000;
@@ -42,6 +43,8 @@ export function withDeadline<Reply, Value = Reply>(
   listener?: ReplyListener<Reply, Value>,
 ): Promise<Value> {
   return new Promise((resolve, reject) => {
+    // A call that begins after its deadline is late without a pause.
+    const dueAt = Math.max(deadline, monotonicNow());
     let isSettled = false;
     let timer: DeadlineTimer | undefined;
     const markSettled = () => {
@@ -57,14 +60,14 @@ export function withDeadline<Reply, Value = Reply>(
       (error: unknown) => {
         markSettled();
         listener?.failed(error);
-        reject(error);
+        reject(notePause(error, dueAt));
       },
     );
     // Start the timer one microtask later. The in-memory backend has replied by then, so it never needs a timer.
     void resolved.then(() => {
       if (isSettled) return;
       const fail = () => {
-        if (!isSettled) reject(createTimeoutError());
+        if (!isSettled) reject(notePause(createTimeoutError(), dueAt));
       };
       timer = new DeadlineTimer(() => afterPendingReplies(deadline, fail), options);
       timer.set(deadline);

@@ -1,14 +1,16 @@
 import type { Admission } from "../admission/admission.js";
 import { backlogOfProcess } from "../admission/backlog.js";
+import { errorForCaller } from "../api/caller-error.js";
 import type { Emitter } from "../api/emitter.js";
 import { callInfo, type LockRequest } from "../api/lock-request.js";
-import { timeoutError } from "../api/timeout-error.js";
+import { isStackless, timeoutError } from "../api/timeout-error.js";
 import type { BackgroundReleases } from "../claims/background-releases.js";
+import { inMemoryProviders } from "../contract/in-memory.js";
 import type { Signal } from "../contract/signal.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { HoldCapacity, LockProvider } from "../contract/provider.js";
 import { TransientMap } from "../collections/transient-map.js";
-import { asLockError } from "../errors/classify.js";
+import { asLockError, isRetryable } from "../errors/classify.js";
 import { LockClosedError } from "../errors/errors.js";
 import type { Hold } from "../holds/hold.js";
 import { HoldRegistry } from "../holds/hold-registry.js";
@@ -31,6 +33,8 @@ import { singleTry, type TryRoutine } from "./try-once.js";
 import { Waiter } from "./waiter.js";
 
 const defaultTry = singleTry();
+/** Unlike `defaultTry`, this is never followed by another try. */
+const lastTry = singleTry();
 
 /**
  * The entry point for all acquisitions on one provider. It creates a `Waiter` for each call, picks the path that serves
@@ -117,11 +121,15 @@ export class LockCoordinator {
         this.emitter.emit("acquired", { ...callInfo(request), fencingToken: lock.fencingToken, waited });
       }
       return lock;
-    } catch (reason) {
-      // The error was created in a timer. Capture the stack here so that it shows the caller.
-      if (waiter.timeoutError !== undefined && reason === waiter.timeoutError) {
-        Error.captureStackTrace(waiter.timeoutError);
+    } catch (error) {
+      const isAborted = error === request.signal?.reason;
+      if (!isAborted && routine === defaultTry && this.#mayHaveMissedFreeKey(waiter, error)) {
+        const tryRequest = { ...request, waitTimeout: 0, isTryCall: true };
+        const lock = await this.#acquire(tryRequest, held, lastTry);
+        if (lock !== undefined || request.isTryCall) return lock;
       }
+      const isFinal = isAborted || (error !== waiter.timeoutError && isStackless(error));
+      const reason = isFinal ? error : errorForCaller(error);
       if (this.emitter.hasListeners("abandoned")) {
         this.emitter.emit("abandoned", { ...callInfo(request), waited: monotonicNow() - waiter.since, reason });
       }
@@ -131,6 +139,12 @@ export class LockCoordinator {
       noReplyWarning?.callEnded();
       this.#waiters.delete(waiter.order);
     }
+  }
+
+  /** True if a call on the in-memory backend ran out of time without finding its key taken, as it can in a stall. */
+  #mayHaveMissedFreeKey(waiter: Waiter, error: unknown): boolean {
+    if (waiter.wasContended || (error !== waiter.timeoutError && !isRetryable(error))) return false;
+    return inMemoryProviders.has(this.provider.backendFor?.(waiter.request.key) ?? this.provider);
   }
 
   /** Throws the error that `acquire` would throw if an enclosing section holds the key and cannot be re-entered. */

@@ -3,6 +3,7 @@ import { removeItem } from "../collections/remove-item.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import type { LatencyEstimate } from "../time/latency-estimate.js";
+import { notePause } from "../time/pause.js";
 import { afterPendingReplies } from "../time/with-deadline.js";
 import type { KeyAdmission } from "./key-admission.js";
 import { QueuedClaim } from "./queued-claim.js";
@@ -111,8 +112,9 @@ export class OutageDetector {
       const { waiters, request } = group;
       // Waiters are ordered oldest first, and failing a waiter removes it from the array.
       for (let first = waiters[0]; first !== undefined; first = waiters[0]) {
-        if (monotonicNow() < Math.max(since, first.since) + request.backendTimeout) break;
-        first.fail(outageError(this.#key, request.backendTimeout, this.#lastFailure));
+        const dueAt = Math.max(since, first.since) + request.backendTimeout;
+        if (monotonicNow() < dueAt) break;
+        first.fail(notePause(outageError(this.#key, request.backendTimeout, this.#lastFailure), dueAt));
       }
       this.#scheduleCheckForOldest(group);
     }

@@ -6,6 +6,7 @@ import { version } from "../copies/version.js";
 import { asLockError, hadNoEffect, isRetryable } from "../errors/classify.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import { monotonicNow } from "../time/clock.js";
+import { notePause } from "../time/pause.js";
 import { sendAttempt, serve } from "./attempt.js";
 import type { Waiter } from "./waiter.js";
 
@@ -70,7 +71,7 @@ async function tryOnce(
     if (grant === undefined) refuseTry(holds, waiter, isUncertain);
     else serve(holds, claim, grant, [waiter]);
   } catch (error) {
-    waiter.fail(asLockError(error, request.key));
+    waiter.fail(notePause(asLockError(error, request.key), deadline));
     admission.free(slot);
   }
 }

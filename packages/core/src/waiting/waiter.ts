@@ -9,6 +9,7 @@ import type { LockHandle } from "../holds/lock-handle.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { onAbort } from "../time/on-abort.js";
+import { notePause } from "../time/pause.js";
 
 /**
  * One pending call for a lock. It settles exactly once: at its deadline, when its signal aborts, or with a result from
@@ -72,6 +73,10 @@ export class Waiter {
     return this.#isWaiting;
   }
 
+  get wasContended(): boolean {
+    return this.#hasReportedContended;
+  }
+
   /** The error with which the waiter timed out, if it did. */
   get timeoutError(): LockError | undefined {
     return this.#timeoutError;
@@ -133,7 +138,7 @@ export class Waiter {
 
   /** Rejects the call with the error from `createTimeoutError`. */
   timeOut(): void {
-    this.#timeoutError ??= this.createTimeoutError();
+    this.#timeoutError ??= notePause(this.createTimeoutError(), this.deadline);
     this.fail(this.#timeoutError);
   }
 

@@ -1,3 +1,4 @@
+import { errorForCaller } from "../../api/caller-error.js";
 import { withInternal } from "../../api/lock-request.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { Signal } from "../../contract/signal.js";
@@ -84,7 +85,7 @@ async function findHoldOrWait(call: TicketCall, claimTtlMs: number): Promise<Fen
     }
     if (!(error instanceof LockTimeoutError)) throw error;
     // The original error names only the part of the timeout that was left for the wait.
-    throw new LockTimeoutError(key, waitTimeout, error.cause, error.holder);
+    throw errorForCaller(new LockTimeoutError(key, waitTimeout, error.cause, error.holder), error);
   } finally {
     done.abort();
   }

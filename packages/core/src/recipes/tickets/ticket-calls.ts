@@ -1,7 +1,9 @@
 import { sendWhenAdmitted } from "../../admission/send-when-admitted.js";
+import { errorForCaller } from "../../api/caller-error.js";
 import { callInfo, withInternal } from "../../api/lock-request.js";
 import type { Locks } from "../../api/locks.js";
 import type { TryOptions } from "../../api/options.js";
+import { isStackless } from "../../api/timeout-error.js";
 import { certainUntil, isFresh, leaseEnd } from "../../claims/lease-validity.js";
 import { type Scope, ScopedLocks } from "../../client/scoped-locks.js";
 import { checkFields, checkTtl } from "../../contract/check.js";
@@ -60,7 +62,10 @@ export async function sendHarmless<Reply>(
 }
 
 /** Like `sendHarmless`, for a request that needs no claim. */
-export function sendWithRetries<Reply>(call: TicketCall, send: (deadline: number) => Promise<Reply>): Promise<Reply> {
+export async function sendWithRetries<Reply>(
+  call: TicketCall,
+  send: (deadline: number) => Promise<Reply>,
+): Promise<Reply> {
   const { coordinator, request, backlog = { priority: "holder", deadline: Number.POSITIVE_INFINITY } } = call;
   const { key, signal } = request;
   const onRetry = (error: unknown): void => coordinator.emitter.emit("backendFailed", { ...callInfo(request), error });
@@ -69,9 +74,13 @@ export function sendWithRetries<Reply>(call: TicketCall, send: (deadline: number
     coordinator.checkOpenFor(request);
     return send(deadline);
   };
-  return sendWhenAdmitted(coordinator.admissionFor(key), request, backlog, (deadline) =>
-    withRetries(() => attempt(deadline), { key, deadline, signal, onRetry }),
-  );
+  try {
+    return await sendWhenAdmitted(coordinator.admissionFor(key), request, backlog, (deadline) =>
+      withRetries(() => attempt(deadline), { key, deadline, signal, onRetry }),
+    );
+  } catch (error) {
+    throw error === signal?.reason || isStackless(error) ? error : errorForCaller(error);
+  }
 }
 
 /**

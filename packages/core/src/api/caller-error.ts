@@ -1,0 +1,31 @@
+import { isLockError } from "../errors/classify.js";
+import { pauseBehind, pauseText } from "../time/pause.js";
+
+/** A shorter pause does not explain a timeout better than a known holder does. */
+const minPauseBesideHolderMs = 1_000;
+
+/** Maps each error that a caller has received to the original, which may fail any number of calls. */
+const delivered = new WeakMap<object, Error>();
+
+/**
+ * Gives a timeout or a backend's error, which was created in a timer or a socket's callback, the stack of the calling
+ * async function. If a pause has led to it, or to the error that it `replaces`, its message says so.
+ */
+export function errorForCaller(error: unknown, replaces: unknown = error): unknown {
+  if (!isLockError(error, "LOCK_BACKEND") && !isLockError(error, "LOCK_TIMEOUT")) return error;
+  const pauseMs = pauseBehind(delivered.get(replaces as object) ?? replaces) ?? 0;
+  const hasHolder = error.code === "LOCK_TIMEOUT" && error.holder !== undefined;
+  const shouldNamePause = pauseMs > (hasHolder ? minPauseBesideHolderMs : 0) && !error.message.includes(pauseText);
+  const own = shouldNamePause || delivered.has(error) || !Object.isExtensible(error) ? copyOf(error) : error;
+  if (shouldNamePause) {
+    own.message = `The call ran out of time while ${pauseText}, for at least ${Math.round(pauseMs)} ms. Try again. (${error.message})`;
+  }
+  delivered.set(own, error);
+  Error.captureStackTrace(own, errorForCaller);
+  return own;
+}
+
+function copyOf(error: Error): Error {
+  const copy = new Error(error.message, "cause" in error ? { cause: error.cause } : undefined);
+  return Object.setPrototypeOf(Object.assign(copy, error), Object.getPrototypeOf(error) as object) as Error;
+}
