@@ -1,3 +1,4 @@
+import { AsyncResource } from "node:async_hooks";
 // Imported rather than global, because fake timers in a test may have replaced the global function.
 import { setImmediate } from "node:timers";
 import type { Signal } from "../contract/signal.js";
@@ -21,6 +22,7 @@ export function awaitConfirmation(release: Promise<unknown>): Promise<void> {
 
 /** Releases claims in the background, and counts the pending releases so that `close` can wait for them. */
 export class BackgroundReleases {
+  readonly #context = new AsyncResource("LOCK_BACKGROUND");
   readonly #closed = new PlainSignal();
   readonly #drained = new PlainSignal();
   /** The holds that have ended here but may still exist on the backend, oldest first. */
@@ -44,15 +46,23 @@ export class BackgroundReleases {
     void settledOrAborted(maxConfirmationMs, [release], this.#closed.signal);
   }
 
+  /** Runs work that may outlast its caller by hours, so that its timers and promises do not keep the caller's context. */
+  runWithoutCaller<Result>(work: () => Result): Result {
+    return this.#context.runInAsyncScope(work);
+  }
+
   /**
    * Schedules `abandon` for the monotonic time `at`, if the claim needs it. Neither the process nor `close` waits for
-   * this, because the claim expires anyway.
+   * this, because the claim expires anyway. `hasAllReplies` tells that no renewal can still arrive.
    */
-  abandonAt(at: number, claim: TrackedClaim, backendTimeout: number): void {
-    // Avoid the timer if possible: it keeps the whole claim in memory, which can be for a full day.
-    if (!claim.needsLateRelease) return;
-    const { signal } = this.#closed;
-    void delay(at - monotonicNow(), { background: true, signal }).then(() => {
+  abandonAt(at: number, claim: TrackedClaim, backendTimeout: number, hasAllReplies: boolean): void {
+    void this.runWithoutCaller(async () => {
+      // Avoid the timer if possible: it keeps the whole claim in memory, which can be for a full day.
+      const isForgotten = hasAllReplies && (await claim.forget());
+      if (isForgotten) return;
+      claim.detachFromCaller();
+      const { signal } = this.#closed;
+      await delay(at - monotonicNow(), { background: true, signal });
       if (!signal.aborted) this.abandon(claim, backendTimeout);
     });
   }

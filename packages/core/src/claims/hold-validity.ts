@@ -68,6 +68,11 @@ export abstract class HoldValidity {
     return isLease(this.claim);
   }
 
+  /** True if no renewal can still arrive at the backend. */
+  get hasAllReplies(): boolean {
+    return this.lease.hasAllReplies;
+  }
+
   /** Ends the hold if its lease has run out, and returns whether it has been given up or lost. */
   checkEnded(): boolean {
     return this.checkLoss() !== undefined || this.#endReason !== undefined;

@@ -60,6 +60,7 @@ export class LeaseValidity {
    * request limits later ones.
    */
   #uncertainMap: Map<number, number> | undefined;
+  #hasMissedReply = false;
 
   /**
    * `sent` is when the request that started the lease was sent. Earlier attempts to start it may still take effect
@@ -105,6 +106,11 @@ export class LeaseValidity {
     return this.#isSettled ? this.#lastAcknowledged : undefined;
   }
 
+  /** True if every renewal has had its reply, so that none can still arrive. */
+  get hasAllReplies(): boolean {
+    return this.#isSettled && !this.#hasMissedReply;
+  }
+
   get #isSettled(): boolean {
     return !this.#inFlightMap?.size && !this.#uncertainMap?.size;
   }
@@ -139,6 +145,7 @@ export class LeaseValidity {
   unanswered(restart: LeaseRestart): void {
     if (!this.#inFlight.has(restart)) return;
     this.#inFlight.delete(restart);
+    this.#hasMissedReply = true;
     const { asked, ttl } = restart;
     this.#stayCautious(ttl, asked.at + Math.max(ttl, minCautionMs));
   }

@@ -9,7 +9,7 @@ import { monotonicNow } from "../time/clock.js";
 import type { TimerOptions } from "../time/deadline-timer.js";
 import { Instant } from "../time/instant.js";
 import { LatencyEstimate } from "../time/latency-estimate.js";
-import { noReplyError, withDeadline } from "../time/with-deadline.js";
+import { invoke, noReplyError, withDeadline } from "../time/with-deadline.js";
 import { certainUntil, isFresh } from "./lease-validity.js";
 import { UnansweredAttempts } from "./unanswered-attempts.js";
 
@@ -68,10 +68,12 @@ const inBackground = { background: true };
  */
 export class TrackedClaim {
   readonly claim: Claim;
-  readonly #claimOptions: ClaimOptions;
+  #claimOptions: ClaimOptions;
   readonly #latency: LatencyEstimate;
   readonly #attempts = new UnansweredAttempts();
   #releaseFailure: unknown;
+  /** Counts the attempts and releases that were never confirmed, however long ago their deadlines passed. */
+  #unknownOutcomes = 0;
   #hasAttempted = false;
   #wasGranted = false;
   #isGivenUp = false;
@@ -96,11 +98,20 @@ export class TrackedClaim {
   }
 
   /**
-   * True if, after `expire`, the claim still needs a release once its lease has run out. The adapter may keep state for
-   * a claim that joined a queue, and a lease whose new expiry was not confirmed may last too long.
+   * Frees the adapter's state of a lease that is left to expire. Resolves with false if the claim still needs a release
+   * when the lease has run out, as it does if a request without a reply could make the lease last too long. Never rejects.
    */
-  get needsLateRelease(): boolean {
-    return this.#claimOptions.waitTimeout !== 0 || this.#releaseFailure !== undefined;
+  async forget(): Promise<boolean> {
+    const { claim } = this;
+    if (this.#unknownOutcomes > 0) return false;
+    if (!isLease(claim) || claim.forget === undefined) return this.#claimOptions.waitTimeout === 0;
+    return invoke(claim.forget.bind(claim)).catch(() => false);
+  }
+
+  /** Drops the rest of the caller's options. Their signal would keep a whole HTTP request in memory. */
+  detachFromCaller(): void {
+    const { key, ttl, backendTimeout, waitTimeout } = this.#claimOptions;
+    this.#claimOptions = { key, ttl, backendTimeout, waitTimeout };
   }
 
   /** Calls the listener when the backend has confirmed a release, or immediately if it already has. */
@@ -129,19 +140,25 @@ export class TrackedClaim {
     asked = new Instant(),
   ): Promise<Grant | undefined> {
     this.#hasAttempted = true;
+    this.#unknownOutcomes += 1;
     this.#attempts.begin(asked.at, deadline);
     const createTimeoutError = () => noReplyError(this.#claimOptions.key, asked.at);
     return withDeadline(call, deadline, createTimeoutError, inForeground, {
       answered: (token): Grant | undefined => {
-        this.#attempts.end(deadline);
+        this.#endAttempt(deadline);
         this.#latency.recordReply(monotonicNow() - asked.at);
         this.#wasGranted ||= token !== undefined;
         return token === undefined ? undefined : { token, asked, doubtfulUntil: this.#attempts.uncertainUntil };
       },
       failed: (error) => {
-        if (hadNoEffect(error)) this.#attempts.end(deadline);
+        if (hadNoEffect(error)) this.#endAttempt(deadline);
       },
     });
+  }
+
+  #endAttempt(deadline: number): void {
+    this.#unknownOutcomes -= 1;
+    this.#attempts.end(deadline);
   }
 
   /**
@@ -267,6 +284,7 @@ export class TrackedClaim {
       },
       async (error: unknown) => {
         this.#releaseFailure = error;
+        this.#unknownOutcomes += 1;
         const delayMs = backoff(failures);
         // Resolve with a masked copy, because some thrown values throw again when a promise is resolved with them.
         if (isPermanent(error) || monotonicNow() + delayMs >= until) return masked(error) ?? createTimeoutError();

@@ -150,6 +150,13 @@ export interface LeaseClaim extends BaseClaim {
    * arrives. `ClaimSteps.renew` implements this.
    */
   renew(ttl: number): Promise<boolean>;
+  /**
+   * Frees what this process keeps for a claim whose lease is left to expire, without changing the lease. Resolves with
+   * false if the claim still needs a `release` at the end of the lease.
+   *
+   * Without this method, core keeps a claim with `join: true` in memory until that release.
+   */
+  readonly forget?: (() => Promise<boolean>) | undefined;
   /** Aborts when the hold is certainly lost, if the backend can report that. */
   readonly lost?: Signal | undefined;
 }

@@ -171,11 +171,13 @@ export class Hold implements KeepAliveListener {
     if (!this.keepAlive.leased) return;
     this.#end();
     addLeftLease(this.key, until);
-    this.context.releases.abandonAt(
-      until + driftMargin(until - monotonicNow()),
-      this.tracked,
-      this.request.backendTimeout,
-    );
+    this.cleanUpAfter(until);
+  }
+
+  /** Frees the claim of a lease that expires at `end`, and releases it then if something may have lengthened it. */
+  cleanUpAfter(end: number): void {
+    const at = end + driftMargin(end - monotonicNow());
+    this.context.releases.abandonAt(at, this.tracked, this.request.backendTimeout, this.keepAlive.hasAllReplies);
   }
 
   /** Frees a lock that `loseButKeep` has kept. */

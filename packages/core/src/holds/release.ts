@@ -5,7 +5,7 @@ import { errorForCaller } from "../api/caller-error.js";
 import type { LocalHandoff } from "../claims/local-handoff.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import { LockLostError } from "../errors/errors.js";
-import { driftMargin, monotonicNow } from "../time/clock.js";
+import { monotonicNow } from "../time/clock.js";
 import { settledWithin } from "../time/delay.js";
 import { keepProcessAlive } from "../time/keep-process-alive.js";
 import type { Hold } from "./hold.js";
@@ -157,9 +157,10 @@ async function expireAt(hold: Hold, end: number): Promise<boolean> {
   // Wait for renewals in flight, because one that took effect later would lengthen the lease again. One on a dead
   // connection may hang until the lease is over, so leave time for the request itself.
   await settledWithin((until - monotonicNow()) * 0.75, hold.keepAlive.unanswered);
-  const error = await hold.tracked.expire(end, until, hold.keepAlive.unanswered, onDone);
+  const error = await hold.context.releases.runWithoutCaller(() =>
+    hold.tracked.expire(end, until, hold.keepAlive.unanswered, onDone),
+  );
   const isConfirmed = hold.finishRelease(error, end);
-  // A final release frees the claim's local state, and ends the lease in case something lengthened it after all.
-  hold.context.releases.abandonAt(end + driftMargin(end - monotonicNow()), hold.tracked, hold.request.backendTimeout);
+  hold.cleanUpAfter(end);
   return isConfirmed;
 }

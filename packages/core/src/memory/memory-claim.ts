@@ -54,6 +54,10 @@ export class MemoryClaim implements LeaseClaim {
     return this.#store.renew(this.#request, ttl);
   }
 
+  async forget(): Promise<boolean> {
+    return true;
+  }
+
   async downgrade(): Promise<boolean> {
     return this.#store.downgrade(this.#request);
   }

@@ -109,6 +109,11 @@ export class Acquisition {
     this.#queueEntry?.leave(this.identities);
   }
 
+  /** Unlike `leave`, this does not let a late notification release the lock. */
+  forget(): void {
+    for (const identity of this.identities) this.#queueEntry?.discard(identity);
+  }
+
   /** Parses the token in a reply. Throws if it is not a valid fencing token. */
   parseToken(text: string): FencingToken {
     if (validToken.test(text)) return BigInt(text);

@@ -39,7 +39,7 @@ export class QueueEntry {
     this.wakeUp.asking();
   }
 
-  /** Call this if the first request acquired the lock, so the claim never entered the queue. */
+  /** Call this if the claim holds the lock, and no request can put it into the queue any more. */
   discard({ layout, claimName }: ClaimIdentity): void {
     this.#deployment.channelIn(layout).forget(claimName);
   }

@@ -79,6 +79,11 @@ export class RedisClaim implements LeaseClaim {
     return this.#whileHeld(() => lease.renew(this.acquisition.identity, ttl, () => this.#isSoleHolder));
   }
 
+  async forget(): Promise<boolean> {
+    this.acquisition.forget();
+    return true;
+  }
+
   downgrade(): Promise<boolean> {
     this.#isSoleHolder = false;
     return this.#whileHeld(() => this.#run(downgradeScript, {}));

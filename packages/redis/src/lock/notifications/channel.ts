@@ -67,7 +67,7 @@ export class Channel {
     this.#maxMessageLength = Math.max(this.#maxMessageLength, framingLength + claimName.length + lock.length);
   }
 
-  /** Unregisters a claim that got the lock with its first request and so never entered the queue. */
+  /** Unregisters a claim that holds the lock and cannot be granted it again. */
   forget(claimName: string): void {
     this.#waiting.delete(claimName);
   }

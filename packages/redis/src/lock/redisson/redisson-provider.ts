@@ -57,6 +57,7 @@ export class RedissonProvider extends LeaseProvider<RedissonScripts> {
         return wakeUp.wait(signal);
       },
       renew: (ttl) => claim.renew(ttl),
+      forget: () => claim.forget(),
       raise: (floor) => claim.raise(floor),
       release: () => {
         isReleased = true;
