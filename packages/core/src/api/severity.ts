@@ -29,6 +29,7 @@ const warningCodes: ReadonlySet<string> = new Set([
   "CONFIG_REPEATED",
   "CONNECTIONS_TAKEN",
   "DEAD_HOLDER",
+  "DROPPED_LOCK",
   "FAILOVER_UNWATCHED",
   "FAILED_IN_SHUTDOWN",
   "FORMER_NAME",

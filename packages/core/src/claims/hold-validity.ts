@@ -68,6 +68,11 @@ export abstract class HoldValidity {
     return isLease(this.claim);
   }
 
+  /** True until the hold ends or its automatic renewal stops. */
+  get isRenewing(): boolean {
+    return this.#endReason === undefined && this.requested.autoRenew && monotonicNow() < this.requested.renewUntil;
+  }
+
   /** True if no renewal can still arrive at the backend. */
   get hasAllReplies(): boolean {
     return this.lease.hasAllReplies;

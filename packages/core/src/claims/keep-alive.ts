@@ -20,6 +20,8 @@ export interface KeepAliveTerms extends LeaseOptions {
 
 /** Receives the renewal and loss events of a hold. Durations are in milliseconds. */
 export interface KeepAliveListener {
+  /** The hold has reached one of its timers, which most holds never do. */
+  lasting?(): void;
   /** A renewal has been sent. `reply` settles as the claim's `renew` does. */
   renewing?(reply: Promise<boolean>): void;
   /** A renewal succeeded. `took` is its round-trip time. */
@@ -148,12 +150,15 @@ export class KeepAlive extends HoldValidity {
 
   /** The deadline may have moved since the timer was set. If so, wait for the new deadline. */
   #checkExpiry(): void {
-    if (this.checkLoss() === undefined) this.#watchExpiry();
+    if (this.checkLoss() !== undefined) return;
+    this.#watchExpiry();
+    this.#listener.lasting?.();
   }
 
   #renewInBackground(): void {
     if (this.checkLoss() !== undefined) return;
     this.#watchExpiry();
+    this.#listener.lasting?.();
     // The lock of a set may have scheduled this renewal before its `maxHold` began.
     const now = monotonicNow();
     if (now >= this.requested.renewUntil) return;

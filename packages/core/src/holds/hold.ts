@@ -11,6 +11,7 @@ import type { LockLostError } from "../errors/errors.js";
 import { driftMargin, monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { settledWithin } from "../time/delay.js";
+import { DroppedHandles } from "./dropped-handles.js";
 import type { HoldContext } from "./hold-context.js";
 import { addLeftLease } from "./left-leases.js";
 import { signReceipt } from "./receipt.js";
@@ -50,6 +51,7 @@ export class Hold implements KeepAliveListener {
   readonly #since: number;
   /** `undefined` once the hold has ended. */
   #endListeners: (() => void)[] | undefined = [];
+  #handles: DroppedHandles | undefined;
   #keepUntil: number | undefined;
   #releaseStartedAt: number | undefined;
   /** Set while a lost hold still keeps others out. It abandons the hold when that time is over. */
@@ -125,6 +127,17 @@ export class Hold implements KeepAliveListener {
     if (this.#endListeners !== undefined) removeItem(this.#endListeners, listener);
   }
 
+  addHandle(handle: object): void {
+    this.handleCount += 1;
+    if (this.#handles === undefined) this.#handles = new DroppedHandles(handle);
+    else this.#handles.add(handle);
+  }
+
+  /** Call this when a handle is released, after which its owner may drop it. */
+  unwatchHandle(handle: object): void {
+    this.#handles?.remove(handle);
+  }
+
   /** Removes a handle, which may want the lock kept until `end`. Returns true if it was the last handle. */
   removeHandle(end?: number): boolean {
     if (end !== undefined) this.#keepUntil = Math.max(this.#keepUntil ?? end, end);
@@ -133,6 +146,18 @@ export class Hold implements KeepAliveListener {
     // A revoked hold was only waiting for its handles.
     if (this.#abandonTimer !== undefined && !this.#isKeptAfterLoss) this.#abandon();
     return true;
+  }
+
+  lasting(): void {
+    this.#handles?.watch(this);
+  }
+
+  /** It does not release the lock, because a program may drop it on purpose, to hold it until it exits. */
+  dropped(): void {
+    const { key, keepAlive } = this;
+    if (!keepAlive.isRenewing) return;
+    const message = `The lock "${key}" was garbage-collected without a release, and is still being renewed. Use withLock or "await using". To hold it until the process exits, keep a reference to it.`;
+    this.context.emitter.warn({ code: "DROPPED_LOCK", message, key });
   }
 
   renewed(took: number): void {

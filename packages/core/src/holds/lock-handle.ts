@@ -40,7 +40,7 @@ export class LockHandle implements Lock {
     this.hold = hold;
     this.#onRelease = onRelease;
     this.#isWriter = mode === "exclusive";
-    hold.handleCount += 1;
+    hold.addHandle(this);
     if (this.#isWriter) hold.writerCount += 1;
   }
 
@@ -130,6 +130,7 @@ export class LockHandle implements Lock {
   }
 
   #release(end?: number): Promise<boolean> {
+    this.hold.unwatchHandle(this);
     // Serve any waiting reentrant call first, so that the hold does not end between the two handles.
     this.#onRelease?.();
     if (this.#isWriter) this.hold.writerCount -= 1;
