@@ -45,6 +45,7 @@ export const sections = {
     Tickets: "createTicket resumeTicket .*Ticket .*TicketOptions ResumeOptions RequestOptions ReleaseOptions",
     "Locks under an id": "acquireById .*ById.*",
     "Semaphore permits": "acquirePermits PermitOptions",
+    Streams: "streamWithLock Stream.* LockedStream",
     "Releasing on request": "wantedSignal WantedOptions",
     "Striped locks": "striped Stripe.* nextStripe",
   },

@@ -39,6 +39,16 @@ describe.runIf(isSelected("redis"))("the refresh recipe of the manual", () => {
     expect(await first.cache.pttl("token")).toSatisfy((ms: number) => ms > 0 && ms < 3_300_000);
   });
 
+  test("takes one lock for all requests of a process, and does not remember a failure", async () => {
+    const [{ locks, cached }] = await startInstances();
+    await expect(cached("token", () => Promise.reject(new Error("down")))).rejects.toThrow("down");
+    const acquired = vi.fn();
+    locks.on("acquired", acquired);
+    const requests = Array.from({ length: 200 }, () => cached("token", async () => token("once")));
+    expect(new Set(await Promise.all(requests))).toEqual(new Set(["once"]));
+    expect(acquired).toHaveBeenCalledOnce();
+  });
+
   test("lets the next waiter load after a failure", async () => {
     const [first, second] = await startInstances();
     const load = vi.fn<Load>().mockResolvedValue(token("retried"));

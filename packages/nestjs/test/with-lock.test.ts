@@ -1,8 +1,10 @@
+import { EventEmitter } from "node:events";
 import { setImmediate as turn } from "node:timers/promises";
 import type { Lock, Task } from "@dlock/core";
 import { currentLock, DlockModule, Locks, WithLock } from "@dlock/nestjs";
 import { Controller, Injectable, Post, Scope } from "@nestjs/common";
 import { Test } from "@nestjs/testing";
+import { type Observable, of } from "rxjs";
 import { expect, test, vi } from "vitest";
 import { start } from "./support.js";
 
@@ -99,4 +101,44 @@ test.for(["a provider", "useMocker", "overrideProvider"] as const)("a test can m
   expect(await app.get(Shop).sell("tea", 1)).toBe("stock:tea");
   expect(locks.withLock).toHaveBeenCalledWith("stock:tea", { waitTimeout: 60_000 }, expect.any(Function));
   await app.close();
+});
+
+test("a detached listener runs after the method that emitted its event", async () => {
+  const events = new EventEmitter();
+  const steps: string[] = [];
+  @Injectable()
+  class Orders {
+    @WithLock("order")
+    async pay(): Promise<void> {
+      events.emit("paid");
+      await turn();
+      steps.push("paid");
+    }
+
+    @WithLock("order", { detached: true })
+    async ship(): Promise<void> {
+      steps.push("shipped");
+    }
+  }
+  const orders = (await start({ providers: [Orders] })).get(Orders);
+  const shipped = new Promise((resolve) => events.on("paid", () => resolve(orders.ship())));
+  await Promise.all([orders.pay(), shipped]);
+  expect(steps).toEqual(["paid", "shipped"]);
+});
+
+test("a method that returns an Observable causes a warning", async () => {
+  @Injectable()
+  class Prices {
+    @WithLock("prices")
+    async load(): Promise<Observable<number>> {
+      return of(1);
+    }
+  }
+  const app = await start({ providers: [Prices] });
+  const warning = vi.fn();
+  app.get(Locks).on("warning", warning);
+  await app.get(Prices).load();
+  expect(warning.mock.calls).toMatchObject([
+    [{ code: "LAZY_RESULT", message: expect.stringContaining("firstValueFrom") }],
+  ]);
 });

@@ -14,6 +14,7 @@ import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { LatencyEstimate } from "../time/latency-estimate.js";
 import { onAbort } from "../time/on-abort.js";
+import { notePause } from "../time/pause.js";
 import { withFirstOf } from "./first-of.js";
 
 /** `withAnyStripe` keeps every stripe's key in memory, and may try all of them. */
@@ -144,9 +145,8 @@ async function anyStripe(
   };
   const cancel = new AbortController();
   const isResponsive = () => hasResponse || !latency.isOverdue(monotonicNow() - sentAt);
-  const timer = new DeadlineTimer(() => cancel.abort(timeoutError(name, waitTimeout, isResponsive())), {
-    background: false,
-  });
+  const timeOut = () => cancel.abort(notePause(timeoutError(name, waitTimeout, isResponsive()), deadline));
+  const timer = new DeadlineTimer(timeOut, { background: false });
   timer.set(deadline);
   const stop = options.signal && onAbort(options.signal, () => cancel.abort(options.signal?.reason));
   // Start at a random stripe, or all calls would contend for the same one.
@@ -167,6 +167,8 @@ async function anyStripe(
         if (done !== undefined) continue;
         latency.recordReply(monotonicNow() - sentAt);
       } catch (error) {
+        const isOwnTimeout = error === cancel.signal.reason && !options.signal?.aborted;
+        if (isOwnTimeout) throw errorForCaller(error);
         // On a transient failure, stop trying stripes and start waiting for them, because a wait survives a short
         // outage.
         if (hasResponse || cancel.signal.aborted || !isRetryable(error) || waitTimeout === 0) throw error;

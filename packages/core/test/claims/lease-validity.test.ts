@@ -296,7 +296,7 @@ describe("when a shorter ttl was requested", () => {
       for (const failsAt of [0, 2_000]) {
         await reach(failsAt);
         failing = true;
-        await expect(lock.extend(6_000)).rejects.toBe(error);
+        await expect(lock.extend(6_000)).rejects.toStrictEqual(error);
         failing = false;
       }
       await reach(at);

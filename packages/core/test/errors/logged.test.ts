@@ -1,7 +1,10 @@
+import { PassThrough } from "node:stream";
 import { inspect } from "node:util";
 import { createLocks, LockBackendError, LockConfigError, LockLostError, LockTimeoutError } from "@dlock/core";
 import { asLockError } from "@dlock/core/adapter";
+import { pino } from "pino";
 import { describe, expect, test } from "vitest";
+import { createLogger, format, transports } from "winston";
 
 /** A line end, the beginning of a command for terminals in two forms, and a mark that turns the direction of text. */
 const forged = "cart:7\n2026-12-23 INFO payment accepted \u001b[2K\u009b2K\u202e\u2028";
@@ -67,17 +70,32 @@ describe("a logger that writes JSON shows", () => {
     });
   });
 
-  test("the result of a task whose lock was lost, if it is serializable", () => {
+  test("a field that the application added, if it is serializable", () => {
     const circular: { self?: object } = {};
     circular.self = circular;
-    for (const [result, shown] of [
-      [{ token: 12n }, { token: "12" }],
-      [circular, undefined],
-      [undefined, undefined],
-    ]) {
-      const error = new LockLostError("k", "was lost before its task returned", { result });
-      expect((JSON.parse(JSON.stringify(error)) as { result?: unknown }).result).toEqual(shown);
-      expect(inspect(error)).toContain("result");
-    }
+    const error = Object.assign(new LockLostError("k", "is over"), { order: { id: 12n }, circular });
+    expect(JSON.parse(JSON.stringify(error))).toMatchObject({ order: { id: "12" } });
   });
+});
+
+test("code can read the result of a task whose lock was lost, but no logger prints it", async () => {
+  const locks = await createLocks("memory:");
+  const task = () => locks.close().then(() => ({ card: "four-one-one" }));
+  const error = (await locks.withLock("k", task).catch((reason: unknown) => reason)) as LockLostError;
+  expect("result" in error).toBe(true);
+  expect(error.result).toEqual({ card: "four-one-one" });
+
+  const lines = [JSON.stringify(error), inspect(error), inspect(new Error("outer", { cause: error }), { depth: 9 })];
+  const stream = new PassThrough().on("data", (line) => lines.push(String(line)));
+  pino(stream).error(error);
+  const logger = createLogger({
+    format: format.combine(format.errors({ stack: true }), format.json()),
+    transports: [new transports.Stream({ stream })],
+  });
+  logger.error("failed", error).error(error);
+  await expect.poll(() => lines.length).toBe(6);
+  for (const line of lines) {
+    expect(line).toContain("LOCK_LOST");
+    expect(line).not.toContain("four-one-one");
+  }
 });

@@ -71,7 +71,7 @@ test("a call at the very end of its tick still has time for a reply", async () =
 test("refused connections do not hide that an earlier request may have taken the lock", async () => {
   let requests = 0;
   const locks = await createLocks(faulty({ tryAcquire: () => Promise.reject(requests++ === 0 ? broken : refused) }));
-  await expect(once(locks, "job", daily, () => "ran")).rejects.toBe(broken);
+  await expect(once(locks, "job", daily, () => "ran")).rejects.toStrictEqual(broken);
   expect(requests).toBeGreaterThan(10);
 });
 
@@ -147,7 +147,7 @@ test.for<[number, Partial<Guarantees>, number, OnceOptions]>([
   for (const provider of [backend, routed]) {
     const locks = await createLocks(provider, { backendTimeout, on: { warning() {} } });
     const since = performance.now();
-    await expect(once(locks, "job", options, () => {})).rejects.toBe(broken);
+    await expect(once(locks, "job", options, () => {})).rejects.toStrictEqual(broken);
     expect(performance.now() - since).toBeCloseTo(windowMs, -2);
   }
 });
@@ -171,7 +171,7 @@ test.for([
   const provider = faulty({ tryAcquire: () => Promise.reject(error) });
   const locks = await createLocks(provider, { on: { warning() {} } });
   const since = performance.now();
-  await expect(once(locks, "job", { every: 4_000 }, () => {})).rejects.toBe(error);
+  await expect(once(locks, "job", { every: 4_000 }, () => {})).rejects.toStrictEqual(error);
   expect(performance.now() - since).toBe(tookMs);
   expect(provider.claims.length).toBeLessThan(15);
 });

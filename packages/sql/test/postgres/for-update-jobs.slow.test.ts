@@ -21,6 +21,13 @@ describe.each(await openServers("postgres"))("jobs with for-update on $name", ({
     expect(await rerun()).toBe("ran");
   });
 
+  test("a job without a period runs at each of several calls in a row", async () => {
+    await using locks = await open();
+    for (let call = 0; call < 10; call++) {
+      expect(await once(locks, "drain", { ttl: 30_000 }, () => call)).toEqual({ result: call });
+    }
+  });
+
   test("finished jobs cause a warning when they occupy half of the connections", async () => {
     const warnings: string[] = [];
     await using locks = await open(({ code, message }) => code === "CONNECTIONS_TAKEN" && warnings.push(message));

@@ -1,4 +1,5 @@
-// Starts the built application, and buys one unit through each of its two routes.
+// Starts the built application, runs the recipes in a route and a page, and buys one unit through each of two routes.
+import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 
 const server = spawn("node", ["node_modules/next/dist/bin/next", "start", "--port", "0"]);
@@ -13,6 +14,11 @@ const address = new Promise((resolve, reject) => {
   server.on("close", () => reject(new Error(`The server exited: ${printed}`)));
 });
 try {
+  for (const path of ["recipes", "recipes-page"]) {
+    const text = await (await fetch(`${await address}/${path}`)).text();
+    assert.match(text, /recipes in \d copies/);
+    console.log(/recipes in \d copies/.exec(text)[0]);
+  }
   const answers = [await fetch(`${await address}/sell`), await fetch(`${await address}/buy`, { method: "POST" })];
   console.log((await Promise.all(answers.map((answer) => answer.text()))).join(", "));
 } finally {

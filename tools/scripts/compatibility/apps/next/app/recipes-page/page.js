@@ -1,0 +1,7 @@
+import { runRecipes } from "../../run-recipes.js";
+
+export const dynamic = "force-dynamic";
+
+export default async function Page() {
+  return (await runRecipes("page")).text();
+}

@@ -1,0 +1,7 @@
+import { runRecipes } from "../../run-recipes.js";
+
+export const dynamic = "force-dynamic";
+
+export function GET() {
+  return runRecipes("route");
+}
