@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 const old = released("0.7.0");
 
 test.runIf(old)("recipes warn once on the locks of another version, and either work or name the cause", async () => {
-  const { createLocks } = old?.("@dlock/core") as typeof import("@dlock/core");
+  const { createLocks } = old!("@dlock/core") as typeof import("@dlock/core");
   const warnings: string[] = [];
   await using locks = await createLocks("memory:");
   locks.on("warning", ({ code, severity }) => warnings.push(`${code} ${severity}`));

@@ -18,7 +18,8 @@ export function errorForCaller(error: unknown, replaces: unknown = error): unkno
   const shouldNamePause = pauseMs > (hasHolder ? minPauseBesideHolderMs : 0) && !error.message.includes(pauseText);
   const own = shouldNamePause || delivered.has(error) || !Object.isExtensible(error) ? copyOf(error) : error;
   if (shouldNamePause) {
-    own.message = `The call ran out of time while ${pauseText}, for at least ${Math.round(pauseMs)} ms. Try again. (${error.message})`;
+    const pause = `Meanwhile, ${pauseText} for at least ${Math.round(pauseMs)} ms, which may be the real cause.`;
+    own.message = `${error.message.replace(/\.$/, "")}. ${pause}`;
   }
   delivered.set(own, error);
   Error.captureStackTrace(own, errorForCaller);

@@ -12,7 +12,7 @@ export class LockSetHandle implements LockSet {
 
   constructor(locks: readonly Lock[]) {
     this.locks = locks;
-    this.#unsubscribers = locks.map(({ signal }) => onAbort(signal, () => this.#lost.abort(signal.reason)));
+    this.#unsubscribers = locks.map(({ signal }) => forwardAbort(signal, this.#lost));
   }
 
   get signal(): Signal {
@@ -36,6 +36,11 @@ export class LockSetHandle implements LockSet {
     for (const unsubscribe of this.#unsubscribers) unsubscribe();
     return (await releaseAll(this.locks)).every(Boolean);
   }
+}
+
+/** A listener that referred to the set would keep a dropped set from being garbage-collected and reported. */
+function forwardAbort(signal: Signal, controller: AbortController): () => void {
+  return onAbort(signal, () => controller.abort(signal.reason));
 }
 
 /**

@@ -168,8 +168,9 @@ export function runInSection<Result>(lock: LockHandle, task: () => Result): Resu
 /** Like `runInSection` for several locks. It does not recurse, because a set can be larger than the call stack. */
 export function runInSections<Result>(locks: readonly LockHandle[], task: () => Result): Result {
   let section = inheritedSection(locks[0]);
-  for (const lock of locks)
+  for (const lock of locks) {
     section = new SharedSection(lock, section?.lock.checkEnded() ? section.findOuter() : section);
+  }
   return sections.run(section, task);
 }
 

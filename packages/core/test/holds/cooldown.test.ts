@@ -32,7 +32,8 @@ async function coolDown(provider: LockProvider, heldMs: number): Promise<void> {
 
 test.each([
   ["no request", undefined, 100_000, 0],
-  ["an attempt", "tryAcquire", 100_000, 1],
+  // After an attempt without a reply, every release is repeated.
+  ["an attempt", "tryAcquire", 100_000, 2],
   ["a renewal long ago", "renew", 100_000, 1],
   ["its own first request", "renew", 0, 1],
 ] as const)("a cooldown ends with a release only if a reply was missed: %s", async (_, failing, heldMs, releases) => {

@@ -17,5 +17,5 @@ export async function runRecipes(name) {
   await recipes.once(locks, "report", { every: 60_000 }, () => {});
   await recipes.runNow(locks, "report", () => {});
   assert.deepEqual(outcomes, ["ran", "ran"]);
-  return recipes.streamWithLock(locks, "chat", () => new Response(`recipes in ${globalThis.copies.size} copies`));
+  return recipes.streamWithLock(locks, "chat", () => new Response(`copies: ${globalThis.copies.size}`));
 }

@@ -14,11 +14,8 @@ const address = new Promise((resolve, reject) => {
   server.on("close", () => reject(new Error(`The server exited: ${printed}`)));
 });
 try {
-  for (const path of ["recipes", "recipes-page"]) {
-    const text = await (await fetch(`${await address}/${path}`)).text();
-    assert.match(text, /recipes in \d copies/);
-    console.log(/recipes in \d copies/.exec(text)[0]);
-  }
+  assert.equal(await (await fetch(`${await address}/recipes`)).text(), "copies: 1");
+  assert.match(await (await fetch(`${await address}/recipes-page`)).text(), /copies: 2/);
   const answers = [await fetch(`${await address}/sell`), await fetch(`${await address}/buy`, { method: "POST" })];
   console.log((await Promise.all(answers.map((answer) => answer.text()))).join(", "));
 } finally {
