@@ -1,5 +1,6 @@
 import { type Guarantees, guaranteeValues } from "../contract/guarantees.js";
 import type { LockProvider, HoldCapacity } from "../contract/provider.js";
+import { sharedByCopies } from "../copies/shared.js";
 import { LockConfigError } from "../errors/config-error.js";
 
 const unlimited: HoldCapacity = { most: Number.POSITIVE_INFINITY };
@@ -51,7 +52,7 @@ export function smallestMaxInFlight(all: readonly LockProvider[], key: string): 
 }
 
 /** Maps a wrapper, such as `route` or `prefix`, to the providers that it delegates to. */
-const delegates = new WeakMap<LockProvider, readonly LockProvider[]>();
+const delegates = sharedByCopies("delegates", new WeakMap<LockProvider, readonly LockProvider[]>());
 
 /**
  * Records the providers that a wrapper delegates to, and returns the wrapper. `canRaise` then probes those providers
@@ -63,7 +64,7 @@ export function registerDelegates(provider: LockProvider, members: readonly Lock
 }
 
 /** Maps a wrapper whose guarantees depend on the key to the function that looks them up. */
-const keyGuarantees = new WeakMap<LockProvider, (key: string) => Guarantees>();
+const keyGuarantees = sharedByCopies("keyGuarantees", new WeakMap<LockProvider, (key: string) => Guarantees>());
 
 export function registerKeyGuarantees(provider: LockProvider, lookUp: (key: string) => Guarantees): void {
   keyGuarantees.set(provider, lookUp);
@@ -78,7 +79,7 @@ export function guaranteesOfKey(provider: LockProvider, key: string): Guarantees
 }
 
 /** The guarantees of migrations from or to a quorum. Their `exclusion` is that of the weaker side. */
-const withQuorumSide = new WeakSet<Guarantees>();
+const withQuorumSide = sharedByCopies("withQuorumSide", new WeakSet<Guarantees>());
 
 export function registerQuorumSide(guarantees: Guarantees): void {
   withQuorumSide.add(guarantees);

@@ -1,4 +1,5 @@
 import type { LockProvider } from "../contract/provider.js";
+import { sharedByCopies } from "../copies/shared.js";
 import { delegatesOf } from "./combined-guarantees.js";
 
 /** A provider, and a key as that provider receives it. */
@@ -9,7 +10,7 @@ export interface KeyTarget {
   readonly key: string;
 }
 
-const forwarders = new WeakMap<LockProvider, (key: string) => KeyTarget>();
+const forwarders = sharedByCopies("forwarders", new WeakMap<LockProvider, (key: string) => KeyTarget>());
 
 /** Records where a wrapper that changes or routes keys sends each of them. */
 export function registerKeyTarget(provider: LockProvider, forward: (key: string) => KeyTarget): void {

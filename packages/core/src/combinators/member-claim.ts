@@ -56,6 +56,7 @@ export class MemberClaim {
    * True if this claim certainly has neither a hold nor a queue entry on the member, so there is nothing to release.
    */
   #isClean = true;
+  #lastRenewal: Promise<boolean> | undefined;
   #releasing: Promise<unknown> | undefined;
   readonly #stopListening: () => void = () => {};
 
@@ -196,12 +197,20 @@ export class MemberClaim {
     if (validity === undefined) return false;
     const renewal = new Renewal(validity, ttl);
     // The caller applies its own, shorter timeout, so this long timer must not keep the process alive.
-    if (!(await this.#withTimeout(() => renewal.send(this.claim), { callTimeout, background: true }))) return false;
+    this.#lastRenewal = this.#withTimeout(() => renewal.send(this.claim), { callTimeout, background: true });
+    if (!(await this.#lastRenewal)) return false;
     renewal.confirm();
     if (validity.end >= combined.trustedUntil) return true;
     const { key } = this.#request;
     const message = `Cannot confirm the renewal of "${key}": an earlier renewal with a shorter ttl may still be in flight.`;
     throw new LockBackendError(message, { key, retryable: true });
+  }
+
+  /** Has the contract of `LeaseClaim.forget`. It waits for the last renewal, which a majority may have overtaken. */
+  async forget(): Promise<boolean> {
+    const isConfirmed = await this.#lastRenewal?.catch(() => false);
+    if (isConfirmed === false || this.#validity?.hasAllReplies !== true) return false;
+    return this.#tracked.forget();
   }
 
   /**

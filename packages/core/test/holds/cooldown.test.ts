@@ -1,4 +1,5 @@
 import { createLocks, LockBackendError, type LockProvider } from "@dlock/core";
+import { migrate, quorum } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test, vi } from "vitest";
 import { faulty, sleep, useVirtualTime } from "../support.js";
@@ -40,4 +41,15 @@ test.each([
   const release = vi.fn(async () => {});
   await coolDown(backend(release, failing), heldMs);
   expect(release).toHaveBeenCalledTimes(releases);
+});
+
+test.each<[string, (member: LockProvider) => LockProvider]>([
+  ["quorum", (member) => quorum([memoryProvider(), memoryProvider(), member])],
+  ["migration", (member) => migrate({ from: memoryProvider(), to: member, names: { from: "a", to: "b" } })],
+])("a cooldown in a %s ends with a release only if a member missed a reply", async (_, combine) => {
+  const release = vi.fn(async () => {});
+  await coolDown(combine(backend(release)), 0);
+  expect(release).not.toHaveBeenCalled();
+  await coolDown(combine(backend(release, "renew")), 0);
+  expect(release).toHaveBeenCalledOnce();
 });

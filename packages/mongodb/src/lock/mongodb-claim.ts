@@ -138,6 +138,11 @@ export class MongoDBClaim implements LeaseClaim {
     });
   }
 
+  async forget(): Promise<boolean> {
+    this.#forgetHold();
+    return true;
+  }
+
   downgrade(): Promise<boolean> {
     return this.#changeHold(downgrade(this.#request.id)).finally(() => this.#context.localHolds.end(this.#request));
   }

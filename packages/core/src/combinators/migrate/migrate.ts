@@ -55,6 +55,10 @@ class LeaseMigrationClaim extends MigrationClaim implements LeaseClaim {
   renew(ttl: number): Promise<boolean> {
     return this.renewAll(ttl);
   }
+
+  async forget(): Promise<boolean> {
+    return (await Promise.all(this.claims.map((claim) => claim.forget()))).every(Boolean);
+  }
 }
 
 /** The two backends of a migration. */

@@ -111,6 +111,11 @@ export class MemberSeat {
     return this.#whileHeld((claim) => this.#send(() => claim.renew(renewal)));
   }
 
+  async forget(): Promise<boolean> {
+    await this.#joining?.catch(() => {});
+    return this.held?.forget() ?? false;
+  }
+
   raise(floor: FencingToken, deadline?: number): Promise<boolean> {
     return this.#whileHeld((claim) => claim.raise(floor, deadline));
   }

@@ -108,6 +108,11 @@ export abstract class QuorumClaim {
     return this.#released;
   }
 
+  async forget(): Promise<boolean> {
+    this.#place?.leave();
+    return this.round?.forget() ?? false;
+  }
+
   /** The latest round, which has the hold if there is one. */
   protected get round(): Round | undefined {
     return this.#attempt?.round;

@@ -138,6 +138,10 @@ export class Round {
     return isAlive;
   }
 
+  async forget(): Promise<boolean> {
+    return (await Promise.all(this.#seats.map((seat) => seat.forget()))).every(Boolean);
+  }
+
   raise(floor: FencingToken): Promise<boolean> {
     if (floor > this.#floor) this.#floor = floor;
     return this.#sendToHolders((seat) => seat.raise(floor));

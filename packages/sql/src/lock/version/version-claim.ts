@@ -133,6 +133,13 @@ export class VersionClaim implements LeaseClaim {
     }
   }
 
+  async forget(): Promise<boolean> {
+    // For a reader or a permit, withdrawing would delete the row of the hold itself.
+    const isExclusive = this.#locations.every(({ table }) => table === this.#context.leases);
+    if (isExclusive) await this.#turnWait.withdraw(releaseLimits());
+    return !this.#isOutcomeUnknown;
+  }
+
   async raise(floor: FencingToken): Promise<boolean> {
     if (this.#steps.released.aborted || this.#token === undefined) return false;
     checkFloor(floor, this.#request.key);
