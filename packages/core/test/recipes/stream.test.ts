@@ -174,3 +174,44 @@ test("a task that throws or returns no usable stream leaves the lock free", asyn
     expect(await isHeld(locks)).toBe(false);
   }
 });
+
+test("the generator behind a canceled Node stream finishes under the lock", async () => {
+  await using locks = await open();
+  let wasHeld: boolean | undefined;
+  async function* produce() {
+    try {
+      for (;;) yield await sleep(10).then(() => "word");
+    } finally {
+      await sleep(100);
+      wasHeld = await isHeld(locks);
+    }
+  }
+  for await (const _ of await streamWithLock(locks, "k", () => Readable.from(produce()))) break;
+  expect(wasHeld).toBe(true);
+});
+
+test("a Node stream that fails before its first read does not crash the process", async () => {
+  await using locks = await open();
+  const source = new Readable({ read() {} });
+  const stream = await streamWithLock(locks, "k", () => source);
+  source.destroy(new Error("broken"));
+  await sleep(100);
+  await expect(stream.next()).rejects.toThrow("broken");
+  expect(await isHeld(locks)).toBe(false);
+});
+
+test("a cancellation during a read reports an error of the generator's cleanup", async () => {
+  await using locks = await open();
+  const stream = await streamWithLock(locks, "k", async function* (_, signal) {
+    try {
+      await sleep(100);
+      signal.throwIfAborted();
+      yield "word";
+    } finally {
+      await Promise.reject(new Error("not saved"));
+    }
+  });
+  const read = stream.next();
+  await expect(stream.return!()).rejects.toThrow("not saved");
+  expect((await read).done).toBe(true);
+});

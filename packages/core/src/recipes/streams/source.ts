@@ -1,3 +1,4 @@
+import type { Readable } from "node:stream";
 import { LockConfigError } from "../../errors/config-error.js";
 
 /** What the kinds of streams have in common. */
@@ -23,6 +24,7 @@ export function openSource(result: unknown, key: string): Source {
     throw resultError(key, "no stream. Return an async iterable, a ReadableStream or a Response, or use withLock.");
   }
   const iterator = (stream as AsyncIterable<unknown>)[Symbol.asyncIterator]();
+  const destroy = isNodeStream(stream) ? watchNodeStream(stream) : undefined;
   let lastRead: Promise<IteratorResult<unknown>> | undefined;
   return {
     read() {
@@ -31,10 +33,27 @@ export function openSource(result: unknown, key: string): Source {
     },
     async cancel() {
       // The iterator of a Node stream ignores `return` before the first read, and delays it during a read.
-      if (hasMethod(stream, "pipe") && hasMethod(stream, "destroy")) stream.destroy();
-      await (iterator.return === undefined ? lastRead : iterator.return());
+      await destroy?.();
+      await iterator.return?.();
+      // A generator reports a failed `finally` to the pending read. Another iterator may never settle that read.
+      const isGenerator = Reflect.get(stream, Symbol.toStringTag) === "AsyncGenerator";
+      if (iterator.return === undefined || isGenerator) await lastRead;
     },
   };
+}
+
+/** Returns a function that destroys the stream, and resolves when its cleanup has finished. */
+function watchNodeStream(stream: Readable): () => Promise<void> {
+  // This also listens for errors, which would crash the process until the first read. That read reports them.
+  const closed = new Promise((resolve) => process.getBuiltinModule("node:stream").finished(stream, resolve));
+  return async () => {
+    stream.destroy();
+    await closed;
+  };
+}
+
+function isNodeStream(value: unknown): value is Readable {
+  return hasMethod(value, "pipe") && hasMethod(value, "destroy") && hasMethod(value, "on");
 }
 
 /** Returns a stream of the same kind as `result`, which reads from `source`. */

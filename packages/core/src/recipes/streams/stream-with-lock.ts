@@ -56,7 +56,7 @@ export function streamWithLock<Stream extends Streamable>(
  * import { streamWithLock } from "@dlock/core/recipes";
  *
  * export function POST(request: Request): Promise<Response> {
- *   const options = { waitTimeout: 5_000, signal: request.signal };
+ *   const options = { waitTimeout: 5_000, maxHold: 300_000, signal: request.signal };
  *   return streamWithLock(locks, "export", options, (_, signal) => fetch("https://example.com/export", { signal }));
  * }
  * ```
