@@ -73,8 +73,8 @@ function observeClaim(claim: Claim, { key, owner }: ClaimRequest, listener: Prov
     get(target, name) {
       const member: unknown = Reflect.get(target, name, target);
       if (typeof member !== "function") return member;
-      // `certainUntil` is not reported: core calls it constantly, and it sends no request.
-      if (name === "certainUntil") return member.bind(target) as unknown;
+      // These two are bookkeeping rather than requests, so they would distort a latency metric.
+      if (name === "certainUntil" || name === "forget") return member.bind(target) as unknown;
       const call = withReporting(target, member, listener, () => ({ call: String(name), key, owner }));
       if (name !== "handOver") return call;
       return (next: Claim, deadline: number) => call(realClaims.get(next) ?? next, deadline);

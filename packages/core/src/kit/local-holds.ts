@@ -14,7 +14,7 @@ export interface LocalHold {
 
 /** A waiter still has to poll, because another process can end the hold by force. */
 const pollIntervalMs = 250;
-/** A cooldown of exactly the ttl looks like a renewal, and is never released. This keeps such records from piling up. */
+/** Core may let a lease expire without telling its claim. This keeps such records from piling up. */
 const maxHolds = 1_000;
 
 /**

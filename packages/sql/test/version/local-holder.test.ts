@@ -10,6 +10,7 @@ import { claim, tryAcquire } from "../helpers/store.js";
 const endings: Record<string, (holder: LeaseClaim) => unknown> = {
   "a release": (holder) => holder.release(),
   "a cooldown": (holder) => holder.renew(30_000),
+  "a cooldown of exactly the ttl": (holder) => holder.forget?.(),
   "a downgrade": (holder) => holder.downgrade?.(),
   "a ticket": (holder) => holder.transfer?.({ toTicket: "0".repeat(32), owner: "t", ttl: 30_000 }, deadlineIn(30_000)),
 };

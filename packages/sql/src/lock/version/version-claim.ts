@@ -134,6 +134,7 @@ export class VersionClaim implements LeaseClaim {
   }
 
   async forget(): Promise<boolean> {
+    this.#endLocalHold();
     // For a reader or a permit, withdrawing would delete the row of the hold itself.
     const isExclusive = this.#locations.every(({ table }) => table === this.#context.leases);
     if (isExclusive) await this.#turnWait.withdraw(releaseLimits());
