@@ -1,4 +1,4 @@
-// Mutation testing with Stryker: `pnpm --filter chaos mutate`, or `pnpm --filter chaos mutate packages/core/src/claims/renewal.ts` for some files.
+// Mutation testing with Stryker: `pnpm --filter chaos mutate`, or `pnpm --filter chaos mutate packages/core/src/engine/claims/renewal.ts` for some files.
 // results/surviving-mutants.csv gets the mutants that no test noticed. The run fails until each has a test, or a `reason` there.
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";

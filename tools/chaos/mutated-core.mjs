@@ -39,24 +39,24 @@ const part = (sources, tests) => ({
     filesOf(tests, "test", ".test.ts").map((file) => [file, `^(?!${[...slow, ...timed].join("|")})`]),
   ),
 });
-const common = ["api", "waiting", "warnings", "client/close", "client/force-release"];
-const holding = [...common, "claims", "client", "holds", "recipes"];
+const common = ["api", "engine/waiting", "engine/warnings", "locks/close", "locks/force-release"];
+const holding = [...common, "engine/claims", "adapter-kit/lock", "locks", "engine/holds", "recipes"];
 /** The first failure ends a mutant's run, so the tests that kill the most come first. */
 const recipe = (sources, tests) => ({ ...part(sources, tests), inOrder: true });
-const aroundRecipes = ["recipes/wrapped-locks", "holds/process-life"];
+const aroundRecipes = ["recipes/wrapped-locks", "engine/holds/process-life"];
 
 export const coreParts = [
-  part(["claims"], [...holding, "combinators/proposal"]),
-  part(["holds"], holding),
+  part(["engine/claims"], [...holding, "combinators/proposal"]),
+  part(["engine/holds"], holding),
   part(
-    ["waiting"],
+    ["engine/waiting"],
     [
       ...common,
-      "claims/tracked-claim",
-      "client/growth",
-      "client/late-task",
+      "engine/claims/tracked-claim",
+      "locks/growth",
+      "locks/late-task",
       "combinators/capacity",
-      "holds/process-life",
+      "engine/holds/process-life",
     ],
   ),
   recipe(
@@ -68,7 +68,7 @@ export const coreParts = [
     ["recipes/job-marks", "recipes/once", "recipes/once-outage", "recipes/finished-runs", ...aroundRecipes],
   ),
   recipe(
-    ["recipes/permits", "recipes/with-set", "client/acquire-all"],
-    ["recipes/permits", "recipes/with-set", "client/acquire-all", "recipes/wrapped-locks", "client/growth"],
+    ["recipes/permits", "recipes/with-set", "locks/acquire-all"],
+    ["recipes/permits", "recipes/with-set", "locks/acquire-all", "recipes/wrapped-locks", "locks/growth"],
   ),
 ];

@@ -12,14 +12,14 @@ export const lines = [
   },
   {
     name: "deadline counted from before the request",
-    file: "packages/core/src/claims/tracked-claim.ts",
+    file: "packages/core/src/engine/claims/tracked-claim.ts",
     edits: [["{ token, asked, doubtfulUntil", "{ token, asked: new Instant(), doubtfulUntil"]],
     backend: "redis",
     nemesis: "replies-frozen,holder-paused",
   },
   {
     name: "renewal counted from before the request",
-    file: "packages/core/src/claims/lease-validity.ts",
+    file: "packages/core/src/engine/claims/lease-validity.ts",
     edits: [
       [
         "this.#end = Math.max(this.#end, this.#inFlight.get(restart) ?? this.#end);",
@@ -27,7 +27,7 @@ export const lines = [
       ],
     ],
     // The short cell `late-then-frozen` reaches it only in some runs.
-    test: "packages/core/test/claims/lease-validity.test.ts",
+    test: "packages/core/test/engine/claims/lease-validity.test.ts",
     title: "extends the hold from the time the renewal was sent",
   },
   {
@@ -51,7 +51,7 @@ export const lines = [
   },
   {
     name: "reservation of fencing tokens before a hand-off",
-    file: "packages/core/src/claims/local-handoff.ts",
+    file: "packages/core/src/engine/claims/local-handoff.ts",
     edits: [["(await this.#claim.raise?.(floor)) ?? false", "true || floor"]],
     // Tokens that follow a clock are ahead of the reserved ones anyway, most of the time.
     backend: "zookeeper-handoff",
@@ -132,7 +132,7 @@ export const lines = [
   },
   {
     name: "what a late answer proves",
-    file: "packages/core/src/claims/keep-alive.ts",
+    file: "packages/core/src/engine/claims/keep-alive.ts",
     edits: [["if (!this.checkEnded()) this.#confirm", "if (!this.checkEnded() && !renewal.isOverdue) this.#confirm"]],
     backend: "redis",
     nemesis: "answers-slow",
@@ -259,37 +259,37 @@ export const lines = [
   },
   {
     name: "no renewal of what was given up",
-    file: "packages/core/src/holds/hold.ts",
+    file: "packages/core/src/engine/holds/hold.ts",
     edits: [["this.keepAlive.giveUp();", ""]],
     test: "packages/core/test/recipes/once.test.ts",
     title: "nothing is renewed after the task",
   },
   {
     name: "no once where a hold ends with its process",
-    file: "packages/core/src/holds/claim-factory.ts",
+    file: "packages/core/src/engine/holds/claim-factory.ts",
     edits: [["if (alive !== undefined && !isLease(claim))", "if (false)"]],
-    test: "packages/core/test/released/once-in-process.test.ts",
+    test: "packages/core/test/deprecated/once-in-process.test.ts",
     title: "if holds end with their process",
   },
   {
     name: "a shorter request bounds what answers prove",
-    file: "packages/core/src/claims/lease-validity.ts",
+    file: "packages/core/src/engine/claims/lease-validity.ts",
     edits: [["this.#inFlight.set(request, Math.min(end, maxEnd));", ";"]],
-    test: "packages/core/test/claims/lease-validity.test.ts",
+    test: "packages/core/test/engine/claims/lease-validity.test.ts",
     title: "when a shorter ttl was requested",
   },
   {
     name: "a shorter request bounds what was proven",
-    file: "packages/core/src/claims/lease-validity.ts",
+    file: "packages/core/src/engine/claims/lease-validity.ts",
     edits: [["this.#end = Math.min(this.#end, maxEnd);", ""]],
-    test: "packages/core/test/claims/lease-validity.test.ts",
+    test: "packages/core/test/engine/claims/lease-validity.test.ts",
     title: "when a shorter ttl was requested",
   },
   {
     name: "a grant that is half over is asked for anew",
-    file: "packages/core/src/claims/tracked-claim.ts",
+    file: "packages/core/src/engine/claims/tracked-claim.ts",
     edits: [["isFresh(this.claim, first.asked, ttl)", "true"]],
-    test: "packages/core/test/claims/late-grant.test.ts",
+    test: "packages/core/test/engine/claims/late-grant.test.ts",
     title: "is requested again, which restarts the lease",
   },
   {
@@ -357,16 +357,16 @@ export const lines = [
   },
   {
     name: "forceRelease: certain only with proof",
-    file: "packages/core/src/client/force-release.ts",
+    file: "packages/core/src/locks/force-release.ts",
     edits: [["areAware = await allHoldersAware(holds)", "areAware = true"]],
-    test: "packages/core/test/client/force-release.test.ts",
+    test: "packages/core/test/locks/force-release.test.ts",
     title: "a hold that something else ends during the wait",
   },
   {
     name: "forceRelease: a revoked hold keeps others out while its section ends",
-    file: "packages/core/src/holds/hold.ts",
+    file: "packages/core/src/engine/holds/hold.ts",
     edits: [["reason.revoked && this.handleCount > 0", "false"]],
-    test: "packages/core/test/client/force-release.test.ts",
+    test: "packages/core/test/locks/force-release.test.ts",
     title: "a hung holder blocks others",
   },
   {
@@ -392,30 +392,30 @@ export const lines = [
   },
   {
     name: "transaction: a second key on SQLite is free",
-    file: "packages/sql/src/transactions/transaction-lease.ts",
+    file: "packages/sql/src/lock-in-transaction/version/transaction-lease.ts",
     edits: [["(await trx.count(singleWriter.findHolder(table), [key])) === 0", "true"]],
-    test: "packages/sql/test/transaction/transactions.slow.test.ts",
+    test: "packages/sql/test/lock-in-transaction/transactions.slow.test.ts",
     title: "sqlite.* excludes a transaction's second key",
   },
   {
     name: "transaction: no commit after a loss",
-    file: "packages/sql/src/transactions/locked-transaction.ts",
+    file: "packages/sql/src/locked-transaction/locked-transaction.ts",
     edits: [["lock.throwIfLost(margin ?? Math.min(1_000, lock.ttl / 4));", ""]],
-    test: "packages/sql/test/transaction/locked-transaction.slow.test.ts",
+    test: "packages/sql/test/locked-transaction/locked-transaction.slow.test.ts",
     title: "sqlite.* a hold that was lost, or has too little left, commits nothing",
   },
   {
     name: "transaction: no task after a loss",
-    file: "packages/sql/src/transactions/locked-transaction.ts",
+    file: "packages/sql/src/locked-transaction/locked-transaction.ts",
     edits: [["lock.throwIfLost();", ""]],
-    test: "packages/sql/test/transaction/locked-transaction.slow.test.ts",
+    test: "packages/sql/test/locked-transaction/locked-transaction.slow.test.ts",
     title: "sqlite.* a task whose hold was lost while it waited for a connection",
   },
   {
     name: "transaction: the lease lives until it is pinned",
-    file: "packages/sql/src/transactions/lease-pinning.ts",
+    file: "packages/sql/src/lock-in-transaction/version/lease-pinning.ts",
     edits: [["this.#renewWhilePinning(pinning, deadline)", "pinning"]],
-    test: "packages/sql/test/transaction/transactions.slow.test.ts",
+    test: "packages/sql/test/lock-in-transaction/transactions.slow.test.ts",
     title: "a transaction that is busy for longer than its lease lasts",
   },
   {

@@ -6,7 +6,7 @@ export type { Locks, Task } from "./api/locks.js";
 export type { AcquireOptions, CloseOptions, LocksOptions, TryOptions } from "./api/options.js";
 export { type BackendSource, type OpenProviders, openProviders } from "./backends/backend.js";
 export { type Candidate, recommend, type Recommendation } from "./backends/recommend.js";
-export { createLocks } from "./client/create-locks.js";
+export { createLocks } from "./locks/create-locks.js";
 export type { BackendOptions } from "./config/backend-options.js";
 export type {
   BackendConfig,
@@ -38,4 +38,4 @@ export {
   LockTimeoutError,
 } from "./errors/errors.js";
 export { LockError } from "./errors/lock-error.js";
-export * from "./released/exports.js";
+export * from "./deprecated/exports.js";

@@ -1,8 +1,8 @@
-export { HostLookups, isResolvedByPlatform, lookUpAhead } from "./connection/host-lookups.js";
-export { checkPem } from "./connection/pem.js";
-export { askInClear, leadingText, probe, speaksTls } from "./connection/probe.js";
-export { type TlsFailure, tlsFailure } from "./connection/tls-failure.js";
-export { tlsOptionsFor, withSafeIdentityCheck } from "./connection/tls-identity.js";
+export { HostLookups, isResolvedByPlatform, lookUpAhead } from "./adapter-kit/client/host-lookups.js";
+export { checkPem } from "./adapter-kit/client/pem.js";
+export { askInClear, leadingText, probe, speaksTls } from "./adapter-kit/client/probe.js";
+export { type TlsFailure, tlsFailure } from "./adapter-kit/client/tls-failure.js";
+export { tlsOptionsFor, withSafeIdentityCheck } from "./adapter-kit/client/tls-identity.js";
 export {
   checkTls,
   currentTls,
@@ -10,4 +10,4 @@ export {
   type Tls,
   tlsFields,
   withSecureContext,
-} from "./connection/tls-options.js";
+} from "./adapter-kit/client/tls-options.js";

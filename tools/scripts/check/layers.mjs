@@ -5,8 +5,9 @@ import { readdirSync, readFileSync } from "node:fs";
 
 /** The layers of each package, from lowest to highest. Entry points sit directly in `src` and may import any layer. */
 const layers = {
-  "packages/core":
-    "copies errors collections contract time kit api admission claims holds warnings waiting memory combinators connection config backends client released recipes telemetry",
+  "packages/core": `copies errors collections contract time adapter-kit/lock api
+    engine/admission engine/claims engine/holds engine/warnings engine/waiting
+    memory combinators adapter-kit/client config backends locks deprecated recipes telemetry`,
   "packages/redis": `client/keys client/errors client/sockets client/driver client/ioredis client/node-redis client
     config
     lock/names lock/scripts lock/notifications lock lock/quorum
@@ -15,12 +16,14 @@ const layers = {
     client client/database
     config
     lock/strategy lock/leases lock/queue lock/version lock/connection-locks lock
-    transactions/executors transactions transactions/rows`,
+    executors
+    lock-in-transaction/steps lock-in-transaction/version lock-in-transaction/for-update lock-in-transaction
+    locked-transaction row-updates`,
   "packages/zookeeper": "client config lock/namespace lock/queue lock",
   "packages/mongodb": "client config lock",
   "examples/file-adapter": "client config lock",
   "packages/nestjs": "",
-  "packages/conformance": "time harness proxy context suites runner released",
+  "packages/conformance": "time harness proxy context suites runner deprecated",
   "packages/cli": "terminal processes checks commands",
   "packages/testbed": "kit processes machine network engine servers fuzz model verdict",
   "tools/chaos": "history workers checkers faults environments run report soak",
@@ -28,7 +31,14 @@ const layers = {
 };
 /** A recipe says what it needs in the engine's words. Tickets are missing here, because the contract has them. */
 const recipeWords = /\b(?:jobs?|ticks?|permits?|leaders?|stripe[sd]?|plan|id step|by id)\b/i;
-const engine = ["admission", "claims", "holds", "waiting", "api/lock-request.ts", "api/internal-options.ts"];
+const engine = [
+  "engine/admission",
+  "engine/claims",
+  "engine/holds",
+  "engine/waiting",
+  "api/lock-request.ts",
+  "api/internal-options.ts",
+];
 const planted = "tools/scripts/check/planted-cycle";
 
 /** Returns the pattern for the files of a layer. It excludes subfolders that are layers themselves. */

@@ -70,7 +70,7 @@ const adapters = {
       "executors/",
       "version/",
       "connection-locks/",
-      "transaction/transactions",
+      "lock-in-transaction/transactions",
       "mysql/public-key",
       "mysql/mysql-tls",
       "mysql/hostile-mysql",

@@ -1,7 +1,7 @@
-import { KeepAlive } from "../claims/keep-alive.js";
-import { LeaseValidity } from "../claims/lease-validity.js";
-import { Renewal } from "../claims/renewal.js";
-import { type Grant, type SentAttempt, TrackedClaim } from "../claims/tracked-claim.js";
+import { KeepAlive } from "../engine/claims/keep-alive.js";
+import { LeaseValidity } from "../engine/claims/lease-validity.js";
+import { Renewal } from "../engine/claims/renewal.js";
+import { type Grant, type SentAttempt, TrackedClaim } from "../engine/claims/tracked-claim.js";
 import { type ClaimRequest, newClaimId } from "../contract/claim-request.js";
 import type { Claim } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
-import { decode } from "../connection/decode.js";
-import { absolutePath } from "../connection/working-directory.js";
+import { decode } from "../adapter-kit/client/decode.js";
+import { absolutePath } from "../adapter-kit/client/working-directory.js";
 import type { ProviderContext } from "../contract/provider.js";
 import { isObject } from "./check-config.js";
 import { defaultNames, type DefaultOptions } from "./config-defaults.js";

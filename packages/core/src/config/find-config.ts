@@ -1,6 +1,6 @@
 import { lstatSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { absolutePath } from "../connection/working-directory.js";
+import { absolutePath } from "../adapter-kit/client/working-directory.js";
 import { LockConfigError } from "../errors/config-error.js";
 
 /** The write permission bits for group and others. */

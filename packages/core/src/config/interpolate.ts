@@ -1,4 +1,4 @@
-import { secretFile } from "../connection/secret.js";
+import { secretFile } from "../adapter-kit/client/secret.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { recordPlaceholder } from "../errors/display-value.js";
 import { childPath } from "./config-path.js";

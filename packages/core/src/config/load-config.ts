@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import { absolutePath } from "../connection/working-directory.js";
+import { absolutePath } from "../adapter-kit/client/working-directory.js";
 import type { ProviderContext } from "../contract/provider.js";
 import { checkPlain } from "../contract/check.js";
 import { LockConfigError } from "../errors/config-error.js";

@@ -1,4 +1,4 @@
-import { replacementCharacter } from "../connection/decode.js";
+import { replacementCharacter } from "../adapter-kit/client/decode.js";
 
 /** The first syntax error in a JSON document. */
 export class JsonSyntaxError extends Error {

@@ -1,14 +1,14 @@
 import { readFile } from "node:fs/promises";
 import { relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { isImportUnsupported, importFrom } from "../connection/module-loading.js";
-import { workingDirectory } from "../connection/working-directory.js";
+import { isImportUnsupported, importFrom } from "../adapter-kit/client/module-loading.js";
+import { workingDirectory } from "../adapter-kit/client/working-directory.js";
 import type { ProviderContext } from "../contract/provider.js";
 import { isLockError } from "../errors/classify.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { fieldOf } from "../errors/thrown-values.js";
 import { messageOf } from "../errors/masked.js";
-import { decode } from "../connection/decode.js";
+import { decode } from "../adapter-kit/client/decode.js";
 import { interpolate } from "./interpolate.js";
 import { JsonSyntaxError, parseJson } from "./parse-json.js";
 

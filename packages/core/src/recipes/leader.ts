@@ -1,7 +1,7 @@
 import type { Lock } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
-import { awaitConfirmation } from "../claims/background-releases.js";
-import { ScopedLocks } from "../client/scoped-locks.js";
+import { awaitConfirmation } from "../engine/claims/background-releases.js";
+import { ScopedLocks } from "../locks/scoped-locks.js";
 import { checkDuration, checkFields, checkTtl } from "../contract/check.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { HolderStatus } from "../contract/lock-status.js";
@@ -10,7 +10,7 @@ import { checkKey, checkText } from "../contract/text.js";
 import { isRetryable } from "../errors/classify.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { LockLostError } from "../errors/errors.js";
-import { LockHandle } from "../holds/lock-handle.js";
+import { LockHandle } from "../engine/holds/lock-handle.js";
 import { monotonicNow } from "../time/clock.js";
 import { delay } from "../time/delay.js";
 import { onAbort } from "../time/on-abort.js";

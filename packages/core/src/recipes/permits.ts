@@ -4,14 +4,14 @@ import type { Lock, LockSet } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import type { AcquireOptions } from "../api/options.js";
 import { type InternalOptions, internalOptions, type SetProgress } from "../api/internal-options.js";
-import { awaitConfirmation } from "../claims/background-releases.js";
-import { ScopedLocks } from "../client/scoped-locks.js";
+import { awaitConfirmation } from "../engine/claims/background-releases.js";
+import { ScopedLocks } from "../locks/scoped-locks.js";
 import { checkDuration, checkFields, checkSignal } from "../contract/check.js";
 import { gateTag, withoutGateTag } from "../contract/mark-key.js";
 import { checkKey, checkTextBefore } from "../contract/text.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { detachedAdvice, LockLostError, LockReentryError, LockTimeoutError } from "../errors/errors.js";
-import { LockSetHandle, releaseAll } from "../holds/lock-set-handle.js";
+import { LockSetHandle, releaseAll } from "../engine/holds/lock-set-handle.js";
 import { monotonicNow } from "../time/clock.js";
 import { onAbort } from "../time/on-abort.js";
 

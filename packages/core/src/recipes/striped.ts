@@ -3,7 +3,7 @@ import { acquireOptionNames } from "../api/lock-request.js";
 import type { Lock } from "../api/lock.js";
 import type { Locks, Task } from "../api/locks.js";
 import type { AcquireOptions } from "../api/options.js";
-import { parseSectionArguments, type SectionArguments } from "../client/section-arguments.js";
+import { parseSectionArguments, type SectionArguments } from "../locks/section-arguments.js";
 import { checkDuration, checkFields, checkSignal } from "../contract/check.js";
 import { checkKey, checkTextBefore } from "../contract/text.js";
 import { isLockError, isRetryable } from "../errors/classify.js";

@@ -1,4 +1,4 @@
-import { sendWhenAdmitted } from "../admission/send-when-admitted.js";
+import { sendWhenAdmitted } from "../engine/admission/send-when-admitted.js";
 import type { Lock } from "../api/lock.js";
 import { checkFields, maxTimerMs } from "../contract/check.js";
 import { durationHint } from "../contract/duration-text.js";
@@ -7,12 +7,12 @@ import type { Signal } from "../contract/signal.js";
 import { asLockError, isRetryable } from "../errors/classify.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { LockLostError } from "../errors/errors.js";
-import type { Hold } from "../holds/hold.js";
-import { LockHandle } from "../holds/lock-handle.js";
+import type { Hold } from "../engine/holds/hold.js";
+import { LockHandle } from "../engine/holds/lock-handle.js";
 import { monotonicNow } from "../time/clock.js";
 import { DeadlineTimer } from "../time/deadline-timer.js";
 import { noReplyError, withDeadline } from "../time/with-deadline.js";
-import { refuseForeign } from "../warnings/other-versions.js";
+import { refuseForeign } from "../engine/warnings/other-versions.js";
 
 /** The options of `wantedSignal`. */
 export interface WantedOptions {

@@ -1,13 +1,13 @@
 import type { LockSet } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import type { AcquireOptions } from "../api/options.js";
-import { awaitConfirmation } from "../claims/background-releases.js";
-import { parseSectionArguments, type SectionArguments } from "../client/section-arguments.js";
+import { awaitConfirmation } from "../engine/claims/background-releases.js";
+import { parseSectionArguments, type SectionArguments } from "../locks/section-arguments.js";
 import { LockLostError } from "../errors/errors.js";
-import { LockHandle } from "../holds/lock-handle.js";
-import { runInSections, runOutside } from "../waiting/section.js";
-import { warnIfLazy } from "../warnings/lazy-result.js";
-import { warnOfOtherVersions } from "../warnings/other-versions.js";
+import { LockHandle } from "../engine/holds/lock-handle.js";
+import { runInSections, runOutside } from "../engine/waiting/section.js";
+import { warnIfLazy } from "../engine/warnings/lazy-result.js";
+import { warnOfOtherVersions } from "../engine/warnings/other-versions.js";
 import { acquirePermits, type PermitOptions } from "./permits.js";
 
 /** A critical section that runs while several locks or permits are held. */

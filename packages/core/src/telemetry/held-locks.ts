@@ -1,6 +1,6 @@
 import type { HoldInfo } from "../api/events.js";
-import type { Hold } from "../holds/hold.js";
-import { holdsOfProcess } from "../holds/process-holds.js";
+import type { Hold } from "../engine/holds/hold.js";
+import { holdsOfProcess } from "../engine/holds/process-holds.js";
 import type { MeterLike } from "./open-telemetry.js";
 
 const byMeter = new WeakMap<MeterLike, HeldLocks>();

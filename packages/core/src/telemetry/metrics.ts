@@ -1,4 +1,4 @@
-import { backlogOfProcess } from "../admission/backlog.js";
+import { backlogOfProcess } from "../engine/admission/backlog.js";
 import { observeWarning, type ObservingListeners } from "../api/emitter.js";
 import { HeldLocks } from "./held-locks.js";
 import { type Attributes, errorType, type MeterLike } from "./open-telemetry.js";

@@ -9,7 +9,7 @@ import { mysqlDriver } from "../../src/families/mysql/driver/driver.js";
 import type { MysqlConfig, MysqlDriver, MysqlPool } from "../../src/families/mysql/driver/mysql2.js";
 import { connectionSettingNames } from "../../src/families/mysql/driver/mysql2.js";
 import type { PgClient, PgDriver, PgPoolParts, PgQuery } from "../../src/families/postgres/driver/pg.js";
-import { outermostOf } from "../../src/transactions/executors/knex-outermost.js";
+import { outermostOf } from "../../src/executors/knex-outermost.js";
 import { openServers } from "../helpers/server.js";
 
 const require = createRequire(import.meta.url);

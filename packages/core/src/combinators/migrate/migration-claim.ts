@@ -5,7 +5,7 @@ import type { Signal } from "../../contract/signal.js";
 import { hadNoEffect, isLockError, isRetryable } from "../../errors/classify.js";
 import { LockBackendError } from "../../errors/errors.js";
 import { messageOf } from "../../errors/masked.js";
-import { ClaimSteps } from "../../kit/claim-steps.js";
+import { ClaimSteps } from "../../adapter-kit/lock/claim-steps.js";
 import { monotonicNow } from "../../time/clock.js";
 import { settledWithin } from "../../time/delay.js";
 import { onAbort } from "../../time/on-abort.js";

@@ -1,4 +1,4 @@
-import type { SentAttempt } from "../../claims/tracked-claim.js";
+import type { SentAttempt } from "../../engine/claims/tracked-claim.js";
 import type { ClaimRequest } from "../../contract/claim-request.js";
 import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";

@@ -1,14 +1,14 @@
 import type { Lock } from "../../api/lock.js";
-import { KeepAlive } from "../../claims/keep-alive.js";
-import { type Grant, TrackedClaim } from "../../claims/tracked-claim.js";
+import { KeepAlive } from "../../engine/claims/keep-alive.js";
+import { type Grant, TrackedClaim } from "../../engine/claims/tracked-claim.js";
 import { minTtlMs } from "../../contract/check.js";
 import { newClaimId } from "../../contract/claim-request.js";
 import { isLease } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import { markKeyOf } from "../../contract/mark-key.js";
 import { isRetryable } from "../../errors/classify.js";
-import type { Hold } from "../../holds/hold.js";
-import { LockHandle } from "../../holds/lock-handle.js";
+import type { Hold } from "../../engine/holds/hold.js";
+import { LockHandle } from "../../engine/holds/lock-handle.js";
 import { backoff, delay } from "../../time/delay.js";
 import { monotonicNow } from "../../time/clock.js";
 import { onAbort } from "../../time/on-abort.js";

@@ -1,8 +1,8 @@
-import { sendWhenAdmitted } from "../../admission/send-when-admitted.js";
+import { sendWhenAdmitted } from "../../engine/admission/send-when-admitted.js";
 import { checkLockRequest } from "../../api/lock-request.js";
 import type { Locks } from "../../api/locks.js";
-import { callBackend } from "../../client/call-backend.js";
-import { ScopedLocks } from "../../client/scoped-locks.js";
+import { callBackend } from "../../locks/call-backend.js";
+import { ScopedLocks } from "../../locks/scoped-locks.js";
 import type { HolderStatus, LockStatus } from "../../contract/lock-status.js";
 import { type FinishedMark, readMark } from "./finished-mark.js";
 

@@ -1,10 +1,10 @@
 import type { LockRequest } from "../../api/lock-request.js";
-import { KeepAlive } from "../../claims/keep-alive.js";
-import type { TrackedClaim } from "../../claims/tracked-claim.js";
+import { KeepAlive } from "../../engine/claims/keep-alive.js";
+import type { TrackedClaim } from "../../engine/claims/tracked-claim.js";
 import { jobGateKeyOf } from "../../contract/mark-key.js";
 import { asLockError, isRetryable } from "../../errors/classify.js";
 import { LockBackendError } from "../../errors/errors.js";
-import type { HoldRegistry } from "../../holds/hold-registry.js";
+import type { HoldRegistry } from "../../engine/holds/hold-registry.js";
 
 /** The helper lock behind `TryPlan.gateUntil`. It is not a hold of the application, so it emits no lock events. */
 export class JobGate {

@@ -1,5 +1,5 @@
 import { sharedByCopies } from "../../copies/shared.js";
-import type { Hold } from "../../holds/hold.js";
+import type { Hold } from "../../engine/holds/hold.js";
 
 const tickEnds = sharedByCopies("tickEnds", new WeakMap<Hold, number | undefined>());
 

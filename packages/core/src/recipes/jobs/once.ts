@@ -1,5 +1,5 @@
 import type { Locks, Task } from "../../api/locks.js";
-import { ScopedLocks } from "../../client/scoped-locks.js";
+import { ScopedLocks } from "../../locks/scoped-locks.js";
 import { maxTimerMs } from "../../contract/check.js";
 import { checkKey } from "../../contract/text.js";
 import { LockConfigError } from "../../errors/config-error.js";

@@ -1,5 +1,5 @@
-import type { Hold } from "../../holds/hold.js";
-import { signReceipt } from "../../holds/receipt.js";
+import type { Hold } from "../../engine/holds/hold.js";
+import { signReceipt } from "../../engine/holds/receipt.js";
 import { monotonicNow } from "../../time/clock.js";
 import { delay, settledWithin } from "../../time/delay.js";
 import { isKeptForTick } from "./job-hold.js";

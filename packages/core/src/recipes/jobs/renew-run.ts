@@ -1,6 +1,6 @@
 import type { Lock } from "../../api/lock.js";
 import type { Signal } from "../../contract/signal.js";
-import { LockHandle } from "../../holds/lock-handle.js";
+import { LockHandle } from "../../engine/holds/lock-handle.js";
 import { monotonicNow } from "../../time/clock.js";
 import { delay } from "../../time/delay.js";
 import { watchOverdueRun } from "./overdue-run.js";

@@ -1,8 +1,8 @@
 import type { Lock } from "../../api/lock.js";
 import type { Locks } from "../../api/locks.js";
 import type { AcquireOptions } from "../../api/options.js";
-import { ScopedLocks } from "../../client/scoped-locks.js";
-import { parseSectionArguments, type SectionArguments } from "../../client/section-arguments.js";
+import { ScopedLocks } from "../../locks/scoped-locks.js";
+import { parseSectionArguments, type SectionArguments } from "../../locks/section-arguments.js";
 import type { Signal } from "../../contract/signal.js";
 import { onAbort } from "../../time/on-abort.js";
 import { LockedSource } from "./locked-source.js";

@@ -9,11 +9,11 @@ import {
   LockReentryError,
   LockTimeoutError,
 } from "../../errors/errors.js";
-import type { LockHandle } from "../../holds/lock-handle.js";
+import type { LockHandle } from "../../engine/holds/lock-handle.js";
 import { monotonicNow } from "../../time/clock.js";
 import { backoff, delay } from "../../time/delay.js";
 import { withAnySignal } from "../../time/on-abort.js";
-import { isInAnySection } from "../../waiting/section.js";
+import { isInAnySection } from "../../engine/waiting/section.js";
 import type { TicketCall } from "./takeover.js";
 import { extend, extendHeld } from "./ticket-calls.js";
 

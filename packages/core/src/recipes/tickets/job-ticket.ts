@@ -1,8 +1,8 @@
-import { awaitConfirmation } from "../../claims/background-releases.js";
+import { awaitConfirmation } from "../../engine/claims/background-releases.js";
 import { maxTimerMs, minTtlMs } from "../../contract/check.js";
 import { newClaimId } from "../../contract/claim-request.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
-import type { Hold } from "../../holds/hold.js";
+import type { Hold } from "../../engine/holds/hold.js";
 import { monotonicNow } from "../../time/clock.js";
 import { markLease } from "../jobs/finish-run.js";
 import { tickEndOf } from "../jobs/job-hold.js";

@@ -1,4 +1,4 @@
-import { signReceipt } from "../../holds/receipt.js";
+import { signReceipt } from "../../engine/holds/receipt.js";
 import type { TicketCall } from "./takeover.js";
 import { release, sendWithRetries } from "./ticket-calls.js";
 

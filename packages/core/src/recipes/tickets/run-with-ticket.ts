@@ -1,6 +1,6 @@
 import type { Task } from "../../api/locks.js";
-import { runAndRelease } from "../../client/scoped-locks.js";
-import type { Hold } from "../../holds/hold.js";
+import { runAndRelease } from "../../locks/scoped-locks.js";
+import type { Hold } from "../../engine/holds/hold.js";
 import { Takeover, type TicketCall } from "./takeover.js";
 import { openClaim } from "./ticket-calls.js";
 

@@ -1,20 +1,20 @@
-import type { BacklogOptions } from "../../admission/send-when-admitted.js";
+import type { BacklogOptions } from "../../engine/admission/send-when-admitted.js";
 import { callInfo, type LockRequest, withInternal } from "../../api/lock-request.js";
 import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import { hadNoEffect, isRetryable } from "../../errors/classify.js";
 import { LockClosedError } from "../../errors/errors.js";
-import type { Hold } from "../../holds/hold.js";
-import type { LockHandle } from "../../holds/lock-handle.js";
-import { checkTicketSupport, ticketLabel } from "../../holds/ticket-transfer.js";
+import type { Hold } from "../../engine/holds/hold.js";
+import type { LockHandle } from "../../engine/holds/lock-handle.js";
+import { checkTicketSupport, ticketLabel } from "../../engine/holds/ticket-transfer.js";
 import { monotonicNow } from "../../time/clock.js";
 import { delay } from "../../time/delay.js";
 import { PlainSignal } from "../../time/plain-signal.js";
 import { waitUnlessAborted } from "../../time/wait-unless-aborted.js";
 import { noReplyError, withDeadline } from "../../time/with-deadline.js";
 import { withRetries } from "../../time/with-retries.js";
-import type { LockCoordinator } from "../../waiting/lock-coordinator.js";
-import { singleTry } from "../../waiting/try-once.js";
+import type { LockCoordinator } from "../../engine/waiting/lock-coordinator.js";
+import { singleTry } from "../../engine/waiting/try-once.js";
 import { setTickEnd } from "../jobs/job-hold.js";
 import { markTicketFinished, newTicketId, restOfTickMs } from "./job-ticket.js";
 

@@ -1,11 +1,11 @@
-import { sendWhenAdmitted } from "../../admission/send-when-admitted.js";
+import { sendWhenAdmitted } from "../../engine/admission/send-when-admitted.js";
 import { errorForCaller } from "../../api/caller-error.js";
 import { callInfo, withInternal } from "../../api/lock-request.js";
 import type { Locks } from "../../api/locks.js";
 import type { TryOptions } from "../../api/options.js";
 import { isStackless } from "../../api/timeout-error.js";
-import { certainUntil, isFresh, leaseEnd } from "../../claims/lease-validity.js";
-import { type Scope, ScopedLocks } from "../../client/scoped-locks.js";
+import { certainUntil, isFresh, leaseEnd } from "../../engine/claims/lease-validity.js";
+import { type Scope, ScopedLocks } from "../../locks/scoped-locks.js";
 import { checkFields, checkTtl } from "../../contract/check.js";
 import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
@@ -13,11 +13,11 @@ import { isRetryable } from "../../errors/classify.js";
 import { LockConfigError } from "../../errors/config-error.js";
 import { LockBackendError } from "../../errors/errors.js";
 import { messageOf } from "../../errors/masked.js";
-import { checkTicketSupport, claimForTicket } from "../../holds/ticket-transfer.js";
+import { checkTicketSupport, claimForTicket } from "../../engine/holds/ticket-transfer.js";
 import { monotonicNow } from "../../time/clock.js";
 import { Instant } from "../../time/instant.js";
 import { withRetries } from "../../time/with-retries.js";
-import { refuseForeign } from "../../warnings/other-versions.js";
+import { refuseForeign } from "../../engine/warnings/other-versions.js";
 import { Takeover, type TicketCall } from "./takeover.js";
 
 /** A call about a ticket or a lock under an id retries until `backendTimeout` has passed or `signal` aborts. */

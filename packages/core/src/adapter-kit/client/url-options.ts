@@ -1,0 +1,85 @@
+import { LockConfigError } from "../../errors/config-error.js";
+
+const wellFormed = "options after a single ?, separated by &; write a literal ?, #, & or ; as %3F, %23, %26 or %3B";
+/**
+ * These match an option with the wrong separator, which would silently become part of a name or of another option's
+ * value. Ignoring a TLS option in this way would leave the connection unencrypted.
+ */
+const optionInAddress = /[&;#][\w-]+=|[/,\s][\w-]*(?:ssl|tls)[\w-]*=/i;
+const optionInValue = /\?|[;#,\s][\w-]*(?:ssl|tls)[\w-]*=/i;
+
+/**
+ * Returns advice to append to the error for a malformed URL, if an unescaped character in the password seems to be the
+ * cause. Otherwise returns an empty string.
+ */
+export function passwordHint(url: unknown): string {
+  const [, authority = "", path = "", query = ""] = /^[^:]*:\/\/([^/?]*)([^?]*)(.*)$/s.exec(String(url)) ?? [];
+  const isCut = path.includes("@") || (!authority.includes("@") && query.includes("@"));
+  return isCut ? "; in a password, / is written as %2F, ? as %3F and @ as %40" : "";
+}
+
+/** Throws a `LockConfigError` for a malformed URL. `accepted` describes the expected format. */
+export function refuseUrl(url: unknown, accepted: string): never {
+  throw new LockConfigError("url", url, accepted + passwordHint(url));
+}
+
+/** Percent-decodes one part of a URL. Throws `LockConfigError` if the part is not valid percent-encoded UTF-8. */
+export function decodeUrlPart(url: unknown, part: string): string {
+  try {
+    return decodeURIComponent(part);
+  } catch {
+    return refuseUrl(url, "a URL in which a % is written as %25");
+  }
+}
+
+/**
+ * Splits a URL at the `?` into its address and its parsed query. Throws `LockConfigError` for a malformed or duplicate
+ * option.
+ */
+export function splitUrl(url: string): {
+  /** Everything before the `?`, including any credentials. */
+  readonly address: string;
+  /** The decoded options by name. The values are not yet converted to numbers or booleans. */
+  readonly query: Record<string, string>;
+} {
+  const [address = ""] = url.split("?", 1);
+  const text = url.slice(address.length + 1);
+  // Exclude the credentials from the check, because a password may contain any character.
+  const withoutCredentials = address.replace(/^([^:]*:)\/\/(?:[^/]*@)?/, "$1");
+  if (optionInAddress.test(withoutCredentials) || optionInValue.test(text)) {
+    throw new LockConfigError("url", url, wellFormed);
+  }
+  return { address, query: queryOf(text) };
+}
+
+/** Parses a URL's query string. Throws `LockConfigError` for a malformed or duplicate option. */
+export function queryOf(text: string): Record<string, string> {
+  if (optionInValue.test(text)) throw new LockConfigError("url", "one option within another", wellFormed);
+  const query = new URLSearchParams(text);
+  for (const name of query.keys()) {
+    if (query.getAll(name).length > 1) throw new LockConfigError("url", name, "each option once in its query");
+  }
+  checkEncoding(text);
+  return Object.fromEntries(query);
+}
+
+/**
+ * Throws `LockConfigError` for invalid UTF-8. `URLSearchParams` would turn every invalid byte into U+FFFD, so different
+ * values would become equal.
+ */
+function checkEncoding(text: string): void {
+  for (const option of text.split("&")) {
+    try {
+      encodeURIComponent(decodeURIComponent(option));
+    } catch {
+      // Show only a well-formed name: if the password contains a `?`, this "query" is the rest of the password.
+      const name = /^[\w-]+(?==)/.exec(option)?.[0] ?? "its query";
+      throw new LockConfigError("url", name, "an option in UTF-8, in which a % is written as %25");
+    }
+  }
+}
+
+/** Merges the options from a URL's query with the explicit `options`, which win unless they are `undefined`. */
+export function mergeOptions(query: object, options: object): Record<string, unknown> {
+  return { ...query, ...Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) };
+}

@@ -1,0 +1,227 @@
+import type { Priority } from "../../api/internal-options.js";
+import type { LockRequest } from "../../api/lock-request.js";
+import { outageError, timeoutError } from "../../api/timeout-error.js";
+import { isRetryable } from "../../errors/classify.js";
+import type { LockBackendError } from "../../errors/errors.js";
+import type { LockError } from "../../errors/lock-error.js";
+import { monotonicNow } from "../../time/clock.js";
+import { Backlog, type Sender, BacklogEntry } from "./backlog.js";
+import { Refusals } from "./refusals.js";
+import { RequestWindow, type Slot } from "./request-window.js";
+import { SilenceWatch } from "./silence-watch.js";
+
+/** Covers a pause of the process or the server, which the latency of a fast backend does not show. */
+const minSpareMs = 250;
+
+/** The waiter or the claim for which a request was sent. */
+export interface Requester {
+  readonly isWaiting: boolean;
+}
+
+/**
+ * The admission control for one backend. It limits the requests in flight and keeps the others in a backlog, where they
+ * cost the backend nothing. Renewals bypass it.
+ */
+export class Admission {
+  readonly #window: RequestWindow;
+  readonly #backlog = new Backlog();
+  readonly #refusals = new Refusals();
+  readonly #silence = new SilenceWatch(
+    (since) => this.silentSince(since),
+    (entry) => this.#onOverdue(entry),
+  );
+  #lastReplyAt = Number.NEGATIVE_INFINITY;
+  /** The latest error since the last reply. */
+  #lastFailure: unknown;
+  #lastRefusalAt = Number.NEGATIVE_INFINITY;
+  #isSending = false;
+
+  constructor(readMaxInFlight: () => number | undefined) {
+    this.#window = new RequestWindow(readMaxInFlight, () => this.#sendNext());
+  }
+
+  /** True if the number of calls explains why one of them has had no reply. */
+  get isOverloaded(): boolean {
+    return this.#backlog.size > 0 || this.#window.isCongested;
+  }
+
+  /** The number of requests in the backlog and in flight, for an error message. */
+  get callCount(): number {
+    return Math.max(1, this.#backlog.size + this.#window.inFlight);
+  }
+
+  /** True if no further call may join the backlog. */
+  get isFull(): boolean {
+    return this.#backlog.isFull;
+  }
+
+  /** True if a new call would be dropped from the backlog anyway. */
+  isHopeless({ waitTimeout }: LockRequest): boolean {
+    // During an outage, the speed of the backlog says nothing about a backend that may return at any moment.
+    if (this.#lastFailure !== undefined) return false;
+    return waitTimeout > 0 && this.#refusals.isHopeless(this.#backlog.newCount, waitTimeout, this.#window.distanceMs);
+  }
+
+  /** Rejects a call that may not join the backlog. */
+  refuse(request: LockRequest): Promise<never> {
+    this.#lastRefusalAt = monotonicNow();
+    return this.#refusals.refuse(timeoutError(request, { backlog: { calls: this.callCount, noEffect: true } }));
+  }
+
+  /** Returns a slot if an attempt may be sent now. Return it with `track`, `answered`, `failed` or `free`. */
+  tryAdmit(request: LockRequest, now: number = monotonicNow()): Slot | undefined {
+    const hasRoom = this.#backlog.size === 0 && this.#window.tryReserve("attempt");
+    return hasRoom ? this.#window.take(request, "attempt", now) : undefined;
+  }
+
+  /** Like `tryAdmit`, for a release. */
+  tryAdmitRelease(request: LockRequest): Slot | undefined {
+    return this.#window.tryReserve("release") ? this.#window.take(request, "release", monotonicNow()) : undefined;
+  }
+
+  /** Queues a request that was not admitted. The sender is never called before this returns. */
+  enqueue(request: LockRequest, priority: Priority, sender: Sender): BacklogEntry {
+    const entry = new BacklogEntry(request, priority, sender);
+    entry.sentBefore = this.#backlog.newSentCount;
+    this.#backlog.add(entry);
+    return entry;
+  }
+
+  /** Moves a waiting request to the end of another priority. */
+  promote(entry: BacklogEntry, priority: Priority): void {
+    if (!this.#backlog.has(entry)) return;
+    this.#backlog.remove(entry);
+    entry.priority = priority;
+    this.#backlog.add(entry);
+  }
+
+  /** Ends all calls to the entry's sender. Idempotent. */
+  leave(entry: BacklogEntry): void {
+    this.#backlog.remove(entry);
+    this.unwatch(entry);
+  }
+
+  /**
+   * Fails the sender once the backend has answered no call for `backendTimeout`. That continues after the request is
+   * sent, or a call that gets its slot during an outage would wait twice.
+   */
+  watch(entry: BacklogEntry): void {
+    this.#silence.add(entry);
+  }
+
+  unwatch(entry: BacklogEntry): void {
+    this.#silence.remove(entry);
+  }
+
+  /** Returns the time from which `backendTimeout` counts for a call that has been queued since `since`. */
+  silentSince(since: number): number {
+    return Math.max(since, this.#lastReplyAt);
+  }
+
+  answered(slot: Slot): void {
+    const now = monotonicNow();
+    this.#lastReplyAt = now;
+    this.#lastFailure = undefined;
+    this.#window.recordReply(slot, now);
+    this.free(slot);
+  }
+
+  failed(slot: Slot, error: unknown): void {
+    // Any other error, such as an abort reason or a bad option, concerns only its own call.
+    if (isRetryable(error)) this.#lastFailure = error;
+    this.#window.recordFailure(slot, monotonicNow());
+    this.free(slot);
+  }
+
+  /**
+   * Returns the slot when the reply settles. An adapter may end the attempt of a requester that has left without a
+   * request, so such a result does not show that the backend is alive.
+   */
+  track<Reply>(slot: Slot, reply: Promise<Reply>, requester?: Requester, onSettled?: (value?: Reply) => void): void {
+    reply.then(
+      (value) => {
+        if (requester?.isWaiting === false) this.failed(slot, undefined);
+        else this.answered(slot);
+        onSettled?.(value);
+      },
+      (error: unknown) => {
+        this.failed(slot, error);
+        onSettled?.();
+      },
+    );
+  }
+
+  /** Returns a slot that was not used. Does nothing if it has already been returned. */
+  free(slot: Slot): void {
+    this.#window.free(slot);
+    if (this.#backlog.size > 0) this.#sendNext();
+  }
+
+  /** Records that a call has run out of time unsent, and returns its error. */
+  drop({ request, since, priority, sentBefore }: BacklogEntry): LockError {
+    const now = monotonicNow();
+    if (priority === "new") this.#refusals.recordDrop(request.waitTimeout, this.#backlog.newSentCount - sentBefore);
+    // The call has no request of its own, so the backend is silent only if it has answered no other either.
+    const isSilent = this.#lastReplyAt <= since && now - this.#lastReplyAt > this.#spareMs;
+    const silence = isSilent
+      ? { durationMs: now - since, isOverdue: true, failure: this.#lastFailure, noEffect: true }
+      : undefined;
+    return timeoutError(request, { silence, backlog: { calls: this.callCount, noEffect: true } });
+  }
+
+  /** Returns an error if requests have only failed for the `backendTimeout` of a call that waits elsewhere. */
+  outageFor({ request, since }: Pick<BacklogEntry, "request" | "since">): LockBackendError | undefined {
+    const outageMs = monotonicNow() - this.silentSince(since);
+    if (this.#lastFailure === undefined || outageMs < request.backendTimeout) return undefined;
+    return outageError(request.key, outageMs, this.#lastFailure, true);
+  }
+
+  /** How much longer than expected a reply may well take. */
+  get #spareMs(): number {
+    return 2 * this.#window.lastLatencyMs + minSpareMs;
+  }
+
+  #sendNext(): void {
+    // A sender may return its slot immediately, and a long backlog of those would overflow the stack.
+    if (this.#isSending) return;
+    this.#isSending = true;
+    try {
+      for (let entry = this.#backlog.next; entry !== undefined; entry = this.#backlog.next) {
+        const kind = entry.priority === "release" ? "release" : "attempt";
+        if (!this.#window.tryReserve(kind)) return;
+        const now = monotonicNow();
+        if (this.#isDoomed(entry, now)) {
+          this.#fail(entry, this.drop(entry));
+        } else {
+          this.#backlog.markSent(entry);
+          entry.sender.send(this.#window.take(entry.request, kind, now));
+        }
+      }
+    } finally {
+      this.#isSending = false;
+    }
+  }
+
+  /**
+   * Under a lasting overload, the oldest call is always about to time out. It therefore needs time to spare, but only to
+   * the extent that a newer call would make better use of the slot.
+   */
+  #isDoomed(entry: BacklogEntry, now: number): boolean {
+    const refusedLeadMs = entry.priority === "new" ? this.#lastRefusalAt - entry.since : 0;
+    const leadMs = Math.max(this.#backlog.leadMs(entry), refusedLeadMs);
+    const spareMs = Math.min((entry.request.internal.roundTrips ?? 1) * this.#spareMs, leadMs / 2);
+    return now + this.#window.expectedLatencyMs + spareMs >= entry.sender.deadline;
+  }
+
+  #onOverdue(entry: BacklogEntry): void {
+    const { key, backendTimeout } = entry.request;
+    this.#fail(entry, outageError(key, backendTimeout, this.#lastFailure, !entry.isSent));
+    // The attempts may have been waiting only for this release.
+    if (entry.priority === "release") this.#sendNext();
+  }
+
+  #fail(entry: BacklogEntry, error: LockError): void {
+    this.leave(entry);
+    entry.sender.fail(error);
+  }
+}

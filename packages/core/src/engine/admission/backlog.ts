@@ -1,0 +1,119 @@
+import type { Priority } from "../../api/internal-options.js";
+import type { LockRequest } from "../../api/lock-request.js";
+import { type Linked, LinkedList } from "../../collections/linked-list.js";
+import type { LockError } from "../../errors/lock-error.js";
+import { monotonicNow } from "../../time/clock.js";
+import { isHeapShort } from "./heap-watch.js";
+import type { Slot } from "./request-window.js";
+
+/** The code that waits in the backlog. Its methods must not throw. */
+export interface Sender {
+  /** The monotonic time after which a reply is of no use. */
+  readonly deadline: number;
+  /** Sends the request. The sender must return the slot to `Admission`. */
+  send(slot: Slot): void;
+  fail(error: LockError): void;
+}
+
+/** One request's place in the backlog. */
+export class BacklogEntry implements Linked<BacklogEntry> {
+  previous: BacklogEntry | undefined;
+  next: BacklogEntry | undefined;
+  readonly request: LockRequest;
+  readonly since: number = monotonicNow();
+  priority: Priority;
+  /** A key's queue replaces the sender when it adopts a call, so that the call keeps its place. */
+  sender: Sender;
+  isSent = false;
+  /** The backlog's `newSentCount` when this request arrived. */
+  sentBefore = 0;
+
+  constructor(request: LockRequest, priority: Priority, sender: Sender) {
+    this.request = request;
+    this.priority = priority;
+    this.sender = sender;
+  }
+}
+
+/** A batch that runs under a lock consists of holders only, and must not starve the rest of the process. */
+const maxHolderStreak = 3;
+
+let sizeInProcess = 0;
+
+/** Returns the number of requests in all backlogs. */
+export function backlogOfProcess(): number {
+  return sizeInProcess;
+}
+
+/** The requests that wait to be sent to one backend, in FIFO order within each priority. */
+export class Backlog {
+  readonly #lists: Readonly<Record<Priority, LinkedList<BacklogEntry>>> = {
+    release: new LinkedList(),
+    started: new LinkedList(),
+    holder: new LinkedList(),
+    due: new LinkedList(),
+    new: new LinkedList(),
+  };
+  #size = 0;
+  #newSentCount = 0;
+  #wasDueLast = false;
+  /** The attempts of holders that have been sent since the last new one. */
+  #holderStreak = 0;
+
+  get size(): number {
+    return this.#size;
+  }
+
+  /** The backlog of a dead backend may use up the limit, but that does not concern a backend that keeps up. */
+  get isFull(): boolean {
+    return this.#size > 0 && isHeapShort(sizeInProcess);
+  }
+
+  get newSentCount(): number {
+    return this.#newSentCount;
+  }
+
+  get newCount(): number {
+    return this.#lists.new.size;
+  }
+
+  /** Due attempts get every second slot. With more, the polls for many held keys would starve the free keys. */
+  get next(): BacklogEntry | undefined {
+    const { release, started, holder, due, new: fresh } = this.#lists;
+    const [preferred, fallback] = this.#holderStreak < maxHolderStreak ? [holder, fresh] : [fresh, holder];
+    const other = started.first ?? preferred.first ?? fallback.first;
+    return release.first ?? (this.#wasDueLast ? (other ?? due.first) : (due.first ?? other));
+  }
+
+  /** Returns how much later than this request the newest one of its priority arrived. */
+  leadMs({ priority, since }: BacklogEntry): number {
+    return Math.max(0, (this.#lists[priority].last?.since ?? since) - since);
+  }
+
+  has(entry: BacklogEntry): boolean {
+    return this.#lists[entry.priority].has(entry);
+  }
+
+  add(entry: BacklogEntry): void {
+    this.#lists[entry.priority].push(entry);
+    this.#size += 1;
+    sizeInProcess += 1;
+  }
+
+  remove(entry: BacklogEntry): void {
+    if (!this.has(entry)) return;
+    this.#lists[entry.priority].remove(entry);
+    this.#size -= 1;
+    sizeInProcess -= 1;
+  }
+
+  markSent(entry: BacklogEntry): void {
+    this.remove(entry);
+    entry.isSent = true;
+    if (entry.priority !== "release") this.#wasDueLast = entry.priority === "due";
+    if (entry.priority === "holder") this.#holderStreak += 1;
+    if (entry.priority !== "new") return;
+    this.#holderStreak = 0;
+    this.#newSentCount += 1;
+  }
+}

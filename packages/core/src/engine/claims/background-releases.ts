@@ -1,0 +1,163 @@
+import { AsyncResource } from "node:async_hooks";
+// Imported rather than global, because fake timers in a test may have replaced the global function.
+import { setImmediate } from "node:timers";
+import type { Signal } from "../../contract/signal.js";
+import { monotonicNow } from "../../time/clock.js";
+import { delay, settledOrAborted, settledWithin } from "../../time/delay.js";
+import { PlainSignal } from "../../time/plain-signal.js";
+import type { TrackedClaim } from "./tracked-claim.js";
+
+/** A healthy backend confirms a release within this time. */
+const maxConfirmationMs = 1_000;
+const retryDelayMs = 1_000;
+
+/**
+ * Waits up to one second for a release, and keeps the process alive meanwhile. The wait is bounded so that a failing
+ * backend cannot delay the result of a task. A slower release continues in the background: an event reports its
+ * outcome, and `close` waits for it.
+ */
+export function awaitConfirmation(release: Promise<unknown>): Promise<void> {
+  return settledWithin(maxConfirmationMs, [release]);
+}
+
+/** Releases claims in the background, and counts the pending releases so that `close` can wait for them. */
+export class BackgroundReleases {
+  readonly #context = new AsyncResource("LOCK_BACKGROUND");
+  readonly #closed = new PlainSignal();
+  readonly #drained = new PlainSignal();
+  /** The holds that have ended here but may still exist on the backend, oldest first. */
+  readonly #unreleased = new Set<{ readonly key: string; readonly expiresAt: number }>();
+  /** The releases of locks without a hold that are in progress, or that have failed during `close`. */
+  readonly #detachedReleases = new Set<{ readonly key: string }>();
+  #pendingCount = 0;
+  #expectsLateReleases = false;
+  /** Called when the last pending release finishes. */
+  #onDrained: () => void = () => {};
+
+  /**
+   * Releases a claim without making the caller wait. The process stays alive briefly for the release, so an exiting
+   * process only leaves the claim to expire if the backend is failing. `backendTimeout` bounds the first round of
+   * retries.
+   */
+  abandon(claim: TrackedClaim, backendTimeout: number): void {
+    const until = monotonicNow() + backendTimeout;
+    const release = claim.release(until, { background: true }, this.begin());
+    // Once `close` has been called, it decides how long the process waits.
+    void settledOrAborted(maxConfirmationMs, [release], this.#closed.signal);
+  }
+
+  /** Runs work that may outlast its caller by hours, so that its timers and promises do not keep the caller's context. */
+  runWithoutCaller<Result>(work: () => Result): Result {
+    return this.#context.runInAsyncScope(work);
+  }
+
+  /**
+   * Schedules `abandon` for the monotonic time `at`, if the claim needs it. Neither the process nor `close` waits for
+   * this, because the claim expires anyway. `hasAllReplies` tells that no renewal can still arrive.
+   */
+  abandonAt(at: number, claim: TrackedClaim, backendTimeout: number, hasAllReplies: boolean): void {
+    void this.runWithoutCaller(async () => {
+      // Avoid the timer if possible: it keeps the whole claim in memory, which can be for a full day.
+      const isForgotten = hasAllReplies && (await claim.forget());
+      if (isForgotten) return;
+      claim.detachFromCaller();
+      const { signal } = this.#closed;
+      await delay(at - monotonicNow(), { background: true, signal });
+      if (!signal.aborted) this.abandon(claim, backendTimeout);
+    });
+  }
+
+  /**
+   * Repeats a cleanup until it resolves with true, or until the monotonic time `end`. Neither the process nor `close`
+   * waits for this.
+   */
+  async retryUntil(end: number, cleanUp: () => Promise<boolean>): Promise<void> {
+    const { signal } = this.#closed;
+    do await delay(retryDelayMs, { background: true, signal });
+    while (!signal.aborted && monotonicNow() < end && !(await cleanUp()));
+  }
+
+  /** Registers a pending release for `drain` to wait for. Call the returned function when the release has finished. */
+  begin(): () => void {
+    this.#pendingCount += 1;
+    return this.#finishRelease;
+  }
+
+  /** Lists the key of an ended hold in `unreleasedKeys` until its release is confirmed or `ttlMs` has passed. */
+  trackUnreleased(key: string, claim: TrackedClaim, ttlMs: number): void {
+    const now = monotonicNow();
+    for (const oldest of this.#unreleased) {
+      if (oldest.expiresAt > now) break;
+      this.#unreleased.delete(oldest);
+    }
+    const hold = { key, expiresAt: now + ttlMs };
+    this.#unreleased.add(hold);
+    claim.onReleased(() => this.#unreleased.delete(hold));
+  }
+
+  /** Aborts when `close` has stopped waiting for releases. */
+  get drained(): Signal {
+    return this.#drained.signal;
+  }
+
+  /** Records that a release can still begin during `close`, because the application has locks without a hold. */
+  expectLateReleases(): void {
+    this.#expectsLateReleases = true;
+  }
+
+  /** Makes `close` wait for the release of a lock that has no hold here, and report it unless it succeeds. */
+  async trackDetached(key: string, release: Promise<boolean>): Promise<boolean> {
+    const entry = { key };
+    const onDone = this.begin();
+    this.#detachedReleases.add(entry);
+    try {
+      const wasHeld = await release;
+      this.#detachedReleases.delete(entry);
+      return wasHeld;
+    } catch (error) {
+      if (!this.#closed.aborted) this.#detachedReleases.delete(entry);
+      throw error;
+    } finally {
+      onDone();
+    }
+  }
+
+  /** Returns the key of each ended hold that may still block other processes. */
+  unreleasedKeys(): readonly string[] {
+    const now = monotonicNow();
+    const holds = [...this.#unreleased].filter(({ expiresAt }) => expiresAt > now);
+    return [...holds, ...this.#detachedReleases].map(({ key }) => key);
+  }
+
+  /** Cancels all current and future timers of `abandonAt` and `retryUntil`. */
+  close(): void {
+    this.#closed.abort("closed");
+  }
+
+  /** Waits until no release is pending, `timeoutMs` has passed, or the signal aborts. */
+  async drain(timeoutMs: number, signal: Signal): Promise<void> {
+    const deadline = monotonicNow() + timeoutMs;
+    await this.#yieldToCallers();
+    while (this.#pendingCount > 0 && !signal.aborted && monotonicNow() < deadline) {
+      const allFinished = new Promise<void>((resolve) => {
+        this.#onDrained = resolve;
+      });
+      await settledOrAborted(deadline - monotonicNow(), [allFinished], signal);
+      await this.#yieldToCallers();
+    }
+    this.#drained.abort("closed");
+  }
+
+  /**
+   * The caller of the last release may go on to release a lock without a hold, as in a `finally` block. This lets all pending promise
+   * callbacks run first.
+   */
+  async #yieldToCallers(): Promise<void> {
+    if (this.#expectsLateReleases) await new Promise<void>((resolve) => setImmediate(resolve));
+  }
+
+  readonly #finishRelease = (): void => {
+    this.#pendingCount -= 1;
+    if (this.#pendingCount === 0) this.#onDrained();
+  };
+}

@@ -1,0 +1,49 @@
+import type { Emitter } from "../../api/emitter.js";
+import { callInfo, type LockRequest } from "../../api/lock-request.js";
+import { TrackedClaim } from "../claims/tracked-claim.js";
+import { leaseRequiredError, newClaimId } from "../../contract/claim-request.js";
+import { type Claim, isLease } from "../../contract/claim.js";
+import type { LockProvider } from "../../contract/provider.js";
+import { LockConfigError } from "../../errors/config-error.js";
+import { LatencyEstimate } from "../../time/latency-estimate.js";
+import { NoReplyWarning } from "./no-reply-warning.js";
+
+/** Creates the claims on one provider, and collects what their attempts reveal about the backend's health. */
+export class ClaimFactory {
+  /** The provider's latency, measured across all claims. */
+  readonly latency: LatencyEstimate = new LatencyEstimate();
+  readonly noReplyWarning: NoReplyWarning;
+  readonly #provider: LockProvider;
+  readonly #emitter: Emitter;
+
+  constructor(provider: LockProvider, emitter: Emitter) {
+    this.#provider = provider;
+    this.#emitter = emitter;
+    this.noReplyWarning = new NoReplyWarning(emitter, this.latency, provider);
+  }
+
+  /**
+   * Creates a claim, or tracks the `given` one, without sending a request. Throws `LockConfigError` if the provider does not support the options.
+   */
+  open(
+    request: LockRequest,
+    { join, given }: { readonly join: boolean; readonly given?: Claim | undefined },
+  ): TrackedClaim {
+    const { key, owner, ttl, mode, limit, alive, localHandoffs } = request;
+    const claim = given ?? this.#provider.claim({ key, id: newClaimId(), owner, ttl, mode, limit, join });
+    // The claim has not sent anything yet, so it needs no release if a check below throws.
+    if (alive !== undefined && !isLease(claim)) throw leaseRequiredError(this.#provider.guarantees, key);
+    if (localHandoffs > 0 && claim.raise === undefined) {
+      const accepted = "none: this backend cannot reserve fencing tokens";
+      const message = `Cannot use handoff for "${key}": this backend cannot reserve fencing tokens. Remove the handoff option.`;
+      throw new LockConfigError({ field: "handoff", value: { local: localHandoffs }, accepted, key, message });
+    }
+    return new TrackedClaim(claim, request, this.latency);
+  }
+
+  /** Reports a failed attempt that will be retried. */
+  reportFailure(request: LockRequest, error: unknown): void {
+    this.noReplyWarning.recordFailure(error);
+    this.#emitter.emit("backendFailed", { ...callInfo(request), error });
+  }
+}

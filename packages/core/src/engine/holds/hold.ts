@@ -1,0 +1,283 @@
+import type { HoldInfo, LockEvents } from "../../api/events.js";
+import type { LockRequest } from "../../api/lock-request.js";
+import { KeepAlive, type KeepAliveListener } from "../claims/keep-alive.js";
+import type { LocalGrant, LocalHandoff } from "../claims/local-handoff.js";
+import type { TrackedClaim } from "../claims/tracked-claim.js";
+import { type LockMode, leaseRequiredError } from "../../contract/claim-request.js";
+import type { FencingToken } from "../../contract/fencing-token.js";
+import { removeItem } from "../../collections/remove-item.js";
+import { asLockError } from "../../errors/classify.js";
+import type { LockLostError } from "../../errors/errors.js";
+import { driftMargin, monotonicNow } from "../../time/clock.js";
+import { DeadlineTimer } from "../../time/deadline-timer.js";
+import { settledWithin } from "../../time/delay.js";
+import { DroppedHandles } from "./dropped-handles.js";
+import type { HoldContext } from "./hold-context.js";
+import { addLeftLease } from "./left-leases.js";
+import { signReceipt } from "./receipt.js";
+
+/**
+ * The state of one acquired lock, shared by all its handles: the original caller's and those of reentrant calls. It
+ * emits the lock's events and abandons the claim if the lock is lost. The requests that release or downgrade it are in
+ * release.ts and downgrade.ts.
+ */
+export class Hold implements KeepAliveListener {
+  readonly key: string;
+  readonly owner: string;
+  readonly fencingToken: FencingToken;
+  readonly context: HoldContext;
+  readonly keepAlive: KeepAlive;
+  /**
+   * True if the application must call `release` itself, and false inside `withLock`. Other copies of this package read
+   * this field (see process-holds.ts), so it keeps its name.
+   */
+  isLent = true;
+  /** True if the hold is meant to last indefinitely, so that its age does not suggest that a task hangs. */
+  isLongLived = false;
+  /** Set once the work is done, and the hold only keeps others out until the monotonic time `until`. */
+  cooldown: { readonly since: number; readonly until: number } | undefined;
+  readonly request: LockRequest;
+  readonly tracked: TrackedClaim;
+  /** Becomes `"shared"` as soon as a downgrade is sent, because it may take effect from then on. */
+  mode: LockMode;
+  /** Becomes `"shared"` only when the backend has confirmed the downgrade. */
+  confirmedMode: LockMode;
+  /** The number of handles that have not been released. */
+  handleCount = 0;
+  /** The number of handles requested in exclusive mode, plus the exclusive calls that are waiting to re-enter. */
+  writerCount = 0;
+  /** Set if the lock may be handed off between waiters in this process. */
+  readonly handoff: LocalHandoff | undefined;
+  readonly #since: number;
+  /** `undefined` once the hold has ended. */
+  #endListeners: (() => void)[] | undefined = [];
+  #handles: DroppedHandles | undefined;
+  #keepUntil: number | undefined;
+  #releaseStartedAt: number | undefined;
+  /** Set while a lost hold still keeps others out. It abandons the hold when that time is over. */
+  #abandonTimer: DeadlineTimer | undefined;
+  #isKeptAfterLoss = false;
+  /** Resolves when the receipt for a revocation has been signed, or signing it has failed. */
+  #receiptSigned: Promise<void> | undefined;
+
+  constructor(context: HoldContext, request: LockRequest, tracked: TrackedClaim, grant: LocalGrant) {
+    this.context = context;
+    this.key = request.key;
+    this.owner = request.owner;
+    this.fencingToken = grant.token;
+    this.request = request;
+    this.mode = request.mode;
+    this.confirmedMode = request.mode;
+    this.handoff = grant.handoff;
+    this.tracked = tracked;
+    this.#since = grant.since ?? grant.asked.at;
+    this.keepAlive = new KeepAlive(tracked.claim, grant, request, this, context.renewalPace);
+  }
+
+  /** The milliseconds since the hold began. */
+  get heldFor(): number {
+    return monotonicNow() - this.#since;
+  }
+
+  /** The milliseconds since the caller received the lock. This is 0 while its call waits for the rest of a set. */
+  get usedFor(): number {
+    const { set } = this.request.internal;
+    if (set === undefined) return this.heldFor;
+    return set.completedAt === undefined ? 0 : monotonicNow() - set.completedAt;
+  }
+
+  /** The latest monotonic time until which a handle's `expireIn` wants to keep others out, if any. */
+  get keepUntil(): number | undefined {
+    return this.#keepUntil;
+  }
+
+  /**
+   * True if the hold is exclusive but only readers still use it. A writer that called `expireIn` counts until its time
+   * has passed.
+   */
+  get hasOnlyReaders(): boolean {
+    const keepsOthersOut = this.#keepUntil !== undefined && this.#keepUntil > monotonicNow();
+    return this.mode === "exclusive" && this.writerCount === 0 && this.handleCount > 0 && !keepsOthersOut;
+  }
+
+  /** True once `loseButKeep` has taken effect. */
+  get isKeptAfterLoss(): boolean {
+    return this.#isKeptAfterLoss;
+  }
+
+  /** True once the hold has been released or abandoned. */
+  get hasEnded(): boolean {
+    return this.#endListeners === undefined;
+  }
+
+  /** Throws `LockConfigError` if the caller needs a lock that outlives its process and this hold is not a lease. */
+  checkAlive(alive: LockRequest["alive"]): void {
+    if (alive === undefined || this.keepAlive.leased) return;
+    throw leaseRequiredError(this.context.provider.guarantees, this.key);
+  }
+
+  /** Calls the listener once when the hold is released or abandoned, or immediately if that has already happened. */
+  onEnd(listener: () => void): void {
+    if (this.#endListeners === undefined) listener();
+    else this.#endListeners.push(listener);
+  }
+
+  /** Removes a listener that `onEnd` added. */
+  offEnd(listener: () => void): void {
+    if (this.#endListeners !== undefined) removeItem(this.#endListeners, listener);
+  }
+
+  addHandle(handle: object): void {
+    this.handleCount += 1;
+    if (this.#handles === undefined) this.#handles = new DroppedHandles(handle);
+    else this.#handles.add(handle);
+  }
+
+  /** Call this when a handle is released, after which its owner may drop it. */
+  unwatchHandle(handle: object): void {
+    this.#handles?.remove(handle);
+  }
+
+  /** Removes a handle, which may want the lock kept until `end`. Returns true if it was the last handle. */
+  removeHandle(end?: number): boolean {
+    if (end !== undefined) this.#keepUntil = Math.max(this.#keepUntil ?? end, end);
+    this.handleCount -= 1;
+    if (this.handleCount > 0) return false;
+    // A revoked hold was only waiting for its handles.
+    if (this.#abandonTimer !== undefined && !this.#isKeptAfterLoss) this.#abandon();
+    return true;
+  }
+
+  lasting(): void {
+    this.#handles?.watch(this);
+  }
+
+  /** It does not release the lock, because a program may drop it on purpose, to hold it until it exits. */
+  dropped(): void {
+    const { key, keepAlive } = this;
+    if (!keepAlive.isRenewing) return;
+    const message = `The lock "${key}" was garbage-collected without a release, and is still being renewed. Use withLock or "await using". To hold it until the process exits, keep a reference to it.`;
+    this.context.emitter.warn({ code: "DROPPED_LOCK", message, key });
+  }
+
+  renewed(took: number): void {
+    this.#emit("renewed", { took });
+  }
+
+  renewFailed(error: unknown, remaining: number): void {
+    this.#emit("renewFailed", { error, remaining });
+  }
+
+  /**
+   * A revoked hold keeps others out while its critical sections finish. That grace is limited to half a ttl, because a
+   * task that hangs would otherwise keep a session-based lock forever.
+   */
+  lost(reason: LockLostError): void {
+    if (reason.revoked) {
+      this.#receiptSigned = settledWithin(this.request.backendTimeout, [signReceipt(this.context.provider, this)]);
+    }
+    if (reason.revoked && this.handleCount > 0) {
+      this.#abandonAt(monotonicNow() + this.keepAlive.ttl / 2);
+    } else if (!this.#isKeptAfterLoss) {
+      this.#abandon();
+    }
+    this.#emit("lost", { heldFor: this.heldFor, reason });
+  }
+
+  /**
+   * Tells the holder that its lock is lost, but keeps others out until the monotonic time `until`. A lease is left to
+   * expire, so it must already last that long. Any other lock stays with this process.
+   */
+  loseButKeep(reason: string, until: number): void {
+    if (this.keepAlive.checkEnded()) return;
+    this.#isKeptAfterLoss = true;
+    if (!this.keepAlive.leased) this.#abandonAt(until);
+    this.keepAlive.lose(reason);
+    if (!this.keepAlive.leased) return;
+    this.#end();
+    addLeftLease(this.key, until);
+    this.cleanUpAfter(until);
+  }
+
+  /** Frees the claim of a lease that expires at `end`, and releases it then if something may have lengthened it. */
+  cleanUpAfter(end: number): void {
+    const at = end + driftMargin(end - monotonicNow());
+    this.context.releases.abandonAt(at, this.tracked, this.request.backendTimeout, this.keepAlive.hasAllReplies);
+  }
+
+  /** Frees a lock that `loseButKeep` has kept. */
+  releaseIfKept(): void {
+    if (this.#isKeptAfterLoss) this.#abandon();
+  }
+
+  /** Ends the hold as lost because `Locks.close` was called. A hold without handles is already being released. */
+  loseOnClose(): void {
+    if (this.#abandonTimer !== undefined) this.#abandon();
+    else if (this.handleCount > 0) this.keepAlive.lose("was ended by close()");
+  }
+
+  /** Stops renewal, and returns the deadline by which the backend must confirm the release. */
+  stopRenewing(): number {
+    const { deadline } = this.keepAlive;
+    this.keepAlive.giveUp();
+    const now = monotonicNow();
+    this.#releaseStartedAt ??= now;
+    return Math.min(deadline, now + this.request.backendTimeout);
+  }
+
+  /**
+   * Ends the hold and emits the outcome. `error` is set if the backend did not confirm, and `end` if the lease was left
+   * to expire. Returns true if the backend confirmed.
+   */
+  finishRelease(error: unknown, end?: number): boolean {
+    this.#end();
+    const isConfirmed = error === undefined;
+    if (!isConfirmed && end === undefined) this.#trackUnreleased();
+    if (!this.context.emitter.hasListeners(isConfirmed ? "released" : "releaseFailed")) return isConfirmed;
+    const now = monotonicNow();
+    const times = { heldFor: now - this.#since, took: now - (this.#releaseStartedAt ?? now) };
+    if (!isConfirmed) this.#emit("releaseFailed", { ...times, error: asLockError(error, this.key) });
+    else if (end === undefined) this.#emit("released", times);
+    else this.#emit("released", { ...times, expiresIn: Math.max(0, end - now) });
+    return isConfirmed;
+  }
+
+  /**
+   * Releases the claim of a lost hold, which may still exist on the backend. A release never affects the next holder.
+   */
+  #abandon(): void {
+    this.#abandonTimer?.clear();
+    this.#abandonTimer = undefined;
+    this.#end();
+    this.#trackUnreleased();
+    const abandon = (): void => this.context.releases.abandon(this.tracked, this.request.backendTimeout);
+    // Sign the receipt before releasing, because the operator stops waiting for it soon after the hold disappears.
+    if (this.#receiptSigned === undefined) abandon();
+    else void this.#receiptSigned.then(abandon).finally(this.context.releases.begin());
+  }
+
+  #abandonAt(at: number): void {
+    this.#abandonTimer = new DeadlineTimer(() => this.#abandon(), { background: true });
+    this.#abandonTimer.set(at);
+  }
+
+  #trackUnreleased(): void {
+    this.context.releases.trackUnreleased(this.key, this.tracked, this.keepAlive.ttl);
+  }
+
+  #emit<Name extends "renewed" | "renewFailed" | "lost" | "released" | "releaseFailed">(
+    name: Name,
+    details: Omit<LockEvents[Name], keyof HoldInfo>,
+  ): void {
+    const { emitter } = this.context;
+    if (!emitter.hasListeners(name)) return;
+    const { key, owner, mode, fencingToken } = this;
+    emitter.emit(name, { key, owner, mode, fencingToken, ...details } as LockEvents[Name]);
+  }
+
+  #end(): void {
+    const listeners = this.#endListeners ?? [];
+    this.#endListeners = undefined;
+    for (const listener of listeners) listener();
+  }
+}

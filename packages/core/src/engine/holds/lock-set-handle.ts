@@ -1,0 +1,52 @@
+import type { Lock, LockSet } from "../../api/lock.js";
+import { awaitConfirmation } from "../claims/background-releases.js";
+import type { Signal } from "../../contract/signal.js";
+import { onAbort } from "../../time/on-abort.js";
+
+/** The implementation of `LockSet`. */
+export class LockSetHandle implements LockSet {
+  readonly locks: readonly Lock[];
+  readonly #lost = new AbortController();
+  readonly #unsubscribers: readonly (() => void)[];
+  #releaseResult: Promise<boolean> | undefined;
+
+  constructor(locks: readonly Lock[]) {
+    this.locks = locks;
+    this.#unsubscribers = locks.map(({ signal }) => forwardAbort(signal, this.#lost));
+  }
+
+  get signal(): Signal {
+    return this.#lost.signal;
+  }
+
+  throwIfLost(marginMs?: number): void {
+    for (const lock of this.locks) lock.throwIfLost(marginMs);
+  }
+
+  release(): Promise<boolean> {
+    this.#releaseResult ??= this.#release();
+    return this.#releaseResult;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return awaitConfirmation(this.release());
+  }
+
+  async #release(): Promise<boolean> {
+    for (const unsubscribe of this.#unsubscribers) unsubscribe();
+    return (await releaseAll(this.locks)).every(Boolean);
+  }
+}
+
+/** A listener that referred to the set would keep a dropped set from being garbage-collected and reported. */
+function forwardAbort(signal: Signal, controller: AbortController): () => void {
+  return onAbort(signal, () => controller.abort(signal.reason));
+}
+
+/**
+ * Releases the locks in reverse order. Otherwise a waiter that takes the same keys in order would be woken for the
+ * first lock while the later ones are still held.
+ */
+export function releaseAll(locks: readonly Lock[]): Promise<readonly boolean[]> {
+  return Promise.all(locks.toReversed().map((lock) => lock.release()));
+}

@@ -1,0 +1,55 @@
+import type { Emitter } from "../../api/emitter.js";
+import type { HolderStatus, LockStatus } from "../../contract/lock-status.js";
+import { version } from "../../copies/version.js";
+import type { Hold } from "./hold.js";
+
+const globalKey = Symbol.for("@dlock/core/holds/1");
+const globals = globalThis as { [globalKey]?: Set<WeakRef<HoldSource>> };
+
+/**
+ * Provides the holds of one `Locks`. Other copies of this package call these methods, so their names must not change.
+ */
+interface HoldSource {
+  /** Absent before 0.8.0. */
+  readonly version?: string;
+  readonly emitter?: Emitter;
+  of(key: string): readonly Hold[];
+  all(): readonly Hold[];
+}
+
+globals[globalKey] ??= new Set();
+/**
+ * The holds of every `Locks` in this process, used to detect a section that waits for a lock that it already holds
+ * through another `Locks`. The set lives on `globalThis`, because a bundler may create several copies of this module.
+ */
+const sources = globals[globalKey];
+
+/** Registers the holds of one `Locks`. The reference is weak, so the `Locks` can still be garbage-collected. */
+export function addHoldsOfProcess(source: HoldSource): void {
+  for (const reference of sources) {
+    if (reference.deref() === undefined) sources.delete(reference);
+  }
+  sources.add(new WeakRef(source));
+}
+
+/** Returns the emitters of the `Locks` that other versions of this package have created. */
+export function emittersOfOtherVersions(): readonly Emitter[] {
+  const others = [...sources].map((source) => source.deref()).filter((source) => source?.version !== version);
+  return others.flatMap((source) => source?.emitter ?? []);
+}
+
+/**
+ * True if this process has a hold with the same key or the same token as the holder. Either match is enough: another
+ * `Locks` may use a different key for the same lock, and the members of a quorum may report different tokens.
+ */
+export function isOfProcess(key: string, { fencingToken }: HolderStatus): boolean {
+  const matches = (hold: Hold): boolean => hold.key === key || hold.fencingToken === fencingToken;
+  return [...sources].some((source) => source.deref()?.all().some(matches));
+}
+
+/** Returns the holds of this process that appear among the holders in the status. */
+export function holdsOfProcess({ key, holders }: LockStatus): readonly Hold[] {
+  const isListed = (hold: Hold): boolean =>
+    holders.some(({ owner, fencingToken }) => owner === hold.owner && fencingToken === hold.fencingToken);
+  return [...sources].flatMap((source) => source.deref()?.of(key) ?? []).filter(isListed);
+}

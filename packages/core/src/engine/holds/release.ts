@@ -1,0 +1,166 @@
+import { AsyncResource } from "node:async_hooks";
+import type { Admission } from "../admission/admission.js";
+import type { Slot } from "../admission/request-window.js";
+import { errorForCaller } from "../../api/caller-error.js";
+import type { LocalHandoff } from "../claims/local-handoff.js";
+import type { FencingToken } from "../../contract/fencing-token.js";
+import { LockLostError } from "../../errors/errors.js";
+import { monotonicNow } from "../../time/clock.js";
+import { settledWithin } from "../../time/delay.js";
+import { keepProcessAlive } from "../../time/keep-process-alive.js";
+import type { Hold } from "./hold.js";
+import { sendTransfer, ticketCleanup, type TicketTarget } from "./ticket-transfer.js";
+import { warnIfInTransaction } from "./transaction-warning.js";
+import { addLeftLease } from "./left-leases.js";
+
+/**
+ * Implements `Lock.release` and, with `end`, `Lock.expireIn`. Only the last handle of a hold gives up the lock: it
+ * leaves the lease to expire, hands the claim to a waiter in this process, or releases it. Resolves with false if the
+ * hold was lost or the backend did not confirm.
+ */
+export function releaseHandle(hold: Hold, end?: number): Promise<boolean> {
+  const wasLastHandle = hold.removeHandle(end);
+  if (hold.keepAlive.checkLoss() !== undefined) return Promise.resolve(false);
+  if (!wasLastHandle) return Promise.resolve(true);
+  const { keepUntil, handoff, context } = hold;
+  if (keepUntil !== undefined && keepUntil > monotonicNow()) return expireAt(hold, keepUntil);
+  warnIfInTransaction(hold);
+  const shouldHandOff = handoff?.canHandOff === true && context.successors.get(hold.key) !== undefined;
+  return shouldHandOff ? handOffLocally(hold, handoff).finally(context.releases.begin()) : release(hold);
+}
+
+/** Ends the hold by moving its lease to a ticket. Only the sole handle of the hold may call this. */
+export function releaseToTicket(hold: Hold, target: TicketTarget): Promise<FencingToken> {
+  hold.removeHandle();
+  return admitRelease(
+    hold,
+    (_, deadline, admission, slot) => {
+      const token = sendToTicket(hold, target, deadline);
+      if (slot !== undefined) admission.track(slot, token);
+      return token;
+    },
+    () => Promise.reject(lostBeforeTicketError(hold.key)),
+  );
+}
+
+function lostBeforeTicketError(key: string): LockLostError {
+  return new LockLostError(key, "was lost before its ticket was created");
+}
+
+async function sendToTicket(hold: Hold, target: TicketTarget, deadline: number): Promise<FencingToken> {
+  const { key, request, tracked, context } = hold;
+  const { ticketId, owner, ttlMs } = target;
+  const expiresAt = monotonicNow() + ttlMs;
+  const onDone = context.releases.begin();
+  try {
+    const token = await sendTransfer(tracked.claim, { toTicket: ticketId, owner, ttl: ttlMs }, { key, deadline });
+    if (token === undefined) throw lostBeforeTicketError(key);
+    hold.finishRelease(undefined, expiresAt);
+    return token;
+  } catch (error) {
+    hold.finishRelease(error);
+    if (target.isSecret) void discardTicket(hold, ticketId, monotonicNow() + ttlMs);
+    throw errorForCaller(error);
+  } finally {
+    // After a success this only clears the adapter's state: the claim can no longer affect the lock.
+    context.releases.abandon(tracked, request.backendTimeout);
+    onDone();
+  }
+}
+
+/**
+ * `close` waits for the first attempt only. The others continue because a ticket can last much longer than an outage.
+ */
+async function discardTicket({ context, request }: Hold, ticketId: string, expiresAt: number): Promise<void> {
+  const cleanUp = ticketCleanup(context.provider, request, ticketId);
+  const isDone = await cleanUp().finally(context.releases.begin());
+  if (!isDone) await context.releases.retryUntil(expiresAt, cleanUp);
+}
+
+/** Hands the claim to the next waiter in this process, or releases it if that is not possible. */
+async function handOffLocally(hold: Hold, handoff: LocalHandoff): Promise<boolean> {
+  const token = await keepProcessAlive(handoff.next());
+  if (hold.keepAlive.checkLoss() !== undefined) return false;
+  const successor = hold.context.successors.get(hold.key);
+  const start = hold.mode === "exclusive" ? hold.keepAlive.startFor(hold.request.ttl) : undefined;
+  if (token === undefined || successor === undefined || start === undefined) return release(hold);
+  hold.stopRenewing();
+  const grant = { ...start, token, handoff, doubtfulUntil: Number.NEGATIVE_INFINITY };
+  const isAccepted = successor.receiveClaim(hold.request, hold.tracked, grant);
+  return isAccepted ? hold.finishRelease(undefined) : release(hold);
+}
+
+function release(hold: Hold): Promise<boolean> {
+  return admitRelease(hold, sendRelease, async () => false);
+}
+
+/**
+ * Calls `send` when the request that ends a hold has a slot, or without one if the backend has been unresponsive for
+ * `backendTimeout`. The hold is renewed while it waits, because releasing a large set can take longer than a lease.
+ */
+function admitRelease<Result>(
+  hold: Hold,
+  send: (hold: Hold, until: number, admission: Admission, slot: Slot | undefined) => Promise<Result>,
+  onLost: () => Promise<Result>,
+): Promise<Result> {
+  const admission = hold.context.admissionFor(hold.key);
+  const freeSlot = admission.tryAdmitRelease(hold.request);
+  if (freeSlot !== undefined) return send(hold, hold.stopRenewing(), admission, freeSlot);
+
+  const sendQueued = async (since: number, slot: Slot | undefined): Promise<Result> => {
+    if (hold.keepAlive.checkLoss() !== undefined) {
+      if (slot !== undefined) admission.free(slot);
+      return onLost();
+    }
+    // In an outage no time is left, so the caller gets its result now and the retries continue in the background.
+    const until = Math.min(hold.stopRenewing(), admission.silentSince(since) + hold.request.backendTimeout);
+    return send(hold, until, admission, slot);
+  };
+  return new Promise<Result>((resolve) => {
+    const context = new AsyncResource("LOCK_RELEASE");
+    // This sends synchronously, or a later attempt for the same key would overtake the release.
+    const leave = (slot?: Slot): void => {
+      admission.leave(entry);
+      resolve(context.runInAsyncScope(() => sendQueued(entry.since, slot)));
+    };
+    const sender = { deadline: Number.POSITIVE_INFINITY, send: leave, fail: (): void => leave() };
+    const entry = admission.enqueue(hold.request, "release", sender);
+    admission.watch(entry);
+  }).finally(hold.context.releases.begin());
+}
+
+/**
+ * Releases the claim. If a claim in this process is waiting and the backend supports it, the same request hands the
+ * lock over.
+ */
+function sendRelease(hold: Hold, until: number, admission: Admission, slot: Slot | undefined): Promise<boolean> {
+  const onDone = hold.context.releases.begin();
+  const finish = (error: unknown): boolean => {
+    if (slot !== undefined && error === undefined) admission.answered(slot);
+    else if (slot !== undefined) admission.failed(slot, error);
+    return hold.finishRelease(error);
+  };
+  const successor = hold.mode === "exclusive" ? hold.context.successors.get(hold.key) : undefined;
+  if (!successor?.tracked.hasAttempted || hold.tracked.claim.handOver === undefined) {
+    return hold.tracked.release(until, { background: false }, onDone).then(finish);
+  }
+  const { confirmed, reply } = hold.tracked.handOver(successor.tracked, until, onDone);
+  successor.receiveReply(reply);
+  return confirmed.then(finish);
+}
+
+/** Leaves the lease on the backend until the monotonic time `end`. */
+async function expireAt(hold: Hold, end: number): Promise<boolean> {
+  addLeftLease(hold.key, end);
+  const until = hold.stopRenewing();
+  const onDone = hold.context.releases.begin();
+  // Wait for renewals in flight, because one that took effect later would lengthen the lease again. One on a dead
+  // connection may hang until the lease is over, so leave time for the request itself.
+  await settledWithin((until - monotonicNow()) * 0.75, hold.keepAlive.unanswered);
+  const error = await hold.context.releases.runWithoutCaller(() =>
+    hold.tracked.expire(end, until, hold.keepAlive.unanswered, onDone),
+  );
+  const isConfirmed = hold.finishRelease(error, end);
+  hold.cleanUpAfter(end);
+  return isConfirmed;
+}

@@ -1,0 +1,296 @@
+import type { Admission } from "../admission/admission.js";
+import { backlogOfProcess } from "../admission/backlog.js";
+import { errorForCaller } from "../../api/caller-error.js";
+import type { Emitter } from "../../api/emitter.js";
+import { callInfo, type LockRequest } from "../../api/lock-request.js";
+import { isStackless, timeoutError } from "../../api/timeout-error.js";
+import type { BackgroundReleases } from "../claims/background-releases.js";
+import { inMemoryProviders } from "../../contract/in-memory.js";
+import type { Signal } from "../../contract/signal.js";
+import type { FencingToken } from "../../contract/fencing-token.js";
+import type { HoldCapacity, LockProvider } from "../../contract/provider.js";
+import { TransientMap } from "../../collections/transient-map.js";
+import { asLockError, isRetryable } from "../../errors/classify.js";
+import { LockClosedError } from "../../errors/errors.js";
+import type { Hold } from "../holds/hold.js";
+import { HoldRegistry } from "../holds/hold-registry.js";
+import type { LockHandle } from "../holds/lock-handle.js";
+import { monotonicNow } from "../../time/clock.js";
+import { settledOrAborted } from "../../time/delay.js";
+import { beginCall, endCall } from "../../time/keep-process-alive.js";
+import { watchCapacity } from "./capacity.js";
+import { enclosingHolds, enclosingSection, runOutside, type Section } from "./section.js";
+import { countLockCall } from "../warnings/idle-check.js";
+import { hasReservedKey, reservedKeyWarning } from "../warnings/reserved-key.js";
+import { minSafeTtlMs, shortTtlWarning } from "../warnings/short-ttl.js";
+import { warnIfNotReleased } from "../warnings/not-released.js";
+import { StatusLookup } from "../warnings/status-lookup.js";
+import { whenAdmitted } from "./attempt.js";
+import { KeyQueues } from "./key-queues.js";
+import { priorityOf } from "./priority.js";
+import { SetReservations } from "./set-reservations.js";
+import { singleTry, type TryRoutine } from "./try-once.js";
+import { Waiter } from "./waiter.js";
+
+const defaultTry = singleTry();
+/** Unlike `defaultTry`, this is never followed by another try. */
+const lastTry = singleTry();
+
+/**
+ * The entry point for all acquisitions on one provider. It creates a `Waiter` for each call, picks the path that serves
+ * it (see `#start`), and shuts everything down on `close`. It calls the other classes in this folder, and none of them
+ * calls it.
+ */
+export class LockCoordinator {
+  readonly provider: LockProvider;
+  readonly emitter: Emitter;
+  readonly #holds: HoldRegistry;
+  readonly #lookup: StatusLookup;
+  readonly #queues: KeyQueues;
+  /** All pending calls, keyed by `Waiter.order`. */
+  readonly #waiters = new TransientMap<number, Waiter>();
+  readonly #reservations = new WeakMap<HoldCapacity, SetReservations>();
+  #state: "open" | "closing" | "closed" = "open";
+  #hasWarnedOfShortTtl = false;
+
+  constructor(provider: LockProvider, emitter: Emitter) {
+    this.provider = provider;
+    this.emitter = emitter;
+    this.#holds = new HoldRegistry(provider, emitter, (key) => this.#queues.hasWaiters(key));
+    this.#lookup = new StatusLookup(provider);
+    this.#queues = new KeyQueues(this.#holds, this.#lookup);
+  }
+
+  /**
+   * Waits for the lock, or re-enters the hold of an enclosing section. With a `waitTimeout` of 0, it follows `routine`
+   * and does not join a queue. It resolves with `undefined` only for `tryAcquire` and `tryWithLock`.
+   *
+   * `held` lists the locks that will not be released until this call finishes. It omits the locks of enclosing
+   * sections.
+   */
+  acquire(
+    request: LockRequest,
+    held: readonly LockHandle[] = [],
+    routine: TryRoutine = defaultTry,
+  ): Promise<LockHandle | undefined> {
+    if (request.detached) return runOutside(() => this.#refuseOrAcquire(request, held, routine));
+    return this.#refuseOrAcquire(request, held, routine);
+  }
+
+  #refuseOrAcquire(
+    request: LockRequest,
+    held: readonly LockHandle[],
+    routine: TryRoutine,
+  ): Promise<LockHandle | undefined> {
+    // This is not async, because a surge consists mostly of refusals, and each promise makes them more expensive.
+    return this.#refuseIfOverloaded(request, held) ?? this.#acquire(request, held, routine);
+  }
+
+  async #acquire(
+    request: LockRequest,
+    held: readonly LockHandle[],
+    routine: TryRoutine,
+  ): Promise<LockHandle | undefined> {
+    // A non-reentrant `tryAcquire` or `tryWithLock` cannot deadlock, so it treats the enclosing section's hold like any
+    // other hold.
+    const section = request.isTryCall && !request.reentrant ? undefined : enclosingSection(this.#holds, request.key);
+    if (section?.allowsReentry(request) === false) return undefined;
+    this.checkOpenFor(request);
+    const waiter = new Waiter(request, () => timeoutError(request, { holder: this.#holds.ownerOf(request.key) }));
+    this.#waiters.set(waiter.order, waiter);
+    beginCall();
+    countLockCall();
+    const noReplyWarning = this.#holds.claims.latency.isKnown ? undefined : this.#holds.claims.noReplyWarning;
+    noReplyWarning?.callStarted();
+    if (request.ttl < minSafeTtlMs && !this.#hasWarnedOfShortTtl) {
+      this.#hasWarnedOfShortTtl = true;
+      this.emitter.warn(shortTtlWarning(request.key, request.ttl));
+    }
+    if (hasReservedKey(request)) this.emitter.warn(reservedKeyWarning(request.key));
+    try {
+      try {
+        if (waiter.isWaiting) this.#start(waiter, section, held, routine);
+      } catch (error) {
+        // Fail the waiter instead of throwing, so that its timers are cleared.
+        waiter.fail(asLockError(error, request.key));
+      }
+      const lock = await waiter.outcome;
+      if (lock && waiter.capacity) this.#reservationsOf(waiter.capacity).countHold(lock.hold);
+      if (lock && this.emitter.hasListeners("acquired")) {
+        const waited = monotonicNow() - waiter.since;
+        this.emitter.emit("acquired", { ...callInfo(request), fencingToken: lock.fencingToken, waited });
+      }
+      return lock;
+    } catch (error) {
+      const isAborted = error === request.signal?.reason;
+      if (!isAborted && routine === defaultTry && this.#mayHaveMissedFreeKey(waiter, error)) {
+        const tryRequest = { ...request, waitTimeout: 0, isTryCall: true };
+        const lock = await this.#acquire(tryRequest, held, lastTry);
+        if (lock !== undefined || request.isTryCall) return lock;
+      }
+      const isFinal = isAborted || (error !== waiter.timeoutError && isStackless(error));
+      const reason = isFinal ? error : errorForCaller(error);
+      if (this.emitter.hasListeners("abandoned")) {
+        this.emitter.emit("abandoned", { ...callInfo(request), waited: monotonicNow() - waiter.since, reason });
+      }
+      throw reason;
+    } finally {
+      endCall();
+      noReplyWarning?.callEnded();
+      this.#waiters.delete(waiter.order);
+    }
+  }
+
+  /** True if a call on the in-memory backend ran out of time without finding its key taken, as it can in a stall. */
+  #mayHaveMissedFreeKey(waiter: Waiter, error: unknown): boolean {
+    if (waiter.wasContended || (error !== waiter.timeoutError && !isRetryable(error))) return false;
+    return inMemoryProviders.has(this.provider.backendFor?.(waiter.request.key) ?? this.provider);
+  }
+
+  /** Throws the error that `acquire` would throw if an enclosing section holds the key and cannot be re-entered. */
+  checkReentry(request: LockRequest): void {
+    if (!request.detached) enclosingSection(this.#holds, request.key)?.allowsReentry(request);
+  }
+
+  /** True if the caller runs inside a section that holds the key. */
+  isInsideSection(key: string): boolean {
+    return enclosingSection(this.#holds, key) !== undefined;
+  }
+
+  get releases(): BackgroundReleases {
+    return this.#holds.releases;
+  }
+
+  admissionFor(key: string): Admission {
+    return this.#holds.admissionFor(key);
+  }
+
+  /** Throws `LockClosedError` after `close`. */
+  checkOpen(key?: string, method?: string): void {
+    if (this.#state !== "open") throw new LockClosedError(key, method);
+  }
+
+  /** Like `checkOpen`, but accepts the requests that are allowed while a `close` with a grace period runs. */
+  checkOpenFor(request: LockRequest): void {
+    if (!this.#isOpenFor(request)) throw new LockClosedError(request.key);
+  }
+
+  #isOpenFor(request: LockRequest): boolean {
+    return this.#state === "open" || (this.#state === "closing" && request.internal.isAllowedWhileClosing === true);
+  }
+
+  /**
+   * Rejects all waiters and ends the holds as `endHolds` does. Then waits up to `timeoutMs` for pending releases. If
+   * the backend does not confirm a release, it warns, and that lock expires after its ttl. The signal ends all waits.
+   */
+  async close(graceMs: number, timeoutMs: number, signal: Signal): Promise<void> {
+    this.#state = graceMs > 0 ? "closing" : "closed";
+    this.#lookup.close();
+    this.#holds.releases.close();
+    // Let non-blocking attempts finish during the grace period. An attempt may already hold the lock, and other
+    // processes may therefore have skipped the work. Failing the attempt now would leave the work undone.
+    this.#rejectWaiters((waiter) => graceMs === 0 || waiter.request.waitTimeout > 0);
+    await this.endHolds(graceMs, signal);
+    await this.#holds.releases.drain(timeoutMs, signal);
+    this.#state = "closed";
+    this.#rejectWaiters(() => true);
+    await warnIfNotReleased(this.#holds);
+  }
+
+  /** Notifies a holder in this process of a revocation, so that it does not have to wait for its next renewal. */
+  revokeLocalHold(key: string, fencingToken: FencingToken): void {
+    this.#holds
+      .of(key)
+      .find((hold) => hold.fencingToken === fencingToken)
+      ?.keepAlive.loseByForce();
+  }
+
+  /**
+   * Gives non-blocking attempts and holders `graceMs` to finish. Then rejects the remaining attempts and ends the
+   * remaining holds as lost.
+   */
+  async endHolds(graceMs: number, signal: Signal): Promise<void> {
+    const deadline = monotonicNow() + graceMs;
+    const tries = this.#pendingWaiters().map(({ outcome }) => outcome);
+    if (tries.length > 0) await settledOrAborted(graceMs, tries, signal);
+    this.#rejectWaiters(() => true);
+    // A cooldown that outlasts the grace ends early anyway. Waiting is worthwhile only while it is recent, and other
+    // processes may be about to repeat its work.
+    const isWorthWaitingFor = ({ cooldown, handleCount }: Hold): boolean =>
+      cooldown === undefined ||
+      handleCount > 1 ||
+      cooldown.until <= deadline ||
+      monotonicNow() - cooldown.since <= graceMs;
+    await settledOrAborted(
+      Math.max(0, deadline - monotonicNow()),
+      this.#holds
+        .all()
+        .filter(isWorthWaitingFor)
+        .map((hold) => new Promise<void>((resolve) => hold.onEnd(resolve))),
+      signal,
+    );
+    for (const hold of this.#holds.all()) hold.loseOnClose();
+  }
+
+  /** Returns the waiters in arrival order. */
+  #pendingWaiters(): readonly Waiter[] {
+    return this.#waiters.entries().flatMap(([, waiter]) => (waiter.isWaiting ? waiter : []));
+  }
+
+  #rejectWaiters(shouldReject: (waiter: Waiter) => boolean): void {
+    for (const waiter of this.#pendingWaiters()) {
+      if (this.#isOpenFor(waiter.request)) continue;
+      if (shouldReject(waiter)) waiter.fail(new LockClosedError(waiter.request.key));
+    }
+  }
+
+  #refuseIfOverloaded(request: LockRequest, held: readonly LockHandle[]): Promise<never> | undefined {
+    const { key, signal } = request;
+    if (backlogOfProcess() === 0 || this.#state !== "open" || signal?.aborted) return undefined;
+    const admission = this.admissionFor(key);
+    // A call for a key that is in use here may share a claim, or find the key taken.
+    const isHopeless =
+      admission.isHopeless(request) && priorityOf(request, held) === "new" && !this.#queues.isInUse(key);
+    const hasNoRoom = admission.isFull && !this.isInsideSection(key);
+    if (!isHopeless && !hasNoRoom) return undefined;
+    const refusal = admission.refuse(request);
+    if (!this.emitter.hasListeners("abandoned")) return refusal;
+    return refusal.catch((reason: unknown) => {
+      this.emitter.emit("abandoned", { ...callInfo(request), waited: 0, reason });
+      throw reason;
+    });
+  }
+
+  /** Picks the path for a call: re-entry, a non-blocking attempt, the fast path, or the queue. */
+  #start(waiter: Waiter, section: Section | undefined, held: readonly LockHandle[], routine: TryRoutine): void {
+    const { key, waitTimeout } = waiter.request;
+    const { set } = waiter.request.internal;
+    if (section !== undefined) return section.join(waiter);
+    const capacity = this.provider.capacityFor?.(key);
+    waiter.capacity = capacity;
+    if (waitTimeout === 0) return this.#startTry(waiter, held, routine);
+    if (capacity !== undefined) {
+      waiter.outerHolds = [...enclosingHolds(this.#holds), ...held.map(({ hold }) => hold)];
+      if (waiter.outerHolds.length > 0) watchCapacity(capacity, waiter, this.#holds, () => this.#pendingWaiters());
+      // Checking the enclosing locks may have revealed that one is lost. If this call uses that lock's signal, the call
+      // has just been aborted.
+      if (!waiter.isWaiting) return;
+      if (set?.keys) {
+        return this.#reservationsOf(capacity).enter(set, waiter, held, () => this.#queues.startWait(waiter, held));
+      }
+    }
+    this.#queues.startWait(waiter, held);
+  }
+
+  #reservationsOf(capacity: HoldCapacity): SetReservations {
+    const reservations = this.#reservations.get(capacity) ?? new SetReservations(capacity, this.#holds);
+    this.#reservations.set(capacity, reservations);
+    return reservations;
+  }
+
+  #startTry(waiter: Waiter, held: readonly LockHandle[], routine: TryRoutine): void {
+    const admission = this.#holds.admissionFor(waiter.request.key);
+    const prepared = routine(this.#holds, waiter, admission);
+    whenAdmitted(admission, waiter, held, (slot) => prepared.start(slot), prepared.deadline);
+  }
+}

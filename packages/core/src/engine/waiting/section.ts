@@ -1,0 +1,215 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { LockRequest } from "../../api/lock-request.js";
+import { sharedByCopies } from "../../copies/shared.js";
+import { LockConfigError } from "../../errors/config-error.js";
+import { LockReentryError } from "../../errors/errors.js";
+import { downgradeForReaders } from "../holds/downgrade.js";
+import type { HoldContext } from "../holds/hold-context.js";
+import type { Hold } from "../holds/hold.js";
+import { LockHandle } from "../holds/lock-handle.js";
+import { monotonicNow } from "../../time/clock.js";
+import { DeadlineTimer } from "../../time/deadline-timer.js";
+import { IdleCheck } from "../warnings/idle-check.js";
+import { selfDeadlockWarning } from "../warnings/self-deadlock.js";
+import type { Waiter } from "./waiter.js";
+
+const sections = sharedByCopies("sections", new AsyncLocalStorage<Section | undefined>());
+/**
+ * Maps each reentrant handle to the section that it re-entered, which may have ended before the handle's own section
+ * starts.
+ */
+const enteredThrough = sharedByCopies("enteredThrough", new WeakMap<LockHandle, Section>());
+
+/**
+ * A critical section, which is a task that `withLock` runs while it holds a lock. Reentrant calls inside it share its
+ * hold. They enter one at a time in FIFO order, or all together if the hold is shared.
+ */
+export class Section {
+  readonly lock: LockHandle;
+  #outer: Section | undefined;
+  #parent: Section | undefined;
+  /** The reentrant calls that are waiting to enter. Created on first use. */
+  #waiters: Set<Waiter> | undefined;
+  /** The `onEnd` listener, which is registered on the hold while any call is waiting. */
+  #onHoldEnd: (() => void) | undefined;
+  /** The number of unreleased reentrant handles in this section and in the sections nested inside it. */
+  #handleCount = 0;
+
+  constructor(lock: LockHandle, outer: Section | undefined) {
+    this.lock = lock;
+    this.#outer = outer;
+    this.#parent = enteredThrough.get(lock);
+    lock.hold.isLent = false;
+  }
+
+  /** Returns the nearest enclosing section, for any key, that has not ended. */
+  findOuter(): Section | undefined {
+    // Unlink ended sections. Otherwise a chain of sections that each start the next would never be garbage-collected.
+    while (this.#outer?.lock.checkEnded()) this.#outer = this.#outer.#outer;
+    return this.#outer;
+  }
+
+  /** Returns the nearest enclosing section on the same hold that is still running or still has waiters. */
+  #findActiveParent(): Section | undefined {
+    while (this.#parent?.lock.checkEnded() && !this.#parent.#waiters?.size) this.#parent = this.#parent.#parent;
+    return this.#parent;
+  }
+
+  get hold(): Hold {
+    return this.lock.hold;
+  }
+
+  /**
+   * Returns true if the call may re-enter. Returns false for a `tryAcquire` or `tryWithLock` that would need an upgrade
+   * from shared to exclusive, and throws for any other call that may not re-enter.
+   */
+  allowsReentry({ key, mode, limit, alive, reentrant, isTryCall }: LockRequest): boolean {
+    const isUpgrade = this.hold.mode === "shared" && mode === "exclusive";
+    if (!reentrant || (isUpgrade && !isTryCall)) throw new LockReentryError(key, { upgrade: isUpgrade });
+    const limitInUse = this.hold.request.limit;
+    if (limitInUse !== limit) {
+      throw new LockConfigError("limit", limit, `${limitInUse}, the limit of the enclosing withLock`, key);
+    }
+    this.hold.checkAlive(alive);
+    return !isUpgrade;
+  }
+
+  /**
+   * Lets the waiter re-enter after the calls that arrived before it. With a `waitTimeout` of 0, it is refused instead
+   * of waiting.
+   */
+  join(waiter: Waiter): void {
+    if (this.#hasRoom) return this.#serve(waiter);
+    const { emitter } = this.hold.context;
+    waiter.reportContended(emitter);
+    // A `contended` listener may have ended the wait or released the handle that blocks it.
+    if (!waiter.isWaiting) return;
+    if (this.#hasRoom) return this.#serve(waiter);
+    if (waiter.request.waitTimeout === 0) return waiter.refuse();
+    const warnAfterMs = 2 * this.hold.keepAlive.ttl;
+    const idleCheck = new IdleCheck();
+    const warn = (): void =>
+      emitter.warn(selfDeadlockWarning(this.hold, warnAfterMs, idleCheck.isIdle() ? "critical" : "info"));
+    const warning = new DeadlineTimer(warn, { background: true });
+    warning.set(monotonicNow() + warnAfterMs);
+    this.#waiters ??= new Set();
+    const waiters = this.#waiters;
+    waiters.add(waiter);
+    const writers = waiter.request.mode === "exclusive" ? 1 : 0;
+    this.hold.writerCount += writers;
+    waiter.onSettled = () => {
+      this.hold.writerCount -= writers;
+      void downgradeForReaders(this.hold);
+      warning.clear();
+      waiters.delete(waiter);
+      if (waiters.size === 0 && this.#onHoldEnd) this.hold.offEnd(this.#onHoldEnd);
+    };
+    if (waiters.size > 1) return;
+    this.#onHoldEnd = () => this.#failAll();
+    // Register last, because the listener runs immediately if the hold has just ended.
+    this.hold.onEnd(this.#onHoldEnd);
+  }
+
+  get #hasRoom(): boolean {
+    return this.#handleCount === 0 || this.hold.mode === "shared";
+  }
+
+  #serve(waiter: Waiter): void {
+    const { key, mode } = waiter.request;
+    // The hold was downgraded while the call was waiting.
+    if (mode === "exclusive" && this.hold.mode === "shared") {
+      return waiter.fail(new LockReentryError(key, { upgrade: true }));
+    }
+    waiter.take(() => {
+      this.#enter();
+      const lock = new LockHandle(this.hold, () => this.#leave(), mode);
+      enteredThrough.set(lock, this);
+      return lock;
+    });
+  }
+
+  #enter(): void {
+    this.#handleCount += 1;
+    const parent = this.#findActiveParent();
+    if (parent) parent.#enter();
+  }
+
+  /** Serves the waiters of this section before those of the enclosing sections. */
+  #leave(): void {
+    this.#handleCount -= 1;
+    this.#serveNext();
+    const parent = this.#findActiveParent();
+    if (parent) parent.#leave();
+  }
+
+  #serveNext(): void {
+    if (this.hold.keepAlive.checkEnded()) return this.#failAll();
+    for (const waiter of this.#waiters ?? []) {
+      if (!this.#hasRoom) return;
+      this.#serve(waiter);
+    }
+  }
+
+  /** The hold is kept as long as calls wait inside the section, so it can only have ended because it was lost. */
+  #failAll(): void {
+    for (const waiter of this.#waiters ?? []) waiter.fail(this.hold.keepAlive.checkLoss());
+  }
+}
+
+/** Nested sections read each other's private fields, so they must all have the same class. */
+const SharedSection = sharedByCopies("Section", Section);
+
+/** Runs the task in an async context that lets nested calls find the section of `lock`. */
+export function runInSection<Result>(lock: LockHandle, task: () => Result): Result {
+  const outer = inheritedSection(lock);
+  return sections.run(new SharedSection(lock, outer?.lock.checkEnded() ? outer.findOuter() : outer), task);
+}
+
+/** Like `runInSection` for several locks. It does not recurse, because a set can be larger than the call stack. */
+export function runInSections<Result>(locks: readonly LockHandle[], task: () => Result): Result {
+  let section = inheritedSection(locks[0]);
+  for (const lock of locks) {
+    section = new SharedSection(lock, section?.lock.checkEnded() ? section.findOuter() : section);
+  }
+  return sections.run(section, task);
+}
+
+/** The task of a detached call is not inside its caller's sections, so its own calls must not re-enter them. */
+function inheritedSection(lock: LockHandle | undefined): Section | undefined {
+  const isDetached = lock?.hold.request.detached === true && !enteredThrough.has(lock);
+  return isDetached ? undefined : sections.getStore();
+}
+
+/**
+ * Runs the task outside of all sections. Before Node 24, a promise keeps the section in which it was created in memory.
+ */
+export function runOutside<Result>(task: () => Result): Result {
+  return sections.run(undefined, task);
+}
+
+/** True if the caller runs inside a section that has not been released, on any backend. */
+export function isInAnySection(): boolean {
+  return (sections.getStore()?.hold.handleCount ?? 0) > 0;
+}
+
+/** Returns the holds of all enclosing sections that belong to `context`. */
+export function enclosingHolds(context: HoldContext): readonly Hold[] {
+  const holds: Hold[] = [];
+  for (let section = sections.getStore(); section !== undefined; section = section.findOuter()) {
+    if (section.hold.context === context && !section.lock.checkEnded()) holds.push(section.hold);
+  }
+  return holds;
+}
+
+/**
+ * Returns the enclosing section that holds `key`. Async work that outlives its section no longer holds the lock, so it
+ * gets `undefined`.
+ */
+export function enclosingSection(context: HoldContext, key: string): Section | undefined {
+  for (let section = sections.getStore(); section !== undefined; section = section.findOuter()) {
+    // Check the sections of other keys too, because this call may be about to use the signal of one that is lost.
+    const hasEnded = section.lock.checkEnded();
+    if (!hasEnded && section.hold.context === context && section.hold.key === key) return section;
+  }
+  return undefined;
+}

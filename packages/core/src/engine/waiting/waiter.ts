@@ -1,0 +1,155 @@
+import { AsyncResource } from "node:async_hooks";
+import type { Emitter } from "../../api/emitter.js";
+import { callInfo, type LockRequest } from "../../api/lock-request.js";
+import type { HoldCapacity } from "../../contract/provider.js";
+import { asLockError } from "../../errors/classify.js";
+import type { LockError } from "../../errors/lock-error.js";
+import type { Hold } from "../holds/hold.js";
+import type { LockHandle } from "../holds/lock-handle.js";
+import { monotonicNow } from "../../time/clock.js";
+import { DeadlineTimer } from "../../time/deadline-timer.js";
+import { onAbort } from "../../time/on-abort.js";
+import { notePause } from "../../time/pause.js";
+
+/**
+ * One pending call for a lock. It settles exactly once: at its deadline, when its signal aborts, or with a result from
+ * the backend.
+ */
+export class Waiter {
+  static #nextOrder = 0;
+  /** A sequence number. Earlier calls have smaller numbers. */
+  readonly order: number;
+  readonly request: LockRequest;
+  /** The monotonic time at which the call began. */
+  readonly since: number = monotonicNow();
+  /**
+   * When the call times out. `Infinity` if `waitTimeout` is 0, because that call lasts as long as its single attempt.
+   */
+  readonly deadline: number;
+  /** Resolves with the lock, or with `undefined` if `tryAcquire` or `tryWithLock` found it held. */
+  readonly outcome: Promise<LockHandle | undefined>;
+  /** Called once, synchronously, when the waiter settles. */
+  onSettled: ((didAcquire: boolean) => void) | undefined;
+  /** Called once if the call finds its key taken. */
+  onContended: (() => void) | undefined;
+  /** The capacity that the lock counts against, if its backend has one. */
+  capacity: HoldCapacity | undefined;
+  /** The holds that are known not to be released until this wait ends. Used for deadlock detection. */
+  outerHolds: readonly Hold[] = [];
+  /** The call's own place in the backlog, which it leaves when it settles. */
+  backlogged: { leave(): void } | undefined;
+  #createTimeoutError: () => LockError;
+  #timeoutError: LockError | undefined;
+  #isWaiting = true;
+  #hasReportedContended = false;
+  // The hold is created in the caller's async context, so that its renewals and events run there too.
+  readonly #context = new AsyncResource("LOCK_WAITER");
+  /** `undefined` if the wait has no deadline. */
+  readonly #timer: DeadlineTimer | undefined;
+  // Both are assigned in the executor of `outcome`.
+  #resolve!: (lock: LockHandle | undefined) => void;
+  #reject!: (reason: unknown) => void;
+  readonly #unsubscribe: (() => void) | undefined;
+
+  constructor(request: LockRequest, createTimeoutError: () => LockError) {
+    this.order = Waiter.#nextOrder;
+    Waiter.#nextOrder += 1;
+    this.request = request;
+    this.#createTimeoutError = createTimeoutError;
+    this.deadline = request.waitTimeout === 0 ? Number.POSITIVE_INFINITY : this.since + request.waitTimeout;
+    this.outcome = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+    if (this.deadline !== Number.POSITIVE_INFINITY) {
+      this.#timer = new DeadlineTimer(() => this.timeOut(), { background: false });
+      this.#timer.set(this.deadline);
+    }
+    if (request.signal) this.#unsubscribe = onAbort(request.signal, () => this.fail(request.signal?.reason));
+  }
+
+  /** True until the waiter settles. */
+  get isWaiting(): boolean {
+    return this.#isWaiting;
+  }
+
+  get wasContended(): boolean {
+    return this.#hasReportedContended;
+  }
+
+  /** The error with which the waiter timed out, if it did. */
+  get timeoutError(): LockError | undefined {
+    return this.#timeoutError;
+  }
+
+  /**
+   * Sets both callbacks. Use this instead of assigning a function literal to the fields: V8 allocates such a function
+   * in the old generation, where it would keep all the objects of the lock alive.
+   */
+  setCallbacks(createTimeoutError: () => LockError, onSettled: (didAcquire: boolean) => void): void {
+    this.#createTimeoutError = createTimeoutError;
+    this.onSettled = onSettled;
+  }
+
+  /** Creates the error for a timeout, which depends on whether the lock was held or the backend failed. */
+  createTimeoutError(): LockError {
+    return this.#createTimeoutError();
+  }
+
+  /** Runs the function in the caller's async context. */
+  runInContext(run: () => void): void {
+    this.#context.runInAsyncScope(run);
+  }
+
+  /** Emits `contended`, at most once per waiter. */
+  reportContended(emitter: Emitter): void {
+    if (this.#hasReportedContended) return;
+    this.#hasReportedContended = true;
+    if (this.isWaiting) this.onContended?.();
+    if (emitter.hasListeners("contended")) emitter.emit("contended", callInfo(this.request));
+  }
+
+  /**
+   * Resolves the call with the handle that `createHandle` returns. If the waiter has settled or its deadline has
+   * passed, even if the timer has not fired yet, it returns false without creating a handle.
+   */
+  take(createHandle: () => LockHandle): boolean {
+    if (this.isWaiting && monotonicNow() >= this.deadline) this.timeOut();
+    if (!this.isWaiting) return false;
+    try {
+      const lock = this.#context.runInAsyncScope(createHandle);
+      return this.#settle(this.#resolve, lock, true);
+    } catch (error) {
+      this.fail(asLockError(error, this.request.key));
+      return false;
+    }
+  }
+
+  /** Settles a non-blocking call that found the lock held. */
+  refuse(): void {
+    if (this.request.isTryCall) this.#settle(this.#resolve, undefined);
+    else this.timeOut();
+  }
+
+  /** Rejects the call. Does nothing if it has already settled. */
+  fail(reason: unknown): void {
+    this.#settle(this.#reject, reason);
+  }
+
+  /** Rejects the call with the error from `createTimeoutError`. */
+  timeOut(): void {
+    this.#timeoutError ??= notePause(this.createTimeoutError(), this.deadline);
+    this.fail(this.#timeoutError);
+  }
+
+  #settle<Value>(settle: (value: Value) => void, value: Value, didAcquire = false): boolean {
+    if (!this.isWaiting) return false;
+    this.#isWaiting = false;
+    this.#timer?.clear();
+    this.#unsubscribe?.();
+    this.backlogged?.leave();
+    settle(value);
+    this.onSettled?.(didAcquire);
+    return true;
+  }
+}

@@ -1,0 +1,122 @@
+import { errorForCaller } from "../api/caller-error.js";
+import type { LockSet } from "../api/lock.js";
+import type { AcquireOptions } from "../api/options.js";
+import { type InternalOptions, internalOptions, type SetProgress } from "../api/internal-options.js";
+import { awaitConfirmation } from "../engine/claims/background-releases.js";
+import { checkCount, checkDuration } from "../contract/check.js";
+import { LockConfigError } from "../errors/config-error.js";
+import { LockTimeoutError } from "../errors/errors.js";
+import type { LockHandle } from "../engine/holds/lock-handle.js";
+import { LockSetHandle, releaseAll } from "../engine/holds/lock-set-handle.js";
+import { monotonicNow } from "../time/clock.js";
+import { tryLeadingKeys } from "./look-ahead.js";
+
+const maxKeys = 100_000;
+/**
+ * The interval between checks for lost locks grows by this much per held lock. Checking all of them after every key
+ * would cost more than acquiring them.
+ */
+const checkIntervalPerLockMs = 0.01;
+/** After this many keys, the next ones are probably free too, and are tried this many at a time. */
+const lookAheadKeys = 128;
+/** A set that asked for faster replies than this many in its `waitTimeout` would slow down all other calls. */
+const maxRoundTrips = 8;
+
+/** Acquires one key. `held` lists the locks that will not be released until this call finishes. */
+type Acquire = (key: string, options: AcquireOptions, held: readonly LockHandle[]) => Promise<LockHandle>;
+
+/**
+ * Acquires the locks for all keys, or none. It waits for them only in sorted order, so that two calls cannot
+ * deadlock, and renews the locks that it already holds. If it loses one, it starts over, unless `maxHold` was too short
+ * to acquire them all. `checkKeys` returns the full keys, and throws if they cannot be held at the same time.
+ */
+export async function acquireAll(
+  keys: readonly string[],
+  acquire: Acquire,
+  options: AcquireOptions,
+  checkKeys: (keys: readonly string[]) => readonly string[],
+): Promise<LockSet> {
+  const { waitTimeout = Number.POSITIVE_INFINITY, maxHold = Number.POSITIVE_INFINITY, autoRenew = true } = options;
+  const deadline = monotonicNow() + checkDuration("waitTimeout", waitTimeout, 0);
+  const held: LockHandle[] = [];
+  const sorted = sortedUniqueKeys(keys);
+  const progress: SetProgress = { keys: checkKeys(sorted) };
+  const internal: InternalOptions = { set: progress, roundTrips: Math.min(sorted.length, maxRoundTrips) };
+  const setOptions = { ...options, [internalOptions]: internal };
+  // Without automatic renewal, the leases could expire during the wait for a batch. A call that may not wait would fail
+  // on a key that one of its own late tries still holds.
+  const mayLookAhead = autoRenew && waitTimeout > 0;
+  let nextCheckAt = 0;
+  let lookAheadFrom = lookAheadKeys;
+  try {
+    while (held.length < sorted.length) {
+      const key = sorted[held.length] as string; // The loop condition guarantees that it exists.
+      const remainingMs = waitTimeout === 0 ? 0 : Math.max(deadline - monotonicNow(), 1);
+      const newest = await acquireOne(key, { ...setOptions, waitTimeout: remainingMs });
+      held.push(newest);
+      if (mayLookAhead && held.length >= lookAheadFrom) await lookAhead();
+      if (held.length < sorted.length && monotonicNow() < nextCheckAt) continue;
+      nextCheckAt = monotonicNow() + Math.min(held.length * checkIntervalPerLockMs, newest.ttl / 10);
+      // Without this, acquiring many keys could take longer than the first leases last, and every restart would fail
+      // the same way.
+      if (!autoRenew) await Promise.all(held.filter((lock) => isLost(lock, lock.ttl / 2)).map(tryExtend));
+      const lost = held.find((lock) => isLost(lock));
+      if (lost && lost.hold.heldFor >= maxHold) lost.throwIfLost();
+      if (lost) await releaseAll(held.splice(0));
+    }
+    progress.completedAt = monotonicNow();
+    return new LockSetHandle(held);
+  } catch (error) {
+    await awaitConfirmation(releaseAll(held));
+    throw error;
+  } finally {
+    for (const listener of progress.endListeners ?? []) listener();
+  }
+
+  async function lookAhead(): Promise<void> {
+    const next = sorted.slice(held.length, held.length + lookAheadKeys);
+    if (next.length === 0 || monotonicNow() >= deadline) return;
+    const tryOptions = { ...setOptions, waitTimeout: 0 };
+    const locks = await tryLeadingKeys(next, (key) => acquire(key, tryOptions, held), deadline);
+    held.push(...locks);
+    if (locks.length < next.length) lookAheadFrom = held.length + lookAheadKeys;
+  }
+
+  async function acquireOne(key: string, keyOptions: AcquireOptions): Promise<LockHandle> {
+    try {
+      return await acquire(key, keyOptions, held);
+    } catch (error) {
+      // Report the timeout of the whole call, not the time that remained for this key.
+      if (error instanceof LockTimeoutError) {
+        throw errorForCaller(new LockTimeoutError(error.key ?? key, waitTimeout, error.cause, error.holder), error);
+      }
+      throw error;
+    }
+  }
+}
+
+/**
+ * Removes duplicates and sorts by UTF-16 code unit, which gives the same order in every process regardless of locale.
+ */
+function sortedUniqueKeys(keys: unknown): readonly string[] {
+  if (Array.isArray(keys)) checkCount("keys", keys.length, maxKeys);
+  if (Array.isArray(keys) && keys.every((key) => typeof key === "string")) {
+    return [...new Set(keys as string[])].toSorted((a, b) => (a < b ? -1 : 1));
+  }
+  throw new LockConfigError("keys", keys, "an array of keys, each of them a string");
+}
+
+/** Returns true unless the lock is known to be held for another `marginMs`. */
+function isLost(lock: LockHandle, marginMs = 0): boolean {
+  try {
+    lock.throwIfLost(marginMs);
+    return false;
+  } catch {
+    return true;
+  }
+}
+
+/** Ignores a failure: the lock then expires, and a later check for lost locks detects that. */
+async function tryExtend(lock: LockHandle): Promise<void> {
+  await lock.extend().catch(() => {});
+}

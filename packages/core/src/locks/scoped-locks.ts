@@ -1,0 +1,293 @@
+import { errorForCaller } from "../api/caller-error.js";
+import type { LockEventName, LockEvents, LockListener } from "../api/events.js";
+import type { ForceReleaseOptions, ForceReleaseResult } from "../api/force-release.js";
+import { acquireOptionNames, checkLockRequest, type Defaults, type LockRequest } from "../api/lock-request.js";
+import type { Lock, LockSet } from "../api/lock.js";
+import type { Locks, Task } from "../api/locks.js";
+import type { AcquireOptions, CloseOptions, TryOptions } from "../api/options.js";
+import { setInspectOutput } from "../api/inspect-output.js";
+import { withJson } from "../api/with-json.js";
+import { awaitConfirmation } from "../engine/claims/background-releases.js";
+import { checkFields } from "../contract/check.js";
+import type { Guarantees } from "../contract/guarantees.js";
+import { matchesPattern } from "../contract/key-pattern.js";
+import type { LockStatus } from "../contract/lock-status.js";
+import { isMark, queueTag } from "../contract/mark-key.js";
+import type { InspectOptions, ProviderNotice } from "../contract/provider.js";
+import { checkText, prefixedKey } from "../contract/text.js";
+import { sharedByCopies } from "../copies/shared.js";
+import { asLockError } from "../errors/classify.js";
+import { LockConfigError } from "../errors/config-error.js";
+import { LockLostError } from "../errors/errors.js";
+import type { LockHandle } from "../engine/holds/lock-handle.js";
+import { invoke } from "../time/with-deadline.js";
+import { checkCapacity } from "../engine/waiting/capacity.js";
+import type { LockCoordinator } from "../engine/waiting/lock-coordinator.js";
+import { type TryRoutine, tryRoutine } from "../engine/waiting/try-once.js";
+import { runInSection, runOutside } from "../engine/waiting/section.js";
+import { warnIfLazy } from "../engine/warnings/lazy-result.js";
+import { warnOfOtherVersions } from "../engine/warnings/other-versions.js";
+import { acquireAll } from "./acquire-all.js";
+import { isReceipt } from "../engine/holds/receipt.js";
+import { callBackend } from "./call-backend.js";
+import { forceRelease } from "./force-release.js";
+import { parseSectionArguments, type SectionArguments } from "./section-arguments.js";
+import { holdersOfFullKey, doublePrefixNotice, fullKeyNotice } from "./full-key.js";
+import { checkCloseOptions, type CloseProvider, Shutdown } from "./shutdown.js";
+import { type KeyTarget, probeInstance, probeKey, reportInstance, reportKey } from "./wrapper-probe.js";
+
+export interface Scope {
+  readonly coordinator: LockCoordinator;
+  readonly defaults: Defaults;
+  readonly prefix: string;
+}
+
+const scopes = sharedByCopies("scopes", new WeakMap<object, Scope>());
+
+/**
+ * The implementation of `Locks`. It validates arguments, applies the prefix and the defaults, and delegates to the
+ * `LockCoordinator`.
+ */
+export class ScopedLocks implements Locks {
+  static {
+    setInspectOutput(this.prototype, () => "Locks {}");
+  }
+
+  /** Emits a warning on `locks`. Does nothing if `locks` has no scope. */
+  static warn(locks: Locks, notice: ProviderNotice): void {
+    ScopedLocks.scopeOf(locks)?.coordinator.emitter.warn(notice);
+  }
+
+  /** Emits `tickEnded` on `locks`. Does nothing if `locks` has no scope. */
+  static endTick(
+    locks: Locks,
+    key: string,
+    owner: string | undefined,
+    details: Omit<LockEvents["tickEnded"], "key" | "owner">,
+  ): void {
+    const scope = ScopedLocks.scopeOf(locks);
+    if (scope === undefined) return;
+    const call = { key: scope.prefix + key, owner: owner ?? scope.defaults.owner };
+    scope.coordinator.emitter.emit("tickEnded", { ...call, ...details });
+  }
+
+  /** Like `locks.inspect`, but lets the backend skip the waiters, which can cost a request of their own. */
+  static inspectHolders(locks: Locks, key: string): Promise<LockStatus> {
+    return #coordinator in locks ? locks.#inspect(key, { holdersOnly: true }) : locks.inspect(key);
+  }
+
+  /**
+   * Returns the internals that recipes need, also from behind a wrapper. Returns `undefined` if `locks` is a test
+   * double or comes from another version of this package.
+   */
+  static scopeOf(locks: unknown): Scope | undefined {
+    if (typeof locks !== "object" || locks === null) return undefined;
+    const own = scopes.has(locks) ? locks : probeInstance(locks as Locks);
+    if (own === undefined) warnOfOtherVersions();
+    return own && scopes.get(own);
+  }
+
+  /**
+   * Returns the instance and the key that `locks.tryAcquire(key)` reaches, or `undefined` unless it immediately reaches
+   * exactly one. A wrapper may rewrite keys, and a recipe that bypassed it would then take a different lock.
+   */
+  static locate(locks: Locks, key: string): KeyTarget | undefined {
+    return scopes.has(locks) ? { locks, key } : probeKey(locks, key);
+  }
+
+  readonly #coordinator: LockCoordinator;
+  readonly #defaults: Defaults;
+  readonly #prefix: string;
+  /** `undefined` in the views that `prefixed` returns. */
+  readonly #shutdown: Shutdown | undefined;
+
+  constructor(coordinator: LockCoordinator, defaults: Defaults, prefix: string, closeProvider?: CloseProvider) {
+    this.#coordinator = coordinator;
+    this.#defaults = defaults;
+    this.#prefix = prefix;
+    scopes.set(this, { coordinator, defaults, prefix });
+    this.#shutdown = closeProvider && new Shutdown(coordinator, defaults.backendTimeout, closeProvider);
+  }
+
+  get guarantees(): Guarantees {
+    return this.#coordinator.provider.guarantees;
+  }
+
+  async withLock<Result>(key: string, ...rest: SectionArguments<AcquireOptions, Task<Result>>): Promise<Result> {
+    const { options, task } = parseSectionArguments("withLock", key, rest);
+    return runAndRelease(await this.#acquire(key, options), task);
+  }
+
+  async tryWithLock<Result>(
+    key: string,
+    ...rest: SectionArguments<TryOptions, Task<Result>>
+  ): Promise<{ result: Result } | undefined> {
+    const { options, task } = parseSectionArguments("tryWithLock", key, rest);
+    const routine = (options as { readonly [tryRoutine]?: TryRoutine } | undefined)?.[tryRoutine];
+    const lock = await this.#coordinator.acquire(this.#request(key, options, true), [], routine);
+    if (lock === undefined) return undefined;
+    return { result: await runAndRelease(lock, task) };
+  }
+
+  acquire(key: string, options?: AcquireOptions): Promise<Lock> {
+    return invoke(() => this.#acquire(key, options));
+  }
+
+  tryAcquire(key: string, options?: TryOptions): Promise<Lock | undefined> {
+    const isProbe = reportKey(this, key);
+    if (isProbe) return Promise.resolve(undefined);
+    return invoke(() => this.#coordinator.acquire(this.#request(key, options, true)));
+  }
+
+  async acquireAll(keys: readonly string[], options: AcquireOptions = {}): Promise<LockSet> {
+    checkFields("options", options, acquireOptionNames);
+    const { waitTimeout = this.#defaults.waitTimeout, maxHold = this.#defaults.maxHold } = options;
+    if (Array.isArray(keys) && keys.length === 0) {
+      // With no keys, nothing else would detect invalid options, a closed `Locks` or an aborted signal.
+      const { signal } = checkLockRequest("", options, this.#defaults, false);
+      this.#coordinator.checkOpen();
+      if (signal?.aborted) throw signal.reason;
+    }
+    // Check every key for re-entry before acquiring any. Otherwise this call could deadlock on an early key whose
+    // holder is waiting for a later key that the enclosing section holds.
+    if (Array.isArray(keys)) {
+      for (const key of keys) {
+        if (typeof key === "string") this.#coordinator.checkReentry(this.#request(key, options));
+      }
+    }
+    const withLimits = { ...options, waitTimeout, maxHold };
+    const checkKeys = (sortedKeys: readonly string[]): readonly string[] => {
+      const fullKeys = sortedKeys.map((key) => this.#fullKey(key));
+      checkCapacity(this.#coordinator.provider, fullKeys);
+      return fullKeys;
+    };
+    return acquireAll(keys, (key, rest, held) => this.#acquire(key, rest, held), withLimits, checkKeys);
+  }
+
+  prefixed(prefix: string): Locks {
+    return new ScopedLocks(this.#coordinator, this.#defaults, prefixedKey(this.#prefix, prefix, "prefix"));
+  }
+
+  inspect(key: string): Promise<LockStatus> {
+    return this.#inspect(key);
+  }
+
+  async #inspect(key: string, options?: InspectOptions): Promise<LockStatus> {
+    const { provider } = this.#coordinator;
+    const fullKey = this.#fullKey(key);
+    this.#coordinator.checkOpen(fullKey, "inspect");
+    const call = provider.inspect?.bind(provider);
+    if (!call) {
+      const message = `Cannot inspect "${fullKey}": this backend's provider does not implement inspect.`;
+      throw new LockConfigError({
+        field: "inspect",
+        value: key,
+        accepted: "a backend that supports inspect",
+        key: fullKey,
+        message,
+      });
+    }
+    // Request stable tokens, because the caller may pass one of them to `forceRelease`.
+    const readStatus = async () => statusWithJson(await call(fullKey, { ...options, keepTokens: true }));
+    const status = await callBackend(readStatus, this.#defaults.backendTimeout, fullKey);
+    if (status.holders.length > 0) return status;
+    // This request only serves a warning, so its failure must not fail the call.
+    const listed = await this.#holdersOfFullKey(key).catch(() => []);
+    if (listed.length > 0) this.#coordinator.emitter.warn(doublePrefixNotice("inspect", this.#prefix, key));
+    return status;
+  }
+
+  async *list(pattern = "*"): AsyncGenerator<LockStatus, void> {
+    const { provider } = this.#coordinator;
+    checkText("pattern", pattern);
+    this.#coordinator.checkOpen();
+    if (!provider.list) {
+      const message = "Cannot list locks: this backend's provider does not implement list.";
+      throw new LockConfigError({ field: "list", value: pattern, accepted: "a backend that supports list", message });
+    }
+    try {
+      for await (const found of provider.list(this.#prefix + pattern)) {
+        const status = this.#prefix === "" ? found : { ...found, relativeKey: found.key.slice(this.#prefix.length) };
+        // Filter again, because the provider treats a `*` in the prefix as a wildcard.
+        const isMatch =
+          status.key.startsWith(this.#prefix) && matchesPattern(pattern, status.key.slice(this.#prefix.length));
+        const isInternal = isReceipt(status) || isMark(status) || status.key.endsWith(queueTag);
+        if (isMatch && !isInternal) yield statusWithJson(status);
+      }
+    } catch (error) {
+      throw errorForCaller(asLockError(error));
+    }
+  }
+
+  async forceRelease(key: string, options: ForceReleaseOptions): Promise<ForceReleaseResult> {
+    const { backendTimeout } = this.#defaults;
+    const result = await forceRelease(this.#coordinator, this.#fullKey(key), options, backendTimeout);
+    if (result.ended.length > 0) return result;
+    const holders = await this.#holdersOfFullKey(key);
+    if (holders.length === 0) return result;
+    // The key may come from `list` and already include the prefix. Released programs rely on a retry with the key as
+    // given, but it is deprecated, because a token is unique only within one key.
+    if (options.any === undefined) {
+      this.#coordinator.emitter.warn(fullKeyNotice(this.#prefix, key));
+      const listed = await forceRelease(this.#coordinator, key, options, backendTimeout);
+      return { ended: listed.ended, certain: listed.certain && result.certain };
+    }
+    this.#coordinator.emitter.warn(doublePrefixNotice("forceRelease", this.#prefix, key));
+    return { ended: [], certain: false };
+  }
+
+  on<Name extends LockEventName>(name: Name, listener: LockListener<Name>): () => void {
+    const unsubscribe = this.#coordinator.emitter.on(name, listener);
+    reportInstance(this);
+    return unsubscribe;
+  }
+
+  async close(options: CloseOptions = {}): Promise<void> {
+    const { grace, timeout } = checkCloseOptions(options);
+    await this.#shutdown?.run(grace, timeout);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    // If `close` is already running, do not shorten its grace period.
+    await (this.#shutdown?.finished ?? this.close());
+  }
+
+  #acquire(key: string, options?: AcquireOptions, held?: readonly LockHandle[]): Promise<LockHandle> {
+    // Only `tryAcquire` and `tryWithLock` can resolve with `undefined`.
+    return this.#coordinator.acquire(this.#request(key, options), held) as Promise<LockHandle>;
+  }
+
+  #request(key: string, options: AcquireOptions = {}, isTryCall = false): LockRequest {
+    return checkLockRequest(this.#fullKey(key), options, this.#defaults, isTryCall);
+  }
+
+  #holdersOfFullKey(key: string): Promise<LockStatus["holders"]> {
+    return holdersOfFullKey(this.#coordinator.provider, this.#prefix, key, this.#defaults.backendTimeout);
+  }
+
+  #fullKey(key: unknown): string {
+    return prefixedKey(this.#prefix, key);
+  }
+}
+
+function statusWithJson(status: LockStatus): LockStatus {
+  return withJson({ ...status, holders: status.holders.map(withJson) });
+}
+
+export async function runAndRelease<Result>(lock: LockHandle, task: Task<Result>): Promise<Result> {
+  try {
+    // Other code in this process may have blocked the event loop since the lock was granted.
+    const earlyLoss = lock.hold.keepAlive.checkLoss();
+    if (earlyLoss) throw new LockLostError(lock.key, "was lost before its task began", { cause: earlyLoss });
+    const result = await runInSection(lock, () => task(lock));
+    warnIfLazy(result, lock.hold);
+    const cause = lock.hold.keepAlive.checkLoss();
+    if (cause) throw new LockLostError(lock.key, "was lost before its task returned", { cause, result });
+    return result;
+  } catch (error) {
+    lock.hold.context.emitter.taskFailed(error, lock.key);
+    throw error;
+  } finally {
+    await runOutside(() => awaitConfirmation(lock.release()));
+  }
+}

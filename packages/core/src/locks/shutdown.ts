@@ -1,0 +1,63 @@
+import type { CloseOptions } from "../api/options.js";
+import { checkDuration, checkFields } from "../contract/check.js";
+import type { ProviderCloseOptions } from "../contract/provider.js";
+import { LockConfigError } from "../errors/config-error.js";
+import { monotonicNow } from "../time/clock.js";
+import { DeadlineTimer } from "../time/deadline-timer.js";
+import { waitUnlessAborted } from "../time/wait-unless-aborted.js";
+import type { LockCoordinator } from "../engine/waiting/lock-coordinator.js";
+
+/** `close` waits at most this long for pending releases, even if `backendTimeout` is longer. */
+const maxReleaseWaitMs = 10_000;
+
+/** Closes the backend that `createLocks` opened. The signal aborts when the time limit of `close` is reached. */
+export type CloseProvider = (options?: ProviderCloseOptions) => Promise<void>;
+
+/** Implements `Locks.close`. All calls share one shutdown, in which the earliest grace and time limit apply. */
+export class Shutdown {
+  readonly #coordinator: LockCoordinator;
+  readonly #releaseWaitMs: number;
+  readonly #closeProvider: CloseProvider;
+  readonly #timedOut = new AbortController();
+  #hasTimeLimit = false;
+  #finished: Promise<void> | undefined;
+
+  constructor(coordinator: LockCoordinator, backendTimeout: number, closeProvider: CloseProvider) {
+    this.#coordinator = coordinator;
+    this.#releaseWaitMs = Math.min(backendTimeout, maxReleaseWaitMs);
+    this.#closeProvider = closeProvider;
+  }
+
+  /** `undefined` until the shutdown begins. */
+  get finished(): Promise<void> | undefined {
+    return this.#finished;
+  }
+
+  async run(graceMs: number, timeoutMs: number): Promise<void> {
+    // The timer outlives the call, because a closed provider may still have a login in progress.
+    const timer = new DeadlineTimer(() => this.#timedOut.abort(), { background: true });
+    timer.set(monotonicNow() + timeoutMs);
+    this.#hasTimeLimit ||= Number.isFinite(timeoutMs);
+    if (this.#finished === undefined) this.#finished = this.#close(graceMs);
+    else void this.#coordinator.endHolds(graceMs, this.#timedOut.signal);
+    await this.#finished;
+  }
+
+  async #close(graceMs: number): Promise<void> {
+    const { signal } = this.#timedOut;
+    await this.#coordinator.close(graceMs, this.#releaseWaitMs, signal);
+    // An adapter for an earlier release expects no argument, and `pool.end.bind(pool)` would take one for a callback.
+    const options = this.#hasTimeLimit ? { signal } : undefined;
+    await waitUnlessAborted(this.#closeProvider(options), signal);
+  }
+}
+
+export function checkCloseOptions(options: CloseOptions): { readonly grace: number; readonly timeout: number } {
+  checkFields("options", options, ["grace", "timeout"]);
+  const grace = checkDuration("grace", options.grace ?? 0, 0);
+  const { timeout = Number.POSITIVE_INFINITY } = options;
+  if (timeout !== Number.POSITIVE_INFINITY && checkDuration("timeout", timeout, 1) <= grace) {
+    throw new LockConfigError("timeout", timeout, `more than grace (${grace}), to leave time for the releases`);
+  }
+  return { grace, timeout };
+}

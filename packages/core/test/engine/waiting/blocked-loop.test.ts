@@ -1,0 +1,38 @@
+import { stat } from "node:fs/promises";
+import { createLocks } from "@dlock/core";
+import { expect, test } from "vitest";
+import { faulty } from "../../support.js";
+
+const block = (ms: number) => {
+  for (const end = performance.now() + ms; performance.now() < end;);
+};
+
+test("callers whose reply arrived while the event loop was blocked get the lock", async () => {
+  const answered = (send: () => Promise<bigint | undefined>) => send().then((token) => stat(".").then(() => token));
+  const locks = await createLocks(faulty({ tryAcquire: answered }), { backendTimeout: 100 });
+  await locks.withLock("k", () => {});
+  // After this phase of the event loop, timers come before answers.
+  await new Promise(setImmediate);
+  const served = [1, 2].map(() => locks.withLock("k", () => "served"));
+  for (let turns = 0; turns < 20; turns++) await Promise.resolve();
+  block(300);
+  expect(await Promise.all(served)).toEqual(["served", "served"]);
+});
+
+test("a caller that timed out before the backend failed reports that the lock was held", async () => {
+  const locks = await createLocks("memory:");
+  // The moment at which the loop stands still decides.
+  for (let moment = 0; moment < 8; moment++) {
+    const held = await locks.acquire("k");
+    // Its lease is over before it gets the lock.
+    const short = locks.acquire("k", { ttl: 10 }).catch(() => undefined);
+    const refused = expect(locks.acquire("k", { waitTimeout: 20 })).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
+    await new Promise((resolve) => setTimeout(resolve, 2));
+    block(30);
+    void held.release();
+    for (let turns = 0; turns < moment; turns++) await Promise.resolve();
+    block(15);
+    await refused;
+    await (await short)?.release();
+  }
+});

@@ -1,0 +1,81 @@
+import { LockConfigError } from "@dlock/core";
+import type { SqlExecutor } from "../families/contract/sql-executor.js";
+
+/** The members of a Prisma client or transaction that dlock uses. */
+export interface PrismaLike {
+  /** Runs a statement that returns rows. Despite the name, the values are bound as parameters. */
+  $queryRawUnsafe(sql: string, ...values: unknown[]): Promise<unknown>;
+  /** Runs a statement, and resolves with the number of affected rows. */
+  $executeRawUnsafe(sql: string, ...values: unknown[]): Promise<number>;
+  /** Inside a transaction, this creates a savepoint (Prisma 7 and later). */
+  $transaction?(work: () => Promise<void>): Promise<unknown>;
+  /** Only the client has this method; a transaction does not. */
+  $connect?(): Promise<void>;
+}
+
+/** An error from a Prisma driver adapter. */
+interface AdapterError {
+  readonly cause?: { readonly originalCode?: string; readonly originalMessage?: string; readonly severity?: string };
+}
+
+/** Prisma's error for a failed statement. A failed COMMIT throws the adapter's error unwrapped instead. */
+interface PrismaError extends AdapterError {
+  readonly meta?: {
+    readonly driverAdapterError?: AdapterError;
+    /** Without a driver adapter, Prisma puts the server's code and message here. */
+    readonly code?: string;
+    readonly message?: string;
+  };
+}
+
+/** Wraps a Prisma client or interactive transaction for `lockInTransaction` and the row helpers. */
+export function prismaExecutor(client: PrismaLike, dialect: SqlExecutor["dialect"]): SqlExecutor {
+  if (typeof client?.$queryRawUnsafe !== "function") {
+    throw new LockConfigError("client", client, "a Prisma client or transaction");
+  }
+  const isTransaction = client.$connect === undefined;
+  const savepoint = async () => {
+    await client
+      .$transaction?.(async () => {})
+      .catch((error: unknown) => {
+        throw serverErrorOf(error);
+      });
+  };
+  return {
+    dialect,
+    transaction: isTransaction ? client : undefined,
+    // Prisma's driver adapter prepares every raw statement, and MySQL cannot prepare SAVEPOINT.
+    ...(isTransaction && client.$transaction !== undefined && { savepoint }),
+    async run(sql, values) {
+      try {
+        // `$queryRawUnsafe` returns only rows, and `$executeRawUnsafe` returns only the row count.
+        if (!/^(?:SELECT|SHOW)\b/i.test(sql)) {
+          return { rows: [], affected: await client.$executeRawUnsafe(sql, ...values) };
+        }
+        const rows = (await client.$queryRawUnsafe(sql, ...values)) as readonly unknown[];
+        return { rows, affected: rows.length };
+      } catch (error) {
+        throw serverErrorOf(error);
+      }
+    },
+  };
+}
+
+/**
+ * Unwraps a server error from Prisma into the shape that the driver would throw, so that its code can identify a
+ * conflict. Other errors are returned unchanged.
+ */
+export function serverErrorOf(error: unknown): unknown {
+  const known = error as PrismaError | undefined;
+  const { driverAdapterError, code: own, message } = known?.meta ?? {};
+  const details = (driverAdapterError ?? known)?.cause ?? { originalCode: own, originalMessage: message };
+  const { originalCode: code = "", originalMessage, severity } = details as NonNullable<AdapterError["cause"]>;
+  const isNumber = /^\d{4}$/.test(code);
+  // Codes that start with 45 come from the MariaDB driver itself, and may mean that no reply arrived. PostgreSQL's
+  // errors always have a severity.
+  const isDriverError = code.startsWith("45") && severity === undefined;
+  // A PostgreSQL SQLSTATE contains a digit, which distinguishes it from a system code such as EPIPE.
+  if (!isNumber && (isDriverError || !/^(?=.*\d)[\dA-Z]{5}$/.test(code))) return error;
+  const fields = isNumber ? { errno: Number(code), sqlState: "" } : { code, severity: severity ?? "ERROR" };
+  return Object.assign(new Error(originalMessage, { cause: error }), fields);
+}

@@ -1,0 +1,32 @@
+import { LockConfigError } from "@dlock/core";
+import type { SqlExecutor } from "../families/contract/sql-executor.js";
+import { mysqlTransactions } from "../families/mysql/transaction.js";
+
+/** The members of a TypeORM entity manager that dlock uses. */
+export interface TypeormLike {
+  /** Runs raw SQL with bound values. */
+  query(sql: string, values?: unknown[]): Promise<unknown>;
+  /** Tells dlock whether the manager is in a transaction. The manager of a data source has none. */
+  readonly queryRunner?: { readonly isTransactionActive: boolean } | undefined;
+}
+
+/** Wraps the entity manager of a TypeORM transaction or data source for `lockInTransaction` and the row helpers. */
+export function typeormExecutor(manager: TypeormLike, dialect: SqlExecutor["dialect"]): SqlExecutor {
+  if (typeof manager?.query !== "function") {
+    throw new LockConfigError("manager", manager, "dataSource.manager, or the manager of a transaction");
+  }
+  const { queryRunner } = manager;
+  return {
+    dialect,
+    get transaction() {
+      return queryRunner?.isTransactionActive ? queryRunner : undefined;
+    },
+    async run(sql, values) {
+      const reply = await manager.query(sql, [...values]);
+      if (!Array.isArray(reply)) return mysqlTransactions.parseResponse([reply]);
+      const rows = reply as readonly unknown[];
+      // On PostgreSQL, TypeORM returns `[rows, count]` for an UPDATE, and just the rows for a SELECT.
+      return /^UPDATE\b/i.test(sql) ? { rows: [], affected: Number(rows[1]) } : { rows, affected: rows.length };
+    },
+  };
+}

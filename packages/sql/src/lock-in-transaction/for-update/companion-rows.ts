@@ -1,0 +1,127 @@
+import { monotonicNow, withDeadline } from "@dlock/core/adapter";
+import { resolveSettings } from "../../config/options.js";
+import type { AcquiredLock } from "../../lock/connection-locks/lock-primitive.js";
+import { defaultDeadline, grantOf, TokenTable } from "../../lock/connection-locks/token-table.js";
+import type { LockRowStatements, TransactionRowStatements } from "../../families/contract/statements/lock-rows.js";
+import { TableLocation } from "../../client/database/table-location.js";
+import { Connector } from "../../client/connector.js";
+import type { ServerSource } from "../../client/server-source.js";
+import { storedKey } from "../../families/tables/stored-key.js";
+import { hasCode } from "../../families/transport/error-code.js";
+import { type TransactionWait, noReplyError } from "../steps/lock-attempts.js";
+import { sweepLockRows } from "../../lock/connection-locks/row-sweep.js";
+import { type Sweep, SweepWait } from "../../lock/leases/sweep.js";
+
+const recordHolderTimeoutMs = 1_000;
+
+/** The state of a lock row. `clock` is the server's time at which it was free. */
+export interface Probe extends Pick<AcquiredLock, "clock"> {
+  readonly state: "free" | "held" | "own";
+}
+
+/**
+ * Inserts lock rows on a companion connection. A row inserted inside the transaction would block all other sessions
+ * until it ends.
+ */
+export class CompanionRows {
+  readonly #location: TableLocation;
+  readonly #tokens: TokenTable;
+  readonly #sql: LockRowStatements;
+  readonly #sweep: Sweep;
+  readonly #ensuring = new Map<string, Promise<void>>();
+
+  constructor(source: ServerSource, { table, schema }: TransactionWait, sql: LockRowStatements) {
+    this.#location = new TableLocation(source, resolveSettings({ table, schema }));
+    this.#tokens = new TokenTable(new Connector(source, undefined, "for-update"), this.#location, [sql]);
+    this.#sql = sql;
+    this.#sweep = sweepLockRows(this.#tokens, sql);
+  }
+
+  get schema(): string {
+    return this.#location.schema;
+  }
+
+  /** Makes sure that the table exists, and resolves with its schema. */
+  async locate(deadline: number, key: string): Promise<string> {
+    const find = () => this.#tokens.query(this.#sql.find, { key: storedKey(key) }, defaultDeadline());
+    await withDeadline(find, deadline, () => noReplyError(key), { background: false });
+    return this.schema;
+  }
+
+  /**
+   * Makes sure that the key's row exists, and that no later sweep deletes it. Locking a missing row would take a gap
+   * lock, which blocks every session from inserting it.
+   */
+  ensure(key: string, sql: TransactionRowStatements, deadline: number): Promise<void> {
+    return withDeadline(
+      () => this.#ensure(key, sql),
+      deadline,
+      () => noReplyError(key),
+      { background: false },
+    );
+  }
+
+  /** Like `ensure`, and finds out whether the lock is held. It waits for a sweep that is already deleting the row. */
+  async ensureAndProbe(
+    { key, signal }: TransactionWait,
+    sql: TransactionRowStatements,
+    deadline: number,
+  ): Promise<Probe> {
+    const bindings = { key: storedKey(key) };
+    const sweepWait = new SweepWait({ deadline, signal });
+    for (;;) {
+      await this.ensure(key, sql, deadline);
+      const [free] = (await this.#tokens.query(this.#sql.take.exclusive, bindings, deadline)).rows;
+      if (free !== undefined) return { state: "free", ...grantOf(free) };
+      const [row] = (await this.#tokens.query(this.#sql.explain.exclusive, bindings, deadline)).rows;
+      if (row === undefined) continue;
+      if (Number(row["may_be_swept"]) === 0 || sweepWait.isOver) return { state: "held" };
+      await sweepWait.pause();
+    }
+  }
+
+  /**
+   * Inserts the row if it is missing. Concurrent calls for a key share one insert, because on MySQL a second insert
+   * would block on the transaction that locks the new row. Each caller applies its own deadline.
+   */
+  #ensure(key: string, sql: TransactionRowStatements): Promise<void> {
+    const inFlight = this.#ensuring.get(key);
+    if (inFlight !== undefined) return inFlight;
+    const ensuring = this.#insert(key, sql, defaultDeadline()).finally(() => this.#ensuring.delete(key));
+    this.#ensuring.set(key, ensuring);
+    return ensuring;
+  }
+
+  /**
+   * Issues a token, because `inspect` shows the last token's owner as the holder. Rejects only if `verifyLock` does,
+   * because the lock does not depend on the token.
+   */
+  async recordHolder(key: string, clock: Probe["clock"], verifyLock: () => Promise<void>): Promise<void> {
+    const target = { key, claim: "", owner: "a transaction", mode: "exclusive" } as const;
+    const deadline = monotonicNow() + recordHolderTimeoutMs;
+    let verification: Promise<void> | undefined;
+    const verify = (): Promise<void> => {
+      verification = verifyLock();
+      return verification;
+    };
+    await this.#tokens.nextToken({ target, clock, deadline }, verify).catch(() => {});
+    await verification;
+    this.#tokens.leases.recordAcquisition();
+    this.#sweep.recordUse();
+  }
+
+  async #insert(key: string, sql: TransactionRowStatements, deadline: number): Promise<void> {
+    const bindings = { key: storedKey(key) };
+    if ((await this.#tokens.query(sql.findKept, bindings, deadline)).rows.length > 0) return;
+    // The lock does not depend on the token row, and the role may not be allowed to write it.
+    await this.#tokens.query(sql.keep, bindings, deadline).catch(() => {});
+    if ((await this.#tokens.query(this.#sql.find, bindings, deadline)).rows.length > 0) return;
+    await this.#tokens.query(this.#sql.insert, bindings, deadline).catch((error: unknown) => {
+      if (!hasCode(error, this.#sql.insertConflicts)) throw error;
+    });
+  }
+
+  close(): Promise<void> {
+    return this.#tokens.leases.table.close();
+  }
+}

@@ -1,0 +1,145 @@
+import type { Signal } from "@dlock/core";
+import { monotonicNow } from "@dlock/core/adapter";
+import type { TransactionRowStatements } from "../../families/contract/statements/lock-rows.js";
+import { putSchema } from "../../families/tables/schema-prefix.js";
+import { hasCode } from "../../families/transport/error-code.js";
+import { noOpenTransactionError } from "../../executors/knex.js";
+import { Heartbeat } from "../steps/heartbeat.js";
+import { mustStop, createBackoff, type TransactionWait, retryUntilAcquired } from "../steps/lock-attempts.js";
+import { lockDirectly } from "../steps/direct-lock.js";
+import { mayBlock } from "../steps/row-wait.js";
+import { resourceName, type SharedResource, shareResource } from "../steps/shared-resource.js";
+import { findSchema } from "../steps/table-schema.js";
+import type { TransactionRunner } from "../../executors/transaction-runner.js";
+import { CompanionRows, type Probe } from "./companion-rows.js";
+
+/**
+ * Each new statement joins the end of the server's queue, so the waits double until one is long enough to reach the
+ * front. They stay short for a caller that can abort, because a waiting statement delays the transaction's rollback.
+ */
+const firstBlockMs = 1_000;
+/** Waits are multiples of this, because some libraries keep a prepared statement for each distinct text. */
+const blockStepMs = 50;
+
+/** The rows that each transaction has locked, as the resource name followed by the key. */
+const lockedRows = new WeakMap<object, Set<string>>();
+
+/** Implements the `for-update` strategy in a transaction. It locks the same row as the provider, in the same way. */
+export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
+  const { source, family } = trx;
+  const { inTransactionLocks } = family;
+  const sql = source.family.lockRows(wait.table);
+  const share = () => shareResource(trx, resourceName("for-update", wait), () => new CompanionRows(source, wait, sql));
+  if (sql.inTransaction !== undefined) return lockWithCompanion(trx, wait, sql.inTransaction, share());
+  if (inTransactionLocks === undefined) throw new Error("unreachable: every server can lock a row in a transaction");
+  await lockDirectly(trx, wait, async (deadline) => {
+    const schema = await findSchema(trx, wait, sql.name, share, deadline);
+    return inTransactionLocks.row(
+      trx.tableIn(schema, sql.name),
+      String(family.stored(wait.key)),
+      sql.turnstileOf?.(wait.key) ?? "",
+    );
+  });
+}
+
+async function lockWithCompanion(
+  trx: TransactionRunner,
+  wait: TransactionWait,
+  sql: TransactionRowStatements,
+  { value: rows, release }: SharedResource<CompanionRows>,
+): Promise<void> {
+  try {
+    await new RowAcquisition(trx, wait, sql, rows).run();
+  } finally {
+    release();
+  }
+}
+
+/**
+ * Waits in the server's queue for the row, so that newcomers cannot overtake. It polls instead if the server is
+ * configured to roll back the whole transaction on a lock wait timeout.
+ */
+class RowAcquisition {
+  readonly #trx: TransactionRunner;
+  readonly #wait: TransactionWait;
+  readonly #sql: TransactionRowStatements;
+  readonly #rows: CompanionRows;
+  readonly #name: string;
+  readonly #lockedByTransaction: Set<string>;
+  #maxBlockMs = firstBlockMs;
+  /** True if the last attempt waited in the server, so the next one needs no backoff. */
+  #hasBlocked = false;
+  #lastProbe: Probe | undefined;
+
+  constructor(trx: TransactionRunner, wait: TransactionWait, sql: TransactionRowStatements, rows: CompanionRows) {
+    this.#trx = trx;
+    this.#wait = wait;
+    this.#sql = sql;
+    this.#rows = rows;
+    this.#name = resourceName("for-update", wait) + wait.key;
+    this.#lockedByTransaction = lockedRows.get(trx.outermost) ?? new Set();
+    lockedRows.set(trx.outermost, this.#lockedByTransaction);
+  }
+
+  async run(): Promise<void> {
+    const isNew = !this.#lockedByTransaction.has(this.#name);
+    const [heartbeat, backoff] = [new Heartbeat(this.#trx), createBackoff()];
+    const pause = async (signal: Signal): Promise<void> => {
+      if (!this.#hasBlocked) await heartbeat.during(backoff, signal);
+    };
+    await retryUntilAcquired(this.#wait, (deadline) => this.#attempt(deadline), pause);
+    if (isNew) await this.#rows.recordHolder(this.#wait.key, this.#lastProbe?.clock, () => this.#verifyLock());
+  }
+
+  async #attempt(deadline: number): Promise<boolean> {
+    this.#lastProbe = await this.#probe(deadline);
+    const { state } = this.#lastProbe;
+    // Some libraries use one object for consecutive transactions, so an "own" row may have another holder by now.
+    const allowedMs = state === "free" ? 0 : await allowedBlockMs(this.#trx, this.#wait, deadline);
+    const blockMs = Math.min(this.#maxBlockMs, allowedMs);
+    this.#hasBlocked = blockMs > 0;
+    if (this.#hasBlocked && !this.#wait.isAbortable) this.#maxBlockMs *= 2;
+    if (state === "held" && !this.#hasBlocked) return false;
+    if (mustStop(this.#wait, deadline)) return false;
+    return this.#lock(this.#hasBlocked ? this.#sql.wait(blockMs) : this.#sql.take);
+  }
+
+  async #probe(deadline: number): Promise<Probe> {
+    if (!this.#lockedByTransaction.has(this.#name)) return this.#rows.ensureAndProbe(this.#wait, this.#sql, deadline);
+    // The companion would see a row that this transaction has already locked as taken.
+    await this.#rows.ensure(this.#wait.key, this.#sql, deadline);
+    return { state: "own" };
+  }
+
+  async #lock(statement: string): Promise<boolean> {
+    const trx = this.#trx;
+    const { key, signal } = this.#wait;
+    try {
+      const text = putSchema(statement, trx.family.quote(this.#rows.schema)).replace(":key", "?");
+      const isTaken = (await trx.count(text, [trx.family.stored(key)])) > 0;
+      if (isTaken) this.#lockedByTransaction.add(this.#name);
+      return isTaken;
+    } catch (error) {
+      // Another transaction locked the row first.
+      if (!hasCode(error, this.#sql.locked)) throw error;
+      if (!signal?.aborted) await trx.checkOpen(key);
+      return false;
+    }
+  }
+
+  async #verifyLock(): Promise<void> {
+    const { signal } = this.#wait;
+    // After an abort, the connection may already serve another transaction.
+    if (signal?.aborted) throw signal.reason;
+    // `isOpen` alone may answer from the previous reply.
+    await this.#trx.count("SELECT 1");
+    if (!(await this.#trx.isOpen())) throw noOpenTransactionError();
+  }
+}
+
+/** Resolves with how long the next statement may wait for the row, or with 0 if it must not wait. */
+async function allowedBlockMs(trx: TransactionRunner, wait: TransactionWait, deadline: number): Promise<number> {
+  if (wait.waitTimeout === 0 || mustStop(wait, deadline) || !(await mayBlock(trx))) return 0;
+  const remainingMs = Math.max(0, deadline - monotonicNow());
+  return Math.floor(remainingMs / blockStepMs) * blockStepMs;
+}

@@ -1,0 +1,137 @@
+import { LockBackendError, type Locks, type LockStatus, type Signal } from "@dlock/core";
+import { checkDuration, checkFields, checkKey, checkOneOf, monotonicNow } from "@dlock/core/adapter";
+import { checkKeysOption, defaultTable, type SqlOptions } from "../config/options.js";
+import { type Strategy } from "../families/contract/database.js";
+import { isExecutor, type SqlExecutor } from "../families/contract/sql-executor.js";
+import type { SqlProvider } from "../lock/strategy/sql-provider.js";
+import { checkTable } from "../families/tables/table-name.js";
+import type { TransactionWait } from "./steps/lock-attempts.js";
+import { type ApplicationTransaction, noOpenTransactionError } from "../executors/knex.js";
+import { shareLeases } from "./version/companion-leases.js";
+import { checkSameDatabase } from "./same-database.js";
+import { whileWaiting } from "./waiting-transactions.js";
+import { lockAdvisory } from "./steps/direct-lock.js";
+import { lockLease } from "./version/transaction-lease.js";
+import { lockRow } from "./for-update/transaction-row-lock.js";
+import { TransactionRunner } from "../executors/transaction-runner.js";
+import { guardPgPool } from "../executors/pg-errors.js";
+import { checkSameFile, resolveLocksOption } from "./locks-option.js";
+
+/** The options of `lockInTransaction`. */
+export interface TransactionLockOptions {
+  /** How long to wait for the lock, in milliseconds. 0 makes a single attempt. Default: no limit. */
+  readonly waitTimeout?: number | undefined;
+  /**
+   * Aborts the wait, and the call rejects with the signal's reason. Roll the transaction back afterwards:
+   * it may still get the lock, and would hold it until the transaction ends.
+   */
+  readonly signal?: Signal | undefined;
+  /**
+   * The locks whose holders this lock must exclude. dlock uses their prefix, routes, strategy, table and schema, and their
+   * connections for statements outside the transaction. With a provider instead, the key must include any prefix. It is
+   * required unless the transaction comes from knex or the strategy is `advisory`.
+   */
+  readonly locks?: Locks | SqlProvider | undefined;
+  /**
+   * The strategy of the provider whose holders this lock must exclude. Default: `version`. Cannot be combined with
+   * `locks`.
+   */
+  readonly strategy?: Strategy | undefined;
+  /** That provider's table. Default: `dlock_leases`. Cannot be combined with `locks`. */
+  readonly table?: string | undefined;
+  /**
+   * The table's schema. Default: the schema that a provider on the same knex would use, regardless of the transaction's
+   * own settings. Cannot be combined with `locks`.
+   */
+  readonly schema?: string | undefined;
+  /** That provider's `keys` option, for the `advisory` strategy. Default: `hashed`. Cannot be combined with `locks`. */
+  readonly keys?: SqlOptions["keys"];
+}
+
+type Acquire = (trx: TransactionRunner, wait: TransactionWait) => Promise<void>;
+const acquireByStrategy: Readonly<Record<Strategy, Acquire>> = {
+  version: lockLease,
+  "for-update": lockRow,
+  advisory: lockAdvisory,
+};
+
+/** The keys that each transaction has locked, for the message of a deadlock error. */
+const lockedKeys = new WeakMap<object, Set<string>>();
+
+/**
+ * Acquires a lock inside your own transaction. The lock is released when the transaction commits or rolls back. It
+ * excludes every other holder of the key that uses the same strategy and table.
+ *
+ * If the wait times out, the call rejects with `LockTimeoutError` and the transaction stays usable. After a deadlock
+ * the server has rolled the transaction back, and the call rejects with a `LockBackendError` that names the keys.
+ *
+ * @example
+ * ```ts
+ * import { lockInTransaction } from "@dlock/sql";
+ * import knex from "knex";
+ *
+ * const db = knex({ client: "pg", connection: "postgres://app@localhost/shop" });
+ * await db.transaction(async (trx) => {
+ *   await lockInTransaction(trx, "account:7", { locks, waitTimeout: 5_000 });
+ *   await trx("account").where({ id: 7 }).decrement("balance", 10);
+ * });
+ * ```
+ */
+export async function lockInTransaction(
+  trx: ApplicationTransaction | SqlExecutor,
+  key: string,
+  options: TransactionLockOptions = {},
+): Promise<void> {
+  checkFields("options", options, ["waitTimeout", "signal", "locks", "strategy", "table", "schema", "keys"]);
+  const { waitTimeout = Number.POSITIVE_INFINITY, signal, locks, ...tableOptions } = options;
+  const { fullKey, parts, fileProvider } = resolveLocksOption(locks, key);
+  // The provider already determines the strategy, table and schema.
+  if (locks !== undefined) checkFields("options beside locks", tableOptions, []);
+  const { strategy = "version", table = fileProvider?.table ?? defaultTable, schema } = parts?.settings ?? tableOptions;
+  // A transaction may have begun since the executor was last used.
+  if (isExecutor(trx) && trx.transaction === undefined) await trx.checkTransaction?.();
+  const runner = new TransactionRunner(trx, parts);
+  if (fileProvider !== undefined) await checkSameFile(runner, fileProvider);
+  checkOneOf("strategy", strategy, runner.family.strategies);
+  const keys = parts?.settings.keys ?? checkKeysOption(tableOptions.keys, strategy);
+  if (schema !== undefined) runner.family.checkSchema(schema);
+  checkDuration("waitTimeout", waitTimeout, 0, checkKey(fullKey));
+  if (parts !== undefined) await checkSameDatabase(runner, parts, signal);
+  const deadline = waitTimeout === 0 ? Number.POSITIVE_INFINITY : monotonicNow() + waitTimeout;
+  const locked = lockedKeys.get(runner.outermost) ?? new Set();
+  lockedKeys.set(runner.outermost, locked);
+  const isAbortable = signal !== undefined;
+  const wait = { key: fullKey, table: checkTable(table), schema, keys, waitTimeout, deadline, signal, isAbortable };
+  const take = (until: Signal | undefined) => acquireByStrategy[strategy](runner, { ...wait, signal: until });
+  const { pool } = runner;
+  // The executors that report the end of a transaction have an error listener already.
+  if (runner.ended === undefined) guardPgPool(pool?.id);
+  try {
+    if (pool === undefined || waitTimeout === 0) await take(signal);
+    else await whileWaiting(pool, { key: fullKey, inspect: () => holdersOf(runner, wait, strategy) }, signal, take);
+  } catch (error) {
+    throw runner.isDeadlocked ? deadlockError(fullKey, [...locked], error) : error;
+  }
+  locked.add(fullKey);
+  // If the transaction has ended in the meantime, the lock is already free again.
+  if (!(await runner.isOpen())) throw noOpenTransactionError();
+}
+
+/** Resolves with the lock's holders, or with `undefined` if there is no provider that could report them. */
+async function holdersOf(
+  trx: TransactionRunner,
+  wait: TransactionWait,
+  strategy: Strategy,
+): Promise<LockStatus | undefined> {
+  if (trx.locks !== undefined) return trx.locks.provider.inspect(wait.key, { holdersOnly: true });
+  if (strategy !== "version") return undefined;
+  const { value, release } = shareLeases(trx, wait);
+  return value.provider.inspect(wait.key, { holdersOnly: true }).finally(release);
+}
+
+/** Creates the error for a transaction that the server rolled back to break a deadlock. */
+function deadlockError(key: string, locked: readonly string[], cause: unknown): LockBackendError {
+  const heldKeys = locked.length === 0 ? "" : ` has ${locked.map((lockedKey) => `"${lockedKey}"`).join(", ")} and`;
+  const message = `a deadlock: this transaction${heldKeys} waited for "${key}", whose holder waited for this transaction; the server has rolled this transaction back. Retry it, and acquire locks in the same order everywhere`;
+  return new LockBackendError(message, { key, noEffect: true, cause });
+}

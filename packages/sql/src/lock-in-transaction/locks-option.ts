@@ -1,0 +1,45 @@
+import { LockConfigError, type Locks } from "@dlock/core";
+import { resolveKey } from "@dlock/core/adapter";
+import { isSameFile, statsOf } from "../families/sqlite/file.js";
+import { type ServerProvider, serverProviderOf } from "../lock/sql-provider.js";
+import type { SqlProvider } from "../lock/strategy/sql-provider.js";
+import { LeaseProvider } from "../lock/version/lease-provider.js";
+import type { TransactionRunner } from "../executors/transaction-runner.js";
+
+/** The full key, and the provider either on a server or on an SQLite file. */
+interface ResolvedLock {
+  readonly fullKey: string;
+  readonly parts?: ServerProvider;
+  readonly fileProvider?: LeaseProvider;
+}
+
+/** Resolves the `locks` option of `lockInTransaction`. Throws `LockConfigError` unless one SQL database has the key. */
+export function resolveLocksOption(locks: Locks | SqlProvider | undefined, key: string): ResolvedLock {
+  if (locks === undefined) return { fullKey: key };
+  const target = isLocks(locks) ? resolveKey(locks, key) : undefined;
+  const fullKey = target?.key ?? key;
+  const parts = serverProviderOf(target?.provider ?? locks);
+  if (parts !== undefined) return { fullKey, parts };
+  if (target?.provider instanceof LeaseProvider) return { fullKey, fileProvider: target.provider };
+  const accepted =
+    'the result of createLocks() if it keeps this key in one SQL database, or the provider that sqlProvider() returned for a server. For an SQLite file, pass the "table" option instead of its provider. With any other backend, a quorum or a migration, use lockedTransaction';
+  throw new LockConfigError("locks", locks, accepted);
+}
+
+/** Rejects with `LockConfigError` unless the transaction is on the provider's file, and so can exclude its holders. */
+export async function checkSameFile(trx: TransactionRunner, provider: LeaseProvider): Promise<void> {
+  if (trx.server === undefined) {
+    // This reads no table, so it does not fix the transaction's snapshot.
+    const [main] = await trx.rows("PRAGMA database_list", []);
+    const file = statsOf(String(main?.["file"]));
+    // If knex gets its settings from a function, the provider learns the path only by opening the file.
+    if (statsOf(provider.location) === undefined) await provider.connect();
+    if (isSameFile(file, statsOf(provider.location))) return;
+  }
+  const accepted = "locks in the database of the transaction. For locks elsewhere, use lockedTransaction";
+  throw new LockConfigError("locks", `in ${provider.location}`, accepted);
+}
+
+function isLocks(value: unknown): value is Locks {
+  return typeof (value as Partial<Locks> | null)?.tryAcquire === "function";
+}

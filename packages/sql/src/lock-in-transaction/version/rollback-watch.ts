@@ -1,0 +1,39 @@
+import { backoff, delay, monotonicNow } from "@dlock/core/adapter";
+import type { LeaseProvider } from "../../lock/version/lease-provider.js";
+
+const maxDelayMs = 100;
+
+/** The current watch for each key. */
+const watches = new WeakMap<LeaseProvider, Map<string, AbortController>>();
+
+/**
+ * Detects a rollback by polling, for libraries that do not report the end of a transaction. Resolves with true once the
+ * row is unlocked and the lease still belongs to `claim`. Resolves with false after a commit, after `ttl` milliseconds,
+ * or when another transaction in this process gets the lock.
+ *
+ * In a cluster, `nodeCondition` restricts the check to the node that runs the transaction.
+ */
+export async function isRolledBack(
+  provider: LeaseProvider,
+  key: string,
+  claim: string,
+  ttl: number,
+  nodeCondition = "1 = 1",
+): Promise<boolean> {
+  const [watch, deadline] = [new AbortController(), monotonicNow() + ttl];
+  const watchesByKey = watches.get(provider) ?? new Map<string, AbortController>();
+  watches.set(provider, watchesByKey);
+  watchesByKey.get(key)?.abort();
+  watchesByKey.set(key, watch);
+  try {
+    for (let polls = 1; monotonicNow() < deadline; polls++) {
+      await delay(backoff(polls, maxDelayMs), { background: true, signal: watch.signal });
+      if (watch.signal.aborted) return false;
+      const last = await provider.lastAcquisition(key, deadline, nodeCondition).catch(() => undefined);
+      if (last !== undefined) return last.claim === claim;
+    }
+    return false;
+  } finally {
+    if (watchesByKey.get(key) === watch) watchesByKey.delete(key);
+  }
+}

@@ -1,0 +1,30 @@
+import { LockBackendError } from "@dlock/core";
+import { messageOf } from "@dlock/core/adapter";
+import type { CommitProgress } from "./libraries/commit-hooks.js";
+import { serverErrorOf } from "../executors/prisma.js";
+import { toServerError } from "../client/server-failure.js";
+import { driverErrorOf } from "../families/transport/error-code.js";
+import { isPrismaTimeout, rolledBackError } from "./commit-check.js";
+import { withOutcome } from "./transaction-outcome.js";
+
+/**
+ * Chooses the error for a failed COMMIT. If the driver's error proves that nothing was committed, as with a constraint
+ * violation, it is returned as is. If the outcome is unknown, or a hook failed after the COMMIT, the result is a
+ * `LockBackendError`.
+ */
+export function commitFailure(reason: unknown, key: string, state?: ReturnType<CommitProgress["state"]>): unknown {
+  if (state === "unsent") return reason;
+  if (state === "committed") {
+    const message = `the transaction under "${key}" was committed, but a hook failed after that: ${messageOf(reason)}`;
+    return withOutcome("committed", new LockBackendError(message, { key, cause: reason }));
+  }
+  const error = driverErrorOf(serverErrorOf(reason));
+  if (isPrismaTimeout(reason)) return rolledBackError(key, error);
+  const { noEffect } = toServerError(error, "the database") as Partial<LockBackendError>;
+  const { code, fatal } = Object(error) as { readonly code?: unknown; readonly fatal?: unknown };
+  // The mariadb driver also sets a SQLSTATE when the connection breaks, so that error looks like a rejected COMMIT.
+  // Only `fatal` distinguishes the two cases.
+  if ((noEffect && fatal !== true) || String(code).startsWith("SQLITE_")) return error;
+  const message = `the COMMIT under "${key}" got no reply: whether it took effect is not known`;
+  return new LockBackendError(message, { key, cause: error });
+}
