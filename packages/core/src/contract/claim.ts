@@ -17,12 +17,7 @@ import type { Signal } from "./signal.js";
  *
  * Deadlines and other points in time are values of `monotonicNow()`.
  */
-export interface BaseClaim {
-  /**
-   * The effective ttl in milliseconds, if the backend does not apply the requested one. It must not change after a
-   * token has been returned.
-   */
-  readonly ttl?: number | undefined;
+export interface BaseClaim extends Queueing, HoldFeatures, WaitDiagnostics, CombinatorSupport {
   /**
    * Tries to acquire the lock. Resolves with a fencing token if the claim holds the lock, and with `undefined` if the
    * lock is not free. A token proves that the hold existed on the server at some point during this call, and that its
@@ -41,100 +36,10 @@ export interface BaseClaim {
    */
   tryAcquire(deadline: number, proposed?: FencingToken): Promise<FencingToken | undefined>;
   /**
-   * For a backend that accepts proposed tokens and derives tokens from its clock: a token value that the clock has
-   * certainly reached. `undefined` if the clock is not known.
-   */
-  readonly tokenClock?: number | undefined;
-  /** The `owner` of a current holder, if the last unsuccessful attempt reported one. */
-  readonly holder?: string | undefined;
-  /**
-   * True once the claim has learned that its hold was revoked. The claim must then resolve `renew` with false or abort
-   * `lost`. The hold remains on the backend until it is released or expires.
-   */
-  readonly revoked?: boolean | undefined;
-  /**
-   * Resolves when another `tryAcquire` may succeed, even if that became true before this call. It must also resolve
-   * when the connection is lost, because no notification would arrive and the next `tryAcquire` reports the problem. It
-   * must resolve when the signal aborts, may resolve early, and must leave nothing running afterwards.
-   *
-   * Without this method, core polls with jitter.
-   */
-  readonly waitTurn?: ((signal: Signal) => Promise<void>) | undefined;
-  /**
-   * If `waitTurn` has sent a request that the backend normally answers immediately and the reply is outstanding, the
-   * time at which it was sent. Otherwise `undefined`.
-   */
-  readonly silentSince?: number | undefined;
-  /**
-   * If `tryAcquire` retries by itself after a refusal, the time at which its latest retry begins. A caller that times
-   * out does not blame the backend for the time before that.
-   */
-  readonly retryAt?: number | undefined;
-  /**
-   * True if the last attempt was refused only because this process has no room for it, as in a full connection pool,
-   * and nothing shows that the key is taken. Core then reports an overload instead of contention.
-   */
-  readonly isOverCapacity?: boolean | undefined;
-  /** @deprecated The earlier name of `isOverCapacity`, which core still reads. */
-  readonly lacksSlot?: boolean | undefined;
-  /**
-   * For a claim that acquires several backends one after the other: set once a failed attempt may have left it holding
-   * only some of them. Resolves with true if that may cause every claim to be refused, although none holds the lock.
-   */
-  readonly mayBlockWinner?: (() => Promise<boolean>) | undefined;
-  /** For a claim that needs several backends: its claim on each of them, so that a ticket can be released on any. */
-  readonly backendClaims?: readonly Claim[] | undefined;
-  /**
    * Releases the hold or leaves the queue. It may be called at any time, even while another call is pending; if that
    * call succeeds later, the release must undo it. It must be idempotent and must never affect another holder.
    */
   release(): Promise<void>;
-  /**
-   * Like `release`, but the same request also acquires the lock for `next` if that claim is first in the queue. `next`
-   * belongs to the same provider and key, and is waiting or about to wait.
-   *
-   * Resolves with the token of `next`, or with `undefined` if `next` did not get the lock. Either way, this claim's
-   * hold has ended. Rejects if the outcome is unknown; core then releases this claim again, and `next` makes its own
-   * attempt. Must settle by `deadline`.
-   */
-  readonly handOver?: ((next: Claim, deadline: number) => Promise<FencingToken | undefined>) | undefined;
-  /**
-   * Ensures that all later tokens for this key are larger than `floor`. Resolves with false if the claim does not hold
-   * the lock.
-   *
-   * The argument `mustBeNew` is deprecated. Core does not pass it, and a backend may ignore it.
-   */
-  readonly raise?: ((floor: FencingToken, mustBeNew?: boolean) => Promise<boolean>) | undefined;
-  /** Atomically turns an exclusive hold into a shared one. Resolves with false if the hold no longer exists. */
-  readonly downgrade?: (() => Promise<boolean>) | undefined;
-  /**
-   * Moves an exclusive lease between this claim and a ticket in one atomic step. A ticket holds the lock as a claim
-   * does, but no process renews it. Only a backend with leases offers this, and only for a claim with `limit: 1`.
-   *
-   * If the source holds the lock, the target holds it from now on, for exactly `ttl`, with a larger fencing token.
-   * If the target already holds it, as after a lost reply or in an extension, it keeps its token and owner, and its
-   * lease lasts for at least `ttl` from now. Otherwise nothing changes, also if the lock is free or the hold has
-   * expired or was revoked.
-   *
-   * Resolves with the target's token, or with `undefined` if nothing changed. The rules of `tryAcquire` about
-   * `deadline`, errors and `release` apply.
-   */
-  readonly transfer?: ((transfer: Transfer, deadline: number) => Promise<FencingToken | undefined>) | undefined;
-}
-
-/**
- * The source and the target of `Claim.transfer`. The id of a ticket is 32 hexadecimal digits. One id can hold several
- * keys, and can hold a key again later.
- */
-export interface Transfer {
-  /** The id of the ticket that is the source. If it is absent, the source is the claim itself. */
-  readonly fromTicket?: string | undefined;
-  /** The id of the ticket that is the target. If it is absent, the target is the claim itself. */
-  readonly toTicket?: string | undefined;
-  /** The label of the target. */
-  readonly owner: string;
-  /** The length of the target's lease, in milliseconds. */
-  readonly ttl: number;
 }
 
 /**
@@ -176,6 +81,117 @@ export interface SessionClaim extends BaseClaim {
 
 /** One client's request for one lock. See `BaseClaim` for the rules that an adapter must follow. */
 export type Claim = LeaseClaim | SessionClaim;
+
+/** Getting the lock sooner than by polling. */
+interface Queueing {
+  /**
+   * Resolves when another `tryAcquire` may succeed, even if that became true before this call. It must also resolve
+   * when the connection is lost, because no notification would arrive and the next `tryAcquire` reports the problem. It
+   * must resolve when the signal aborts, may resolve early, and must leave nothing running afterwards.
+   *
+   * Without this method, core polls with jitter.
+   */
+  readonly waitTurn?: ((signal: Signal) => Promise<void>) | undefined;
+  /**
+   * Like `release`, but the same request also acquires the lock for `next` if that claim is first in the queue. `next`
+   * belongs to the same provider and key, and is waiting or about to wait.
+   *
+   * Resolves with the token of `next`, or with `undefined` if `next` did not get the lock. Either way, this claim's
+   * hold has ended. Rejects if the outcome is unknown; core then releases this claim again, and `next` makes its own
+   * attempt. Must settle by `deadline`.
+   */
+  readonly handOver?: ((next: Claim, deadline: number) => Promise<FencingToken | undefined>) | undefined;
+}
+
+/** What a backend can report about a hold, and do with it. */
+interface HoldFeatures {
+  /**
+   * The effective ttl in milliseconds, if the backend does not apply the requested one. It must not change after a
+   * token has been returned.
+   */
+  readonly ttl?: number | undefined;
+  /**
+   * True once the claim has learned that its hold was revoked. The claim must then resolve `renew` with false or abort
+   * `lost`. The hold remains on the backend until it is released or expires.
+   */
+  readonly revoked?: boolean | undefined;
+  /** Atomically turns an exclusive hold into a shared one. Resolves with false if the hold no longer exists. */
+  readonly downgrade?: (() => Promise<boolean>) | undefined;
+  /**
+   * Moves an exclusive lease between this claim and a ticket in one atomic step. A ticket holds the lock as a claim
+   * does, but no process renews it. Only a backend with leases offers this, and only for a claim with `limit: 1`.
+   *
+   * If the source holds the lock, the target holds it from now on, for exactly `ttl`, with a larger fencing token.
+   * If the target already holds it, as after a lost reply or in an extension, it keeps its token and owner, and its
+   * lease lasts for at least `ttl` from now. Otherwise nothing changes, also if the lock is free or the hold has
+   * expired or was revoked.
+   *
+   * Resolves with the target's token, or with `undefined` if nothing changed. The rules of `tryAcquire` about
+   * `deadline`, errors and `release` apply.
+   */
+  readonly transfer?: ((transfer: Transfer, deadline: number) => Promise<FencingToken | undefined>) | undefined;
+}
+
+/** What lets core tell contention from an outage or an overload. */
+interface WaitDiagnostics {
+  /** The `owner` of a current holder, if the last unsuccessful attempt reported one. */
+  readonly holder?: string | undefined;
+  /**
+   * If `waitTurn` has sent a request that the backend normally answers immediately and the reply is outstanding, the
+   * time at which it was sent. Otherwise `undefined`.
+   */
+  readonly silentSince?: number | undefined;
+  /**
+   * If `tryAcquire` retries by itself after a refusal, the time at which its latest retry begins. A caller that times
+   * out does not blame the backend for the time before that.
+   */
+  readonly retryAt?: number | undefined;
+  /**
+   * True if the last attempt was refused only because this process has no room for it, as in a full connection pool,
+   * and nothing shows that the key is taken. Core then reports an overload instead of contention.
+   */
+  readonly isOverCapacity?: boolean | undefined;
+  /** @deprecated The earlier name of `isOverCapacity`, which core still reads. */
+  readonly lacksSlot?: boolean | undefined;
+}
+
+/** What a quorum or a migration needs from its members, and offers itself. */
+interface CombinatorSupport {
+  /**
+   * Ensures that all later tokens for this key are larger than `floor`. Resolves with false if the claim does not hold
+   * the lock.
+   *
+   * The argument `mustBeNew` is deprecated. Core does not pass it, and a backend may ignore it.
+   */
+  readonly raise?: ((floor: FencingToken, mustBeNew?: boolean) => Promise<boolean>) | undefined;
+  /**
+   * For a backend that accepts proposed tokens and derives tokens from its clock: a token value that the clock has
+   * certainly reached. `undefined` if the clock is not known.
+   */
+  readonly tokenClock?: number | undefined;
+  /**
+   * For a claim that acquires several backends one after the other: set once a failed attempt may have left it holding
+   * only some of them. Resolves with true if that may cause every claim to be refused, although none holds the lock.
+   */
+  readonly mayBlockWinner?: (() => Promise<boolean>) | undefined;
+  /** For a claim that needs several backends: its claim on each of them, so that a ticket can be released on any. */
+  readonly backendClaims?: readonly Claim[] | undefined;
+}
+
+/**
+ * The source and the target of `Claim.transfer`. The id of a ticket is 32 hexadecimal digits. One id can hold several
+ * keys, and can hold a key again later.
+ */
+export interface Transfer {
+  /** The id of the ticket that is the source. If it is absent, the source is the claim itself. */
+  readonly fromTicket?: string | undefined;
+  /** The id of the ticket that is the target. If it is absent, the target is the claim itself. */
+  readonly toTicket?: string | undefined;
+  /** The label of the target. */
+  readonly owner: string;
+  /** The length of the target's lease, in milliseconds. */
+  readonly ttl: number;
+}
 
 /** Reads `isOverCapacity` under either of its names. */
 export function isOverCapacity(claim: Claim): boolean {

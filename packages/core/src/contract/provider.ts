@@ -6,23 +6,77 @@ import type { LockStatus } from "./lock-status.js";
 import type { MemberStore } from "./member-store.js";
 import type { Signal } from "./signal.js";
 
-/** The result of one check that `LockProvider.diagnose` ran against its server. */
-export interface Finding {
-  /** The name of the check, such as `version`, `eviction`, `persistence`, `replica`, `pooler` or `schema`. */
-  readonly check: string;
-  /** `"warn"` means that locks work, but with a risk. `"fail"` means that they do not work or may not be exclusive. */
-  readonly level: "ok" | "warn" | "fail";
-  /** One human-readable line. If something is wrong, it explains what to do. */
-  readonly message: string;
-}
-
 /**
  * The interface between core and a backend. Backends differ in only four ways: how a free lock is acquired, how a
  * waiter learns that the lock may be free, how a hold stays alive, and how it is released.
+ *
+ * An adapter needs only `guarantees` and `claim`. Each other member adds a feature.
  */
-export interface LockProvider {
+export interface LockProvider extends ProviderLifecycle, Inspection, ForcedRelease, CapacityHints {
   /** What this backend guarantees. Core checks the user's `require` option against it. */
   readonly guarantees: Guarantees;
+  /**
+   * Creates a claim. This must be synchronous and have no side effects; only the claim's methods contact the backend.
+   * Throws `LockConfigError` for an unsupported mode, limit or ttl.
+   */
+  claim(request: ClaimRequest): Claim;
+}
+
+/** Opening and closing connections, and reporting what happens to them. */
+interface ProviderLifecycle {
+  /** Verifies that the backend is reachable. Rejects with `LockBackendError` if it is not. */
+  readonly connect?: (() => Promise<void>) | undefined;
+  /** Closes the connections that the provider opened. It must never close a client that the application passed in. */
+  readonly close?: ((options?: ProviderCloseOptions) => Promise<void>) | undefined;
+  /**
+   * Sends the provider's notices to the listener, and returns a function that unsubscribes. `createLocks` calls it.
+   * Adding the same listener again must have no effect. `Notices` from `@dlock/core/adapter` implements this.
+   */
+  readonly subscribeToNotices?: ((listener: (notice: ProviderNotice) => void) => () => void) | undefined;
+  /** Returns the `monotonicNow` of the server's last reply, so that a slow first lock causes no `NO_ANSWER` warning. */
+  readonly lastReplyAt?: (() => number | undefined) | undefined;
+}
+
+/** Reading the state of the locks and of their server. */
+interface Inspection {
+  /** Resolves with the holders and waiters of a key. */
+  readonly inspect?: ((key: string, options?: InspectOptions) => Promise<LockStatus>) | undefined;
+  /**
+   * Returns whether `inspect` reports the waiters for a lock with this key and limit, which `wantedSignal` depends on.
+   * Without this method, core assumes that it does if `guarantees.order` is `"fifo"`.
+   */
+  readonly reportsWaiters?: ((key: string, limit: number) => boolean) | undefined;
+  /**
+   * Yields the locks that have a holder or a waiter and whose keys match the pattern, in which `*` stands for zero or
+   * more characters. It must not load all locks into memory at the same time. A lock that changes hands during the
+   * iteration may be skipped or appear twice.
+   */
+  readonly list?: ((pattern: string) => AsyncIterable<LockStatus>) | undefined;
+  /** Checks the server settings that affect locking, for `dlock doctor`. It must not change anything. */
+  readonly diagnose?: (() => Promise<readonly Finding[]>) | undefined;
+  /** Lets a quorum with this member notice other processes whose lists of members allow a second holder. */
+  readonly memberStore?: MemberStore | undefined;
+}
+
+/** Ending the holds of other clients. */
+interface ForcedRelease {
+  /**
+   * Requests that a holder release its lock. `fencingToken` identifies the hold, as reported by `inspect`. The hold
+   * remains until it is released or expires, and its claim must learn of the request by its next renewal (see
+   * `BaseClaim.revoked`). Does nothing if no such hold exists.
+   */
+  readonly revoke?: ((key: string, fencingToken: FencingToken) => Promise<void>) | undefined;
+  /** Immediately ends only the hold that `inspect` reports with this token. Does nothing if no such hold exists. */
+  readonly evict?: ((key: string, fencingToken: FencingToken) => Promise<void>) | undefined;
+  /**
+   * Immediately ends every hold on the key, without notifying the holders first. Resolves with false if the key had no
+   * holder. Later tokens must still be larger than earlier ones.
+   */
+  readonly forceRelease?: ((key: string) => Promise<boolean>) | undefined;
+}
+
+/** How much core may ask of the backend at the same time. */
+interface CapacityHints {
   /**
    * For backends on which a process can hold only a limited number of locks at a time: returns the capacity that the
    * key counts against. Each hold and each wait counts as one. Keys that share a capacity must return the same object.
@@ -40,58 +94,22 @@ export interface LockProvider {
    * before each request, so a provider can lower the number while requests wait for its connections.
    */
   readonly maxInFlightFor?: ((key: string) => number | undefined) | undefined;
-  /**
-   * Creates a claim. This must be synchronous and have no side effects; only the claim's methods contact the backend.
-   * Throws `LockConfigError` for an unsupported mode, limit or ttl.
-   */
-  claim(request: ClaimRequest): Claim;
-  /** Resolves with the holders and waiters of a key. */
-  readonly inspect?: ((key: string, options?: InspectOptions) => Promise<LockStatus>) | undefined;
-  /**
-   * Returns whether `inspect` reports the waiters for a lock with this key and limit, which `wantedSignal` depends on.
-   * Without this method, core assumes that it does if `guarantees.order` is `"fifo"`.
-   */
-  readonly reportsWaiters?: ((key: string, limit: number) => boolean) | undefined;
-  /**
-   * Yields the locks that have a holder or a waiter and whose keys match the pattern, in which `*` stands for zero or
-   * more characters. It must not load all locks into memory at the same time. A lock that changes hands during the
-   * iteration may be skipped or appear twice.
-   */
-  readonly list?: ((pattern: string) => AsyncIterable<LockStatus>) | undefined;
-  /**
-   * Immediately ends every hold on the key, without notifying the holders first. Resolves with false if the key had no
-   * holder. Later tokens must still be larger than earlier ones.
-   */
-  readonly forceRelease?: ((key: string) => Promise<boolean>) | undefined;
-  /**
-   * Requests that a holder release its lock. `fencingToken` identifies the hold, as reported by `inspect`. The hold
-   * remains until it is released or expires, and its claim must learn of the request by its next renewal (see
-   * `BaseClaim.revoked`). Does nothing if no such hold exists.
-   */
-  readonly revoke?: ((key: string, fencingToken: FencingToken) => Promise<void>) | undefined;
-  /** Immediately ends only the hold that `inspect` reports with this token. Does nothing if no such hold exists. */
-  readonly evict?: ((key: string, fencingToken: FencingToken) => Promise<void>) | undefined;
-  /** Checks the server settings that affect locking, for `dlock doctor`. It must not change anything. */
-  readonly diagnose?: (() => Promise<readonly Finding[]>) | undefined;
-  /**
-   * Sends the provider's notices to the listener, and returns a function that unsubscribes. `createLocks` calls it.
-   * Adding the same listener again must have no effect. `Notices` from `@dlock/core/adapter` implements this.
-   */
-  readonly subscribeToNotices?: ((listener: (notice: ProviderNotice) => void) => () => void) | undefined;
-  /** Lets a quorum with this member notice other processes whose lists of members allow a second holder. */
-  readonly memberStore?: MemberStore | undefined;
-  /** Returns the `monotonicNow` of the server's last reply, so that a slow first lock causes no `NO_ANSWER` warning. */
-  readonly lastReplyAt?: (() => number | undefined) | undefined;
-  /** Verifies that the backend is reachable. Rejects with `LockBackendError` if it is not. */
-  readonly connect?: (() => Promise<void>) | undefined;
-  /** Closes the connections that the provider opened. It must never close a client that the application passed in. */
-  readonly close?: ((options?: ProviderCloseOptions) => Promise<void>) | undefined;
 }
 
 /** Calls `LockProvider.reportsWaiters`, or applies its default. */
 export function reportsWaiters(provider: LockProvider, key: string, limit: number): boolean {
   if (provider.inspect === undefined) return false;
   return provider.reportsWaiters?.(key, limit) ?? provider.guarantees.order === "fifo";
+}
+
+/** The result of one check that `LockProvider.diagnose` ran against its server. */
+export interface Finding {
+  /** The name of the check, such as `version`, `eviction`, `persistence`, `replica`, `pooler` or `schema`. */
+  readonly check: string;
+  /** `"warn"` means that locks work, but with a risk. `"fail"` means that they do not work or may not be exclusive. */
+  readonly level: "ok" | "warn" | "fail";
+  /** One human-readable line. If something is wrong, it explains what to do. */
+  readonly message: string;
 }
 
 /** The options of `LockProvider.inspect`. */
