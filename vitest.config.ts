@@ -1,16 +1,22 @@
-import { existsSync } from "node:fs";
+import { spawnSync } from "node:child_process";
 import { availableParallelism } from "node:os";
 import { configDefaults, defineConfig, type TestUserConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 const root = import.meta.dirname;
 const testbed = `${root}/packages/testbed/dist`;
-const packages = ["core", "redis", "sql", "zookeeper", "mongodb", "testbed"];
-if (!packages.every((name) => existsSync(`${root}/packages/${name}/dist/index.js`))) {
-  console.error("The tests run the built packages, so build them first: npm run build");
+if (process.argv.some((argument) => /^(?:watch|dev|-w|--watch)$/.test(argument))) {
+  console.error("These tests run the built packages, which an edit does not change. Run: npm run test:watch");
   process.exit(1);
 }
-// A static import would fail before the check above.
+// The scripts in package.json have built the packages, but a plain `npx vitest` would test whatever was built last.
+if (process.env["DLOCK_BUILT"] === undefined) {
+  const args = [`${root}/tools/scripts/launch.mjs`, "turbo", "run", "build", "--output-logs=errors-only"];
+  const { status } = spawnSync(process.execPath, args, { stdio: ["ignore", process.stderr, process.stderr] });
+  if (status !== 0) process.exit(1);
+  process.env["DLOCK_BUILT"] = "true";
+}
+// A static import would fail before the build.
 const { planRun, Progress, Verdict } = (await import(
   `${testbed}/vitest-config.js`
 )) as typeof import("./packages/testbed/dist/vitest-config.js");
@@ -72,6 +78,7 @@ class ConformanceFirst extends BaseSequencer {
 export default defineConfig({
   root,
   test: {
+    watch: false,
     projects: [
       {
         test: {

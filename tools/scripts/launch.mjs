@@ -48,6 +48,8 @@ try {
   const isPrepared = process.env.DLOCK_PREPARED !== undefined || process.env.TURBO_HASH !== undefined;
   if (!isPrepared && name !== "pnpm") await install(pnpmFolder);
   if (!isPrepared && !needsNoBuild.has(name)) await build();
+  // This tells vitest.config.ts not to build again.
+  if (isPrepared || !needsNoBuild.has(name)) process.env.DLOCK_BUILT = "true";
   const isCommand = Object.hasOwn(commands, name);
   if (isCommand) logStep(name);
   const { status } = await (isCommand ? commands[name]() : run(name, args));
