@@ -8,6 +8,7 @@ import type { createClient, createCluster, createSentinel } from "redis";
 import { afterAll, describe, onTestFinished, test, vi } from "vitest";
 import { scriptCommand } from "../../src/client/ioredis/script-command.js";
 import { selectedDatabase } from "../../src/client/ioredis/selected-database.js";
+import { rethrowsInTicks } from "../../src/client/sockets/catch-in-ticks.js";
 import { resolveSeedNodes } from "../../src/client/ioredis/seed-nodes.js";
 import { KeyList } from "../../src/client/keys/key-list.js";
 import type { NodeRedisClient } from "../../src/client/node-redis/node-redis-client.js";
@@ -94,6 +95,26 @@ describe.each(copiesOf<Ioredis>("ioredis", "ioredis-5", "ioredis-5.4", "iovalkey
     await Promise.all([client!.call("echo", "one"), client!.call("echo", "two")]);
     const isText = write.mock.calls.map((args) => args.map((arg) => typeof arg).join()).join(" ") === "string string";
     assertAssumption("client/sockets/batched-writes.ts", "a client writes each command as one text", isText);
+  });
+
+  test("needs the replacement of process.nextTick only if it does not throw while it reads", async () => {
+    const client = new driver.Redis({ port: redis.port, lazyConnect: true });
+    onTestFinished(() => client.disconnect());
+    await client.connect();
+    client.on("error", (error) => {
+      throw error;
+    });
+    const nextTick = vi.spyOn(process, "nextTick").mockImplementation(() => {});
+    let hasThrown = false;
+    try {
+      client.stream.emit("data", Buffer.from("$-1\r\n"));
+    } catch {
+      hasThrown = true;
+    } finally {
+      nextTick.mockRestore();
+    }
+    const fact = "exactly the clients with a default protocol defer what they throw";
+    assertAssumption("client/sockets/catch-in-ticks.ts", fact, rethrowsInTicks(client) === !hasThrown);
   });
 
   test("does not crash the process on an unsolicited reply", async () => {

@@ -49,7 +49,7 @@ class IoredisConnection implements SingleConnection {
     this.#client = newClient({
       ...options,
       ...safeOptions,
-      Connector: guardedConnector({ hungUp, failed }, options.Connector),
+      Connector: guardedConnector({ hungUp, failed }, () => this.#client, options.Connector),
       // ioredis calls this for every error reply. We only use it to detect a demotion, and never let ioredis reconnect.
       reconnectOnError(error: Error) {
         if (isReadOnly(error)) events.demoted();

@@ -1,3 +1,9 @@
+/** False for a client of ioredis 5 or iovalkey, which throws synchronously. They have no default for `protocol`. */
+export function rethrowsInTicks(client: object): boolean {
+  const { defaultOptions } = client.constructor as { readonly defaultOptions?: object };
+  return defaultOptions === undefined || "protocol" in defaultOptions;
+}
+
 /**
  * Calls `read`, and passes to `onError` anything that it throws, either synchronously or in a `process.nextTick`
  * callback that it schedules.

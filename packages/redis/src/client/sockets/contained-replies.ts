@@ -15,19 +15,32 @@ type AddListener = (event: string, listener: Listener) => Socket;
  * This relies on undocumented behaviour: the driver reads through a `data` listener. Verified with ioredis 5.4.1 to
  * 6.2.0 and iovalkey 0.4.0.
  */
-export function containReplies(stream: Socket, timer: ReplyTimer, firstReply: FirstReply): void {
+export function containReplies(
+  stream: Socket,
+  timer: ReplyTimer,
+  firstReply: FirstReply,
+  rethrowsInTicks: boolean,
+): void {
   const add = stream.on.bind(stream) as AddListener;
   const prepend = stream.prependListener.bind(stream) as AddListener;
   // Always register with `on`. For a prepended `data` listener, Node buffers the data and delivers it a tick later.
   const contained =
     (register: AddListener): AddListener =>
     (event, listener) =>
-      event === "data" ? add(event, containedReader(stream, listener, timer, firstReply)) : register(event, listener);
+      event === "data"
+        ? add(event, containedReader(stream, listener, timer, firstReply, rethrowsInTicks))
+        : register(event, listener);
   // ioredis uses `on` before version 5.4.2, and `prependListener` since.
   Object.assign(stream, { on: contained(add), prependListener: contained(prepend) });
 }
 
-function containedReader(stream: Socket, read: Listener, timer: ReplyTimer, firstReply: FirstReply): Listener {
+function containedReader(
+  stream: Socket,
+  read: Listener,
+  timer: ReplyTimer,
+  firstReply: FirstReply,
+  rethrowsInTicks: boolean,
+): Listener {
   const validator = new ReplyValidator(() => timer.recordReply());
   const fail = (error: unknown): void => {
     stream.destroy(isNativeError(error) ? error : new Error(String(error)));
@@ -37,9 +50,10 @@ function containedReader(stream: Socket, read: Listener, timer: ReplyTimer, firs
     try {
       validator.check(data);
       timer.recordData();
+      if (rethrowsInTicks) catchNowAndInTicks(() => read.call(this, data), fail);
+      else read.call(this, data);
     } catch (error) {
-      return fail(error);
+      fail(error);
     }
-    catchNowAndInTicks(() => read.call(this, data), fail);
   };
 }

@@ -25,13 +25,14 @@ export function guardSocket<Stream extends Socket>(
   stream: Stream,
   { host, tls }: ConnectorOptions,
   observer: SocketObserver,
+  rethrowsInTicks: boolean,
 ): Stream {
   // Pending calls keep the process alive, but idle connections must not.
   stream.unref();
   // This replaces the driver's `socketTimeout`, which sets a timer for every command.
   const timer = new ReplyTimer(replyTimeoutMs, () => stream.destroy(replyTimeoutError()));
   const firstReply = new FirstReply();
-  containReplies(stream, timer, firstReply);
+  containReplies(stream, timer, firstReply, rethrowsInTicks);
   batchWrites(stream, timer);
   // ioredis adds a listener for every command that a demoted primary rejects, which would trigger Node's leak warning.
   stream.setMaxListeners(0);
