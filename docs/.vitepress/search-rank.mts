@@ -18,7 +18,9 @@ export function searchRank(address: string, word: string): number {
   }
   // People search for what an error says.
   if (address.startsWith("/docs/errors")) return 1.2;
-  if (/^\/(?:tools|docker|CONTRIBUTING|CHANGELOG|packages\/testbed|docs\/(?:architecture|design))/.test(address)) {
+  if (
+    /^\/(?:tools|docker|CONTRIBUTING|RELEASING|CHANGELOG|packages\/testbed|docs\/(?:architecture|design))/.test(address)
+  ) {
     return 0.2;
   }
   if (/^\/docs\/(?:#|api|configuration-reference|glossary|known-limits)|^\/examples/.test(address)) return 0.3;

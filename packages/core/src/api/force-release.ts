@@ -22,6 +22,8 @@ export type ForceReleaseOptions = (
   /**
    * How long a holder has to release the lock before it is evicted, in milliseconds. The holder learns of the request
    * at its next renewal. Default: 30,000.
+   *
+   * Pass 0 for a ticket, which has no process that could acknowledge the release.
    */
   readonly grace?: number | undefined;
 };
@@ -36,6 +38,9 @@ export interface ForceReleaseResult {
    * False if a holder may still be working, unaware that it has lost the lock. That happens when its hold was evicted
    * or ended without a confirmation. It is also false if no hold matched but a current holder may have the given token,
    * because it is listed with a smaller one or with `tokenMayDiffer`.
+   *
+   * So it is false for the token of a finished reader or permit while an older one remains. A holder that got its lock
+   * by a local hand-off may be unable to confirm, although it has stopped.
    */
   readonly certain: boolean;
 }

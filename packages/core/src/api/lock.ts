@@ -53,6 +53,8 @@ export interface Lock {
    * Renews the lease now. If you pass a `ttl` in milliseconds, it applies to this and all later renewals.
    *
    * Rejects with `LockLostError` if the lock is lost, and with `LockBackendError` if the outcome is unknown.
+   *
+   * It waits a third of the ttl for the reply. After that timeout the lock continues, and a late reply still counts.
    */
   extend(ttl?: number): Promise<void>;
   /**
@@ -61,6 +63,8 @@ export interface Lock {
    * Rejects with `LockConfigError`, and changes nothing, if the backend cannot downgrade or reentrant calls share the
    * lock. In every other case, treat the lock as shared from the moment you call this method, even if it rejects. It
    * rejects with `LockBackendError` if the outcome is unknown, and with `LockLostError` if the lock is lost.
+   *
+   * The SQL strategy `for-update`, a quorum and a migration cannot downgrade. Release, and take a shared lock there.
    */
   downgrade(): Promise<void>;
   /**
@@ -74,6 +78,9 @@ export interface Lock {
    *
    * Only the first call to `release` or `expireIn` has an effect. If reentrant calls share the lock, it is held until
    * the last of them gives it up, and then expires at the latest time that any of them requested.
+   *
+   * On Redis, waiters notice the new expiry within five seconds. If a request had no reply, or a member of a quorum is
+   * down, the claim stays in memory until the lease ends.
    */
   expireIn(ms: number): Promise<boolean>;
   /**

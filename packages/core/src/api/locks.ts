@@ -129,6 +129,9 @@ export interface Locks {
    *
    * Rejects like `acquire`, and then holds none of the locks. The error's `key` names the lock that it could not get.
    *
+   * If it loses one key while it waits for another, it starts over, unless `maxHold` ended that lock, in which case it
+   * rejects. `maxHold` starts again when it has all keys.
+   *
    * @example
    * ```ts
    * const accounts = await locks.acquireAll(["account:1", "account:2"]);
@@ -155,6 +158,9 @@ export interface Locks {
    * Resolves with the current holders and waiters of a key. Rejects with `LockConfigError` if the backend does not
    * support inspection.
    *
+   * One waiter stands for all calls in a process with the same options. SQL shows its host and process id, or `(a
+   * writer)`, instead of its `owner`.
+   *
    * @example
    * ```ts
    * const { holders, waiters } = await locks.inspect("order:42");
@@ -167,6 +173,9 @@ export interface Locks {
    * default matches every key. A lock that changes hands during the iteration may be skipped or appear twice.
    *
    * Rejects with `LockConfigError` if the backend does not support listing.
+   *
+   * An SQL server truncates a key of over 450 bytes and sets `keyIsCut`, or omits it with `for-update` and `advisory`.
+   * Use `inspect` for such a key.
    *
    * @example
    * ```ts

@@ -52,6 +52,9 @@ const roundTrips = 2;
  * each. The permits count together with those of `locks.acquire(key, { limit })`. With a `waitTimeout` of 0, the call
  * tries each permit once without the gate, so two rivals for the last permits may both be refused.
  *
+ * Like `withPermits`, it rejects with `LockConfigError` for over 1,000 permits, a key of over 1,013 bytes, and the
+ * options `mode`, `reentrant` and `handoff`.
+ *
  * @example
  * ```ts
  * import { acquirePermits } from "@dlock/core/recipes";

@@ -30,6 +30,10 @@ const minIntervalMs = 10;
  *
  * Throws `LockConfigError` if the backend does not report the waiters for this lock.
  *
+ * No waiters are reported on SQLite, a quorum and the Redisson layouts, with `order: "none"`, `for-update`, `advisory`
+ * or `queue=false`, for an SQL semaphore, or in a migration that includes one of these. A reader is told only about
+ * writers, and the holder of a permit only when no permit is free.
+ *
  * @example
  * ```ts
  * import { wantedSignal } from "@dlock/core/recipes";

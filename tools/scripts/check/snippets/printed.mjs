@@ -19,7 +19,7 @@ export function writtenPages() {
       if (/node_modules|\/(?:dist|\.\w+)$|^docs\/api$|^packages\/core\/errors\.md$/.test(path)) return [];
       return entry.isDirectory() ? within(path) : path.endsWith(".md") ? [path] : [];
     });
-  const inRoot = ["README.md", "CONTRIBUTING.md", "SECURITY.md", "SUPPORT.md"];
+  const inRoot = ["README.md", "CONTRIBUTING.md", "RELEASING.md", "SECURITY.md", "SUPPORT.md"];
   return [...inRoot, ...["docs", "packages", "examples", "docker", "tools"].flatMap(within)];
 }
 

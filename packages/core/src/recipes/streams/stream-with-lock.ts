@@ -33,6 +33,9 @@ export type StreamTask<Stream> = (lock: Lock, signal: Signal) => Stream | Promis
  * If the lock is lost, the stream fails with `LockLostError`. Until the task has returned, the call rejects like
  * `locks.withLock`.
  *
+ * A Node stream comes back as a plain async iterable, a byte stream without BYOB readers, and a subclass of `Response`
+ * with only its status, headers and body.
+ *
  * @example
  * ```ts
  * import { streamWithLock } from "@dlock/core/recipes";

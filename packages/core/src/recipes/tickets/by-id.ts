@@ -50,6 +50,10 @@ export interface AcquiredById {
  * If the id already holds the lock, the call extends it. Rejects with `LockTimeoutError` if another holder keeps the
  * lock for `waitTimeout`. After a `LockBackendError` the id may hold the lock: call again, or call `releaseById`.
  *
+ * If two calls with the same id race, the slower one joins within about five seconds, or may reject with a
+ * `waitTimeout` of 0. The ttl counts from the send, so after a reply that took over half of it, this function asks
+ * again, as `extendById` and `extendTicket` do.
+ *
  * @example
  * ```ts
  * import { acquireById } from "@dlock/core/recipes";
@@ -72,6 +76,8 @@ export async function acquireById(
 /**
  * Makes the id's lock last for at least `ttl` milliseconds from now. Resolves with false, and changes nothing, if the
  * id does not hold the lock.
+ *
+ * It also resolves with false during a forced release. Call `releaseById` then, which ends the operator's wait.
  *
  * @example
  * ```ts
@@ -114,6 +120,8 @@ export async function inspectById(
 /**
  * Releases the id's lock. Resolves with false, and changes nothing, if the id does not hold the lock. The call settles
  * only when none of its requests can take effect any more, even if `signal` aborts, so the id is safe to use again.
+ *
+ * A request without a reply therefore delays it by a few seconds.
  *
  * @example
  * ```ts

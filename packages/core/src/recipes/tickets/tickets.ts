@@ -84,6 +84,9 @@ export async function createTicket(lock: Lock, options: TicketOptions): Promise<
  * Resolves with `{ result }`. Resolves with `undefined`, without running the task, if the ticket has expired, is used
  * up, or is in use by another call.
  *
+ * The ticket is also used up if the task calls `release`, `downgrade`, `expireIn` or `createTicket`, loses the lock, or
+ * crashes. A retry then has to acquire the key.
+ *
  * @example
  * ```ts
  * import { withTicket } from "@dlock/core/recipes";
