@@ -45,7 +45,7 @@ function declare(name) {
 await update(
   "packages/core/src/config/backend-options.ts",
   () => `// Written by npm run generate from config.schema.json. Do not edit.
-import type { Secret } from "../connection/secret.js";
+import type { Secret } from "../adapter-kit/client/secret.js";
 
 /** The options of the built-in backends. \`createLocks\` rejects an option that the backend of the URL does not have. */
 export interface BackendOptions {
