@@ -77,7 +77,9 @@ export class ConnectionClaim implements SessionClaim {
       });
     const token = this.#steps.tryAcquire(deadline, attempt, () => this.#undo());
     // A reader cannot join a batch.
-    return this.#sessions.target.mode === "shared" ? this.#context.tokens.leases.table.countAsPending(token) : token;
+    return this.#sessions.target.mode === "shared"
+      ? this.#context.tokens.leases.table.countGroupOperation(token)
+      : token;
   }
 
   async #waitTurn(signal: Signal): Promise<void> {

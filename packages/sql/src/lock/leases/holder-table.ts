@@ -48,7 +48,7 @@ export class HolderTable implements HoldTable {
 
   acquire(request: ClaimRequest, limits: CallLimits): Promise<AcquireResult> {
     const { key, mode, limit, ttl } = request;
-    return this.#leases.table.countAsPending(this.#joins.add(`${mode} ${limit} ${ttl} ${key}`, request, limits));
+    return this.#leases.table.countGroupOperation(this.#joins.add(`${mode} ${limit} ${ttl} ${key}`, request, limits));
   }
 
   /** Whether an attempt got far enough that the claim may have a row, even if its last statement was never sent. */
@@ -79,7 +79,7 @@ export class HolderTable implements HoldTable {
   }
 
   release(request: ClaimRequest, limits: CallLimits): Promise<void> {
-    return this.#leases.table.countAsPending(this.#releases.add(request.key, request, limits));
+    return this.#leases.table.countGroupOperation(this.#releases.add(request.key, request, limits));
   }
 
   undo(request: ClaimRequest, token: FencingToken, limits: CallLimits): Promise<void> {

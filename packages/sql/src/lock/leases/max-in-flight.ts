@@ -13,14 +13,16 @@ const pileUpMemoryMs = 500;
  * reader or a ticket, so the lower limit applies whenever statements pile up.
  */
 export function maxInFlight(table: PreparedTable, connections: number, isBatched: boolean): () => number {
-  if (!isBatched) return () => Math.max(64, 4 * connections);
-  // What cannot join a batch takes several statements, each of which waits for a connection.
-  const maxUnbatched = Math.max(32, 2 * connections);
+  const maxStatements = Math.max(64, 4 * connections);
+  // A reader or a permit takes several statements, each of which waits for a connection.
+  const maxGroupOperations = maxStatements / 2;
   let piledUpUntil = 0;
   return () => {
-    if (table.pendingCount === undefined) return maxUnbatched;
+    if (!isBatched) return maxStatements;
+    if (table.groupOperationCount >= maxGroupOperations) return maxGroupOperations;
+    if (table.pendingCount === undefined) return maxStatements;
     const now = monotonicNow();
-    if (table.pendingCount >= (3 / 4) * maxUnbatched) piledUpUntil = now + pileUpMemoryMs;
-    return now < piledUpUntil ? maxUnbatched : Math.min(connections, maxBatches) * maxBatchSize;
+    if (table.pendingCount >= (3 / 4) * maxStatements) piledUpUntil = now + pileUpMemoryMs;
+    return now < piledUpUntil ? maxStatements : Math.min(connections, maxBatches) * maxBatchSize;
   };
 }

@@ -42,6 +42,7 @@ export class PreparedTable {
   readonly #setup = new SharedSetup((limits) => this.#prepareNow(limits));
   #mayHaveOldRows = false;
   #pendingCount = 0;
+  #groupOperationCount = 0;
   #existsRow: Row | undefined;
 
   constructor(database: Database, statements: LeaseStatements, name: string, emit: ProviderContext["emit"]) {
@@ -56,11 +57,15 @@ export class PreparedTable {
     return this.#setup.isDone ? this.#pendingCount : undefined;
   }
 
-  /** Adds an operation to `pendingCount` that has to wait for something else before it sends its statements. */
-  countAsPending<Value>(operation: Promise<Value>): Promise<Value> {
-    this.#pendingCount += 1;
+  /** The number of attempts and releases of readers and permits that are under way. */
+  get groupOperationCount(): number {
+    return this.#groupOperationCount;
+  }
+
+  countGroupOperation<Value>(operation: Promise<Value>): Promise<Value> {
+    this.#groupOperationCount += 1;
     return operation.finally(() => {
-      this.#pendingCount -= 1;
+      this.#groupOperationCount -= 1;
     });
   }
 
