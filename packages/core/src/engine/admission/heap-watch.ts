@@ -3,9 +3,11 @@ const minBacklog = 1_000;
 /** V8 collects the garbage well before this share of the heap is left, and ends the process soon after it. */
 const minFreeShare = 0.3;
 /** An application that needs most of a large heap may still have a backlog, if this much is free for each call. */
-const spareBytesPerCall = 16_000;
-/** The heap is measured again before calls of this size could have filled it. dlock's own part is about 3.4 KB. */
+const spareBytesPerCall = 8_000;
+/** The heap is measured again before calls of this size could have filled it. */
 const maxBytesPerCall = 256_000;
+/** dlock's own part of a waiting call. */
+const ownBytesPerCall = 3_400;
 
 let callsUntilCheck = 0;
 let isShort = false;
@@ -18,7 +20,7 @@ export function isHeapShort(backlog: number): boolean {
   }
   callsUntilCheck -= 1;
   if (callsUntilCheck > 0) return isShort;
-  const { limit, used } = measureHeap();
+  const { limit, used } = measureHeap(backlog);
   isShort = limit - used < Math.min(minFreeShare * limit, spareBytesPerCall * backlog);
   callsUntilCheck = (limit - used) / maxBytesPerCall;
   return isShort;
@@ -28,13 +30,17 @@ export function isHeapShort(backlog: number): boolean {
  * Waiting calls end up in the old generation, whose limit V8 reports only together with that of the young one. Unless a
  * flag sets one of them, the young one is small beside the old one.
  */
-function measureHeap(): { readonly limit: number; readonly used: number } {
+function measureHeap(backlog: number): { readonly limit: number; readonly used: number } {
   try {
-    const heap = process.getBuiltinModule("node:v8").getHeapStatistics();
+    const v8 = process.getBuiltinModule("node:v8");
+    const heap = v8.getHeapStatistics();
+    const young = v8.getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space");
+    // What the backlog cannot account for in the young generation is mostly garbage.
+    const used = heap.used_heap_size - Math.max(0, (young?.space_used_size ?? 0) - ownBytesPerCall * backlog);
     const { resourceLimits } = process.getBuiltinModule("node:worker_threads");
     const oldMb = flagValue("max-old-space-size") || resourceLimits?.maxOldGenerationSizeMb || Infinity;
     const youngMb = 3 * flagValue("max-semi-space-size");
-    return { limit: Math.min(heap.heap_size_limit - youngMb * 2 ** 20, oldMb * 2 ** 20), used: heap.used_heap_size };
+    return { limit: Math.min(heap.heap_size_limit - youngMb * 2 ** 20, oldMb * 2 ** 20), used };
   } catch {
     // Not every runtime has these statistics.
     return { limit: Infinity, used: 0 };
