@@ -5,6 +5,7 @@ import { processFaults, killedInFlight } from "../faults/process-faults.js";
 import { surge } from "../faults/surge.js";
 import { twoAtOnce } from "../faults/together.js";
 import {
+  withBatches,
   withFewerCells,
   type Environment,
   type OpenEnvironment,
@@ -33,7 +34,10 @@ const postgresAdvisory = databaseEnvironment("postgres", "advisory");
 const mariadb = databaseEnvironment("mariadb", "version");
 const mariadbForUpdate = databaseEnvironment("mariadb", "for-update");
 const mariadbAdvisory = databaseEnvironment("mariadb", "advisory");
+const inBatches = (open: OpenEnvironment): OpenEnvironment =>
+  withFewerCells(withBatches(open), "link-frozen", "link-cut");
 const onMysql = {
+  "mysql-batches": inBatches(databaseEnvironment("mysql", "version")),
   mysql: databaseEnvironment("mysql", "version"),
   "mysql-for-update": withFewerCells(databaseEnvironment("mysql", "for-update"), "link-frozen"),
   "mysql-advisory": withFewerCells(databaseEnvironment("mysql", "advisory"), "link-frozen"),
@@ -72,6 +76,13 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   "migration-zookeeper-end": migratingFleet(redisEnvironment, zookeeper, "end"),
   "migration-postgres-start": migratingFleet(redisEnvironment, postgres, "start"),
   "migration-postgres-end": migratingFleet(redisEnvironment, postgres, "end"),
+  "migration-mongodb-start": migratingFleet(redisEnvironment, mongodbEnvironment, "start"),
+  "migration-mongodb-end": migratingFleet(redisEnvironment, mongodbEnvironment, "end"),
+  "zookeeper-batches": inBatches(zookeeper),
+  "mongodb-batches": inBatches(mongodbEnvironment),
+  "mariadb-batches": inBatches(mariadb),
+  "postgres-batches": inBatches(postgres),
+  "postgres-advisory-batches": inBatches(postgresAdvisory),
   "redis-quorum": quorumEnvironment,
   redis: redisEnvironment,
   "redis-handoff": withFewerCells(withHandoffs(redisEnvironment), "link-frozen"),

@@ -20,6 +20,8 @@ export interface Environment extends FaultSite {
   readonly localHandoffs?: number;
   /** True for a quorum or a migration, whose token is the largest of several counters. */
   readonly combinesCounters?: true;
+  /** If true, workers take many keys at once, so that the attempts share requests. */
+  readonly usesBatches?: boolean;
   /** If true, workers pass each exclusive lock through a ticket, or hold it under an id. */
   readonly usesTickets?: boolean;
   /** If true, no worker calls `lockInTransaction`. */
@@ -97,6 +99,15 @@ export function withTickets(open: OpenEnvironment): OpenEnvironment {
   return async (workers, clock) => {
     const environment = await open(workers, clock);
     return { ...environment, name: `${environment.name}-tickets`, usesTickets: true };
+  };
+}
+
+/** Returns a setup whose workers do nothing but take many keys at once. Other calls would interrupt a stream of new keys. */
+export function withBatches(open: OpenEnvironment): OpenEnvironment {
+  return async (workers, clock) => {
+    const environment = await open(workers, clock);
+    const { name, entries } = environment;
+    return { ...environment, name: `${name}-batches`, usesBatches: true, basicWorkers: entries.length };
   };
 }
 

@@ -68,6 +68,7 @@ export async function runCampaign(options: CampaignOptions): Promise<Outcome> {
       timeScaleMs: environment.timeScaleMs ?? environment.ttl,
       loops: localHandoffs === undefined ? loops : 2 * loops,
       localHandoffs,
+      usesBatches: environment.usesBatches,
       usesTickets: environment.usesTickets,
       usesWholeApi: index >= (environment.basicWorkers ?? 0),
       skipsTransactions: environment.skipsTransactions,

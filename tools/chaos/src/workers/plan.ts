@@ -10,6 +10,9 @@ export const maxExtensionInTtls = 3;
 /** With this ttl, a lock survives a renewal that gets no reply. */
 const longHoldTtlMs = 5_000;
 
+/** Enough for a batch on every backend. */
+const newKeysPerBatch = 16;
+
 /** The next attempt of a worker. */
 export interface AttemptPlan {
   readonly key: string;
@@ -81,6 +84,25 @@ export function planRivals(random: Random, plan: AttemptPlan, timeScaleMs: numbe
     holdMs: random.between(0, 8),
     hasOwnQueueEntry: false,
   }));
+}
+
+/**
+ * Plans simultaneous attempts on new keys. Some batches also have the keys that all workers compete for, and a new key
+ * that other workers want at about the same time. ZooKeeper would stop sharing requests if all of them did.
+ */
+export function planBatch(random: Random, settings: PlanSettings): readonly AttemptPlan[] {
+  const { keys, timeScaleMs } = settings;
+  const planFor = (key: string, longHoldFraction: number): AttemptPlan =>
+    planAttempt(
+      random,
+      { ...settings, keys: { ...keys, exclusive: [key], shared: [], limited: [] } },
+      longHoldFraction,
+    );
+  const newKey = (id: string | number): string => `${keys.exclusive[0]}-new-${id}`;
+  const own = Array.from({ length: newKeysPerBatch }, () => planFor(newKey(crypto.randomUUID()), 0));
+  if (random.chance(0.75)) return own;
+  const contended = [...keys.exclusive, newKey(Math.floor(Date.now() / timeScaleMs))];
+  return [...own, ...contended.map((key) => planFor(key, longHoldFractions.many))];
 }
 
 /** Plans a hold that lasts for many renewals. */

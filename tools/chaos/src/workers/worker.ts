@@ -11,7 +11,7 @@ import { lockInTransactions } from "./activities/transactions.js";
 import type { OpenedLocks } from "./backend-entry.js";
 import { type CheckedLock, measureCertainMs, isExpiringSoon } from "./certainty.js";
 import { IdHolder } from "./ids.js";
-import { type AttemptPlan, planAttempt, planLongHold, planRivals } from "./plan.js";
+import { type AttemptPlan, planAttempt, planBatch, planLongHold, planRivals } from "./plan.js";
 import { passThroughTicket } from "./tickets.js";
 import type { SelfFault, WorkerConfig, WorkerCommand, WorkerMessage } from "./worker-config.js";
 import { hasCode, type WorkerContext, type WorkerEvent } from "./worker-context.js";
@@ -70,8 +70,10 @@ export class Worker {
   }
 
   async work(): Promise<void> {
-    const { loops, usesWholeApi } = this.#config;
-    const activities = Array.from({ length: loops }, () => this.#loop(() => this.#planAttempts()));
+    const { loops, usesWholeApi, usesBatches } = this.#config;
+    const activities = usesBatches
+      ? [this.#loop(() => planBatch(this.#random, this.#config))]
+      : Array.from({ length: loops }, () => this.#loop(() => this.#planAttempts()));
     if (usesWholeApi) {
       activities.push(
         this.#loop(() => [planLongHold(this.#random, this.#config)]),

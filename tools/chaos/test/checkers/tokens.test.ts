@@ -14,7 +14,9 @@ describe("tokens", () => {
 
   test("may be shared only by readers or permits whose acquisitions overlap on several counters", () => {
     const count = (kind: object, from: number, combinesCounters?: true) => {
-      const holds = [first, { ...second, from, token: first.token }].flatMap((hold) => holdEvents({ ...hold, ...kind }));
+      const holds = [first, { ...second, from, token: first.token }].flatMap((hold) =>
+        holdEvents({ ...hold, ...kind }),
+      );
       return tokens(runOf(holds, { combinesCounters })).length;
     };
     for (const kind of [{ mode: "shared" }, { limit: 2 }]) {
