@@ -81,7 +81,7 @@ test.each([
 ])("a link that becomes longer builds no lasting backlog: %j", async ({ rate, fromMs, toMs, ttl, maxInFlight }) => {
   const server: LimitedServer = new LimitedServer(200_000, fromMs, {
     // Without jitter, the requests would travel in waves, and the window would be empty between two of them.
-    tryAcquire: (inner) => server.serve(inner).finally(() => sleep(Math.random() * 40)),
+    tryAcquire: (inner) => server.serve(inner).then((token) => sleep(Math.random() * 40).then(() => token)),
   });
   server.maxInFlight = maxInFlight;
   await using locks = await createLocks(server.provider, { ttl, on: { warning() {} } });
