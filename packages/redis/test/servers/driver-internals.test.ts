@@ -113,7 +113,7 @@ describe.each(copiesOf<Ioredis>("ioredis", "ioredis-5", "ioredis-5.4", "iovalkey
     } finally {
       nextTick.mockRestore();
     }
-    const fact = "exactly the clients with a default protocol defer what they throw";
+    const fact = "exactly the clients with a protocol in their condition defer what they throw";
     assertAssumption("client/sockets/catch-in-ticks.ts", fact, rethrowsInTicks(client) === !hasThrown);
   });
 

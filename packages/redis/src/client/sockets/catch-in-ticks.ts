@@ -1,7 +1,7 @@
-/** False for a client of ioredis 5 or iovalkey, which throws synchronously. They have no default for `protocol`. */
+/** False for a connecting client of ioredis 5 or iovalkey, which throws synchronously. Its state has no `protocol`. */
 export function rethrowsInTicks(client: object): boolean {
-  const { defaultOptions } = client.constructor as { readonly defaultOptions?: object };
-  return defaultOptions === undefined || "protocol" in defaultOptions;
+  const { condition } = client as { readonly condition?: object | null };
+  return !condition || "protocol" in condition;
 }
 
 /**
