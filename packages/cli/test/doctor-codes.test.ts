@@ -5,8 +5,10 @@ import { expect, test } from "vitest";
 const notForDoctor = {
   program: [
     "CONNECTIONS_TAKEN",
+    "DROPPED_LOCK",
     "FAILED_IN_SHUTDOWN",
     "JOB_BLOCKED",
+    "LAZY_RESULT",
     "LOCK_CLOSED",
     "LOCK_LOST",
     "LOCK_REENTRY",
@@ -21,7 +23,9 @@ const notForDoctor = {
     "ROW_MISSING",
     "SELF_DEADLOCK",
     "SHORT_TTL",
+    "STREAM_UNREAD",
     "SUPERSEDED_LOCK",
+    "TWO_COPIES",
     "WAITERS_UNREADABLE",
   ],
   options: [
