@@ -5,12 +5,13 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 const root = import.meta.dirname;
 const testbed = `${root}/packages/testbed/dist`;
-if (process.argv.some((argument) => /^(?:watch|dev|-w|--watch)$/.test(argument))) {
+const hasWatchFlag = process.argv.some((argument) => /^(?:-w|--watch(?:=true)?)$/.test(argument));
+if (hasWatchFlag || /^(?:watch|dev)$/.test(process.argv[2] ?? "")) {
   console.error("These tests run the built packages, which an edit does not change. Run: npm run test:watch");
   process.exit(1);
 }
 // The scripts in package.json have built the packages, but a plain `npx vitest` would test whatever was built last.
-if (process.env["DLOCK_BUILT"] === undefined) {
+if (process.env["DLOCK_BUILT"] === undefined && process.env["DLOCK_PREPARED"] === undefined) {
   const args = [`${root}/tools/scripts/launch.mjs`, "turbo", "run", "build", "--output-logs=errors-only"];
   const { status } = spawnSync(process.execPath, args, { stdio: ["ignore", process.stderr, process.stderr] });
   if (status !== 0) process.exit(1);

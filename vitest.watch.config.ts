@@ -14,6 +14,8 @@ export default defineConfig({
     include: ["packages/core/test/**/*.test.ts"],
     exclude: ["**/*.slow.test.ts"],
     execArgv: ["--expose-gc", "--disable-warning=DlockWarning"],
+    setupFiles: ["packages/testbed/src/vitest-finalizers.ts"],
+    expect: { poll: { timeout: 20_000 } },
     testTimeout: 60_000,
   },
 });

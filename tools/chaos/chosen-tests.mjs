@@ -14,7 +14,7 @@ export function writeChosenTests(copy, { tests, inOrder }) {
   writeFileSync(join(copy, "chosen-tests.mjs"), setup);
   const test = {
     include: Object.keys(tests),
-    setupFiles: ["chosen-tests.mjs"],
+    setupFiles: ["chosen-tests.mjs", "packages/testbed/src/vitest-finalizers.ts"],
     isolate: false,
     server: { deps: { external: ["/dist/"] } },
     expect: { poll: { timeout: 20_000 } },

@@ -17,7 +17,7 @@ export function readChangesets(folder) {
  * @type {(file: string, text: string) => Changeset}
  */
 export function parseChangeset(file, text) {
-  const [, header = "", body = ""] = /^---\n([^]*?)\n---\n\s*([^]*?)\s*$/.exec(text) ?? [];
+  const [, header = "", body = ""] = /^---\n([^]*?)\n---\n\s*([^]*?)\s*$/.exec(text.replaceAll("\r\n", "\n")) ?? [];
   const step = ["major", "minor", "patch"].find((name) => new RegExp(`: ["']?${name}`).test(header));
   const packages = header.match(/(?<=@dlock\/)\w+/g);
   if (step === undefined || packages === null) {
