@@ -81,6 +81,17 @@ function removeInheritedMembers(project) {
   }
 }
 
+/** The required members of the contract are mostly methods, which TypeDoc would list after all optional properties. */
+function putRequiredMembersFirst(project) {
+  for (const type of project.getReflectionsByKind(ReflectionKind.Interface)) {
+    if (!["LockProvider", "BaseClaim"].includes(type.name)) continue;
+    type.groups.reverse();
+    type.groups.at(-1).title = "Other members";
+    // These only group the optional members in the source, and are not exported.
+    delete type.typeHierarchy;
+  }
+}
+
 function groupNames(module) {
   const remaining = new Set(module.children);
   const take = (title, matchers) => {
@@ -170,6 +181,7 @@ try {
   requireComments(app, project);
   requireExamples(project, app.logger);
   removeInheritedMembers(project);
+  putRequiredMembersFirst(project);
   project.getChildrenByKind(ReflectionKind.Module).forEach(groupNames);
   await app.generateOutputs(project);
   if (app.logger.hasErrors() || app.logger.hasWarnings()) process.exitCode = 1;

@@ -88,11 +88,7 @@ describe.each(copiesOf<MysqlDriver & { createPool(settings: object): MysqlPool }
     const { host, user, password, clientFlags } = connectionConfig;
     const isShown = host === "db.example" && user === "app" && password === "secret";
     assertAssumption(file, "a pool shows its settings in config.connectionConfig", isShown);
-    assertAssumption(
-      "transactions/executors/mysql2.ts",
-      "these show what an UPDATE counts",
-      typeof clientFlags === "number",
-    );
+    assertAssumption("executors/mysql2.ts", "these show what an UPDATE counts", typeof clientFlags === "number");
     const known = [...connectionSettingNames, ...ignoredSettings.split(" "), "allowPublicKeyRetrieval"];
     const unknown = Object.keys(connectionConfig).filter((name) => !known.includes(name));
     assertAssumption(
@@ -145,7 +141,7 @@ describe.each(copiesOf<PgDriver & { readonly Pool: new (settings: object) => PgP
       (client.connection as unknown as EventEmitter).on("readyForQuery", ({ status }) => states.push(status));
       for (const text of ["BEGIN", "ROLLBACK"]) await client.query({ text, types });
       const fact = "a connection tells by the event readyForQuery whether it is in a transaction";
-      assertAssumption("transactions/executors/pg.ts", fact, states.join() === "T,I");
+      assertAssumption("executors/pg.ts", fact, states.join() === "T,I");
       const received: unknown[] = [];
       const answered = new Promise<boolean>((resolve) => {
         const query: PgQuery = {
@@ -197,7 +193,7 @@ describe.each(copiesOf<(settings: Knex.Config) => Knex>("knex"))("$copy", ({ dri
   test.runIf(postgres)("exposes a savepoint's transaction and when it ends", async () => {
     const knex = createKnex({ client: "pg", connection: postgres!.database.url });
     onTestFinished(() => knex.destroy());
-    const [home, fact] = ["transactions/executors/knex-outermost.ts", "a savepoint leads to its transaction"];
+    const [home, fact] = ["executors/knex-outermost.ts", "a savepoint leads to its transaction"];
     let isOver = false;
     await knex.transaction(async (trx) => {
       const found = await trx.transaction((inner) => inner.transaction(async (innermost) => outermostOf(innermost)));

@@ -36,7 +36,7 @@ export interface FinishedMark extends RunSpan {
  */
 export const maxReleaseWaitMs = 30_000;
 
-/** A stored format: see "The mark of a finished run" in docs/design.md. Later releases may append fields. */
+/** A stored format: see "The mark of a finished run" in LAYOUT.md. Later releases may append fields. */
 const labelFormat = new RegExp(`^${markTag} (?:token=(\\d+)|since=(\\d+)) kept=(\\d+) strict=([01])(?: |$)`);
 
 /** Encodes a run as the owner label of its mark. */
