@@ -3,6 +3,9 @@ import { asLockError, isLockError } from "../errors/classify.js";
 import { LockBackendError, LockTimeoutError } from "../errors/errors.js";
 import type { LockRequest } from "./lock-request.js";
 
+/** In a backlog of this size, ordinary errors would take more CPU time than the locks did, and so prolong an outage. */
+const largeBacklog = 1_000;
+
 /** What is known about a call at the moment when it runs out of time. */
 export interface Evidence {
   /** Set if the call was waiting for the backend to reply. */
@@ -36,6 +39,7 @@ export interface Silence {
 export function timeoutError(request: LockRequest, evidence: Evidence): LockBackendError | LockTimeoutError {
   const { silence, backlog, wasTaken = false, holder } = evidence;
   const isOutage = silence !== undefined && (silence.isOverdue || silence.failure !== undefined);
+  if (isOutage && (backlog?.calls ?? 0) >= largeBacklog) return cheapOutageError(request.key, silence);
   if (isOutage) return outageError(request.key, silence.durationMs, silence.failure, silence.noEffect);
   if (backlog !== undefined && !wasTaken) return overloadError(request, backlog.calls, backlog.noEffect);
   return new LockTimeoutError(request.key, request.waitTimeout, undefined, holder);
@@ -50,8 +54,24 @@ function overloadError({ key, waitTimeout }: LockRequest, calls: number, noEffec
   const limit = waitTimeout > 0 && Number.isFinite(waitTimeout) ? ` within ${Math.round(waitTimeout)} ms` : "";
   const backlog = calls === 1 ? "1 call" : `${calls} calls`;
   const message = `Cannot acquire "${printable(key)}"${limit}: this process has a backlog of ${backlog} waiting for the backend. Lower the concurrency.`;
-  // In a surge most calls end here, and take CPU time from those that can succeed. Most of it would go into masking a
-  // message that has no secret, and into the stack of whichever reply freed a slot.
+  return cheapError(key, message, noEffect);
+}
+
+function cheapOutageError(key: string, { durationMs, failure, noEffect }: Silence): LockBackendError {
+  // Only dlock's own errors have already been masked.
+  if (failure !== undefined && !(failure instanceof LockBackendError)) {
+    return outageError(key, durationMs, failure, noEffect);
+  }
+  const error = cheapError(key, outageMessage(printable(key), durationMs, failure), noEffect);
+  if (failure === undefined) return error;
+  return Object.defineProperty(error, "cause", { value: failure, writable: true, configurable: true });
+}
+
+/**
+ * In a surge most calls end here, and take CPU time from those that can succeed. Most of it would go into masking a
+ * message that has no secret, and into the stack of whichever reply freed a slot.
+ */
+function cheapError(key: string, message: string, noEffect: boolean): LockBackendError {
   const { stackTraceLimit } = Error;
   Reflect.set(Error, "stackTraceLimit", 0);
   const error = new LockBackendError("", { key, retryable: true, noEffect });
@@ -66,10 +86,12 @@ function overloadError({ key, waitTimeout }: LockRequest, calls: number, noEffec
  * whatever its `waitTimeout` is, once that has lasted for its `backendTimeout`.
  */
 export function outageError(key: string, outageMs: number, cause: unknown, noEffect = false): LockBackendError {
+  return new LockBackendError(outageMessage(key, outageMs, cause), { key, cause, retryable: true, noEffect });
+}
+
+function outageMessage(key: string, outageMs: number, cause: unknown): string {
   const durationMs = Math.round(outageMs);
-  const message =
-    cause === undefined
-      ? `Cannot acquire "${key}": the backend did not answer for ${durationMs} ms. Check the server and the network.`
-      : `Cannot acquire "${key}" after trying for ${durationMs} ms: ${asLockError(cause, key).message}`;
-  return new LockBackendError(message, { key, cause, retryable: true, noEffect });
+  return cause === undefined
+    ? `Cannot acquire "${key}": the backend did not answer for ${durationMs} ms. Check the server and the network.`
+    : `Cannot acquire "${key}" after trying for ${durationMs} ms: ${asLockError(cause, key).message}`;
 }

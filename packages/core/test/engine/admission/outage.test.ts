@@ -110,3 +110,15 @@ test.each<[string, (locks: Locks, key: string, signal: AbortSignal) => Promise<u
   expect(performance.now() - since).toBe(1_000);
   await Promise.all(cancelled);
 });
+
+test("in a backlog of thousands, each error still names its key and the cause of the outage", async () => {
+  const server = new LimitedServer(100);
+  const locks = await createLocks(server.provider, { waitTimeout: 300, on: { warning() {} } });
+  server.outage = refused;
+  const failing = errorsOf([locks.tryAcquire("first")]);
+  server.outage = "silent";
+  await failing;
+  const errors = await errorsOf(keysOf(1_200).map((key) => locks.acquire(key)));
+  const message = 'Cannot acquire "key:150" after trying for 300 ms: connect ECONNREFUSED';
+  expect(errors[150]).toMatchObject({ key: "key:150", message, cause: refused, retryable: true });
+});
