@@ -112,6 +112,7 @@ export class MemberSeat {
   }
 
   async forget(): Promise<boolean> {
+    // A join that has failed leaves no held claim, so the result is false and core keeps its late release.
     await this.#joining?.catch(() => {});
     return this.held?.forget() ?? false;
   }
