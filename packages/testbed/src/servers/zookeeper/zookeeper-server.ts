@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { connect } from "node:net";
+import { connect } from "node:tls";
 import { engineFor } from "../../engine/choose-engine.js";
 import type { ServerOptions } from "../../engine/engine.js";
 import { Server } from "../../engine/server.js";
@@ -94,14 +94,16 @@ export async function startZooKeeperServer(
   // The server opens its TLS port after the plain one.
   const secure = config["secureClientPort"];
   const isReady = async (): Promise<boolean> =>
-    (await responds(port, id === undefined)) && (secure === undefined || (await isListening(Number(secure))));
+    (await responds(port, id === undefined)) && (secure === undefined || (await completesHandshake(Number(secure))));
   return Server.start(await engineFor(zookeeper), program, isReady);
 }
 
-async function isListening(port: number): Promise<boolean> {
-  const socket = connect({ port, host: loopback });
+/** An open port is not ready yet: the JVM loads its TLS code during the first handshake, which can take seconds. */
+async function completesHandshake(port: number): Promise<boolean> {
+  // Some tests give the server an invalid certificate on purpose.
+  const socket = connect({ port, host: loopback, rejectUnauthorized: false });
   try {
-    await once(socket, "connect");
+    await once(socket, "secureConnect", { signal: AbortSignal.timeout(10_000) });
     return true;
   } catch {
     return false;
