@@ -35,7 +35,7 @@ const mariadb = databaseEnvironment("mariadb", "version");
 const mariadbForUpdate = databaseEnvironment("mariadb", "for-update");
 const mariadbAdvisory = databaseEnvironment("mariadb", "advisory");
 const inBatches = (open: OpenEnvironment): OpenEnvironment =>
-  withFewerCells(withBatches(open), "link-frozen", "link-cut");
+  withFewerCells(withBatches(open), "link-frozen", "link-cut", "requests-late");
 const onMysql = {
   "mysql-batches": inBatches(databaseEnvironment("mysql", "version")),
   mysql: databaseEnvironment("mysql", "version"),

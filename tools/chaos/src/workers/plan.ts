@@ -10,8 +10,8 @@ export const maxExtensionInTtls = 3;
 /** With this ttl, a lock survives a renewal that gets no reply. */
 const longHoldTtlMs = 5_000;
 
-/** Enough for a batch on every backend. */
-const newKeysPerBatch = 16;
+/** ZooKeeper shares requests only after a streak of new keys, which every fault ends. One batch restores it. */
+const newKeysPerBatch = 32;
 
 /** The next attempt of a worker. */
 export interface AttemptPlan {

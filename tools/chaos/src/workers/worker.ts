@@ -202,11 +202,12 @@ export class Worker {
     await Promise.all([write("fenced"), write("unfenced")]);
   }
 
-  /** A long hold outlasts every pause. It is nearly always in its section, so it would attract most of them. */
+  /** Long holds and new keys would attract most pauses, although no other worker takes them over in that time. */
   #isFaultDue(key: string): boolean {
     const strike = this.#pendingFault;
     if (strike?.target !== "holder") return false;
-    return strike.selfFault.how !== "stop" || !this.#config.keys.longHeld.includes(key);
+    const { exclusive, shared, limited } = this.#config.keys;
+    return strike.selfFault.how !== "stop" || [...exclusive, ...shared, ...limited].includes(key);
   }
 
   async #injectPendingFault(target: FaultCommand["target"]): Promise<void> {
