@@ -115,8 +115,14 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   "redis-steady": withSteadyTraffic(redisEnvironment),
 };
 
-/** These setups allow no timeout, and a busy machine would cause one. They run after the others, one at a time. */
-export const solitarySetups: readonly string[] = ["redis-steady"];
+/**
+ * These setups run after the others, one at a time. `redis-steady` allows no timeout, and a mixed fleet on an SQL server
+ * needs two cores for its many workers and their connections.
+ */
+export const solitarySetups: readonly string[] = [
+  "redis-steady",
+  ...Object.keys(environments).filter((name) => /^(?:postgres|mariadb).*-released$/.test(name)),
+];
 
 /** The setups in which `--nemesis each` injects a surge. Each needs the whole machine for up to a minute. */
 export const surgeSetups: readonly string[] = [
