@@ -14,7 +14,7 @@ import {
   throughput,
 } from "./page-tables.js";
 import { plotSubjects } from "./plots.js";
-import { type ComparisonResult, readResult, readRows } from "./results.js";
+import { type ComparisonResult, readResult, readRows, type Run } from "./results.js";
 import type { Table } from "./workload-table.js";
 
 const root = new URL("../../../", import.meta.url);
@@ -207,12 +207,7 @@ ${markdown(scalingTable(readRows("growth")), 2)}`;
 }
 
 function method(results: readonly ComparisonResult[]): string {
-  const [node, machine] =
-    results
-      .flatMap(({ runs }) => runs)
-      .at(-1)
-      ?.environment.split("; ")
-      .slice(-2) ?? [];
+  const machines = new Set(results.flatMap(({ runs }) => runs).map(machineOf));
   const spreads = results
     .flatMap(({ measurements }) => measurements)
     .flatMap(({ minRate, maxRate }) => ratioOf(maxRate, minRate) ?? [])
@@ -225,12 +220,17 @@ function method(results: readonly ComparisonResult[]): string {
 - Each library runs in its own warmed-up process, and the libraries take turns, so that noise affects all of them alike. Contending clients share that process, but each has its own connections.
 - Figures are medians of five 1-second rounds, or of three 4-second rounds under contention. Round trips, hand-offs in round trips and flushes come from one round. A row's fastest round was typically ${percent(medianOf(spreads))} faster than its slowest, and at most ${percent(Math.max(...spreads))}, so read ratios near 1 as ties.
 - Other libraries use their defaults, except that they wait without a timeout. A bare SQL driver has as many connections as dlock: 4 beside \`version\`, and otherwise 20. Unlike dlock, it does not prepare its statements. dlock's figures include deleting its empty ZooKeeper nodes; Curator leaves that to the server, where it is not measured.
-- Clients, servers and the relay that simulates the network share one machine (${machine}, ${node}), so trust the ratios more than the absolute figures. The relay's 1 ms round trip measured ${formatFigure({ pingP50 }, "pingP50")}. It does not delay the traffic among ZooKeeper's servers.
-- A release measures again only the rows that it may have changed.
+- Clients, servers and the relay that simulates the network share one machine, so trust the ratios more than the absolute figures. The relay's 1 ms round trip measured ${formatFigure({ pingP50 }, "pingP50")}. It does not delay the traffic among ZooKeeper's servers.
+- A release measures again only the figures that it may have changed, so they can come from machines of different speed: ${[...machines].join(", and ")}. Each ratio compares figures of one run.
 - ZooKeeper runs without a chroot, and its JVM is tuned for a fast start instead of throughput.
 
-[medians.csv](results/medians.csv) contains every figure, and [runs.csv](results/runs.csv) the command, date, commit and versions. [Benchmarks](README.md) explains how to repeat the run and regenerate this page.
+[medians.csv](results/medians.csv) contains every figure, and [runs.csv](results/runs.csv) the command, date, machine, commit and versions. [Benchmarks](README.md) explains how to repeat the run and regenerate this page.
 `;
+}
+
+function machineOf({ environment }: Run): string {
+  const [node, processors] = environment.split("; ").slice(-2);
+  return `${processors} with ${node}`;
 }
 
 /** Writes the chart to its file, and returns the Markdown that shows it. */
