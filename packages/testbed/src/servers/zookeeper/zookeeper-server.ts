@@ -94,19 +94,20 @@ export async function startZooKeeperServer(
   // The server opens its TLS port after the plain one.
   const secure = config["secureClientPort"];
   const isReady = async (): Promise<boolean> =>
-    (await responds(port, id === undefined)) && (secure === undefined || (await completesHandshake(Number(secure))));
+    (await responds(port, id === undefined)) && (secure === undefined || (await answersHandshake(Number(secure))));
   return Server.start(await engineFor(zookeeper), program, isReady);
 }
 
 /** An open port is not ready yet: the JVM loads its TLS code during the first handshake, which can take seconds. */
-async function completesHandshake(port: number): Promise<boolean> {
+async function answersHandshake(port: number): Promise<boolean> {
   // Some tests give the server an invalid certificate on purpose.
   const socket = connect({ port, host: loopback, rejectUnauthorized: false });
   try {
     await once(socket, "secureConnect", { signal: AbortSignal.timeout(10_000) });
     return true;
-  } catch {
-    return false;
+  } catch (error) {
+    // A server that demands a client certificate answers with an alert.
+    return /^ERR_SSL_.*ALERT_/.test((error as NodeJS.ErrnoException).code ?? "");
   } finally {
     socket.destroy();
   }
