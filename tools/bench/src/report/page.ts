@@ -221,7 +221,7 @@ function method(results: readonly ComparisonResult[]): string {
 - Figures are medians of five 1-second rounds, or of three 4-second rounds under contention. Round trips, hand-offs in round trips and flushes come from one round. A row's fastest round was typically ${percent(medianOf(spreads))} faster than its slowest, and at most ${percent(Math.max(...spreads))}, so read ratios near 1 as ties.
 - Other libraries use their defaults, except that they wait without a timeout. A bare SQL driver has as many connections as dlock: 4 beside \`version\`, and otherwise 20. Unlike dlock, it does not prepare its statements. dlock's figures include deleting its empty ZooKeeper nodes; Curator leaves that to the server, where it is not measured.
 - Clients, servers and the relay that simulates the network share one machine, so trust the ratios more than the absolute figures. The relay's 1 ms round trip measured ${formatFigure({ pingP50 }, "pingP50")}. It does not delay the traffic among ZooKeeper's servers.
-- A release measures again only the figures that it may have changed, so they can come from machines of different speed: ${[...machines].join(", and ")}. Each ratio compares figures of one run.
+- A release measures again only the figures that it may have changed, so the machine can differ between figures. They come from ${[...machines].join(", and ")}. Each ratio compares figures of one run.
 - ZooKeeper runs without a chroot, and its JVM is tuned for a fast start instead of throughput.
 
 [medians.csv](results/medians.csv) contains every figure, and [runs.csv](results/runs.csv) the command, date, machine, commit and versions. [Benchmarks](README.md) explains how to repeat the run and regenerate this page.
