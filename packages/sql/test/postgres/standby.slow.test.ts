@@ -8,7 +8,8 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { application, newKey } from "../helpers/server.js";
 
 async function restartAsStandby(database: Awaited<ReturnType<typeof startPostgres>>) {
-  await database.query("COPY (SELECT) TO PROGRAM 'touch standby.signal'");
+  // `touch` does not read its input, so a row could meet a closed pipe.
+  await database.query("COPY (SELECT WHERE false) TO PROGRAM 'touch standby.signal'");
   await database.query("CHECKPOINT");
   await database.server.restart({ keepData: true });
   expect(await database.query("SELECT pg_is_in_recovery() AS standby")).toEqual([{ standby: true }]);
