@@ -23,6 +23,10 @@ import { diagnoseEnsemble } from "./ensemble-findings.js";
 import { removeOrphanedNodes } from "./orphaned-nodes.js";
 import { ZooKeeperClaim } from "./zookeeper-claim.js";
 
+const maxInFlight = 256;
+/** A heartbeat may wait a quarter of the session timeout, and a slow ensemble needs 8 ms for each request before it. */
+const sessionMsPerRequest = 32;
+
 /**
  * Creates the provider for the locks under the address's chroot. Throws a `LockConfigError` if an option is invalid.
  * `client` is set if the address was read from the application's client.
@@ -66,7 +70,9 @@ class SessionProvider implements LockProvider {
 
   /** Requests are pipelined, but the server writes each one to its log, and heartbeats wait behind all of them. */
   maxInFlightFor(): number {
-    return 256;
+    const { sessions, settings } = this.#deployment;
+    const timeoutMs = sessions.live?.timeoutMs ?? settings.sessionTimeout;
+    return Math.min(maxInFlight, Math.ceil(timeoutMs / sessionMsPerRequest));
   }
 
   claim(request: ClaimRequest): ZooKeeperClaim {
