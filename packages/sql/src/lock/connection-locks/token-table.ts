@@ -11,6 +11,8 @@ import {
 import { ServerDatabase } from "../../client/database/server-database.js";
 import type { TableLocation } from "../../client/database/table-location.js";
 import { storedKey, textOf } from "../../families/tables/stored-key.js";
+import { LeaseBatch } from "../leases/lease-batch.js";
+import { raiseOperation, type TokenFloor } from "../leases/lease-raise.js";
 import { LeaseTable } from "../leases/lease-table.js";
 import { SharedSetup } from "../leases/shared-setup.js";
 import type { Connector } from "../../client/connector.js";
@@ -38,6 +40,7 @@ export class TokenTable {
   readonly #database: ServerDatabase;
   readonly statements: ServerLeaseStatements;
   readonly #extraTables: readonly AuxiliaryTable[];
+  readonly #raises: LeaseBatch<TokenFloor, boolean>;
   readonly #setup = new SharedSetup((limits) => this.#prepareNow(limits));
 
   /** `extraTables` are the tables that the strategy needs in addition to the lease table. */
@@ -49,6 +52,8 @@ export class TokenTable {
     this.statements = this.family.leases(table);
     this.leases = new LeaseTable(this.#database, this.statements, table, connector.emit);
     this.#extraTables = extraTables;
+    const { raiseAny, raiseAnyAll } = this.statements;
+    this.#raises = new LeaseBatch(raiseOperation(this.leases.table, raiseAny, raiseAnyAll));
   }
 
   /** Creates any missing tables. */
@@ -180,9 +185,9 @@ export class TokenTable {
    * It ignores who owns the last token, because a dead claim may have been issued one late.
    */
   async raise(target: TokenRequest, floor: FencingToken): Promise<void> {
-    const bindings = { key: storedKey(target.key), floor: String(floor) };
-    const raise = () => this.query(this.statements.raiseAny, bindings, defaultDeadline());
-    if ((await raise()).affected > 0) return;
+    const request = { key: storedKey(target.key), claim: target.claim, floor: String(floor) };
+    const raise = () => this.#raises.run(request, { deadline: defaultDeadline() });
+    if (await raise()) return;
     // The row was swept during a hold that lasted for days, so create it again.
     await this.nextUpTo(0n, { target, deadline: defaultDeadline() });
     await raise();

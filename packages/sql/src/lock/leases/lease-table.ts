@@ -18,6 +18,7 @@ import { corruptRow, remainingOf, parseToken } from "../../families/tables/corru
 import { nameOfTruncated, textOf } from "../../families/tables/stored-key.js";
 import { isGroup } from "./holder-group.js";
 import { afterPendingCallbacks, LeaseBatch } from "./lease-batch.js";
+import { raiseOperation, type TokenFloor } from "./lease-raise.js";
 import { type Attempt, acquireOperation } from "./lease-acquire.js";
 import { updateOperation, type HeldLease } from "./lease-update.js";
 import { type AcquireResult, type HoldTable, isRevokedId, revokedId } from "./hold-table.js";
@@ -40,17 +41,19 @@ export class LeaseTable implements HoldTable {
   readonly #statements: LeaseStatements;
   readonly #acquisitions: LeaseBatch<Attempt, AcquireResult>;
   readonly #renewals: LeaseBatch<HeldLease, boolean>;
+  readonly #raises: LeaseBatch<TokenFloor, boolean>;
   readonly #releases: LeaseBatch<HeldLease, boolean>;
   /** The latest release in flight for each key. These promises never reject. */
   readonly #releasing = new Map<string, Promise<unknown>>();
   #acquisitionsSinceSweep = 0;
 
   constructor(database: Database, statements: LeaseStatements, name: string, emit: ProviderContext["emit"] = () => {}) {
-    const { renew, renewAll, release, releaseAll } = statements;
+    const { renew, renewAll, raise, raiseAll, release, releaseAll } = statements;
     this.table = new PreparedTable(database, statements, name, emit);
     this.#statements = statements;
     this.#acquisitions = new LeaseBatch(acquireOperation(this.table));
     this.#renewals = new LeaseBatch(updateOperation(this.table, renew, renewAll));
+    this.#raises = new LeaseBatch(raiseOperation(this.table, raise, raiseAll));
     this.#releases = new LeaseBatch(updateOperation(this.table, release, releaseAll));
   }
 
@@ -86,11 +89,7 @@ export class LeaseTable implements HoldTable {
   }
 
   raise({ key, id }: ClaimRequest, floor: FencingToken, limits: CallLimits): Promise<boolean> {
-    return this.#updateOne(
-      this.#statements.raise,
-      { key: this.storedKey(key), claim: id, floor: String(floor) },
-      limits,
-    );
+    return this.#raises.run({ key: this.storedKey(key), claim: id, floor: String(floor) }, limits);
   }
 
   async release({ key, id }: ClaimRequest, limits: CallLimits): Promise<void> {

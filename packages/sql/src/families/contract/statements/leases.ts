@@ -45,6 +45,11 @@ export interface LeaseStatements {
   /** Makes every later version exceed `:floor`, provided that the lease belongs to the claim and has not expired. */
   readonly raise: string;
   /**
+   * Like `raise`, for each object of the JSON array `:floors`. It selects the `item` of those that it has applied. That
+   * is at most one for each key, and none for a locked row.
+   */
+  readonly raiseAll?: string;
+  /**
    * Gives the unexpired lease of `:source` to `:claim`, with a larger version, unless `:deadline` has passed. If
    * `:claim` already has the lease, the statement only extends it. A server that cannot check the deadline after a
    * stall moves the lease only if `:version` and `:until` match the `token` and `expires` that its `holder` selects.
@@ -119,6 +124,8 @@ export interface ServerLeaseStatements extends LeaseStatements {
    * Makes every later version exceed `:floor` regardless of who holds the lease, and keeps the row for at least a day.
    */
   readonly raiseAny: string;
+  /** The batch form of `raiseAny`, with the bindings and the result of `raiseAll`. */
+  readonly raiseAnyAll?: string;
   readonly last: string;
 }
 

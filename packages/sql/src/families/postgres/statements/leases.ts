@@ -161,6 +161,12 @@ UNION ALL SELECT claim, NULL, (
   SELECT lease.claim FROM ${table} AS lease
   WHERE lease.key = wanted.key AND lease.claim <> wanted.claim AND expires > ${now} AND ${corruptColumn(now, 1_000)} IS NULL
 ) FROM wanted WHERE claim NOT IN (SELECT claim FROM taken)`;
+  const raiseBatch = (condition: string, day: string): string => `WITH own AS (
+  SELECT wanted.* FROM pg_catalog.json_to_recordset(CAST(:floors AS json))
+    AS wanted (key text COLLATE "C", claim text, floor bigint, item integer),
+  LATERAL (SELECT 1 FROM ${table} AS lease WHERE key = wanted.key AND ${condition} FOR UPDATE SKIP LOCKED) AS locked
+) UPDATE ${table} AS lease SET version = greatest(version, own.floor), day = ${day}
+FROM own WHERE lease.key = own.key RETURNING own.item`;
   // This no-op write distinguishes a locked table from a locked row: it fails only if another session has locked the
   // whole table.
   const touch = `UPDATE ${table} SET day = day WHERE false`;
@@ -229,6 +235,7 @@ FROM ${table} WHERE key = ''`,
       return row && BigInt(String(row["token"]));
     },
     raiseAny: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS bigint)), day = ${today} WHERE key = :key`,
+    raiseAnyAll: raiseBatch("true", today),
     last: `SELECT claim, owner, version AS token FROM ${table} WHERE key = :key`,
     renew: `WITH ${setLocal("lock_timeout", "1s")}
 UPDATE ${table} AS lease SET expires = ${now} + ${ttl} FROM setting
@@ -241,6 +248,7 @@ WHERE key = :key AND claim = :claim AND expires > ${now} AND ${mayRenew()}`,
 WHERE key = :key AND claim IN (:claim, :revoked) AND expires > ${now}`,
     raise: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS bigint))
 WHERE key = :key AND claim = :claim AND expires > ${now}`,
+    raiseAll: raiseBatch(`claim = wanted.claim AND expires > ${now}`, "day"),
     transfer: `WITH ${setLocal("lock_timeout", "1s")}
 UPDATE ${table} SET
   version = CASE WHEN claim = :claim THEN version ELSE greatest(version + 1, ${now}) END,
