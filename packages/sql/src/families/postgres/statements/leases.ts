@@ -161,12 +161,13 @@ UNION ALL SELECT claim, NULL, (
   SELECT lease.claim FROM ${table} AS lease
   WHERE lease.key = wanted.key AND lease.claim <> wanted.claim AND expires > ${now} AND ${corruptColumn(now, 1_000)} IS NULL
 ) FROM wanted WHERE claim NOT IN (SELECT claim FROM taken)`;
+  // The planner expects 100 rows from any JSON array. Without `ANY`, it would scan a medium-sized table for them.
   const raiseBatch = (condition: string, day: string): string => `WITH own AS (
   SELECT wanted.* FROM pg_catalog.json_to_recordset(CAST(:floors AS json))
     AS wanted (key text COLLATE "C", claim text, floor bigint, item integer),
   LATERAL (SELECT 1 FROM ${table} AS lease WHERE key = wanted.key AND ${condition} FOR UPDATE SKIP LOCKED) AS locked
 ) UPDATE ${table} AS lease SET version = greatest(version, own.floor), day = ${day}
-FROM own WHERE lease.key = own.key RETURNING own.item`;
+FROM own WHERE lease.key = own.key AND lease.key = ANY (ARRAY(SELECT key FROM own)) RETURNING own.item`;
   // This no-op write distinguishes a locked table from a locked row: it fails only if another session has locked the
   // whole table.
   const touch = `UPDATE ${table} SET day = day WHERE false`;
