@@ -147,7 +147,7 @@ ${markdown(table, 2)}`;
 function overload(): string {
   return `## Overload
 
-This table from \`pnpm --filter bench overload\` shows what happens when one process [makes more calls than it can complete](hot-keys.md#overload). Every call has a new key, the server is on loopback, and each figure comes from one run. **With one Redis server or PostgreSQL's advisory locks, [the process's CPU is the limit](../tools/bench/README.md#overload), so a surge can stop all calls, and the process may not recover at half the capacity.**
+This table from \`pnpm --filter bench overload\` shows what happens when one process [makes more calls than it can complete](hot-keys.md#overload). Every call has a new key, the server is on loopback, and each figure comes from one run. **With one Redis server or PostgreSQL's advisory locks, [the process's CPU is the limit](../tools/bench/README.md#overload), so most or all calls can fail while a surge lasts.**
 
 ${markdown(overloadTable(readRows("overload")), 1)}
 
