@@ -21,6 +21,23 @@ jobs:
         with:
           node-version: 20
       - run: sudo env "PATH=$PATH" .ci/run
+  quick:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 22, 24, 26]
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+          # Some tests build earlier releases from the git history.
+          fetch-depth: 0
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version: ${{ matrix.node }}
+      - run: sudo env "PATH=$PATH" CI=true npm test
   # Next.js is large, so only this separate job installs it.
   next:
     runs-on: ubuntu-latest

@@ -15,7 +15,8 @@ function follow(next: WatchPlan): void {
   plan = next;
   killAt = isEnding ? Math.min(killAt, next.killAt) : next.killAt;
   clearTimeout(timer);
-  timer = setTimeout(checkTime, Math.min(next.terminateAt - machineNow(), 60_000));
+  // Node warns about a negative delay, and cron would mail that warning.
+  timer = setTimeout(checkTime, Math.min(Math.max(0, next.terminateAt - machineNow()), 60_000));
 }
 
 /**

@@ -9,6 +9,7 @@ import {
   type StartedRedis,
 } from "@dlock/testbed";
 import { Cluster, Redis } from "ioredis";
+import { onTestFinished } from "vitest";
 
 /** Servers of one kind. They speak TLS, and clear text on other ports. */
 export interface Secured {
@@ -23,12 +24,18 @@ export interface Secured {
 
 const lazy = { lazyConnect: true, retryStrategy: () => null };
 
+/** `Locks` does not close a provider that it was given, and one that watches sentinels would go on in later tests. */
+export function closedAfterTest(provider: LockProvider): LockProvider {
+  onTestFinished(() => provider.close?.());
+  return provider;
+}
+
 /** The ways to run Redis. */
 export const topologies: Readonly<Record<string, (tls: RedisTls) => Promise<Secured>>> = {
   async "one server"({ config, extras }) {
     const redis = await startRedis(config, extras);
     const { url, secureUrl, host, peerPort: port } = redis;
-    const fromClient = (tls: object) => redisProvider(new Redis({ host, port, tls, ...lazy }));
+    const fromClient = (tls: object) => closedAfterTest(redisProvider(new Redis({ host, port, tls, ...lazy })));
     return { url, secureUrl, servers: [redis], fromClient, stop: () => redis.stop() };
   },
   async Sentinel({ config, extras }) {
@@ -37,7 +44,7 @@ export const topologies: Readonly<Record<string, (tls: RedisTls) => Promise<Secu
     const { host, peerPort: port } = sentinel;
     const fromClient = (tls: object) => {
       const secure = { tls, sentinelTLS: tls, enableTLSForSentinelMode: true };
-      return redisProvider(new Redis({ sentinels: [{ host, port }], name, ...secure, ...lazy }));
+      return closedAfterTest(redisProvider(new Redis({ sentinels: [{ host, port }], name, ...secure, ...lazy })));
     };
     return { url, secureUrl, servers: [primary, replica, sentinel], fromClient, stop: () => all.stop() };
   },
@@ -46,14 +53,14 @@ export const topologies: Readonly<Record<string, (tls: RedisTls) => Promise<Secu
     const { url, secureUrl, nodes } = cluster;
     const fromClient = (tls: object) => {
       const addresses = nodes.map(({ host, peerPort: port }) => ({ host, port }));
-      return redisProvider(new Cluster(addresses, { lazyConnect: true, redisOptions: { tls } }));
+      return closedAfterTest(redisProvider(new Cluster(addresses, { lazyConnect: true, redisOptions: { tls } })));
     };
     return { url, secureUrl, servers: nodes, fromClient, stop: () => cluster.stop() };
   },
   async "a quorum"({ config, extras }) {
     const group = await startRedisQuorum(3, config, extras);
     const { url, secureUrl, nodes } = group;
-    const fromClient = (tls: object) => redisQuorum({ url: secureUrl, tls });
+    const fromClient = (tls: object) => closedAfterTest(redisQuorum({ url: secureUrl, tls }));
     return { url, secureUrl, servers: nodes, fromClient, stop: () => group.stop() };
   },
 };

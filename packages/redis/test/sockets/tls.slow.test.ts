@@ -15,7 +15,7 @@ import { assertFasterThan } from "@dlock/testbed/kit";
 import { Cluster, Redis } from "ioredis";
 import { Cluster as Cluster5 } from "ioredis-5";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { withoutTls, refusalsOf, secured, topologies, type Secured } from "./tls-side.js";
+import { closedAfterTest, withoutTls, refusalsOf, secured, topologies, type Secured } from "./tls-side.js";
 
 const [ours, other] = await Promise.all([CertificateAuthority.create(), CertificateAuthority.create()]);
 const { ca } = ours;
@@ -167,7 +167,7 @@ test("the current certificate of the application's client is used", async () => 
   onTestFinished(() => redis.stop());
   const tls = { ca, ...(await other.issue()) };
   const client = new Redis({ host: redis.host, port: redis.peerPort, tls, lazyConnect: true });
-  const locks = await createLocks(redisProvider(client));
+  const locks = await createLocks(closedAfterTest(redisProvider(client)));
   onTestFinished(() => locks.close());
   await expect(locks.tryAcquire("k")).rejects.toThrow("client without a certificate");
   client.options.tls = { ca, ...(await ours.issue()) };
@@ -241,7 +241,7 @@ describe("behind a proxy that has a certificate for each name", () => {
       redisOptions: { tls: { ca } },
     });
     onTestFinished(() => externalClient.disconnect());
-    await using locks = await createLocks(redisProvider(externalClient));
+    await using locks = await createLocks(closedAfterTest(redisProvider(externalClient)));
     await locks.withLock("k", () => {});
   });
 
@@ -259,7 +259,7 @@ describe("behind a proxy that has a certificate for each name", () => {
       enableTLSForSentinelMode: true,
       lazyConnect: true,
     });
-    await using locks = await createLocks(redisProvider(externalClient));
+    await using locks = await createLocks(closedAfterTest(redisProvider(externalClient)));
     await locks.withLock("k", () => {});
   });
 });

@@ -62,12 +62,13 @@ async function outcomeOf(
   return { code, retryable, message: plain(String(message)), isSoon };
 }
 
-/** Masks the parts that vary: ports, folders, ids, and OpenSSL's wording of a failed handshake. */
+/** Masks the parts that vary: ports, folders, ids, OpenSSL's wording of a failed handshake, and Node's advice on it. */
 function plain(message: string): string {
   return message
     .replaceAll(/127\.0\.0\.1:\d+/g, "host:port")
     .replaceAll(/\/\S*dlock-\w{6}/g, "/folder")
     .replaceAll(/[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g, "id")
+    .replaceAll(/; if the root CA is installed locally[^)]*/g, "")
     .replaceAll(/(the handshake ended with: )[^)]*/g, "$1…");
 }
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { LockStatus } from "@dlock/core";
+import type { FencingToken, LockStatus } from "@dlock/core";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 
 /** Characters that have a special meaning in some stores' patterns. */
@@ -22,18 +22,24 @@ export const listing: readonly ConformanceTest[] = [
       assert.deepEqual(await list(`${own}*`), []);
       const keys = [...special.map((text) => own + text), `${own}ab`, `${own}a-b`].toSorted();
       const claims = keys.map((key) => context.claim(local, { key, owner: "the holder" }));
-      for (const claim of claims) await context.acquireWithin(claim);
+      const tokens: FencingToken[] = [];
+      for (const claim of claims) tokens.push((await context.acquireWithin(claim)).token);
       const found = await list(`${own}*`);
       assert.deepEqual(named(found), keys);
-      // Each member of a quorum records `since` on its own clock, and two calls may get their results from different
-      // members.
-      const times = {
+      // Each member of a quorum has its own `since` and token, and a distant one may join a hold between the two calls.
+      // Each result is therefore compared with the token of the holder.
+      const isQuorum = context.harness.guarantees.exclusion === "quorum";
+      const varying = {
         expiresIn: undefined,
-        ...(context.harness.guarantees.exclusion === "quorum" && { since: undefined }),
+        ...(isQuorum && { since: undefined, fencingToken: undefined, tokenMayDiffer: undefined }),
       };
       for (const [index, status] of found.entries()) {
         const shown = await remote.provider.inspect?.(keys[index] ?? "");
-        assert.deepEqual(without(times, status), shown && without(times, shown));
+        assert.deepEqual(without(varying, status), shown && without(varying, shown));
+        if (!isQuorum) continue;
+        for (const holder of [status.holders[0], shown?.holders[0]]) {
+          assert.ok(context.showsToken(holder, tokens[index] ?? 0n), `"${status.key}" is shown with a wrong token`);
+        }
       }
       for (const text of special.filter((candidate) => candidate !== "*")) {
         assert.deepEqual(named(await list(own + text)), [own + text]);
@@ -47,7 +53,7 @@ export const listing: readonly ConformanceTest[] = [
 
 const named = (found: readonly LockStatus[]): readonly string[] => found.map(({ key }) => key);
 
-const without = (times: object, { holders, ...status }: LockStatus): object => ({
+const without = (fields: object, { holders, ...status }: LockStatus): object => ({
   ...status,
-  holders: holders.map((holder) => ({ ...holder, ...times })),
+  holders: holders.map((holder) => ({ ...holder, ...fields })),
 });
