@@ -69,6 +69,16 @@ describe.each(deployments)("a batch of attempts on $name", ({ name, database, is
     }
   });
 
+  test("is left out in a stream of new keys only where it cannot take them, until a key is reused", async () => {
+    const { provider, query, attempt, useOnce, triedAlone } = await setUp();
+    await useOnce();
+    for (let round = 0; round < 2; round++) await attempt([1, 2, 3].map(() => claim(provider, newKey())));
+    expect(query.mock.calls.some(([, bindings]) => "leases" in bindings)).toBe(name !== "mysql behind a pooler");
+    await useOnce();
+    await attempt();
+    expect(triedAlone()).toEqual([]);
+  });
+
   test.each([
     ["is held", "claim = 'other', expires = version + 600000000"],
     ["has waiters", "day = -day"],

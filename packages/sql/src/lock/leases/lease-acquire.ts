@@ -10,6 +10,8 @@ import type { PreparedTable } from "./prepared-table.js";
 
 /** The delay before a holder retries when its own row is locked. */
 const lockedRowDelayMs = 20;
+/** One batch that takes no key may only be the first use of keys that will be reused. */
+const maxEmptyBatches = 1;
 
 /** One attempt to acquire an exclusive lease. */
 export interface Attempt {
@@ -23,6 +25,10 @@ export function acquireOperation(table: PreparedTable): BatchOperation<Attempt, 
   const { statements } = table;
   /** The attempts that a batch may have granted without reporting it. */
   const mayBeGranted = new WeakSet<Attempt>();
+  // Behind a proxy, a batch on MySQL takes only known keys. Batching is therefore suspended in a stream of new keys,
+  // until an attempt gets a known one.
+  let emptyBatches = 0;
+  let isSuspended = false;
   const bindingsOf = (
     { request: { key, id, owner, ttl }, precedence }: Attempt,
     deadline: number,
@@ -37,9 +43,16 @@ export function acquireOperation(table: PreparedTable): BatchOperation<Attempt, 
 
   async function take(run: RunStatement, attempt: Attempt, localDeadline: number): Promise<AcquireResult> {
     const [sentAt, deadline] = [monotonicNow(), table.clock.at(localDeadline)];
-    const { token, clock, holder, corrupt, isOld } = await statements.take(run, bindingsOf(attempt, deadline));
+    const { token, clock, holder, corrupt, isOld, isInsertedSeparately } = await statements.take(
+      run,
+      bindingsOf(attempt, deadline),
+    );
     if (clock !== undefined) table.clock.learn(clock, sentAt);
-    if (token !== undefined) return { token };
+    if (token !== undefined) {
+      if (!isInsertedSeparately) emptyBatches = 0;
+      isSuspended = emptyBatches > maxEmptyBatches;
+      return { token };
+    }
     // The deadline had passed on the server's clock, which either jumped forward or was poorly estimated. Resend until
     // the deadline has passed on the local clock too.
     if (clock !== undefined && clock >= deadline) return take(run, attempt, localDeadline);
@@ -61,6 +74,7 @@ export function acquireOperation(table: PreparedTable): BatchOperation<Attempt, 
       for (const attempt of attempts) mayBeGranted.add(attempt);
     }
     const results = await statements.takeAll?.(run, leases);
+    emptyBatches = results?.size === 0 ? emptyBatches + 1 : 0;
     return leases.map(({ claim }): AcquireResult | undefined => {
       const { token, holder } = results?.get(claim) ?? {};
       // A group may have another limit, which must fail only this attempt.
@@ -74,7 +88,7 @@ export function acquireOperation(table: PreparedTable): BatchOperation<Attempt, 
       const result = table.use(limits, (run) => take(run, attempt, limits.deadline));
       return mayBeGranted.has(attempt) ? result.catch(throwAsUnknown) : result;
     },
-    canBatch: ({ isFirstTry }) => isFirstTry || !statements.batchesOnlyFirstTries,
+    canBatch: ({ isFirstTry }) => !isSuspended && (isFirstTry || !statements.batchesOnlyFirstTries),
     runAll:
       statements.takeAll && ((attempts, limits) => table.use(limits, (run) => takeAll(run, attempts, limits.deadline))),
   };

@@ -190,6 +190,8 @@ export interface TakeResult {
   readonly isOld?: boolean | undefined;
   /** The fencing token, or `undefined` if the lease was not acquired. */
   readonly token?: bigint | undefined;
+  /** True if the key was new and needed a separate insert, which `takeAll` does not make. */
+  readonly isInsertedSeparately?: boolean | undefined;
   /** The claim that holds the lease instead, if known. */
   readonly holder?: string | undefined;
   /** The column that contains a value dlock would never write, which prevented the acquisition. */

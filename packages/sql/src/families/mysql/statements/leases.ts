@@ -183,7 +183,7 @@ FROM ${table} WHERE \`key\` = ''`,
       try {
         const inserted = await run(insert, bindings);
         return inserted.affected > 0
-          ? { token: inserted.insertId }
+          ? { token: inserted.insertId, isInsertedSeparately: true }
           : { clock: Math.max(clock, Number(bindings.deadline)) };
       } catch (error) {
         // Another claim inserted the row first, and may not have committed yet.
