@@ -22,6 +22,8 @@ const noClaim = "";
 /** The capacity of a reader group, which is larger than any real number of readers. */
 const unlimited = 2 ** 31;
 const releaseBatchesPerSweep = 32;
+/** Fewer abandoned rows do not slow down the attempts on their key, and are left to the sweep. */
+const minAbandonedRows = 32;
 
 export type ClaimKey = Pick<ClaimRequest, "key" | "id">;
 
@@ -30,12 +32,16 @@ export type ClaimKey = Pick<ClaimRequest, "key" | "id">;
  * in one call must have the same key.
  */
 export class HolderRows {
-  readonly sweep: Sweep = new Sweep(releaseBatchesPerSweep, () => this.#deleteOld());
+  readonly sweep: Sweep = new Sweep(
+    releaseBatchesPerSweep,
+    async () => (await this.#querySweep(this.#statements.sweep)).affected,
+  );
   readonly #leases: LeaseTable;
   readonly #statements: HolderStatements;
   readonly #clock = new ServerClock();
   /** The name of the group column, which differs between releases. It is set once the table is known to exist. */
   #groupColumn: string | undefined;
+  #isDeletingAbandoned = false;
 
   constructor(leases: LeaseTable, statements: HolderStatements) {
     this.#leases = leases;
@@ -68,6 +74,7 @@ export class HolderRows {
       if (row !== undefined) {
         const snapshot = occupancyOf(row);
         this.#clock.learn(Number(snapshot.clock), sentAt);
+        if (Number(row["abandoned"]) >= minAbandonedRows) void this.#deleteAbandoned(key);
         return snapshot;
       }
       await this.#query(this.#statements.insertLease, { key }, limits);
@@ -220,10 +227,18 @@ export class HolderRows {
     await this.syncLeaseExpiry(claim.key, limits);
   }
 
-  async #deleteOld(): Promise<number> {
+  /** Deletes one batch at a time, which leaves the other connections to the callers. */
+  async #deleteAbandoned(key: string): Promise<void> {
+    if (this.#isDeletingAbandoned) return;
+    this.#isDeletingAbandoned = true;
+    // After a failure, the next attempt on the key finds the rows again.
+    await this.#querySweep(this.#statements.deleteAbandoned, { key }).catch(() => {});
+    this.#isDeletingAbandoned = false;
+  }
+
+  #querySweep(sql: string, bindings?: Bindings): Promise<Reply> {
     const { table } = this.#leases;
-    const groupColumn = this.#groupColumn ?? groupColumnOf(table.existsRow);
-    return (await table.querySweep(putGroupColumn(this.#statements.sweep, groupColumn))).affected;
+    return table.querySweep(putGroupColumn(sql, this.#groupColumn ?? groupColumnOf(table.existsRow)), bindings);
   }
 
   get #name(): string {

@@ -135,9 +135,10 @@ export class VersionClaim implements LeaseClaim {
 
   async forget(): Promise<boolean> {
     this.#endLocalHold();
-    // For a reader or a permit, withdrawing would delete the row of the hold itself.
     const isExclusive = this.#locations.every(({ table }) => table === this.#context.leases);
-    if (isExclusive) await this.#turnWait.withdraw(releaseLimits());
+    // A reader or a permit has a row of its own, which every later attempt would read until a release deletes it.
+    if (!isExclusive) return false;
+    await this.#turnWait.withdraw(releaseLimits());
     return !this.#isOutcomeUnknown;
   }
 

@@ -61,6 +61,7 @@ export interface HolderStatements {
    *
    * It also counts `stale` rows: waiting writers whose expiry is further ahead than any claim would set it. Such a row
    * was written while the clock was ahead, and its claim is dead, because a live claim would have rewritten it.
+   * `abandoned` counts the rows that `deleteAbandoned` would delete, or some of them.
    */
   readonly readOccupancy: string;
   /**
@@ -108,6 +109,8 @@ export interface HolderStatements {
   readonly evict: string;
   /** Deletes the `stale` rows of the `:keys`. */
   readonly deleteStale: string;
+  /** Deletes up to 1,000 unlocked rows of `:key` that expired more than `abandonedAfterMs` ago. */
+  readonly deleteAbandoned: string;
   /** Deletes a batch of long-expired and stale rows, including stale queue entries. */
   readonly sweep: string;
 }
@@ -184,6 +187,8 @@ export const writerGroup = "writer";
 export const writerPriorityMs = 2_000;
 /** The furthest ahead that a waiting writer's row can expire, allowing for clock corrections. Later rows are stale. */
 export const maxWriterTtlMs: number = 2 * writerPriorityMs;
+/** A process that is still running deletes its own expired row within this time. */
+export const abandonedAfterMs = 1_000;
 
 /** Returns the name of the holders table that belongs to a lease table. */
 export function holderTable(table: string): string {

@@ -1,4 +1,5 @@
 import {
+  abandonedAfterMs,
   maxWriterTtlMs,
   groupColumn as group,
   emptyGroupExpiry,
@@ -32,6 +33,10 @@ const waiterGroups = `('${writerGroup}', '${pendingGroup}')`;
  * from that time is still valid.
  */
 const isStaleWaiter = `${group} IN ${waiterGroups} AND expires > ${now} + ${maxWriterTtlUs}`;
+/** A pending row is expired from the start, although its claim still needs it. */
+const isAbandoned = (clock: string): string =>
+  `holder.${group} <> '${pendingGroup}' AND holder.expires < ${clock} - ${abandonedAfterMs * 1_000}`;
+const isOld = `(expires < ${dayAgo} OR (${isStaleWaiter}) OR (${isStaleQueueEntry(now)}))`;
 const isLiveMember = `mine.${group} = lease.claim AND mine.expires > ${now}`;
 
 /** The statements for readers and permits on MySQL and MariaDB. `HolderStatements` explains the numbered steps. */
@@ -96,7 +101,8 @@ WHERE \`key\` = :key AND ${group} = :group AND expires > ${now} ORDER BY ${holde
     revoke: `UPDATE ${holders} SET claim = :revoked WHERE ${isHoldWithToken} AND ${assertWritable}`,
     evict: `DELETE FROM ${holders} WHERE ${isHoldWithToken} AND ${assertWritable}`,
     deleteStale: `DELETE FROM ${holders} WHERE \`key\` IN (:keys) AND ${isStaleWaiter} AND ${assertWritable}`,
-    sweep: deleteOldRows(tables),
+    deleteAbandoned: deleteRows(tables, `\`key\` = :key AND ${isAbandoned(now)}`, 1_000),
+    sweep: deleteRows(tables, isOld, 128),
   };
 }
 
@@ -117,6 +123,7 @@ function readOccupancy({ leases, holders }: HolderTables): string {
   CAST(MAX(CASE WHEN ${isMember} THEN holder.expires END) AS CHAR) AS last,
   CAST(MAX(CASE WHEN ${isWaitingWriter} THEN holder.expires END) AS CHAR) AS writers,
   COUNT(CASE WHEN ${isStale} THEN 1 END) AS stale,
+  COUNT(CASE WHEN ${isAbandoned("lease.clock")} THEN 1 END) AS abandoned,
   lease.present
 FROM (
   SELECT \`key\`, claim, version, expires, ${now} AS clock, ${ownMemberCount} AS present
@@ -161,11 +168,10 @@ WHERE ${assertWritable}`;
 }
 
 /** A DELETE has no SKIP LOCKED, so it joins a SELECT that does. */
-function deleteOldRows({ holders }: HolderTables): string {
+function deleteRows({ holders }: HolderTables, condition: string, maxRows: number): string {
   return `DELETE old FROM (
-  SELECT \`key\`, claim FROM ${holders}
-  WHERE expires < ${dayAgo} OR (${isStaleWaiter}) OR (${isStaleQueueEntry(now)})
-  LIMIT 128 FOR UPDATE SKIP LOCKED
+  SELECT \`key\`, claim FROM ${holders} AS holder FORCE INDEX (PRIMARY) WHERE ${condition}
+  LIMIT ${maxRows} FOR UPDATE SKIP LOCKED
 ) AS dead
 STRAIGHT_JOIN ${holders} AS old FORCE INDEX (PRIMARY) ON old.\`key\` = dead.\`key\` AND old.claim = dead.claim
 WHERE ${assertWritable}`;

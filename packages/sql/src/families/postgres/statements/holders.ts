@@ -1,4 +1,5 @@
 import {
+  abandonedAfterMs,
   maxWriterTtlMs,
   groupColumn as group,
   emptyGroupExpiry,
@@ -30,6 +31,8 @@ export function postgresHolders(
   // while the clock was ahead is still valid.
   const maxWriterTtlUs = maxWriterTtlMs * 1_000;
   const isStaleWaiter = `${group} = '${writerGroup}' AND expires > ${now} + ${maxWriterTtlUs}`;
+  const abandonedAfterUs = abandonedAfterMs * 1_000;
+  const isOld = `(expires < ${dayAgo} OR (${isStaleWaiter}) OR (${isStaleQueueEntry(now)}))`;
   // Reuse `lease.clock`, because reading the clock costs more than everything else that is done for a row.
   const isAlive = `holder.${group} = lease.claim AND holder.expires > lease.clock`;
   const isWriter = `holder.${group} = '${writerGroup}'`;
@@ -73,7 +76,8 @@ ON CONFLICT DO NOTHING`,
   CAST(pg_catalog.min(CASE WHEN ${isAlive} THEN holder.expires END) AS text) AS first,
   CAST(pg_catalog.max(CASE WHEN ${isAlive} THEN holder.expires END) AS text) AS last,
   CAST(pg_catalog.max(CASE WHEN ${isWriter} AND holder.expires <= lease.clock + ${maxWriterTtlUs} THEN holder.expires END) AS text) AS writers,
-  pg_catalog.count(CASE WHEN ${isWriter} AND holder.expires > lease.clock + ${maxWriterTtlUs} THEN 1 END) AS stale, lease.present
+  pg_catalog.count(CASE WHEN ${isWriter} AND holder.expires > lease.clock + ${maxWriterTtlUs} THEN 1 END) AS stale,
+  pg_catalog.count(CASE WHEN holder.expires < lease.clock - ${abandonedAfterUs} THEN 1 END) AS abandoned, lease.present
 FROM (
   SELECT key, claim, version, expires, ${now} AS clock,
     (SELECT pg_catalog.count(*) FROM ${holders} AS mine WHERE ${isLiveHolder(":claims")}) AS present
@@ -117,10 +121,18 @@ WHERE key = :key AND ${group} = :group AND expires > ${now} ORDER BY token`,
     evict: `WITH ${setLocal("lock_timeout", "1s")}${withNotify(`
 DELETE FROM ${holders} USING setting WHERE key = :key AND claim = :claim AND token = CAST(:token AS bigint)`)}`,
     deleteStale: `DELETE FROM ${holders} WHERE key IN (:keys) AND ${isStaleWaiter}`,
-    sweep: `DELETE FROM ${holders} AS old USING (SELECT key, claim FROM ${holders}
-WHERE expires < ${dayAgo} OR (${isStaleWaiter}) OR (${isStaleQueueEntry(now)})
-  LIMIT 128 FOR UPDATE SKIP LOCKED) AS dead WHERE old.key = dead.key AND old.claim = dead.claim`,
+    deleteAbandoned: deleteRows(holders, `key = :key AND expires < (SELECT ${now}) - ${abandonedAfterUs}`, 1_000),
+    sweep: deleteRows(holders, isOld, 128),
   };
+}
+
+/**
+ * Skips locked rows. It finds the others by their position, because a join might scan the table. The partitions of a
+ * table share positions, so the condition is repeated, in a form for which the planner uses no index.
+ */
+function deleteRows(holders: string, condition: string, maxRows: number): string {
+  return `DELETE FROM ${holders} WHERE (${condition}) IS TRUE
+AND ctid = ANY (ARRAY(SELECT ctid FROM ${holders} WHERE ${condition} LIMIT ${maxRows} FOR UPDATE SKIP LOCKED))`;
 }
 
 /**

@@ -1,4 +1,5 @@
 import {
+  abandonedAfterMs,
   maxWriterTtlMs,
   groupColumn as group,
   emptyGroupExpiry,
@@ -32,6 +33,8 @@ export function sqliteHolders(name: string): HolderStatements {
   const ofMembers = (value: string) => ofGroup(value, "lease.claim", "> lease.clock");
   const ofWriters = (value: string, than: string) =>
     ofGroup(value, `'${writerGroup}'`, `${than} lease.clock + ${maxWriterTtlMs}`);
+  // Reading all rows would slow down a key with thousands of readers.
+  const sampleOfKey = `SELECT expires FROM ${holders} WHERE key = lease.key ORDER BY ${group}, expires LIMIT 128`;
   const isUnchanged = "claim = :seen AND version = CAST(:version AS INTEGER) AND expires = CAST(:until AS INTEGER)";
   const upsert = `ON CONFLICT (key, claim) DO UPDATE SET ${group} = excluded.${group}, owner = excluded.owner,
   token = excluded.token, expires = excluded.expires`;
@@ -87,6 +90,7 @@ WHERE lease.key = :key AND ${isLiveMember} AND mine.claim IN ${boundClaims} AND 
   ${ofMembers("count(*)")} AS others, CAST(${ofMembers("min(expires)")} AS TEXT) AS first, CAST(${ofMembers("max(expires)")} AS TEXT) AS last,
   CAST(${ofWriters("max(expires)", "<=")} AS TEXT) AS writers, ${ofWriters("count(*)", ">")} AS stale,
   ${ofGroup("count(*)", "lease.claim", "<= lease.clock")} AS ended,
+  (SELECT count(*) FROM (${sampleOfKey}) WHERE expires < lease.clock - ${abandonedAfterMs}) AS abandoned,
   (SELECT count(*) FROM ${holders} AS mine WHERE ${isLiveMember} AND mine.claim IN ${boundClaims}) AS present
 FROM (SELECT *, ${now} AS clock FROM ${leases} WHERE key IN (SELECT value FROM json_each(:keys))) AS lease`,
     async join(run, bindings) {
@@ -113,6 +117,8 @@ VALUES (:key, :claim, '${writerGroup}', '', 0, ${newExpiry}) ${upsert} WHERE ${g
 WHERE key = :key AND ${group} = :group AND expires > ${now} ORDER BY ${holders}.token`,
     evict: `DELETE FROM ${holders} WHERE key = :key AND claim = :claim AND token = CAST(:token AS INTEGER)`,
     deleteStale: `DELETE FROM ${holders} WHERE key IN (SELECT value FROM json_each(:keys)) AND ${isStaleWaiter}`,
+    deleteAbandoned: `DELETE FROM ${holders} WHERE key = :key
+AND claim IN (SELECT claim FROM ${holders} WHERE key = :key AND expires < ${now} - ${abandonedAfterMs} LIMIT 1000)`,
     sweep: `DELETE FROM ${holders} WHERE expires < ${now} - ${dayMs} OR (${isStaleWaiter})`,
   };
 }

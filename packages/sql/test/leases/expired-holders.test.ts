@@ -1,0 +1,62 @@
+import { join } from "node:path";
+import { createLocks } from "@dlock/core";
+import { until } from "@dlock/testbed/kit";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { knexHasSqlite, knexOnFile } from "../helpers/application.js";
+import { openProvider } from "../helpers/fresh-database.js";
+import { application, newTable, openServers } from "../helpers/server.js";
+import { directory } from "../helpers/store.js";
+
+const servers = (await openServers("postgres", "mariadb", "mysql")).map(({ name, database }) => ({
+  name,
+  connect: () => application(database.url),
+  unitsPerMs: 1_000,
+}));
+const file = { name: "sqlite", connect: () => knexOnFile(join(directory(), "locks.db")), unitsPerMs: 1 };
+
+describe.each(knexHasSqlite ? [...servers, file] : servers)("on $name", ({ name, connect, unitsPerMs }) => {
+  async function setUp() {
+    const [knex, table] = [connect(), newTable()];
+    const holders = `${table}_holders`;
+    const locks = await createLocks(openProvider(knex, { table }), { connect: true });
+    onTestFinished(() => locks.close());
+    const owners = () => knex(holders).orderBy("owner").pluck("owner");
+    const abandon = (count: number) => {
+      const expires = String((Date.now() - 60_000) * unitsPerMs);
+      const row = { key: "busy", holder_group: "limit=2/gone", owner: "gone", token: 1, expires };
+      const rows = Array.from({ length: count }, (_, index) => ({ ...row, claim: `gone-${index}` }));
+      return knex.batchInsert(holders, rows, 100);
+    };
+    const useUntil = (rowCount: number) =>
+      until(async () => {
+        await locks.withLock("busy", { limit: 2 }, () => {});
+        return (await owners()).length <= rowCount;
+      });
+    return { knex, holders, locks, owners, abandon, useUntil };
+  }
+
+  test.each(["acquire", "tryAcquire"] as const)("an expired permit or reader of %s leaves no row", async (call) => {
+    const { locks, owners } = await setUp();
+    expect(await (await locks[call]("permit", { limit: 2 }))?.expireIn(300)).toBe(true);
+    expect(await (await locks[call]("reader", { mode: "shared" }))?.expireIn(300)).toBe(true);
+    await expect.poll(owners).toEqual([]);
+  });
+
+  test("a busy key loses the expired rows of other processes, and keeps its holder", async () => {
+    const { locks, owners, abandon, useUntil } = await setUp();
+    await locks.acquire("busy", { limit: 2, owner: "holder" });
+    await abandon(1_500);
+    await useUntil(1);
+    expect(await owners()).toEqual(["holder"]);
+  });
+
+  test.runIf(name !== "sqlite")("a locked row does not keep the other expired rows", async () => {
+    const { knex, holders, owners, abandon, useUntil } = await setUp();
+    await abandon(100);
+    await knex.transaction(async (trx) => {
+      await trx(holders).where({ key: "busy", claim: "gone-0" }).forUpdate();
+      await useUntil(1);
+    });
+    expect(await owners()).toEqual(["gone"]);
+  });
+});
