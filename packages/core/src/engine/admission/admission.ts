@@ -52,7 +52,7 @@ export class Admission {
 
   /** True if no further call may join the backlog. */
   get isFull(): boolean {
-    return this.#backlog.isFull;
+    return this.#backlog.isFull(this.#window.inFlight);
   }
 
   /** True if a new call would be dropped from the backlog anyway. */

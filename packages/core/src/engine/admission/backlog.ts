@@ -64,9 +64,12 @@ export class Backlog {
     return this.#size;
   }
 
-  /** The backlog of a dead backend may use up the limit, but that does not concern a backend that keeps up. */
-  get isFull(): boolean {
-    return this.#size > 0 && isHeapShort(sizeInProcess);
+  /**
+   * The backlog of a dead backend may use up the limit, but that does not concern a backend that keeps up. The calls in
+   * flight count too, because they keep as much in memory.
+   */
+  isFull(inFlight: number): boolean {
+    return this.#size > 0 && isHeapShort(sizeInProcess + inFlight);
   }
 
   get newSentCount(): number {

@@ -5,6 +5,8 @@ import { DeadlineTimer } from "../../time/deadline-timer.js";
 const requestsPerTurn = 128;
 /** No process keeps up with more than this, so a link needs at most this many in flight for each ms of its latency. */
 const maxRequestsPerMs = 32;
+/** Any process keeps up with this many, so a larger portion does not make the next turn as long again. */
+const minRequestsPerMs = 2;
 
 /**
  * Lets a few requests be in flight at any time, and further ones leave only in portions, one in each turn of the event
@@ -15,14 +17,17 @@ export class Pacer {
   readonly #maxUnpaced: number;
   readonly #timer: DeadlineTimer;
   #allowance = 0;
-  #isScheduled = false;
+  /** Undefined unless a request has been held back. */
+  #nextTurnAt: number | undefined;
 
   /** `onTurn` is called when a request that `tryTake` has held back may leave. */
   constructor(maxUnpaced: number, onTurn: () => void) {
     this.#maxUnpaced = maxUnpaced;
     const startTurn = (): void => {
-      this.#isScheduled = false;
-      this.#allowance = requestsPerTurn;
+      // If other code makes the turns long, fixed portions would let the later calls run out of time.
+      const lateMs = monotonicNow() - (this.#nextTurnAt ?? 0);
+      this.#allowance = Math.max(requestsPerTurn, lateMs * minRequestsPerMs);
+      this.#nextTurnAt = undefined;
       onTurn();
     };
     this.#timer = new DeadlineTimer(startTurn, { background: true });
@@ -32,7 +37,7 @@ export class Pacer {
   tryTake(inFlight: number, latencyMs: number): boolean {
     if (inFlight === 0) {
       this.#allowance = 0;
-      this.#isScheduled = false;
+      this.#nextTurnAt = undefined;
       this.#timer.clear();
     }
     if (inFlight < this.#maxUnpaced) return true;
@@ -41,8 +46,8 @@ export class Pacer {
       return true;
     }
     // A backend that is late may have stalled or moved farther away, so the portions slow down but do not stop.
-    if (!this.#isScheduled) this.#timer.set(monotonicNow() + Math.max(1, inFlight / maxRequestsPerMs - latencyMs));
-    this.#isScheduled = true;
+    this.#nextTurnAt ??= monotonicNow() + Math.max(1, inFlight / maxRequestsPerMs - latencyMs);
+    this.#timer.set(this.#nextTurnAt);
     return false;
   }
 }
