@@ -1,17 +1,18 @@
-import { acquireById, createTicket, once, wantedSignal, withLocks } from "@dlock/core/recipes";
+import { acquireById, createTicket, once, wantedSignal, withLocks, withPermits } from "@dlock/core/recipes";
 import { released } from "@dlock/testbed";
 import { expect, test } from "vitest";
 
-const old = released("0.7.0");
+const versions = ["0.7.0", "0.8.0"].filter((version) => released(version));
 
-test.runIf(old)("recipes warn once on the locks of another version, and either work or name the cause", async () => {
-  const { createLocks } = old!("@dlock/core") as typeof import("@dlock/core");
+test.each(versions)("recipes warn once on the locks of %s, and either work or name the cause", async (version) => {
+  const { createLocks } = released(version)!("@dlock/core") as typeof import("@dlock/core");
   const warnings: string[] = [];
   await using locks = await createLocks("memory:");
   locks.on("warning", ({ code, severity }) => warnings.push(`${code} ${severity}`));
   expect(await withLocks(locks, ["a", "b"], () => "ran")).toBe("ran");
   expect(warnings).toEqual(["TWO_COPIES warning"]);
   expect(await once(locks, "job", { every: 60_000 }, () => "ran")).toEqual({ result: "ran" });
+  expect(await withPermits(locks, "gpu", { limit: 3, permits: 2 }, () => "ran")).toBe("ran");
 
   const advice = /two copies.*serverExternalPackages/;
   await using lock = await locks.acquire("k");

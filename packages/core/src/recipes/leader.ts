@@ -1,3 +1,4 @@
+import { definedOptions } from "../api/internal-options.js";
 import type { Lock } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import { awaitConfirmation } from "../engine/claims/background-releases.js";
@@ -161,7 +162,7 @@ async function* campaign(
     try {
       // Neither a campaign nor a term has a time limit, whatever defaults `createLocks` has set.
       const unlimited = { waitTimeout: Number.POSITIVE_INFINITY, maxHold: Number.POSITIVE_INFINITY };
-      lock = await locks.acquire(name, { ttl: lease, owner, signal, ...unlimited });
+      lock = await locks.acquire(name, { ttl: lease, ...definedOptions({ owner, signal }), ...unlimited });
     } catch (error) {
       if (signal?.aborted) return;
       if (!isRetryable(error)) throw error;

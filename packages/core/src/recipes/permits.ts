@@ -3,7 +3,7 @@ import { checkLockRequest } from "../api/lock-request.js";
 import type { Lock, LockSet } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import type { AcquireOptions } from "../api/options.js";
-import { type InternalOptions, internalOptions, type SetProgress } from "../api/internal-options.js";
+import { definedOptions, type InternalOptions, internalOptions, type SetProgress } from "../api/internal-options.js";
 import { awaitConfirmation } from "../engine/claims/background-releases.js";
 import { ScopedLocks } from "../locks/scoped-locks.js";
 import { checkDuration, checkFields, checkSignal } from "../contract/check.js";
@@ -138,10 +138,13 @@ async function collectUnderGate({ locks, key, permits, options, remainingMs }: P
   const { ttl, backendTimeout, owner, signal, detached } = options;
   // The gate is never handed to the caller, so it is part of a set that never completes.
   const internal: InternalOptions = { set: {}, roundTrips, isHelperLock: true };
-  const gateOptions = { ttl, backendTimeout, owner, signal, detached, [internalOptions]: internal };
+  const gateOptions = {
+    ...definedOptions({ ttl, backendTimeout, owner, signal, detached }),
+    [internalOptions]: internal,
+  };
   const gate = await locks.acquire(key + gateTag, {
     ...gateOptions,
-    waitTimeout: remainingMs(),
+    ...definedOptions({ waitTimeout: remainingMs() }),
     maxHold: Number.POSITIVE_INFINITY,
     warnInTransaction: false,
   });
@@ -154,7 +157,11 @@ async function collectUnderGate({ locks, key, permits, options, remainingMs }: P
 
   async function collectOne(): Promise<void> {
     try {
-      const permit = await locks.acquire(key, { ...options, signal: failure.signal, waitTimeout: remainingMs() });
+      const permit = await locks.acquire(key, {
+        ...options,
+        signal: failure.signal,
+        ...definedOptions({ waitTimeout: remainingMs() }),
+      });
       collected.push(permit);
       stopListening.push(onAbort(permit.signal, () => failure.abort(permit.signal.reason)));
     } catch (error) {

@@ -1,3 +1,4 @@
+import { definedOptions } from "../api/internal-options.js";
 import { errorForCaller } from "../api/caller-error.js";
 import { acquireOptionNames } from "../api/lock-request.js";
 import type { Lock } from "../api/lock.js";
@@ -190,7 +191,7 @@ async function anyStripe(
       const [next, ...others] = busy as [number];
       busy = [next, ...others.toSorted((a, b) => rankOf(a, keys.length) - rankOf(b, keys.length))];
       const busyKeys = busy.map((stripe) => keys[stripe] as string);
-      const waitOptions = { ...options, waitTimeout: remainingMs };
+      const waitOptions = { ...options, ...definedOptions({ waitTimeout: remainingMs }) };
       const { index: winner, result } = await withFirstOf(locks, busyKeys, waitOptions, (lock, index) =>
         run(busy[index] as number)(lock),
       );

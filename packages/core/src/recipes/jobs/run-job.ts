@@ -1,6 +1,6 @@
 import type { Lock } from "../../api/lock.js";
 import type { Locks, Task } from "../../api/locks.js";
-import { type InternalOptions, internalOptions } from "../../api/internal-options.js";
+import { definedOptions, type InternalOptions, internalOptions } from "../../api/internal-options.js";
 import { awaitConfirmation } from "../../engine/claims/background-releases.js";
 import { ScopedLocks } from "../../locks/scoped-locks.js";
 import { guaranteesOfKey } from "../../combinators/combined-guarantees.js";
@@ -86,7 +86,7 @@ async function tryJob<Result>(
   const routine: TryRoutine = (holds, waiter, admission) => new PlannedTry(holds, waiter, job.plan, admission);
   const internal: InternalOptions = { priority: "due" };
   const { firstTtl: ttl, maxHold, owner } = job;
-  const options = { ttl, maxHold, owner, [tryRoutine]: routine, [internalOptions]: internal };
+  const options = { ...definedOptions({ ttl, maxHold, owner }), [tryRoutine]: routine, [internalOptions]: internal };
   let hasBegun = false;
   let inProcess = false;
   let marked: Promise<void> | undefined;
