@@ -31,5 +31,5 @@ function explain(patterns: readonly string[], prefix: string): string {
   const shown = patterns.slice(0, maxShownRoutes).map((pattern) => `"${pattern}"`);
   const more = patterns.length > shown.length ? ` and ${patterns.length - shown.length} more` : "";
   const routes = `${patterns.length === 1 ? "route" : "routes"} ${shown.join(", ")}${more}`;
-  return `No key can match the ${routes}, because routes see each key with its prefix "${prefix}". Include the prefix, as in "${prefix}${patterns[0]}". That moves locks to another backend, so change all processes at the same time.`;
+  return `No key can match the ${routes}, because routes see each key with its prefix "${prefix}". Ignore a route that belongs to another service with another prefix. Otherwise include the prefix, as in "${prefix}${patterns[0]}". That moves locks to another backend, so change all processes at the same time.`;
 }

@@ -33,7 +33,9 @@ export function warnOfDroppedDefaults(inEffect: readonly DefaultOptions[], conte
 /** Reads the file that would apply without DLOCK_URL. It reads only JSON, because an unused file must not run code. */
 function readUnusedFile(): { readonly file: string; readonly defaults: object } | undefined {
   try {
-    if (sourceFromEnv("DLOCK_URL") === undefined || mayPrompt()) return undefined;
+    const url = sourceFromEnv("DLOCK_URL");
+    // Tests replace the backend with `memory:`, whose locks exclude no other process anyway.
+    if (url === undefined || /^memory:/i.test(url) || mayPrompt()) return undefined;
     const named = sourceFromEnv("DLOCK_CONFIG");
     const { file, unsafe } = named === undefined ? findConfig() : { file: absolutePath(named) };
     if (file === undefined || unsafe !== undefined || !jsonFile.test(file)) return undefined;

@@ -58,16 +58,20 @@ export function withDeadline<Reply, Value = Reply>(
         resolve(listener === undefined ? (reply as unknown as Value) : listener.answered(reply));
       },
       (error: unknown) => {
+        // An error that follows the timeout is late without a pause, and it may fail other calls too.
+        if (!isSettled) notePause(error, dueAt);
         markSettled();
         listener?.failed(error);
-        reject(notePause(error, dueAt));
+        reject(error);
       },
     );
     // Start the timer one microtask later. The in-memory backend has replied by then, so it never needs a timer.
     void resolved.then(() => {
       if (isSettled) return;
       const fail = () => {
-        if (!isSettled) reject(notePause(createTimeoutError(), dueAt));
+        if (isSettled) return;
+        isSettled = true;
+        reject(notePause(createTimeoutError(), dueAt));
       };
       timer = new DeadlineTimer(() => afterPendingReplies(deadline, fail), options);
       timer.set(deadline);

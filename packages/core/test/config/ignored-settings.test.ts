@@ -22,7 +22,9 @@ describe("a route under a prefix", () => {
   test.each(["payment:*", "report", "shop", "shop:", "shops:*"])(
     "%s causes a warning with the remedy",
     async (pattern) => {
-      expect(await warningsOf(routing(pattern))).toContain(`Include the prefix, as in "shop:${pattern}"`);
+      expect(await warningsOf(routing(pattern))).toContain(
+        `another service with another prefix. Otherwise include the prefix, as in "shop:${pattern}"`,
+      );
     },
   );
 
@@ -49,7 +51,7 @@ describe("DLOCK_URL beside a configuration file", () => {
   beforeEach(() => {
     const [before, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), "dlock-ignored-"))];
     process.chdir(folder);
-    vi.stubEnv("DLOCK_URL", "memory:");
+    vi.stubEnv("DLOCK_URL", "sqlite:./locks.db");
     vi.stubEnv("DLOCK_CONFIG", undefined);
     return () => {
       vi.unstubAllEnvs();
@@ -67,6 +69,12 @@ describe("DLOCK_URL beside a configuration file", () => {
     expect(await warningsOf("memory:")).toBe("");
     await using locks = await createLocks(undefined, { on: { warning() {} } });
     expect((await locks.acquire("k")).key).toBe("k");
+  });
+
+  test.each(["memory:", "memory:tests"])("is silent about %s, with which tests replace the backend", async (url) => {
+    writeFileSync("dlock.config.json", config);
+    vi.stubEnv("DLOCK_URL", url);
+    expect(await warningsOf()).toBe("");
   });
 
   test("warns of the file in DLOCK_CONFIG, unless DLOCK_URL names it too", async () => {

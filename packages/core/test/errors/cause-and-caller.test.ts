@@ -72,6 +72,26 @@ test("calls that fail for the same reason each get their own stack", async () =>
   expect(errors.map((error) => /\b(?:ship|bill)\b/.exec(error!.stack!)?.[0])).toEqual(["ship", "bill"]);
 });
 
+test.each([700, 3_000, 12_000, 35_000])("no error names a pause if a connection fails every %i ms", async (failMs) => {
+  let connection: Promise<never> | undefined;
+  const send = (): Promise<never> => {
+    connection ??= sleep(failMs).then(() => {
+      connection = undefined;
+      throw new LockBackendError("no reply", { retryable: true });
+    });
+    return connection;
+  };
+  await using locks = await createLocks(faulty({ tryAcquire: send }), quiet);
+  const pick = <Value>(...values: Value[]) => values[Math.floor(Math.random() * values.length)];
+  const calls: Promise<string | void>[] = [];
+  for (let count = 0; count < 300; count++) {
+    const options = { waitTimeout: pick(undefined, 0, 2_000, 20_000), backendTimeout: pick(1_000, 10_000) };
+    calls.push(locks.withLock(`k${pick(0, count % 20, count)}`, options, task).catch((error: Error) => error.message));
+    await sleep(300);
+  }
+  expect((await Promise.all(calls)).filter((message) => message!.includes("paused"))).toEqual([]);
+});
+
 test("a lock that expires in a pause says so", async () => {
   await using locks = await createLocks("memory:");
   await expect(locks.withLock("k", () => stall(40_000))).rejects.toThrow("because this process was paused");

@@ -133,7 +133,7 @@ export class Hold implements KeepAliveListener {
     else this.#handles.add(handle);
   }
 
-  /** Call this when a handle is released, after which its owner may drop it. */
+  /** Call this when a handle is released or given to a task, after which its owner may drop it. */
   unwatchHandle(handle: object): void {
     this.#handles?.remove(handle);
   }
@@ -156,7 +156,7 @@ export class Hold implements KeepAliveListener {
   dropped(): void {
     const { key, keepAlive } = this;
     if (!keepAlive.isRenewing) return;
-    const message = `The lock "${key}" was garbage-collected without a release, and is still being renewed. Use withLock or "await using". To hold it until the process exits, keep a reference to it.`;
+    const message = `The lock "${key}" was garbage-collected without a release, and is still being renewed. Use withLock or "await using". To hold it until the process exits, export it from its module or store it on globalThis.`;
     this.context.emitter.warn({ code: "DROPPED_LOCK", message, key });
   }
 

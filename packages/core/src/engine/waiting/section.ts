@@ -40,6 +40,8 @@ export class Section {
     this.#outer = outer;
     this.#parent = enteredThrough.get(lock);
     lock.hold.isLent = false;
+    // A task that never ends can be garbage-collected with its handle, but has not forgotten a release.
+    lock.hold.unwatchHandle(lock);
   }
 
   /** Returns the nearest enclosing section, for any key, that has not ended. */

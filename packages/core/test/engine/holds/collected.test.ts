@@ -37,6 +37,25 @@ test("a dropped lock causes a warning and stays held, unlike one that is kept, r
   expect(output).toBe("awaited,nested,set,tried undefined true\n");
 });
 
+test("locks that are held until the exit, by a task or as the warning advises, cause no warning", async () => {
+  const output = await runProgram(`${prelude}
+    import { withLocks, withPermits } from "@dlock/core/recipes";
+    const keys = [];
+    const warning = ({ code, key }) => code === "DROPPED_LOCK" && keys.push(key);
+    const locks = await createLocks("memory:", { ttl: 9_000, on: { warning } });
+    const never = () => new Promise(() => {});
+    void locks.withLock("task", never);
+    void withLocks(locks, ["a", "b"], never);
+    void withPermits(locks, "permits", { limit: 3, permits: 2 }, never);
+    export const exported = await locks.acquire("exported");
+    globalThis.lock = await locks.acquire("global");
+    await sleep(500);
+    void locks.acquire("dropped");
+    void collectUntil(() => keys.includes("dropped")).then(() => console.log(keys.join()));
+  `);
+  expect(output).toBe("dropped\n");
+});
+
 test.each([
   ["confirmed", ""],
   ["on an adapter without forget", "claim.forget = undefined;"],
