@@ -6,6 +6,7 @@ import { virtualConformance } from "../model/virtual-time.js";
 import { memoryGuarantees, memoryMembers, members, withSessions } from "./memory-members.js";
 
 const guarantees: Guarantees = { ...memoryGuarantees, order: "none" };
+const offers = [...(members.offers ?? []), "downgrade"] as const;
 const names = { from: "old", to: "new" };
 
 describe("migrate, of two leases", () =>
@@ -17,6 +18,7 @@ describe("migrate, of two leases", () =>
         return migrate({ from, to, names });
       }),
       name: "migrate",
+      offers,
       guarantees,
     }),
     portion(0, 2),
@@ -31,6 +33,7 @@ describe("migrate, of a lease and a session", () =>
         return migrate({ from, to: withSessions(to), names });
       }),
       name: "mixed-migrate",
+      offers,
       guarantees: { ...guarantees, alive: "session" },
     }),
     portion(1, 2),

@@ -64,7 +64,7 @@ export interface Lock {
    * lock. In every other case, treat the lock as shared from the moment you call this method, even if it rejects. It
    * rejects with `LockBackendError` if the outcome is unknown, and with `LockLostError` if the lock is lost.
    *
-   * The SQL strategy `for-update`, a quorum and a migration cannot downgrade. Release, and take a shared lock there.
+   * A migration can downgrade if both of its backends can. On a backend that cannot, release and take a shared lock.
    */
   downgrade(): Promise<void>;
   /**

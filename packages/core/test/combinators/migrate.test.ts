@@ -20,6 +20,26 @@ const names = { from: "a", to: "b" };
 describe("migrate", () => {
   useVirtualTime();
 
+  test("downgrades on both sides, which then admit readers but no writer", async () => {
+    const [from, to] = [memoryProvider(), memoryProvider()];
+    await using locks = await createLocks(migrate({ from, to, names }));
+    await using lock = await locks.acquire("k");
+    await lock.downgrade();
+    for (const side of [from, to]) {
+      await using other = await createLocks(side);
+      expect(await other.tryWithLock("k", () => "wrote")).toBeUndefined();
+      expect(await other.tryWithLock("k", { mode: "shared" }, () => "read")).toEqual({ result: "read" });
+    }
+  });
+
+  test.each(["from", "to"])("refuses a downgrade that the %s side lacks, and stays exclusive", async (side) => {
+    const sides = { from: memoryProvider(), to: memoryProvider(), [side]: member("without downgrades") };
+    await using locks = await createLocks(migrate({ ...sides, names }));
+    await using lock = await locks.acquire("k");
+    await expect(lock.downgrade()).rejects.toMatchObject({ code: "LOCK_CONFIG" });
+    expect(lock.mode).toBe("exclusive");
+  });
+
   test("takes both sides in the order of their names, whichever way it goes", async () => {
     for (const way of ["there", "back"] as const) {
       const { log, ...move } = moving();

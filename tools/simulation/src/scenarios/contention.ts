@@ -110,7 +110,7 @@ async function takeStep(lock: Lock, step: Step, random: Random): Promise<void> {
   if (step === "extend") {
     await lock.extend(random.pick([200, 400, 1_000, 3_000])).catch(ignore("LOCK_LOST", "LOCK_BACKEND"));
   } else if (step === "downgrade") {
-    // Semaphores, quorums and migrations refuse it.
+    // Semaphores and quorums refuse it.
     await lock.downgrade().catch(ignore("LOCK_LOST", "LOCK_BACKEND", "LOCK_CONFIG"));
   }
 }

@@ -39,6 +39,7 @@ export abstract class MigrationClaim implements Required<
   Pick<BaseClaim, "backendClaims" | "isOverCapacity" | "mayBlockWinner">
 > {
   readonly raise?: (floor: FencingToken) => Promise<boolean>;
+  readonly downgrade?: () => Promise<boolean>;
   readonly request: ClaimRequest;
   readonly #lost = new AbortController();
   readonly lost: Signal = this.#lost.signal;
@@ -72,6 +73,7 @@ export abstract class MigrationClaim implements Required<
     this.#claims = [this.#createClaim(0), this.#createClaim(1)];
     const raise = (floor: FencingToken) => this.#sendToBoth((claim) => claim.raise(floor));
     if (state.raisesTokens) this.raise = raise;
+    if (this.#claims.every(({ claim }) => claim.downgrade !== undefined)) this.downgrade = this.#downgrade.bind(this);
   }
 
   get backendClaims(): readonly Claim[] {
@@ -182,6 +184,13 @@ export abstract class MigrationClaim implements Required<
 
   protected renewAll(ttl: number): Promise<boolean> {
     return this.#renewals.track(ttl, (renewal) => this.#sendToBoth((claim) => claim.renew(renewal)));
+  }
+
+  /** Neither backend admits a writer at any point, so the two need not change at the same moment. */
+  #downgrade(): Promise<boolean> {
+    return this.#sendToBoth(async ({ claim }) => claim.downgrade?.() ?? false).catch((error: unknown) => {
+      throw withoutNoEffect(error, this.request.key);
+    });
   }
 
   /**
