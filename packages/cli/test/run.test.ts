@@ -30,6 +30,20 @@ describe("dlock run", () => {
     expect(quiet).toEqual({ status: 0, stdout: "", stderr: "" });
   });
 
+  test.each([
+    [0, 124],
+    [7, 7],
+  ])("if only the release finds the lock taken, a command's status %i becomes %i", async (own, status) => {
+    const url = sqlite();
+    const running = start(url, "run", "k", "--ttl", "10m", ...sh(`echo began; cat; exit ${own}`));
+    await running.printed("began");
+    await using rival = await createLocks(url);
+    await rival.forceRelease("k", { any: true, grace: 0 });
+    running.child.stdin.end();
+    const stderr = expect.stringMatching(/^dlock: the hold on "k" may have been lost.*already finished\n$/);
+    expect(await running.ended).toMatchObject({ status, stderr });
+  });
+
   test("a signal reaches the command, and the lock is free after it exits", async () => {
     const url = sqlite();
     const running = start(url, "run", "k", ...sh("echo began; exec sleep 300"));

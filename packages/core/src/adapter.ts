@@ -28,7 +28,7 @@ export {
   splitUrl,
 } from "./adapter-kit/client/url-options.js";
 export { checkDuration, checkFields, checkOneOf } from "./contract/check.js";
-export type { BaseClaim, Claim, LeaseClaim, SessionClaim, Transfer } from "./contract/claim.js";
+export type { BaseClaim, Claim, LeaseClaim, MissingHold, SessionClaim, Transfer } from "./contract/claim.js";
 export { checkRequest, type ClaimRequest, limitConflict } from "./contract/claim-request.js";
 export { durationHint, parseDuration } from "./contract/duration-text.js";
 export { checkFloor, largestToken } from "./contract/fencing-token.js";

@@ -33,6 +33,19 @@ test("calls with the same key run sequentially, and each sees its lock", async (
   expect(currentLock).toThrow("inside a method that is decorated with @WithLock");
 });
 
+test("a method rejects with its result if the release finds the lock gone", async () => {
+  @Injectable()
+  class Till {
+    @WithLock("till")
+    async pay(locks: Locks): Promise<string> {
+      await locks.forceRelease("till", { any: true, grace: 0 });
+      return "paid";
+    }
+  }
+  const app = await start({ providers: [Till] });
+  await expect(app.get(Till).pay(app.get(Locks))).rejects.toMatchObject({ code: "LOCK_LOST", result: "paid" });
+});
+
 test("in nested calls, currentLock returns the lock of the innermost method", async () => {
   @Injectable()
   class Till extends Shop {

@@ -59,7 +59,11 @@ export async function runCommand(
     try {
       return (await runLocked(locks, task, stopped.signal)) ?? status ?? exitStatus.failed;
     } catch (error) {
-      // The lock was lost while the command ran, and `status` already reflects that.
+      // A loss that stopped the command has been reported, but one that the release discovered has not.
+      if (status !== undefined && status !== exitStatus.lost && isLockError(error, "LOCK_LOST")) {
+        report(`${error.message}; the command had already finished`, options.json);
+        return status === exitStatus.ok ? exitStatus.lost : status;
+      }
       if (status !== undefined && isLockError(error)) return status;
       if (stopped.signal.aborted) return stopped.signal.reason as number;
       throw error;

@@ -1,4 +1,5 @@
 import type { Lock, LockLostError } from "@dlock/core";
+import { onAbort } from "@dlock/core/adapter";
 import type { Command, CommandEnd } from "./command.js";
 import { machineNow, ProcessTree, terminateTree } from "./process-tree.js";
 import type { Watcher, WatchPlan } from "./watcher.js";
@@ -40,15 +41,16 @@ export async function runHeld(lock: Lock, command: Command, watcher: Watcher): P
   const exited = command.start({ DLOCK_KEY: lock.key, DLOCK_FENCING_TOKEN: String(lock.fencingToken) });
   updatePlan(planNow());
   const planTimer = setInterval(() => updatePlan(planNow()), Math.min(marginMs() / 4, 250));
-  const lost = new Promise<void>((resolve) =>
-    lock.signal.addEventListener("abort", () => {
+  let stopListening = (): void => {};
+  const lost = new Promise<void>((resolve) => {
+    stopListening = onAbort(lock.signal, () => {
       clearInterval(planTimer);
       // Another client may already hold the lock, so kill the command immediately. A revoked lock is the exception:
       // other clients wait for this holder, so the command may shut down gracefully.
       if (!(lock.signal.reason as LockLostError).revoked) updatePlan({ ...plan, terminateAt: 0, killAt: 0 });
       resolve();
-    }),
-  );
+    });
+  });
 
   await Promise.race([exited, lost, watcher.ended]);
   clearInterval(planTimer);
@@ -57,6 +59,8 @@ export async function runHeld(lock: Lock, command: Command, watcher: Watcher): P
   const watched = await watcher.ended;
   if (watched === "died") await terminateTree(new ProcessTree(command.identity), () => 0);
   const end = await exited;
+  // The release can still abort the signal, when there is no watcher to take a plan.
+  stopListening();
 
   if (lock.signal.aborted) return { reason: (lock.signal.reason as Error).message };
   if (watched === "overdue") return { reason: `the hold on "${lock.key}" was not renewed in time` };

@@ -52,7 +52,10 @@ export interface LockEvents {
     /** Milliseconds until the lock is lost, unless a retry succeeds. */
     readonly remaining: number;
   };
-  /** The lock may have expired or been taken away before its holder released it. */
+  /**
+   * The lock may have expired or been taken away before its holder released it. If the release discovers that, this
+   * event replaces `released`.
+   */
   lost: HoldInfo & {
     /** Milliseconds from the grant to the loss. */
     readonly heldFor: number;

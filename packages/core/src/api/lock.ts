@@ -36,8 +36,8 @@ export interface Lock {
   /**
    * Aborts with a `LockLostError` when the lock may be lost. As long as this process is running, that happens before
    * another client can acquire the lock. It can be late in two cases: the backend ends the lease early (data loss, a
-   * clock jump or a forced release), or the connection of a `for-update` or `advisory` lock closes. `release` does not
-   * abort it.
+   * clock jump or a forced release), or the connection of a `for-update` or `advisory` lock closes. `release` aborts
+   * it only if the backend's reply shows that the lock was already lost.
    */
   readonly signal: Signal;
   /**
@@ -86,9 +86,9 @@ export interface Lock {
   /**
    * Releases the lock. Idempotent, and never rejects.
    *
-   * Resolves with false if the lock was already known to be lost or the backend did not confirm the release; the `lost`
-   * and `releaseFailed` events have the details. A result of true does not prove that no other client held the lock in
-   * the meantime.
+   * Resolves with false if the lock was lost, which the release itself may discover, or if the backend did not confirm
+   * the release. The `lost` and `releaseFailed` events have the details. A result of true does not prove that no other
+   * client held the lock in the meantime.
    */
   release(): Promise<boolean>;
   /** Serializes the fencing token as a decimal string, because JSON has no bigint. */

@@ -3,7 +3,7 @@ import { LeaseValidity } from "../engine/claims/lease-validity.js";
 import { Renewal } from "../engine/claims/renewal.js";
 import { type Grant, type SentAttempt, TrackedClaim } from "../engine/claims/tracked-claim.js";
 import { type ClaimRequest, newClaimId } from "../contract/claim-request.js";
-import type { Claim } from "../contract/claim.js";
+import type { Claim, MissingHold } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { LockProvider } from "../contract/provider.js";
 import type { Signal } from "../contract/signal.js";
@@ -269,4 +269,14 @@ export function commonTtl(members: readonly { readonly claim: Claim }[], { ttl }
     if (claim.ttl !== undefined) minTtl = Math.min(minTtl ?? ttl, claim.ttl);
   }
   return minTtl;
+}
+
+/** Combines what the members' releases have found so far. The lock survives up to `maxMisses` missing holds. */
+export function missingOnMembers(
+  members: readonly { readonly claim: Claim }[],
+  maxMisses: number,
+): MissingHold | undefined {
+  const misses = members.filter(({ claim }) => claim.missingAtRelease !== undefined);
+  if (misses.length <= maxMisses) return undefined;
+  return misses.some(({ claim }) => claim.missingAtRelease === "lost") ? "lost" : "erased";
 }

@@ -115,6 +115,14 @@ interface HoldFeatures {
    * `lost`. The hold remains on the backend until it is released or expires.
    */
   readonly revoked?: boolean | undefined;
+  /**
+   * Set before `release` or `handOver` resolves, if the claim's only release request found no hold. Count the requests
+   * when the reply arrives, because a repeat can overtake the first. Leave it unset if the reply does not single out
+   * this claim, or if the hold was revoked but still existed.
+   *
+   * Core ignores it if the claim was never granted, may have expired, or has moved its lock to a ticket.
+   */
+  readonly missingAtRelease?: MissingHold | undefined;
   /** Atomically turns an exclusive hold into a shared one. Resolves with false if the hold no longer exists. */
   readonly downgrade?: (() => Promise<boolean>) | undefined;
   /**
@@ -131,6 +139,12 @@ interface HoldFeatures {
    */
   readonly transfer?: ((transfer: Transfer, deadline: number) => Promise<FencingToken | undefined>) | undefined;
 }
+
+/**
+ * What a release found in place of its hold. `"erased"` means that the backend's data is gone, with no sign of another
+ * holder since. That causes only a warning, whereas `"lost"` fails the holder's call.
+ */
+export type MissingHold = "lost" | "erased";
 
 /** What lets core tell contention from an outage or an overload. */
 interface WaitDiagnostics {

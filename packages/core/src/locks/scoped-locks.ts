@@ -275,19 +275,27 @@ function statusWithJson(status: LockStatus): LockStatus {
 }
 
 export async function runAndRelease<Result>(lock: LockHandle, task: Task<Result>): Promise<Result> {
+  let result: Result;
   try {
     // Other code in this process may have blocked the event loop since the lock was granted.
     const earlyLoss = lock.hold.keepAlive.checkLoss();
     if (earlyLoss) throw new LockLostError(lock.key, "was lost before its task began", { cause: earlyLoss });
-    const result = await runInSection(lock, () => task(lock));
+    result = await runInSection(lock, () => task(lock));
     warnIfLazy(result, lock.hold);
     const cause = lock.hold.keepAlive.checkLoss();
     if (cause) throw new LockLostError(lock.key, "was lost before its task returned", { cause, result });
-    return result;
   } catch (error) {
     lock.hold.context.emitter.taskFailed(error, lock.key);
     throw error;
   } finally {
     await runOutside(() => awaitConfirmation(lock.release()));
   }
+  throwIfLostAtRelease(lock, result);
+  return result;
+}
+
+/** The reply to a release does not date the loss, which may have followed the end of the task. */
+export function throwIfLostAtRelease({ hold }: LockHandle, result: unknown): void {
+  const cause = hold.lossAtRelease;
+  if (cause) throw new LockLostError(hold.key, "may have been lost before its task returned", { cause, result });
 }

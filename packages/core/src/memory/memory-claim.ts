@@ -1,5 +1,5 @@
 import type { ClaimRequest } from "../contract/claim-request.js";
-import type { LeaseClaim, Transfer } from "../contract/claim.js";
+import type { LeaseClaim, MissingHold, Transfer } from "../contract/claim.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { Signal } from "../contract/signal.js";
 import { LockBackendError } from "../errors/errors.js";
@@ -8,6 +8,7 @@ import type { MemoryStore } from "./memory-store.js";
 
 /** A claim on a lock in a `MemoryStore`. */
 export class MemoryClaim implements LeaseClaim {
+  missingAtRelease: MissingHold | undefined;
   readonly #store: MemoryStore;
   readonly #request: ClaimRequest;
   #holder: string | undefined;
@@ -78,7 +79,9 @@ export class MemoryClaim implements LeaseClaim {
   }
 
   async release(): Promise<void> {
+    // The store of an older copy of this package returns nothing.
+    const wasHeld: boolean | undefined = this.#store.release(this.#request);
+    if (wasHeld === false && !this.#released) this.missingAtRelease = "lost";
     this.#released = true;
-    this.#store.release(this.#request);
   }
 }

@@ -2,6 +2,7 @@ import type { LockSet } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import type { AcquireOptions } from "../api/options.js";
 import { awaitConfirmation } from "../engine/claims/background-releases.js";
+import { throwIfLostAtRelease } from "../locks/scoped-locks.js";
 import { parseSectionArguments, type SectionArguments } from "../locks/section-arguments.js";
 import { LockLostError } from "../errors/errors.js";
 import { LockHandle } from "../engine/holds/lock-handle.js";
@@ -72,17 +73,19 @@ export async function withPermits<Result>(
 }
 
 async function runAndReleaseSet<Result>(set: LockSet, task: SetTask<Result>): Promise<Result> {
+  const handles = set.locks.filter((lock) => lock instanceof LockHandle);
+  let result: Result;
   try {
     throwOnLoss(set, "was lost before its task began");
-    const handles = set.locks.filter((lock) => lock instanceof LockHandle);
     if (handles.length < set.locks.length) warnOfOtherVersions();
-    const result = await runInSections(handles, () => task(set));
+    result = await runInSections(handles, () => task(set));
     if (handles[0] !== undefined) warnIfLazy(result, handles[0].hold);
     throwOnLoss(set, "was lost before its task returned", { result });
-    return result;
   } finally {
     await runOutside(() => awaitConfirmation(set.release()));
   }
+  for (const handle of handles) throwIfLostAtRelease(handle, result);
+  return result;
 }
 
 /** Unlike `set.throwIfLost`, this accepts a lock that the task has released itself. */

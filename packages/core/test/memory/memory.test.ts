@@ -117,7 +117,7 @@ test("forceRelease ends a hold, and the next token is larger", async () => {
   const next = await locks.acquire("k");
   expect(next.fencingToken > lock.fencingToken).toBe(true);
   await next.release();
-  expect(await lock.release()).toBe(true);
+  expect(await lock.release()).toBe(false);
 });
 
 test("the first waiter keeps its position while the event loop is blocked", async () => {

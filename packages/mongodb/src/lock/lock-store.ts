@@ -1,5 +1,5 @@
 import { LockBackendError } from "@dlock/core";
-import { type ClaimRequest, monotonicNow } from "@dlock/core/adapter";
+import { type ClaimRequest, type MissingHold, monotonicNow } from "@dlock/core/adapter";
 import type { Document } from "mongodb";
 import type { Connection } from "../client/connection.js";
 import type { RequestOptions } from "../client/request-sender.js";
@@ -16,7 +16,7 @@ import {
   renewalPipeline,
   type RenewalTerms,
 } from "./changes.js";
-import { selectIds } from "./claim-ids.js";
+import { idList, selectIds } from "./claim-ids.js";
 import { collation, documentId, filterByKeys, type QueueEntry } from "./lock-document.js";
 import { emptyQueue, type EntryView, entryView, type QueueView, queueView, soleHolderView } from "./queue-view.js";
 import type { TtlIndex } from "./ttl-index.js";
@@ -33,6 +33,9 @@ export type Outcome<View> = (step: Step) => View;
 
 /** `skipped` means that the claim holds the lock, but a guard stopped the renewal. */
 export type RenewalOutcome = "renewed" | "skipped" | "revoked" | "gone";
+
+/** Tells whether a release certainly found no entry of the claim. */
+type MissingHolds = (id: string) => MissingHold | undefined;
 
 interface UpdateOptions extends RequestOptions {
   /** Nothing is written, and no hold reported, unless this is true. The server refuses it in an upsert. */
@@ -126,10 +129,25 @@ export class LockStore {
     return nModified === idsByKey.size;
   }
 
-  /** Removes the entries of claims on several keys. */
-  async releaseAll(idsByKey: ReadonlyMap<string, readonly string[]>): Promise<void> {
+  /** Removes the entries of claims on several keys. Only a write to a single document can return what it has found. */
+  async releaseAll(idsByKey: ReadonlyMap<string, readonly string[]>): Promise<MissingHolds> {
     const keys = [...idsByKey.keys()];
-    await this.#connection.write((now) => this.#updateKeys(keys, releasePipeline(selectIds(idsByKey), now)));
+    const ids = selectIds(idsByKey);
+    if (keys.length > 1) {
+      await this.#connection.write((now) => this.#updateKeys(keys, releasePipeline(ids, now)));
+      return () => undefined;
+    }
+    const { value: previous } = await this.#connection.write<{ value: { ids: string[] | null } | null }>((now) => ({
+      findAndModify: this.#connection.collection,
+      // With a filter on the ids, a miss would write nothing, and even a deposed primary would acknowledge it.
+      query: filterByKeys(keys),
+      update: releasePipeline(ids, now),
+      fields: { _id: 0, ids: { $setIntersection: ["$queue.id", idList(ids)] } },
+      collation,
+    }));
+    if (previous === null) return () => "erased";
+    const found = new Set(previous.ids);
+    return (id) => (found.has(id) ? undefined : "lost");
   }
 
   async #modify<View>(

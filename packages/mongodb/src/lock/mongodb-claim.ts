@@ -10,6 +10,7 @@ import {
   limitConflict,
   type LocalHold,
   type LocalHolds,
+  type MissingHold,
   monotonicNow,
   PlainSignal,
   type Transfer,
@@ -49,6 +50,7 @@ const minShorteningTimeoutMs = 3_000;
 
 /** One contender for one key, from its first attempt to its release. */
 export class MongoDBClaim implements LeaseClaim {
+  missingAtRelease: MissingHold | undefined;
   readonly #context: ClaimContext;
   readonly #request: ClaimRequest;
   /** Requests may overlap, because the server ignores an attempt that arrives after its deadline. */
@@ -69,6 +71,7 @@ export class MongoDBClaim implements LeaseClaim {
   #holder: string | undefined;
   #revoked = false;
   #isGranted = false;
+  #releaseCount = 0;
   /** True from a grant that took more than a third of the ttl until its first renewal. */
   #isRenewalOverdue = false;
 
@@ -181,7 +184,11 @@ export class MongoDBClaim implements LeaseClaim {
       // This wakes a waiter of this provider in time for its attempt to share the write of the release.
       this.#forgetHold();
       const { key, id } = this.#request;
-      if (this.#attemptsToUndo > 0) await writes.release(key, id, renewals.headStartOf(id));
+      if (this.#attemptsToUndo <= 0) return;
+      this.#releaseCount += 1;
+      const missing = await writes.release(key, id, renewals.headStartOf(id));
+      // A repeat on another connection may have overtaken this request and ended the hold.
+      if (this.#releaseCount === 1) this.missingAtRelease = missing;
     });
   }
 

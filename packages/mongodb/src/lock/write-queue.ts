@@ -1,5 +1,12 @@
 import type { Signal } from "@dlock/core";
-import { Batch, type ClaimRequest, DeadlineTimer, hadNoEffect, monotonicNow } from "@dlock/core/adapter";
+import {
+  Batch,
+  type ClaimRequest,
+  DeadlineTimer,
+  hadNoEffect,
+  type MissingHold,
+  monotonicNow,
+} from "@dlock/core/adapter";
 import { acquire, release } from "./changes.js";
 import { groupForWrites, idsOf } from "./key-groups.js";
 import type { LockStore, Outcome, Step } from "./lock-store.js";
@@ -26,7 +33,7 @@ interface AttemptGroup extends Step {
 
 interface Release {
   readonly id: string;
-  readonly resolve: (done: Promise<unknown>) => void;
+  readonly resolve: (done: Promise<MissingHold | undefined>) => void;
 }
 
 /** The writes of one key that have not been sent yet. */
@@ -73,7 +80,7 @@ export class WriteQueue {
   }
 
   /** Removes the claim's hold or its position in the queue. `pause` delays that, and must not reject. */
-  release(key: string, id: string, pause?: Promise<void>): Promise<unknown> {
+  release(key: string, id: string, pause?: Promise<void>): Promise<MissingHold | undefined> {
     return new Promise((resolve) => {
       const line = this.#lineOf(key);
       line.releases.push({ id, resolve });
@@ -102,7 +109,7 @@ export class WriteQueue {
     }
     for (const write of groupForWrites(releasesByKey)) {
       const done = this.#store.releaseAll(idsOf(write));
-      for (const { resolve } of [...write.values()].flat()) resolve(done);
+      for (const { id, resolve } of [...write.values()].flat()) resolve(done.then((missing) => missing(id)));
       const waiting = [...write.keys()].map((key) => this.#lineOf(key));
       this.#continueAfter(done, waiting);
     }
@@ -126,7 +133,8 @@ export class WriteQueue {
       if (hadNoEffect(error) && isAbandoned()) return () => emptyQueue;
       throw error;
     });
-    for (const { resolve } of releases) resolve(done);
+    // This write returns the queue as it is afterwards, which does not show whether the holds were still there.
+    for (const { resolve } of releases) resolve(done.then(() => undefined));
     for (const group of groups) {
       const view = done.then((outcome) => outcome(group));
       for (const { resolve } of group.attempts) resolve(view);

@@ -20,6 +20,7 @@ export class QueueEntry {
   polls = false;
   readonly #deployment: Deployment;
   readonly #key: string;
+  #abandoned: readonly ClaimIdentity[] | undefined;
 
   constructor(deployment: Deployment, key: string) {
     this.#deployment = deployment;
@@ -29,6 +30,11 @@ export class QueueEntry {
   /** True if the claim is queued and has not been notified since its last request. */
   get isUnnotified(): boolean {
     return this.arrival !== undefined && !this.wakeUp.called;
+  }
+
+  /** True if a late notification may have made the channel send a release of its own. */
+  get mayBeReleasedByChannel(): boolean {
+    return this.#abandoned?.some((identity) => !this.#isAbandoned(identity)) ?? false;
   }
 
   /** Call this before each request. */
@@ -70,6 +76,11 @@ export class QueueEntry {
   /** Stops waiting in every layout that the claim has used. */
   leave(identities: readonly ClaimIdentity[]): void {
     for (const { layout, claimName, keys } of identities) this.#deployment.channelIn(layout).leave(claimName, keys);
+    this.#abandoned ??= identities.filter((identity) => this.#isAbandoned(identity));
     this.wakeUp.now();
+  }
+
+  #isAbandoned({ layout, claimName }: ClaimIdentity): boolean {
+    return this.#deployment.channelIn(layout).isAbandoned(claimName);
   }
 }

@@ -5,6 +5,7 @@ import {
   type ClaimRequest,
   ClaimSteps,
   type LeaseClaim,
+  type MissingHold,
   monotonicNow,
   withDeadline,
 } from "@dlock/core/adapter";
@@ -15,6 +16,7 @@ import { Lease } from "./lease.js";
 import type { ClaimIdentity } from "./names/claim-name.js";
 import { isOtherType, scriptError } from "./script-error.js";
 import { downgradeScript } from "./scripts/downgrade.js";
+import { releaseReply } from "./scripts/release.js";
 import { transferHold } from "./transfer.js";
 
 /** How long a call without its own deadline waits for a connection. */
@@ -33,6 +35,7 @@ const pipelined = { pipelined: true };
 export class RedisClaim implements LeaseClaim {
   readonly waitTurn?: (signal: Signal) => Promise<void>;
   readonly handOver?: (next: Claim, deadline: number) => Promise<FencingToken | undefined>;
+  missingAtRelease: MissingHold | undefined;
   readonly acquisition: Acquisition;
   readonly #deployment: Deployment;
   readonly #request: ClaimRequest;
@@ -47,6 +50,7 @@ export class RedisClaim implements LeaseClaim {
   #isSoleHolder: boolean;
   /** True once the server has no trace of this claim and no request of it is in flight. */
   #isGone = false;
+  #releaseCount = 0;
 
   constructor(deployment: Deployment, request: ClaimRequest) {
     this.#deployment = deployment;
@@ -117,14 +121,25 @@ export class RedisClaim implements LeaseClaim {
     // If no request was ever sent, there is nothing to release, and an unreachable server must not delay the caller.
     if (this.#isGone || acquisition.requestCount === 0) return;
     const release = (identity?: ClaimIdentity) => this.#run(this.#deployment.scripts.release, {}, identity);
+    this.#releaseCount += 1;
     try {
-      const wasHeld = await (identities.length === 1 ? release() : Promise.all(identities.map(release)));
+      const reply = await (identities.length === 1 ? release() : Promise.all(identities.map(release)));
+      const wasHeld = reply === releaseReply.released;
+      if (!wasHeld) this.#recordIfMissing([reply].flat());
       // The claim's only request created the hold that we just released, so nothing else is in flight, even if its
       // reply is still unread.
-      this.#isGone ||= wasHeld === true && acquisition.requestCount === 1;
+      this.#isGone ||= wasHeld && acquisition.requestCount === 1;
     } catch (error) {
       this.#fail(error);
     }
+  }
+
+  /** Takes one reply for each layout. A later release can overtake the first, as when a cluster redirects it. */
+  #recordIfMissing(replies: readonly (string | number)[]): void {
+    const { missing, erased } = releaseReply;
+    if (!replies.every((reply) => reply === missing || reply === erased)) return;
+    if (this.#releaseCount > 1 || this.acquisition.queueEntry.mayBeReleasedByChannel) return;
+    this.missingAtRelease = replies.includes(missing) ? "lost" : "erased";
   }
 
   #waitTurn(signal: Signal): Promise<void> {
@@ -152,8 +167,11 @@ export class RedisClaim implements LeaseClaim {
     await connections.ready(deadline);
     next.acquisition.requestCount += 1;
     const successor = { claimName, ttl: next.#request.ttl, deadline: connections.serverTime(keys.slot, deadline) };
-    const token = await this.#run(scripts.release, { successor });
-    return typeof token === "string" ? next.acquisition.parseToken(token) : undefined;
+    this.#releaseCount += 1;
+    const reply = await this.#run(scripts.release, { successor });
+    if (typeof reply === "string") return next.acquisition.parseToken(reply);
+    this.#recordIfMissing([reply]);
+    return undefined;
   }
 
   /**

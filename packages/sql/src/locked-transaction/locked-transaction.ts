@@ -40,7 +40,7 @@ export type LockedTask<Transaction, Result> = (trx: Transaction, lock: Lock) => 
 /**
  * Acquires the lock, begins a transaction and runs the task. It commits only if the lock is certain to be held for at
  * least `margin` more milliseconds. Otherwise it rolls back and rejects with `LockLostError`. That error has a `result`
- * only if the lock was lost during a COMMIT that succeeded.
+ * only if the COMMIT succeeded, and the loss was discovered during it or by the release.
  *
  * The `transactionOutcome` of a dlock error tells whether the work was committed. The call refuses to run inside an open
  * transaction, because the outer COMMIT would come after the lock is released.

@@ -119,17 +119,21 @@ export class ClaimNode implements RememberedNode {
 
   /**
    * Deletes the node, retrying across reconnects until it is confirmed to be gone. Rejects if the session ends first.
+   * Resolves with true if the node was already gone, and no request of this call can have deleted it.
    */
-  async remove(session: Session): Promise<void> {
-    if (!this.mayExist) return;
+  async remove(session: Session): Promise<boolean> {
+    if (!this.mayExist) return false;
+    let wasMissing = !this.#isUncertain;
     await retryOnConnectionLoss(session, async () => {
       // After a forced release or a lost reply, the sole node may be that of the next holder.
       if (this.#isUncertain || this.isSole) await this.find(session);
       if (this.#location === undefined) return;
       try {
         await session.delete(this.path, -1);
+        wasMissing = false;
       } catch (error) {
         if (!failedWith(error, "NO_NODE")) {
+          wasMissing = false;
           // If the claim tries again instead, it must not take the next holder's sole node for its own.
           this.#isUncertain = this.isSole;
           throw error;
@@ -137,6 +141,7 @@ export class ClaimNode implements RememberedNode {
       }
       this.#location = undefined;
     });
+    return wasMissing;
   }
 
   /** Hands a node that the claim has no permission to delete over to a background task, which keeps trying. */

@@ -93,11 +93,18 @@ export class QueueEntry {
     return (await session.exists(this.#lockPath))?.czxid ?? own;
   }
 
-  /** Removes the claim's node and its watch. */
-  async leave(session: Session): Promise<void> {
+  /** Removes the claim's node and its watch. Resolves with true if the node was certainly gone before. */
+  async leave(session: Session): Promise<boolean> {
     this.#watch.remove(session);
-    await this.#node.remove(session);
+    const wasMissing = await this.#node.remove(session);
     this.vacate();
+    return wasMissing;
+  }
+
+  /** Resolves with false if the queue is empty, is gone or cannot be read. */
+  async hasClaims(session: Session): Promise<boolean> {
+    const listing = await session.getChildren(this.#lockPath).catch(() => undefined);
+    return queueNodesIn(listing?.children ?? []).length > 0;
   }
 
   /** Tells the sweeper that this claim no longer needs the lock node. */

@@ -3,6 +3,7 @@ import {
   checkFloor,
   type ClaimRequest,
   ClaimSteps,
+  type MissingHold,
   monotonicNow,
   withDeadline,
   type SessionClaim,
@@ -27,6 +28,7 @@ import { QueueEntry } from "./queue-entry.js";
 export class ZooKeeperClaim implements SessionClaim {
   /** Defined only if the provider supports shared holds and the claim is not for a semaphore. */
   readonly downgrade?: () => Promise<boolean>;
+  missingAtRelease: MissingHold | undefined;
   readonly #namespace: Namespace;
   readonly #request: ClaimRequest;
   readonly #steps: ClaimSteps = new ClaimSteps(() => this.#acquisition.timeoutError(), {
@@ -97,7 +99,9 @@ export class ZooKeeperClaim implements SessionClaim {
   }
 
   release(): Promise<void> {
-    const released = this.#steps.release(() => this.#leave());
+    // This is false for a repeated release, which cannot prove a loss.
+    const wasHolding = this.#state.isHolding;
+    const released = this.#steps.release(() => this.#leave(wasHolding));
     this.#node.stopChecking();
     this.#state.wakeUp.now();
     // A claim without a session has sent nothing and now never will, so do not wait for an attempt that is still
@@ -148,13 +152,20 @@ export class ZooKeeperClaim implements SessionClaim {
     }
   }
 
-  async #leave(): Promise<void> {
+  async #removeNode(session: Session, wasHolding: boolean): Promise<void> {
+    const wasMissing = await this.#queueEntry.leave(session);
+    if (!wasMissing || !wasHolding) return;
+    // ZooKeeper keeps no history, so only a claim that is there now shows that the lock was taken.
+    this.missingAtRelease = (await this.#queueEntry.hasClaims(session)) ? "lost" : "erased";
+  }
+
+  async #leave(wasHolding: boolean): Promise<void> {
     const state = this.#state;
     await this.#node.settled();
     const { session } = state;
     try {
       // If the session or the claim is lost, the servers have deleted the node or soon will.
-      if (session?.lost.aborted === false && !state.isLost) await this.#queueEntry.leave(session);
+      if (session?.lost.aborted === false && !state.isLost) await this.#removeNode(session, wasHolding);
       else this.#queueEntry.vacate();
     } catch (error) {
       if (session === undefined || session.lost.aborted) return;

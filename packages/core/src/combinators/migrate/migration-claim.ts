@@ -1,5 +1,5 @@
 import type { ClaimRequest } from "../../contract/claim-request.js";
-import { type BaseClaim, type Claim, isOverCapacity } from "../../contract/claim.js";
+import { type BaseClaim, type Claim, isOverCapacity, type MissingHold } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { Signal } from "../../contract/signal.js";
 import { hadNoEffect, isLockError, isRetryable } from "../../errors/classify.js";
@@ -10,7 +10,7 @@ import { monotonicNow } from "../../time/clock.js";
 import { settledWithin } from "../../time/delay.js";
 import { onAbort } from "../../time/on-abort.js";
 import { withDeadline } from "../../time/with-deadline.js";
-import { MemberClaim, newClaim } from "../member-claim.js";
+import { MemberClaim, missingOnMembers, newClaim } from "../member-claim.js";
 import { PendingReleases } from "../pending-releases.js";
 import { PendingRenewals } from "../pending-renewals.js";
 import type { LockProvider } from "../../contract/provider.js";
@@ -86,6 +86,10 @@ export abstract class MigrationClaim implements Required<
 
   get revoked(): boolean {
     return this.#claims.some(({ claim }) => claim.revoked);
+  }
+
+  get missingAtRelease(): MissingHold | undefined {
+    return missingOnMembers(this.#claims, 0);
   }
 
   get retryAt(): number {

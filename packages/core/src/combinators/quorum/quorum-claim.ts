@@ -1,5 +1,5 @@
 import type { ClaimRequest } from "../../contract/claim-request.js";
-import type { Claim } from "../../contract/claim.js";
+import type { Claim, MissingHold } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { Signal } from "../../contract/signal.js";
 import { monotonicNow } from "../../time/clock.js";
@@ -26,6 +26,7 @@ export abstract class QuorumClaim {
   #attempt: Attempt | undefined;
   /** The result of the first call of `release`. The members' claims do their own retries. */
   #released: Promise<void> | undefined;
+  #releasedRound: Round | undefined;
   /** `undefined` if the claim does not wait, or if no member can keep a queue. */
   readonly #queues: QueueDirectory | undefined;
   readonly #waits: boolean;
@@ -73,6 +74,10 @@ export abstract class QuorumClaim {
     return this.round?.isRevoked ?? false;
   }
 
+  get missingAtRelease(): MissingHold | undefined {
+    return this.#releasedRound?.missingAtRelease;
+  }
+
   get waitTurn(): Claim["waitTurn"] {
     const queues = this.#queues;
     if (queues === undefined) return undefined;
@@ -102,6 +107,7 @@ export abstract class QuorumClaim {
   release(): Promise<void> {
     const round = this.#attempt?.end();
     if (this.#context.isContended && round?.token !== undefined) this.#queues?.recordContention(this.request.key);
+    this.#releasedRound ??= round;
     this.#released ??= round?.release() ?? Promise.resolve();
     // The turn passes on after the releases were sent, so that the next waiter finds the lock free.
     this.#place?.leave();

@@ -1,8 +1,8 @@
-import type { Claim } from "../../contract/claim.js";
+import type { Claim, MissingHold } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import { monotonicNow } from "../../time/clock.js";
 import { settledWithin } from "../../time/delay.js";
-import type { MemberClaim } from "../member-claim.js";
+import { type MemberClaim, missingOnMembers } from "../member-claim.js";
 import { PendingReleases } from "../pending-releases.js";
 import { type CombinedRenewal, PendingRenewals } from "../pending-renewals.js";
 import { countVotes, type VoteCount } from "./count-votes.js";
@@ -44,6 +44,7 @@ export class Round {
   /** Created at the first renewal, which most holds never reach. */
   #renewals: PendingRenewals | undefined;
   #winners: readonly MemberClaim[] = [];
+  #holdingAtRelease: Round["holding"] = [];
   #isWon = false;
   #isClosed = false;
 
@@ -75,6 +76,12 @@ export class Round {
 
   get isRevoked(): boolean {
     return this.holding.some(({ claim }) => claim.revoked);
+  }
+
+  /** Set once the members that have missed the hold rule out a majority. */
+  get missingAtRelease(): MissingHold | undefined {
+    const { members, needed } = this.#context;
+    return missingOnMembers(this.#holdingAtRelease, members.length - needed);
   }
 
   /** The members that hold the lock or, on the fast path, are expected to grant it. */
@@ -166,6 +173,7 @@ export class Round {
   async release(): Promise<void> {
     const { request, needed, callTimeoutMs } = this.#context;
     const proposal = this.#isWon ? this.#proposal : undefined;
+    if (this.#isWon) this.#holdingAtRelease = this.holding;
     this.#isClosed = true;
     if (proposal !== undefined && (await proposal.release(monotonicNow() + callTimeoutMs))) return;
     this.close();

@@ -47,7 +47,7 @@ export abstract class HoldValidity {
     return this.claim.ttl ?? this.requested.ttl;
   }
 
-  /** Aborts when the lock may be lost. It does not abort after `giveUp`. */
+  /** Aborts when the lock may be lost. After `giveUp`, only `loseAtRelease` aborts it. */
   get signal(): Signal {
     // Created lazily, because most critical sections finish without ever reading the signal.
     this.#controller ??= new AbortController();
@@ -76,6 +76,11 @@ export abstract class HoldValidity {
   /** True if no renewal can still arrive at the backend. */
   get hasAllReplies(): boolean {
     return this.lease.hasAllReplies;
+  }
+
+  /** True if the machine has slept since the last renewal, so the lease may have expired before `deadline`. */
+  get wasSuspended(): boolean {
+    return this.lease.suspended;
   }
 
   /** Ends the hold if its lease has run out, and returns whether it has been given up or lost. */
@@ -148,6 +153,14 @@ export abstract class HoldValidity {
     if (this.#endReason === undefined) {
       this.#endAsLost(new LockLostError(this.key, "was released by force", { revoked: true }));
     }
+  }
+
+  /** Marks a hold that was given up as lost after all. The listener is not called, because nothing is left to release. */
+  loseAtRelease(): LockLostError {
+    const reason = new LockLostError(this.key, "was no longer on the backend when it was released");
+    this.#endReason = reason;
+    this.#controller?.abort(reason);
+    return reason;
   }
 
   /** Marks the hold as lost because the claim reported that the backend ended it. */

@@ -1,5 +1,5 @@
 import { minTtlMs } from "../../contract/check.js";
-import { type Claim, isLease } from "../../contract/claim.js";
+import { type Claim, isLease, type MissingHold } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import { hadNoEffect, isLockError, isRetryable } from "../../errors/classify.js";
 import { LockBackendError, LockLostError } from "../../errors/errors.js";
@@ -78,6 +78,7 @@ export class TrackedClaim {
   #wasGranted = false;
   #isGivenUp = false;
   #isReleased = false;
+  #releaseCount = 0;
   #onReleased: (() => void) | undefined;
 
   /** The round-trip time of each reply is recorded in `latency`. */
@@ -95,6 +96,11 @@ export class TrackedClaim {
   /** The error of the last release request, or `undefined` if none was sent or the last one succeeded. */
   get releaseFailure(): unknown {
     return this.#releaseFailure;
+  }
+
+  /** A repeated release proves nothing, because the first one may have ended the hold. */
+  get missingAtRelease(): MissingHold | undefined {
+    return this.#releaseCount === 1 ? this.claim.missingAtRelease : undefined;
   }
 
   /**
@@ -226,6 +232,7 @@ export class TrackedClaim {
     onDone: () => void,
   ): { readonly confirmed: Promise<unknown>; readonly reply: Promise<Grant | undefined> } {
     const deadline = this.#replyDeadline(monotonicNow(), until);
+    this.#releaseCount += 1;
     const reply = next.#attempt(async () => this.claim.handOver?.(next.claim, deadline), deadline);
     const confirmed = reply.then(
       () => undefined,
@@ -272,6 +279,7 @@ export class TrackedClaim {
    */
   #releaseWithRetries(until: number, options: TimerOptions, end?: number, failures = 0): Promise<unknown> {
     const sentAt = monotonicNow();
+    this.#releaseCount += 1;
     const step = () => (end === undefined ? this.claim.release() : this.#expireAt(end));
     const createTimeoutError = () => noReplyError(this.#claimOptions.key, sentAt);
     return withDeadline(step, this.#replyDeadline(sentAt, until), createTimeoutError, options).then(

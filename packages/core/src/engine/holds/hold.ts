@@ -4,6 +4,7 @@ import { KeepAlive, type KeepAliveListener } from "../claims/keep-alive.js";
 import type { LocalGrant, LocalHandoff } from "../claims/local-handoff.js";
 import type { TrackedClaim } from "../claims/tracked-claim.js";
 import { type LockMode, leaseRequiredError } from "../../contract/claim-request.js";
+import type { MissingHold } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import { removeItem } from "../../collections/remove-item.js";
 import { asLockError } from "../../errors/classify.js";
@@ -57,6 +58,7 @@ export class Hold implements KeepAliveListener {
   /** Set while a lost hold still keeps others out. It abandons the hold when that time is over. */
   #abandonTimer: DeadlineTimer | undefined;
   #isKeptAfterLoss = false;
+  #lossAtRelease: LockLostError | undefined;
   /** Resolves when the receipt for a revocation has been signed, or signing it has failed. */
   #receiptSigned: Promise<void> | undefined;
 
@@ -103,6 +105,11 @@ export class Hold implements KeepAliveListener {
   /** True once `loseButKeep` has taken effect. */
   get isKeptAfterLoss(): boolean {
     return this.#isKeptAfterLoss;
+  }
+
+  /** Set if the reply to the release proved a loss. A lease that runs out after its task has returned is not one. */
+  get lossAtRelease(): LockLostError | undefined {
+    return this.#lossAtRelease;
   }
 
   /** True once the hold has been released or abandoned. */
@@ -240,6 +247,21 @@ export class Hold implements KeepAliveListener {
     else if (end === undefined) this.#emit("released", times);
     else this.#emit("released", { ...times, expiresIn: Math.max(0, end - now) });
     return isConfirmed;
+  }
+
+  /** Like `finishRelease`, for a release that found no hold although the hold cannot have expired. */
+  finishMissing(missing: MissingHold): boolean {
+    const { key } = this;
+    if (missing === "erased") {
+      const message = `The backend's record of "${key}" was erased while the lock was held. It shows no other holder, but cannot rule one out. Unless your task reset the backend, find out why it lost data.`;
+      this.context.emitter.warn({ code: "LOCK_ERASED", message, key });
+      return this.finishRelease(undefined);
+    }
+    const reason = this.keepAlive.loseAtRelease();
+    this.#lossAtRelease = reason;
+    this.#end();
+    this.#emit("lost", { heldFor: this.heldFor, reason });
+    return false;
   }
 
   /**

@@ -33,8 +33,10 @@ export class LockSetHandle implements LockSet {
   }
 
   async #release(): Promise<boolean> {
+    // The signals stay connected during the releases, which may discover a loss.
+    const results = await releaseAll(this.locks);
     for (const unsubscribe of this.#unsubscribers) unsubscribe();
-    return (await releaseAll(this.locks)).every(Boolean);
+    return results.every(Boolean);
   }
 }
 

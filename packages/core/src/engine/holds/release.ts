@@ -138,7 +138,11 @@ function sendRelease(hold: Hold, until: number, admission: Admission, slot: Slot
   const finish = (error: unknown): boolean => {
     if (slot !== undefined && error === undefined) admission.answered(slot);
     else if (slot !== undefined) admission.failed(slot, error);
-    return hold.finishRelease(error);
+    const missing = error === undefined ? hold.tracked.missingAtRelease : undefined;
+    if (missing === undefined) return hold.finishRelease(error);
+    // A lease that ran out while the release was on its way has still protected the work.
+    const mayHaveExpired = monotonicNow() >= until || hold.keepAlive.wasSuspended;
+    return mayHaveExpired ? hold.finishRelease(undefined) : hold.finishMissing(missing);
   };
   const successor = hold.mode === "exclusive" ? hold.context.successors.get(hold.key) : undefined;
   if (!successor?.tracked.hasAttempted || hold.tracked.claim.handOver === undefined) {

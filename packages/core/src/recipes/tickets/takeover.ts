@@ -53,6 +53,7 @@ export class Takeover {
   #lastRequest: Promise<unknown> | undefined;
   #uncertainUntil = Number.NEGATIVE_INFINITY;
   #mayHold = false;
+  #mayHaveMoved = false;
   #hold: Hold | undefined;
 
   /** `returnTtl` is read on release. Unless it is 0, the lock then goes back to the ticket for that many ms. */
@@ -89,6 +90,8 @@ export class Takeover {
   #member(name: PropertyKey): unknown {
     if (name === "tryAcquire") return (deadline: number) => this.#tryAcquire(deadline);
     if (name === "release") return () => this.#release();
+    // After a move to a ticket, the release of a healthy claim finds no hold either.
+    if (name === "missingAtRelease" && this.#mayHaveMoved) return undefined;
     // A hand-over would give the lock to a waiter in this process instead of the ticket.
     if (name === "handOver" && this.#keptMs() > 0) return undefined;
     const member: unknown = Reflect.get(this.#claim, name);
@@ -157,6 +160,7 @@ export class Takeover {
     const { request } = this.#call;
     await this.settle(true);
     if (!this.#mayHold) return;
+    this.#mayHaveMoved = true;
     const transfer = { toTicket: ticketId, owner: ticketLabel(request.owner), ttl };
     try {
       const token = await this.#claim.transfer?.(transfer, monotonicNow() + request.backendTimeout);

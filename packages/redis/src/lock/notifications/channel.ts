@@ -84,6 +84,11 @@ export class Channel {
     if (oldest !== undefined && this.#abandoned.size > maxAbandoned) this.#abandoned.delete(oldest);
   }
 
+  /** True from `leave` until a late notification has released the claim, or newer claims have displaced it. */
+  isAbandoned(claimName: string): boolean {
+    return this.#abandoned.has(claimName);
+  }
+
   /** Resolves when the first attempt to subscribe has finished, or at `deadline`. Never rejects. */
   open(deadline: number): Promise<void> {
     this.#opening ??= this.#open();

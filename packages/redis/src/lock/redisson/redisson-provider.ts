@@ -47,6 +47,9 @@ export class RedissonProvider extends LeaseProvider<RedissonScripts> {
       get revoked() {
         return claim.revoked;
       },
+      get missingAtRelease() {
+        return claim.missingAtRelease;
+      },
       tryAcquire: async (deadline) => {
         const token = await claim.tryAcquire(deadline);
         if (token !== undefined) this.#channels.leave(channel, wakeUp);

@@ -241,13 +241,16 @@ return 1`,
 local lockKey, channel = KEYS[1], KEYS[2]
 local claim = ARGV[1]
 
-if not tokenOf(lockKey, claim) then return 0 end
+if not tokenOf(lockKey, claim) then
+  -- This layout keeps no history, so only a current holder shows that the lock was taken.
+  return redis.call('EXISTS', lockKey) == 1 and 0 or -1
+end
 redis.call('HDEL', lockKey, claim)
 notify(channel)
 return 1`,
       keys: lockAndChannel,
       argv: ({ claimName }) => [claimName],
-      reply: () => false,
+      reply: (raw) => (typeof raw === "number" ? raw : Number.NaN),
     }),
     undo: new Script({
       lua: endHold,

@@ -17,6 +17,9 @@ interface Successor {
   readonly deadline: string;
 }
 
+/** The replies other than a token. `erased` is a miss on a server that shows no sign of another holder. */
+export const releaseReply = { released: 1, missing: 0, erased: -1 } as const;
+
 /**
  * Releases a hold or removes a queue entry. Then grants the lock to the successor if it is next in line, or else to the
  * next waiter that can be notified.
@@ -25,12 +28,13 @@ interface Successor {
  * claim sends no attempt after its release, so it has no newer hold that a caller uses. See `tryScript` for an attempt
  * that was sent earlier but arrives later.
  *
- * A release that is repeated after a lost reply returns 0, so 0 does not prove that the hold had been lost.
+ * A release that is repeated after a lost reply finds no hold, so only a claim's first release can prove a loss.
  *
  * Reply the successor's token, as a string, if it now holds the lock
- *       otherwise 1 (decoded as true) if the claim held the lock, or 0 if it did not
+ *       otherwise 1 if the claim held the lock, or 0 if it did not
+ *       or -1 instead of 0 if the lock is free and the token counter is gone, which any grant would have written
  */
-export const releaseScript: Script<ReleaseArgs, string | boolean> = new Script({
+export const releaseScript: Script<ReleaseArgs, string | number> = new Script({
   lua: `
 local lockKey, queueKey, neighbourQueueKey = KEYS[1], KEYS[2], KEYS[6]
 local claim = ARGV[1]
@@ -85,6 +89,7 @@ end
 -- 4. The claim holds nothing, so it only leaves the queue.
 local head = waiterAt(lock, 0)
 local removed = redis.call('ZREM', queueKey, claim, claim .. '${pollingSuffix}')
+if removed == 0 and not value and redis.call('EXISTS', lock.counterKey, lock.neighbourCounterKey) == 0 then return -1 end
 if removed == 0 or claimOf(head) ~= claim then return 0 end
 
 -- 5. The claim was the head of the queue. There may be room for the new head, which otherwise must watch the lease.
@@ -101,5 +106,5 @@ return 0
 `,
   argv: ({ claimName, successor }) =>
     successor ? [claimName, successor.claimName, successor.ttl, successor.deadline] : [claimName],
-  reply: (raw) => (typeof raw === "string" ? raw : raw === 1),
+  reply: (raw) => (typeof raw === "string" || typeof raw === "number" ? raw : Number.NaN),
 });

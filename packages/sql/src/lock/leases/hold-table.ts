@@ -35,7 +35,8 @@ export interface HoldTable {
   readHold(request: ClaimRequest, limits: CallLimits): Promise<Row | undefined>;
   /** Makes every later token for the key exceed `floor`. Resolves with false if the claim does not hold the lock. */
   raise(request: ClaimRequest, floor: FencingToken, limits: CallLimits): Promise<boolean>;
-  release(request: ClaimRequest, limits: CallLimits): Promise<void>;
+  /** Resolves with true if the claim certainly had no hold before this call, not even a revoked one. */
+  release(request: ClaimRequest, limits: CallLimits): Promise<boolean>;
   /** Ends only the hold with this token, because the claim goes on trying and may hold the lock again. */
   undo(request: ClaimRequest, token: FencingToken, limits: CallLimits): Promise<void>;
 }

@@ -30,7 +30,7 @@ export class HolderTable implements HoldTable {
   readonly rows: HolderRows;
   readonly #leases: LeaseTable;
   readonly #joins = new KeyBatch<ClaimRequest, AcquireResult>((requests, limits) => this.#joinAll(requests, limits));
-  readonly #releases = new KeyBatch<ClaimKey, void>((claims, limits) => this.#releaseAll(claims, limits));
+  readonly #releases = new KeyBatch<ClaimKey, boolean>((claims, limits) => this.#releaseAll(claims, limits));
   readonly #renewals = new LeaseBatch<HolderRenewal, boolean>({
     runOne: (hold, limits) => this.rows.renew([hold], hold.renewal, limits),
     runAll: async (holds, limits) => {
@@ -78,7 +78,7 @@ export class HolderTable implements HoldTable {
     return false;
   }
 
-  release(request: ClaimRequest, limits: CallLimits): Promise<void> {
+  release(request: ClaimRequest, limits: CallLimits): Promise<boolean> {
     return this.#leases.table.countGroupOperation(this.#releases.add(request.key, request, limits));
   }
 
@@ -153,13 +153,14 @@ export class HolderTable implements HoldTable {
   }
 
   /** Removes claims for one key from their group. The lease then expires with the last remaining member. */
-  async #releaseAll(claims: readonly ClaimKey[], limits: CallLimits): Promise<readonly void[]> {
+  async #releaseAll(claims: readonly ClaimKey[], limits: CallLimits): Promise<readonly boolean[]> {
     const revoked = claims.map(({ key, id }) => ({ key, id: revokedId(id) }));
     const deletedCount = await this.rows.leave([...claims, ...revoked], limits);
     await this.rows.syncLeaseExpiry(claims[0]?.key ?? "", limits);
     if (deletedCount < claims.length) await this.#leases.table.checkForReset();
     this.#leases.recordRelease();
     this.rows.sweep.recordUse();
-    return [];
+    // Any other count does not tell which of the claims were missing.
+    return claims.map(() => deletedCount === 0);
   }
 }

@@ -92,19 +92,21 @@ export class LeaseTable implements HoldTable {
     return this.#raises.run({ key: this.storedKey(key), claim: id, floor: String(floor) }, limits);
   }
 
-  async release({ key, id }: ClaimRequest, limits: CallLimits): Promise<void> {
-    const lease = { key: this.storedKey(key), claim: id };
+  async release({ key, id }: ClaimRequest, limits: CallLimits): Promise<boolean> {
+    const lease: HeldLease = { key: this.storedKey(key), claim: id };
     const releasing = this.#releases.run(lease, limits);
     const forget = (): void => {
       if (this.#releasing.get(key) === settled) this.#releasing.delete(key);
     };
     const settled: Promise<unknown> = releasing.then(forget, forget);
     this.#releasing.set(key, settled);
-    if (!(await releasing)) {
-      const wasRevoked = await this.#updateOne(this.#statements.release, { ...lease, claim: revokedId(id) }, limits);
-      if (!wasRevoked) await this.table.checkForReset();
+    let wasHeld = await releasing;
+    if (!wasHeld) {
+      wasHeld = await this.#updateOne(this.#statements.release, { key: lease.key, claim: revokedId(id) }, limits);
     }
+    if (!wasHeld) await this.table.checkForReset();
     this.recordRelease();
+    return !wasHeld && !lease.mayBeUpdatedByBatch;
   }
 
   async undo({ key, id }: ClaimRequest, token: FencingToken, limits: CallLimits): Promise<void> {
@@ -196,8 +198,8 @@ export class LeaseTable implements HoldTable {
 
   /**
    * Resolves with the claim and version of the key's last acquisition. If an SQL condition is passed as
-   * `ifUnlockedAnd`, it resolves with `undefined` when a transaction has locked the row or the condition is false. Not
-   * available on SQLite.
+   * `ifUnlockedAnd`, it resolves with `undefined` when a transaction has locked the row or the condition is false.
+   * SQLite does not support that argument.
    */
   async lastAcquisition(key: string, limits: CallLimits, ifUnlockedAnd?: string): Promise<LastAcquisition | undefined> {
     const sql = `${this.#statements.last}${ifUnlockedAnd === undefined ? "" : ` AND ${ifUnlockedAnd} FOR UPDATE SKIP LOCKED`}`;

@@ -7,6 +7,7 @@ import {
   isRetryable,
   type LeaseClaim,
   type LocalHolds,
+  type MissingHold,
   monotonicNow,
   type Transfer,
 } from "@dlock/core/adapter";
@@ -43,6 +44,7 @@ function releaseLimits(): CallLimits {
  */
 export class VersionClaim implements LeaseClaim {
   revoked = false;
+  missingAtRelease: MissingHold | undefined;
   /** True if the last attempt got no connection from a pool that was busy with other calls. */
   isOverCapacity = false;
   readonly #context: LeaseContext;
@@ -62,6 +64,8 @@ export class VersionClaim implements LeaseClaim {
    */
   #isOutcomeUnknown = false;
   #renewalsInFlight = 0;
+  /** True once a release or a move to a ticket has been sent. */
+  #mayHaveEndedHold = false;
   /** The token of the most recent hold. */
   #token: FencingToken | undefined;
   readonly #floors = new Set<FencingToken>();
@@ -171,6 +175,7 @@ export class VersionClaim implements LeaseClaim {
       const isResuming = transfer.toTicket === undefined;
       // The statement may take effect without a reply, so from now on a release has to reach the database.
       this.#isOutcomeUnknown ||= isResuming;
+      this.#mayHaveEndedHold ||= !isResuming;
       this.#hasTried = true;
       const askedAt = monotonicNow();
       const token = await transferLease(this.#context.leases.table, this.#request, transfer, limits);
@@ -255,9 +260,25 @@ export class VersionClaim implements LeaseClaim {
   }
 
   async #releaseLease(limits: CallLimits): Promise<void> {
-    for (const { table, request } of this.#locations) await table.release(request, limits);
+    // With two locations, a late downgrade can move the hold between the two statements.
+    const canProveLoss = !this.#mayHaveEndedHold && this.#locations.length === 1;
+    this.#mayHaveEndedHold = true;
+    let wasMissing = false;
+    for (const { table, request } of this.#locations) wasMissing = await table.release(request, limits);
     this.#mayHold = false;
     this.#context.queues?.onLocalRelease(this.#storedRequest.key);
+    if (wasMissing && canProveLoss) this.missingAtRelease = await this.#explainMiss(limits);
+  }
+
+  /** Every grant leaves its token in the key's row for at least a day, so a missing or older row shows no other holder. */
+  async #explainMiss(limits: CallLimits): Promise<MissingHold | undefined> {
+    if (this.#token === undefined) return undefined;
+    const { key, id } = this.#request;
+    // The release itself has succeeded, so a failed read only leaves the loss unproven.
+    const last = await this.#context.leases.lastAcquisition(key, limits).catch(() => undefined);
+    // The release may have reached a node of a cluster that had not applied the grant yet.
+    if (last?.claim === id) return undefined;
+    return last !== undefined && Number(last.version) >= Number(this.#token) ? "lost" : "erased";
   }
 
   /**

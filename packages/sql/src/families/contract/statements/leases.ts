@@ -59,7 +59,7 @@ export interface LeaseStatements {
   readonly release: string;
   /**
    * Releases the leases of the `:keys` that belong to one of the `:claims`, skipping locked rows like `renewAll`. If
-   * omitted, leases are released one at a time.
+   * omitted, leases are released one at a time. If the database can, it returns each released claim as `released`.
    */
   readonly releaseAll?: string | undefined;
   /**
@@ -75,10 +75,8 @@ export interface LeaseStatements {
    * bytes that are not valid UTF-8 would not survive conversion to a string.
    */
   readonly keys: string;
-  /**
-   * Selects `claim`, `owner` and `token` of the key's last acquisition, even if the lease has expired. Not on SQLite.
-   */
-  readonly last?: string | undefined;
+  /** Selects `claim`, `owner` and `token` of the key's last acquisition, even if the lease has expired. */
+  readonly last: string;
   /**
    * Ends the lease of `:claim` only if its version is still `:version`, so that a retry cannot evict a later holder.
    */
@@ -126,7 +124,6 @@ export interface ServerLeaseStatements extends LeaseStatements {
   readonly raiseAny: string;
   /** The batch form of `raiseAny`, with the bindings and the result of `raiseAll`. */
   readonly raiseAnyAll?: string;
-  readonly last: string;
 }
 
 /** Runs one statement in autocommit mode. */

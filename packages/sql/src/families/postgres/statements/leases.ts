@@ -262,9 +262,10 @@ FROM setting WHERE key = :key AND expires > ${now} AND ${beforeDeadline}
     release: `WITH ${setLocal("synchronous_commit", "off")}${withNotify(`
 UPDATE ${table} AS lease SET claim = '', expires = 0 FROM setting WHERE key = :key AND claim = :claim`)}`,
     releaseAll: `WITH ${setLocal("synchronous_commit", "off")}, own AS (
-  SELECT key AS ended FROM ${table} WHERE key IN (:keys) AND claim IN (:claims) FOR UPDATE SKIP LOCKED
-)${withNotify(`
-UPDATE ${table} AS lease SET claim = '', expires = 0 FROM setting, own WHERE key = own.ended`)}`,
+  SELECT key AS ended, claim AS released FROM ${table} WHERE key IN (:keys) AND claim IN (:claims) FOR UPDATE SKIP LOCKED
+)
+UPDATE ${table} AS lease SET claim = '', expires = 0 FROM setting, own WHERE key = own.ended
+RETURNING own.released${notify ? `, pg_catalog.pg_notify('${name}', key)` : ""}`,
     // Without `greatest`, a corrupt minimum `expires` would overflow the subtraction and fail the query for all keys.
     remaining: `SELECT key, (greatest(expires, ${now}) - ${now}) / 1000.0 AS remaining FROM ${table} WHERE key IN (:keys)`,
     holder: `SELECT claim, owner, version AS token, (expires - ${now}) / 1000.0 AS remaining FROM ${table}

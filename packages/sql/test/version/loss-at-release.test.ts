@@ -1,0 +1,53 @@
+import { createLocks, type Lock } from "@dlock/core";
+import { lockedTransaction } from "@dlock/sql";
+import { describe, expect, test } from "vitest";
+import { application, newKey, newTable, openServers, provide } from "../helpers/server.js";
+
+describe.each(await openServers("postgres", "mariadb", "mysql"))("a release on $name", ({ database, postgres }) => {
+  test.each(["DELETE FROM", "DROP TABLE"])("after %s only warns, unless a rival has had the lock", async (reset) => {
+    const [table, codes] = [newTable(), [] as string[]];
+    const on = { warning: ({ code }: { code: string }) => codes.push(code) };
+    await using locks = await createLocks(provide(database.url, { table }), { on });
+    await using rival = await createLocks(provide(database.url, { table }), { on });
+    const [alone, taken] = [await locks.acquire("alone"), await locks.acquire("taken")];
+    await database.query(`${reset} ${table}`);
+    expect(await alone.release()).toBe(true);
+    expect(codes).toContain("LOCK_ERASED");
+    await rival.withLock("taken", () => {});
+    expect(await taken.release()).toBe(false);
+  });
+
+  test.runIf(postgres).each([false, true])("in a batch names the lost lock, with notify: %s", async (notify) => {
+    const provider = provide(database.url, { notify });
+    await using locks = await createLocks(provider);
+    await using rival = await createLocks(provider);
+    const held = await Promise.all([1, 2, 3].map(() => locks.acquire(newKey())));
+    await provider.forceRelease(held[1]!.key);
+    // The next holder of the same key shares the batch.
+    held.push(await rival.acquire(held[1]!.key));
+    expect(await Promise.all(held.map((lock) => lock.release()))).toEqual([true, false, true, true]);
+  });
+
+  test.each([{ mode: "shared" }, { limit: 2 }] as const)("reports an evicted holder with %o", async (options) => {
+    await using locks = await createLocks(provide(database.url));
+    const lock = await locks.acquire(newKey(), options);
+    await locks.forceRelease(lock.key, { any: true, grace: 0 });
+    expect(await lock.release()).toBe(false);
+  });
+
+  test.each([
+    ["committed", async () => {}, 1],
+    ["rolled-back", (lock: Lock) => lock.extend(), 0],
+  ])("follows a transaction that is reported as %s", async (transactionOutcome, lastStep, rowCount) => {
+    const [provider, knex, table] = [provide(database.url), application(database.url), newTable()];
+    await using locks = await createLocks(provider);
+    await database.query(`CREATE TABLE ${table} (id int)`);
+    const call = lockedTransaction(locks, knex, newKey(), async (trx, lock) => {
+      await trx(table).insert({ id: 1 });
+      await provider.forceRelease(lock.key);
+      await lastStep(lock);
+    });
+    await expect(call).rejects.toMatchObject({ code: "LOCK_LOST", transactionOutcome });
+    expect(await knex(table)).toHaveLength(rowCount);
+  });
+});
