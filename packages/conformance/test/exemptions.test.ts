@@ -24,3 +24,9 @@ test.for(weaker)("%o exempts from no test of exclusion, leases, ownership, token
   expect(binding.length).toBeGreaterThan(30);
   expect(binding.filter(({ skip }) => skip?.startsWith("guarantees"))).toEqual([]);
 });
+
+test("the refusal of tickets is tested only on a provider that does not offer them", () => {
+  const skipOf = (harness: Harness) => laws(harness).find(({ id }) => id === "tickets/unsupported")!.skip;
+  expect(skipOf(modelHarness({ offers: ["transfer"] }))).toBe("provider offers transfer");
+  expect(skipOf(modelHarness())).toBeUndefined();
+});

@@ -19,7 +19,17 @@ export function memoryHarness(): Harness & { readonly provider: LockProvider } {
     provider,
     name: "memory",
     guarantees: provider.guarantees,
-    offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "downgrade", "transfer"],
+    offers: [
+      "inspect",
+      "list",
+      "forceRelease",
+      "revoke",
+      "evict",
+      "raise",
+      "downgrade",
+      "transfer",
+      "missingAtRelease",
+    ],
     // The head of the queue has a second to take the lock when its turn comes.
     timing: { ttl: 300, slack: 300, deadWaiter: 1_000 },
     open: network.open,

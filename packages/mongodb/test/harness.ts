@@ -36,7 +36,18 @@ export function harnessOf(name: string, deployment: Deployment, guarantees: Guar
   return {
     name,
     guarantees,
-    offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "downgrade", "transfer", "waitTurn"],
+    offers: [
+      "inspect",
+      "list",
+      "forceRelease",
+      "revoke",
+      "evict",
+      "raise",
+      "downgrade",
+      "transfer",
+      "waitTurn",
+      "missingAtRelease",
+    ],
     // Every renewal waits for the journal, and the driver waits 500 ms before it checks a lost server again.
     // The provider probes its connections after 25 idle seconds.
     timing: { ttl: 2_000, slack: 1_000, deadWaiter: 1_000, idle: 26_000 },

@@ -29,7 +29,7 @@ export const reaping = { "-Dznode.container.checkIntervalMs": "60000" };
  */
 export const common: Pick<Harness, "guarantees" | "offers" | "timing"> = {
   guarantees,
-  offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "downgrade"],
+  offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "downgrade", "missingAtRelease"],
   timing: { ttl: sessionTimeout, slack: 1_000, deadWaiter: sessionTimeout + 200, idle: 0 },
 };
 

@@ -23,8 +23,10 @@ export interface ConformanceTest {
   /** The property, stated as a sentence. */
   readonly title: string;
   readonly needs?: readonly HarnessFeature[] | undefined;
-  /** The optional method under test. The test is skipped for providers without it. */
-  readonly offer?: Offer | undefined;
+  /** The optional methods under test. The test is skipped for providers that lack any of them. */
+  readonly offer?: Offer | readonly Offer[] | undefined;
+  /** The optional method whose absence is under test. The test is skipped for providers with it. */
+  readonly withoutOffer?: Offer | undefined;
   /**
    * True if the test needs a hold to expire. For holds without a lease, that requires a link that the test can freeze.
    */
@@ -42,7 +44,10 @@ export interface ConformanceTest {
 export function skipReason(test: ConformanceTest, harness: Harness): string | undefined {
   const exemption = test.exempt?.(harness.guarantees);
   if (exemption !== undefined) return `guarantees ${exemption}`;
-  if (test.offer !== undefined && !offers(harness, test.offer)) return `provider offers no ${test.offer}`;
+  const lacking = [test.offer ?? []].flat().find((offer) => !offers(harness, offer));
+  if (lacking !== undefined) return `provider offers no ${lacking}`;
+  if (test.withoutOffer !== undefined && offers(harness, test.withoutOffer))
+    return `provider offers ${test.withoutOffer}`;
   const expiryFeatures: readonly HarnessFeature[] =
     test.needsExpiry && harness.guarantees.alive !== "lease" ? ["openLinked"] : [];
   const missing = [...(test.needs ?? []), ...expiryFeatures].find((feature) => !hasFeature(harness, feature));

@@ -87,6 +87,7 @@ export interface Alias {
 /**
  * An optional method of a provider or a claim. `waiting: "push"` implies `waitTurn`, so it need not be listed. A
  * backend with `waiting: "poll"` may also have `waitTurn`, to poll more cheaply than with `tryAcquire`.
+ * `missingAtRelease` is a property, and declares that the release of a lone hold reports its loss.
  */
 export type Offer =
   | "inspect"
@@ -97,7 +98,8 @@ export type Offer =
   | "raise"
   | "downgrade"
   | "transfer"
-  | "waitTurn";
+  | "waitTurn"
+  | "missingAtRelease";
 
 /** Describes the speed of the backend. All values are in milliseconds. */
 export interface Timing {

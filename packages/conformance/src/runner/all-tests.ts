@@ -12,6 +12,7 @@ import { forcedRelease } from "../suites/holding/forced-release.js";
 import { guarantees } from "../suites/holding/guarantees.js";
 import { leases } from "../suites/holding/leases.js";
 import { loss } from "../suites/holding/loss.js";
+import { lossAtRelease } from "../suites/holding/loss-at-release.js";
 import { ownership } from "../suites/holding/ownership.js";
 import { renewal } from "../suites/holding/renewal.js";
 import { tokens } from "../suites/holding/tokens.js";
@@ -45,6 +46,7 @@ const testsByArea: readonly ConformanceTest[] = [
   ...ownership,
   ...tokens,
   ...loss,
+  ...lossAtRelease,
   ...renewal,
   ...forcedRelease,
   ...waiting,

@@ -4,6 +4,7 @@ import { modelHarness } from "../model/model-harness.js";
 import { causesUnhandledRejection } from "./client/broken-claims.js";
 import { clientDefects } from "./client/client-defects.js";
 import { recoveryDefects } from "./client/recovery-defects.js";
+import { releaseDefects } from "./client/release-defects.js";
 import { compositionDefects } from "./compositions/composition-defects.js";
 import { correctProviders } from "./correct-providers.js";
 import { failingTests, undecidedTests } from "./defect.js";
@@ -34,6 +35,7 @@ const defects = Object.entries({
   ...quorumDefects,
   ...ticketDefects,
   ...recoveryDefects,
+  ...releaseDefects,
 });
 /** This test sees every uncaught error in the process. */
 const unhandled = "faults/nothing-unhandled";

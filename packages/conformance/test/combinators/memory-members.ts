@@ -20,7 +20,7 @@ export const quorumGuarantees: Guarantees = {
 
 /** The parts of the harness that all combinators share. */
 export const members: Pick<Harness, "offers" | "timing"> = {
-  offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "waitTurn"],
+  offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "waitTurn", "missingAtRelease"],
   timing: { ttl: 600, slack: 600, deadWaiter: 1_000 },
 };
 

@@ -20,6 +20,10 @@ export class HeartbeatClaim implements SessionClaim {
     this.#alive = alive;
   }
 
+  get missingAtRelease(): Claim["missingAtRelease"] {
+    return this.#remote.missingAtRelease;
+  }
+
   certainUntil(): number {
     return this.#certain;
   }

@@ -121,6 +121,7 @@ export function wired(server: () => LockProvider, wire: Wire): LockProvider {
 function wiredClaim(server: () => LockProvider, request: ClaimRequest, wire: Wire): Claim {
   let claimedAt = server();
   let claim = claimedAt.claim(request);
+  let releaseCount = 0;
   const inner = (): Claim => {
     if (claimedAt !== server()) claim = (claimedAt = server()).claim(request);
     return claim;
@@ -128,6 +129,10 @@ function wiredClaim(server: () => LockProvider, request: ClaimRequest, wire: Wir
   return {
     get revoked() {
       return claim.revoked;
+    },
+    get missingAtRelease() {
+      // The claim on a restarted server does not know of earlier releases.
+      return releaseCount === 1 ? claim.missingAtRelease : undefined;
     },
     tryAcquire: (deadline) => wire.request(() => inner().tryAcquire(deadline), deadline),
     ...(claim.waitTurn && { waitTurn: (signal: Signal) => waitTurn(inner, wire, signal) }),
@@ -140,7 +145,10 @@ function wiredClaim(server: () => LockProvider, request: ClaimRequest, wire: Wir
       transfer: (transfer: Transfer, deadline: number) =>
         wire.request(async () => inner().transfer?.(transfer, deadline), deadline),
     }),
-    release: () => wire.request(() => inner().release(), monotonicNow() + request.ttl),
+    release: () => {
+      releaseCount += 1;
+      return wire.request(() => inner().release(), monotonicNow() + request.ttl);
+    },
   };
 }
 

@@ -14,14 +14,14 @@ export const guarantees: Guarantees = {
 /** The harness of every deployment has these. A dead waiter costs a claim window: 1 500 ms at most. */
 export const fifo: Pick<Harness, "guarantees" | "offers" | "timing"> = {
   guarantees,
-  offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "downgrade", "transfer"],
+  offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "downgrade", "transfer", "missingAtRelease"],
   timing: { ttl: 500, slack: 500, deadWaiter: 1_600, idle: 0 },
 };
 
 /** For a quorum of servers: it has no queue. The first call to a server takes longer, because it has to connect. */
 export const quorumHarness: Pick<Harness, "guarantees" | "offers" | "timing"> = {
   guarantees: { ...guarantees, exclusion: "quorum", order: "none", waiting: "poll", modes: ["exclusive", "shared"] },
-  offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "waitTurn"],
+  offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "waitTurn", "missingAtRelease"],
   timing: { ttl: 600, slack: 600, idle: 0 },
 };
 

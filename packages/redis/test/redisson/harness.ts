@@ -24,7 +24,7 @@ export function redissonHarness(
       order: "none",
       modes: ["exclusive"],
     },
-    offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise"],
+    offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "missingAtRelease"],
     timing: { ttl: 500, slack: 500, idle: 0 },
     open: async () => {
       const provider = redisProvider({ url, driver }, { layout });

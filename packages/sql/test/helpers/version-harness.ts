@@ -16,7 +16,18 @@ export const guarantees: Guarantees = {
  * residue check: rows of free and expired keys stay for a day, so that their tokens keep increasing.
  */
 export const shared: Pick<Harness, "offers" | "timing"> = {
-  offers: ["inspect", "list", "forceRelease", "revoke", "evict", "waitTurn", "raise", "downgrade", "transfer"],
+  offers: [
+    "inspect",
+    "list",
+    "forceRelease",
+    "revoke",
+    "evict",
+    "waitTurn",
+    "raise",
+    "downgrade",
+    "transfer",
+    "missingAtRelease",
+  ],
   // The drivers and more than a hundred conformance tests share one process, on a machine of unknown speed.
   timing: { ttl: 800, slack: 800, idle: 0 },
 };

@@ -27,7 +27,7 @@ describe.runIf(isSelected("zookeeper"))("on one server", async () => {
         ...common,
         ...harnessOf(zookeeper, { order: "none" }),
         name: "zookeeper-none",
-        offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise"],
+        offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "missingAtRelease"],
         guarantees: { ...guarantees, order: "none", modes: ["exclusive"] },
       },
       portion(0, 3),

@@ -23,7 +23,7 @@ export const guarantees: readonly ConformanceTest[] = [
         waitTurn: claim.waitTurn !== undefined && offers(context.harness, "waitTurn"),
         raise: claim.raise !== undefined,
         downgrade: claim.downgrade !== undefined,
-      } satisfies Record<Offer, boolean>;
+      } satisfies Record<Exclude<Offer, "missingAtRelease">, boolean>;
       for (const [offer, present] of Object.entries(offered)) {
         assert.equal(
           present,

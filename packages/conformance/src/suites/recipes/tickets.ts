@@ -214,9 +214,11 @@ export const tickets: readonly ConformanceTest[] = [
   {
     id: "tickets/unsupported",
     title: "a backend without tickets refuses to create one, and the lock stays held",
+    withoutOffer: "transfer",
     async run(context) {
       const peer = await context.peer();
       const key = context.key();
+      // A harness need not list `transfer` among its offers.
       if (context.claim(peer, { key }).transfer !== undefined) return;
       const lock = await (await context.locks(peer)).acquire(key, { ttl: context.longTtlMs });
       await assert.rejects(createTicket(lock, { ttl: context.longTtlMs }), hasCode("LOCK_CONFIG"));
