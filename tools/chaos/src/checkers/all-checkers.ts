@@ -4,6 +4,7 @@ import { endings } from "./endings.js";
 import { fairness } from "./fairness.js";
 import { freeKeys } from "./free-keys.js";
 import { ghosts } from "./ghosts.js";
+import { falseAlarms, missedLosses } from "./loss-at-release.js";
 import { lossNotice } from "./loss-notice.js";
 import { needless } from "./needless.js";
 import { overlap } from "./overlap.js";
@@ -25,6 +26,8 @@ export const checkers: readonly Checker[] = [
   skippedTicks,
   freeKeys,
   needless,
+  falseAlarms,
+  missedLosses,
   recovery,
   fairness,
   ghosts,

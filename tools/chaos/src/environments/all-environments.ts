@@ -143,6 +143,15 @@ export const surgeSetups: readonly string[] = [
   "migration-postgres-end",
 ];
 
+/**
+ * Returns true if the first release of an exclusive lock always shows whether a rival has had it. In the other setups,
+ * the history cannot tell whether a batch, a hand-off or an earlier release of dlock has hidden that.
+ */
+export function provesLosses({ name, entries }: Environment): boolean {
+  const isCurrentBuild = entries.every((entry) => !("released" in entry));
+  return isCurrentBuild && ["redis", "postgres", "postgres-notify", "postgres-batches", "sqlite"].includes(name);
+}
+
 /** Returns the function that starts the named setup. Throws if the name is unknown. */
 export function environmentNamed(name: string): OpenEnvironment {
   const open = environments[name];

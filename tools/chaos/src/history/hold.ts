@@ -35,6 +35,7 @@ export interface Hold {
   lossReason: string | undefined;
   releaseStartedAt: number | undefined;
   releasedAt: number | undefined;
+  releaseOutcome?: "ok" | "info" | "lost";
   /** When the process was killed. */
   killedAt: number | undefined;
   downgradedAt?: number;
@@ -141,8 +142,13 @@ function applyEvent(hold: Hold, event: Event): void {
   } else if (event.op === "acquire") {
     hold.failedAt = event.ts;
   }
-  if (event.op === "release" && event.phase === "invoke") hold.releaseStartedAt = event.ts;
-  else if (event.op === "release") hold.releasedAt = event.ts;
+  if (event.op !== "release") return;
+  if (event.phase === "invoke") {
+    hold.releaseStartedAt = event.ts;
+  } else {
+    hold.releasedAt = event.ts;
+    hold.releaseOutcome = event.phase;
+  }
 }
 
 /** A hold that at least one check found certain. */

@@ -24,6 +24,8 @@ export interface RunConditions {
   readonly localHandoffs?: number | undefined;
   /** True for a quorum or a migration, whose token is the largest of several counters. */
   readonly combinesCounters?: true | undefined;
+  /** True if the first release of an exclusive lock always shows whether a rival has had it. */
+  readonly provesLosses?: boolean | undefined;
   /** How long after its first wait a process is certain to get queue entries for its claims. The default is 0. */
   readonly maxSubscribeMs?: number | undefined;
   /** The names of the faults after which the backend may forget acknowledged holds. */

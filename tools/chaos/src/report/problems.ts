@@ -15,6 +15,8 @@ export const checkerNames = [
   "skipped-tick",
   "free-keys",
   "needless",
+  "false-alarm",
+  "missed-loss",
   "recovery",
   "afterwards",
   "fairness",

@@ -2,6 +2,7 @@ import { mkdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Random } from "@dlock/testbed/random";
 import { checkers } from "../checkers/all-checkers.js";
+import { provesLosses } from "../environments/all-environments.js";
 import type { Environment } from "../environments/environment.js";
 import type { Fault } from "../faults/fault.js";
 import { now } from "../history/event.js";
@@ -126,6 +127,7 @@ export async function runCampaign(options: CampaignOptions): Promise<Outcome> {
     deadWaiterDelayMs,
     localHandoffs,
     combinesCounters: environment.combinesCounters,
+    provesLosses: provesLosses(environment),
     maxSubscribeMs: environment.maxSubscribeMs,
     forgettingFaults: faultsWith("mayForgetHolds"),
     tokenLosingFaults: faultsWith("losesTokens"),

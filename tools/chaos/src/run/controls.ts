@@ -17,6 +17,8 @@ const controlCells: Readonly<Record<DefectName, Cell & { readonly faults?: numbe
   "one-token": { nemesis: "holder-paused", seconds: 30, stopsAtMinimum: true, faults: 5 },
   "blind-renewal": { nemesis: "late-then-frozen", seconds: 8 },
   "hasty-renewal": { nemesis: "answers-slow", seconds: 12 },
+  "alarming-release": { nemesis: "none", seconds: 3 },
+  "blind-release": { nemesis: "none", seconds: 20 },
   "no-queue": { nemesis: "none", seconds: 6 },
   "hidden-holder": { nemesis: "none", seconds: 6 },
   "refused-job": { nemesis: "none", seconds: 3 },

@@ -18,6 +18,8 @@ export const defectNames = [
   "one-token",
   "blind-renewal",
   "hasty-renewal",
+  "alarming-release",
+  "blind-release",
   "no-queue",
   "hidden-holder",
   "refused-job",
@@ -56,6 +58,13 @@ const defects: Readonly<Record<DefectName, Defect>> = {
         return Promise.race([claim.renew?.(ttl) ?? true, late]);
       },
     }),
+  },
+  /** Every release reports a loss. */
+  "alarming-release": { claim: () => ({ missingAtRelease: "lost" }) },
+  /** No release reports a loss. Every forced release evicts its holder at once, so that there are losses to report. */
+  "blind-release": {
+    claim: () => ({ missingAtRelease: undefined }),
+    provider: (provider) => ({ revoke: provider.evict?.bind(provider) }),
   },
   /** Waiters poll instead of queuing, so they overtake each other. */
   "no-queue": { request: (request) => ({ ...request, join: false }), claim: () => ({ waitTurn: undefined }) },

@@ -157,7 +157,8 @@ export class Worker {
     signal.removeEventListener("abort", onLost);
     this.#record({ op: "release", phase: "invoke", hold, key });
     const released = await lock.release();
-    this.#record({ op: "release", phase: released ? "ok" : "info", hold, key });
+    const failure = String(signal.reason).endsWith("when it was released") ? "lost" : "info";
+    this.#record({ op: "release", phase: released ? "ok" : failure, hold, key });
   }
 
   async #acquire(plan: AttemptPlan, owner: string): Promise<CheckedLock> {

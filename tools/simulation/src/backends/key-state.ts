@@ -18,6 +18,10 @@ export interface Claimant {
   isRefused?: boolean;
   /** Set if the last renewal asked for less than the claim's ttl. A duplicate attempt undoes that, as the contract says. */
   shortening?: "applied" | "undone" | undefined;
+  /** True once a grant has reached the client. Only the checks read this. */
+  isGranted?: boolean;
+  /** True once the reply to the claim's only release has shown the client that it had no hold. */
+  wasMissing?: boolean;
   /** Sends a notification that the lock may be free. */
   notify(): void;
 }

@@ -49,6 +49,7 @@ class SimulatedClaim implements LeaseClaim {
   readonly #claimant: Claimant;
   readonly #steps = new ClaimSteps("the simulated server", { pipelined: true });
   readonly #wakeUp = new WakeUp();
+  #releaseCount = 0;
 
   constructor(link: Link, request: ClaimRequest, label: string, session: Session | undefined) {
     this.#link = link;
@@ -65,6 +66,10 @@ class SimulatedClaim implements LeaseClaim {
     if (session === undefined) this.handOver = (next, deadline) => this.#handOver(next as SimulatedClaim, deadline);
   }
 
+  get missingAtRelease(): Claim["missingAtRelease"] {
+    return this.#claimant.wasMissing ? "lost" : undefined;
+  }
+
   get tokenClock(): number | undefined {
     const { options, machine } = this.#link.server;
     // An adapter knows the server's clock to within a round trip.
@@ -78,6 +83,7 @@ class SimulatedClaim implements LeaseClaim {
       this.#session?.add(this.#claimant);
       const token = await this.#send("acquire", (isCopy) => this.#acquireInTime(deadline, isCopy, proposed), deadline);
       this.#claimant.isRefused = token === undefined;
+      this.#claimant.isGranted ||= token !== undefined;
       // Core need not release a claim that was refused and did not join the queue.
       if (token === undefined && !this.#claimant.request.join) this.#session?.delete(this.#claimant);
       return token;
@@ -107,7 +113,15 @@ class SimulatedClaim implements LeaseClaim {
 
   release(): Promise<void> {
     this.#session?.release(this.#claimant);
-    return this.#steps.release(() => this.#link.request("release", () => this.#remove()));
+    return this.#steps.release(async () => {
+      this.#releaseCount += 1;
+      this.#recordRelease(await this.#link.request("release", () => this.#remove()));
+    });
+  }
+
+  #recordRelease(wasHeld: boolean): void {
+    const isOnlyRequest = this.#releaseCount === 1 && !this.#session?.hasRepeatedRelease(this.#claimant);
+    if (isOnlyRequest && !wasHeld) this.#claimant.wasMissing = true;
   }
 
   #transfer(transfer: Transfer, deadline: number): Promise<FencingToken | undefined> {
@@ -123,11 +137,13 @@ class SimulatedClaim implements LeaseClaim {
       await this.release();
       return undefined;
     }
-    const execute = (isCopy: boolean): FencingToken | undefined => {
-      this.#remove();
-      return next.#acquireInTime(deadline, isCopy);
-    };
-    return next.#steps.tryAcquire(deadline, () => this.#send("release", execute, deadline));
+    const execute = (isCopy: boolean) => ({ wasHeld: this.#remove(), token: next.#acquireInTime(deadline, isCopy) });
+    return next.#steps.tryAcquire(deadline, async () => {
+      this.#releaseCount += 1;
+      const { wasHeld, token } = await this.#send("release", execute, deadline);
+      this.#recordRelease(wasHeld);
+      return token;
+    });
   }
 
   /** Runs on the server, which refuses an attempt after its deadline. The client has stopped waiting for it by then. */
@@ -139,8 +155,8 @@ class SimulatedClaim implements LeaseClaim {
     return server.tryAcquire(this.#claimant, !isCopy, proposed);
   }
 
-  #remove(): void {
-    this.#link.server.remove(this.#claimant, "released");
+  #remove(): boolean {
+    return this.#link.server.remove(this.#claimant, "released");
   }
 
   #send<Reply>(operation: Operation, execute: (isCopy: boolean) => Reply, deadline?: number): Promise<Reply> {

@@ -109,8 +109,8 @@ export class Server {
     return hold.token;
   }
 
-  /** Removes the hold or the queue entry of the claim. */
-  remove(claimant: Claimant, change: Change): void {
+  /** Removes the hold or the queue entry of the claim. Returns true if it had a hold. */
+  remove(claimant: Claimant, change: Change): boolean {
     const state = this.#state(claimant.request.key);
     const hold = state.holds.get(claimant);
     if (hold !== undefined) {
@@ -121,6 +121,7 @@ export class Server {
       this.#dequeue(state, claimant);
       this.#notifyAdmitted(state);
     }
+    return hold !== undefined;
   }
 
   revoke(key: string, token: FencingToken): void {
@@ -212,7 +213,7 @@ export class Server {
   #enqueue({ queue }: KeyState, claimant: Claimant): void {
     queue.get(claimant)?.cancel();
     const ttl = Math.max(minQueueTtlMs, claimant.request.ttl);
-    const expire = (): void => this.remove(claimant, "expired");
+    const expire = (): boolean => this.remove(claimant, "expired");
     queue.set(claimant, claimant.session === undefined ? this.machine.after(ttl, expire) : undefined);
   }
 

@@ -12,6 +12,7 @@ export class Session {
   readonly #claims = new Set<Claimant>();
   /** Released claims would stay as long as the session if their release never arrived, so heartbeats remove them. */
   readonly #released = new Set<Claimant>();
+  readonly #repeatedReleases = new Set<Claimant>();
   #certainUntil = Number.NEGATIVE_INFINITY;
   #isBeating = false;
 
@@ -35,6 +36,11 @@ export class Session {
   release(claimant: Claimant): void {
     this.#claims.delete(claimant);
     this.#released.add(claimant);
+  }
+
+  /** True if a heartbeat has carried the claim's release too. */
+  hasRepeatedRelease(claimant: Claimant): boolean {
+    return this.#repeatedReleases.has(claimant);
   }
 
   /** Sends a request as `Link.request` does. Rejects if the session has expired. */
@@ -67,6 +73,7 @@ export class Session {
 
   async #heartbeat(): Promise<void> {
     const released = [...this.#released];
+    for (const claimant of released) this.#repeatedReleases.add(claimant);
     await this.request("heartbeat", () => {
       for (const claimant of released) this.#link.server.remove(claimant, "released");
     });

@@ -38,10 +38,23 @@ export const forceRelease: Scenario = async (simulation) => {
       simulation.fail("force release", `${owner} releases its revoked lock while its section goes on`, key);
     });
     await sleep(client.random.next() * 2 * ttl);
+    // No renewal follows this loss, so only the release can find it.
+    if (client.random.chance(0.1)) client.servers.forEach((server) => server.forget());
     stopWatching();
     working.delete(owner);
     leave();
-    await lock.release();
+    await release(client, lock, owner);
+  }
+
+  /** Timely first replies that rule out the lock have to reach the holder. */
+  async function release({ machine, servers, needed }: Client, lock: Lock, owner: string): Promise<void> {
+    const certainUntil = machine.now + lock.certainFor();
+    const ousted = monitor.oustedClaims(key, owner).filter(({ isGranted, released }) => isGranted && !released.aborted);
+    const isReleased = await lock.release();
+    const isProven = ousted.filter(({ wasMissing }) => wasMissing).length > servers.length - needed;
+    if (isReleased && isProven && machine.now < certainUntil) {
+      simulation.fail("missed loss", `${owner} is not told that its release found no hold`, key);
+    }
   }
 
   async function operate(client: Client): Promise<void> {

@@ -1,5 +1,5 @@
-import type { FencingToken, Lock } from "@dlock/core";
-import type { Change, Hold } from "../backends/key-state.js";
+import type { FencingToken, Lock, LockEvents } from "@dlock/core";
+import type { Change, Claimant, Hold } from "../backends/key-state.js";
 import type { Server } from "../backends/server.js";
 import type { Machine } from "../time/scheduler.js";
 import type { Trace } from "../time/trace.js";
@@ -43,6 +43,8 @@ export class Monitor {
   readonly #tokens = new Map<string, { any: FencingToken; exclusive: FencingToken }>();
   /** The holds that were evicted or forgotten, and whose owners need not know that yet. */
   readonly #exemptHolds = new Set<Hold>();
+  /** The claims whose holds were evicted or forgotten. Only their releases may report a loss. */
+  readonly #ousted = new Set<Claimant>();
   readonly #releaseListeners = new Map<string, () => void>();
   readonly #changeListeners = new Set<() => void>();
   /** Whether the scenario causes such losses. It then has to give each call an owner of its own. */
@@ -104,10 +106,24 @@ export class Monitor {
 
   holdChanged(server: Machine, hold: Hold, change: Change): void {
     const { key, owner } = hold.claimant.request;
-    if (this.#allowsForcedLosses && (change === "evicted" || change === "forgotten")) this.#exempt(server, hold);
+    if (change === "evicted" || change === "forgotten") {
+      this.#ousted.add(hold.claimant);
+      if (this.#allowsForcedLosses) this.#exempt(server, hold);
+    }
     if (change === "released") this.#releaseListeners.get(owner)?.();
     for (const listener of this.#changeListeners) listener();
     this.#checkSectionsOf(key);
+  }
+
+  /** Returns the owner's claims whose holds were evicted or forgotten. */
+  oustedClaims(key: string, owner: string): readonly Claimant[] {
+    return [...this.#ousted].filter(({ request }) => request.key === key && request.owner === owner);
+  }
+
+  /** No network fault, pause or expiry excuses a loss that a release reports. */
+  checkReportedLoss({ key, owner, reason }: LockEvents["lost"]): void {
+    if (!reason.message.endsWith("when it was released") || this.oustedClaims(key, owner).length > 0) return;
+    this.#fail("false alarm", `${owner} is told at its release of a loss that did not happen`, key);
   }
 
   /** No timer has run yet, so the signal may be late. But `throwIfLost` has to be exact. */

@@ -51,7 +51,7 @@ export class RandomSection {
       await this.#lock.extend(this.#random.pick([300, scaleMs, 3_000])).catch(ignore("LOCK_LOST", "LOCK_BACKEND"));
     } else if (step === "downgrade") {
       this.#hasCalledDowngrade = true;
-      // Semaphores, quorums, migrations and re-entered holds refuse it.
+      // Semaphores, quorums and re-entered holds refuse it.
       await this.#lock.downgrade().catch(ignore("LOCK_LOST", "LOCK_BACKEND", "LOCK_CONFIG"));
     } else if (step === "reenter") {
       await Promise.all(Array.from({ length: this.#random.pick([1, 2]) }, () => this.#reenter()));

@@ -150,6 +150,7 @@ export class Simulation {
     );
     // Without a listener, core prints its warnings.
     const locks = await createLocks(combine(members), { owner: name, on: { warning() {} }, ...options });
+    locks.on("lost", (event) => this.monitor.checkReportedLoss(event));
     const client = { name, machine, servers, needed, locks, random };
     this.#clients.push(client);
     return client;
