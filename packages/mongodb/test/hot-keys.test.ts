@@ -31,7 +31,7 @@ test("the readers of a key share their writes, and get increasing tokens", async
   expect(lockCommands(commands.splice(0))).toHaveLength(3);
   expect(await Promise.all(claims.map((claim) => claim.renew(60_000)))).not.toContain(false);
   await Promise.all(claims.map((claim) => claim.release()));
-  expect(lockCommands(commands)).toEqual(["findAndModify", "update"]);
+  expect(lockCommands(commands)).toEqual(["findAndModify", "findAndModify"]);
   expect((await provider.inspect(key)).holders).toEqual([]);
 });
 

@@ -130,7 +130,7 @@ test("an uncontended acquire, its release and a refused try take one request eac
   commands.length = 0;
   await (await locks.acquire(free)).release();
   await locks.tryAcquire(taken);
-  expect(lockCommands(commands)).toEqual(["findAndModify", "update", "findAndModify"]);
+  expect(lockCommands(commands)).toEqual(["findAndModify", "findAndModify", "findAndModify"]);
 });
 
 test("renewals that are due together share requests, and listing pages through all keys", async () => {
