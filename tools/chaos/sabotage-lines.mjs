@@ -453,4 +453,18 @@ export const lines = [
     test: "packages/core/test/recipes/permits.test.ts",
     title: "a caller that gets only a part returns it",
   },
+  {
+    name: "loss at release: a lock that has returned to its ticket is not missing",
+    file: "packages/core/src/recipes/tickets/takeover.ts",
+    edits: [["this.#mayHaveMoved = true;", ""]],
+    test: "packages/core/test/engine/holds/loss-at-release.test.ts",
+    title: "returns to its ticket",
+  },
+  {
+    name: "loss at release: a repeated release proves nothing, in Redis",
+    file: "packages/redis/src/lock/redis-claim.ts",
+    edits: [["this.#releaseCount > 1", "this.#releaseCount > 100"]],
+    test: "packages/redis/test/conformance/standalone.test.ts",
+    title: "repeated after a lost reply reports no loss",
+  },
 ];

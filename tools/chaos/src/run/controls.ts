@@ -18,7 +18,7 @@ const controlCells: Readonly<Record<DefectName, Cell & { readonly faults?: numbe
   "blind-renewal": { nemesis: "late-then-frozen", seconds: 8 },
   "hasty-renewal": { nemesis: "answers-slow", seconds: 12 },
   "alarming-release": { nemesis: "none", seconds: 3 },
-  "blind-release": { nemesis: "none", seconds: 20 },
+  "blind-release": { nemesis: "none", seconds: 4 },
   "no-queue": { nemesis: "none", seconds: 6 },
   "hidden-holder": { nemesis: "none", seconds: 6 },
   "refused-job": { nemesis: "none", seconds: 3 },

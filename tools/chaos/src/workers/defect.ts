@@ -61,10 +61,16 @@ const defects: Readonly<Record<DefectName, Defect>> = {
   },
   /** Every release reports a loss. */
   "alarming-release": { claim: () => ({ missingAtRelease: "lost" }) },
-  /** No release reports a loss. Every forced release evicts its holder at once, so that there are losses to report. */
+  /** Each hold vanishes right after its grant, and no release reports that. */
   "blind-release": {
-    claim: () => ({ missingAtRelease: undefined }),
-    provider: (provider) => ({ revoke: provider.evict?.bind(provider) }),
+    claim: (claim) => ({
+      missingAtRelease: undefined,
+      async tryAcquire(deadline) {
+        const token = await claim.tryAcquire(deadline);
+        if (token !== undefined) await claim.release();
+        return token;
+      },
+    }),
   },
   /** Waiters poll instead of queuing, so they overtake each other. */
   "no-queue": { request: (request) => ({ ...request, join: false }), claim: () => ({ waitTurn: undefined }) },
