@@ -46,8 +46,9 @@ export function skipReason(test: ConformanceTest, harness: Harness): string | un
   if (exemption !== undefined) return `guarantees ${exemption}`;
   const lacking = [test.offer ?? []].flat().find((offer) => !offers(harness, offer));
   if (lacking !== undefined) return `provider offers no ${lacking}`;
-  if (test.withoutOffer !== undefined && offers(harness, test.withoutOffer))
+  if (test.withoutOffer !== undefined && offers(harness, test.withoutOffer)) {
     return `provider offers ${test.withoutOffer}`;
+  }
   const expiryFeatures: readonly HarnessFeature[] =
     test.needsExpiry && harness.guarantees.alive !== "lease" ? ["openLinked"] : [];
   const missing = [...(test.needs ?? []), ...expiryFeatures].find((feature) => !hasFeature(harness, feature));

@@ -24,7 +24,8 @@ export class MemoryClaim implements LeaseClaim {
   }
 
   get revoked(): boolean {
-    return this.#store.isRevoked(this.#request);
+    // The named store of an early version cannot revoke holds.
+    return "isRevoked" in this.#store && this.#store.isRevoked(this.#request);
   }
 
   async tryAcquire(deadline: number): Promise<FencingToken | undefined> {
@@ -79,9 +80,10 @@ export class MemoryClaim implements LeaseClaim {
   }
 
   async release(): Promise<void> {
-    // The store of an older copy of this package returns nothing.
-    const wasHeld: boolean | undefined = this.#store.release(this.#request);
-    if (wasHeld === false && !this.#released) this.missingAtRelease = "lost";
+    // A renewal tells whether the hold exists, also in the store of an older copy of this package.
+    const isHeld = this.#store.renew(this.#request, this.#request.ttl) || this.revoked;
+    if (!isHeld && !this.#released) this.missingAtRelease = "lost";
     this.#released = true;
+    this.#store.release(this.#request);
   }
 }

@@ -137,11 +137,11 @@ export class MemoryStore {
     });
   }
 
-  /** Removes the claim's hold or queue entry. Returns true if it had a hold. */
-  release({ key, id }: ClaimRequest): boolean {
-    return this.#update(key, ({ holds, queue }) => {
+  /** Removes the claim's hold or queue entry. */
+  release({ key, id }: ClaimRequest): void {
+    this.#update(key, ({ holds, queue }) => {
+      holds.delete(id);
       queue.delete(id);
-      return holds.delete(id);
     });
   }
 
