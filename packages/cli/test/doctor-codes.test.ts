@@ -10,6 +10,7 @@ const notForDoctor = {
     "JOB_BLOCKED",
     "LAZY_RESULT",
     "LOCK_CLOSED",
+    "LOCK_ERASED",
     "LOCK_LOST",
     "LOCK_REENTRY",
     "LOCK_TIMEOUT",
