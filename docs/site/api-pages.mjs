@@ -30,7 +30,7 @@ export const subjects = {
  */
 export const sections = {
   "@dlock/core": {
-    "Taking locks": "createLocks Locks Lock LockSet Task FencingToken",
+    "Taking locks": "createLocks locksFrom Locks Lock LockSet Task FencingToken",
     Options: "LocksOptions AcquireOptions TryOptions CloseOptions LockMode Signal MinimalSignal",
     Errors: "LockError isLockError .*Error LockErrorCode LockBackendErrorOptions",
     Events: "LockEvents LockEventName LockListeners? .*Info",

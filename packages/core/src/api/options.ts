@@ -118,6 +118,12 @@ export interface LocksOptions {
   readonly on?: LockListeners | undefined;
   /** Set to true to connect before `createLocks` resolves. Default: false, which connects on first use. */
   readonly connect?: boolean | undefined;
+  /**
+   * Set to true to have `close` also close the provider that you passed, or the members of a combinator. They are also
+   * closed if the backend is refused or cannot connect at startup. Your own client stays open, and a provider that
+   * dlock created from a URL is always closed. Default: false.
+   */
+  readonly closeProvider?: boolean | undefined;
 }
 
 /** The options of `Locks.close`. */

@@ -1,3 +1,5 @@
+import type { LocksOptions } from "../api/options.js";
+import { delegatesOf } from "../combinators/combined-guarantees.js";
 import { warnOfUnreachableRoutes } from "../combinators/route-prefix.js";
 import type { DefaultOptions } from "../config/config-defaults.js";
 import { withPath } from "../config/config-path.js";
@@ -5,7 +7,7 @@ import type { BackendConfig, Config } from "../config/config.js";
 import { warnOfDroppedDefaults } from "../config/dropped-defaults.js";
 import { loadConfig } from "../config/load-config.js";
 import type { LockProvider, ProviderCloseOptions, ProviderContext } from "../contract/provider.js";
-import { ConfiguredBackends } from "./configured-backends.js";
+import { closeAll, ConfiguredBackends } from "./configured-backends.js";
 
 /**
  * The first argument of `createLocks`: a URL, the path of a configuration file, a provider, a single backend entry, or
@@ -82,19 +84,36 @@ export async function withBackends<Result>(
   }
 }
 
-/**
- * Opens the backend that `where` describes. `close` closes only providers created here, never one that the caller
- * passed.
- */
-export async function openBackend(
-  where: BackendSource | undefined,
-  context: ProviderContext,
-): Promise<{
+/** A provider, the defaults of its configuration, and the function that closes what its `Locks` owns. */
+export interface OpenBackend {
   readonly provider: LockProvider;
   readonly defaults: DefaultOptions;
   readonly close: (options?: ProviderCloseOptions) => Promise<void>;
-}> {
-  if (isProvider(where)) return { provider: where, defaults: {}, close: async () => {} };
+}
+
+/** Describes a provider that the caller passed. It stays open unless the caller sets `closeProvider`. */
+export function passedBackend(provider: LockProvider, { closeProvider }: LocksOptions): OpenBackend {
+  const close = async (options?: ProviderCloseOptions): Promise<void> => {
+    if (closeProvider) await closeWithMembers(provider, options);
+  };
+  return { provider, defaults: {}, close };
+}
+
+/** A combinator does not close its members, which have the connections. Rejects with the first failure. */
+async function closeWithMembers(provider: LockProvider, options?: ProviderCloseOptions): Promise<void> {
+  const all = new Set([provider]);
+  for (const each of all) {
+    if (each.close !== undefined) continue;
+    for (const member of delegatesOf(each)) all.add(member);
+  }
+  await closeAll([...all], options);
+}
+
+/** Opens the backend that `where` describes. */
+export function openBackend(
+  where: Exclude<BackendSource, LockProvider> | undefined,
+  context: ProviderContext,
+): Promise<OpenBackend> {
   return withBackends(where, context, true, async (backends) => ({
     provider: await backends.openRouted(),
     defaults: backends.defaults,

@@ -78,12 +78,9 @@ export class ConfiguredBackends {
     });
   }
 
-  /** Closes every provider, even if some of them fail to close. Rejects with the first failure. */
-  async close(options?: ProviderCloseOptions): Promise<void> {
-    const closed = await Promise.allSettled(this.opened.map(async ({ provider }) => provider.close?.(options)));
-    for (const result of closed) {
-      if (result.status === "rejected") throw result.reason;
-    }
+  close(options?: ProviderCloseOptions): Promise<void> {
+    const providers = this.opened.map(({ provider }) => provider);
+    return closeAll(providers, options);
   }
 
   #openByKind(entry: BackendConfig): Promise<LockProvider> {
@@ -125,6 +122,14 @@ export class ConfiguredBackends {
   #openMember(member: BackendRef, path: string): Promise<LockProvider> {
     if (typeof member === "object") return this.#openEntry(member, path);
     return urlScheme.test(member) ? this.#openEntry({ url: member }, path) : this.openNamed(member);
+  }
+}
+
+/** Closes every provider, even if some of them fail to close. Rejects with the first failure. */
+export async function closeAll(providers: readonly LockProvider[], options?: ProviderCloseOptions): Promise<void> {
+  const closed = await Promise.allSettled(providers.map(async (provider) => provider.close?.(options)));
+  for (const result of closed) {
+    if (result.status === "rejected") throw result.reason;
   }
 }
 

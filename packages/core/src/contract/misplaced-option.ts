@@ -1,7 +1,7 @@
 import { LockConfigError } from "../errors/config-error.js";
 
-/** The option names that `createLocks` accepts. */
-export const locksOptionNames: readonly string[] = [
+/** No backend may have these options. The list must not grow, because a third-party adapter may use any other name. */
+const reservedNames: readonly string[] = [
   "ttl",
   "waitTimeout",
   "backendTimeout",
@@ -12,6 +12,9 @@ export const locksOptionNames: readonly string[] = [
   "on",
   "connect",
 ];
+
+/** The option names that `createLocks` accepts. */
+export const locksOptionNames: readonly string[] = [...reservedNames, "closeProvider"];
 
 const prefixAdvice = "to prepend a string to every key on any backend, use createLocks(…, { prefix })";
 
@@ -54,7 +57,7 @@ export function acceptedInstead(field: string, fields: readonly string[]): strin
  */
 export function rejectLocksOptions(path: (field: string) => string, options: Iterable<string>): void {
   for (const field of options) {
-    if (!locksOptionNames.includes(field)) continue;
+    if (!reservedNames.includes(field)) continue;
     const accepted =
       adviceByOption[field] ?? `this option in the second argument of createLocks: createLocks(…, { ${field} })`;
     throw new LockConfigError(path(field), field, accepted);

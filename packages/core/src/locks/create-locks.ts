@@ -1,19 +1,21 @@
 import { Emitter } from "../api/emitter.js";
-import { checkDefaults } from "../api/lock-request.js";
+import { checkDefaults, type Defaults } from "../api/lock-request.js";
 import type { Locks } from "../api/locks.js";
 import type { LocksOptions } from "../api/options.js";
-import { type BackendSource, openBackend } from "../backends/backend.js";
+import { type BackendSource, isProvider, type OpenBackend, openBackend, passedBackend } from "../backends/backend.js";
 import { warnOfStrayText } from "../backends/stray-text.js";
 import { noticeSourceOf } from "../combinators/notices.js";
 import { warnOfUnreachableRoutes } from "../combinators/route-prefix.js";
 import { warnOfDroppedDefaults } from "../config/dropped-defaults.js";
+import { refuseClient } from "../config/refuse-client.js";
 import { checkFields, checkOneOf } from "../contract/check.js";
 import { locksOptionNames } from "../contract/misplaced-option.js";
-import type { ProviderContext } from "../contract/provider.js";
+import type { LockProvider, ProviderContext } from "../contract/provider.js";
 import { checkRequirements } from "../contract/requirements.js";
 import { checkKey } from "../contract/text.js";
 import { LockCoordinator } from "../engine/waiting/lock-coordinator.js";
 import { replyToPings } from "../engine/warnings/threads.js";
+import { LockConfigError } from "../errors/config-error.js";
 import { callBackend } from "./call-backend.js";
 import { trackOpenLocks } from "./open-locks.js";
 import { ScopedLocks } from "./scoped-locks.js";
@@ -22,7 +24,7 @@ import { ScopedLocks } from "./scoped-locks.js";
  * Creates the `Locks` for a backend. Create one per process and share it, because each has its own connections.
  *
  * `where` can be a URL, a backend entry, a configuration object, the path of a configuration file, or a provider. If
- * you pass a provider, you must close it yourself.
+ * you pass a provider, close it yourself or set `closeProvider`.
  *
  * Without `where`, dlock uses `DLOCK_URL`, then `DLOCK_CONFIG`, and then the nearest
  * `dlock.config.{json,jsonc,js,mjs,ts}` in or above the working directory. It uses a file above the nearest
@@ -42,31 +44,98 @@ import { ScopedLocks } from "./scoped-locks.js";
  * ```
  */
 export async function createLocks(where?: BackendSource, options: LocksOptions = {}): Promise<Locks> {
-  checkFields("options", options, locksOptionNames);
   // A wrong argument is reported before anything is loaded.
-  checkDefaults(options);
-  if (options.prefix !== undefined && options.prefix !== "") checkKey(options.prefix, "prefix");
-  const connect = checkOneOf("connect", options.connect ?? false, [true, false]);
+  checkOptions(options);
   const emitter = new Emitter(options.on);
   const context: ProviderContext = { emit: (notice) => emitter.warn(notice) };
-  const { provider, defaults: configured, close } = await openBackend(where, context);
-  const defaults = checkDefaults({
+  const backend = isProvider(where) ? passedBackend(where, options) : await openBackend(where, context);
+  const close = subscribe(backend, emitter);
+  try {
+    checkRequirements(backend.provider.guarantees, options.require ?? {});
+    if (options.connect) {
+      await callBackend(async () => backend.provider.connect?.(), defaultsOf(backend, options).backendTimeout);
+    }
+    return assemble(where, { ...backend, close }, options, emitter);
+  } catch (error) {
+    await close().catch(() => {}); // The original error is more useful than a failure to close.
+    throw error;
+  }
+}
+
+/**
+ * Creates the `Locks` for a provider synchronously, as a constructor needs. It takes the options of `createLocks`
+ * except `connect`, and connects on first use. Throws `LockConfigError`.
+ *
+ * @example
+ * ```ts
+ * import { locksFrom } from "@dlock/core";
+ * import { redisProvider } from "@dlock/redis";
+ *
+ * const locks = locksFrom(redisProvider({ url: "redis://localhost:6379" }), { closeProvider: true });
+ * await locks.withLock("order:42", () => console.log("Only one process runs this at a time."));
+ * await locks.close();
+ * ```
+ */
+export function locksFrom(provider: LockProvider, options: Omit<LocksOptions, "connect"> = {}): Locks {
+  checkOptions(options);
+  if ("connect" in options && options.connect === true) {
+    throw new LockConfigError("connect", true, "no connect in locksFrom, which cannot wait: use await createLocks");
+  }
+  if (!isProvider(provider)) {
+    refuseClient(provider);
+    const accepted = "a provider, such as redisProvider({ url }). For a URL or a configuration, use await createLocks";
+    throw new LockConfigError("provider", provider, accepted);
+  }
+  const emitter = new Emitter(options.on);
+  const backend = passedBackend(provider, options);
+  const close = subscribe(backend, emitter);
+  try {
+    checkRequirements(provider.guarantees, options.require ?? {});
+    return assemble(provider, { ...backend, close }, options, emitter);
+  } catch (error) {
+    close().catch(() => {}); // The original error is more useful than a failure to close.
+    throw error;
+  }
+}
+
+function checkOptions(options: LocksOptions): void {
+  checkFields("options", options, locksOptionNames);
+  checkDefaults(options);
+  if (options.prefix !== undefined && options.prefix !== "") checkKey(options.prefix, "prefix");
+  checkOneOf("connect", options.connect ?? false, [true, false]);
+  checkOneOf("closeProvider", options.closeProvider ?? false, [true, false]);
+}
+
+/** Forwards the provider's notices as warnings. The returned function stops that and closes the backend. */
+function subscribe({ provider, close }: OpenBackend, emitter: Emitter): OpenBackend["close"] {
+  const unsubscribe = noticeSourceOf(provider)?.((notice) => emitter.warn(notice));
+  return (options) => {
+    unsubscribe?.();
+    return close(options);
+  };
+}
+
+function defaultsOf({ defaults: configured }: OpenBackend, options: LocksOptions): Defaults {
+  return checkDefaults({
     owner: options.owner,
     ttl: options.ttl ?? configured.ttl,
     waitTimeout: options.waitTimeout ?? configured.waitTimeout,
     backendTimeout: options.backendTimeout ?? configured.backendTimeout,
     maxHold: options.maxHold ?? configured.maxHold,
   });
+}
+
+/** Builds the `Locks` on a backend that has passed its checks. */
+function assemble(
+  where: BackendSource | undefined,
+  backend: OpenBackend,
+  options: LocksOptions,
+  emitter: Emitter,
+): Locks {
+  const { provider, defaults: configured, close } = backend;
+  const defaults = defaultsOf(backend, options);
   const prefix = options.prefix ?? configured.prefix ?? "";
-  const unsubscribe = noticeSourceOf(provider)?.((notice) => emitter.warn(notice));
-  try {
-    checkRequirements(provider.guarantees, options.require ?? {});
-    if (connect) await callBackend(async () => provider.connect?.(), defaults.backendTimeout);
-  } catch (error) {
-    unsubscribe?.();
-    await close().catch(() => {}); // The original error is more useful than a failure to close.
-    throw error;
-  }
+  const context: ProviderContext = { emit: (notice) => emitter.warn(notice) };
   warnOfStrayText({ prefix }, context);
   warnOfUnreachableRoutes(provider, prefix, context);
   if (!where) warnOfDroppedDefaults([options, configured], context);
@@ -74,7 +143,6 @@ export async function createLocks(where?: BackendSource, options: LocksOptions =
   const onClosed = trackOpenLocks(where, emitter);
   return new ScopedLocks(new LockCoordinator(provider, emitter), defaults, prefix, (closeOptions) => {
     onClosed();
-    unsubscribe?.();
     return close(closeOptions);
   });
 }
