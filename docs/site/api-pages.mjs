@@ -36,7 +36,8 @@ export const sections = {
     Events: "LockEvents LockEventName LockListeners? .*Info",
     "Inspection and forced release": "LockStatus .*Status ForceRelease.*",
     Configuration: "defineConfig Strict.* BackendOptions Config Backend.* .*Entry",
-    "Choosing a backend": "Guarantees Requirements recommend Recommendation Candidate Shortfall",
+    "Choosing a backend":
+      "Feature missingFeatures Guarantees Requirements recommend Recommendation Candidate Shortfall",
     Providers: "LockProvider openProviders OpenProviders ProviderNotice Finding",
   },
   "@dlock/core/recipes": {

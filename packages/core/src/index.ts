@@ -6,6 +6,8 @@ export type { Locks, Task } from "./api/locks.js";
 export type { AcquireOptions, CloseOptions, LocksOptions, TryOptions } from "./api/options.js";
 export { type BackendSource, type OpenProviders, openProviders } from "./backends/backend.js";
 export { type Candidate, recommend, type Recommendation } from "./backends/recommend.js";
+export { missingFeatures } from "./backends/missing-features.js";
+export type { Feature } from "./contract/features.js";
 export { createLocks, locksFrom } from "./locks/create-locks.js";
 export type { BackendOptions } from "./config/backend-options.js";
 export type {

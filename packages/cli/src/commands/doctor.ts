@@ -1,4 +1,4 @@
-import { type Finding, openProviders, type ProviderNotice } from "@dlock/core";
+import { type Finding, type LockProvider, missingFeatures, openProviders, type ProviderNotice } from "@dlock/core";
 import { printable } from "@dlock/core/adapter";
 import { withAdvice } from "../checks/advice.js";
 import { examine } from "../checks/examine.js";
@@ -32,9 +32,23 @@ export async function doctor({ url, config, json }: BackendOptions): Promise<num
   try {
     await show(undefined, []);
     // Backends are checked sequentially, because a notice does not identify the backend that emitted it.
-    for (const { name, provider } of opened.providers) await show(name, await examine(provider));
+    for (const { name, provider } of opened.providers) {
+      await show(name, [...(await examine(provider)), describeFeatures(provider)]);
+    }
+    for (const { name, provider, from } of opened.combined ?? []) await show(name, [describeFeatures(provider, from)]);
   } finally {
     await opened.close();
   }
   return status;
+}
+
+/** This is only information, because the command cannot know which features the application uses. */
+function describeFeatures(provider: LockProvider, migratesFrom?: LockProvider): Finding {
+  const missing = missingFeatures(provider);
+  let message = missing.length === 0 ? "none is known to be missing" : `it lacks ${missing.join(", ")}`;
+  if (migratesFrom !== undefined && missing.length > 0) {
+    const lost = missing.filter((feature) => !missingFeatures(migratesFrom).includes(feature));
+    message += `; of these, the old backend had ${lost.join(", ") || "none"}`;
+  }
+  return { check: "features", level: "ok", message };
 }

@@ -76,8 +76,8 @@ export async function runCommand(
 }
 
 function printWarning(warning: ProviderNotice): void {
-  // This warning would recur on every run, and cron emails any output.
-  if (warning.code === "IGNORED_SETTING" && !process.stderr.isTTY) return;
+  // These warnings would recur on every run, and cron emails any output.
+  if (["IGNORED_SETTING", "IGNORED_TTL"].includes(warning.code) && !process.stderr.isTTY) return;
   warnProcess(warning);
 }
 

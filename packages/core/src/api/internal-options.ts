@@ -12,6 +12,8 @@ export interface InternalOptions {
   readonly priority?: Priority | undefined;
   /** How many replies in a row the caller needs within its `waitTimeout`. Default: 1. */
   readonly roundTrips?: number | undefined;
+  /** For a caller that computes the `ttl` option itself: the ttl that its user gave, or 0 if there was none. */
+  readonly givenTtl?: number | undefined;
   /** Set when the lock is one of several that a call collects. */
   readonly set?: SetProgress | undefined;
   /** True if the lock is dlock's own, so its key may have a reserved ending. */

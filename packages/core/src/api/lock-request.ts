@@ -14,6 +14,8 @@ export interface LockRequest {
   readonly key: string;
   readonly owner: string;
   readonly ttl: number;
+  /** The ttl that the user gave, in the call or as a default. It is 0 if dlock chose the ttl. */
+  readonly givenTtl: number;
   readonly mode: LockMode;
   readonly limit: number;
   readonly reentrant: boolean;
@@ -36,7 +38,7 @@ export interface LockRequest {
 }
 
 /** The values used for options that a call omits. */
-export type Defaults = Pick<LockRequest, "ttl" | "owner" | "waitTimeout" | "backendTimeout" | "maxHold">;
+export type Defaults = Pick<LockRequest, "ttl" | "givenTtl" | "owner" | "waitTimeout" | "backendTimeout" | "maxHold">;
 
 const noInternalOptions: InternalOptions = {};
 
@@ -64,6 +66,7 @@ export function checkDefaults(options: LocksOptions): Defaults {
   const { maxHold = Number.POSITIVE_INFINITY } = options;
   return {
     ttl: checkTtl(ttl),
+    givenTtl: options.ttl ?? 0,
     owner: checkText("owner", options.owner ?? processLabel()),
     waitTimeout: checkDuration("waitTimeout", waitTimeout, 0),
     backendTimeout: checkBackendTimeout(backendTimeout),
@@ -91,10 +94,12 @@ export function checkLockRequest(
     throw new LockConfigError("limit", limit, "1 for a shared lock: there is no limit to readers", key);
   }
   const localHandoffs = options.handoff === undefined ? 0 : checkHandoff(key, options);
+  const internal = (options as { readonly [internalOptions]?: InternalOptions })[internalOptions] ?? noInternalOptions;
   return {
     key,
     owner: (options.owner ?? undefined) === undefined ? defaults.owner : checkText("owner", options.owner, key),
     ttl: checkTtl(ttl, key),
+    givenTtl: internal.givenTtl ?? options.ttl ?? defaults.givenTtl,
     mode: checkOneOf("mode", mode, ["exclusive", "shared"], key),
     limit,
     reentrant: checkOneOf("reentrant", options.reentrant ?? false, [true, false], key),
@@ -108,7 +113,7 @@ export function checkLockRequest(
     signal: checkSignal(signal, key),
     alive: options.alive === undefined ? undefined : checkOneOf("alive", options.alive, ["lease"], key),
     localHandoffs,
-    internal: (options as { readonly [internalOptions]?: InternalOptions })[internalOptions] ?? noInternalOptions,
+    internal,
   };
 }
 

@@ -1,4 +1,5 @@
 import type { LockMode } from "../contract/claim-request.js";
+import type { Feature } from "../contract/features.js";
 import type { Requirements } from "../contract/requirements.js";
 import type { Signal } from "../contract/signal.js";
 import type { LockListeners } from "./events.js";
@@ -114,6 +115,11 @@ export interface LocksOptions {
    * values, and `modes` must include all of them.
    */
   readonly require?: Requirements | undefined;
+  /**
+   * The features that the application uses, such as `["tickets", "downgrade"]`. If the backend lacks one, `createLocks`
+   * rejects with `LockConfigError` before it connects. With routes, one backend that has the feature is enough.
+   */
+  readonly uses?: readonly Feature[] | undefined;
   /** Event listeners. Unlike those added later with `on`, they also receive events from the initial connection. */
   readonly on?: LockListeners | undefined;
   /** Set to true to connect before `createLocks` resolves. Default: false, which connects on first use. */

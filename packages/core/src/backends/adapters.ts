@@ -48,7 +48,7 @@ const sql = (driver: string, server: string, provider = "sqlProvider({ url })"):
   entryPoint: `@dlock/sql/${server}`,
 });
 
-/** The built-in adapters by URL scheme, fastest first. `recommend` relies on this order. */
+/** The built-in adapters by URL scheme, in the order in which `recommend` lists them. */
 const adapters: { readonly [scheme: string]: Adapter } = {
   redis,
   rediss: redis,
@@ -69,17 +69,17 @@ const adapters: { readonly [scheme: string]: Adapter } = {
 };
 
 /**
- * Ranks a backend by speed: a larger number means slower. A quorum or migration ranks as its slowest member, and
+ * Returns the place of a backend in the list of `recommend`. A quorum or migration ranks as its last member, and
  * third-party backends rank last.
  */
-export function speedRankOf(ref: BackendRef | undefined, backends: Config["backends"]): number {
+export function rankOf(ref: BackendRef | undefined, backends: Config["backends"]): number {
   if (typeof ref === "object" && !("url" in ref)) {
-    return Math.max(...membersOf(ref).map((member) => speedRankOf(member, backends)));
+    return Math.max(...membersOf(ref).map((member) => rankOf(member, backends)));
   }
   if (ref === undefined || (typeof ref === "object" && "adapter" in ref)) return Number.POSITIVE_INFINITY;
   const text = typeof ref === "string" ? ref : (ref.url as string);
   const scheme = schemeOf(text);
-  if (scheme === "") return speedRankOf(backends[text], backends);
+  if (scheme === "") return rankOf(backends[text], backends);
   if (scheme === "memory") return -1;
   const index = Object.keys(adapters).indexOf(scheme);
   return index < 0 ? Number.POSITIVE_INFINITY : index;

@@ -35,6 +35,15 @@ export interface OpenProviders {
     /** The provider for this one URL. */
     readonly provider: LockProvider;
   }[];
+  /** The quorums and migrations that the configuration builds from those providers. */
+  readonly combined?: readonly {
+    /** A description that is safe to log, such as `the migration from old to new`. */
+    readonly name: string;
+    /** The provider that locks on the members together. */
+    readonly provider: LockProvider;
+    /** For a migration, the backend that the fleet is leaving. */
+    readonly from?: LockProvider;
+  }[];
   /** Closes all the providers. */
   readonly close: () => Promise<void>;
 }
@@ -59,7 +68,7 @@ export function openProviders(
   return withBackends(where, context, true, async (backends) => {
     warnOfUnreachableRoutes(await backends.openRouted(), backends.defaults.prefix ?? "", context);
     if (!where) warnOfDroppedDefaults([backends.defaults], context);
-    return { providers: backends.opened, close: () => backends.close() };
+    return { providers: backends.opened, combined: backends.combined, close: () => backends.close() };
   });
 }
 
@@ -87,6 +96,8 @@ export async function withBackends<Result>(
 /** A provider, the defaults of its configuration, and the function that closes what its `Locks` owns. */
 export interface OpenBackend {
   readonly provider: LockProvider;
+  /** What errors call the backend. */
+  readonly name: string;
   readonly defaults: DefaultOptions;
   readonly close: (options?: ProviderCloseOptions) => Promise<void>;
 }
@@ -96,7 +107,7 @@ export function passedBackend(provider: LockProvider, { closeProvider }: LocksOp
   const close = async (options?: ProviderCloseOptions): Promise<void> => {
     if (closeProvider) await closeWithMembers(provider, options);
   };
-  return { provider, defaults: {}, close };
+  return { provider, name: "the provider that you passed", defaults: {}, close };
 }
 
 /** A combinator does not close its members, which have the connections. Rejects with the first failure. */
@@ -116,6 +127,7 @@ export function openBackend(
 ): Promise<OpenBackend> {
   return withBackends(where, context, true, async (backends) => ({
     provider: await backends.openRouted(),
+    name: backends.describeRouted(),
     defaults: backends.defaults,
     close: (options) => backends.close(options),
   }));

@@ -15,16 +15,18 @@ import type {
   ProviderEntry,
   ProviderFactory,
 } from "../contract/provider.js";
-import { checkRequirements } from "../contract/requirements.js";
 import { maskedValue } from "../errors/masked-text.js";
 import { masked } from "../errors/masked.js";
 import { loadAdapter, loadThirdPartyAdapter } from "./adapters.js";
+import { checkRequirements } from "./check-backend.js";
 import { warnOfStrayText } from "./stray-text.js";
 
 /** Creates the providers of one configuration. Each named backend is created once, however often it is referenced. */
 export class ConfiguredBackends {
   /** The providers created so far, one per URL. */
   readonly opened: { readonly name: string; readonly provider: LockProvider }[] = [];
+  /** The quorums and migrations created so far. */
+  readonly combined: { readonly name: string; readonly provider: LockProvider; readonly from?: LockProvider }[] = [];
   /** The configuration. A single entry is wrapped in a configuration with one backend, which has the name `"where"`. */
   readonly config: Config;
   readonly defaults: LoadedConfig["defaults"];
@@ -55,6 +57,13 @@ export class ConfiguredBackends {
     return table.length === 0 ? provider : route({ default: provider, routes: Object.fromEntries(table) });
   }
 
+  /** Names the backends that `openRouted` opens. */
+  describeRouted(): string {
+    const { backends, routes = {}, default: fallback = Object.keys(backends)[0] as string } = this.config;
+    const names = new Set([fallback, ...Object.values(routes)]);
+    return Array.from(names, (name) => describe(backends[name] as BackendRef)).join(" or ");
+  }
+
   /** Opens a named backend, or returns its cached provider. */
   openNamed(name: string): Promise<LockProvider> {
     let provider = this.#namedProviders.get(name);
@@ -73,7 +82,7 @@ export class ConfiguredBackends {
     return withPath(path, async () => {
       const { require = {}, ...rest } = entry;
       const provider = await this.#openByKind(rest as BackendConfig);
-      if (this.#isStrict) checkRequirements(provider.guarantees, require);
+      if (this.#isStrict) checkRequirements(provider, require);
       return provider;
     });
   }
@@ -107,16 +116,20 @@ export class ConfiguredBackends {
       providers.push(await this.#openMember(member, childPath("quorum", index)));
     }
     const memberTimeout = durationOption("memberTimeout", {}, options) as number | undefined; // `quorum` validates it.
-    return quorum(providers, { memberTimeout, names: members.map(nameOf) });
+    const provider = quorum(providers, { memberTimeout, names: members.map(nameOf) });
+    this.combined.push({ name: describe({ quorum: members }), provider });
+    return provider;
   }
 
   async #openMigration({ migrate: { from, to }, ...options }: MigrateEntry): Promise<LockProvider> {
     checkFields("migrate", options, ["require"]);
-    return migrate({
-      names: { from: nameOf(from), to: nameOf(to) },
+    const sides = {
       from: await this.#openMember(from, "migrate.from"),
       to: await this.#openMember(to, "migrate.to"),
-    });
+    };
+    const provider = migrate({ ...sides, names: { from: nameOf(from), to: nameOf(to) } });
+    this.combined.push({ name: describe({ migrate: { from, to } }), provider, from: sides.from });
+    return provider;
   }
 
   #openMember(member: BackendRef, path: string): Promise<LockProvider> {
@@ -164,6 +177,18 @@ function nameOf(member: BackendRef): string {
   // Do not mask a URL such as `memory:name`. Masking would hide the text after the colon as a possible password, so
   // different stores would get the same name.
   return /\/\/|@/.test(name) ? maskedValue(name, "url") : name;
+}
+
+/** Describes a backend for people. Of its options, it shows only those that decide which features it has. */
+function describe(backend: BackendRef): string {
+  if (typeof backend === "string") return describe({ url: backend });
+  if ("quorum" in backend) return `the quorum of ${membersOf(backend).map(describe).join(", ")}`;
+  if ("migrate" in backend) return `the migration from ${membersOf(backend).map(describe).join(" to ")}`;
+  const query = new URLSearchParams(backend.url.replace(/^[^?]*\??/, ""));
+  const options = Object.entries({ ...Object.fromEntries(query), ...backend })
+    .filter(([name, value]) => ["strategy", "queue", "layout", "order"].includes(name) && value !== undefined)
+    .map(([name, value]) => `${name}: ${String(value)}`);
+  return options.length === 0 || "adapter" in backend ? nameOf(backend) : `${nameOf(backend)} (${options.join(", ")})`;
 }
 
 /** Warns about each option that has different values in the URL's query and in the entry. The entry's value wins. */

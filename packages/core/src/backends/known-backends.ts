@@ -1,4 +1,5 @@
 // Written by tools/scripts/generate/guarantees.mjs from the providers themselves: "npm run generate".
+import type { Feature } from "../contract/features.js";
 import type { Guarantees } from "../contract/guarantees.js";
 
 const table = [
@@ -19,10 +20,23 @@ const table = [
   ["sqlite", "host", "none", "lease", "none", "poll", ["exclusive", "shared", "semaphore"]],
 ] as const;
 
-/** The guarantees of every kind of backend that dlock knows, the fastest first. */
-export const knownBackends: readonly { readonly name: string; readonly guarantees: Guarantees }[] = table.map(
-  ([name, exclusion, failover, alive, order, waiting, modes]) => ({
-    name,
-    guarantees: { exclusion, failover, fencing: "unless-data-and-clock-lost", alive, order, waiting, modes },
-  }),
-);
+const missing: Readonly<Record<string, readonly Feature[]>> = {
+  "redis+quorum": ["semaphores", "tickets", "downgrade", "wantedSignal"],
+  zookeeper: ["cooldowns", "tickets"],
+  "postgres advisory": ["semaphores", "cooldowns", "tickets", "wantedSignal"],
+  "postgres for-update": ["semaphores", "cooldowns", "tickets", "downgrade", "wantedSignal"],
+  "mysql advisory": ["readers", "semaphores", "cooldowns", "tickets", "downgrade", "wantedSignal"],
+  "mysql for-update": ["semaphores", "cooldowns", "tickets", "downgrade", "wantedSignal"],
+  sqlite: ["wantedSignal"],
+};
+
+/** The guarantees and the missing features of every kind of backend that dlock knows. */
+export const knownBackends: readonly {
+  readonly name: string;
+  readonly guarantees: Guarantees;
+  readonly lacks: readonly Feature[];
+}[] = table.map(([name, exclusion, failover, alive, order, waiting, modes]) => ({
+  name,
+  lacks: missing[name] ?? [],
+  guarantees: { exclusion, failover, fencing: "unless-data-and-clock-lost", alive, order, waiting, modes },
+}));

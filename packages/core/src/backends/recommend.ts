@@ -1,6 +1,6 @@
 import type { Guarantees } from "../contract/guarantees.js";
 import { type Requirements, type Shortfall, shortfalls } from "../contract/requirements.js";
-import { speedRankOf } from "./adapters.js";
+import { rankOf } from "./adapters.js";
 import { type BackendSource, isProvider, withBackends } from "./backend.js";
 import { knownBackends } from "./known-backends.js";
 
@@ -14,7 +14,7 @@ export interface Candidate {
 
 /** The backends that `recommend` compared. */
 export interface Recommendation {
-  /** The backends that provide the required guarantees, fastest first. */
+  /** The backends that provide the required guarantees. */
   readonly fitting: readonly Candidate[];
   /** The remaining backends, each with the requirements that it does not meet. */
   readonly others: readonly (Candidate & {
@@ -37,9 +37,10 @@ export interface Recommendation {
  */
 export async function recommend(requirements: Requirements, where?: BackendSource): Promise<Recommendation> {
   const candidates = where === undefined ? knownBackends : await guaranteesOf(where);
-  const evaluated = candidates.map((candidate) => ({
-    ...candidate,
-    shortfalls: shortfalls(candidate.guarantees, requirements),
+  const evaluated = candidates.map(({ name, guarantees }) => ({
+    name,
+    guarantees,
+    shortfalls: shortfalls(guarantees, requirements),
   }));
   return {
     fitting: evaluated
@@ -63,6 +64,6 @@ async function guaranteesOf(where: BackendSource): Promise<readonly Candidate[]>
     }
     await configured.close();
     // For two third-party backends this is `Infinity - Infinity`, or NaN, which `toSorted` treats as equal.
-    return found.toSorted((a, b) => speedRankOf(a.name, backends) - speedRankOf(b.name, backends));
+    return found.toSorted((a, b) => rankOf(a.name, backends) - rankOf(b.name, backends));
   });
 }

@@ -78,7 +78,7 @@ export function limitConflict(
 
 /** Creates the error for a caller that needs a lock to outlive its process, on a backend without leases. */
 export function leaseRequiredError({ alive }: Guarantees, key: string): LockConfigError {
-  const backends = 'Redis, SQL with strategy "version", or memory';
+  const backends = 'Redis, MongoDB, SQLite, SQL with strategy "version", or memory';
   const message = `The lock "${key}" must be able to outlive its process, but this backend ties locks to a session or connection. Use a backend with leases: ${backends}.`;
   return new LockConfigError({ field: "alive", value: alive, accepted: `"lease" (${backends})`, key, message });
 }

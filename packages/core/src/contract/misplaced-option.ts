@@ -14,7 +14,7 @@ const reservedNames: readonly string[] = [
 ];
 
 /** The option names that `createLocks` accepts. */
-export const locksOptionNames: readonly string[] = [...reservedNames, "closeProvider"];
+export const locksOptionNames: readonly string[] = [...reservedNames, "uses", "closeProvider"];
 
 const prefixAdvice = "to prepend a string to every key on any backend, use createLocks(…, { prefix })";
 
@@ -45,6 +45,7 @@ export function acceptedInstead(field: string, fields: readonly string[]): strin
   if (fields === locksOptionNames && entryOptions.includes(field)) {
     return `this option next to the backend's URL: createLocks({ url, ${field} })`;
   }
+  if (field === "uses") return "this option in the second argument of createLocks: createLocks(…, { uses })";
   if (urlParts.includes(field)) {
     return `no ${field} here: put it in the URL, as in scheme://[user:password@]host[:port]/database`;
   }

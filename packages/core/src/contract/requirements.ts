@@ -1,4 +1,3 @@
-import { LockConfigError } from "../errors/config-error.js";
 import { checkFields, checkOneOf } from "./check.js";
 import { type Guarantees, guaranteeValues } from "./guarantees.js";
 
@@ -65,28 +64,4 @@ export function shortfalls(guarantees: Guarantees, required: Requirements): read
       },
     ];
   });
-}
-
-/** Throws a `LockConfigError` that names the required and the actual value if the backend guarantees too little. */
-export function checkRequirements(guarantees: Guarantees, required: Requirements): void {
-  const [shortfall] = shortfalls(guarantees, required);
-  if (shortfall !== undefined) throw new UnmetRequirement(shortfall);
-}
-
-class UnmetRequirement extends LockConfigError {
-  readonly #shortfall: Shortfall;
-
-  constructor(shortfall: Shortfall, path = "") {
-    super(`${path}require.${shortfall.guarantee}`, shortfall.required, shortfall.given);
-    this.#shortfall = shortfall;
-    const prefix = path.replace(/[. ]$/, (end) => (end === "." ? ": " : end));
-    this.message = `${prefix}requires ${shortfall.guarantee} ${shortfall.required}; this backend guarantees ${shortfall.given}`;
-    // Capture the stack again, because it starts with the message that was just replaced.
-    Error.captureStackTrace(this, UnmetRequirement);
-  }
-
-  override within(path: string): LockConfigError {
-    const inner = this.field.slice(0, -`require.${this.#shortfall.guarantee}`.length);
-    return new UnmetRequirement(this.#shortfall, `${path}${path.endsWith(" ") ? "" : "."}${inner}`);
-  }
 }

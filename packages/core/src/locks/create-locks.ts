@@ -3,16 +3,19 @@ import { checkDefaults, type Defaults } from "../api/lock-request.js";
 import type { Locks } from "../api/locks.js";
 import type { LocksOptions } from "../api/options.js";
 import { type BackendSource, isProvider, type OpenBackend, openBackend, passedBackend } from "../backends/backend.js";
+import { checkFeatures, checkRequirements } from "../backends/check-backend.js";
 import { warnOfStrayText } from "../backends/stray-text.js";
+import { guaranteesOfKey } from "../combinators/combined-guarantees.js";
 import { noticeSourceOf } from "../combinators/notices.js";
 import { warnOfUnreachableRoutes } from "../combinators/route-prefix.js";
 import { warnOfDroppedDefaults } from "../config/dropped-defaults.js";
 import { refuseClient } from "../config/refuse-client.js";
 import { checkFields, checkOneOf } from "../contract/check.js";
+import { features } from "../contract/features.js";
 import { locksOptionNames } from "../contract/misplaced-option.js";
 import type { LockProvider, ProviderContext } from "../contract/provider.js";
-import { checkRequirements } from "../contract/requirements.js";
 import { checkKey } from "../contract/text.js";
+import { IgnoredTtlWarning } from "../engine/holds/ignored-ttl-warning.js";
 import { LockCoordinator } from "../engine/waiting/lock-coordinator.js";
 import { replyToPings } from "../engine/warnings/threads.js";
 import { LockConfigError } from "../errors/config-error.js";
@@ -51,7 +54,7 @@ export async function createLocks(where?: BackendSource, options: LocksOptions =
   const backend = isProvider(where) ? passedBackend(where, options) : await openBackend(where, context);
   const close = subscribe(backend, emitter);
   try {
-    checkRequirements(backend.provider.guarantees, options.require ?? {});
+    checkBackend(backend, options);
     if (options.connect) {
       await callBackend(async () => backend.provider.connect?.(), defaultsOf(backend, options).backendTimeout);
     }
@@ -90,7 +93,7 @@ export function locksFrom(provider: LockProvider, options: Omit<LocksOptions, "c
   const backend = passedBackend(provider, options);
   const close = subscribe(backend, emitter);
   try {
-    checkRequirements(provider.guarantees, options.require ?? {});
+    checkBackend(backend, options);
     return assemble(provider, { ...backend, close }, options, emitter);
   } catch (error) {
     close().catch(() => {}); // The original error is more useful than a failure to close.
@@ -104,6 +107,14 @@ function checkOptions(options: LocksOptions): void {
   if (options.prefix !== undefined && options.prefix !== "") checkKey(options.prefix, "prefix");
   checkOneOf("connect", options.connect ?? false, [true, false]);
   checkOneOf("closeProvider", options.closeProvider ?? false, [true, false]);
+  const uses: unknown = options.uses ?? [];
+  if (!Array.isArray(uses)) throw new LockConfigError("uses", uses, `an array with any of ${features.join(", ")}`);
+  for (const feature of uses) checkOneOf("uses", feature, features);
+}
+
+function checkBackend({ provider, name }: OpenBackend, options: LocksOptions): void {
+  checkRequirements(provider, options.require ?? {});
+  checkFeatures(provider, name, options.uses ?? []);
 }
 
 /** Forwards the provider's notices as warnings. The returned function stops that and closes the backend. */
@@ -141,7 +152,8 @@ function assemble(
   if (!where) warnOfDroppedDefaults([options, configured], context);
   replyToPings();
   const onClosed = trackOpenLocks(where, emitter);
-  return new ScopedLocks(new LockCoordinator(provider, emitter), defaults, prefix, (closeOptions) => {
+  const ignoredTtl = new IgnoredTtlWarning(emitter, (key) => guaranteesOfKey(provider, key));
+  return new ScopedLocks(new LockCoordinator(provider, emitter, ignoredTtl), defaults, prefix, (closeOptions) => {
     onClosed();
     return close(closeOptions);
   });

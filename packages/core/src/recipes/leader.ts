@@ -1,4 +1,4 @@
-import { definedOptions } from "../api/internal-options.js";
+import { definedOptions, internalOptions } from "../api/internal-options.js";
 import type { Lock } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import { awaitConfirmation } from "../engine/claims/background-releases.js";
@@ -124,6 +124,7 @@ export function leader(locks: Locks, name: string, options: LeaderOptions = {}):
 
 interface Settings {
   readonly lease: number;
+  readonly givenTtl: number;
   readonly renewDeadline: number;
   readonly retry: number;
   readonly owner: string | undefined;
@@ -147,7 +148,7 @@ function checkLeader(options: LeaderOptions): Settings {
   if (retry * 1.2 >= renewDeadline) {
     throw new LockConfigError("retry", retry, `less than renewDeadline / 1.2 (${Math.floor(renewDeadline / 1.2)})`);
   }
-  return { lease, renewDeadline, retry, owner };
+  return { lease, givenTtl: options.lease ?? options.ttl ?? 0, renewDeadline, retry, owner };
 }
 
 async function* campaign(
@@ -156,13 +157,14 @@ async function* campaign(
   settings: Settings,
   signal: Signal | undefined,
 ): AsyncGenerator<LockTerm, void, void> {
-  const { lease, retry, owner } = settings;
+  const { lease, givenTtl, retry, owner } = settings;
+  const internal = { [internalOptions]: { givenTtl } };
   while (!signal?.aborted) {
     let lock: Lock;
     try {
       // Neither a campaign nor a term has a time limit, whatever defaults `createLocks` has set.
       const unlimited = { waitTimeout: Number.POSITIVE_INFINITY, maxHold: Number.POSITIVE_INFINITY };
-      lock = await locks.acquire(name, { ttl: lease, ...definedOptions({ owner, signal }), ...unlimited });
+      lock = await locks.acquire(name, { ttl: lease, ...definedOptions({ owner, signal }), ...unlimited, ...internal });
     } catch (error) {
       if (signal?.aborted) return;
       if (!isRetryable(error)) throw error;

@@ -238,7 +238,7 @@ const wrong: readonly [what: string, config: unknown, message: RegExp, schema?: 
   [
     "that requires too much",
     { backends: { a: { url: "memory:", require: { exclusion: ["quorum", "consensus"] } } } },
-    /backends\.a: requires exclusion quorum; this backend guarantees process/,
+    /backends\.a: You require exclusion: "quorum", but this backend excludes only the callers of one process/,
     "passes",
   ],
   [

@@ -134,7 +134,7 @@ describe("another option of createLocks", () => {
       [undefined, impossible],
     ]) {
       const error = await refusal(createLocks({ url: member, require: inEntry }, { require: inOptions }));
-      expect(error.message).toContain("requires exclusion");
+      expect(error.message).toContain("You require exclusion");
     }
     const quorum = {
       quorum: [{ url: member, require: possible }, member, member],

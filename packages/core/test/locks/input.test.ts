@@ -257,7 +257,9 @@ describe("a bad backend", () => {
 
   test("includes a backend that misses a requirement, and the error names both values", async () => {
     const error = await refusal(() => createLocks("memory:", { require: { exclusion: ["quorum", "consensus"] } }));
-    expect(error.message).toBe("requires exclusion quorum; this backend guarantees process");
+    expect(error.message).toBe(
+      'You require exclusion: "quorum", but this backend excludes only the callers of one process. Use one of these, with its default options: redis+quorum, zookeeper, mongodb (replica set).',
+    );
     await refusal(() => createLocks(exclusiveOnly, { require: { modes: ["exclusive", "shared"] } }));
     await refusal(() => createLocks("memory:", { require: { durability: "disk" } as object }));
     const given = await createLocks("memory:", { require: { order: "fifo", modes: "exclusive", fencing: undefined } });

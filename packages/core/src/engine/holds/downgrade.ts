@@ -7,7 +7,7 @@ export async function downgrade(hold: Hold, checkHandle: () => void): Promise<vo
   const { key, keepAlive } = hold;
   if (!canDowngrade(hold)) {
     const accepted = "a lock without a limit, on a backend that supports atomic downgrades";
-    const message = `Cannot downgrade "${key}": that requires ${accepted}, which excludes the SQL strategy "for-update", quorums and migrations. Release the lock and acquire it with mode "shared" instead.`;
+    const message = `Cannot downgrade "${key}": that requires ${accepted}, which excludes quorums, the SQL strategy "for-update", backends without readers, and migrations that include one of them. Keep the exclusive lock, or release it and acquire a shared one.`;
     throw new LockConfigError({ field: "downgrade", value: hold.mode, accepted, key, message });
   }
   await keepAlive.change(async () => {

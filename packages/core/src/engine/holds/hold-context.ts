@@ -3,6 +3,7 @@ import type { Emitter } from "../../api/emitter.js";
 import type { BackgroundReleases } from "../claims/background-releases.js";
 import type { RenewalPace } from "../claims/renewal-pace.js";
 import type { LockProvider } from "../../contract/provider.js";
+import type { IgnoredTtlWarning } from "./ignored-ttl-warning.js";
 import type { Successors } from "./successor.js";
 
 /**
@@ -12,6 +13,7 @@ import type { Successors } from "./successor.js";
 export interface HoldContext {
   readonly provider: LockProvider;
   readonly emitter: Emitter;
+  readonly ignoredTtl: IgnoredTtlWarning;
   readonly releases: BackgroundReleases;
   readonly renewalPace: RenewalPace;
   readonly successors: Successors;

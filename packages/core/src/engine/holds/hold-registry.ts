@@ -10,6 +10,7 @@ import { version } from "../../copies/version.js";
 import { ClaimFactory } from "./claim-factory.js";
 import type { HoldContext } from "./hold-context.js";
 import { Hold } from "./hold.js";
+import type { IgnoredTtlWarning } from "./ignored-ttl-warning.js";
 import { LockHandle } from "./lock-handle.js";
 import { addHoldsOfProcess } from "./process-holds.js";
 import { Successors } from "./successor.js";
@@ -23,6 +24,7 @@ export class HoldRegistry implements HoldContext {
   readonly version: string = version;
   readonly provider: LockProvider;
   readonly emitter: Emitter;
+  readonly ignoredTtl: IgnoredTtlWarning;
   readonly claims: ClaimFactory;
   readonly releases: BackgroundReleases = new BackgroundReleases();
   readonly renewalPace: RenewalPace = new RenewalPace();
@@ -31,9 +33,15 @@ export class HoldRegistry implements HoldContext {
   readonly #holds = new TransientMap<string, Set<Hold>>();
   readonly #admissions = new WeakMap<object, Admission>();
 
-  constructor(provider: LockProvider, emitter: Emitter, hasWaiters: HoldContext["hasWaiters"]) {
+  constructor(
+    provider: LockProvider,
+    emitter: Emitter,
+    ignoredTtl: IgnoredTtlWarning,
+    hasWaiters: HoldContext["hasWaiters"],
+  ) {
     this.provider = provider;
     this.emitter = emitter;
+    this.ignoredTtl = ignoredTtl;
     this.hasWaiters = hasWaiters;
     this.claims = new ClaimFactory(provider, emitter);
     addHoldsOfProcess(this);

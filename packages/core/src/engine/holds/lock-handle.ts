@@ -80,7 +80,9 @@ export class LockHandle implements Lock {
 
   async extend(ttl?: number): Promise<void> {
     this.#checkNotReleased();
-    await this.hold.keepAlive.extend(ttl === undefined ? undefined : checkTtl(ttl, this.key));
+    const { keepAlive, context, tracked, request } = this.hold;
+    await keepAlive.extend(ttl === undefined ? undefined : checkTtl(ttl, this.key));
+    if (ttl !== undefined) context.ignoredTtl.check(tracked.claim, request, ttl);
   }
 
   async downgrade(): Promise<void> {

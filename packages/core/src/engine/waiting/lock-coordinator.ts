@@ -22,6 +22,7 @@ import { watchCapacity } from "./capacity.js";
 import { enclosingHolds, enclosingSection, runOutside, type Section } from "./section.js";
 import { countLockCall } from "../warnings/idle-check.js";
 import { hasReservedKey, reservedKeyWarning } from "../warnings/reserved-key.js";
+import type { IgnoredTtlWarning } from "../holds/ignored-ttl-warning.js";
 import { minSafeTtlMs, shortTtlWarning } from "../warnings/short-ttl.js";
 import { warnIfNotReleased } from "../warnings/not-released.js";
 import { StatusLookup } from "../warnings/status-lookup.js";
@@ -53,10 +54,10 @@ export class LockCoordinator {
   #state: "open" | "closing" | "closed" = "open";
   #hasWarnedOfShortTtl = false;
 
-  constructor(provider: LockProvider, emitter: Emitter) {
+  constructor(provider: LockProvider, emitter: Emitter, ignoredTtl: IgnoredTtlWarning) {
     this.provider = provider;
     this.emitter = emitter;
-    this.#holds = new HoldRegistry(provider, emitter, (key) => this.#queues.hasWaiters(key));
+    this.#holds = new HoldRegistry(provider, emitter, ignoredTtl, (key) => this.#queues.hasWaiters(key));
     this.#lookup = new StatusLookup(provider);
     this.#queues = new KeyQueues(this.#holds, this.#lookup);
   }
@@ -116,6 +117,10 @@ export class LockCoordinator {
       }
       const lock = await waiter.outcome;
       if (lock && waiter.capacity) this.#reservationsOf(waiter.capacity).countHold(lock.hold);
+      // A reentrant call shares the ttl of the enclosing hold on every backend.
+      if (lock && request.givenTtl > 0 && section === undefined) {
+        this.#holds.ignoredTtl.check(lock.hold.tracked.claim, request, request.givenTtl);
+      }
       if (lock && this.emitter.hasListeners("acquired")) {
         const waited = monotonicNow() - waiter.since;
         this.emitter.emit("acquired", { ...callInfo(request), fencingToken: lock.fencingToken, waited });

@@ -60,7 +60,8 @@ export async function once<Result>(
   const plan = new TickPlan(settings, calledAt);
   const firstTtl = Math.max(ttl, Math.ceil(atLeast));
   const span = (): RunSpan => spanOf(settings, calledAt);
-  return runJob(locks, key, { plan, ttl, firstTtl, maxHold, retryFailed, owner, periodMs, span }, task);
+  const job = { plan, ttl, givenTtl: options.ttl, firstTtl, maxHold, retryFailed, owner, periodMs, span };
+  return runJob(locks, key, job, task);
 }
 
 function warnOfPastNext(locks: Locks, relativeKey: string): void {

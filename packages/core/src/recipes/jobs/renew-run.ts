@@ -26,8 +26,14 @@ export async function renewRun(
     // After `maxHold`, a renewal only serves to notice a forced release, and must not reach into the next tick.
     if (restMs < ttl && monotonicNow() >= maxHoldAt) return;
     // Ignore a failed renewal: the lease outlasts the next iteration, and the lock's own signal reports a loss.
-    await lock.extend(Math.max(ttl, restMs)).catch(() => {});
+    await extendRun(lock, Math.max(ttl, restMs)).catch(() => {});
   }
+}
+
+/** Like `lock.extend`, but never warns with `IGNORED_TTL`, because the user did not choose this ttl. */
+export async function extendRun(lock: Lock, ttl: number): Promise<void> {
+  if (lock instanceof LockHandle && !lock.checkEnded()) await lock.hold.keepAlive.extend(ttl);
+  else await lock.extend(ttl);
 }
 
 async function abortAfter(delayMs: number, lock: Lock, until: number, taskEnded: Signal): Promise<void> {

@@ -21,6 +21,8 @@ import type { TryPlan } from "./try-plan.js";
 export interface Job {
   readonly plan: TryPlan;
   readonly ttl: number;
+  /** The `ttl` option, if the user set it. */
+  readonly givenTtl: number | undefined;
   /** The ttl of the initial request, which applies if the process crashes before its first renewal. */
   readonly firstTtl: number;
   readonly maxHold: number;
@@ -84,7 +86,7 @@ async function tryJob<Result>(
   task: Task<Result>,
 ): Promise<{ readonly result: Result } | undefined> {
   const routine: TryRoutine = (holds, waiter, admission) => new PlannedTry(holds, waiter, job.plan, admission);
-  const internal: InternalOptions = { priority: "due" };
+  const internal: InternalOptions = { priority: "due", givenTtl: job.givenTtl ?? 0 };
   const { firstTtl: ttl, maxHold, owner } = job;
   const options = { ...definedOptions({ ttl, maxHold, owner }), [tryRoutine]: routine, [internalOptions]: internal };
   let hasBegun = false;

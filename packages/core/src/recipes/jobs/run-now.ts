@@ -1,5 +1,6 @@
 import type { Locks, Task } from "../../api/locks.js";
 import type { Refusal, TryPlan } from "./try-plan.js";
+import { guaranteesOfKey, isDecidedByVote } from "../../combinators/combined-guarantees.js";
 import { checkDuration, checkFields, checkTtl, maxTimerMs } from "../../contract/check.js";
 import type { HolderStatus } from "../../contract/lock-status.js";
 import { checkKey } from "../../contract/text.js";
@@ -9,6 +10,7 @@ import { printable } from "../../errors/display-value.js";
 import { monotonicNow } from "../../time/clock.js";
 import { defaultBackendTimeout } from "../../time/with-deadline.js";
 import { endFinishedRun, maxReleaseWaitMs, readMark, type RunSpan, soleHolder } from "./finished-mark.js";
+import { extendRun } from "./renew-run.js";
 import { readableDuration, runNowTtlMs } from "./tick-plan.js";
 import { defaultMaxHold, failoverWaitMs, runJob } from "./run-job.js";
 
@@ -60,16 +62,17 @@ export async function runNow<Result>(
   const maxHold = checkDuration("maxHold", options.maxHold ?? defaultMaxHold(locks), 1, key);
   const plan = new RunNowPlan(key, Math.max(defaultBackendTimeout, failoverWaitMs(locks, key)));
   const span = (): RunSpan => plan.span;
-  const job = { plan, ttl, firstTtl: ttl, maxHold, retryFailed: false, owner: options.owner, span };
+  const { owner, ttl: givenTtl } = options;
+  const job = { plan, ttl, givenTtl, firstTtl: ttl, maxHold, retryFailed: false, owner, span };
   const ran = await runJob(locks, key, job, async (lock) => {
     const restOfTickMs = Math.min(Math.ceil(plan.span.until - monotonicNow()), maxTimerMs);
     // Without this, a crash before the first renewal would free the tick. That renewal also makes up for a failure.
     if (restOfTickMs > ttl) {
-      await lock.extend(restOfTickMs).catch(() => lock.throwIfLost());
+      await extendRun(lock, restOfTickMs).catch(() => lock.throwIfLost());
     }
     return task(lock);
   });
-  if (ran === undefined) throw notFinishedError(plan.key, plan.holder);
+  if (ran === undefined) throw notFinishedError(plan);
   return ran.result;
 }
 
@@ -80,6 +83,8 @@ class RunNowPlan implements TryPlan {
   readonly recheckUntil: number;
   /** Without the gate, a second call could find the lock free, know nothing of the tick, and release it afterwards. */
   readonly gateUntil = monotonicNow() + maxReleaseWaitMs;
+  /** Names the backend, if it is one that does not record finished runs. */
+  #backendWithoutMarks: string | undefined;
   #span: RunSpan = { since: 0, until: 0, isStrict: false };
   #key: string;
   #holder: HolderStatus | undefined;
@@ -106,11 +111,16 @@ class RunNowPlan implements TryPlan {
     return this.#holder;
   }
 
+  get backendWithoutMarks(): string | undefined {
+    return this.#backendWithoutMarks;
+  }
+
   async onRefusal(refusal: Refusal): Promise<boolean> {
     const { provider, key } = refusal;
     this.#key = key;
     const mark = this.#hasEndedRun ? undefined : await refusal.send(() => readMark(provider, key));
     if (mark === undefined) {
+      this.#backendWithoutMarks = nameIfWithoutMarks(refusal);
       this.#holder = await refusal.send(() => soleHolder(provider, key));
       return false;
     }
@@ -121,18 +131,28 @@ class RunNowPlan implements TryPlan {
   }
 }
 
-function notFinishedError(key: string, holder: HolderStatus | undefined): LockTimeoutError {
+function nameIfWithoutMarks({ provider, key }: Refusal): string | undefined {
+  const guarantees = guaranteesOfKey(provider, key);
+  if (isDecidedByVote(guarantees)) return "A quorum";
+  const isPooled = guarantees.alive !== "lease" && provider.capacityFor?.(key) !== undefined;
+  return isPooled ? 'A backend with a connection for each lock, such as the strategy "for-update",' : undefined;
+}
+
+function notFinishedError({ key, holder, backendWithoutMarks }: RunNowPlan): LockTimeoutError {
   const { owner, fencingToken, expiresIn = Number.POSITIVE_INFINITY } = holder ?? {};
   const who = owner === undefined ? "another caller" : JSON.stringify(owner);
   const lasts = Number.isFinite(expiresIn) ? ` for ${readableDuration(expiresIn)} more` : "";
   const token = fencingToken === undefined ? "" : ` (token ${fencingToken})`;
   // A lock without an expiry belongs to a connection or a session, whose process needs time to release it.
   const grace = holder?.expiresIn === undefined ? "the default grace" : "a grace of 0";
+  const cause =
+    backendWithoutMarks === undefined
+      ? ", and has not marked it as finished. The job is still running, its process died in it, or that run could not leave a mark, as with dlock 0.3.0 and earlier."
+      : `. ${backendWithoutMarks} does not record that a run has finished, so no run can be replaced before its tick ends. Route this job to another backend to allow that.`;
   const error = new LockTimeoutError(key, 0, undefined, owner);
   error.message = printable(
-    `Cannot run "${key}" now: ${who} holds its lock${lasts}, and has not marked it as finished. ` +
-      "The job is still running, its process died in it, or that run could not leave a mark, as on a quorum, with for-update, or with dlock 0.3.0 and earlier. " +
-      `If you are sure that it is over, release the lock by force${token} with ${grace}, and try again.`,
+    `Cannot run "${key}" now: ${who} holds its lock${lasts}${cause} ` +
+      `If you are sure that the run is over, release the lock by force${token} with ${grace}, and try again.`,
   );
   // Recapture the stack, because it starts with the message that was just replaced.
   Error.captureStackTrace(error, notFinishedError);

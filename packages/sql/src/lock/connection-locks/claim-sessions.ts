@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { type Signal } from "@dlock/core";
+import { LockBackendError, type Signal } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
 import type { Settings } from "../../config/options.js";
 import { waitSliceMs } from "../../families/contract/session.js";
@@ -55,6 +55,7 @@ export class ClaimSessions {
   /** When a healthy server must have replied to the current wait, at the latest with a timeout. */
   #replyDueAt = Number.POSITIVE_INFINITY;
   #isOverCapacity = false;
+  #isFindingSession = false;
 
   constructor(context: ConnectionContext, target: LockTarget, willWait: boolean, ttl: number, released: Signal) {
     this.#context = context;
@@ -74,6 +75,14 @@ export class ClaimSessions {
     return monotonicNow() > this.#replyDueAt ? this.#replyDueAt : undefined;
   }
 
+  /** Creates the error for an attempt that has reached its deadline, which is not always the server's fault. */
+  timeoutError(): LockBackendError {
+    const { pool } = this.#context;
+    const isExhausted = this.#isFindingSession && pool.isFullOfLocks;
+    const message = isExhausted ? exhaustedMessage(pool) : "the database did not answer in time";
+    return new LockBackendError(message, { retryable: true });
+  }
+
   /**
    * Tries the lock once. Resolves with the session that holds it, or with `undefined` if the lock or a connection was
    * not available.
@@ -81,7 +90,9 @@ export class ClaimSessions {
   async tryAcquire(deadline: number): Promise<SessionLock | undefined> {
     this.#context.pool.openFirst(this.#ttl);
     await this.#context.tokens.prepare({ deadline });
+    this.#isFindingSession = true;
     const session = await this.#findSession(deadline);
+    this.#isFindingSession = false;
     if (session !== undefined) return this.#tryOn(session, deadline);
     if (!this.#released.aborted) {
       this.#isOverCapacity = !(await this.#context.heldChecks.isKnownHeld(this.target, deadline));
@@ -192,7 +203,7 @@ export class ClaimSessions {
     const session = await pool.wait(find, waitDeadline, this.#released, yieldToWaiters);
     if (session !== undefined || this.#willWait) return session;
     if (this.#released.aborted) throw noConnectionError("the call was aborted");
-    throw noConnectionError(`all ${pool.size} connections are in use`);
+    throw noConnectionError(exhaustedMessage(pool));
   }
 
   /**
@@ -246,4 +257,8 @@ export class ClaimSessions {
       this.#replyDueAt = Number.POSITIVE_INFINITY;
     }
   }
+}
+
+function exhaustedMessage({ size }: SessionPool): string {
+  return `all ${size} connections are in use. With "for-update", each lock needs its own, including that of a finished job. Raise "connections", or use the strategy "version"`;
 }

@@ -30,7 +30,7 @@ export class ConnectionClaim implements SessionClaim {
   /** Undefined with `waiting: "poll"`, which makes core poll. */
   readonly waitTurn: SessionClaim["waitTurn"];
   readonly #lost = new PlainSignal();
-  readonly #steps = new ClaimSteps("the database");
+  readonly #steps: ClaimSteps = new ClaimSteps(() => this.#sessions.timeoutError());
   /** The session that holds the lock. */
   #session: LockSession | undefined;
   #token: FencingToken | undefined;
@@ -152,6 +152,7 @@ export class ConnectionClaim implements SessionClaim {
    * would have to wait for it.
    */
   async #verifySession(deadline: number): Promise<void> {
+    const timeoutError = (): Error => this.#sessions.timeoutError();
     await withDeadline(async () => this.#session?.heartbeat(), deadline, timeoutError, { background: true });
   }
 
@@ -247,10 +248,6 @@ export class ConnectionClaim implements SessionClaim {
     if (this.#mayHaveReaderRow) void this.#context.primitive.readerTable?.remove(this.#sessions.target);
     this.#mayHaveReaderRow = false;
   }
-}
-
-function timeoutError(): LockBackendError {
-  return new LockBackendError("the database did not answer in time", { retryable: true });
 }
 
 function connectionEndedError(reason: unknown): LockBackendError {

@@ -87,6 +87,11 @@ export class SessionPool {
     return [...this.#sessions].some((session) => session.lastReplyAt >= time);
   }
 
+  /** True if every connection that the pool may open holds a lock of its own. */
+  get isFullOfLocks(): boolean {
+    return [...this.#sessions].filter((session) => session.isDedicated && !session.isEmpty).length >= this.size;
+  }
+
   get hasWaiters(): boolean {
     return !this.#queue.isEmpty;
   }
