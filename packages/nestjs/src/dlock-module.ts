@@ -86,8 +86,8 @@ export class DlockModule {
       {
         provide: Shutdown,
         inject: [MethodRunner, ModulesContainer, optionsToken],
-        useFactory: (runner: MethodRunner, modules: ModulesContainer, { backend, afterClose }: DlockOptions) =>
-          new Shutdown(runner, modules, backend, afterClose),
+        useFactory: (runner: MethodRunner, modules: ModulesContainer, options: DlockOptions) =>
+          new Shutdown(runner, modules, options),
       },
       {
         provide: DlockHealthIndicator,

@@ -1,4 +1,4 @@
-import type { BackendSource } from "@dlock/core";
+import type { BackendSource, LocksOptions } from "@dlock/core";
 import type { ModulesContainer } from "@nestjs/core";
 import { findProviders } from "./find-providers.js";
 import type { MethodRunner } from "./method-runner.js";
@@ -10,21 +10,32 @@ const ormModules = new Set(["TypeOrmCoreModule", "MongooseCoreModule", "Sequeliz
 const sharedClientsKey = Symbol.for("dlock.sharedClients");
 const globals = globalThis as { [sharedClientsKey]?: WeakMap<object, () => readonly unknown[]> };
 
+interface ShutdownOptions extends Pick<LocksOptions, "closeProvider"> {
+  readonly backend?: BackendSource | undefined;
+  readonly afterClose?: (() => unknown) | undefined;
+}
+
 /** Closes the locks after the application's last hook, but before the clients that locks and locked methods need. */
 export class Shutdown {
   readonly #runner: MethodRunner;
   readonly #modules: ModulesContainer;
   readonly #backend: BackendSource | undefined;
+  readonly #isProviderOwned: boolean;
   /** The steps that run once the locks are closed. */
   readonly #disconnects: (() => unknown)[] = [];
   readonly #finished = new AbortController();
   #firstModule: object | undefined;
   #locksClosed: Promise<void> | undefined;
 
-  constructor(runner: MethodRunner, modules: ModulesContainer, backend?: BackendSource, afterClose?: () => unknown) {
+  constructor(
+    runner: MethodRunner,
+    modules: ModulesContainer,
+    { backend, closeProvider, afterClose }: ShutdownOptions,
+  ) {
     this.#runner = runner;
     this.#modules = modules;
     this.#backend = backend;
+    this.#isProviderOwned = closeProvider === true;
     if (afterClose !== undefined) this.#disconnects.push(afterClose);
   }
 
@@ -42,6 +53,8 @@ export class Shutdown {
       });
     }
     for (const client of this.#sharedClients()) {
+      // Closing the locks includes closing this provider, so the two would wait for each other.
+      if (client === this.#backend && this.#isProviderOwned) continue;
       this.#intercept(client, "close", (close) => this.#closeLocks(true).then(close));
     }
   }
