@@ -266,7 +266,7 @@ describe("runNow", () => {
     const { other, tick, warnings } = await service(prefix(quorum(members), "shop:"));
     expect(await tick({ every: day })).toBe(1);
     await sleep(hour);
-    await expect(runNow(other, "job", () => {})).rejects.toThrow(/has not marked it as finished.*on a quorum/);
+    await expect(runNow(other, "job", () => {})).rejects.toThrow(/A quorum does not record that a run has finished/);
     expect(await tick({ every: hour })).toBe(0);
     expect(warnings[0]).toMatch(/^JOB_BLOCKED: "job" was skipped and stays blocked for 20.6 hours/);
   });
