@@ -2,12 +2,12 @@ import { checkProvider, delegatesOf } from "../combinators/combined-guarantees.j
 import { followKey } from "../combinators/key-target.js";
 import type { ClaimRequest } from "../contract/claim-request.js";
 import { type Claim, isLease } from "../contract/claim.js";
-import { type Feature, features, probeId } from "../contract/features.js";
+import { type Feature, features } from "../contract/features.js";
 import { type LockProvider, reportsWaiters } from "../contract/provider.js";
 import { isLockError } from "../errors/classify.js";
 
 /** The key is a number, because advisory locks with `keys=numeric` accept nothing else. */
-const probe: ClaimRequest = { key: "0", id: probeId, owner: "-", ttl: 30_000, mode: "exclusive", limit: 1, join: true };
+const probe: ClaimRequest = { key: "0", id: "-", owner: "-", ttl: 30_000, mode: "exclusive", limit: 1, join: true };
 
 /** These are the checks of the real calls, applied to a claim that sends nothing. */
 const isOffered: Readonly<Record<Feature, (provider: LockProvider, claim: Claim) => boolean>> = {

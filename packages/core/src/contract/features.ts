@@ -12,6 +12,3 @@ export const features: readonly Feature[] = [
   "downgrade",
   "wantedSignal",
 ];
-
-/** The id of a claim that only shows what its provider can do. None of its methods is ever called. */
-export const probeId = "00000000-0000-4000-8000-000000000000";
