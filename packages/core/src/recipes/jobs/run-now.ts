@@ -147,11 +147,11 @@ function notFinishedError({ key, holder, backendWithoutMarks }: RunNowPlan): Loc
   const grace = holder?.expiresIn === undefined ? "the default grace" : "a grace of 0";
   const cause =
     backendWithoutMarks === undefined
-      ? ", and has not marked it as finished. The job is still running, its process died in it, or that run could not leave a mark, as with dlock 0.3.0 and earlier."
-      : `. ${backendWithoutMarks} does not record that a run has finished, so no run can be replaced before its tick ends. Route this job to another backend to allow that.`;
+      ? "The job is still running, its process died in it, or that run could not leave a mark, as with dlock 0.3.0 and earlier."
+      : `${backendWithoutMarks} does not record that a run has finished, so no run can be replaced before its tick ends. Route this job to another backend to allow that.`;
   const error = new LockTimeoutError(key, 0, undefined, owner);
   error.message = printable(
-    `Cannot run "${key}" now: ${who} holds its lock${lasts}${cause} ` +
+    `Cannot run "${key}" now: ${who} holds its lock${lasts}, and has not marked it as finished. ${cause} ` +
       `If you are sure that the run is over, release the lock by force${token} with ${grace}, and try again.`,
   );
   // Recapture the stack, because it starts with the message that was just replaced.
