@@ -47,6 +47,23 @@ export class LockedSource implements Source {
     return this.#cancellation !== undefined;
   }
 
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
+
+  /** Calls the listener when the source is stopped by a loss or by the caller's signal. */
+  onInterrupt(listener: (reason: unknown) => void): void {
+    const { signal } = this.#section.stop;
+    onAbort(signal, () => {
+      if (!this.isCanceled) listener(signal.reason);
+    });
+  }
+
+  /** Reads the clock, and so stops the source after an expiry whose timer has not fired yet. */
+  checkExpiry(): void {
+    this.#section.lock.certainFor();
+  }
+
   async read(): Promise<IteratorResult<unknown, unknown>> {
     const { lock, stop, released } = this.#section;
     this.#unreadTimer.clear();
@@ -87,8 +104,7 @@ export class LockedSource implements Source {
   }
 
   #throwIfStopped(): void {
-    // This reads the clock, and so aborts the signal after an expiry whose timer has not fired yet.
-    this.#section.lock.certainFor();
+    this.checkExpiry();
     this.#section.stop.signal.throwIfAborted();
   }
 

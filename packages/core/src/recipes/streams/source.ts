@@ -52,18 +52,11 @@ function watchNodeStream(stream: Readable): () => Promise<void> {
   };
 }
 
-function isNodeStream(value: unknown): value is Readable {
+export function isNodeStream(value: unknown): value is Readable {
   return hasMethod(value, "pipe") && hasMethod(value, "destroy") && hasMethod(value, "on");
 }
 
-/** Returns a stream of the same kind as `result`, which reads from `source`. */
-export function streamLike(result: unknown, source: Source): unknown {
-  if (!isResponse(result)) return isWebStream(result) ? toWebStream(source) : toIterator(source);
-  const { status, statusText, headers } = result;
-  return new Response(toWebStream(source), { status, statusText, headers });
-}
-
-function toWebStream(source: Source): ReadableStream {
+export function toWebStream(source: Source): ReadableStream {
   return new ReadableStream(
     {
       // After a cancellation the controller throws, which the closed stream ignores.
@@ -82,7 +75,7 @@ function toWebStream(source: Source): ReadableStream {
 }
 
 /** This is not a generator, because a generator skips its `finally` if it is canceled before the first read. */
-function toIterator(source: Source): AsyncIterableIterator<unknown> {
+export function toIterator(source: Source): AsyncIterableIterator<unknown> {
   const iterator: AsyncIterableIterator<unknown> = {
     next: () => source.read(),
     return: (value: unknown) => source.cancel().then(() => ({ done: true, value })),
@@ -91,7 +84,7 @@ function toIterator(source: Source): AsyncIterableIterator<unknown> {
   return iterator;
 }
 
-function isWebStream(value: unknown): value is ReadableStream {
+export function isWebStream(value: unknown): value is ReadableStream {
   return hasMethod(value, "getReader");
 }
 

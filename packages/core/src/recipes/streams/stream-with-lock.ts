@@ -6,7 +6,8 @@ import { parseSectionArguments, type SectionArguments } from "../../locks/sectio
 import type { Signal } from "../../contract/signal.js";
 import { onAbort } from "../../time/on-abort.js";
 import { LockedSource } from "./locked-source.js";
-import { isResponse, openSource, streamLike } from "./source.js";
+import { toNodeStream } from "./node-stream.js";
+import { isNodeStream, isResponse, isWebStream, openSource, toIterator, toWebStream } from "./source.js";
 
 /** The platform's `Response`, if DOM or Node types are loaded. */
 type WebResponse = typeof globalThis extends { Response: { prototype: infer Platform } } ? Platform : never;
@@ -33,8 +34,8 @@ export type StreamTask<Stream> = (lock: Lock, signal: Signal) => Stream | Promis
  * If the lock is lost, the stream fails with `LockLostError`. Until the task has returned, the call rejects like
  * `locks.withLock`.
  *
- * A Node stream comes back as a plain async iterable, a byte stream without BYOB readers, and a subclass of `Response`
- * with only its status, headers and body.
+ * A Node stream comes back as a `Readable`, although its type is only an async iterator. A web byte stream comes back
+ * without BYOB readers, and a subclass of `Response` with only its status, headers and body.
  *
  * @example
  * ```ts
@@ -107,6 +108,16 @@ export function streamWithLock(
     });
     call.then(resolve, reject);
   });
+}
+
+/** Returns a stream of the same kind as `result`, which reads from `source`. */
+function streamLike(result: unknown, source: LockedSource): unknown {
+  if (isResponse(result)) {
+    const { status, statusText, headers } = result;
+    return new Response(toWebStream(source), { status, statusText, headers });
+  }
+  if (isWebStream(result)) return toWebStream(source);
+  return isNodeStream(result) ? toNodeStream(result, source) : toIterator(source);
 }
 
 function warnOfUnread(locks: Locks, { key, ttl }: Lock): void {

@@ -1,0 +1,120 @@
+import { once } from "node:events";
+import { Readable, Writable } from "node:stream";
+import { finished, pipeline } from "node:stream/promises";
+import { type AcquireOptions, createLocks, type Locks } from "@dlock/core";
+import { streamWithLock } from "@dlock/core/recipes";
+import { afterEach, expect, expectTypeOf, test, vi } from "vitest";
+import { faulty, sleep, stall, useVirtualTime } from "../support.js";
+
+useVirtualTime();
+
+const opened: Locks[] = [];
+// `onTestFinished` would run after the virtual time has ended.
+afterEach(() => Promise.all(opened.splice(0).map((locks) => locks.close())));
+
+const lost = { code: "LOCK_LOST" };
+const bytes = (...chunks: string[]) => Readable.from(chunks, { objectMode: false });
+const idle = () => new Readable({ read() {} });
+
+/** The release is slow, so that a test notices if a stream ends before it. */
+async function start(source: Readable, options?: AcquireOptions) {
+  const locks = await createLocks(faulty({ release: (inner) => sleep(20).then(inner) }));
+  opened.push(locks);
+  const stream = await streamWithLock(locks, "k", options, () => source);
+  expectTypeOf(stream).not.toExtend<Readable>();
+  if (!(stream instanceof Readable)) throw new Error("The result is not a Node stream.");
+  return { stream, isHeld: async () => (await locks.inspect("k")).holders.length > 0 };
+}
+
+test.each([
+  ["bytes", () => bytes("ü"), [Buffer.from("ü")]],
+  ["text", () => bytes("ü").setEncoding("hex"), ["c3bc"]],
+  ["objects", () => Readable.from([{ id: 1 }, "", 0]), [{ id: 1 }, "", 0]],
+])("a Node stream of %s delivers the same chunks, and ends after the release", async (_, create, expected) => {
+  const source = create();
+  const { stream, isHeld } = await start(source);
+  await sleep(100);
+  expect([source.readableDidRead, stream.readableObjectMode]).toEqual([false, source.readableObjectMode]);
+  const chunks: unknown[] = [];
+  await finished(stream.on("data", (chunk) => chunks.push(chunk)));
+  expect([chunks, await isHeld()]).toEqual([expected, false]);
+});
+
+test("destroying the stream destroys its source, and closes it after the release", async () => {
+  const source = idle();
+  const { stream, isHeld } = await start(source);
+  const onEnd = vi.fn();
+  stream.on("end", onEnd).resume();
+  await sleep(1);
+  await once(stream.destroy(), "close");
+  expect([source.destroyed, await isHeld(), onEnd.mock.calls]).toEqual([true, false, []]);
+});
+
+test("a pipeline reports the failure of the source after the release", async () => {
+  const { stream, isHeld } = await start(idle().destroy(new Error("broken")));
+  await expect(pipeline(stream, new Writable())).rejects.toThrow("broken");
+  expect(await isHeld()).toBe(false);
+});
+
+test("a loss fails a pipeline whose destination is stuck", async () => {
+  const { stream } = await start(Readable.from(["one", "two"]), { ttl: 1_000, autoRenew: false });
+  const outcome = pipeline(stream, new Writable({ highWaterMark: 1, write() {} }));
+  await expect(Promise.race([outcome, sleep(2_000)])).rejects.toMatchObject(lost);
+});
+
+test("a buffered chunk is not delivered after the lease, even before a timer has fired", async () => {
+  const { stream } = await start(bytes("one"));
+  await once(stream, "readable");
+  stall(40_000);
+  expect(stream.read()).toBeNull();
+  await expect(finished(stream)).rejects.toMatchObject(lost);
+});
+
+test("a program without an error listener gets a loss from each call of next", async () => {
+  const { stream } = await start(Readable.from(["one", "two"]), { ttl: 1_000, autoRenew: false });
+  expect(await stream.next()).toEqual({ done: false, value: "one" });
+  await sleep(2_000);
+  await expect(stream.next()).rejects.toMatchObject(lost);
+  await sleep(100);
+  await expect(stream.next()).rejects.toMatchObject(lost);
+});
+
+test("an iteration continues after next, and finishes the stream", async () => {
+  const { stream } = await start(Readable.from(["one", "two"]));
+  await stream.next();
+  expect(await pipeline(stream, (rest) => Readable.from(rest).toArray())).toEqual(["two"]);
+  await finished(stream);
+  expect(await stream.next()).toMatchObject({ done: true });
+});
+
+test("return ends a pending iteration, but destroy fails it", async () => {
+  const [returned, destroyed] = [await start(idle()), await start(idle())];
+  const step = returned.stream.next();
+  await returned.stream.return!();
+  expect([(await step).done, returned.stream.destroyed, await returned.isHeld()]).toEqual([true, true, false]);
+  const chunks = destroyed.stream.toArray();
+  destroyed.stream.destroy();
+  await expect(chunks).rejects.toMatchObject({ name: "AbortError" });
+});
+
+test("an iteration respects an encoding, and the bytes that read has left", async () => {
+  expect(await (await start(bytes("ü"))).stream.setEncoding("utf8").toArray()).toEqual(["ü"]);
+  const { stream } = await start(bytes("one"));
+  await once(stream, "readable");
+  expect([String(stream.read(1)), String(await stream.toArray())]).toEqual(["o", "ne"]);
+});
+
+test("a stage of a pipeline can handle a loss, or stop early", async () => {
+  async function takeOne(chunks: AsyncIterable<unknown>): Promise<unknown> {
+    let result: unknown;
+    try {
+      for await (result of chunks) break;
+    } catch (error) {
+      result = error;
+    }
+    await sleep(100);
+    return result;
+  }
+  expect(await pipeline((await start(Readable.from(["one", "two"]))).stream, takeOne)).toBe("one");
+  expect(await pipeline((await start(idle(), { autoRenew: false })).stream, takeOne)).toMatchObject(lost);
+});
