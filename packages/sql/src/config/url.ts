@@ -12,8 +12,52 @@ export type ParsedUrl = { readonly query: Readonly<Record<string, unknown>> } & 
 
 const urlFormats =
   "sqlite:./locks.db, sqlite:///path/to/locks.db, postgres://[user:password@]host[:port]/database, mysql://… or mariadb://…";
-/** Parameters meant for Prisma or older drivers. dlock ignores them so that it can share the application's URL. */
+/**
+ * Parameters that concern only the application's own connections. dlock ignores them so that it can share the URL.
+ * A parameter that affects the server, the database, the login or TLS must never be listed.
+ */
 const ignoredParameters = [
+  // The pool, timeouts and result formats of pg.
+  "pool",
+  "poolSize",
+  "max",
+  "min",
+  "maxUses",
+  "maxLifetimeSeconds",
+  "allowExitOnIdle",
+  "idleTimeoutMillis",
+  "connectionTimeoutMillis",
+  "statement_timeout",
+  "query_timeout",
+  "lock_timeout",
+  "idle_in_transaction_session_timeout",
+  "keepAlive",
+  "keepAliveInitialDelayMillis",
+  "binary",
+  "client_encoding",
+  // Those of mysql2.
+  "connectionLimit",
+  "maxIdle",
+  "idleTimeout",
+  "queueLimit",
+  "waitForConnections",
+  "resetOnRelease",
+  "gracefulEnd",
+  "maxPreparedStatements",
+  "connectTimeout",
+  "enableKeepAlive",
+  "keepAliveInitialDelay",
+  "dateStrings",
+  "decimalNumbers",
+  "supportBigNumbers",
+  "bigNumberStrings",
+  "jsonStrings",
+  "typeCast",
+  "rowsAsArray",
+  "nestTables",
+  "charsetNumber",
+  // Those of Prisma, including its adapter for MariaDB.
+  "acquireTimeout",
   "pgbouncer",
   "connection_limit",
   "pool_timeout",
@@ -25,6 +69,7 @@ const ignoredParameters = [
   // dlock needs UTF-8 and UTC, and sets both itself.
   "charset",
   "timezone",
+  // Hosting services and older drivers add these.
   "supa",
   "workaround",
   "reconnect",

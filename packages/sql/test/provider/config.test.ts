@@ -43,7 +43,7 @@ test.each([
     "only strategy, table, schema, connections, notify, queue, keys, waiting, sslmode",
   ],
   [
-    "mysql://db/app?dateStrings=true",
+    "mysql://db/app?insecureAuth=true",
     "url",
     "only strategy, table, schema, connections, notify, queue, keys, waiting, ssl",
   ],

@@ -17,7 +17,16 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
   test.each([
     "connection_limit=5&connect_timeout=10&pool_timeout=0&socket_timeout=0&max_idle_connection_lifetime=0",
     "charset=latin1&timezone=%2B09:00",
-    ...(postgres ? ["schema=public"] : []),
+    ...(postgres
+      ? [
+          "schema=public",
+          "pool=true&max=1&idleTimeoutMillis=1&connectionTimeoutMillis=1&statement_timeout=1&query_timeout=1&lock_timeout=1",
+          "binary=true&client_encoding=LATIN1",
+        ]
+      : [
+          "pool=5&connectionLimit=1&queueLimit=1&waitForConnections=false&connectTimeout=1",
+          "dateStrings=true&bigNumberStrings=false&typeCast=false&rowsAsArray=true&nestTables=true",
+        ]),
   ])("both entry points accept ?%s", (query) => expectSameLocks(`${database.url}?${query}`));
 
   test.runIf(!postgres)("socket names the socket", async () => {
@@ -31,4 +40,10 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
 
 test("several hosts in the query are refused by name", async () => {
   await expect(createLocks("postgres://app@/app?host=127.0.0.1,127.0.0.2")).rejects.toThrow("one host");
+});
+
+test.each(["stratgy", "statment_timeout", "port", "database", "search_path"])("?%s is refused", async (name) => {
+  await expect(createLocks(`postgres://127.0.0.1/app?pool=true&${name}=1`)).rejects.toThrow(
+    `"${name}" is not accepted`,
+  );
 });
