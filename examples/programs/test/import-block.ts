@@ -1,26 +1,43 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Locks } from "@dlock/core";
 import { expect, onTestFinished, vi } from "vitest";
 
 export type Work = () => Promise<void>;
 
+/** Returns the TypeScript blocks in a section of a page of the manual. */
+export function blocksOf(page: string, heading: string): string[] {
+  const text = readFileSync(join(import.meta.dirname, "../../../docs", page), "utf8");
+  const section = text.split(/^## /m).find((part) => part.startsWith(heading)) ?? expect.unreachable(heading);
+  return Array.from(section.matchAll(/^```ts\n(.*?)^```/gms), ([, code = ""]) => code);
+}
+
 /** Imports a code block of a recipe, and provides the two names that it expects. A warning fails the test. */
-export async function importBlock<Exports>(
+export function importBlock<Exports>(
   code: string,
   url: string,
-  scope: { locks: Locks; work?: Work },
+  { locks, work }: { locks: Locks; work?: Work },
 ): Promise<Exports> {
+  expectNoWarnings(locks);
+  return importCode(code.replace("redis://localhost:6379", url), { locks, work });
+}
+
+export function expectNoWarnings(locks: Locks): void {
   const warnings: string[] = [];
-  scope.locks.on("warning", ({ code, severity, message }) => {
+  locks.on("warning", ({ code, severity, message }) => {
     // The outages that the tests stage cause these two.
     const isExpected = code === "NO_ANSWER" || code === "NOT_RELEASED";
     if (severity !== "info" && !isExpected) warnings.push(`${code}: ${message}`);
   });
   onTestFinished(() => expect(warnings).toEqual([]));
+}
+
+/** Imports code that uses the members of `scope` without declaring them. */
+export async function importCode<Exports>(code: string, scope: object): Promise<Exports> {
   const folder = mkdtempSync(join(import.meta.dirname, "../dist/recipe-"));
   const file = join(folder, "block.ts");
-  writeFileSync(file, `const { locks, work } = recipeScope;\n${code.replace("redis://localhost:6379", url)}`);
+  writeFileSync(join(folder, "tsconfig.json"), '{ "compilerOptions": { "experimentalDecorators": true } }');
+  writeFileSync(file, `const { ${Object.keys(scope).join()} } = recipeScope;\n${code}`);
   vi.stubGlobal("recipeScope", scope);
   try {
     return await import(file);
