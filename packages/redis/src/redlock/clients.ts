@@ -1,4 +1,6 @@
-import { identifyUnsupported, isNodeRedis } from "../client/driver/redis-client.js";
+import type { Redis } from "ioredis";
+import { identifyUnsupported, isIoredis, isNodeRedis } from "../client/driver/redis-client.js";
+import { selectedDatabase } from "../client/ioredis/selected-database.js";
 import type { Script } from "./scripts.js";
 
 interface ScriptOptions {
@@ -31,6 +33,24 @@ export function refuseUnsupported(client: unknown): void {
   if (unsupported === undefined) return;
   const { name, url } = unsupported;
   throw new TypeError(`Redlock cannot use ${name}. Pass a client of ioredis or node-redis for ${url}.`);
+}
+
+/** `@sesamecare-oss/redlock` locks in the database of its `db` setting, whatever the client has selected. */
+export function warnOfOtherDatabase(clients: Iterable<unknown>, db: unknown): void {
+  if (typeof db !== "number") return;
+  const other = Array.from(clients, databaseOf).find((database) => database !== undefined && database !== db);
+  if (other === undefined) return;
+  process.emitWarning(
+    `Redlock ignores db: ${db} and locks in its client's database ${other}, so it does not exclude @sesamecare-oss/redlock. Pass a client of database ${db}.`,
+    { type: "DlockWarning", code: "DLOCK_IGNORED_SETTING" },
+  );
+}
+
+/** Returns `undefined` for a stub, and for a cluster, where that package ignores `db` too. */
+function databaseOf(client: unknown): number | undefined {
+  if (isIoredis(client)) return (client as Redis).isCluster ? undefined : Number(selectedDatabase(client as Redis));
+  if (!isNodeRedis(client) || !("options" in client)) return undefined;
+  return Number((client.options as { database?: number } | undefined)?.database ?? 0);
 }
 
 /** Resolves with the reply of the script. */
