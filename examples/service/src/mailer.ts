@@ -5,6 +5,9 @@ import { sendMails } from "./shop.js";
 
 export async function runMailer(stop: AbortSignal): Promise<void> {
   for await (const term of leader(locks, "mailer").terms({ signal: stop })) {
+    term.signal.addEventListener("abort", () => {
+      console.error("The mailer stepped down:", term.signal.reason);
+    });
     try {
       while (!stop.aborted && !term.signal.aborted) {
         await sendMails(term);

@@ -14,7 +14,9 @@ server.listen(port, host, () => {
 
 const report = new Cron("*/10 * * * * *", async (job) => {
   const next = job.nextRun();
-  await once(locks, "report", { next }, sendReport).catch(console.error);
+  await once(locks, "report", { next }, sendReport).catch((error) => {
+    console.error("The report failed or was missed:", error);
+  });
 });
 
 const stopping = new AbortController();

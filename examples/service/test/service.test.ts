@@ -68,6 +68,7 @@ test("on SIGTERM, a running sale finishes, its connection closes, and the leader
   await service.stop();
   const { status, headers } = await sale;
   expect([status, headers.get("connection")]).toEqual([200, "close"]);
+  expect(service.output()).not.toContain("stepped down");
   await using other = await createLocks(service.url);
   expect((await other.inspect("shop:mailer")).holders).toEqual([]);
 });
@@ -92,6 +93,16 @@ test.runIf(isSelected("postgres"))("the leader outlives an outage of its databas
   expect((await service.buy("42")).status).toBe(200);
   await database.server.kill();
   expect((await service.buy("43")).status).toBe(503);
+});
+
+test.runIf(isSelected("redis"))("in an outage of the locks, the log names the leader and the missed job", async () => {
+  const redis = await startRedis();
+  onTestFinished(() => redis.stop());
+  const service = await startService(redis.url);
+  await service.printed("Sent the mails");
+  await redis.server.kill();
+  await service.printed("The mailer stepped down");
+  await service.printed("The report failed or was missed");
 });
 
 const backends = [
