@@ -1,5 +1,6 @@
 import { Readable } from "node:stream";
-import { createLocks, type Locks } from "@dlock/core";
+import { finished } from "node:stream/promises";
+import { createLocks, LockLostError, type Locks } from "@dlock/core";
 import { streamWithLock } from "@dlock/core/recipes";
 import { describe, expect, expectTypeOf, test, vi } from "vitest";
 import { faulty, never, sleep, stall, useVirtualTime } from "../support.js";
@@ -214,4 +215,18 @@ test("a cancellation during a read reports an error of the generator's cleanup",
   const read = stream.next();
   await expect(stream.return!()).rejects.toThrow("not saved");
   expect((await read).done).toBe(true);
+});
+
+test("a loss that withLock reports only after the release fails each kind of stream", async () => {
+  await using inner = await open();
+  const loss = new LockLostError("k", "was gone at its release");
+  const withLock = (...args: Parameters<Locks["withLock"]>) => inner.withLock(...args).then(() => Promise.reject(loss));
+  const locks = { withLock } as unknown as Locks;
+  const empty = () => Readable.from([]);
+  await expect((await streamWithLock(locks, "k", () => empty().iterator())).next()).rejects.toBe(loss);
+  await expect((await streamWithLock(locks, "k", empty)).next()).rejects.toBe(loss);
+  await expect(finished(((await streamWithLock(locks, "k", empty)) as unknown as Readable).resume())).rejects.toBe(
+    loss,
+  );
+  await expect((await streamWithLock(locks, "k", () => new Response("text"))).text()).rejects.toBe(loss);
 });
