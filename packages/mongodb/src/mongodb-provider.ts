@@ -54,8 +54,11 @@ function open(where: MongoDBServer | MongoDBClient, options: MongoDBOptions, not
     return provider;
   }
   if (!isServer(where)) {
-    const awaitHint = "then" in Object(where) ? " (await the promise first)" : "";
-    throw new LockConfigError("where", where, `{ url }, a MongoClient, a Db or a Mongoose connection${awaitHint}`);
+    const hint =
+      "then" in Object(where)
+        ? " (await the promise first)"
+        : '. In a test, replace a mock with createLocks("memory:")';
+    throw new LockConfigError("where", where, `{ url }, a MongoClient, a Db or a Mongoose connection${hint}`);
   }
   checkFields("where", where, ["url", ...passwordFields]);
   const { driverUrl, readPassword, collection } = parseUrl(where);

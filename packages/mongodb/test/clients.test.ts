@@ -137,6 +137,10 @@ describe("the application's client", () => {
   ])("%s is refused", (_, make) => {
     expect(() => mongodbProvider(make() as never)).toThrow(/a MongoClient, a Db or a Mongoose connection/);
   });
+
+  test("the refusal of a mock names memory:", () => {
+    expect(() => mongodbProvider({ collection() {} } as never)).toThrow('createLocks("memory:")');
+  });
 });
 
 describe("a server that is down at first", () => {

@@ -32,6 +32,8 @@ export interface RedisProvider extends LockProvider {
 }
 
 const acceptedTargets = '{ url: "redis://…" }, or a client of ioredis or node-redis';
+const unknownClientHint =
+  '. For a client before version 5, pass { url } and install a current ioredis or @redis/client. In a test, replace a mock with createLocks("memory:")';
 
 /**
  * Creates a lock provider for Redis or Valkey from a URL or from your application's client. The provider never sends
@@ -65,9 +67,10 @@ function sourceOf(where: RedisClient | RedisServer): ConnectionSource {
   if (unsupported) throw new LockConfigError("where", unsupported.name, `{ url } with ${unsupported.url}`);
   if (isIoredis(where)) return ioredisSource(where);
   if (typeof where !== "object" || where === null || !("url" in where)) {
-    const awaitHint = "then" in Object(where) ? " (await the promise first)" : "";
+    const hint = "then" in Object(where) ? " (await the promise first)" : unknownClientHint;
     // Do not show a string, which may be a URL with a password.
-    throw new LockConfigError("where", typeof where === "string" ? "a string" : where, acceptedTargets + awaitHint);
+    if (typeof where === "string") throw new LockConfigError("where", "a string", acceptedTargets);
+    throw new LockConfigError("where", where, acceptedTargets + hint);
   }
   checkFields("where", where, ["url", ...serverFields]);
   const { source, query } = parseUrl(where);

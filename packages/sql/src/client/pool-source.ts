@@ -6,6 +6,9 @@ import { applicationSource, loadServerDriver, withRetryableFailure, type ServerS
 
 const neonLabel = "its TCP connection (dlock does not use the WebSocket of Neon's pool, so allow TCP to the database)";
 
+/** dlock opens connections of its own, so it cannot run on a mock of a pool. */
+export const mockHint = 'In a test, replace a mock with createLocks("memory:")';
+
 /** The members of a `pg` pool that dlock uses. */
 export interface PgPool {
   /** The pool's settings, which dlock copies for connections of its own. */
@@ -42,11 +45,12 @@ export function isNative(client: object): boolean {
 
 function pgSource(pool: PgPoolParts): ServerSource {
   const { Client, options } = pool;
+  if (typeof Client !== "function") throw new LockConfigError("pool", pool, `a pool of pg, or { url }. ${mockHint}`);
   if (isNative(Client.prototype)) {
     throw new LockConfigError(
       "pool",
       "a pool of pg.native",
-      "a pool of JavaScript clients, created with new pg.Pool()",
+      "a pool of JavaScript clients, created with new pg.Pool(), or { url }",
     );
   }
   const { onConnect, max } = options;
@@ -68,7 +72,9 @@ function pgSource(pool: PgPoolParts): ServerSource {
 
 function mysqlSource(pool: MysqlPool): ServerSource {
   const { connectionConfig } = (pool.pool ?? pool).config ?? {};
-  if (connectionConfig === undefined) throw new LockConfigError("pool", "a cluster", "a pool of one server");
+  if (connectionConfig === undefined) {
+    throw new LockConfigError("pool", "a cluster or a mock", `a pool of one server, or { url }. ${mockHint}`);
+  }
   return {
     ...applicationSource(families.mysql, connectionConfig),
     driver: loadServerDriver(families.mysql.driver.name),

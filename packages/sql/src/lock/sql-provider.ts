@@ -25,7 +25,7 @@ import { TableLocation } from "../client/database/table-location.js";
 import { Connector } from "../client/connector.js";
 import { serverFamilyOf } from "../client/families.js";
 import { identifyLibrary } from "../client/other-libraries.js";
-import { type Mysql2Pool, type PgPool, poolSource } from "../client/pool-source.js";
+import { type Mysql2Pool, type PgPool, mockHint, poolSource } from "../client/pool-source.js";
 import { knexSource, type ServerSource, urlSource } from "../client/server-source.js";
 import { type Driver, drivers, loadDriver } from "../families/sqlite/driver.js";
 import { fileSource, type FileSource, knexFileSource } from "../families/sqlite/file-source.js";
@@ -179,11 +179,14 @@ function checkFile(where: unknown): asserts where is SqliteFile {
   if (typeof where === "string") {
     throw new LockConfigError("where", where, "the URL in an object, sqlProvider({ url }), or createLocks(url)");
   }
-  if (typeof where === "object" && Object.getPrototypeOf(fields) === Object.prototype) {
+  const hasMethods = Object.values(fields).some((value) => typeof value === "function");
+  const isClient = hasMethods && !("filename" in fields);
+  if (typeof where === "object" && !isClient && Object.getPrototypeOf(fields) === Object.prototype) {
     return checkFields("where", where, ["filename", "driver"]);
   }
   const accepted = "a pool of pg or mysql2, a knex, { url } or { filename }";
-  throw new LockConfigError("where", where, "query" in fields ? `${accepted}: not a single connection` : accepted);
+  const detail = "query" in fields ? ": not a single connection" : "";
+  throw new LockConfigError("where", where, `${accepted}${detail}. ${mockHint}`);
 }
 
 function refuseOtherLibrary(where: unknown): void {

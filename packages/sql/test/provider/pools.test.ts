@@ -108,12 +108,18 @@ test("a value that is not a database is rejected with a one-line fix", async () 
   const cases: readonly (readonly [unknown, RegExp])[] = [
     ["postgres://app:secret@db/app", /expected the URL in an object, sqlProvider\(\{ url \}\), or createLocks\(url\)$/],
     [{ pool: new pg.Pool() }, /expected the pool itself: sqlProvider\(pool, options\)$/],
-    [createPoolCluster(), /pool: "a cluster" is not accepted; expected a pool of one server$/],
+    [createPoolCluster(), /pool: "a cluster or a mock" is not accepted; expected a pool of one server, or \{ url \}\./],
     [{ knex }, /expected the knex itself: sqlProvider\(knex, options\)$/],
-    [client, /where: an object is not accepted; expected a pool of pg or mysql2, .*: not a single connection$/],
-    [new Map(), /expected a pool of pg or mysql2, a knex, \{ url \} or \{ filename \}$/],
+    [
+      client,
+      /where: an object is not accepted; expected a pool of pg or mysql2, .*: not a single connection\. In a test/,
+    ],
+    [new Map(), /expected a pool of pg or mysql2, a knex, \{ url \} or \{ filename \}\. In a test/],
+    [{ query() {}, connect() {} }, /a mock with createLocks\("memory:"\)$/],
+    [{ totalCount: 0, options: {} }, /a mock with createLocks\("memory:"\)$/],
+    [{ getConnection() {} }, /a mock with createLocks\("memory:"\)$/],
     [undefined, /expected a pool of pg or mysql2/],
-    [() => {}, /a function is not accepted/],
+    [() => {}, /a function is not accepted.*pass a URL to createLocks, or "memory:" instead of a mock$/],
     [{ filname: "x" }, /"filname" is not accepted; expected only filename, driver$/],
   ];
   for (const [where, message] of cases) {

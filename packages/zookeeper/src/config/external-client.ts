@@ -3,7 +3,8 @@ import { parseAddresses } from "@dlock/core/adapter";
 import type { Credentials } from "../client/transport/credentials.js";
 import { type EnsembleAddress, isValidChroot } from "./url.js";
 
-const accepted = "{ url }, or a client from createClient() of node-zookeeper-client";
+const accepted =
+  '{ url }, or a client from createClient() of node-zookeeper-client. In a test, replace a mock with createLocks("memory:")';
 
 /**
  * The contents of node-zookeeper-client's `client.connectionManager`. The library has no public API for these settings.

@@ -18,7 +18,11 @@ export function ioredisSource(client: IoredisClient): ConnectionSource {
   // `instanceof` would fail for a client from another copy of ioredis.
   if ("isCluster" in client && client.isCluster === true) return sourceFromClusterClient(client as unknown as Cluster);
   // Only ioredis 4 and older have this option, and they queue commands differently.
-  if ("dropBufferSupport" in options) throw unsupportedClientError("version 5 or 6");
+  if ("dropBufferSupport" in options) {
+    throw unsupportedClientError(
+      "version 5 or 6. To keep yours, pass { url } and run: npm install @redis/client@latest",
+    );
+  }
   if (options.monitor === true) throw unsupportedClientError("a client without the option monitor");
   const { role = "master" } = options;
   if (options.readOnly === true || role !== "master") {

@@ -32,7 +32,11 @@ interface GroupOptions {
  * that client. Throws `LockConfigError` if its settings are unsuitable for locks.
  */
 export function nodeRedisSource(client: object): ConnectionSource {
-  if (!("destroy" in client)) throw unsupportedClientError("of version 5 or later");
+  if (!("destroy" in client)) {
+    throw unsupportedClientError(
+      'of version 5 or later. To keep yours, pass { url } and run: npm install ioredis@latest. In a test, replace a mock with createLocks("memory:")',
+    );
+  }
   if ("totalClients" in client) {
     throw unsupportedClientError("made by createClient, not a pool: dlock opens its own connections");
   }

@@ -59,7 +59,8 @@ export function fileSource(field: string, filename: string, driver: unknown): Fi
  */
 export function knexFileSource(knex: KnexLike): FileSource {
   const application = knex.client as KnexClient;
-  const accepted = 'a knex instance with client "pg", "mysql2", "better-sqlite3" or a class that extends one of them';
+  const accepted =
+    'a knex instance with client "pg", "mysql2", "better-sqlite3" or a class that extends one of them. Otherwise, install such a driver and pass a URL to createLocks, or "memory:" instead of a mock';
   if (typeof application?.acquireRawConnection !== "function") throw new LockConfigError("knex", knex, accepted);
   if (application.driverName !== fileDriver) throw new LockConfigError("knex", application.driverName, accepted);
   checkNoTransaction(knex);
