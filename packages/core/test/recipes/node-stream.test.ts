@@ -118,3 +118,10 @@ test("a stage of a pipeline can handle a loss, or stop early", async () => {
   expect(await pipeline((await start(Readable.from(["one", "two"]))).stream, takeOne)).toBe("one");
   expect(await pipeline((await start(idle(), { autoRenew: false })).stream, takeOne)).toMatchObject(lost);
 });
+
+test("a loss does not end the process if a library pipes the stream without an error listener", async () => {
+  const { stream } = await start(idle(), { ttl: 1_000, autoRenew: false });
+  stream.pipe(new Writable());
+  await sleep(2_000);
+  expect(stream.errored).toMatchObject(lost);
+});
