@@ -8,6 +8,7 @@ export function searchRank(address: string, word: string): number {
     ["throughput latency", "/docs/performance#"],
     ["instances", "/docs/jobs#scheduled-jobs"],
     ["deadlock deadlocks", "/docs/recipes/several-keys#"],
+    ["redlock", "/docs/migrating-to-dlock#"],
     ["permissions", "/docs/sql#permissions"],
     ["contention", "/docs/hot-keys#hot-keys"],
     ["release", "/docs/locks#releasing"],

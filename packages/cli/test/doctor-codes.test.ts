@@ -35,6 +35,7 @@ const notForDoctor = {
     "CONFIG_FOUND",
     "FORMER_NAME",
     "IGNORED_SETTING",
+    "IGNORED_TTL",
     "OPTION_TWICE",
     "PREFIX_TWICE",
     "ROUTE_SPELLING",
