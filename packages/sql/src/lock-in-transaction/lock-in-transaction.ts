@@ -16,6 +16,7 @@ import { lockRow } from "./for-update/transaction-row-lock.js";
 import { TransactionRunner } from "../executors/transaction-runner.js";
 import { guardPgPool } from "../executors/pg-errors.js";
 import { checkSameFile, resolveLocksOption } from "./locks-option.js";
+import { transactionState } from "./steps/state.js";
 
 /** The options of `lockInTransaction`. */
 export interface TransactionLockOptions {
@@ -54,9 +55,6 @@ const acquireByStrategy: Readonly<Record<Strategy, Acquire>> = {
   "for-update": lockRow,
   advisory: lockAdvisory,
 };
-
-/** The keys that each transaction has locked, for the message of a deadlock error. */
-const lockedKeys = new WeakMap<object, Set<string>>();
 
 /**
  * Acquires a lock inside your own transaction. The lock is released when the transaction commits or rolls back. It
@@ -98,8 +96,7 @@ export async function lockInTransaction(
   checkDuration("waitTimeout", waitTimeout, 0, checkKey(fullKey));
   if (parts !== undefined) await checkSameDatabase(runner, parts, signal);
   const deadline = waitTimeout === 0 ? Number.POSITIVE_INFINITY : monotonicNow() + waitTimeout;
-  const locked = lockedKeys.get(runner.outermost) ?? new Set();
-  lockedKeys.set(runner.outermost, locked);
+  const { lockedKeys } = transactionState(runner);
   const isAbortable = signal !== undefined;
   const wait = { key: fullKey, table: checkTable(table), schema, keys, waitTimeout, deadline, signal, isAbortable };
   const take = (until: Signal | undefined) => acquireByStrategy[strategy](runner, { ...wait, signal: until });
@@ -110,9 +107,9 @@ export async function lockInTransaction(
     if (pool === undefined || waitTimeout === 0) await take(signal);
     else await whileWaiting(pool, { key: fullKey, inspect: () => holdersOf(runner, wait, strategy) }, signal, take);
   } catch (error) {
-    throw runner.isDeadlocked ? deadlockError(fullKey, [...locked], error) : error;
+    throw runner.isDeadlocked ? deadlockError(fullKey, [...lockedKeys], error) : error;
   }
-  locked.add(fullKey);
+  lockedKeys.add(fullKey);
   // If the transaction has ended in the meantime, the lock is already free again.
   if (!(await runner.isOpen())) throw noOpenTransactionError();
 }

@@ -12,6 +12,7 @@ import { resourceName, type SharedResource, shareResource } from "../steps/share
 import { findSchema } from "../steps/table-schema.js";
 import type { TransactionRunner } from "../../executors/transaction-runner.js";
 import { CompanionRows, type Probe } from "./companion-rows.js";
+import { transactionState } from "../steps/state.js";
 
 /**
  * Each new statement joins the end of the server's queue, so the waits double until one is long enough to reach the
@@ -20,9 +21,6 @@ import { CompanionRows, type Probe } from "./companion-rows.js";
 const firstBlockMs = 1_000;
 /** Waits are multiples of this, because some libraries keep a prepared statement for each distinct text. */
 const blockStepMs = 50;
-
-/** The rows that each transaction has locked, as the resource name followed by the key. */
-const lockedRows = new WeakMap<object, Set<string>>();
 
 /** Implements the `for-update` strategy in a transaction. It locks the same row as the provider, in the same way. */
 export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
@@ -77,8 +75,7 @@ class RowAcquisition {
     this.#sql = sql;
     this.#rows = rows;
     this.#name = resourceName("for-update", wait) + wait.key;
-    this.#lockedByTransaction = lockedRows.get(trx.outermost) ?? new Set();
-    lockedRows.set(trx.outermost, this.#lockedByTransaction);
+    this.#lockedByTransaction = transactionState(trx).lockedRows;
   }
 
   async run(): Promise<void> {

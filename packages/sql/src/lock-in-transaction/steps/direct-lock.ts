@@ -7,6 +7,7 @@ import { corruptRow } from "../../families/tables/corrupt-row.js";
 import { createBackoff, type TransactionWait, retryUntilAcquired } from "./lock-attempts.js";
 import type { TransactionRunner } from "../../executors/transaction-runner.js";
 import { maxSweepWaitMs } from "../../lock/leases/sweep.js";
+import { transactionState } from "./state.js";
 
 /**
  * The length of the first wait on the server. It starts short and doubles, because an aborted call leaves its current
@@ -16,9 +17,6 @@ const firstWaitMs = 200;
 /** Keeps the doubling within a bigint. From this length on, `prepare` chooses the length itself. */
 const maxWaitMs = 1_000;
 const maxLeasePollMs = 50;
-
-/** The latest wait of each transaction. */
-const lastWaits = new WeakMap<object, Promise<unknown>>();
 
 /**
  * Acquires a lock directly on the transaction's connection, and also waits there, because the application may have no
@@ -106,9 +104,10 @@ async function takeOnPrimary(trx: TransactionRunner, lock: InTransactionLock, ke
 }
 
 /** The concurrent calls of a transaction take turns, because their waits share the settings that `prepare` writes. */
-function afterOtherWaits({ outermost }: TransactionRunner, run: () => Promise<boolean>): Promise<boolean> {
-  const result = lastWaits.get(outermost)?.then(run, run) ?? run();
-  lastWaits.set(outermost, result);
+function afterOtherWaits(trx: TransactionRunner, run: () => Promise<boolean>): Promise<boolean> {
+  const state = transactionState(trx);
+  const result = state.lastWait?.then(run, run) ?? run();
+  state.lastWait = result;
   return result;
 }
 

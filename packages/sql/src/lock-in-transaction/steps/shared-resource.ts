@@ -1,21 +1,9 @@
 import type { TransactionWait } from "./lock-attempts.js";
 import type { TransactionRunner } from "../../executors/transaction-runner.js";
+import { databaseState, type OpenResource } from "./state.js";
 
 /** How long a resource keeps its connections after its last use. */
 const idleMs = 1_000;
-
-interface Closable {
-  close(): Promise<void>;
-}
-
-interface Shared {
-  readonly value: Closable;
-  users: number;
-  timer: ReturnType<typeof setTimeout> | undefined;
-}
-
-/** The open resources, by `TransactionRunner.databaseId` and then by name. */
-const resources = new WeakMap<object, Map<string, Shared>>();
 
 /** One reference to a shared resource. */
 export interface SharedResource<Value> {
@@ -33,22 +21,21 @@ export function resourceName(purpose: string, { table, schema }: Pick<Transactio
  * Shares one reference-counted resource, which has its own connections, among all transactions on a database that use
  * the same name. The resource is closed shortly after its last use.
  */
-export function shareResource<Value extends Closable>(
+export function shareResource<Value extends OpenResource["value"]>(
   trx: TransactionRunner,
   name: string,
   open: () => Value,
 ): SharedResource<Value> {
-  const byName = resources.get(trx.databaseId) ?? new Map<string, Shared>();
-  resources.set(trx.databaseId, byName);
-  const shared = byName.get(name) ?? { value: open(), users: 0, timer: undefined };
-  byName.set(name, shared);
+  const { resources } = databaseState(trx);
+  const shared = resources.get(name) ?? { value: open(), users: 0, timer: undefined };
+  resources.set(name, shared);
   shared.users += 1;
   clearTimeout(shared.timer);
   const release = () => {
     shared.users -= 1;
     if (shared.users > 0) return;
     shared.timer = setTimeout(() => {
-      byName.delete(name);
+      resources.delete(name);
       void shared.value.close();
     }, idleMs);
     shared.timer.unref?.();

@@ -7,6 +7,7 @@ import { putSchema } from "../../families/tables/schema-prefix.js";
 import { mustStop, type TransactionWait } from "./lock-attempts.js";
 import { resourceName, type SharedResource } from "./shared-resource.js";
 import type { TransactionRunner } from "../../executors/transaction-runner.js";
+import { databaseState } from "./state.js";
 
 /**
  * How long a companion connection gets to find the table. It may never connect if the application's transactions use
@@ -25,9 +26,6 @@ interface TableFinder {
   locate(deadline: number, key: string): Promise<string>;
 }
 
-/** The schemas found so far, by `TransactionRunner.databaseId` and then by table name. */
-const known = new WeakMap<object, Map<string, string>>();
-
 /**
  * Finds the schema of the table in which the transaction will lock a row, and checks the transaction's permissions on
  * it.
@@ -39,8 +37,7 @@ export async function findSchema(
   share: () => SharedResource<TableFinder>,
   deadline: number,
 ): Promise<string> {
-  const schemas = known.get(trx.databaseId) ?? new Map<string, string>();
-  known.set(trx.databaseId, schemas);
+  const { schemas } = databaseState(trx);
   const name = resourceName(table, wait);
   let schema = schemas.get(name);
   if (schema === undefined) {

@@ -9,6 +9,7 @@ import { openVersion } from "../../lock/version/version-strategy.js";
 import type { TransactionWait } from "../steps/lock-attempts.js";
 import { resourceName, type SharedResource, shareResource } from "../steps/shared-resource.js";
 import type { TransactionRunner } from "../../executors/transaction-runner.js";
+import { databaseState } from "../steps/state.js";
 
 /**
  * Leases on separate ("companion") connections next to a transaction. These connections are configured like the
@@ -30,13 +31,10 @@ export function shareLeases(trx: TransactionRunner, wait: TransactionWait): Shar
 }
 
 const directLocksPerSweep = 100;
-/** The counts of `recordDirectLock`, by `TransactionRunner.databaseId` and then by resource name. */
-const directLockCounts = new WeakMap<object, Map<string, number>>();
 
 /** Counts a lock that a transaction took without a companion, and periodically starts a sweep on one. */
 export function recordDirectLock(trx: TransactionRunner, wait: TransactionWait): void {
-  const counts = directLockCounts.get(trx.databaseId) ?? new Map<string, number>();
-  directLockCounts.set(trx.databaseId, counts);
+  const counts = databaseState(trx).directLockCounts;
   const name = resourceName("version", wait);
   const count = (counts.get(name) ?? 0) + 1;
   counts.set(name, count);

@@ -2,8 +2,9 @@ import { LockConfigError, type Signal } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
 import type { CompanionLeases } from "./companion-leases.js";
 import { mustStop, type TransactionWait } from "../steps/lock-attempts.js";
-import { PinnedClaims } from "./pinned-claims.js";
+import type { PinnedClaims } from "../steps/pinned-claims.js";
 import type { TransactionRunner } from "../../executors/transaction-runner.js";
+import { transactionState } from "../steps/state.js";
 
 /**
  * The ttl of the lease, within which the transaction must pin it. It also bounds how long a crashed transaction blocks
@@ -38,7 +39,7 @@ export class TransactionPin {
     this.#trx = trx;
     this.#wait = wait;
     this.#leases = leases;
-    this.#pinned = PinnedClaims.of(trx.outermost);
+    this.#pinned = transactionState(trx).pinnedClaims;
   }
 
   /** Whether the transaction has pinned a lease for any key. */

@@ -1,8 +1,6 @@
 import type { Signal } from "@dlock/core";
 import { onAbort, withAnySignal } from "@dlock/core/adapter";
 
-const byTransaction = new WeakMap<object, PinnedClaims>();
-
 /**
  * Remembers, for each lease, the claim with which one transaction has pinned it or is about to. This is only a hint for
  * the transaction's other calls: `TransactionPin` checks it against the database.
@@ -11,12 +9,6 @@ export class PinnedClaims {
   readonly #byLease = new Map<string, string>();
   /** Aborts, and is replaced, whenever a claim is added. */
   #added = new AbortController();
-
-  static of(transaction: object): PinnedClaims {
-    const claims = byTransaction.get(transaction) ?? new PinnedClaims();
-    byTransaction.set(transaction, claims);
-    return claims;
-  }
 
   get isEmpty(): boolean {
     return this.#byLease.size === 0;

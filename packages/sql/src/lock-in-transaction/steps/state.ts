@@ -1,0 +1,42 @@
+import type { TransactionRunner } from "../../executors/transaction-runner.js";
+import { PinnedClaims } from "./pinned-claims.js";
+
+/** What the calls in one transaction share, including those in its savepoints. */
+class TransactionState {
+  /** The keys that it has locked, for the message of a deadlock error. */
+  readonly lockedKeys: Set<string> = new Set();
+  /** The rows that it has locked, as the resource name followed by the key. */
+  readonly lockedRows: Set<string> = new Set();
+  readonly pinnedClaims: PinnedClaims = new PinnedClaims();
+  lastWait: Promise<unknown> | undefined;
+}
+
+export interface OpenResource {
+  readonly value: { close(): Promise<void> };
+  users: number;
+  timer: ReturnType<typeof setTimeout> | undefined;
+}
+
+/** What the transactions on one database share. The keys of the maps come from `resourceName`. */
+class DatabaseState {
+  readonly resources: Map<string, OpenResource> = new Map();
+  readonly schemas: Map<string, string> = new Map();
+  readonly directLockCounts: Map<string, number> = new Map();
+  /** Whether it is a multi-primary cluster, once that is known. */
+  isCluster: boolean | undefined;
+}
+
+const transactions = new WeakMap<object, TransactionState>();
+const databases = new WeakMap<object, DatabaseState>();
+
+export function transactionState({ outermost }: TransactionRunner): TransactionState {
+  const state = transactions.get(outermost) ?? new TransactionState();
+  transactions.set(outermost, state);
+  return state;
+}
+
+export function databaseState({ databaseId }: TransactionRunner): DatabaseState {
+  const state = databases.get(databaseId) ?? new DatabaseState();
+  databases.set(databaseId, state);
+  return state;
+}
