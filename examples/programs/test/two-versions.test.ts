@@ -12,7 +12,6 @@ test.each(versions)("recipes warn once on the locks of %s, and either work or na
   expect(await withLocks(locks, ["a", "b"], () => "ran")).toBe("ran");
   expect(warnings).toEqual(["TWO_COPIES warning"]);
   expect(await once(locks, "job", { every: 60_000 }, () => "ran")).toEqual({ result: "ran" });
-  expect(await withPermits(locks, "gpu", { limit: 3, permits: 2 }, () => "ran")).toBe("ran");
 
   const advice = /two copies.*serverExternalPackages/;
   await using lock = await locks.acquire("k");
@@ -20,4 +19,10 @@ test.each(versions)("recipes warn once on the locks of %s, and either work or na
   await expect(createTicket(lock, { ttl: 5_000 })).rejects.toThrow(advice);
   await expect(acquireById(locks, "cart", "id", { ttl: 5_000 })).rejects.toThrow(advice);
   expect(warnings).toHaveLength(1);
+});
+
+test.each(versions)("permits work on the locks of %s", async (version) => {
+  const { createLocks } = released(version)!("@dlock/core") as typeof import("@dlock/core");
+  await using locks = await createLocks("memory:");
+  expect(await withPermits(locks, "gpu", { limit: 3, permits: 2 }, () => "ran")).toBe("ran");
 });

@@ -29,7 +29,7 @@ describe.each(knexHasSqlite ? [...servers, file] : servers)("on $name", ({ name,
     };
     const useUntil = (rowCount: number) =>
       until(async () => {
-        await locks.withLock("busy", { limit: 2 }, () => {});
+        await locks.tryWithLock("busy", { limit: 2 }, () => {});
         return (await owners()).length <= rowCount;
       });
     return { knex, holders, locks, owners, abandon, useUntil };
@@ -51,12 +51,14 @@ describe.each(knexHasSqlite ? [...servers, file] : servers)("on $name", ({ name,
   });
 
   test.runIf(name !== "sqlite")("a locked row does not keep the other expired rows", async () => {
-    const { knex, holders, owners, abandon, useUntil } = await setUp();
+    const { knex, holders, locks, owners, abandon, useUntil } = await setUp();
+    // The attempts are refused, because on MySQL a grant itself waits for all rows of its key.
+    for (const owner of ["first", "second"]) await locks.acquire("busy", { limit: 2, owner });
     await abandon(100);
     await knex.transaction(async (trx) => {
       await trx(holders).where({ key: "busy", claim: "gone-0" }).forUpdate();
-      await useUntil(1);
+      await useUntil(3);
     });
-    expect(await owners()).toEqual(["gone"]);
+    expect(await owners()).toEqual(["first", "gone", "second"]);
   });
 });
