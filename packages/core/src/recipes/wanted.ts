@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import { sendWhenAdmitted } from "../engine/admission/send-when-admitted.js";
 import type { Lock } from "../api/lock.js";
 import { checkFields, maxTimerMs } from "../contract/check.js";
@@ -22,11 +23,14 @@ export interface WantedOptions {
 
 const defaultIntervalMs = 500;
 const minIntervalMs = 10;
+/** The latest signal of each handle, by interval. */
+const signals = new WeakMap<LockHandle, Map<number, Signal>>();
 
 /**
  * Returns a signal that aborts when another caller waits for the lock. This is only a request: the lock stays held
  * until you release it. The function polls the backend until the signal aborts or the lock is released or lost. The end
- * of the lock does not abort the signal, so watch `lock.signal` too.
+ * of the lock does not abort the signal, so watch `lock.signal` too. Until it aborts, calls with the same lock and
+ * interval return the same signal.
  *
  * Throws `LockConfigError` if the backend does not report the waiters for this lock.
  *
@@ -65,12 +69,23 @@ export function wantedSignal(lock: Lock, options: WantedOptions = {}): Signal {
       message,
     });
   }
-  return pollForWaiters(lock, interval);
+  const byInterval = signals.get(lock) ?? new Map<number, Signal>();
+  const latest = byInterval.get(interval);
+  if (latest !== undefined && !latest.aborted) return latest;
+  const signal = pollForWaiters(lock, interval);
+  signals.set(lock, byInterval.set(interval, signal));
+  return signal;
 }
 
 function pollForWaiters(lock: LockHandle, intervalMs: number): Signal {
   const { hold, key } = lock;
   const wanted = new AbortController();
+  try {
+    // Any number of calls share the signal, and each may add a listener.
+    setMaxListeners(0, wanted.signal);
+  } catch {
+    // Node rejects the signals of a test environment such as jsdom, which have no limit.
+  }
   const timer = new DeadlineTimer(
     () => {
       void poll();

@@ -131,3 +131,15 @@ test("rejects invalid arguments", async () => {
     expect(() => wantedSignal(lock, options as never)).toThrow(LockConfigError);
   }
 });
+
+test("repeated calls with the same interval share one poller, until its signal aborts", async () => {
+  const { locks, inspect, wait } = await setUp();
+  const lock = await locks.acquire("k");
+  const signals = Array.from({ length: 100 }, () => wantedSignal(lock));
+  const slower = wantedSignal(lock, { interval: 5_000 });
+  wait();
+  await sleep(600);
+  expect(inspect).toHaveBeenCalledOnce();
+  expect(signals.every(({ aborted }) => aborted)).toBe(true);
+  expect([slower.aborted, wantedSignal(lock).aborted]).toEqual([false, false]);
+});

@@ -12,6 +12,7 @@ export class ArrivalOrder {
    * `undefined` after a claim was lost, which forces a rebuild from all groups.
    */
   #unserved: { readonly waiter: Waiter; readonly group: WaiterGroup }[] | undefined = [];
+  #departureCount = 0;
 
   constructor(groups: ReadonlyMap<string, WaiterGroup>) {
     this.#groups = groups;
@@ -19,6 +20,14 @@ export class ArrivalOrder {
 
   add(waiter: Waiter, group: WaiterGroup): void {
     this.#unserved?.push({ waiter, group });
+  }
+
+  /** Drops the waiters that have left once they may be half of the list, which keeps a mass timeout linear. */
+  recordDeparture(): void {
+    this.#departureCount += 1;
+    if (2 * this.#departureCount < (this.#unserved?.length ?? 0)) return;
+    this.#departureCount = 0;
+    this.#unserved = this.#unserved?.filter(({ waiter }) => waiter.isWaiting);
   }
 
   /** Call this when a claim is lost, because a waiter that was served may now need a new one. */

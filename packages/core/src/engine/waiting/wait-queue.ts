@@ -266,6 +266,7 @@ export class WaitQueue {
   #leave(group: WaiterGroup, waiter: Waiter): void {
     const { waiters, claims } = group;
     group.leave(waiter);
+    this.#arrivals.recordDeparture();
     // Drop the newest claims, because the older ones are further ahead in the backend's queue.
     while (claims.length > waiters.length) this.#abandon(group, claims.at(-1) as QueuedClaim);
     if (waiters.length === 0) {

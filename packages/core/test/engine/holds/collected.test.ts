@@ -83,3 +83,19 @@ test.each([
   `);
   expect(output).toBe("undefined,undefined\n");
 });
+
+test("waiters that have timed out behind patient ones are freed", async () => {
+  const output = await runProgram(`${prelude}
+    const memory = memoryProvider();
+    const locks = await createLocks({ ...memory, guarantees: { ...memory.guarantees, order: "none" } });
+    export const lock = await locks.acquire("k");
+    for (let count = 0; count < 200; count++) locks.acquire("k").catch(() => {});
+    const timeOut = () => locks.acquire("k", { waitTimeout: 20 }).catch((error) => new WeakRef(error));
+    const errors = await Promise.all(Array.from({ length: 2_000 }, timeOut));
+    const isFreed = () => errors.filter((error) => error.deref()).length <= 200;
+    await collectUntil(isFreed);
+    console.log(isFreed());
+    process.exit();
+  `);
+  expect(output).toBe("true\n");
+});
