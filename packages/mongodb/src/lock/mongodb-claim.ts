@@ -266,7 +266,7 @@ export class MongoDBClaim implements LeaseClaim {
       if (hold === undefined) {
         await this.#waitForPoll(this.#schedule.delayMs(this.#blockers), signal);
       } else {
-        await waitBehind(hold, signal);
+        await waitBehind(hold, Math.max(hold.pollDelayMs, this.#schedule.minDelayMs(this.#blockers)), signal);
       }
       if (signal.aborted || this.#isPollDue) return;
       if (hold?.ended.aborted) continue;
@@ -293,7 +293,7 @@ export class MongoDBClaim implements LeaseClaim {
 }
 
 /** Resolves when the hold ends, a poll is due, or the signal aborts. */
-function waitBehind({ ended, pollDelayMs }: LocalHold, signal: Signal): Promise<void> {
+function waitBehind({ ended }: LocalHold, pollDelayMs: number, signal: Signal): Promise<void> {
   // Rounding up to a common grid makes the polls of different keys coincide, so that they share a request.
   const delayMs = pollDelayMs + pollGridMs - ((monotonicNow() + pollDelayMs) % pollGridMs);
   return withAnySignal([signal, ended.signal], (either) => delay(delayMs, { signal: either, background: false }));

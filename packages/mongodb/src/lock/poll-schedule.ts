@@ -2,6 +2,9 @@ import { monotonicNow } from "@dlock/core/adapter";
 
 const maxDelayPerBlockerMs = 50;
 const maxDelayMs = 250;
+/** Once its queue has stood still for this long, as behind a leader, a waiter polls only every `standbyDelayMs`. */
+const standbyAfterMs = 60_000;
+const standbyDelayMs = 1_000;
 
 /**
  * Decides when a waiter polls. It measures how fast the queue moves and sleeps through most of the expected wait, so
@@ -10,10 +13,19 @@ const maxDelayMs = 250;
 export class PollSchedule {
   readonly #waitingSince: number;
   readonly #initialBlockers: number;
+  #lastMove: { readonly blockers: number; readonly at: number };
 
   constructor(waitingSince: number, initialBlockers: number) {
     this.#waitingSince = waitingSince;
     this.#initialBlockers = initialBlockers;
+    this.#lastMove = { blockers: initialBlockers, at: waitingSince };
+  }
+
+  /** Returns the least delay for a waiter that now has `blockers` entries ahead of it. It is 0 in a moving queue. */
+  minDelayMs(blockers: number): number {
+    const now = monotonicNow();
+    if (blockers !== this.#lastMove.blockers) this.#lastMove = { blockers, at: now };
+    return now - this.#lastMove.at < standbyAfterMs ? 0 : standbyDelayMs;
   }
 
   /** Returns the ms until the next poll of a waiter that has `blockers` entries ahead of it. */
@@ -21,7 +33,11 @@ export class PollSchedule {
     const now = monotonicNow();
     const turnMs = (now - this.#waitingSince) / Math.max(1, this.#initialBlockers - blockers);
     const expectedMs = turnMs * Math.max(0.8 * (blockers - 1), 0.25);
-    const delayMs = Math.max(2, Math.min(expectedMs, maxDelayPerBlockerMs * blockers, maxDelayMs));
+    const delayMs = Math.max(
+      2,
+      this.minDelayMs(blockers),
+      Math.min(expectedMs, maxDelayPerBlockerMs * blockers, maxDelayMs),
+    );
     // Rounding to a common grid makes the polls of different keys coincide, so that they share a request.
     const gridMs = 2 ** Math.floor(Math.log2(delayMs / 2));
     return Math.round((now + delayMs) / gridMs) * gridMs - now;

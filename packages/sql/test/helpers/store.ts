@@ -6,7 +6,7 @@ import type { LockProvider } from "@dlock/core";
 import type { Claim, ClaimRequest } from "@dlock/core/adapter";
 import { type SqliteFile, sqlProvider, type VersionProvider } from "@dlock/sql";
 import { deadlineIn, requestFor } from "@dlock/testbed/kit";
-import { onTestFinished } from "vitest";
+import { onTestFinished, vi } from "vitest";
 
 /** Creates a directory that is deleted after the test. */
 export function directory(): string {
@@ -33,6 +33,14 @@ export function claim<Provider extends Pick<LockProvider, "claim">>(
 /** Makes one attempt with a deadline of five seconds. */
 export function tryAcquire(from: Claim, ms = 5_000): Promise<bigint | undefined> {
   return from.tryAcquire(deadlineIn(ms));
+}
+
+/** Moves the monotonic clock a minute ahead for the rest of the test, which ends the rest of every sweep. */
+export function skipMinute(): void {
+  const realNow = () => (Object.getPrototypeOf(performance) as typeof performance).now.call(performance);
+  const skippedMs = performance.now() - realNow() + 60_000;
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => realNow() + skippedMs);
+  onTestFinished(() => clock.mockRestore());
 }
 
 export type Driver = NonNullable<SqliteFile["driver"]>;

@@ -5,6 +5,7 @@ import type { Knex } from "knex";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { openProvider } from "../helpers/fresh-database.js";
 import { application, keyColumn, newTable, openServers } from "../helpers/server.js";
+import { skipMinute } from "../helpers/store.js";
 
 interface Client {
   readonly locks: Locks;
@@ -78,6 +79,13 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
           `UPDATE ${table} SET day = day - 3, version = version - ${threeDaysUs}, ${earlierExpiry} WHERE ${keyColumn(server)} <> ''`,
         );
       });
+      // The last sweep of Monday has to end before its rest is skipped.
+      await until(async () =>
+        (await database.sessions()).every(
+          ({ state, statement }) => /idle|sleep/i.test(state) || !statement.includes(table),
+        ),
+      );
+      skipMinute();
       // Even a quieter day has to delete all the keys of the busy one.
       await useKeys("thursday", 130);
       await until(() => hasNoKeys(table, "monday"), 20_000);

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "vitest";
 import { knexHasSqlite, knexOnFile } from "../helpers/application.js";
 import { openProvider } from "../helpers/fresh-database.js";
-import { directory } from "../helpers/store.js";
+import { directory, skipMinute } from "../helpers/store.js";
 
 const ways: Record<string, (locks: Locks, key: string, knex: Knex) => Promise<unknown>> = {
   exclusive: (locks, key) => locks.withLock(key, () => {}),
@@ -21,6 +21,7 @@ test.runIf(knexHasSqlite).each(Object.entries(ways))("no table keeps the keys of
   for (let index = 0; index < 300; index++) await lock(locks, `monday:${index}`, knex);
   await knex("dlock_leases_holders").update({ expires: 1 });
   await knex("dlock_leases").whereNot({ key: "" }).update({ version: 1, expires: 1 });
+  skipMinute();
   let count = 0;
   // A sweep gives up if the file is busy, so the locks go on until one has finished.
   await until(async () => {

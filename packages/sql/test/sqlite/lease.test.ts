@@ -3,7 +3,7 @@ import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockBackendError, LockClosedError } from "@dlock/core";
 import { assertFasterThan, now, sleep } from "@dlock/testbed/kit";
 import { expect, test } from "vitest";
-import { claim, directory, foreign, open, tryAcquire } from "../helpers/store.js";
+import { claim, directory, foreign, open, skipMinute, tryAcquire } from "../helpers/store.js";
 
 test("a retry during the lease returns the same token and restarts the lease with the full ttl", async () => {
   const provider = open(join(directory(), "locks.db"));
@@ -106,6 +106,7 @@ test("rows that were free for a day are deleted, those with a token ahead of the
   await expect.poll(() => open(file).connect().then(keys)).toEqual(left);
   side.exec(`INSERT INTO dlock_leases VALUES ('free', '', '', ${long} * 1000, 0)`);
   const releaseOften = async () => {
+    skipMinute();
     for (let release = 0; release < 100; release++) {
       const holder = claim(provider, "recent");
       await tryAcquire(holder);

@@ -14,6 +14,7 @@ function delayAfterPoll(
   entry: QueueEntry,
   { at, taken, ahead }: Record<"at" | "taken" | "ahead", number>,
   isNotified: boolean,
+  changes: Partial<QueueSnapshot> = {},
 ): number {
   time = at;
   const view: QueueSnapshot = {
@@ -26,7 +27,7 @@ function delayAfterPoll(
     longestWaitMs: 24,
     entries: new Map([["mine", { ahead, arrival: "1" }]]),
   };
-  return entry.update(view, isNotified);
+  return entry.update({ ...view, ...changes }, isNotified);
 }
 
 test("a notified waiter polls during the hold before its turn, not between the release and its attempt", () => {
@@ -83,4 +84,20 @@ test("a waiter that was first from the start only polls", () => {
   const entry = new QueueEntry("key", "mine");
   expect(delayAfterPoll(entry, { at: 101, taken: 100, ahead: 0 }, false)).toBeGreaterThan(0);
   expect(entry.precedence).toBe(precedences.beforeOthers);
+});
+
+test("a waiter polls once a second after its queue has stood still for a minute, until it moves", () => {
+  const entry = new QueueEntry("key", "mine");
+  const poll = (at: number, taken = 0) => delayAfterPoll(entry, { at, taken, ahead: 0 }, false);
+  expect([poll(0), poll(59_000), poll(60_000), poll(61_000, 60_500)]).toEqual([1, 100, 1_000, 1]);
+});
+
+test.each([
+  [5_000, 250],
+  [61_000, 1_250],
+])("a waiter that has waited for %i ms is overtaken after %i ms", (longestWaitMs, overtakeAt) => {
+  const entry = new QueueEntry("key", "mine");
+  const mayTake = (at: number) =>
+    delayAfterPoll(entry, { at, taken: 0, ahead: 1 }, false, { remaining: 0, longestWaitMs }) === 0;
+  expect([0, overtakeAt - 1, overtakeAt].map(mayTake)).toEqual([false, false, true]);
 });

@@ -15,7 +15,7 @@ import {
   provide,
   type Server,
 } from "../helpers/server.js";
-import { claim, tryAcquire } from "../helpers/store.js";
+import { claim, skipMinute, tryAcquire } from "../helpers/store.js";
 
 const servers = await openServers("postgres", "mariadb", "mysql");
 
@@ -384,6 +384,7 @@ describe.each(servers)("strategy version on $name", (server) => {
     await provider.connect();
     await expect.poll(keys, { timeout: 10_000 }).toEqual(["", "ahead", "held", "recent"]);
     if (rows[0]) await insert(rows[0]);
+    skipMinute();
     for (let release = 0; release < 100; release++) {
       const holder = claim(provider, "recent");
       await tryAcquire(holder);

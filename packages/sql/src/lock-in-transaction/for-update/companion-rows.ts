@@ -10,7 +10,7 @@ import { storedKey } from "../../families/tables/stored-key.js";
 import { hasCode } from "../../families/transport/error-code.js";
 import { type TransactionWait, noReplyError } from "../steps/lock-attempts.js";
 import { sweepLockRows } from "../../lock/connection-locks/row-sweep.js";
-import { type Sweep, SweepWait } from "../../lock/leases/sweep.js";
+import { type Sweep, type SweepRest, SweepWait } from "../../lock/leases/sweep.js";
 
 const recordHolderTimeoutMs = 1_000;
 
@@ -30,9 +30,10 @@ export class CompanionRows {
   readonly #sweep: Sweep;
   readonly #ensuring = new Map<string, Promise<void>>();
 
-  constructor(source: ServerSource, { table, schema }: TransactionWait, sql: LockRowStatements) {
+  constructor(source: ServerSource, { table, schema }: TransactionWait, sql: LockRowStatements, rest: SweepRest) {
     this.#location = new TableLocation(source, resolveSettings({ table, schema }));
     this.#tokens = new TokenTable(new Connector(source, undefined, "for-update"), this.#location, [sql]);
+    this.#tokens.leases.table.sweep.rest = rest;
     this.#sql = sql;
     this.#sweep = sweepLockRows(this.#tokens, sql);
   }

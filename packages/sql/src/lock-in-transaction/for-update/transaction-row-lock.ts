@@ -27,7 +27,8 @@ export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Pr
   const { source, family } = trx;
   const { inTransactionLocks } = family;
   const sql = source.family.lockRows(wait.table);
-  const share = () => shareResource(trx, resourceName("for-update", wait), () => new CompanionRows(source, wait, sql));
+  const share = () =>
+    shareResource(trx, resourceName("for-update", wait), (rest) => new CompanionRows(source, wait, sql, rest));
   if (sql.inTransaction !== undefined) return lockWithCompanion(trx, wait, sql.inTransaction, share());
   if (inTransactionLocks === undefined) throw new Error("unreachable: every server can lock a row in a transaction");
   await lockDirectly(trx, wait, async (deadline) => {

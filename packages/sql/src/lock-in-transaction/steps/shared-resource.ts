@@ -1,5 +1,6 @@
 import type { TransactionWait } from "./lock-attempts.js";
 import type { TransactionRunner } from "../../executors/transaction-runner.js";
+import type { SweepRest } from "../../lock/leases/sweep.js";
 import { databaseState, type OpenResource } from "./state.js";
 
 /** How long a resource keeps its connections after its last use. */
@@ -24,10 +25,12 @@ export function resourceName(purpose: string, { table, schema }: Pick<Transactio
 export function shareResource<Value extends OpenResource["value"]>(
   trx: TransactionRunner,
   name: string,
-  open: () => Value,
+  open: (sweepRest: SweepRest) => Value,
 ): SharedResource<Value> {
-  const { resources } = databaseState(trx);
-  const shared = resources.get(name) ?? { value: open(), users: 0, timer: undefined };
+  const { resources, sweepRests } = databaseState(trx);
+  const sweepRest = sweepRests.get(name) ?? { until: 0 };
+  sweepRests.set(name, sweepRest);
+  const shared = resources.get(name) ?? { value: open(sweepRest), users: 0, timer: undefined };
   resources.set(name, shared);
   shared.users += 1;
   clearTimeout(shared.timer);

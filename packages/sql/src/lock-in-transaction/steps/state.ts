@@ -1,4 +1,5 @@
 import type { TransactionRunner } from "../../executors/transaction-runner.js";
+import type { SweepRest } from "../../lock/leases/sweep.js";
 import { PinnedClaims } from "./pinned-claims.js";
 
 /** What the calls in one transaction share, including those in its savepoints. */
@@ -22,6 +23,8 @@ class DatabaseState {
   readonly resources: Map<string, OpenResource> = new Map();
   readonly schemas: Map<string, string> = new Map();
   readonly directLockCounts: Map<string, number> = new Map();
+  /** These outlast the resources, or a quiet service would scan its table for each transaction. */
+  readonly sweepRests: Map<string, SweepRest> = new Map();
   /** Whether it is a multi-primary cluster, once that is known. */
   isCluster: boolean | undefined;
 }

@@ -1,3 +1,4 @@
+import type { SweepRest } from "../../lock/leases/sweep.js";
 import { resolveSettings } from "../../config/options.js";
 import { TableLocation } from "../../client/database/table-location.js";
 import { Connector } from "../../client/connector.js";
@@ -27,7 +28,7 @@ export interface CompanionLeases {
 
 /** Returns the companion leases for the transaction's database. All transactions on that database share them. */
 export function shareLeases(trx: TransactionRunner, wait: TransactionWait): SharedResource<CompanionLeases> {
-  return shareResource(trx, resourceName("version", wait), () => openLeases(trx, wait));
+  return shareResource(trx, resourceName("version", wait), (rest) => openLeases(trx, wait, rest));
 }
 
 const directLocksPerSweep = 100;
@@ -40,13 +41,14 @@ export function recordDirectLock(trx: TransactionRunner, wait: TransactionWait):
   counts.set(name, count);
   if (count % directLocksPerSweep !== 0) return;
   const { value, release } = shareLeases(trx, wait);
-  void value.provider.sweep().then(release);
+  void value.provider.sweep.run().then(release);
 }
 
 /** Reuses the provider that the caller passed in, if possible. That provider is never closed here. */
-function openLeases(trx: TransactionRunner, { table, schema }: TransactionWait): CompanionLeases {
+function openLeases(trx: TransactionRunner, { table, schema }: TransactionWait, rest: SweepRest): CompanionLeases {
   if (trx.server === undefined) {
     const provider = openFile(knexFileSource(trx), { table, schema });
+    provider.sweep.rest = rest;
     return { provider, locate: async () => sqliteSchema, close: () => provider.close() };
   }
   const { source, locks } = trx;
@@ -54,6 +56,7 @@ function openLeases(trx: TransactionRunner, { table, schema }: TransactionWait):
   const location = locks?.location ?? new TableLocation(source, settings);
   const callerProvider = locks?.provider instanceof LeaseProvider ? locks.provider : undefined;
   const provider = callerProvider ?? openVersion({ ...settings, connector: new Connector(source), location });
+  if (callerProvider === undefined) provider.sweep.rest = rest;
   const locate = async (deadline: number, key?: string) => {
     await provider.prepare(deadline);
     if (key !== undefined) await provider.lastAcquisition(key, deadline);

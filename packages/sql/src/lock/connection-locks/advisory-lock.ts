@@ -16,6 +16,7 @@ export class AdvisoryLock implements LockPrimitive {
   readonly modes: Guarantees["modes"];
   readonly downgrade: LockPrimitive["downgrade"];
   readonly heldQuery: string;
+  readonly hasAdvisoryLock = true;
   readonly #statements: AdvisoryLockStatements;
   readonly #takeWithToken: string | undefined;
   readonly #table: string;

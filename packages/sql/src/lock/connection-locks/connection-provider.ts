@@ -12,6 +12,8 @@ import {
 } from "@dlock/core/adapter";
 import type { SqlProvider, StrategyParts } from "../strategy/sql-provider.js";
 import type { Connector } from "../../client/connector.js";
+import { textOf } from "../../families/tables/stored-key.js";
+import { maxInFlight } from "../leases/max-in-flight.js";
 import { AdvisoryLock } from "./advisory-lock.js";
 import type { ConnectionContext } from "./claim-sessions.js";
 import { ConnectionClaim } from "./connection-claim.js";
@@ -33,7 +35,6 @@ const guarantees: Omit<Guarantees, "modes" | "waiting"> = {
 };
 /** The default limit on connections for held and awaited locks together. */
 const defaultConnections = 20;
-import { maxInFlight } from "../leases/max-in-flight.js";
 
 /** Creates the provider for the `for-update` strategy. */
 export function openForUpdate(parts: StrategyParts): SqlProvider {
@@ -98,10 +99,8 @@ export class ConnectionProvider implements SqlProvider {
     return markRaisedTokens(await keepProcessAlive(this.#inspect(key, options)), options);
   }
 
-  /** The table only supplies the keys. Whether each lock is held takes another query to the server. */
   list(pattern: string): AsyncIterable<LockStatus> {
-    const keys = this.#context.tokens.leases.keys(() => ({ deadline: defaultDeadline() }), true);
-    return listLocks(keys, pattern, (key) => this.inspect(key));
+    return listLocks(this.#keysInUse(), pattern, (key) => this.inspect(key));
   }
 
   async revoke(key: string, fencingToken: FencingToken): Promise<void> {
@@ -120,6 +119,20 @@ export class ConnectionProvider implements SqlProvider {
   async close(options?: ProviderCloseOptions): Promise<void> {
     this.#context.pool.close();
     await waitUnlessAborted(this.#connector.close(options?.signal), options?.signal);
+  }
+
+  /** The table also has the released keys. Probing a whole page of row locks would make free keys look taken. */
+  async *#keysInUse(): AsyncGenerator<readonly string[], void> {
+    const { primitive, tokens } = this.#context;
+    const pages = tokens.leases.keys(() => ({ deadline: defaultDeadline() }), true);
+    if (!primitive.hasAdvisoryLock) return yield* pages;
+    for await (const keys of pages) {
+      const ids = keys.map((key) => primitive.idOf(key));
+      const { heldAmong } = tokens.family.advisoryLocks;
+      const { rows } = await tokens.query(heldAmong, { ids: JSON.stringify(ids) }, defaultDeadline());
+      const heldIds = new Set(rows.map(({ id }) => textOf(id)));
+      yield keys.filter((_, index) => heldIds.has(ids[index] ?? ""));
+    }
   }
 
   async #inspect(key: string, { knownTokens }: InspectOptions = {}): Promise<LockStatus> {

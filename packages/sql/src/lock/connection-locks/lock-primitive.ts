@@ -57,6 +57,8 @@ export interface LockPrimitive {
   readonly downgrade?: ((step: LockStep, token: FencingToken) => Promise<void>) | undefined;
   /** A query, for any connection, that returns a row if the lock is held exclusively, and perhaps if a writer waits. */
   readonly heldQuery: string;
+  /** Whether every holder has the advisory lock `LockTarget.id`, which a query can see without locking anything. */
+  readonly hasAdvisoryLock: boolean;
   /**
    * `remove` deletes a reader's row, as `release` does, and never rejects. Undefined if the server has no shared locks
    * of this kind.

@@ -23,7 +23,9 @@ export class ReaderTable {
     this.#tokens = tokens;
     this.statements = statements;
     const { table } = tokens.leases;
-    this.#sweep = new Sweep(sweepEvery, async () => (await table.querySweep(statements.sweep)).affected);
+    this.#sweep = new Sweep(sweepEvery, {
+      deleteBatch: async () => (await table.querySweep(statements.sweep)).affected,
+    });
     table.sweepAlso({ sweep: this.#sweep });
   }
 

@@ -20,6 +20,7 @@ export class RowLock implements LockPrimitive {
   readonly sharesSessions = false;
   readonly modes: Guarantees["modes"] = ["exclusive", "shared"];
   readonly heldQuery: string;
+  readonly hasAdvisoryLock: boolean;
   readonly #rows: LockRowStatements;
   readonly #tokens: TokenTable;
   readonly readerTable: ReaderTable;
@@ -27,6 +28,7 @@ export class RowLock implements LockPrimitive {
 
   constructor(rows: LockRowStatements, tokens: TokenTable, readers: ReaderTable) {
     this.heldQuery = rows.held;
+    this.hasAdvisoryLock = rows.turnstileOf !== undefined;
     this.#rows = rows;
     this.#tokens = tokens;
     this.readerTable = readers;

@@ -1,6 +1,7 @@
+import { maxOldKeys } from "../../families/contract/statements/leases.js";
 import type { LockRowStatements } from "../../families/contract/statements/lock-rows.js";
 import { textOf } from "../../families/tables/stored-key.js";
-import { Sweep } from "../leases/sweep.js";
+import { Sweep, sweepBatchSize } from "../leases/sweep.js";
 import { defaultDeadline, type TokenTable } from "./token-table.js";
 
 /** A scan reads the whole table of lock rows, and normally finds nothing. */
@@ -14,9 +15,13 @@ export function sweepLockRows(tokens: TokenTable, statements: LockRowStatements)
   const { table } = tokens.leases;
   const deleteKeys = async (keys: readonly string[]): Promise<number> =>
     (await table.querySweep(statements.remove, { keys })).affected;
-  const sweep = new Sweep(locksPerScan, async () => {
-    const { rows } = await tokens.query(statements.idle, {}, defaultDeadline());
-    return rows.length === 0 ? 0 : deleteKeys(rows.map(({ key }) => textOf(key)));
+  const findIdle = (maxRows: number) => tokens.query(`${statements.idle} LIMIT ${maxRows}`, {}, defaultDeadline());
+  const sweep = new Sweep(locksPerScan, {
+    async deleteBatch(listedKeys) {
+      const keys = listedKeys ?? (await findIdle(sweepBatchSize)).rows.map(({ key }) => textOf(key));
+      return keys.length === 0 ? 0 : deleteKeys(keys);
+    },
+    findOld: () => findIdle(maxOldKeys),
   });
   table.sweepAlso({ sweep, deleteKeys });
   return sweep;

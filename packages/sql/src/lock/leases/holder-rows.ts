@@ -32,10 +32,7 @@ export type ClaimKey = Pick<ClaimRequest, "key" | "id">;
  * in one call must have the same key.
  */
 export class HolderRows {
-  readonly sweep: Sweep = new Sweep(
-    releaseBatchesPerSweep,
-    async () => (await this.#querySweep(this.#statements.sweep)).affected,
-  );
+  readonly sweep: Sweep;
   readonly #leases: LeaseTable;
   readonly #statements: HolderStatements;
   readonly #clock = new ServerClock();
@@ -46,6 +43,11 @@ export class HolderRows {
   constructor(leases: LeaseTable, statements: HolderStatements) {
     this.#leases = leases;
     this.#statements = statements;
+    const { sweep, findOld, deleteOld = sweep } = statements;
+    this.sweep = new Sweep(releaseBatchesPerSweep, {
+      deleteBatch: async (keys) => (await this.#querySweep(keys ? deleteOld : sweep, keys && { keys })).affected,
+      findOld: findOld === undefined ? undefined : () => this.#querySweep(findOld),
+    });
     leases.table.sweepAlso(this);
   }
 

@@ -4,7 +4,7 @@ import type { Bindings, CallLimits, Database, Reply, Row } from "../../families/
 import type { LeaseStatements, RunStatement } from "../../families/contract/statements/leases.js";
 import { textOf } from "../../families/tables/stored-key.js";
 import { SharedSetup } from "./shared-setup.js";
-import { Sweep, sweepBatchSize, SweepWait } from "./sweep.js";
+import { Sweep, SweepWait } from "./sweep.js";
 
 type CreatedTable = Pick<LeaseStatements, "exists" | "schema">;
 
@@ -29,7 +29,11 @@ export class PreparedTable {
   readonly name: string;
   readonly statements: LeaseStatements;
   readonly clock: ServerClock = new ServerClock();
-  readonly sweep: Sweep = new Sweep(releasesPerSweep, () => this.#deleteOldLeases());
+  readonly sweep: Sweep = new Sweep(releasesPerSweep, {
+    deleteBatch: (keys) => this.#deleteOldLeases(keys),
+    findOld: () => this.querySweep(this.statements.findOld),
+    onDone: () => this.#sweepRelatedTables(),
+  });
   readonly #database: Database;
   readonly #emit: ProviderContext["emit"];
   /** The `exists` queries that have found their table. */
@@ -210,25 +214,25 @@ export class PreparedTable {
     }
   }
 
-  async #deleteOldLeases(): Promise<number> {
-    const { sweep, deleteOld } = this.statements;
-    const reply = await this.querySweep(sweep);
-    const keys = reply.rows.map(({ key }) => textOf(key));
-    let deletedCount = reply.affected;
-    if (keys.length > 0) {
-      if (deleteOld !== undefined) deletedCount = (await this.querySweep(deleteOld, { keys })).affected;
-      // A key that was spared may be in use, and locking its other rows would make it look taken. The sweeps below
-      // find the rest of such a batch.
-      if (deletedCount === keys.length) {
-        for (const table of this.#relatedTables) await table.deleteKeys?.(keys);
-      }
+  async #deleteOldLeases(listedKeys?: readonly string[]): Promise<number> {
+    const { sweep, sweepOnlySelects, deleteOld } = this.statements;
+    const reply = await (listedKeys ? this.querySweep(deleteOld, { keys: listedKeys }) : this.querySweep(sweep));
+    const keys = listedKeys ?? reply.rows.map(({ key }) => textOf(key));
+    if (sweepOnlySelects && listedKeys === undefined) return keys.length === 0 ? 0 : this.#deleteOldLeases(keys);
+    if (reply.affected === 0) return 0;
+    this.#isRelatedSweepDue = true;
+    // A key that was spared may be in use, and locking its other rows would make it look taken. The sweeps of the
+    // related tables find the rest of such a batch.
+    if (reply.affected === keys.length) {
+      for (const table of this.#relatedTables) await table.deleteKeys?.(keys);
     }
-    this.#isRelatedSweepDue ||= deletedCount > 0;
-    if (this.#isRelatedSweepDue && deletedCount < sweepBatchSize) {
-      this.#isRelatedSweepDue = false;
-      for (const table of this.#relatedTables) void table.sweep.run();
-    }
-    return deletedCount;
+    return reply.affected;
+  }
+
+  #sweepRelatedTables(): void {
+    if (!this.#isRelatedSweepDue) return;
+    this.#isRelatedSweepDue = false;
+    for (const table of this.#relatedTables) void table.sweep.run();
   }
 
   /**

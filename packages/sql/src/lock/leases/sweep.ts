@@ -1,24 +1,48 @@
 import { backoff, delay, monotonicNow } from "@dlock/core/adapter";
-import type { CallLimits } from "../../families/contract/database.js";
+import type { CallLimits, Reply } from "../../families/contract/database.js";
+import { maxOldKeys } from "../../families/contract/statements/leases.js";
+import { textOf } from "../../families/tables/stored-key.js";
 
 /** The LIMIT of the statements that delete old rows. */
 export const sweepBatchSize = 128;
 /** How long an attempt waits for a row that a sweep may have locked. A sweep's statement times out after this long. */
 export const maxSweepWaitMs = 2_000;
 const maxPollDelayMs = 50;
+const restMs = 60_000;
 
-/** Deletes a table's old rows in the background, one batch at a time, until none are left. */
+interface SweepSteps {
+  /** Deletes a batch of old rows, and resolves with their number. Without `keys`, it may have to scan the table. */
+  deleteBatch(keys?: readonly string[]): Promise<number>;
+  /** Selects the `key` of up to `maxOldKeys` old rows. A table that stays small needs no such list. */
+  readonly findOld?: (() => Promise<Reply>) | undefined;
+  /** Called when no old rows are left. */
+  onDone?(): void;
+}
+
+/** The monotonic time before which a sweep does not start again. */
+export interface SweepRest {
+  until: number;
+}
+
+/**
+ * Deletes a table's old rows in the background, one batch at a time, until none are left. No index separates them from
+ * the rows that must stay, so a sweep avoids searching: after a full batch it lists the other old keys once, and when
+ * it is done it rests for a minute.
+ */
 export class Sweep {
-  readonly #deleteBatch: () => Promise<number>;
+  /** Short-lived providers for the same table can share this object. */
+  rest: SweepRest = { until: 0 };
+  readonly #steps: SweepSteps;
   readonly #usesPerRun: number;
   #useCount = 0;
   #isRequested = false;
   #running: Promise<void> | undefined;
+  #oldKeys: string[] = [];
+  #deletedSinceScan = 0;
 
-  /** `deleteBatch` resolves with the number of rows that it deleted. */
-  constructor(usesPerRun: number, deleteBatch: () => Promise<number>) {
+  constructor(usesPerRun: number, steps: SweepSteps) {
     this.#usesPerRun = usesPerRun;
-    this.#deleteBatch = deleteBatch;
+    this.#steps = steps;
   }
 
   /** Counts an operation that may have left a row behind, and periodically starts a run. Returns true if it did. */
@@ -29,25 +53,48 @@ export class Sweep {
     return isDue;
   }
 
-  /** Starts a run, or extends the current one. Never rejects. */
+  /** Starts a run unless the sweep is resting, or speeds up the current one. Never rejects. */
   run(): Promise<void> {
+    if (monotonicNow() < this.rest.until) return Promise.resolve();
     this.#isRequested = true;
     this.#running ??= this.#deleteAll();
     return this.#running;
   }
 
   async #deleteAll(): Promise<void> {
-    for (;;) {
-      this.#isRequested = false;
-      const startedAt = monotonicNow();
+    try {
+      for (;;) {
+        this.#isRequested = false;
+        const startedAt = monotonicNow();
+        const hasMore = await this.#deleteBatch();
+        if (!hasMore) break;
+        // The pause leaves the database to the callers for half of the time, and lets an idle process exit.
+        if (!this.#isRequested) await delay(monotonicNow() - startedAt, { background: true });
+      }
+      this.rest.until = monotonicNow() + restMs;
+      this.#steps.onDone?.();
+    } catch {
       // No lock depends on the sweep, and the next run deletes what a failure leaves.
-      const deletedCount = await this.#deleteBatch().catch(() => 0);
-      if (this.#isRequested) continue;
-      if (deletedCount < sweepBatchSize) break;
-      // The pause leaves the database to the callers for half of the time, and lets an idle process exit.
-      await delay(monotonicNow() - startedAt, { background: true });
     }
     this.#running = undefined;
+  }
+
+  /** Resolves with true if more old rows may be left. */
+  async #deleteBatch(): Promise<boolean> {
+    if (this.#oldKeys.length === 0) {
+      const expectsMany = this.#deletedSinceScan >= sweepBatchSize;
+      this.#deletedSinceScan = 0;
+      if (!expectsMany || this.#steps.findOld === undefined) {
+        this.#deletedSinceScan = await this.#steps.deleteBatch();
+        return this.#deletedSinceScan >= sweepBatchSize;
+      }
+      this.#oldKeys = (await this.#steps.findOld()).rows.map(({ key }) => textOf(key));
+      return this.#oldKeys.length > 0;
+    }
+    this.#deletedSinceScan += await this.#steps.deleteBatch(this.#oldKeys.slice(-sweepBatchSize));
+    this.#oldKeys.splice(-sweepBatchSize);
+    // A long list may have been cut off. Only deleted rows count, or locked ones would be listed again and again.
+    return this.#oldKeys.length > 0 || this.#deletedSinceScan > maxOldKeys / 2;
   }
 }
 

@@ -33,8 +33,8 @@ interface QueueHooks {
  * 3. It flags each lease as having waiters, so that a newcomer's attempt fails even when the lease becomes free.
  * 4. Each entry decides from its position whether its claim makes an attempt now, or when to poll again.
  *
- * The claim calls `leave` when it has the lease or gives up. The queue only provides fairness, so after any error the
- * entry is dropped, and its claim falls back to plain polling.
+ * The claim calls `leave` when it has the lease or gives up. The queue only provides fairness, so if it keeps failing,
+ * the entry is dropped, and its claim falls back to plain polling.
  */
 export class LeaseQueues {
   readonly poller: LeasePoller<QueueSnapshot>;
@@ -89,7 +89,7 @@ export class LeaseQueues {
       );
       return wasHeld || entry.precedence === precedences.early;
     } catch (error) {
-      void this.leave(entry);
+      this.#onFailedPoll(entry, error);
       if (isRetryable(error)) throw error;
       // The error may concern only the queue. Otherwise the claim's next attempt reports it.
       return true;
@@ -101,10 +101,10 @@ export class LeaseQueues {
 
   /** Updates the entry from one read of its queue, without writing its row. Never rejects. */
   async peek(entry: QueueEntry, deadline: number): Promise<void> {
-    const snapshots = await this.#disableOnPermanentError(this.#rows.read([entry.key], { deadline })).catch(() => {
-      // The claim can still acquire the lease without the queue.
-      void this.leave(entry);
-    });
+    // If only the queue is blocked, this read would use up the attempt's time. The next poll finds that out sooner.
+    if (entry.failedPolls > 0) return;
+    const reading = this.#disableOnPermanentError(this.#rows.read([entry.key], { deadline }));
+    const snapshots = await reading.catch((error: unknown) => this.#onFailedPoll(entry, error));
     const snapshot = snapshots?.get(entry.key);
     if (snapshot !== undefined) entry.update(snapshot, this.#isSubscribed);
   }
@@ -122,6 +122,13 @@ export class LeaseQueues {
   /** Wakes the local waiters after this process has released the stored key, unless a notification will wake them. */
   onLocalRelease(key: string): void {
     if (!this.#isSubscribed) this.poller.wake(key);
+  }
+
+  /** An attempt is answered between two polls, so a second failure in a row probably concerns only the queue. */
+  #onFailedPoll(entry: QueueEntry, error: unknown): void {
+    entry.recordFailedPoll();
+    const keepsPlace = entry.lastWrite !== undefined && entry.failedPolls === 1 && isRetryable(error);
+    if (!keepsPlace) void this.leave(entry);
   }
 
   /** Steps 1 to 3. */

@@ -25,11 +25,20 @@ const longHoldMs = 50;
 /** The longest delay between polls for a claim with `ahead` entries in front of it. */
 const maxPollDelayMs = (ahead: number): number => 100 + holderChangeMs * ahead;
 
+/** Once its queue has stood still for this long, as behind a leader, an entry polls only every `standbyDelayMs`. */
+const standbyAfterMs = 60_000;
+const standbyDelayMs = 1_000;
+
 /**
  * How long a lease must stay free before a claim overtakes the entries ahead of it, whose processes may have died. This
- * is longer than the poll delay of the first entry.
+ * is longer than the poll delay of the first entry. If entries may be on standby, the second also gets the time to
+ * overtake a dead first one.
  */
-const overtakeAfterMs = (ahead: number): number => (ahead === 0 ? 0 : Math.min(200 + 50 * ahead, 2_000));
+function overtakeAfterMs(ahead: number, { longestWaitMs }: QueueSnapshot): number {
+  if (ahead === 0) return 0;
+  const standbyMs = longestWaitMs < standbyAfterMs ? 0 : Math.min(ahead, 2) * standbyDelayMs;
+  return Math.min(200 + 50 * ahead, 2_000) + standbyMs;
+}
 
 /**
  * One claim's entry in the wait queue of a lease. It decides when the claim polls next, and when it may acquire the
@@ -67,6 +76,7 @@ export class QueueEntry implements NewQueueEntry {
   #hasPolledAtFront = false;
   /** The last observed state of the lease, and when it was first seen in that state. */
   #lease = { version: "", free: false, since: 0 };
+  #failedPolls = 0;
 
   constructor(key: string, claim: string) {
     this.key = key;
@@ -75,6 +85,11 @@ export class QueueEntry implements NewQueueEntry {
 
   get isInQueue(): boolean {
     return this.leaving === undefined;
+  }
+
+  /** The number of polls in a row that have failed. */
+  get failedPolls(): number {
+    return this.#failedPolls;
   }
 
   get needsWrite(): boolean {
@@ -104,6 +119,12 @@ export class QueueEntry implements NewQueueEntry {
     return moved >= minPaceSample && elapsedMs < moved * shortHoldMs ? "fast" : undefined;
   }
 
+  /** The next poll writes the row again, because this one may have failed to refresh it. */
+  recordFailedPoll(): void {
+    this.#failedPolls += 1;
+    this.#refreshAt = 0;
+  }
+
   /** Records a statement that writes the row, and schedules the next refresh. */
   recordWrite(statement: Promise<unknown>): void {
     this.lastWrite = statement.catch(() => {});
@@ -118,7 +139,7 @@ export class QueueEntry implements NewQueueEntry {
     const now = monotonicNow();
     this.#recordSnapshot(snapshot, now);
     const { free, since } = this.#lease;
-    const remainingMs = free ? overtakeAfterMs(this.ahead) - (now - since) : snapshot.remaining;
+    const remainingMs = free ? overtakeAfterMs(this.ahead, snapshot) - (now - since) : snapshot.remaining;
     const isNext = this.ahead === 0 || remainingMs <= 0;
     // Only a free lease counts: while it is still held, more claims may join the queue.
     const isAlone = free && snapshot.length === (snapshot.entries.has(this.claim) ? 1 : 0);
@@ -130,6 +151,7 @@ export class QueueEntry implements NewQueueEntry {
       // precedence over readers.
       if (snapshot.holder === this.claim || isReaderGroup(snapshot.holder)) return 0;
       if (isSubscribed) return remainingMs;
+      if (now - since >= standbyAfterMs) return Math.min(remainingMs, standbyDelayMs);
       if (localHold?.id === snapshot.holder) return Math.min(remainingMs, localHold.pollDelayMs);
       if (this.ahead === 0) this.#predictHoldEnd(snapshot, now);
       if (this.precedence === precedences.early) return 0;
@@ -179,6 +201,7 @@ export class QueueEntry implements NewQueueEntry {
     const ahead = own?.ahead ?? length;
     this.#start ??= { version: Number(version), ahead };
     this.ahead = ahead;
+    this.#failedPolls = 0;
     this.#releasesAhead = free ? ahead - 1 : ahead;
   }
 }

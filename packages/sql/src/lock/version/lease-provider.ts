@@ -19,6 +19,7 @@ import { nameOfTruncated } from "../../families/tables/stored-key.js";
 import type { HolderTable } from "../leases/holder-table.js";
 import { LeasePoller, type PollInterval } from "../leases/lease-poller.js";
 import type { LastAcquisition, LeaseTable } from "../leases/lease-table.js";
+import type { Sweep } from "../leases/sweep.js";
 import { LeaseQueues } from "../queue/lease-queues.js";
 import type { QueueRows } from "../queue/queue-rows.js";
 import type { ReleaseListener } from "./release-listener.js";
@@ -139,9 +140,8 @@ export class LeaseProvider implements VersionProvider {
     table.startFirstSweep();
   }
 
-  /** Deletes all old rows. Never rejects. */
-  sweep(): Promise<void> {
-    return this.#context.leases.table.sweep.run();
+  get sweep(): Sweep {
+    return this.#context.leases.table.sweep;
   }
 
   /** See `LeaseTable.lastAcquisition`. */

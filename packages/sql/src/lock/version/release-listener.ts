@@ -18,15 +18,18 @@ const listenTimeoutMs = 10_000;
  * How often the connection is checked. Without a check, a dead connection looks the same as one with no notifications.
  */
 const healthCheckIntervalMs = 5_000;
+/** The health checks would keep a database from suspending, so they end this long after the last poll of a waiter. */
+const maxIdleMs = 20_000;
 
 /**
- * Receives release notifications from PostgreSQL with `LISTEN`. It connects when the first claim waits, and reconnects
- * after a failure.
+ * Receives release notifications from PostgreSQL with `LISTEN`. It connects when the first claim waits, reconnects
+ * after a failure, and disconnects when no claim has waited for a while.
  */
 export class ReleaseListener {
   readonly #connector: Connector;
   readonly #channel: string;
   #isStarted = false;
+  #neededUntil = 0;
   #isPaused = false;
   /** Aborts when `isPaused` changes. */
   #changed = new AbortController();
@@ -38,11 +41,12 @@ export class ReleaseListener {
   }
 
   /**
-   * Listens in the background until the connector is closed. Later calls start nothing new, but throw `LockConfigError`
+   * Listens in the background for `maxIdleMs`, so every poll has to call this. It throws `LockConfigError`
    * once it is known that notifications cannot be received.
    */
   start(handler: ReleaseHandler): void {
     if (this.#configError) throw this.#configError;
+    this.#neededUntil = monotonicNow() + maxIdleMs;
     if (this.#isStarted) return;
     this.#isStarted = true;
     void this.#keepListening(handler);
@@ -60,8 +64,12 @@ export class ReleaseListener {
     await opened.connection.close();
   }
 
+  get #isNeeded(): boolean {
+    return !this.#connector.isClosed && !this.#configError && monotonicNow() < this.#neededUntil;
+  }
+
   async #keepListening(handler: ReleaseHandler): Promise<void> {
-    for (let failures = 0; !this.#connector.isClosed && !this.#configError; failures++) {
+    for (let failures = 0; this.#isNeeded; failures++) {
       let isListening = false;
       let connection: Connection | undefined;
       try {
@@ -70,7 +78,7 @@ export class ReleaseListener {
           if (key.length <= storedKeyLength) handler.onRelease(key);
         });
         // Repeat the command as the health check until it fails. Repeating LISTEN loses no notifications.
-        for (;;) {
+        while (this.#isNeeded) {
           this.#changed = new AbortController();
           const shouldListen = !this.#isPaused;
           const command = shouldListen ? "LISTEN" : "UNLISTEN";
@@ -82,14 +90,16 @@ export class ReleaseListener {
             delay(healthCheckIntervalMs, { background: true, signal }),
           );
         }
+        void connection.close();
       } catch {
         // Waiters fall back to polling. Destroy the connection, because a server that rejects LISTEN (a replica) would
         // leave it open.
         void connection?.destroy();
-        if (isListening) handler.onListeningChange(false);
       }
+      if (isListening) handler.onListeningChange(false);
       await delay(backoff(failures), { background: true });
     }
+    this.#isStarted = false;
   }
 
   async #open() {

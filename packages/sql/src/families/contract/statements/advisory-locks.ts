@@ -62,6 +62,8 @@ export interface AdvisoryLockStatements {
   readonly freeAll?: string | undefined;
   /** Returns a row if the lock is held exclusively. */
   readonly held: string;
+  /** Selects each `id` of the JSON array `:ids` whose lock is held in any mode. It locks nothing. */
+  readonly heldAmong: string;
   /** Selects `owner` and `token` from the readers table for each reader whose session still holds the shared lock. */
   readers?(table: string): string;
 }

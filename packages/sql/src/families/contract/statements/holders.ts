@@ -113,6 +113,9 @@ export interface HolderStatements {
   readonly deleteAbandoned: string;
   /** Deletes a batch of long-expired and stale rows, including stale queue entries. */
   readonly sweep: string;
+  /** Like those of `LeaseStatements`. Omitted if `sweep` deletes all old rows at once. */
+  readonly findOld?: string;
+  readonly deleteOld?: string;
 }
 
 /** The bindings of `join`, for a batch of claims with the same key and options. */

@@ -83,18 +83,22 @@ export interface LeaseStatements {
   readonly evict: string;
   /** Changes the lease's claim from `:claim` to `:revoked`, only if its version is still `:version`. */
   readonly revoke: string;
-  /**
-   * Deletes a batch of old rows that are no longer needed to keep tokens increasing. A server returns each `key`. If
-   * there is a `deleteOld`, this statement only selects them.
-   */
+  /** Deletes a batch of old rows that are no longer needed to keep tokens increasing. A server returns each `key`. */
   readonly sweep: string;
+  /** True if `sweep` leaves the deletion to `deleteOld`. */
+  readonly sweepOnlySelects?: boolean;
+  /** Selects the `key` of up to `maxOldKeys` old rows, without locking them. */
+  readonly findOld: string;
   /** Deletes those of the `:keys` that are still old, skipping locked rows. */
-  readonly deleteOld?: string | undefined;
+  readonly deleteOld: string;
   /** Returns a row while a sweep may have locked the row of `:key`. Not on SQLite, which has no row locks. */
   readonly mayBeSwept?: string | undefined;
   /** ms that sweeping may take. */
   readonly sweepTimeoutMs: number;
 }
+
+/** The most keys that a sweep keeps in memory. */
+export const maxOldKeys = 32_768;
 
 /** Begins the `claim` of a token that was issued to a reader. This is a stored format: see LAYOUT.md. */
 export const readerPrefix = "reader/";

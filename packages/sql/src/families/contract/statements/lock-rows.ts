@@ -53,7 +53,7 @@ export interface LockRowStatements extends AuxiliaryTable {
   readonly turnstileOf?: ((key: string) => string) | undefined;
   /** Returns a row if the key's row is locked exclusively or, on MySQL, if a session waits to do that. */
   readonly held: string;
-  /** Selects a batch of `key`s that no longer have a row in the lease table, so that `remove` can delete them. */
+  /** Selects the `key`s that no longer have a row in the lease table, so that `remove` can delete them. */
   readonly idle: string;
   /** Deletes those of the `:keys` that are unlocked and still have no row in the lease table. */
   readonly remove: string;

@@ -11,6 +11,6 @@ export interface ReaderStatements extends AuxiliaryTable {
   readonly lock: string;
   /** Selects the key's readers whose rows are locked. */
   readonly locked: string;
-  /** Deletes readers that were added more than a day ago, unless their rows are locked. */
+  /** Deletes readers that were added more than a day ago, unless their rows are locked or their sessions share a lock. */
   readonly sweep: string;
 }

@@ -65,4 +65,6 @@ export const mysqlAdvisoryLocks: AdvisoryLockStatements = {
   takeWithToken,
   waitWithToken: (table, dialect) => (dialect === "mariadb" ? mariadbWaitWithToken(table) : undefined),
   held: `SELECT 1 AS held FROM DUAL WHERE IS_USED_LOCK(${lockName}) IS NOT NULL`,
+  heldAmong: `SELECT id FROM JSON_TABLE(:ids, '$[*]' COLUMNS (id CHAR(64) CHARACTER SET ascii PATH '$')) AS wanted
+WHERE IS_USED_LOCK(${lockName.replace(":id", "CAST(id AS BINARY)")}) IS NOT NULL`,
 };

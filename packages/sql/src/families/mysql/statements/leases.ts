@@ -1,5 +1,6 @@
 import { LockBackendError } from "@dlock/core";
 import {
+  maxOldKeys,
   readerPrefix,
   type RunStatement,
   type ServerLeaseStatements,
@@ -260,6 +261,8 @@ WHERE \`key\` = :key AND claim <> '' AND expires > ${now}`,
 WHERE \`key\` = :key AND claim = :claim AND version = CAST(:version AS SIGNED) AND expires > ${now} AND ${assertWritable}`,
     // A locking scan would also lock rows that are not old, so the keys are selected first.
     sweep: `SELECT \`key\` FROM ${table} WHERE ${isOld} LIMIT 128`,
+    sweepOnlySelects: true,
+    findOld: `SELECT \`key\` FROM ${table} WHERE ${isOld} LIMIT ${maxOldKeys}`,
     mayBeSwept: `SELECT 1 FROM ${table} WHERE \`key\` = :key AND ${isOld}`,
     deleteOld: `DELETE lease FROM (
   SELECT \`key\` FROM ${table} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) AND ${isOld}

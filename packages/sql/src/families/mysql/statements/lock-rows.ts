@@ -77,7 +77,7 @@ VALUES (:key, '', '', ${now}, ${ifWritable("0")}, ${today}) ON DUPLICATE KEY UPD
     },
     held: `SELECT 1 AS held FROM ${rows} WHERE \`key\` = :key
 AND NOT EXISTS (${find} ${forShare} SKIP LOCKED)`,
-    idle: `SELECT \`key\` FROM ${rows} AS idle WHERE ${isIdle} LIMIT 128`,
+    idle: `SELECT \`key\` FROM ${rows} AS idle WHERE ${isIdle}`,
     // Skip locked rows. While waiting for one, the DELETE would keep all the other rows in the batch locked.
     remove: `DELETE idle FROM (
   SELECT \`key\` FROM ${rows} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) LIMIT 128 FOR UPDATE SKIP LOCKED

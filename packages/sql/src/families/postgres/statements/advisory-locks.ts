@@ -119,6 +119,7 @@ FROM pg_catalog.json_array_elements_text(CAST(:ids AS json)) AS id`,
   downgrade: `SELECT CASE WHEN ${waitToShare} THEN ${call("pg_advisory_unlock")} END AS taken`,
   freeAll,
   held: advisoryHeld(boundId),
+  heldAmong: `SELECT id FROM ${grantedLocks} WHERE id IN (SELECT pg_catalog.json_array_elements_text(CAST(:ids AS json)))`,
   // A process ID can be reused, so the table may contain leftover rows for it. A session holds a lock only once, so the
   // row with the largest token is the current one.
   readers: (table) => `SELECT DISTINCT ON (backend) owner, token FROM ${inSchema}"${table}_readers" WHERE key = :key

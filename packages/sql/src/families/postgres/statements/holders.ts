@@ -9,9 +9,21 @@ import {
   legacyGroupColumn,
   writerGroup,
 } from "../../contract/statements/holders.js";
+import { maxOldKeys } from "../../contract/statements/leases.js";
 import { isStaleQueueEntry, queueGroup } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
-import { dayAgo, notifying, beforeDeadline, mayRenew, now, setLocal, tableExists, today, ttl } from "./leases.js";
+import {
+  dayAgo,
+  isListedKey,
+  notifying,
+  beforeDeadline,
+  mayRenew,
+  now,
+  setLocal,
+  tableExists,
+  today,
+  ttl,
+} from "./leases.js";
 
 const upsert = `ON CONFLICT (key, claim) DO UPDATE SET ${group} = excluded.${group}, owner = excluded.owner,
   token = excluded.token, expires = excluded.expires`;
@@ -123,6 +135,8 @@ DELETE FROM ${holders} USING setting WHERE key = :key AND claim = :claim AND tok
     deleteStale: `DELETE FROM ${holders} WHERE key IN (:keys) AND ${isStaleWaiter}`,
     deleteAbandoned: deleteRows(holders, `key = :key AND expires < (SELECT ${now}) - ${abandonedAfterUs}`, 1_000),
     sweep: deleteRows(holders, isOld, 128),
+    findOld: `SELECT key FROM ${holders} WHERE ${isOld} LIMIT ${maxOldKeys}`,
+    deleteOld: deleteRows(holders, `${isListedKey} AND ${isOld}`, 1_000),
   };
 }
 

@@ -1,4 +1,9 @@
-import { readerPrefix, type ServerLeaseStatements, type TakeResult } from "../../contract/statements/leases.js";
+import {
+  maxOldKeys,
+  readerPrefix,
+  type ServerLeaseStatements,
+  type TakeResult,
+} from "../../contract/statements/leases.js";
 import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKey, textOf } from "../../tables/stored-key.js";
@@ -25,6 +30,8 @@ export const isOld: string = `day < ${yesterday} AND version >= 0 AND version < 
  */
 export const isLockedByWriter: string = `EXISTS (SELECT 1 FROM pg_catalog.pg_locks AS locker JOIN pg_catalog.pg_locks AS writer USING (pid)
   WHERE locker.transactionid = lease.xmax AND locker.granted AND writer.relation = lease.tableoid AND writer.mode = 'RowExclusiveLock')`;
+/** Like `key IN (:keys)`, but hides their number from the planner, which would scan a medium-sized table for them. */
+export const isListedKey = "key = ANY (ARRAY(SELECT pg_catalog.unnest(CAST(ARRAY[:keys] AS text[]))))";
 /** The `:ttl` binding, converted from ms to µs. */
 export const ttl: string = "CAST(:ttl AS bigint) * 1000";
 /** An SQL condition that is true until the statement's deadline. */
@@ -173,6 +180,8 @@ FROM own WHERE lease.key = own.key AND lease.key = ANY (ARRAY(SELECT key FROM ow
   const touch = `UPDATE ${table} SET day = day WHERE false`;
   const incrementVersion = issueToken(table, `VALUES (:key, :claim, :owner, ${tokenColumns})`);
   const guardedIncrement = issueToken(table, `VALUES (:key, :claim, :owner, ${tokenColumns})`, passesGuard);
+  const deleteLeases = (selection: string): string => `DELETE FROM ${table}
+WHERE key = ANY (ARRAY(SELECT key FROM ${table} WHERE ${selection} FOR UPDATE SKIP LOCKED)) RETURNING key`;
   const withNotify = (update: string) => notifying(name, notify, update);
   const insertLayout = `INSERT INTO ${table} (key, claim, owner, version, expires, day)
 VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}, 2147483647) ON CONFLICT DO NOTHING`;
@@ -277,8 +286,11 @@ WHERE key = :key AND claim = :claim AND version = CAST(:version AS bigint) AND e
     revoke: `WITH ${setLocal("lock_timeout", "1s")}
 UPDATE ${table} SET claim = :revoked FROM setting
 WHERE key = :key AND claim = :claim AND version = CAST(:version AS bigint) AND expires > ${now}`,
-    sweep: `DELETE FROM ${table} WHERE key IN (SELECT key FROM ${table}
-WHERE ${isOld} LIMIT 128 FOR UPDATE SKIP LOCKED) RETURNING key`,
+    // Without the order, the planner expects to find old rows early in a scan, but newer rows reuse the space there.
+    sweep: deleteLeases(`${isOld} ORDER BY day LIMIT 128`),
+    findOld: `SELECT key FROM ${table} WHERE ${isOld} LIMIT ${maxOldKeys}`,
+    // IS TRUE keeps the planner from using the index on `day`.
+    deleteOld: deleteLeases(`${isListedKey} AND (${isOld}) IS TRUE`),
     mayBeSwept: `SELECT 1 FROM ${table} AS lease WHERE key = :key AND ${isOld} AND ${isLockedByWriter}`,
     sweepTimeoutMs: 2_000,
   };

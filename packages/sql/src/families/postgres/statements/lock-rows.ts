@@ -1,7 +1,7 @@
 import type { LockRowStatements } from "../../contract/statements/lock-rows.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { advisoryHeld, advisoryLockId, freeAll, takeAndIssueTokens } from "./advisory-locks.js";
-import { now } from "./leases.js";
+import { isListedKey, now } from "./leases.js";
 
 /**
  * PostgreSQL lets new readers overtake a writer that is waiting for a row, which can starve the writer. Advisory locks
@@ -52,8 +52,9 @@ ON CONFLICT DO NOTHING`,
     turnstileOf: (key) => advisoryLockId(`${table}_rows`, key),
     // Check the turnstile instead of the row, because probing the row would briefly lock it.
     held: advisoryHeld(turnstileId),
-    idle: `SELECT key FROM ${rows} AS idle WHERE ${isIdle} LIMIT 128`,
+    idle: `SELECT key FROM ${rows} AS idle WHERE ${isIdle}`,
     // Skip locked rows. While waiting for one, the DELETE would keep all the other rows in the batch locked.
-    remove: `DELETE FROM ${rows} WHERE key IN (SELECT key FROM ${rows} AS idle WHERE key IN (:keys) AND ${isIdle} FOR UPDATE SKIP LOCKED)`,
+    remove: `DELETE FROM ${rows}
+WHERE key = ANY (ARRAY(SELECT key FROM ${rows} AS idle WHERE ${isListedKey} AND ${isIdle} FOR UPDATE SKIP LOCKED))`,
   };
 }

@@ -1,5 +1,7 @@
 import type { ReaderStatements } from "../../contract/statements/readers.js";
 import { inSchema } from "../../tables/schema-prefix.js";
+import { grantedLocks } from "./advisory-locks.js";
+import { dayAgo } from "./leases.js";
 
 /** The statements for the readers table on PostgreSQL. */
 export function postgresReaders(table: string): ReaderStatements {
@@ -24,6 +26,7 @@ ON CONFLICT (key, claim) DO UPDATE SET token = excluded.token, backend = exclude
     locked: `SELECT owner, token FROM ${readers} WHERE key = :key
 AND claim NOT IN (SELECT claim FROM ${readers} WHERE key = :key FOR UPDATE SKIP LOCKED)`,
     sweep: `DELETE FROM ${readers} WHERE (key, claim) IN (SELECT key, claim FROM ${readers}
-WHERE token < CAST(extract(epoch FROM pg_catalog.statement_timestamp()) * 1000000 AS bigint) - 86400000000 LIMIT 128 FOR UPDATE SKIP LOCKED)`,
+WHERE token < ${dayAgo} AND backend NOT IN (SELECT pid FROM ${grantedLocks} WHERE mode = 'ShareLock' AND pid IS NOT NULL)
+LIMIT 128 FOR UPDATE SKIP LOCKED)`,
   };
 }

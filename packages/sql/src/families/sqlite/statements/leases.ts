@@ -1,4 +1,4 @@
-import type { LeaseStatements } from "../../contract/statements/leases.js";
+import { type LeaseStatements, maxOldKeys } from "../../contract/statements/leases.js";
 import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 
@@ -46,6 +46,8 @@ RETURNING CAST(version AS TEXT) AS token`;
 VALUES ('', '', 'layout of dlock', ${layout}, ${2n ** 63n - 1n}) ON CONFLICT DO NOTHING`;
   const readLease = `SELECT CASE WHEN expires > ${now} THEN claim END AS holder, ${corruptColumn(now, 1)} AS odd
 FROM ${table} WHERE key = :key`;
+  const isOld = `version >= 0 AND version < (${now} - ${dayMs}) * 1000 AND expires < ${now} - ${dayMs}`;
+  const selectOld = `SELECT key FROM ${table} WHERE ${isOld} ORDER BY version`;
   return {
     layout,
     stored: (key) => key,
@@ -97,8 +99,10 @@ WHERE key = :key AND claim <> '' AND expires > ${now}`,
 WHERE key = :key AND claim = :claim AND version = CAST(:version AS INTEGER) AND expires > ${now}`,
     revoke: `UPDATE ${table} SET claim = :revoked
 WHERE key = :key AND claim = :claim AND version = CAST(:version AS INTEGER) AND expires > ${now}`,
-    sweep: `DELETE FROM ${table} WHERE key IN (SELECT key FROM ${table}
-WHERE version >= 0 AND version < (${now} - ${dayMs}) * 1000 AND expires < ${now} - ${dayMs} ORDER BY version LIMIT 128)`,
+    sweep: `DELETE FROM ${table} WHERE key IN (${selectOld} LIMIT 128)`,
+    findOld: `${selectOld} LIMIT ${maxOldKeys}`,
+    // IS TRUE keeps the planner from using the index on `version`.
+    deleteOld: `DELETE FROM ${table} WHERE key IN (SELECT value FROM json_each(:keys)) AND (${isOld}) IS TRUE`,
     // The timeout is so short that the sweep runs only if no other connection is writing.
     sweepTimeoutMs: 1,
   };
