@@ -2,16 +2,17 @@
 // its own resource usage.
 import { readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { LockBackendError, type Locks, LockTimeoutError } from "@dlock/core";
+import { isLockError, type Locks } from "@dlock/core";
 import { Random } from "@dlock/testbed/random";
 import { type BackendEntry, openLocks } from "../workers/backend-entry.js";
-import { type PlanSettings, planAttempt } from "../workers/plan.js";
+import { type Operation, operations, supports } from "./operations.js";
 import type { ProcessSample } from "./sample.js";
 
 /** The settings that the process receives as its argument. */
-export interface LoadConfig extends PlanSettings {
+export interface LoadConfig {
+  readonly localHandoffs?: number | undefined;
   /** Each entry gets its own `Locks` instance, and the instances compete like separate processes. */
-  readonly entries: readonly BackendEntry[];
+  readonly entries: readonly [BackendEntry, BackendEntry];
   /** Set in a control run, which leaks memory, a connection and a hold on this backend at every sample. */
   readonly leaksOn?: BackendEntry | undefined;
 }
@@ -22,25 +23,21 @@ const random = new Random(1);
  * The maximum delay between a caller's attempts. With much less, all setups together would need more than two cores.
  */
 const maxDelayMs = 2_000;
-/** One signal for the whole process, as in a typical application. A leaked listener shows up in the heap. */
-const { signal } = new AbortController();
 const leaked: unknown[] = [];
 let [attempts, sections] = [0, 0];
 
-async function work(locks: Locks): Promise<never> {
+async function work(name: string, locks: Locks, rival: Locks, supported: readonly Operation[]): Promise<never> {
   for (;;) {
-    const { key, options, holdMs } = planAttempt(random, config);
+    const operation = random.pick(supported);
     attempts += 1;
-    const owner = `attempt ${attempts}`;
+    // Use some keys only once, because state that leaks per key would not grow with a fixed set of keys.
+    const key = random.chance(0.3) ? `attempt ${attempts}` : `${name} ${operation.name}`;
     try {
-      // Use some keys only once, because state that leaks per key would not grow with a fixed set of keys.
-      const lock = await locks.acquire(random.chance(0.3) ? owner : key, { ...options, owner, signal });
+      await operation.run({ locks, rival, key, handoff });
       sections += 1;
-      await sleep(holdMs);
-      await lock.release();
     } catch (error) {
-      // Timeouts and cut links are expected under this load.
-      if (!(error instanceof LockTimeoutError || error instanceof LockBackendError)) throw error;
+      // Cut links cause failures and losses.
+      if (!isLockError(error) || error.code === "LOCK_CONFIG") throw error;
     }
     await sleep(random.between(0, maxDelayMs));
   }
@@ -63,7 +60,13 @@ async function sendSample(): Promise<void> {
 }
 
 process.on("disconnect", () => process.exit()).on("message", () => void sendSample());
-for (const entry of config.entries) {
-  const { locks } = await openLocks(entry);
-  void Promise.all([work(locks), work(locks)]);
+const { entries, localHandoffs } = config;
+const handoff = localHandoffs === undefined ? undefined : { local: localHandoffs };
+const { locks: first } = await openLocks(entries[0]);
+const { locks: second } = await openLocks(entries[1]);
+const isSupported = await Promise.all(operations.map((operation) => supports(entries[0], operation)));
+const supported = operations.filter((_, index) => isSupported[index]);
+for (const name of ["a", "b"]) {
+  void work(`first ${name}`, first, second, supported);
+  void work(`second ${name}`, second, first, supported);
 }

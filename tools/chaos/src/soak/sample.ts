@@ -6,7 +6,7 @@ export interface ProcessSample {
   readonly heap: number;
   /** Open files and sockets, and the timers that keep the process alive. */
   readonly handles: number;
-  /** The number of critical sections since the start. */
+  /** The number of completed operations since the start. */
   readonly sections: number;
 }
 

@@ -3,8 +3,6 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Environment } from "../environments/environment.js";
 import { now } from "../history/event.js";
-import { guaranteesOf } from "../run/probe.js";
-import { keysFor } from "../workers/worker-config.js";
 import type { LoadConfig } from "./load.js";
 import { type ProcessSample, type Sample, sampleCount } from "./sample.js";
 
@@ -18,11 +16,10 @@ const execArgv = ["--expose-gc", "--max-opt=0", "--no-lazy-feedback-allocation"]
  * exits or stops replying.
  */
 export async function* soak(environment: Environment, seconds: number, isControl: boolean): AsyncGenerator<Sample> {
-  const { entries, directEntry, clientLinks, ttl, timeScaleMs = ttl, localHandoffs } = environment;
-  // Only exclusive locks are handed off.
-  const keys = keysFor(localHandoffs === undefined ? (await guaranteesOf(environment)).modes : [], 2);
+  const { entries, directEntry, clientLinks, ttl, localHandoffs } = environment;
+  const [first = directEntry, second = directEntry] = entries;
   const leaksOn = isControl ? directEntry : undefined;
-  const config: LoadConfig = { entries, keys, ttl, timeScaleMs, localHandoffs, leaksOn };
+  const config: LoadConfig = { entries: [first, second], localHandoffs, leaksOn };
   const load = fork(new URL("load.js", import.meta.url), [JSON.stringify(config)], { execArgv });
   const start = now();
   try {

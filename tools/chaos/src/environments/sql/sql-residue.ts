@@ -36,7 +36,7 @@ export async function sqlResidue(query: Query, tables: string, now: string): Pro
 }
 
 /**
- * Makes a client sweep the holders table, which it does at every 32nd shared release. Queue entries from a clock that
+ * Makes a client sweep the holders table, which it does at its 32nd shared release. Queue entries from a clock that
  * was ahead stay until then. The further releases let the sweep finish before `close` would cancel it.
  */
 export async function sweepHolders(entry: BackendEntry): Promise<void> {
@@ -48,12 +48,14 @@ export async function sweepHolders(entry: BackendEntry): Promise<void> {
   }
 }
 
-/** Counts the rows of all tables, except free leases and the rows that `for-update` locks, which remain by design. */
-export async function storedRows(query: Query, tables: string): Promise<number> {
+/** Counts the rows of all tables, except free or expired leases and the rows of `for-update`, which stay by design. */
+export async function storedRows(query: Query, tables: string, unitsPerMs: number): Promise<number> {
   const names = (await query(tables)).map(({ name }) => String(name)).filter((name) => !name.endsWith("_rows"));
   const counts = await Promise.all(
     names.map((name) =>
-      query(`select count(*) as n from ${name}${name.endsWith("_leases") ? ` where ${isHeld}` : ""}`),
+      query(
+        `select count(*) as n from ${name}${name.endsWith("_leases") ? ` where ${isHeld} and expires > ${Date.now() * unitsPerMs}` : ""}`,
+      ),
     ),
   );
   return counts.reduce((sum, [row]) => sum + Number(row?.["n"]), 0);
@@ -61,6 +63,6 @@ export async function storedRows(query: Query, tables: string): Promise<number> 
 
 /** Counts the sessions and the rows of a server. */
 export async function sqlCensus(database: StartedDatabase, tables: string): Promise<Census> {
-  const stored = await storedRows((sql) => database.query(sql), tables);
+  const stored = await storedRows((sql) => database.query(sql), tables, 1_000);
   return { connections: (await database.sessions()).length, stored };
 }

@@ -60,7 +60,7 @@ export async function sqliteEnvironment(workers: number): Promise<Environment> {
     deadWaiterDelayMs: 0,
     faults: [busy, ...(disk ? [diskFull(disk, open)] : [])],
     residue: () => sqlResidue(query, tables, "CAST(round(unixepoch('subsec') * 1000) AS INTEGER)"),
-    census: async () => ({ connections: 0, stored: await storedRows(query, tables) }),
+    census: async () => ({ connections: 0, stored: await storedRows(query, tables, 1) }),
     stop: () => (disk ? disk.remove() : rm(folder, { recursive: true })),
   };
 }
