@@ -38,3 +38,17 @@ describe("migrate, of a lease and a session", () =>
     }),
     portion(1, 2),
   ));
+
+describe("migrate, with a harness from before it could downgrade", () =>
+  virtualConformance(
+    () => ({
+      ...members,
+      ...memoryMembers(2, (both) => {
+        const [from, to] = both as readonly [LockProvider, LockProvider];
+        return migrate({ from, to, names });
+      }),
+      name: "earlier-migrate",
+      guarantees,
+    }),
+    (id) => id === "guarantees/declared",
+  ));

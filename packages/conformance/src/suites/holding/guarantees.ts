@@ -15,14 +15,14 @@ export const guarantees: readonly ConformanceTest[] = [
       const offered = {
         inspect: provider.inspect !== undefined,
         forceRelease: provider.forceRelease !== undefined,
-        // A harness written for an earlier release does not list these five, but its provider may still forward them.
+        // A harness written for an earlier release does not list these six, but its provider may still forward them.
         list: provider.list !== undefined && offers(context.harness, "list"),
         revoke: provider.revoke !== undefined && offers(context.harness, "revoke"),
         evict: provider.evict !== undefined && offers(context.harness, "evict"),
         transfer: claim.transfer !== undefined && offers(context.harness, "transfer"),
         waitTurn: claim.waitTurn !== undefined && offers(context.harness, "waitTurn"),
+        downgrade: claim.downgrade !== undefined && offers(context.harness, "downgrade"),
         raise: claim.raise !== undefined,
-        downgrade: claim.downgrade !== undefined,
       } satisfies Record<Exclude<Offer, "missingAtRelease">, boolean>;
       for (const [offer, present] of Object.entries(offered)) {
         assert.equal(
