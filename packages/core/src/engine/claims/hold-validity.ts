@@ -156,11 +156,9 @@ export abstract class HoldValidity {
   }
 
   /** Marks a hold that was given up as lost after all. The listener is not called, because nothing is left to release. */
-  loseAtRelease(): LockLostError {
-    const reason = new LockLostError(this.key, "was no longer on the backend when it was released");
+  loseAtRelease(reason: LockLostError): void {
     this.#endReason = reason;
     this.#controller?.abort(reason);
-    return reason;
   }
 
   /** Marks the hold as lost because the claim reported that the backend ended it. */

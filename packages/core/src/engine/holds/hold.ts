@@ -8,7 +8,7 @@ import type { MissingHold } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import { removeItem } from "../../collections/remove-item.js";
 import { asLockError } from "../../errors/classify.js";
-import type { LockLostError } from "../../errors/errors.js";
+import { LockLostError } from "../../errors/errors.js";
 import { driftMargin, monotonicNow } from "../../time/clock.js";
 import { DeadlineTimer } from "../../time/deadline-timer.js";
 import { settledWithin } from "../../time/delay.js";
@@ -257,7 +257,10 @@ export class Hold implements KeepAliveListener {
       this.context.emitter.warn({ code: "LOCK_ERASED", message, key });
       return this.finishRelease(undefined);
     }
-    const reason = this.keepAlive.loseAtRelease();
+    const reason = new LockLostError(key, "was no longer on the backend when it was released");
+    // Most runs end with a renewal instead, and the outcome must not depend on how much of the tick was left.
+    if (this.request.internal.isJob) return this.finishRelease(reason);
+    this.keepAlive.loseAtRelease(reason);
     this.#lossAtRelease = reason;
     this.#end();
     this.#emit("lost", { heldFor: this.heldFor, reason });

@@ -86,7 +86,7 @@ async function tryJob<Result>(
   task: Task<Result>,
 ): Promise<{ readonly result: Result } | undefined> {
   const routine: TryRoutine = (holds, waiter, admission) => new PlannedTry(holds, waiter, job.plan, admission);
-  const internal: InternalOptions = { priority: "due", givenTtl: job.givenTtl ?? 0 };
+  const internal: InternalOptions = { priority: "due", givenTtl: job.givenTtl ?? 0, isJob: true };
   const { firstTtl: ttl, maxHold, owner } = job;
   const options = { ...definedOptions({ ttl, maxHold, owner }), [tryRoutine]: routine, [internalOptions]: internal };
   let hasBegun = false;

@@ -2,7 +2,7 @@ import { createLocks, LockBackendError, type LockProvider, type Locks } from "@d
 import type { MissingHold } from "@dlock/core/adapter";
 import { migrate, quorum } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
-import { createTicket, streamWithLock, withLocks, withPermits, withTicket } from "@dlock/core/recipes";
+import { createTicket, once, runNow, streamWithLock, withLocks, withPermits, withTicket } from "@dlock/core/recipes";
 import { expect, test } from "vitest";
 import { faulty, sleep, stall, useVirtualTime } from "../../support.js";
 
@@ -40,6 +40,18 @@ test.each(Object.entries(calls))("%s prefers the task's own error", async (_, ca
   await expect(call(locks, () => evict().then(() => Promise.reject(new Error("declined"))))).rejects.toThrow(
     "declined",
   );
+});
+
+test("a job that outlasts its tick only emits the loss", async () => {
+  const { locks, events, evict } = await open();
+  expect(await once(locks, "k", { every: 1_000 }, () => sleep(1_100).then(evict))).toEqual({ result: "paid" });
+  expect(events).toEqual(["releaseFailed"]);
+});
+
+test("runNow only emits the loss", async () => {
+  const { locks, events, evict } = await open();
+  expect(await runNow(locks, "k", evict)).toBe("paid");
+  expect(events).toEqual(["releaseFailed"]);
 });
 
 test.each(["lock", "set"])("the signal of a %s aborts, and lost replaces released", async (kind) => {
