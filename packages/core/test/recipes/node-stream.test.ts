@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { Readable, Writable } from "node:stream";
+import { pipeline as pipelineWithCallback, Readable, Writable } from "node:stream";
 import { finished, pipeline } from "node:stream/promises";
 import { type AcquireOptions, createLocks, type Locks } from "@dlock/core";
 import { streamWithLock } from "@dlock/core/recipes";
@@ -124,4 +124,27 @@ test("a loss does not end the process if a library pipes the stream without an e
   stream.pipe(new Writable());
   await sleep(2_000);
   expect(stream.errored).toMatchObject(lost);
+});
+
+test.each(["before", "during"])("a destination that closes %s a pipeline releases the lock", async (when) => {
+  const { stream, isHeld } = await start(idle());
+  const destination = new Writable();
+  if (when === "before") await once(destination.destroy(), "close");
+  const outcome = new Promise((resolve) => pipelineWithCallback(stream, destination, resolve));
+  await sleep(1);
+  destination.destroy();
+  expect(await outcome).toMatchObject({ code: "ERR_STREAM_PREMATURE_CLOSE" });
+  // On Node 20, a pipeline reports a closed destination without waiting for its source to close.
+  await finished(stream).catch(() => {});
+  expect(await isHeld()).toBe(false);
+});
+
+test("return ends a pipeline normally, but its signal aborts it", async () => {
+  const [returned, aborted] = [await start(idle()), await start(idle())];
+  const destination = new Writable();
+  await Promise.all([pipeline(returned.stream, destination), sleep(1).then(() => returned.stream.return!())]);
+  const outcome = pipeline(aborted.stream, new Writable(), { signal: AbortSignal.abort() });
+  await expect(outcome).rejects.toMatchObject({ name: "AbortError" });
+  await sleep(100);
+  expect([destination.writableFinished, await returned.isHeld(), await aborted.isHeld()]).toEqual([true, false, false]);
 });

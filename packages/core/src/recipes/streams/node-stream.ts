@@ -1,4 +1,5 @@
 import type { Readable } from "node:stream";
+import { allowClosedDestination } from "./closed-destination.js";
 import type { LockedSource } from "./locked-source.js";
 import { type Source, toIterator } from "./source.js";
 
@@ -32,6 +33,7 @@ export function toNodeStream(original: Readable, source: LockedSource): Readable
   }
   // The type has no `on`, so a program may have no listener. An error must not end its process.
   stream.on("error", () => {});
+  allowClosedDestination(stream);
   const iterator = toIterator(endingWith(stream, source));
   return Object.assign(stream, iterator, {
     read(size?: number): unknown {
@@ -65,7 +67,8 @@ function endingWith(stream: Readable, source: LockedSource): Source {
     cancel() {
       hasReturned = true;
       const canceled = source.cancel();
-      stream.destroy();
+      // A consumer such as `pipeline` gets a normal end from its next read, as it does from an iterator.
+      if (stream.readableFlowing === null) stream.destroy();
       return canceled;
     },
   };

@@ -1,0 +1,48 @@
+import type { Readable, Writable } from "node:stream";
+
+interface CallSites {
+  getCallSites?(count: number, options: { sourceMap: boolean }): { functionName: string; scriptName: string }[];
+}
+
+/**
+ * Lets `pipeline` report a destination that has already closed, and release the lock, as it does for an iterator.
+ *
+ * For a Node stream, the `pipeline` of current Node versions throws `ERR_STREAM_UNABLE_TO_PIPE` instead, even if it has
+ * a callback. It does so before it calls any method of the stream, so the stream can only opt out of that one check.
+ */
+export function allowClosedDestination(stream: Readable): void {
+  const { Readable, finished } = process.getBuiltinModule("node:stream");
+  const state = Reflect.get(stream, "_readableState") as { readonly flowing: boolean | null };
+  let isInPipeline = false;
+  // Either property would identify a Node stream.
+  for (const name of ["_readableState", "pipe"]) {
+    let value: unknown = name === "pipe" ? pipe : state;
+    Object.defineProperty(stream, name, {
+      configurable: true,
+      get(): unknown {
+        // Looking at the caller is too slow for a stream that is already being consumed.
+        if (state.flowing !== null || !isCheckOfPipeline()) return value;
+        isInPipeline = true;
+        return undefined;
+      },
+      set(replacement: unknown) {
+        value = replacement;
+      },
+    });
+  }
+  function pipe(destination: Writable, options?: { end?: boolean }): unknown {
+    if (isInPipeline) {
+      // A pipeline does not destroy a source that has skipped its check.
+      const stopWatching = finished(destination, { readable: false }, (error) => stream.destroy(error ?? undefined));
+      stream.once("close", stopWatching);
+    }
+    return Readable.prototype.pipe.call(stream, destination, options);
+  }
+}
+
+/** Call this directly from a getter. Node 20 has neither `getCallSites` nor the check. */
+function isCheckOfPipeline(): boolean {
+  const util = process.getBuiltinModule("node:util") as CallSites;
+  const [check, caller] = util.getCallSites?.(4, { sourceMap: false }).slice(2) ?? [];
+  return check?.functionName === "isNodeStream" && caller?.scriptName === "node:internal/streams/pipeline";
+}
