@@ -3,7 +3,7 @@ import { createHook } from "node:async_hooks";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createLocks } from "@dlock/core";
+import { createLocks, type Locks } from "@dlock/core";
 import * as testbed from "@dlock/testbed";
 import { until } from "@dlock/testbed/kit";
 import Sqlite from "libsql";
@@ -77,7 +77,10 @@ for (const server of (["postgres", "mariadb"] as const).filter((name) => testbed
   for (const [index, strategy] of strategies.entries()) {
     const [name, url] = [`${server} with ${strategy}`, `${database.url}?strategy=${strategy}&table=`];
     const countEntries = async () => {
-      const selects = (await tablesOf(database, `busy${index}`)).map((table) => `SELECT 1 FROM ${table}`);
+      // The mark of a forced release has a key of its own, and stays for a day like any released key.
+      const selects = (await tablesOf(database, `busy${index}`)).map(
+        (table) => `SELECT 1 FROM ${table} ${table.includes("_") ? "" : "WHERE owner <> 'revocation'"}`,
+      );
       return (await database.query(selects.join(" UNION ALL "))).length;
     };
     backends.push({ name, url: `${url}busy${index}`, countEntries });
@@ -88,6 +91,13 @@ for (const server of (["postgres", "mariadb"] as const).filter((name) => testbed
 describe.each(backends)(
   "on $name, ten times the calls leave no more entries or timers",
   ({ name, url, countEntries }) => {
+    // The operations share their clients, because a closed quorum keeps a timer for half a minute.
+    let locks: Locks, rival: Locks;
+    beforeAll(async () => {
+      [locks, rival] = [await createLocks(url, quiet), await createLocks(url, quiet)];
+    });
+    afterAll(() => Promise.all([locks.close(), rival.close()]));
+
     test.for(operations)("$name", async (operation, { skip }) => {
       skip(!(await supports({ url }, operation)), "The backend lacks this feature.");
       const timers = new Set<number>();
@@ -98,8 +108,6 @@ describe.each(backends)(
         destroy: (id) => timers.delete(id),
       }).enable();
       onTestFinished(() => void hook.disable());
-      await using locks = await createLocks(url, quiet);
-      await using rival = await createLocks(url, quiet);
       const context = { locks, rival, key: `${name} ${operation.name}` };
       if (operation.sharesWith) await rival.acquire(context.key, operation.sharesWith);
 
