@@ -7,7 +7,8 @@ import type { LockError } from "../../errors/lock-error.js";
 import { monotonicNow } from "../../time/clock.js";
 import { Backlog, type Sender, BacklogEntry } from "./backlog.js";
 import { Refusals } from "./refusals.js";
-import { RequestWindow, type Slot } from "./request-window.js";
+import { RequestWindow } from "./request-window.js";
+import type { Slot } from "./slot.js";
 import { SilenceWatch } from "./silence-watch.js";
 
 /** Covers a pause of the process or the server, which the latency of a fast backend does not show. */
@@ -59,7 +60,9 @@ export class Admission {
   isHopeless({ waitTimeout }: LockRequest): boolean {
     // During an outage, the speed of the backlog says nothing about a backend that may return at any moment.
     if (this.#lastFailure !== undefined) return false;
-    return waitTimeout > 0 && this.#refusals.isHopeless(this.#backlog.newCount, waitTimeout, this.#window.distanceMs);
+    return (
+      waitTimeout > 0 && this.#refusals.isHopeless(this.#backlog.newCount, waitTimeout, this.#window.link.distanceMs)
+    );
   }
 
   /** Rejects a call that may not join the backlog. */
@@ -178,7 +181,7 @@ export class Admission {
 
   /** How much longer than expected a reply may well take. */
   get #spareMs(): number {
-    return 2 * this.#window.lastLatencyMs + minSpareMs;
+    return 2 * this.#window.link.lastLatencyMs + minSpareMs;
   }
 
   #sendNext(): void {
@@ -210,7 +213,7 @@ export class Admission {
     const refusedLeadMs = entry.priority === "new" ? this.#lastRefusalAt - entry.since : 0;
     const leadMs = Math.max(this.#backlog.leadMs(entry), refusedLeadMs);
     const spareMs = Math.min((entry.request.internal.roundTrips ?? 1) * this.#spareMs, leadMs / 2);
-    return now + this.#window.expectedLatencyMs + spareMs >= entry.sender.deadline;
+    return now + this.#window.link.expectedLatencyMs + spareMs >= entry.sender.deadline;
   }
 
   #onOverdue(entry: BacklogEntry): void {

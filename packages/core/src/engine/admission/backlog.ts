@@ -4,7 +4,7 @@ import { type Linked, LinkedList } from "../../collections/linked-list.js";
 import type { LockError } from "../../errors/lock-error.js";
 import { monotonicNow } from "../../time/clock.js";
 import { isHeapShort } from "./heap-watch.js";
-import type { Slot } from "./request-window.js";
+import type { Slot } from "./slot.js";
 
 /** The code that waits in the backlog. Its methods must not throw. */
 export interface Sender {

@@ -1,6 +1,6 @@
 import { DeadlineTimer } from "../../time/deadline-timer.js";
 import { monotonicNow } from "../../time/clock.js";
-import { recoveryMs } from "./request-window.js";
+import { recoveryMs } from "./congestion.js";
 
 /** Only drops are evidence of an overload. If refusals counted too, callers that retry would sustain them forever. */
 const refusalsPerDrop = 4;

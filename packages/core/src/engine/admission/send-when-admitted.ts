@@ -5,7 +5,7 @@ import { onAbort } from "../../time/on-abort.js";
 import { DeadlineTimer } from "../../time/deadline-timer.js";
 import { invoke } from "../../time/with-deadline.js";
 import type { Admission } from "./admission.js";
-import type { Slot } from "./request-window.js";
+import type { Slot } from "./slot.js";
 
 /** How a request that belongs to no `Waiter` waits in the backlog. */
 export interface BacklogOptions {

@@ -1,6 +1,6 @@
 import { AsyncResource } from "node:async_hooks";
 import type { Admission } from "../admission/admission.js";
-import type { Slot } from "../admission/request-window.js";
+import type { Slot } from "../admission/slot.js";
 import { errorForCaller } from "../../api/caller-error.js";
 import type { LocalHandoff } from "../claims/local-handoff.js";
 import type { FencingToken } from "../../contract/fencing-token.js";

@@ -6,7 +6,7 @@
 // 3. `serve` checks that the grant is still certain, and turns it into the hold of a waiter.
 import type { Admission, Requester } from "../admission/admission.js";
 import type { Sender, BacklogEntry } from "../admission/backlog.js";
-import type { Slot } from "../admission/request-window.js";
+import type { Slot } from "../admission/slot.js";
 import type { LocalGrant } from "../claims/local-handoff.js";
 import type { Grant, TrackedClaim } from "../claims/tracked-claim.js";
 import { asLockError } from "../../errors/classify.js";

@@ -1,6 +1,6 @@
 import type { Admission } from "../admission/admission.js";
 import type { Sender, BacklogEntry } from "../admission/backlog.js";
-import type { Slot } from "../admission/request-window.js";
+import type { Slot } from "../admission/slot.js";
 import type { Priority } from "../../api/internal-options.js";
 import type { QueuedClaim } from "./queued-claim.js";
 import type { WaiterGroup } from "./waiter-group.js";

@@ -1,6 +1,6 @@
 import { AsyncResource } from "node:async_hooks";
 import type { Admission } from "../admission/admission.js";
-import type { Slot } from "../admission/request-window.js";
+import type { Slot } from "../admission/slot.js";
 import { TransientMap } from "../../collections/transient-map.js";
 import type { LockError } from "../../errors/lock-error.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";

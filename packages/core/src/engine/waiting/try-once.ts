@@ -1,5 +1,5 @@
 import type { Admission } from "../admission/admission.js";
-import type { Slot } from "../admission/request-window.js";
+import type { Slot } from "../admission/slot.js";
 import { timeoutError } from "../../api/timeout-error.js";
 import type { Claim } from "../../contract/claim.js";
 import { version } from "../../copies/version.js";

@@ -1,6 +1,6 @@
 import { AsyncResource } from "node:async_hooks";
 import type { Admission } from "../admission/admission.js";
-import type { Slot } from "../admission/request-window.js";
+import type { Slot } from "../admission/slot.js";
 import { timeoutError } from "../../api/timeout-error.js";
 import type { Grant } from "../claims/tracked-claim.js";
 import { isOverCapacity } from "../../contract/claim.js";

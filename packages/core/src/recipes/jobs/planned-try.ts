@@ -1,5 +1,5 @@
 import type { Admission } from "../../engine/admission/admission.js";
-import type { Slot } from "../../engine/admission/request-window.js";
+import type { Slot } from "../../engine/admission/slot.js";
 import type { Refusal, TryPlan } from "./try-plan.js";
 import { timeoutError } from "../../api/timeout-error.js";
 import type { TrackedClaim } from "../../engine/claims/tracked-claim.js";
