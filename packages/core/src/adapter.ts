@@ -3,7 +3,7 @@ export { prefixOf, resolveKey } from "./locks/resolve-key.js";
 export { warnOfTaskFailures } from "./locks/task-failures.js";
 export { warnOfStrayText } from "./backends/stray-text.js";
 export { isOfProcess } from "./engine/holds/process-holds.js";
-export type { KeyTarget } from "./combinators/key-target.js";
+export type { KeyTarget } from "./combinators/wrapper.js";
 export { Notices } from "./combinators/notices.js";
 export { durationOption } from "./config/durations.js";
 export { type Address, formatAddress, parseAddresses, tcpKeepAliveDelay } from "./adapter-kit/client/address.js";

@@ -1,5 +1,4 @@
 import type { LocksOptions } from "../api/options.js";
-import { delegatesOf } from "../combinators/combined-guarantees.js";
 import { warnOfUnreachableRoutes } from "../combinators/route-prefix.js";
 import type { DefaultOptions } from "../config/config-defaults.js";
 import { withPath } from "../config/config-path.js";
@@ -8,6 +7,7 @@ import { warnOfDroppedDefaults } from "../config/dropped-defaults.js";
 import { loadConfig } from "../config/load-config.js";
 import type { LockProvider, ProviderCloseOptions, ProviderContext } from "../contract/provider.js";
 import { closeAll, ConfiguredBackends } from "./configured-backends.js";
+import { delegatesOf } from "../combinators/wrapper.js";
 
 /**
  * The first argument of `createLocks`: a URL, the path of a configuration file, a provider, a single backend entry, or

@@ -1,10 +1,10 @@
-import { checkProvider, delegatesOf } from "../combinators/combined-guarantees.js";
-import { followKey } from "../combinators/key-target.js";
+import { checkProvider } from "../combinators/combined-guarantees.js";
 import type { ClaimRequest } from "../contract/claim-request.js";
 import { type Claim, isLease } from "../contract/claim.js";
 import { type Feature, features } from "../contract/features.js";
 import { type LockProvider, reportsWaiters } from "../contract/provider.js";
 import { isLockError } from "../errors/classify.js";
+import { delegatesOf, followKey } from "../combinators/wrapper.js";
 
 /** The key is a number, because advisory locks with `keys=numeric` accept nothing else. */
 const probe: ClaimRequest = { key: "0", id: "-", owner: "-", ttl: 30_000, mode: "exclusive", limit: 1, join: true };

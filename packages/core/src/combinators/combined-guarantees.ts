@@ -2,6 +2,7 @@ import { type Guarantees, guaranteeValues } from "../contract/guarantees.js";
 import type { LockProvider, HoldCapacity } from "../contract/provider.js";
 import { sharedByCopies } from "../copies/shared.js";
 import { LockConfigError } from "../errors/config-error.js";
+import { wrapperOf } from "./wrapper.js";
 
 const unlimited: HoldCapacity = { most: Number.POSITIVE_INFINITY };
 
@@ -51,33 +52,6 @@ export function smallestMaxInFlight(all: readonly LockProvider[], key: string): 
   return Math.min(maxCombinedInFlight, ...all.flatMap((provider) => provider.maxInFlightFor?.(key) ?? []));
 }
 
-/** Maps a wrapper, such as `route` or `prefix`, to the providers that it delegates to. */
-const delegates = sharedByCopies("delegates", new WeakMap<LockProvider, readonly LockProvider[]>());
-
-/**
- * Records the providers that a wrapper delegates to, and returns the wrapper. `canRaise` then probes those providers
- * directly, because the wrapper may reject the probe's key.
- */
-export function registerDelegates(provider: LockProvider, members: readonly LockProvider[]): LockProvider {
-  delegates.set(provider, members);
-  return provider;
-}
-
-/** Maps a wrapper whose guarantees depend on the key to the function that looks them up. */
-const keyGuarantees = sharedByCopies("keyGuarantees", new WeakMap<LockProvider, (key: string) => Guarantees>());
-
-export function registerKeyGuarantees(provider: LockProvider, lookUp: (key: string) => Guarantees): void {
-  keyGuarantees.set(provider, lookUp);
-}
-
-/** Returns the guarantees of the backend that stores the key. A router's own are the weakest of all its routes. */
-export function guaranteesOfKey(provider: LockProvider, key: string): Guarantees {
-  const lookUp = keyGuarantees.get(provider);
-  if (lookUp !== undefined) return lookUp(key);
-  const [delegate, ...others] = delegatesOf(provider);
-  return delegate !== undefined && others.length === 0 ? guaranteesOfKey(delegate, key) : provider.guarantees;
-}
-
 /** The guarantees of migrations from or to a quorum. Their `exclusion` is that of the weaker side. */
 const withQuorumSide = sharedByCopies("withQuorumSide", new WeakSet<Guarantees>());
 
@@ -90,17 +64,13 @@ export function isDecidedByVote(guarantees: Guarantees): boolean {
   return guarantees.exclusion === "quorum" || withQuorumSide.has(guarantees);
 }
 
-/** Returns the providers recorded by `registerDelegates`. */
-export function delegatesOf(provider: LockProvider): readonly LockProvider[] {
-  return delegates.get(provider) ?? [];
-}
-
 /**
  * Returns true if the provider's claims support `raise`. It creates a throwaway claim to find out, which sends nothing
  * to the backend.
  */
 export function canRaise(provider: LockProvider): boolean {
-  const members = delegates.get(provider);
+  // A wrapper may reject the probe's key, so its members are probed directly.
+  const members = wrapperOf(provider)?.members;
   if (members !== undefined) return members.every(canRaise);
   const [mode = "exclusive"] = provider.guarantees.modes.filter((offered) => offered !== "semaphore");
   try {

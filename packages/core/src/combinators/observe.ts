@@ -5,7 +5,8 @@ import type { Claim } from "../contract/claim.js";
 import type { LockProvider } from "../contract/provider.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { monotonicNow } from "../time/clock.js";
-import { checkProvider, registerDelegates } from "./combined-guarantees.js";
+import { checkProvider } from "./combined-guarantees.js";
+import { describeWrapper } from "./wrapper.js";
 
 /** A completed call to a provider or to one of its claims. */
 export interface ProviderCall {
@@ -65,7 +66,7 @@ export function observe(provider: LockProvider, listener: ProviderListener): Loc
     },
     has: (target, name) => name !== "close" && Reflect.has(target, name),
   });
-  return registerDelegates(proxy, [provider]);
+  return describeWrapper(proxy, { members: [provider] });
 }
 
 function observeClaim(claim: Claim, { key, owner }: ClaimRequest, listener: ProviderListener): Claim {

@@ -2,10 +2,9 @@ import { matchesPattern } from "../contract/key-pattern.js";
 import type { LockStatus } from "../contract/lock-status.js";
 import { type LockProvider, reportsWaiters } from "../contract/provider.js";
 import { checkKey, prefixedKey } from "../contract/text.js";
-import { checkProvider, guaranteesOfKey, registerDelegates, registerKeyGuarantees } from "./combined-guarantees.js";
-import { registerKeyTarget } from "./key-target.js";
+import { checkProvider } from "./combined-guarantees.js";
 import { noticeSourceOf } from "./notices.js";
-import { registerPrefix } from "./route-prefix.js";
+import { describeWrapper } from "./wrapper.js";
 
 /**
  * Wraps a provider and prepends `start` to every key, so that applications can share a backend without sharing locks.
@@ -52,8 +51,5 @@ export function prefix(provider: LockProvider, start: string): LockProvider {
     }),
     ...(connect && { connect: () => connect.call(provider) }),
   };
-  registerKeyGuarantees(prefixed, (key) => guaranteesOfKey(provider, start + key));
-  registerKeyTarget(prefixed, (key) => ({ provider, key: addPrefix(key) }));
-  registerPrefix(prefixed, start);
-  return registerDelegates(prefixed, [provider]);
+  return describeWrapper(prefixed, { members: [provider], prefix: start });
 }

@@ -1,24 +1,14 @@
 import type { LockProvider, ProviderContext } from "../contract/provider.js";
-import { delegatesOf } from "./combined-guarantees.js";
+import { wrapperOf } from "./wrapper.js";
 
 const maxShownRoutes = 3;
-const routePatterns = new WeakMap<LockProvider, readonly string[]>();
-const addedPrefixes = new WeakMap<LockProvider, string>();
-
-export function registerRoutes(provider: LockProvider, patterns: readonly string[]): void {
-  routePatterns.set(provider, patterns);
-}
-
-export function registerPrefix(provider: LockProvider, prefix: string): void {
-  addedPrefixes.set(provider, prefix);
-}
 
 /** Warns about the routes of a provider, or of one that it wraps, that no key which begins with `prefix` can match. */
 export function warnOfUnreachableRoutes(provider: LockProvider, prefix: string, context: ProviderContext): void {
-  const unreachable = routePatterns.get(provider)?.filter((pattern) => !canMatch(pattern, prefix)) ?? [];
+  const { members = [], prefix: added = "", routes } = wrapperOf(provider) ?? {};
+  const unreachable = routes?.patterns.filter((pattern) => !canMatch(pattern, prefix)) ?? [];
   if (unreachable.length > 0) context.emit({ code: "IGNORED_SETTING", message: explain(unreachable, prefix) });
-  const innerPrefix = (addedPrefixes.get(provider) ?? "") + prefix;
-  for (const delegate of delegatesOf(provider)) warnOfUnreachableRoutes(delegate, innerPrefix, context);
+  for (const member of members) warnOfUnreachableRoutes(member, added + prefix, context);
 }
 
 function canMatch(pattern: string, prefix: string): boolean {

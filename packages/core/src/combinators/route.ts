@@ -1,20 +1,12 @@
-import type { LockStatus } from "../contract/lock-status.js";
 import { withoutGateTag, withoutMarkTag } from "../contract/mark-key.js";
 import { type LockProvider, reportsWaiters } from "../contract/provider.js";
 import { checkCount } from "../contract/check.js";
 import { checkText } from "../contract/text.js";
 import { LockConfigError } from "../errors/config-error.js";
-import {
-  checkProvider,
-  registerDelegates,
-  combinedGuarantees,
-  guaranteesOfKey,
-  registerKeyGuarantees,
-} from "./combined-guarantees.js";
+import { checkProvider, combinedGuarantees } from "./combined-guarantees.js";
 import { PatternIndex } from "./pattern-index.js";
-import { registerRoutes } from "./route-prefix.js";
 import { RouteSpelling } from "./route-spelling.js";
-import { registerKeyTarget } from "./key-target.js";
+import { describeWrapper } from "./wrapper.js";
 
 export const maxRoutes = 100_000;
 
@@ -49,10 +41,8 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
   const index = new PatternIndex(patterns);
   const spelling = new RouteSpelling(table);
   const all = [...new Set([...table.values(), ...(fallback ? [checkProvider("default", fallback)] : [])])];
-  const lookUp = (key: string): LockProvider | undefined => {
-    const pattern = index.mostSpecific(withoutMarkTag(withoutGateTag(key)));
-    return pattern === undefined ? fallback : table.get(pattern);
-  };
+  const memberFor = (key: string): LockProvider | undefined => table.get(index.mostSpecific(key) ?? "") ?? fallback;
+  const lookUp = (key: string): LockProvider | undefined => memberFor(withoutMarkTag(withoutGateTag(key)));
   const find = (key: string): LockProvider => {
     const provider = lookUp(key);
     spelling.check(key, provider);
@@ -88,9 +78,8 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
       async *list(pattern: string) {
         for (const provider of all) {
           // A backend may also contain keys that are routed elsewhere. Those are not this provider's locks.
-          const isOurs = ({ key }: LockStatus) => (table.get(index.mostSpecific(key) ?? "") ?? fallback) === provider;
           for await (const status of provider.list?.(pattern) ?? []) {
-            if (isOurs(status)) yield status;
+            if (memberFor(status.key) === provider) yield status;
           }
         }
       },
@@ -100,13 +89,7 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
     },
   };
   spelling.notices.attachTo(provider, all);
-  registerKeyGuarantees(provider, (key) => {
-    const target = table.get(index.mostSpecific(key) ?? "") ?? fallback;
-    return target === undefined ? provider.guarantees : guaranteesOfKey(target, key);
-  });
-  registerKeyTarget(provider, (key) => ({ provider: find(key), key }));
-  registerRoutes(provider, patterns);
-  return registerDelegates(provider, all);
+  return describeWrapper(provider, { members: all, routes: { patterns, memberFor, requireMemberFor: find } });
 }
 
 /** Throws `LockConfigError` if the string is not a valid pattern. */

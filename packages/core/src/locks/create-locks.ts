@@ -5,7 +5,6 @@ import type { LocksOptions } from "../api/options.js";
 import { type BackendSource, isProvider, type OpenBackend, openBackend, passedBackend } from "../backends/backend.js";
 import { checkFeatures, checkRequirements } from "../backends/check-backend.js";
 import { warnOfStrayText } from "../backends/stray-text.js";
-import { guaranteesOfKey } from "../combinators/combined-guarantees.js";
 import { noticeSourceOf } from "../combinators/notices.js";
 import { warnOfUnreachableRoutes } from "../combinators/route-prefix.js";
 import { warnOfDroppedDefaults } from "../config/dropped-defaults.js";
@@ -22,6 +21,7 @@ import { LockConfigError } from "../errors/config-error.js";
 import { callBackend } from "./call-backend.js";
 import { trackOpenLocks } from "./open-locks.js";
 import { ScopedLocks } from "./scoped-locks.js";
+import { guaranteesOfKey } from "../combinators/wrapper.js";
 
 /**
  * Creates the `Locks` for a backend. Create one per process and share it, because each has its own connections.

@@ -1,7 +1,7 @@
 import type { Locks } from "../api/locks.js";
-import { followKey, type KeyTarget } from "../combinators/key-target.js";
 import { prefixedKey } from "../contract/text.js";
 import { ScopedLocks } from "./scoped-locks.js";
+import { followKey, type KeyTarget } from "../combinators/wrapper.js";
 
 /**
  * Returns the provider and the full key that `locks` uses for `key`, so that an adapter can take the same lock in a way

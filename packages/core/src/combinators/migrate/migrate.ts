@@ -9,7 +9,6 @@ import {
   checkProvider,
   combinedGuarantees,
   isDecidedByVote,
-  registerDelegates,
   registerQuorumSide,
   smallestCapacity,
   smallestMaxInFlight,
@@ -17,11 +16,12 @@ import {
 import { forcedReleaseMethods } from "../forced-release.js";
 import { listMembers } from "../list-members.js";
 import { Notices } from "../notices.js";
-import { listChecks } from "../quorum/member-list-check.js";
+import { quorums } from "../quorum/quorum.js";
 import type { LeaseClaim, SessionClaim } from "../../contract/claim.js";
 import { commonTtl } from "../member-claim.js";
 import { MigrationClaim, type MigrationState } from "./migration-claim.js";
 import { refuseSharedMembers } from "./shared-members.js";
+import { describeWrapper } from "../wrapper.js";
 
 /**
  * A migration claim in which at least one backend uses sessions. If the other uses leases, this claim renews them
@@ -104,7 +104,7 @@ export function migrate({ from, to, names }: Migration): LockProvider {
   // client.
   const sides = (source.name < target.name ? [from, to] : [to, from]) as [LockProvider, LockProvider];
   refuseSharedMembers(...sides);
-  listChecks.get(from)?.pairWith(listChecks.get(to));
+  quorums.get(from)?.listCheck?.pairWith(quorums.get(to)?.listCheck);
   const guarantees: Guarantees = {
     ...combinedGuarantees(sides.map((side) => side.guarantees)),
     // Processes that use one backend and processes that use both wait in different queues, so there is no FIFO order.
@@ -142,7 +142,7 @@ export function migrate({ from, to, names }: Migration): LockProvider {
     },
   };
   new Notices().attachTo(combined, sides);
-  return registerDelegates(combined, sides);
+  return describeWrapper(combined, { members: sides });
 }
 
 /** A key depends on one backend of each side, so each pair of them counts as a backend of its own. */

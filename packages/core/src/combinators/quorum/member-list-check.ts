@@ -1,5 +1,5 @@
 import type { MemberList, MemberReport, MemberStore } from "../../contract/member-store.js";
-import type { LockProvider, ProviderContext } from "../../contract/provider.js";
+import type { ProviderContext } from "../../contract/provider.js";
 import { monotonicNow } from "../../time/clock.js";
 import { DeadlineTimer } from "../../time/deadline-timer.js";
 import { withDeadline } from "../../time/with-deadline.js";
@@ -16,9 +16,6 @@ const replyTimeoutMs = 2_000;
 const warningIntervalMs = 600_000;
 
 type MemberIds = MemberList["ids"];
-
-/** The check of each quorum that has one. */
-export const listChecks: WeakMap<LockProvider, MemberListCheck> = new WeakMap();
 
 /**
  * Warns if another process has a list of members with which it can win a lock that this process holds. Each process

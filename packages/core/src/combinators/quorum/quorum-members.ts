@@ -64,14 +64,3 @@ export function noMajorityError(
 export function majorityOf(memberCount: number): number {
   return Math.floor(memberCount / 2) + 1;
 }
-
-const quorums = new WeakMap<LockProvider, readonly LockProvider[]>();
-
-export function registerQuorum(quorum: LockProvider, members: readonly LockProvider[]): void {
-  quorums.set(quorum, members);
-}
-
-/** Returns no members for another kind of provider, or for a wrapper, which may change the keys. */
-export function membersOfQuorum(provider: LockProvider): readonly LockProvider[] {
-  return quorums.get(provider) ?? [];
-}

@@ -13,7 +13,6 @@ import {
   canRaise,
   checkProvider,
   combinedGuarantees,
-  registerDelegates,
   smallestCapacity,
   smallestMaxInFlight,
 } from "../combined-guarantees.js";
@@ -22,20 +21,23 @@ import { listMembers } from "../list-members.js";
 import { Notices } from "../notices.js";
 import { countVotes } from "./count-votes.js";
 import { MemberHealth } from "./member-health.js";
-import { listChecks, MemberListCheck } from "./member-list-check.js";
+import { MemberListCheck } from "./member-list-check.js";
 import { canHostQueues, QueueDirectory } from "./queue-directory.js";
-import {
-  majorityOf,
-  noMajorityError,
-  type QuorumMember,
-  type QuorumMembers,
-  registerQuorum,
-} from "./quorum-members.js";
+import { majorityOf, noMajorityError, type QuorumMember, type QuorumMembers } from "./quorum-members.js";
 import type { LeaseClaim, SessionClaim } from "../../contract/claim.js";
 import { commonTtl } from "../member-claim.js";
 import { QuorumClaim } from "./quorum-claim.js";
 import { mergeHolders, partsOfHold } from "./quorum-status.js";
 import type { Signal } from "../../contract/signal.js";
+import { describeWrapper } from "../wrapper.js";
+
+interface QuorumParts {
+  readonly members: readonly LockProvider[];
+  readonly listCheck: MemberListCheck | undefined;
+}
+
+/** What a migration needs to know of a quorum. A wrapper around one has no entry, because it may change the keys. */
+export const quorums: WeakMap<LockProvider, QuorumParts> = new WeakMap();
 
 /** A quorum claim in which at least one member uses sessions. It renews the leases of the other members itself. */
 class SessionQuorumClaim extends QuorumClaim implements SessionClaim {
@@ -206,9 +208,8 @@ export function quorum(providers: readonly LockProvider[], options: QuorumOption
     },
   };
   notices.attachTo(combined, providers);
-  if (listCheck !== undefined) listChecks.set(combined, listCheck);
-  registerQuorum(combined, [...providers]);
-  return registerDelegates(combined, [...providers]);
+  quorums.set(combined, { members: [...providers], listCheck });
+  return describeWrapper(combined, { members: [...providers] });
 }
 
 function listCheckOf(providers: readonly LockProvider[], emit: ProviderContext["emit"]): MemberListCheck | undefined {

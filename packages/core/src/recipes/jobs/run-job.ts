@@ -3,7 +3,6 @@ import type { Locks, Task } from "../../api/locks.js";
 import { definedOptions, type InternalOptions, internalOptions } from "../../api/internal-options.js";
 import { awaitConfirmation } from "../../engine/claims/background-releases.js";
 import { ScopedLocks } from "../../locks/scoped-locks.js";
-import { guaranteesOfKey } from "../../combinators/combined-guarantees.js";
 import { hadNoEffect, isRetryable } from "../../errors/classify.js";
 import { LockHandle } from "../../engine/holds/lock-handle.js";
 import { endsWithProcess, tryInProcess } from "../../deprecated/once-in-process.js";
@@ -12,10 +11,11 @@ import { monotonicNow } from "../../time/clock.js";
 import { type TryRoutine, tryRoutine } from "../../engine/waiting/try-once.js";
 import { keepFinished, leaveFinished } from "./finish-run.js";
 import type { RunSpan } from "./finished-mark.js";
-import { setTickEnd } from "./job-hold.js";
 import { PlannedTry } from "./planned-try.js";
 import { renewRun } from "./renew-run.js";
 import type { TryPlan } from "./try-plan.js";
+import { guaranteesOfKey } from "../../combinators/wrapper.js";
+import { setTickEnd } from "./job-hold.js";
 
 /** One call of `once` or `runNow`. */
 export interface Job {

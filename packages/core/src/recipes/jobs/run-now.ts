@@ -1,6 +1,6 @@
 import type { Locks, Task } from "../../api/locks.js";
 import type { Refusal, TryPlan } from "./try-plan.js";
-import { guaranteesOfKey, isDecidedByVote } from "../../combinators/combined-guarantees.js";
+import { isDecidedByVote } from "../../combinators/combined-guarantees.js";
 import { checkDuration, checkFields, checkTtl, maxTimerMs } from "../../contract/check.js";
 import type { HolderStatus } from "../../contract/lock-status.js";
 import { checkKey } from "../../contract/text.js";
@@ -13,6 +13,7 @@ import { endFinishedRun, maxReleaseWaitMs, readMark, type RunSpan, soleHolder } 
 import { extendRun } from "./renew-run.js";
 import { readableDuration, runNowTtlMs } from "./tick-plan.js";
 import { defaultMaxHold, failoverWaitMs, runJob } from "./run-job.js";
+import { guaranteesOfKey } from "../../combinators/wrapper.js";
 
 /** The options of `runNow`. Durations are in milliseconds. */
 export interface RunNowOptions {

@@ -1,5 +1,5 @@
 import type { Refusal, TryPlan } from "./try-plan.js";
-import { guaranteesOfKey, isDecidedByVote } from "../../combinators/combined-guarantees.js";
+import { isDecidedByVote } from "../../combinators/combined-guarantees.js";
 import type { HolderStatus } from "../../contract/lock-status.js";
 import { isRetryable } from "../../errors/classify.js";
 import { LockBackendError } from "../../errors/errors.js";
@@ -8,6 +8,7 @@ import { monotonicNow } from "../../time/clock.js";
 import { backoff, delay } from "../../time/delay.js";
 import { endFinishedRun, type FinishedMark, maxReleaseWaitMs, readMark, soleHolder } from "./finished-mark.js";
 import type { OnceSettings } from "./once-options.js";
+import { guaranteesOfKey } from "../../combinators/wrapper.js";
 
 /** A unit is used only for values of at least 2, so that rounding loses little precision. */
 const units = [
