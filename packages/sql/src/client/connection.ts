@@ -21,6 +21,8 @@ interface Call {
  * cancellation that arrives late could hit the next statement.
  */
 export class Connection {
+  /** True once a lock session has seen that the server accepts writes. A connection can outlive its session. */
+  hasSeenPrimary = false;
   readonly #driver: DriverConnection;
   readonly #server: string;
   readonly #lost = new AbortController();

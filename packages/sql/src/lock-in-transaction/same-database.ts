@@ -5,6 +5,7 @@ import type { LockDomain } from "../families/contract/transaction-family.js";
 import type { ServerProvider } from "../lock/sql-provider.js";
 import { abortable } from "./steps/lock-attempts.js";
 import type { TransactionRunner } from "../executors/transaction-runner.js";
+import { databaseState } from "./steps/state.js";
 
 /** How long a step may delay a call on a fast link. If transactions fill a pooler, the provider gets no connection. */
 const minPatienceMs = 1_000;
@@ -18,8 +19,6 @@ interface Lookup {
   readonly reply: Promise<LockDomain | undefined>;
 }
 
-const checks = new WeakMap<ServerProvider, DatabaseCheck>();
-
 /**
  * Rejects with `LockConfigError` if the transaction is certainly in a place where it cannot exclude the provider's
  * holders. In every other case it resolves, also if the check fails or the signal aborts.
@@ -29,9 +28,9 @@ export function checkSameDatabase(
   locks: ServerProvider,
   signal: Signal | undefined,
 ): Promise<void> {
-  const check = checks.get(locks) ?? new DatabaseCheck(locks);
-  checks.set(locks, check);
-  return check.run(trx, signal);
+  const database = databaseState(trx);
+  database.sameDatabaseCheck ??= new DatabaseCheck(locks);
+  return database.sameDatabaseCheck.run(trx, signal);
 }
 
 /** Compares what the servers say about themselves, because poolers and aliases give one database many names. */

@@ -1,7 +1,8 @@
 import { PlainSignal, WakeUp } from "@dlock/core/adapter";
 import type { FencingToken, Signal } from "@dlock/core";
 import type { Session } from "../client/session.js";
-import { type RememberedNode, rememberNode } from "./orphaned-nodes.js";
+import { rememberNode } from "./orphaned-nodes.js";
+import type { RememberedNode } from "./session-nodes.js";
 
 /** The state that the parts of a claim share: its session, its fencing token, and whether it was released or lost. */
 export class ClaimState {

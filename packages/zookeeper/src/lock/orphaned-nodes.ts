@@ -1,25 +1,13 @@
 import { failedWith } from "../client/protocol/zookeeper-error.js";
 import type { Session } from "../client/session.js";
-
-/** A node that a claim may own. */
-export interface RememberedNode {
-  /**
-   * The path without the suffix that the server appends and a downgrade changes, or `undefined` if the claim certainly
-   * has no node.
-   */
-  readonly pathPrefix: string | undefined;
-}
-
-const nodesBySession = new WeakMap<Session, Set<RememberedNode>>();
-/** Sessions whose servers do not support `getEphemerals`. */
-const unsupportedSessions = new WeakSet<Session>();
+import { nodesOf, type RememberedNode } from "./session-nodes.js";
 
 /** Protects the node from `removeOrphanedNodes` until the returned function is called. */
 export function rememberNode(session: Session, node: RememberedNode): () => void {
-  const nodes = nodesBySession.get(session) ?? new Set();
-  nodesBySession.set(session, nodes.add(node));
+  const { remembered } = nodesOf(session);
+  remembered.add(node);
   return () => {
-    nodes.delete(node);
+    remembered.delete(node);
   };
 }
 
@@ -31,15 +19,16 @@ export function rememberNode(session: Session, node: RememberedNode): () => void
  * above those of the lost transactions. Never rejects.
  */
 export async function removeOrphanedNodes(session: Session): Promise<void> {
-  if (unsupportedSessions.has(session)) return;
+  const nodes = nodesOf(session);
+  if (!nodes.isListable) return;
   try {
     const paths = await session.getEphemerals();
-    const own = new Set(Array.from(nodesBySession.get(session) ?? [], ({ pathPrefix }) => pathPrefix));
+    const own = new Set(Array.from(nodes.remembered, ({ pathPrefix }) => pathPrefix));
     const orphans = paths.filter((path) => !own.has(path) && !own.has(path.replace(/(_c_[\da-f-]{36})-[^/]*$/, "$1")));
     await Promise.allSettled(orphans.map((path) => session.delete(path, -1)));
   } catch (error) {
     // Servers before 3.6 reject the request and disconnect, so do not send it again. Any other failure is retried after
     // the next reconnect.
-    if (failedWith(error, "UNIMPLEMENTED")) unsupportedSessions.add(session);
+    if (failedWith(error, "UNIMPLEMENTED")) nodes.isListable = false;
   }
 }

@@ -2,27 +2,22 @@ import { delay } from "@dlock/core/adapter";
 import { pathBytes } from "../client/ephemeral-budget.js";
 import { failedWith } from "../client/protocol/zookeeper-error.js";
 import type { Session } from "../client/session.js";
+import { nodesOf, type Siblings } from "./session-nodes.js";
 
 const maxBackoffMs = 60_000;
-
-/** Maps the paths under one lock node to the functions that return their bytes to the session's budget. */
-type Siblings = Map<string, () => void>;
-
-/** The nodes that each session has no permission to delete, grouped by lock node. */
-const stuckNodes = new WeakMap<Session, Map<string, Siblings>>();
 
 /**
  * Retries deleting a node with exponential backoff until the ACL allows it. At the latest, the node goes with its
  * session.
  */
 export function removeWhenAllowed(session: Session, path: string): void {
-  const known = stuckNodes.get(session);
+  const known = nodesOf(session).stuck;
   const nodes = known ?? new Map<string, Siblings>();
   const lockPath = path.slice(0, path.lastIndexOf("/"));
   const siblings: Siblings = nodes.get(lockPath) ?? new Map();
   if (!siblings.has(path)) siblings.set(path, session.budget.reserve(pathBytes(path)));
   nodes.set(lockPath, siblings);
-  stuckNodes.set(session, nodes);
+  nodesOf(session).stuck = nodes;
   if (known === undefined) void removeAll(session, nodes);
 }
 
@@ -38,7 +33,7 @@ async function removeAll(session: Session, nodes: Map<string, Siblings>): Promis
       if (areAllRemoved) nodes.delete(lockPath);
     }
   }
-  stuckNodes.delete(session);
+  nodesOf(session).stuck = undefined;
 }
 
 /** Stops and resolves with false at the first failure, because the lock node's ACL applies to all its children. */

@@ -1,3 +1,4 @@
+import type { Signal } from "@dlock/core";
 import type { TransactionRunner } from "../../executors/transaction-runner.js";
 import type { SweepRest } from "../../lock/leases/sweep.js";
 import { PinnedClaims } from "./pinned-claims.js";
@@ -27,6 +28,7 @@ class DatabaseState {
   readonly sweepRests: Map<string, SweepRest> = new Map();
   /** Whether it is a multi-primary cluster, once that is known. */
   isCluster: boolean | undefined;
+  sameDatabaseCheck: { run(trx: TransactionRunner, signal: Signal | undefined): Promise<void> } | undefined;
 }
 
 const transactions = new WeakMap<object, TransactionState>();

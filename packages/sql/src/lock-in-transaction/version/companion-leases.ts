@@ -18,6 +18,8 @@ import { databaseState } from "../steps/state.js";
  */
 export interface CompanionLeases {
   readonly provider: LeaseProvider;
+  /** The running `isRolledBack` call of each key. */
+  readonly rollbackWatches: Map<string, AbortController>;
   /**
    * Makes sure that the table exists, and resolves with its schema. With a key, it queries the table even if it was
    * already known to exist.
@@ -49,7 +51,7 @@ function openLeases(trx: TransactionRunner, { table, schema }: TransactionWait, 
   if (trx.server === undefined) {
     const provider = openFile(knexFileSource(trx), { table, schema });
     provider.sweep.rest = rest;
-    return { provider, locate: async () => sqliteSchema, close: () => provider.close() };
+    return { provider, rollbackWatches: new Map(), locate: async () => sqliteSchema, close: () => provider.close() };
   }
   const { source, locks } = trx;
   const settings = resolveSettings({ table, schema });
@@ -62,5 +64,10 @@ function openLeases(trx: TransactionRunner, { table, schema }: TransactionWait, 
     if (key !== undefined) await provider.lastAcquisition(key, deadline);
     return location.schema;
   };
-  return { provider, locate, close: async () => (callerProvider ? undefined : provider.close()) };
+  return {
+    provider,
+    rollbackWatches: new Map(),
+    locate,
+    close: async () => (callerProvider ? undefined : provider.close()),
+  };
 }

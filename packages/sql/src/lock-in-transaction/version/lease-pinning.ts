@@ -88,7 +88,7 @@ export class LeasePinning {
     const isOutcomeKnown = !isPinned || ended !== undefined;
     if (
       isOutcomeKnown ||
-      (await isRolledBack(this.#leases.provider, this.#wait.key, this.#id, this.#ttl, this.#nodeCondition))
+      (await isRolledBack(this.#leases, this.#wait.key, this.#id, this.#ttl, this.#nodeCondition))
     ) {
       // If the release fails, the lease simply expires.
       await this.#claim.release().catch(() => {});

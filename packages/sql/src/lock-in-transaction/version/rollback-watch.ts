@@ -1,10 +1,7 @@
 import { backoff, delay, monotonicNow } from "@dlock/core/adapter";
-import type { LeaseProvider } from "../../lock/version/lease-provider.js";
+import type { CompanionLeases } from "./companion-leases.js";
 
 const maxDelayMs = 100;
-
-/** The current watch for each key. */
-const watches = new WeakMap<LeaseProvider, Map<string, AbortController>>();
 
 /**
  * Detects a rollback by polling, for libraries that do not report the end of a transaction. Resolves with true once the
@@ -14,17 +11,15 @@ const watches = new WeakMap<LeaseProvider, Map<string, AbortController>>();
  * In a cluster, `nodeCondition` restricts the check to the node that runs the transaction.
  */
 export async function isRolledBack(
-  provider: LeaseProvider,
+  { provider, rollbackWatches }: CompanionLeases,
   key: string,
   claim: string,
   ttl: number,
   nodeCondition = "1 = 1",
 ): Promise<boolean> {
   const [watch, deadline] = [new AbortController(), monotonicNow() + ttl];
-  const watchesByKey = watches.get(provider) ?? new Map<string, AbortController>();
-  watches.set(provider, watchesByKey);
-  watchesByKey.get(key)?.abort();
-  watchesByKey.set(key, watch);
+  rollbackWatches.get(key)?.abort();
+  rollbackWatches.set(key, watch);
   try {
     for (let polls = 1; monotonicNow() < deadline; polls++) {
       await delay(backoff(polls, maxDelayMs), { background: true, signal: watch.signal });
@@ -34,6 +29,6 @@ export async function isRolledBack(
     }
     return false;
   } finally {
-    if (watchesByKey.get(key) === watch) watchesByKey.delete(key);
+    if (rollbackWatches.get(key) === watch) rollbackWatches.delete(key);
   }
 }

@@ -16,9 +16,6 @@ const maxHeartbeatIntervalMs = 15_000;
 /** A session that is still opening after this long is not worth waiting for. */
 const maxOpeningMs = 3_000;
 
-/** The connections whose server has ever been seen to accept writes. A connection can outlive its session. */
-const toPrimary = new WeakSet<Connection>();
-
 /**
  * A connection that holds locks.
  *
@@ -210,9 +207,9 @@ export class LockSession {
     const query = async (sql: string) => (await this.run(sql, [], deadline)).rows;
     const [role] = await query(session.heartbeat);
     const [isWritable, wasWritable] = [Number(role?.["writes"]) === 1, Number(role?.["wrote"]) === 1];
-    if (isWritable || wasWritable) toPrimary.add(connection);
+    if (isWritable || wasWritable) connection.hasSeenPrimary = true;
     if (isWritable) return;
-    const isReplaced = toPrimary.has(connection) || (await session.mayBeReplica?.(query));
+    const isReplaced = connection.hasSeenPrimary || (await session.mayBeReplica?.(query));
     if (isReplaced) throw connection.leaveFormerPrimary();
   }
 

@@ -25,15 +25,18 @@ interface Knex {
   transaction(scope: undefined, config: object): Promise<KnexTransaction>;
 }
 
-/** The transactions that dlock commits itself. PostgreSQL's reply to that COMMIT saves them a probe. */
-const ownTransactions = new WeakSet<object>();
+/** What dlock knows about the end of a transaction. */
+interface CommitState {
+  /** True if dlock commits it, and not a wrapper. PostgreSQL's reply to that COMMIT saves a probe. */
+  readonly isOwn: boolean;
+  /** The reply to a wrapper's COMMIT, once that has been sent. */
+  reply?: Promise<unknown>;
+  /** True while no statement can have caused a rollback. If the transaction has ended, DDL committed it. */
+  isRollbackRuledOut?: boolean;
+  isCommittedByDdl?: boolean;
+}
 
-/** The transactions of wrappers, each with the reply to its COMMIT once that has been sent. */
-const commitReplies = new WeakMap<object, Promise<unknown> | undefined>();
-
-/** The transactions of wrappers in which no statement can have caused a rollback. If one has ended, DDL committed it. */
-const withoutRollback = new WeakSet<object>();
-const committedByDdl = new WeakSet<object>();
+const commits = new WeakMap<object, CommitState>();
 /** MySQL's errors that can roll back a transaction: a changed row, lock timeouts, a full lock table and a deadlock. */
 const rollbackCodes = [1020, 1205, 3572, 1206, 1213];
 
@@ -47,34 +50,34 @@ export const knex: Library = {
 
   asTransaction(trx) {
     const transaction = asKnexTransaction(trx);
-    if (transaction?.isSavepoint === false && !ownTransactions.has(trx)) recordCommit(trx as KnexTransaction);
+    if (transaction?.isSavepoint === false && !commits.has(trx)) recordCommit(trx as KnexTransaction);
     return transaction;
   },
 };
 
 /** Behind a wrapper, the task may commit. knex does not record whether a transaction ended that way or rolled back. */
 function recordCommit(trx: KnexTransaction): void {
-  if (commitReplies.has(trx)) return;
-  commitReplies.set(trx, undefined);
-  watchForRollback(trx);
+  const state: CommitState = { isOwn: false };
+  commits.set(trx, state);
+  watchForRollback(trx, state);
   const send = trx.commit.bind(trx);
   trx.commit = (value) => {
     const isFirstEnd = !trx.isCompleted();
     const reply = send(value);
-    if (isFirstEnd) commitReplies.set(trx, reply);
+    if (isFirstEnd) state.reply = reply;
     return reply;
   };
 }
 
-function watchForRollback(trx: KnexTransaction): void {
+function watchForRollback(trx: KnexTransaction, state: CommitState): void {
   if (trx.client.on === undefined) return;
-  withoutRollback.add(trx);
+  state.isRollbackRuledOut = true;
   trx.client.on("query-error", (error) => {
-    if (hasCode(error, rollbackCodes)) withoutRollback.delete(trx);
+    if (hasCode(error, rollbackCodes)) state.isRollbackRuledOut = false;
   });
   trx.client.on("query", ({ sql = "" }) => {
     // A stored procedure can roll back without an error.
-    if (/(^|;|\*\/)\s*(call|rollback(?!\s+to\b))\b/im.test(sql)) withoutRollback.delete(trx);
+    if (/(^|;|\*\/)\s*(call|rollback(?!\s+to\b))\b/im.test(sql)) state.isRollbackRuledOut = false;
   });
 }
 
@@ -85,10 +88,10 @@ export function asKnexTransaction(trx: object): Transaction | undefined {
     isSavepoint: outermostOf(trx).transaction !== trx.client,
     isOpen: () => !trx.isCompleted(),
     checkCommittable: (key) => checkCommittable(trx, key),
-    hasCommittedEarly: () => trx.isCompleted() || committedByDdl.has(trx),
+    hasCommittedEarly: () => trx.isCompleted() || commits.get(trx)?.isCommittedByDdl === true,
     // knex's `commit` resolves even if the COMMIT fails, so Lucid and wrappers that call it report a success.
     async confirmCommit(key) {
-      if (trx.isCompleted()) await confirm(trx, commitReplies.get(trx), key);
+      if (trx.isCompleted()) await confirm(trx, commits.get(trx)?.reply, key);
     },
   };
 }
@@ -100,7 +103,7 @@ export function asKnexTransaction(trx: object): Transaction | undefined {
 async function runInTransaction(db: Knex, scope: Scope, config: object | undefined, key: string): Promise<void> {
   // Without a callback, knex resolves with the transaction object.
   const trx = await db.transaction(undefined, { ...config });
-  if (!db.isTransaction) ownTransactions.add(trx);
+  if (!db.isTransaction) commits.set(trx, { isOwn: true });
   try {
     await scope(trx);
   } catch (error) {
@@ -113,7 +116,7 @@ async function runInTransaction(db: Knex, scope: Scope, config: object | undefin
 }
 
 async function checkCommittable(trx: KnexTransaction, key: string): Promise<void> {
-  if (commitReplies.get(trx) !== undefined) return;
+  if (commits.get(trx)?.reply !== undefined) return;
   if (trx.isCompleted()) {
     const accepted = "a task that leaves COMMIT and ROLLBACK to lockedTransaction";
     const message =
@@ -124,14 +127,15 @@ async function checkCommittable(trx: KnexTransaction, key: string): Promise<void
     throw probeFailure(key, error);
   });
   if (isOpen) return;
-  if (!withoutRollback.has(trx)) throw endedEarlyError(key);
-  committedByDdl.add(trx);
+  const state = commits.get(trx);
+  if (!state?.isRollbackRuledOut) throw endedEarlyError(key);
+  state.isCommittedByDdl = true;
 }
 
 /** Resolves with false if the server has ended the transaction, and rejects if PostgreSQL has aborted it. */
 async function probe(trx: KnexTransaction): Promise<boolean> {
   const { client } = trx;
-  if (client.dialect === "postgresql" && !ownTransactions.has(trx)) {
+  if (client.dialect === "postgresql" && !commits.get(trx)?.isOwn) {
     await client.query(await client.acquireConnection(), { sql: "SELECT 1", bindings: [] });
   }
   // Skip the check if the server never ends a transaction on its own, or if dlock does not know the driver.
