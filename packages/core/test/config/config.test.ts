@@ -107,10 +107,11 @@ describe("variables of the environment", () => {
   test("are substituted in strings, with defaults, and $${ is a plain ${", async () => {
     vi.stubEnv("LOCKS", "memory");
     vi.stubEnv("UNSET", undefined);
-    const config = { backends: { a: "${LOCKS}:", b: "${UNSET:-memory:}", c: "memory:$${x}" }, default: "a" };
-    await (await createLocks(config)).close();
-    await (await createLocks({ ...config, default: "b" })).close();
-    await (await createLocks({ ...config, default: "c" })).close();
+    vi.stubEnv("NAME", "set");
+    const owner = "${NAME} ${NAME:-unused} ${UNSET:-default} $${NAME}";
+    await using locks = await createLocks({ backends: { a: "${LOCKS}:" }, defaults: { owner } });
+    await using lock = await locks.acquire("key");
+    expect(lock.owner).toBe("set set default ${NAME}");
   });
 });
 
