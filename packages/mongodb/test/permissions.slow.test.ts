@@ -35,7 +35,7 @@ async function expectRefusal(url: string, message: RegExp): Promise<void> {
 }
 
 test("a wrong password, a missing login and a missing action each give one clear error", async () => {
-  await expectRefusal(urlAs(await createUser(["find"]), "hunter3"), /rejected the login/);
+  await expectRefusal(urlAs(await createUser(["find"]), "hunter3"), /login to MongoDB failed/);
   await expectRefusal(mongodb.url, /denied access to locks\.dlock/);
   await expectRefusal(urlAs(await createUser(["find", "update"])), /denied access to locks\.dlock.*insert/);
   await expect(providerFor({ url: mongodb.url }).connect()).rejects.toThrow(/denied access/);
@@ -99,7 +99,7 @@ test("a waiter retries while the new password has not reached the process yet", 
   link.heal();
   let rejections = 0;
   locks.on("backendFailed", ({ error }) => {
-    if (String(error).includes("rejected the login")) rejections += 1;
+    if (String(error).includes("login to MongoDB failed")) rejections += 1;
     if (rejections === 3) current = "rotated";
   });
   expect(await locks.withLock("k", () => "done")).toBe("done");

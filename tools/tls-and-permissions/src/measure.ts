@@ -69,6 +69,8 @@ function normalize(text: string): string {
       .replaceAll(/[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b/g, "<uuid>")
       // The same alert in older and newer versions of OpenSSL.
       .replaceAll("sslv3 alert", "ssl/tls alert")
+      // Only newer versions of Node add this advice.
+      .replaceAll(/; if the root CA is installed locally[^)]*/g, "")
       .replaceAll(/(127\.0\.0\.1|localhost)(:|, port )\d+/g, "$1$2<port>")
       .replaceAll(/\/tmp\/[^\s"',;]+/g, "<path>")
       .replaceAll(/token \d+/g, "token <number>")

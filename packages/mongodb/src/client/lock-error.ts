@@ -80,7 +80,7 @@ function permanentProblem(error: unknown, namespace: string): string | undefined
   const name = errorName(error);
   const reason = messageOf(error);
   if (isLoginRejected(error) || name === "MongoMissingCredentialsError") {
-    return "MongoDB rejected the login. Check the user, the password and authSource.";
+    return "The login to MongoDB failed. Check the user, the password and authSource.";
   }
   if (code === unauthorized) {
     // Omit the server's message, because it quotes the whole command.

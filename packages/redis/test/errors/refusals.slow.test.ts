@@ -32,7 +32,7 @@ test("a password that worked before is retried when it is refused: holds survive
   const refused = {
     code: "LOCK_BACKEND",
     retryable: true,
-    message: expect.stringMatching(/^redis cannot be reached: password: .*WRONGPASS/) as string,
+    message: expect.stringMatching(/^redis cannot be reached: The login .*WRONGPASS/) as string,
   };
   await until(async () => String(await lock.extend().catch(String)).includes("WRONGPASS"));
   await expect(lock.extend()).rejects.toMatchObject(refused);

@@ -379,7 +379,7 @@ describe("the other steps of setting up a connection", () => {
       const tries = await Promise.allSettled(Array.from({ length: 30 }, () => locks.withLock(name(), () => undefined)));
       expect(new Set(tries.map(({ status }) => status))).toEqual(new Set(["fulfilled", "rejected"]));
       const named = odd.map(({ host, port }) => {
-        const message = expect.stringMatching(new RegExp(`^${host}:${port}: password: .*WRONGPASS`)) as string;
+        const message = expect.stringMatching(new RegExp(`^${host}:${port}: The login .*WRONGPASS`)) as string;
         return expect.objectContaining({ code: "REFUSED", message }) as unknown;
       });
       expect(warnings).toHaveLength(2);

@@ -179,7 +179,7 @@ test("a certificate that is not for servers is refused for that", async () => {
   try {
     const { errors } = await refusalsOf({ url: servers?.secureUrl ?? "", tls: { ca } });
     for (const error of errors) {
-      expect(error).toMatchObject({ code: "LOCK_CONFIG", message: expect.stringMatching(/serverAuth.*purpose/) });
+      expect(error).toMatchObject({ code: "LOCK_CONFIG", message: expect.stringMatching(/purpose.*serverAuth/) });
     }
   } finally {
     await servers?.stop();
@@ -291,7 +291,7 @@ describe("a cluster whose certificates name hosts and no addresses", () => {
     await during({}, async (url) => {
       const { errors, warnings } = await refusalsOf({ url, tls: { ca } });
       for (const error of errors) expect(error).toMatchObject({ code: "LOCK_CONFIG" });
-      for (const text of ["another host", "a cluster and Sentinel announce theirs", "127.0.0.1"]) {
+      for (const text of ["another host", "the addresses that they announce", "127.0.0.1"]) {
         expect(`${errors[0]?.message}; ${warnings.join()}`).toContain(text);
       }
       await holdMany({ url, tls: { ca, servername: "localhost" } });

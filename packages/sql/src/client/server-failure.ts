@@ -3,6 +3,7 @@ import { isError } from "@dlock/core/adapter";
 import type { FailureCodes } from "../families/contract/failure-codes.js";
 import { rowPrivileges } from "../families/tables/table-name.js";
 import { codeOf, ProtocolError, truncatedMessage } from "../families/transport/error-code.js";
+import { loginFailure } from "../families/transport/tls-error.js";
 import { families } from "./families.js";
 
 /** MySQL's ER_OPTION_PREVENTS_STATEMENT. */
@@ -28,6 +29,7 @@ export function toServerError(error: unknown, server: string, isConnecting = fal
       field: "database",
       value: server,
       accepted: `a database that accepts this login: ${serverMessage}`,
+      message: loginFailure(server, serverMessage, "Check the user, the password and the database"),
       cause: error,
     });
   }

@@ -73,9 +73,7 @@ test.runIf(canRefuse).each(strategies)(
       const refusal = await refusalOf(where);
       expect(refusal).toBeInstanceOf(LockConfigError);
       expect(refusal).toMatchObject({
-        message: expect.stringMatching(
-          /expected a login over TLS\. Set ssl=\{\} in the URL.*allowPublicKeyRetrieval=true/,
-        ),
+        message: expect.stringMatching(/Use a login over TLS\. Set ssl=\{\} in the URL.*allowPublicKeyRetrieval=true/),
       });
     }
     expect(asked()).toBe(0);

@@ -82,7 +82,7 @@ describe.runIf(isSelected("postgres"))("PostgreSQL, with URLs from hosting provi
   test("accepts libpq's keyword for the system's certificate authorities", async () => {
     // There is no such keyword for a private CA.
     const error = await refusalOf(`${url}?sslmode=verify-full&sslrootcert=system`);
-    expect(error.message).toContain("a certificate from a trusted authority");
+    expect(error.message).toContain("a certificate of an unknown authority");
   });
 
   test("accepts a socket without a host, as Google Cloud uses it", async () => {
@@ -153,7 +153,7 @@ describe.runIf(isSelected("mariadb"))("MariaDB, with URLs from hosting providers
       "ssl=true",
       "sslaccept=strict",
     ]) {
-      expect((await refusalOf(`${url}?${query}`)).message).toContain("a certificate from a trusted authority");
+      expect((await refusalOf(`${url}?${query}`)).message).toContain("a certificate of an unknown authority");
     }
   });
 });

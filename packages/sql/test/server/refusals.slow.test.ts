@@ -58,7 +58,7 @@ test.each(selected.flatMap(([name, family]) => ["password", "account"].map((what
     const extended = () => lock.extend().then(() => undefined, String);
     await expect
       .poll(extended)
-      .toMatch(/cannot be reached: database: .*(?:password|Access denied|not permitted to log in|locked)/);
+      .toMatch(/cannot be reached: The login .*\(.*(?:password|Access denied|not permitted to log in|locked).*\)/);
     await expect(locks.tryAcquire("free")).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
     lock.throwIfLost();
     await other.release();

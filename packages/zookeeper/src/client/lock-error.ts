@@ -23,13 +23,17 @@ export function toLockError(error: unknown, key?: string): LockError {
   if (error instanceof ZooKeeperError && error.cause instanceof LockConfigError) return error.cause;
   if (failedWith(error, "TLS_FAILED") && isSetupMismatch(error)) {
     const { field, actual, expected, detail } = error.cause;
-    return new LockConfigError(field, actual, `${expected}; ${detail}`, key, error);
+    const message = field === "tls" ? error.cause.message : undefined;
+    return new LockConfigError(field, actual, `${expected}; ${detail}`, key, error, message);
   }
   const forKey = key === undefined ? "" : ` for "${key}"`;
   const zooKeeperError = error instanceof ZooKeeperError ? error : undefined;
   const remedy = zooKeeperError && (zooKeeperError.remedy ?? remedies[zooKeeperError.reason]);
   const message = (isError(error) ? error.message : String(error)) + (remedy === undefined ? "" : `; ${remedy}`);
-  return new LockBackendError(`zookeeper failed${forKey}: ${message}`, {
+  const text = failedWith(error, "AUTH_FAILED")
+    ? `The login to ZooKeeper failed with ${message}.`
+    : `zookeeper failed${forKey}: ${message}`;
+  return new LockBackendError(text, {
     key,
     cause: error,
     retryable: zooKeeperError?.retryable ?? false,

@@ -152,27 +152,27 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
       [
         "an unknown certificate authority",
         () => ({ url: `${right.url}/?tls=true` }),
-        /unknown authority" .* tls: \{ ca \}; .*no TLS with 127\.0\.0\.1:\d+: unable to verify the first certificate/,
+        /127\.0\.0\.1:\d+ .*unknown authority \(unable to verify the first certificate.* tls: \{ ca \}/,
       ],
       [
         "another authority",
         () => ({ url: right.url, tls: { ca: stranger.ca } }),
-        /unknown authority" .* tls: \{ ca \}; .*unable to verify the first certificate/,
+        /unknown authority \(unable to verify the first certificate.* tls: \{ ca \}/,
       ],
       [
         "a certificate for another host, dialled by address",
         () => ({ url: elsewhere.url, tls: { ca: authority.ca } }),
-        /another host" .* tls: \{ servername \}; .*IP: 127\.0\.0\.1 is not in the cert's list/,
+        /another host \(IP: 127\.0\.0\.1 is not in the cert's list.* tls: \{ servername \}/,
       ],
       [
         "a certificate for another host, dialled by name",
         () => ({ url: elsewhere.url.replace("127.0.0.1", "localhost"), tls: { ca: authority.ca } }),
-        /another host" .*localhost\. is not in the cert's altnames: DNS:elsewhere\.example/,
+        /another host .*localhost\. is not in the cert's altnames: DNS:elsewhere\.example/,
       ],
       [
         "a certificate that has expired",
         () => ({ url: expired.url, tls: { ca: authority.ca } }),
-        /not valid now" .* renew it, or set the clock right; .*certificate has expired/,
+        /not valid now \(certificate has expired\)\. Renew .* correct the system clock/,
       ],
       [
         "a certificate that is not for servers",
@@ -180,17 +180,17 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
           const listener = createTlsServer(await authority.issue({ purpose: "client" })).on("tlsClientError", () => {});
           return { url: `zookeeper://127.0.0.1:${await listening(listener)}`, tls: { ca: authority.ca } };
         },
-        /not for servers.*serverAuth.*purpose/,
+        /not for servers.*purpose.*serverAuth/,
       ],
       [
         "no client certificate where one is required",
         () => ({ url: demanding.url, tls: { ca: authority.ca } }),
-        /a client without a certificate.* tls: \{ cert, key \} with one; .*alert/,
+        /a client without a certificate.*alert.* Set tls: \{ cert, key \}/,
       ],
       [
         "a client certificate from another authority",
         async () => ({ url: demanding.url, tls: { ca: authority.ca, ...(await stranger.issue({ name: "alice" })) } }),
-        /a client without a certificate.* tls: \{ cert, key \} with one; .*alert/,
+        /a client without a certificate.*alert.* Set tls: \{ cert, key \}/,
       ],
       [
         "an expired client certificate",
@@ -198,12 +198,12 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
           url: demanding.url,
           tls: { ca: authority.ca, ...(await authority.issue({ name: "alice", validFor: -60_000 })) },
         }),
-        /a client without a certificate.* tls: \{ cert, key \} with one; .*alert/,
+        /a client without a certificate.*alert.* Set tls: \{ cert, key \}/,
       ],
       [
         "TLS to a port without",
         () => ({ url: right.zookeeper.url, tls: { ca: authority.ca } }),
-        /a port without TLS.*secureClientPort.*replies in plaintext/,
+        /a port without TLS.*replies in plaintext.*secureClientPort/,
       ],
       [
         "TLS to two ports without",
@@ -211,7 +211,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
           const hosts = [right, expired].map(({ zookeeper: { port } }) => `127.0.0.1:${port}`);
           return { url: `zookeeper://${hosts.join(",")}`, tls: { ca: authority.ca } };
         },
-        /a port without TLS.*secureClientPort.*replies in plaintext/,
+        /a port without TLS.*replies in plaintext.*secureClientPort/,
       ],
       [
         "TLS to a server of another kind, without it",
@@ -224,7 +224,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
       [
         "no TLS to a port with",
         () => ({ url: right.url }),
-        /a connection without TLS.*tls=true in the URL.*accepts only TLS connections/,
+        /refused a connection without TLS\. Set tls=true in the URL/,
       ],
       ["no TLS to a port that demands certificates", () => ({ url: demanding.url }), /a connection without TLS/],
       [

@@ -69,7 +69,7 @@ function plain(message: string): string {
     .replaceAll(/\/\S*dlock-\w{6}/g, "/folder")
     .replaceAll(/[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g, "id")
     .replaceAll(/; if the root CA is installed locally[^)]*/g, "")
-    .replaceAll(/(the handshake ended with: )[^)]*/g, "$1…");
+    .replaceAll(/(handshake with Redis failed because of [^(.]*\()[^)]*/g, "$1…");
 }
 
 /** Returns the underlying cause at the end of a message. */

@@ -49,9 +49,12 @@ function keyPatternsOf(namespace: string | undefined): string {
 
 /** Returns the error for a failed login. `field` is the option that holds the password. */
 export function authError(error: unknown, field: "password" | "sentinelPassword", key?: string): LockConfigError {
-  const accepted = `valid credentials; the server replied: ${shortMessageOf(error)}`;
+  const reply = shortMessageOf(error);
+  const accepted = `valid credentials; the server replied: ${reply}`;
+  const [server, settings] = field === "password" ? ["Redis", "the user and the password"] : ["Redis Sentinel", field];
+  const message = `The login to ${server} failed (${reply.replace(/\.$/, "")}). Check ${settings}.`;
   // `null` stands in for the password, which must not appear in the error.
-  return new LockConfigError(field, null, accepted, key, redactCommand(error));
+  return new LockConfigError({ field, value: null, accepted, key, cause: redactCommand(error), message });
 }
 
 /** Returns the error for a command that was not sent because there is no connection. */

@@ -2,21 +2,28 @@ import { isNativeError } from "node:util/types";
 import { LockBackendError, LockConfigError, type LockError } from "@dlock/core";
 import { type TlsFailure, tlsFailure } from "@dlock/core/tls";
 
+const adviceByKind: Readonly<Record<TlsFailure["kind"], string>> = {
+  authority:
+    "To trust a private authority, set tls: { ca }. To skip this check, set tls: { rejectUnauthorized: false }",
+  host: "Connect with a name that the certificate lists, or set tls: { servername }. With a cluster or Sentinel, this applies to the addresses that they announce",
+  identity: "Use a certificate that tls.checkServerIdentity accepts",
+  date: "Renew the server's certificate, or correct the system clock",
+  purpose: "Give the server a certificate with the extended key usage serverAuth and a strong key",
+  client: "Set tls: { cert, key } to a client certificate that the server accepts",
+  version: "Set tls: { minVersion, maxVersion } to include a version that the server supports",
+  plain: "Use the server's TLS port, or a URL without TLS",
+};
+
 /** Explains a failed TLS handshake. Returns `undefined` if `error` is not a TLS error. */
 export function tlsLockError(error: unknown, key?: string): LockError | undefined {
-  if (isCertificateDateError(error)) {
-    const message = `redis cannot be reached: its certificate is not valid now; ${dateAdvice(error)}`;
-    return new LockBackendError(message, { key, cause: error, retryable: true, noEffect: true });
-  }
   const failure = tlsFailure(error);
   if (failure === undefined) return undefined;
-  return new LockConfigError(
-    "tls",
-    failure.seen,
-    `${adviceFor(failure)}; the handshake ended with: ${failure.said}`,
-    key,
-    error,
-  );
+  const { kind, seen, wanted, said } = failure;
+  const message = `The TLS handshake with Redis failed because of ${seen} (${said}). ${adviceByKind[kind]}.`;
+  if (kind === "date") return new LockBackendError(message, { key, cause: error, retryable: true, noEffect: true });
+  const expected = wanted.replace("in the URL", "that is connected to (a cluster and Sentinel announce theirs)");
+  const accepted = `${expected}; the handshake ended with: ${said}`;
+  return new LockConfigError({ field: "tls", value: seen, accepted, key, cause: error, message });
 }
 
 /** True if the certificate has expired or is not valid yet. That is a temporary problem on the server's side. */
@@ -29,32 +36,22 @@ export function isCertificateDateError(error: unknown): error is Error {
  * never shown us a valid certificate.
  */
 export function certificateDateConfigError(error: Error): LockConfigError {
-  const advice = dateAdvice(error);
-  const actual = "a certificate that is not valid now";
-  return new LockConfigError({
-    field: "tls",
-    value: actual,
-    accepted: "a valid certificate",
-    cause: error,
-    message: `The server has ${actual}; ${advice}`,
-  });
-}
-
-function dateAdvice(error: Error): string {
-  return `renew it or correct the clock; the handshake ended with: ${tlsFailure(error)?.said}`;
+  const value = "a certificate that is not valid now";
+  const message = tlsLockError(error)?.message;
+  return new LockConfigError({ field: "tls", value, accepted: "a valid certificate", cause: error, message });
 }
 
 /** Returns the error for a TLS connection to a plaintext port. */
 export function plaintextPortError(): LockConfigError {
   const accepted = "the server's TLS port, or a URL without TLS";
-  const message = `Cannot start TLS on a port without TLS. Use ${accepted}.`;
+  const message = `The TLS handshake with Redis failed because of a port without TLS. Use ${accepted}.`;
   return new LockConfigError({ field: "tls", value: "a port without TLS", accepted, message });
 }
 
 /** Returns the error for a plaintext connection to a TLS port. */
 export function tlsPortError(): LockConfigError {
   const accepted = "a rediss: URL, ?tls=true or the tls option";
-  const message = `The server refused a connection without TLS. Use ${accepted}.`;
+  const message = `Redis refused a connection without TLS. Use ${accepted}.`;
   return new LockConfigError({ field: "tls", value: "a connection without TLS", accepted, message });
 }
 
@@ -67,10 +64,4 @@ export function tlsOptionsError(error: unknown): LockConfigError {
     "…",
     `valid options for node:tls, which reported: ${reason.replace(/ ?\(.*\)/s, "")}`,
   );
-}
-
-function adviceFor({ kind, wanted: advice }: TlsFailure): string {
-  return kind === "host"
-    ? advice.replace("in the URL", "that is connected to (a cluster and Sentinel announce theirs)")
-    : advice;
 }

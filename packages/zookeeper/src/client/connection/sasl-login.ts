@@ -16,11 +16,11 @@ export async function logInWithSasl({ auth }: Identity, send: Send): Promise<str
   }
   const response = respondTo(challenge, user, password.join(":"));
   if (response === undefined) {
-    return "the server does not offer SASL DIGEST-MD5, and dlock does not support Kerberos (GSSAPI); add a DigestLoginModule to the server's JAAS file, or remove the option sasl";
+    return "the server does not offer SASL DIGEST-MD5, and dlock does not support Kerberos (GSSAPI). Add a DigestLoginModule to the server's JAAS file, or remove the option sasl";
   }
   const proof = await exchange(response.token, send);
   // With `allowSaslFailedClients` the server reports no error, sends no token, and treats the client as anonymous.
-  if (!proof) return "the server refused the SASL user or password; compare them with the server's JAAS file";
+  if (!proof) return "the server refused the SASL user or password. Compare them with the server's JAAS file";
   return proof === response.serverProof ? undefined : "the server could not prove that it knows the SASL password";
 }
 

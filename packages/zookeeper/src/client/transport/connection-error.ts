@@ -1,5 +1,5 @@
 import { formatAddress } from "@dlock/core/adapter";
-import { leadingText, tlsFailure } from "@dlock/core/tls";
+import { leadingText, type TlsFailure, tlsFailure } from "@dlock/core/tls";
 import type { Server } from "./server.js";
 
 /**
@@ -42,8 +42,8 @@ export class SetupMismatch extends Error {
   /** The server's address, and how the handshake ended. */
   readonly detail: string;
 
-  constructor([actual, expected]: Mismatch, detail: string, options?: ErrorOptions) {
-    super(`${detail}; expected ${expected}`, options);
+  constructor([actual, expected]: Mismatch, detail: string, message: string, options?: ErrorOptions) {
+    super(message, options);
     this.actual = actual;
     this.expected = expected;
     this.detail = detail;
@@ -55,12 +55,23 @@ export class NotZooKeeper extends SetupMismatch {
   override readonly field = "server";
 }
 
-const otherTls = { kind: "other", seen: "incompatible TLS settings", wanted: "node:tls options that match the server" };
+const adviceByKind: Readonly<Record<TlsFailure["kind"], string>> = {
+  authority:
+    "To trust a private authority, set tls: { ca }. To skip this check, set tls: { rejectUnauthorized: false }",
+  host: "Connect with a name that the certificate lists, or set tls: { servername }",
+  identity: "Use a certificate that tls.checkServerIdentity accepts",
+  date: "Renew the server's certificate, or correct the system clock",
+  purpose: "Give the server a certificate with the extended key usage serverAuth and a strong key",
+  client: "Set tls: { cert, key } to a client certificate that the server accepts",
+  version: "Set tls: { minVersion, maxVersion } to include a version that the server supports",
+  plain: "Use the server's TLS port (secureClientPort), or a URL without TLS",
+};
 
 const portWithoutTls: Mismatch = [
   "a port without TLS",
   "the port on which the server speaks TLS (secureClientPort), or a URL without tls",
 ];
+const otherTls: Mismatch = ["incompatible TLS settings", "node:tls options that match the server"];
 const portWithTls: Mismatch = ["a connection without TLS", "tls=true in the URL, or tls: {…} beside it"];
 
 /**
@@ -72,11 +83,17 @@ export function handshakeError(error: Error, server: Server): SetupMismatch | Cl
   if (code === "ECONNRESET") return new ClosedInHandshake(server, { cause: error });
   const fault = tlsFailure(error);
   if (fault === undefined && !/^ERR_(?:SSL|TLS|OSSL)_/.test(code)) return undefined;
-  const { kind, seen, wanted, said } = fault ?? { ...otherTls, said: error.message };
-  const mismatch: Mismatch = kind === "plain" ? portWithoutTls : [seen, wanted];
-  return new SetupMismatch(mismatch, `no TLS with ${formatAddress(server)}: ${said.replace(/: $/, "")}`, {
-    cause: error,
-  });
+  const options = { cause: error };
+  if (fault === undefined) return tlsMismatch(server, otherTls, error.message, "Set tls to match the server", options);
+  const mismatch: Mismatch = fault.kind === "plain" ? portWithoutTls : [fault.seen, fault.wanted];
+  return tlsMismatch(server, mismatch, fault.said, adviceByKind[fault.kind], options);
+}
+
+function tlsMismatch(server: Server, found: Mismatch, said: string, fix: string, options: ErrorOptions): SetupMismatch {
+  const address = formatAddress(server);
+  const reason = said.replace(/: $/, "");
+  const message = `The TLS handshake with ZooKeeper at ${address} failed because of ${found[0]} (${reason}). ${fix}.`;
+  return new SetupMismatch(found, `no TLS with ${address}: ${reason}`, message, options);
 }
 
 /** Returns the error for a connection that closed before the connect response arrived. */
@@ -110,15 +127,17 @@ export function findOtherProtocol(reply: Buffer, server: Server): NotZooKeeper |
   const text = leadingText(reply);
   if (text === undefined) return undefined;
   const mismatch: Mismatch = ["no ZooKeeper", "the port on which ZooKeeper serves clients (clientPort)"];
-  return new NotZooKeeper(mismatch, `${formatAddress(server)} answered ${JSON.stringify(text)}`);
+  const detail = `${formatAddress(server)} answered ${JSON.stringify(text)}`;
+  return new NotZooKeeper(mismatch, detail, `${detail}; expected ${mismatch[1]}`);
 }
 
 /** Creates the error for a plaintext server when the client is configured for TLS. */
 export function serverWithoutTls(server: Server, options: ErrorOptions): SetupMismatch {
-  return new SetupMismatch(portWithoutTls, `no TLS with ${formatAddress(server)}: it replies in plaintext`, options);
+  return tlsMismatch(server, portWithoutTls, "it replies in plaintext", adviceByKind.plain, options);
 }
 
 /** Creates the error for a TLS-only server when the client is configured for plaintext. */
 export function serverWithTlsOnly(server: Server, options: ErrorOptions): SetupMismatch {
-  return new SetupMismatch(portWithTls, `${formatAddress(server)} accepts only TLS connections`, options);
+  const message = `ZooKeeper at ${formatAddress(server)} refused a connection without TLS. Set tls=true in the URL, or the tls option.`;
+  return new SetupMismatch(portWithTls, `${formatAddress(server)} accepts only TLS connections`, message, options);
 }

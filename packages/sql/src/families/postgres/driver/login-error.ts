@@ -1,8 +1,9 @@
 import { LockConfigError } from "@dlock/core";
 import { truncatedMessage } from "../../transport/error-code.js";
-import { tlsConfigError } from "../../transport/tls-error.js";
+import { loginFailure, tlsConfigError } from "../../transport/tls-error.js";
 
 const certificate = "sslcert=client.pem&sslkey=client.key in the URL, or tls: { cert, key }";
+const validLogin = "a login that the server accepts";
 const advice = {
   noTls: "Enable ssl on the server, or set sslmode=disable",
   authority: "sslrootcert=ca.pem in the URL, or tls: { ca }",
@@ -11,19 +12,27 @@ const advice = {
 };
 
 /** Maps login errors to advice. It matches on messages, because servers and poolers use different codes. */
-const adviceByMessage: readonly (readonly [RegExp, string])[] = [
+const adviceByMessage: readonly (readonly [reason: RegExp, accepted: string, advice?: string])[] = [
   [
     /no pg_hba\.conf entry.*(?:no encryption|SSL off)|^SSL (?:connection is )?required/is,
     "a login that the server accepts. It may require TLS (sslmode=verify-full)",
+    "If the server requires TLS, set sslmode=verify-full",
   ],
   // PgBouncer uses this message for every rule that rejects a client.
-  [/^login rejected/i, "a login that the server accepts. It may require TLS (sslmode=verify-full) or a different user"],
+  [
+    /^login rejected/i,
+    "a login that the server accepts. It may require TLS (sslmode=verify-full) or a different user",
+    "Check the user. If the server requires TLS, set sslmode=verify-full",
+  ],
   [/valid client certificate/i, `a login with a client certificate. Set ${certificate}`],
   [/certificate authentication failed/i, `a client certificate for this user. Set ${certificate}`],
+  [/^unsupported startup parameter/i, validLogin, "Remove that parameter, or configure the pooler to accept it"],
+  [/^address not in tenant allow.?list/i, validLogin, "Add this host's address to the allow list"],
   [/client password must be a (?:non-empty )?string/i, "a password in the URL, because the server requires one"],
   [
-    /^(?:SASL|password|\w+) authentication failed|^no such (?:user|database)|^(?:user|database|role) .*does not exist|^unsupported startup parameter|^tenant(?: or |\/)user .*not found|^address not in tenant allow.?list|^(?:server login failed|empty password)/i,
-    "a login that the server accepts",
+    /^(?:SASL|password|\w+) authentication failed|^no such (?:user|database)|^(?:user|database|role) .*does not exist|^tenant(?: or |\/)user .*not found|^(?:server login failed|empty password)/i,
+    validLogin,
+    "Check the user, the password and the database",
   ],
 ];
 
@@ -39,8 +48,15 @@ export function postgresLoginError(error: Error, server: string): LockConfigErro
   const text = truncatedMessage(error);
   // Some poolers prefix the message with an error name in parentheses.
   const reason = text.replace(/^\(E[A-Z]+\) /, "");
-  const accepted = adviceByMessage.find(([pattern]) => pattern.test(reason))?.[1];
-  return accepted === undefined
-    ? undefined
-    : new LockConfigError({ field: "database", value: server, accepted: `${accepted}: ${text}`, cause: error });
+  const match = adviceByMessage.find(([pattern]) => pattern.test(reason));
+  if (match === undefined) return undefined;
+  const [, accepted, fix = `Use ${accepted}`] = match;
+  const message = loginFailure(server, text, fix);
+  return new LockConfigError({
+    field: "database",
+    value: server,
+    accepted: `${accepted}: ${text}`,
+    cause: error,
+    message,
+  });
 }
