@@ -187,6 +187,7 @@ describe.each(sqlSetups)("on $name, an old table costs no more reads", ({ url, t
     for (const operation of all) {
       if (await supports({ url }, operation)) readsWhenYoung.set(operation, await readsOf(operation));
     }
+    expect(readsWhenYoung.get(manyLocks), "the server counts reads").toBeGreaterThan(500);
     await close();
     for (const name of await tablesOf(database, table)) await multiplyRows(name);
     clients = await open();
@@ -199,7 +200,6 @@ describe.each(sqlSetups)("on $name, an old table costs no more reads", ({ url, t
 
   test.for(all)("$name", async (operation, { skip }) => {
     const young = readsWhenYoung.get(operation) ?? skip("The backend lacks this feature.");
-    expect(young).toBeGreaterThan(0);
     // The margin covers polls, whose number varies. Each client may also scan each table once a minute.
     const limit = 2 * young + copies / 10;
     let reads = await readsOf(operation);
