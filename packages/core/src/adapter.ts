@@ -40,7 +40,7 @@ export { helpUrl } from "./errors/help-url.js";
 export { isError } from "./errors/thrown-values.js";
 export { messageOf } from "./errors/masked.js";
 export { printable } from "./errors/display-value.js";
-export type { KeepAliveListener, KeepAliveTerms } from "./engine/claims/keep-alive.js";
+export type { KeepAliveListener, KeepAliveTerms } from "./engine/renewal/keep-alive.js";
 export { waitUnlessAborted } from "./time/wait-unless-aborted.js";
 export type { ProviderCloseOptions } from "./contract/provider.js";
 export { KeepAlive } from "./deprecated/keep-alive.js";

@@ -12,7 +12,7 @@ interface Line {
 }
 
 const inRoot = (path: string) => new URL(`../../../${path}`, import.meta.url);
-const { lines } = (await import(inRoot("tools/chaos/sabotage-lines.mjs").href)) as { lines: Line[] };
+const { lines } = (await import(inRoot("tools/chaos/mutation/sabotage-lines.mjs").href)) as { lines: Line[] };
 
 test.each(lines)(
   "the entry $name quotes a line that exists once, and names the check that must detect its removal",

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from "node:fs";
 /** The layers of each package, from lowest to highest. Entry points sit directly in `src` and may import any layer. */
 const layers = {
   "packages/core": `copies errors collections contract time adapter-kit/lock api
-    engine/admission engine/claims engine/holds engine/warnings engine/waiting
+    engine/admission engine/renewal engine/claims engine/holds engine/warnings engine/waiting
     memory combinators adapter-kit/client config backends locks deprecated recipes telemetry`,
   "packages/redis": `client/keys client/errors client/sockets client/driver client/ioredis client/node-redis client
     config
@@ -33,6 +33,7 @@ const layers = {
 const recipeWords = /\b(?:jobs?|ticks?|permits?|leaders?|stripe[sd]?|plan|id step|by id)\b/i;
 const engine = [
   "engine/admission",
+  "engine/renewal",
   "engine/claims",
   "engine/holds",
   "engine/waiting",

@@ -1,6 +1,6 @@
-import { KeepAlive } from "../engine/claims/keep-alive.js";
-import { LeaseValidity } from "../engine/claims/lease-validity.js";
-import { Renewal } from "../engine/claims/renewal.js";
+import { KeepAlive } from "../engine/renewal/keep-alive.js";
+import { LeaseValidity } from "../engine/renewal/lease-validity.js";
+import { Renewal } from "../engine/renewal/renewal.js";
 import { type Grant, type SentAttempt, TrackedClaim } from "../engine/claims/tracked-claim.js";
 import { type ClaimRequest, newClaimId } from "../contract/claim-request.js";
 import type { Claim, MissingHold } from "../contract/claim.js";

@@ -1,4 +1,4 @@
-import { leaseEnd } from "../engine/claims/lease-validity.js";
+import { leaseEnd } from "../engine/renewal/lease-validity.js";
 import { monotonicNow } from "../time/clock.js";
 
 /** One renewal of a quorum or migration, which is sent to each of its members. */

@@ -1,5 +1,5 @@
 // Deprecated aliases for exports of `@dlock/core` that have been renamed or moved. They keep existing programs working.
-import type { KeepAliveListener, KeepAliveTerms } from "../engine/claims/keep-alive.js";
+import type { KeepAliveListener, KeepAliveTerms } from "../engine/renewal/keep-alive.js";
 import type { Claim } from "../contract/claim.js";
 import { checkRequest, type ClaimRequest } from "../contract/claim-request.js";
 import type { Guarantees } from "../contract/guarantees.js";
@@ -28,7 +28,7 @@ export type {
   KeepAliveListener as TenureListener,
   /** @deprecated Use `KeepAliveTerms` of `@dlock/core/adapter`. */
   KeepAliveTerms as TenureTerms,
-} from "../engine/claims/keep-alive.js";
+} from "../engine/renewal/keep-alive.js";
 export type {
   /** @deprecated Use `BaseClaim` of `@dlock/core/adapter`. */
   BaseClaim,

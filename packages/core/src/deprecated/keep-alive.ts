@@ -1,10 +1,10 @@
-import type { HoldStart } from "../engine/claims/hold-validity.js";
+import type { HoldStart } from "../engine/renewal/hold-validity.js";
 import {
   KeepAlive as RenamedKeepAlive,
   type KeepAliveListener,
   type KeepAliveTerms,
-} from "../engine/claims/keep-alive.js";
-import type { LeaseRestart, LeaseValidity } from "../engine/claims/lease-validity.js";
+} from "../engine/renewal/keep-alive.js";
+import type { LeaseRestart, LeaseValidity } from "../engine/renewal/lease-validity.js";
 import type { Claim } from "../contract/claim.js";
 import type { LockLostError } from "../errors/errors.js";
 

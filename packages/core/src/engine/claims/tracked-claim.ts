@@ -10,7 +10,7 @@ import type { TimerOptions } from "../../time/deadline-timer.js";
 import { Instant } from "../../time/instant.js";
 import { LatencyEstimate } from "../../time/latency-estimate.js";
 import { invoke, noReplyError, withDeadline } from "../../time/with-deadline.js";
-import { certainUntil, isFresh } from "./lease-validity.js";
+import { certainUntil, isFresh } from "../renewal/lease-validity.js";
 import { UnansweredAttempts } from "./unanswered-attempts.js";
 
 /** The lock options that affect requests to the backend. Durations are in milliseconds. */

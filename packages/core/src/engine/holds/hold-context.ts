@@ -1,7 +1,7 @@
 import type { Admission } from "../admission/admission.js";
 import type { Emitter } from "../../api/emitter.js";
 import type { BackgroundReleases } from "../claims/background-releases.js";
-import type { RenewalPace } from "../claims/renewal-pace.js";
+import type { RenewalPace } from "../renewal/renewal-pace.js";
 import type { LockProvider } from "../../contract/provider.js";
 import type { IgnoredTtlWarning } from "./ignored-ttl-warning.js";
 import type { Successors } from "./successor.js";

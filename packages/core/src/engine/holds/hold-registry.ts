@@ -14,7 +14,7 @@ import type { IgnoredTtlWarning } from "./ignored-ttl-warning.js";
 import { LockHandle } from "./lock-handle.js";
 import { addHoldsOfProcess } from "./process-holds.js";
 import { Successors } from "./successor.js";
-import { RenewalPace } from "../claims/renewal-pace.js";
+import { RenewalPace } from "../renewal/renewal-pace.js";
 
 /**
  * Turns grants into holds and tracks the active holds of one `Locks`. It also carries the objects that these holds and

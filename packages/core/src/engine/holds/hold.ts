@@ -1,6 +1,6 @@
 import type { HoldInfo, LockEvents } from "../../api/events.js";
 import type { LockRequest } from "../../api/lock-request.js";
-import { KeepAlive, type KeepAliveListener } from "../claims/keep-alive.js";
+import { KeepAlive, type KeepAliveListener } from "../renewal/keep-alive.js";
 import type { LocalGrant, LocalHandoff } from "../claims/local-handoff.js";
 import type { TrackedClaim } from "../claims/tracked-claim.js";
 import { type LockMode, leaseRequiredError } from "../../contract/claim-request.js";

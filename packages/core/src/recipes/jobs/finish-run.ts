@@ -1,5 +1,5 @@
 import type { Lock } from "../../api/lock.js";
-import { KeepAlive } from "../../engine/claims/keep-alive.js";
+import { KeepAlive } from "../../engine/renewal/keep-alive.js";
 import { type Grant, TrackedClaim } from "../../engine/claims/tracked-claim.js";
 import { minTtlMs } from "../../contract/check.js";
 import { newClaimId } from "../../contract/claim-request.js";

@@ -1,5 +1,5 @@
 import type { LockRequest } from "../../api/lock-request.js";
-import { KeepAlive } from "../../engine/claims/keep-alive.js";
+import { KeepAlive } from "../../engine/renewal/keep-alive.js";
 import type { TrackedClaim } from "../../engine/claims/tracked-claim.js";
 import { jobGateKeyOf } from "../../contract/mark-key.js";
 import { asLockError, isRetryable } from "../../errors/classify.js";

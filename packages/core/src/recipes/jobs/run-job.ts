@@ -5,7 +5,7 @@ import { awaitConfirmation } from "../../engine/claims/background-releases.js";
 import { ScopedLocks } from "../../locks/scoped-locks.js";
 import { hadNoEffect, isRetryable } from "../../errors/classify.js";
 import { LockHandle } from "../../engine/holds/lock-handle.js";
-import { endsWithProcess, tryInProcess } from "../../deprecated/once-in-process.js";
+import { endsWithProcess, tryInProcess } from "./once-in-process.js";
 import { backoff, delay } from "../../time/delay.js";
 import { monotonicNow } from "../../time/clock.js";
 import { type TryRoutine, tryRoutine } from "../../engine/waiting/try-once.js";

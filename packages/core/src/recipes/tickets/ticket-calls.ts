@@ -4,7 +4,7 @@ import { callInfo, withInternal } from "../../api/lock-request.js";
 import type { Locks } from "../../api/locks.js";
 import type { TryOptions } from "../../api/options.js";
 import { isStackless } from "../../api/timeout-error.js";
-import { certainUntil, isFresh, leaseEnd } from "../../engine/claims/lease-validity.js";
+import { certainUntil, isFresh, leaseEnd } from "../../engine/renewal/lease-validity.js";
 import { type Scope, ScopedLocks } from "../../locks/scoped-locks.js";
 import { checkFields, checkTtl } from "../../contract/check.js";
 import type { Claim } from "../../contract/claim.js";

@@ -1,10 +1,10 @@
-// Mutation testing with Stryker: `pnpm --filter chaos mutate`, or `pnpm --filter chaos mutate packages/core/src/engine/claims/renewal.ts` for some files.
+// Mutation testing with Stryker: `pnpm --filter chaos mutate`, or `pnpm --filter chaos mutate packages/core/src/engine/renewal/renewal.ts` for some files.
 // results/surviving-mutants.csv gets the mutants that no test noticed. The run fails until each has a test, or a `reason` there.
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { basename, join } from "node:path";
 import { csvFormat, csvParse } from "d3-dsv";
-import { root, run } from "../scripts/run.mjs";
+import { root, run } from "../../scripts/run.mjs";
 import { writeChosenTests } from "./chosen-tests.mjs";
 import { coreParts } from "./mutated-core.mjs";
 import { redisParts } from "./mutated-redis.mjs";
@@ -65,7 +65,7 @@ async function killPlanted(copy, home) {
   const { name } = JSON.parse(readFileSync(join(copy, home, "package.json"), "utf8"));
   const [source, test] = [`${home}/src/planted.ts`, `${home}/test/planted.test.ts`];
   writeFileSync(join(copy, source), "export function planted(n) { return [n + 1, n + 2]; }");
-  appendFileSync(join(copy, home, "src/index.ts"), 'export { planted } from "./planted.js";');
+  appendFileSync(join(copy, home, "src/index.ts"), 'export { planted } from "../planted.js";');
   writeFileSync(
     join(copy, test),
     `import { planted } from "${name}"; import { expect, test } from "vitest"; test("first", () => expect(planted(1)[0]).toBe(2));`,
@@ -103,7 +103,10 @@ function survivorsOf(file, report) {
 /** Resolves with the source and the mutants of each file, as Stryker reports them. */
 async function mutate(copy, home, sources, part, options) {
   writeChosenTests(copy, part);
-  writeFileSync(join(copy, "build.mjs"), `process.chdir("${home}"); await import("./tools/scripts/build/bundle.mjs");`);
+  writeFileSync(
+    join(copy, "build.mjs"),
+    `process.chdir("${home}"); await import("../tools/scripts/build/bundle.mjs");`,
+  );
   const config = {
     plugins: [join(tools, "node_modules/@stryker-mutator/vitest-runner/dist/src/index.js")],
     testRunner: "vitest",

@@ -19,7 +19,7 @@ export const lines = [
   },
   {
     name: "renewal counted from before the request",
-    file: "packages/core/src/engine/claims/lease-validity.ts",
+    file: "packages/core/src/engine/renewal/lease-validity.ts",
     edits: [
       [
         "this.#end = Math.max(this.#end, this.#inFlight.get(restart) ?? this.#end);",
@@ -27,7 +27,7 @@ export const lines = [
       ],
     ],
     // The short cell `late-then-frozen` reaches it only in some runs.
-    test: "packages/core/test/engine/claims/lease-validity.test.ts",
+    test: "packages/core/test/engine/renewal/lease-validity.test.ts",
     title: "extends the hold from the time the renewal was sent",
   },
   {
@@ -132,7 +132,7 @@ export const lines = [
   },
   {
     name: "what a late answer proves",
-    file: "packages/core/src/engine/claims/keep-alive.ts",
+    file: "packages/core/src/engine/renewal/keep-alive.ts",
     edits: [["if (!this.checkEnded()) this.#confirm", "if (!this.checkEnded() && !renewal.isOverdue) this.#confirm"]],
     backend: "redis",
     nemesis: "answers-slow",
@@ -268,21 +268,21 @@ export const lines = [
     name: "no once where a hold ends with its process",
     file: "packages/core/src/engine/holds/claim-factory.ts",
     edits: [["if (alive !== undefined && !isLease(claim))", "if (false)"]],
-    test: "packages/core/test/deprecated/once-in-process.test.ts",
+    test: "packages/core/test/recipes/once-in-process.test.ts",
     title: "if holds end with their process",
   },
   {
     name: "a shorter request bounds what answers prove",
-    file: "packages/core/src/engine/claims/lease-validity.ts",
+    file: "packages/core/src/engine/renewal/lease-validity.ts",
     edits: [["this.#inFlight.set(request, Math.min(end, maxEnd));", ";"]],
-    test: "packages/core/test/engine/claims/lease-validity.test.ts",
+    test: "packages/core/test/engine/renewal/lease-validity.test.ts",
     title: "when a shorter ttl was requested",
   },
   {
     name: "a shorter request bounds what was proven",
-    file: "packages/core/src/engine/claims/lease-validity.ts",
+    file: "packages/core/src/engine/renewal/lease-validity.ts",
     edits: [["this.#end = Math.min(this.#end, maxEnd);", ""]],
-    test: "packages/core/test/engine/claims/lease-validity.test.ts",
+    test: "packages/core/test/engine/renewal/lease-validity.test.ts",
     title: "when a shorter ttl was requested",
   },
   {

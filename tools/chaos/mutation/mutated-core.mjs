@@ -1,7 +1,7 @@
-// Which tests have to notice a mutant in the claims, holds, waiting and recipes of core.
+// Which tests have to notice a mutant in the renewal, claims, holds, waiting and recipes of core.
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../scripts/run.mjs";
+import { root } from "../../scripts/run.mjs";
 
 const filesIn = (folder, ending) =>
   readdirSync(join(root, "packages/core", folder))
@@ -40,13 +40,13 @@ const part = (sources, tests) => ({
   ),
 });
 const common = ["api", "engine/waiting", "engine/warnings", "locks/close", "locks/force-release"];
-const holding = [...common, "engine/claims", "adapter-kit/lock", "locks", "engine/holds", "recipes"];
+const holding = [...common, "engine/renewal", "engine/claims", "adapter-kit/lock", "locks", "engine/holds", "recipes"];
 /** The first failure ends a mutant's run, so the tests that kill the most come first. */
 const recipe = (sources, tests) => ({ ...part(sources, tests), inOrder: true });
 const aroundRecipes = ["recipes/wrapped-locks", "engine/holds/process-life"];
 
 export const coreParts = [
-  part(["engine/claims"], [...holding, "combinators/proposal"]),
+  part(["engine/renewal", "engine/claims"], [...holding, "combinators/proposal"]),
   part(["engine/holds"], holding),
   part(
     ["engine/waiting"],
@@ -65,7 +65,14 @@ export const coreParts = [
   ),
   recipe(
     ["recipes/jobs"],
-    ["recipes/job-marks", "recipes/once", "recipes/once-outage", "recipes/finished-runs", ...aroundRecipes],
+    [
+      "recipes/job-marks",
+      "recipes/once",
+      "recipes/once-in-process",
+      "recipes/once-outage",
+      "recipes/finished-runs",
+      ...aroundRecipes,
+    ],
   ),
   recipe(
     ["recipes/permits", "recipes/with-set", "locks/acquire-all"],

@@ -1,9 +1,9 @@
-import type { Lock } from "../api/lock.js";
-import type { Locks } from "../api/locks.js";
-import type { TryOptions } from "../api/options.js";
-import { ScopedLocks } from "../locks/scoped-locks.js";
-import { sharedByCopies } from "../copies/shared.js";
-import { isLockError } from "../errors/classify.js";
+import type { Lock } from "../../api/lock.js";
+import type { Locks } from "../../api/locks.js";
+import type { TryOptions } from "../../api/options.js";
+import { ScopedLocks } from "../../locks/scoped-locks.js";
+import { sharedByCopies } from "../../copies/shared.js";
+import { isLockError } from "../../errors/classify.js";
 
 /** The `Locks` that have already emitted the `ONCE_IN_PROCESS` warning. */
 const warned = sharedByCopies("warnedInProcess", new WeakSet<Locks>());
