@@ -7,6 +7,7 @@ import { fileURLToPath } from "node:url";
 import { inspect, promisify } from "node:util";
 import { runInNewContext } from "node:vm";
 import { type Config, createLocks, LockConfigError } from "@dlock/core";
+import { resolveKey } from "@dlock/core/adapter";
 import { Ajv } from "ajv";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 
@@ -108,10 +109,9 @@ describe("variables of the environment", () => {
     vi.stubEnv("LOCKS", "memory");
     vi.stubEnv("UNSET", undefined);
     vi.stubEnv("NAME", "set");
-    const owner = "${NAME} ${NAME:-unused} ${UNSET:-default} $${NAME}";
-    await using locks = await createLocks({ backends: { a: "${LOCKS}:" }, defaults: { owner } });
-    await using lock = await locks.acquire("key");
-    expect(lock.owner).toBe("set set default ${NAME}");
+    const prefix = "${NAME}/${NAME:-unused}/${UNSET:-default}/$${NAME}/";
+    await using locks = await createLocks({ backends: { a: "${LOCKS}:" }, defaults: { prefix } });
+    expect(resolveKey(locks, "key")).toMatchObject({ key: "set/set/default/${NAME}/key" });
   });
 });
 
