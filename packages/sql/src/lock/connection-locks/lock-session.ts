@@ -1,7 +1,6 @@
 import { LockBackendError, type Signal } from "@dlock/core";
 import { driftMargin, monotonicNow, withDeadline } from "@dlock/core/adapter";
 import type { BoundStatement, Reply } from "../../families/contract/database.js";
-import type { Connection } from "../../client/connection.js";
 import type { Connector, OpenConnection } from "../../client/connector.js";
 import { wasRefusedByFormerPrimary } from "../../client/former-primary.js";
 

@@ -209,8 +209,9 @@ export class Connection {
 
   async #addAuth(identity: Identity): Promise<void> {
     const { code } = readReply(await this.#sendLoginStep(authRequest(identity)));
-    if (code !== 0)
+    if (code !== 0) {
       throw unavailable("AUTH_FAILED", "the server refused the credentials. Check their scheme and value");
+    }
   }
 
   async #logInWithSasl(identity: Identity, isNewSession: boolean): Promise<void> {
