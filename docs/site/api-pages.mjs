@@ -6,7 +6,7 @@ export const subjects = {
   "@dlock/core/adapter": "The contract that an adapter implements, and helpers for deadlines, options and connections.",
   "@dlock/core/combinators": "Providers that are built from other providers: quorums, migrations, routes and prefixes.",
   "@dlock/core/memory": "The in-process backend, for tests and development.",
-  "@dlock/core/recipes": "Scheduled jobs, leader election, tickets, semaphore permits and striped locks.",
+  "@dlock/core/recipes": "Scheduled jobs, leader election, tickets, streams, semaphore permits and striped locks.",
   "@dlock/core/telemetry": "OpenTelemetry metrics and traces for locks and jobs.",
   "@dlock/core/tls": "The validation of TLS options that all adapters share.",
   "@dlock/redis": "Locks on Redis and Valkey: one server, Sentinel, a cluster, or a quorum of servers.",
@@ -35,7 +35,7 @@ export const sections = {
     Errors: "LockError isLockError .*Error LockErrorCode LockBackendErrorOptions",
     Events: "LockEvents LockEventName LockListeners? .*Info",
     "Inspection and forced release": "LockStatus .*Status ForceRelease.*",
-    Configuration: "defineConfig Strict.* BackendOptions Config Backend.* .*Entry",
+    Configuration: "defineConfig Strict.* BackendOptions Config ConfigDefaults Backend.* .*Entry",
     "Choosing a backend":
       "Feature missingFeatures Guarantees Requirements recommend Recommendation Candidate Shortfall",
     Providers: "LockProvider openProviders OpenProviders ProviderNotice Finding",

@@ -85,10 +85,24 @@ function removeInheritedMembers(project) {
 function putRequiredMembersFirst(project) {
   for (const type of project.getReflectionsByKind(ReflectionKind.Interface)) {
     if (!["LockProvider", "BaseClaim"].includes(type.name)) continue;
-    type.groups.reverse();
-    type.groups.at(-1).title = "Other members";
+    const [properties, methods] = type.groups;
+    const required = new ReflectionGroup(properties.title, type);
+    required.children = properties.children.filter(({ flags }) => !flags.isOptional);
+    properties.children = properties.children.filter(({ flags }) => flags.isOptional);
+    properties.title = "Optional members";
+    type.groups = [required, methods, properties].filter(({ children }) => children.length > 0);
     // These only group the optional members in the source, and are not exported.
     delete type.typeHierarchy;
+  }
+}
+
+/** A destructured parameter has no name, so it gets the last word of its type: `request` for a `ClaimRequest`. */
+function nameDestructuredParameters(project) {
+  for (const parameter of project.getReflectionsByKind(ReflectionKind.Parameter)) {
+    if (parameter.name !== "__namedParameters") continue;
+    const { name = "Options" } = parameter.type.typeArguments?.[0] ?? parameter.type;
+    const word = name.replace(/.*(?=[A-Z])/, "").toLowerCase();
+    parameter.name = parameter.parent.parameters.some((other) => other.name === word) ? "target" : word;
   }
 }
 
@@ -181,6 +195,7 @@ try {
   requireComments(app, project);
   requireExamples(project, app.logger);
   removeInheritedMembers(project);
+  nameDestructuredParameters(project);
   putRequiredMembersFirst(project);
   project.getChildrenByKind(ReflectionKind.Module).forEach(groupNames);
   await app.generateOutputs(project);

@@ -110,5 +110,5 @@ function table() {
     const notRun = [unavailable ?? [], runs.filter((requested) => !results[idOf(row, requested)])].flat();
     return `| ${name} | ${range} | ${byOtherTests ?? [...tested].join(", ")} | ${notRun.join(", ")} |`;
   });
-  return ["| software | versions | tested with | not run |", "| --- | --- | --- | --- |", ...rows];
+  return ["| Software | Versions | Tested with | Not run |", "| --- | --- | --- | --- |", ...rows];
 }

@@ -50,7 +50,7 @@ function tableOf(backends, headers, cellOf) {
     alike.set(cells, [...(alike.get(cells) ?? []), row.name]);
   }
   return [
-    `| backend | ${headers.join(" | ")} |`,
+    `| Backend | ${headers.map((header) => `\`${header}\``).join(" | ")} |`,
     `|${" --- |".repeat(headers.length + 1)}`,
     ...[...alike].map(([cells, group]) => `| ${group.join(", ")} | ${cells} |`),
   ];

@@ -1,4 +1,4 @@
-// Measures what each `npm install` in the tables of the packages' READMEs installs, and writes the figures there.
+// Measures what each row in the tables of the packages' READMEs installs, and writes the figures there.
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, lstatSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { packInto } from "../build/tarballs.mjs";
 import { root, run } from "../run.mjs";
 
 const names = ["core", "redis", "sql", "zookeeper", "mongodb", "nestjs", "cli"];
-const line = /^(\| `npm install ([^`]+)` +\| +)\d+( +\| +)[\d.]+ MB/gm;
+const line = /^(\| (`@dlock\/[^|]+`) +\| +)\d+( +\| +)[\d.]+ MB/gm;
 
 const work = mkdtempSync(join(tmpdir(), "dlock-sizes-"));
 try {
@@ -32,11 +32,14 @@ async function measure(specs, tarballs) {
   const folder = join(work, specs.replaceAll(/\W+/g, "-"));
   mkdirSync(folder);
   writeFileSync(join(folder, "package.json"), "{}");
-  const wanted = specs.split(" ").map((spec) => tarballs[spec] ?? spec);
+  const wanted = specs
+    .replaceAll("`", "")
+    .split(", ")
+    .map((spec) => tarballs[spec] ?? spec);
   const quiet = ["--prefer-offline", "--no-audit", "--no-fund", "--loglevel=error"];
   const options = { show: false, cwd: folder };
   const { status, output } = await run("npm", ["install", ...quiet, ...wanted], options);
-  if (status !== 0) throw new Error(`npm install ${specs}\n${output}`);
+  if (status !== 0) throw new Error(`npm install ${wanted.join(" ")}\n${output}`);
   const lock = JSON.parse(readFileSync(join(folder, "package-lock.json"), "utf8"));
   const installed = join(folder, "node_modules");
   const sizes = readdirSync(installed, { recursive: true }).map((file) => lstatSync(join(installed, file)));

@@ -61,14 +61,15 @@ export function summaryTable(results: readonly ComparisonResult[]): Table {
     ["redis-quorum"],
     ["postgres-version", "postgres-order"],
     ["mariadb-version", "mariadb-order"],
+    ["mysql-version"],
     ["zookeeper"],
     ["mongodb"],
   ];
   const rows = backends.map(([uncontended, contended = uncontended]) => [
-    titleOf(contended),
+    titleOf(contended).replace(", version", ""),
     formatFigure(lookUp(results, uncontended)("network-1") ?? {}, "p50"),
     formatFigure(lookUp(results, uncontended)("network-64") ?? {}, "rate"),
-    formatFigure(lookUp(results, contended)("network-contended") ?? {}, "handOff"),
+    formatFigure(lookUp(results, contended)("network-contended") ?? {}, "handOff") || "not measured",
   ]);
   return [["Backend", "Time to acquire a new key", "Locks per second, many keys", "Hand-off on a hot key"], ...rows];
 }

@@ -23,7 +23,7 @@ const root = new URL("../../../", import.meta.url);
 export function writePage(): void {
   const results = comparisons.map(({ name }) => readResult(name));
   const pages = {
-    "docs/performance.md": [summary, overload, advice],
+    "docs/performance.md": [summary, advice],
     "tools/bench/RESULTS.md": [
       introduction,
       uncontended,
@@ -32,6 +32,7 @@ export function writePage(): void {
       ownWaiters,
       flushes,
       loopback,
+      overload,
       scaling,
       method,
     ],
@@ -49,9 +50,13 @@ This is dlock's latency and throughput with its default settings, for one proces
 
 ${markdown(summaryTable(results), 1)}
 
+The machine can differ between figures. They come from ${machinesOf(results)}.
+
 - **For an occasional lock, choose by [guarantees](choosing-a-backend.md#guarantees-by-backend), not by speed.** By default, a free key takes one or two round trips on every backend. In production, SQL and ZooKeeper also [wait for the disk](../tools/bench/RESULTS.md#disk-flushes), which only MongoDB does in this table.
 - **For many keys at once,** choose Redis or SQL. The concurrent calls of a process share requests there, as they do on MongoDB.
 - **For a hot key,** choose Redis, ZooKeeper or the \`advisory\` strategy of SQL. On MongoDB and with the default SQL strategy, waiters poll, which takes more requests and is slow for [short holds](../tools/bench/RESULTS.md#short-holds).
+
+With one Redis server or PostgreSQL's advisory locks, the process's CPU is the limit, so most or all calls can fail during [a surge](../tools/bench/RESULTS.md#overload).
 
 [The full results](../tools/bench/RESULTS.md) compare each backend with other libraries, and describe the method.`;
 }
@@ -147,11 +152,11 @@ ${markdown(table, 2)}`;
 function overload(): string {
   return `## Overload
 
-This table from \`pnpm --filter bench overload\` shows what happens when one process [makes more calls than it can complete](hot-keys.md#overload). Every call has a new key, the server is on loopback, and each figure comes from one run. **With one Redis server or PostgreSQL's advisory locks, [the process's CPU is the limit](../tools/bench/README.md#overload), so most or all calls can fail while a surge lasts.**
+This table from \`pnpm --filter bench overload\` shows what happens when one process [makes more calls than it can complete](../../docs/hot-keys.md#overload). Every call has a new key, the server is on loopback, and each figure comes from one run. **With one Redis server or PostgreSQL's advisory locks, [the process's CPU is the limit](README.md#overload), so most or all calls can fail while a surge lasts.**
 
 ${markdown(overloadTable(readRows("overload")), 1)}
 
-- _Capacity_ is the throughput with 64 callers. _Burst_ and _Surge_ are shares of it.
+- _Capacity_ is the throughput with 64 callers. _Burst_ and _Surge_ are shares of it. It comes from another program than the figures [on loopback](#on-loopback), and [the machine can differ](#method), so do not compare the two.
 - The burst makes 10,000 calls at once, without a \`waitTimeout\`. _Failed calls_ counts those that rejected.
 - The surge offers three times the capacity for ten seconds, with \`waitTimeout: 2_000\`, so the excess calls reject. The table shows its worst two seconds after the first two.
 - The peer gets the same surge, and its figure is a share of dlock's capacity too. It is redis-semaphore on Redis, and the bare driver elsewhere. Only calls that get their lock within two seconds count.
@@ -190,7 +195,7 @@ function advice(results: readonly ComparisonResult[]): string {
   );
   return `## Improving throughput
 
-- Use more keys. One contended key allows one critical section at a time, so the hold time and the hand-off limit its throughput.
+- Use more keys, because [each has one holder at a time](hot-keys.md).
 - For many short critical sections on one key, use [local hand-offs](hot-keys.md#local-hand-offs), which need no round trip. With 64 callers and Redis on loopback, they raised the throughput from ${remote} to ${local}.
 - On MySQL and MariaDB, prefer the \`version\` strategy for many keys, because the others need a statement for each lock.
 - On SQL, acquiring a semaphore's permit counts the other holders, so its cost grows with their number. Concurrent calls share that count.
@@ -207,7 +212,6 @@ ${markdown(scalingTable(readRows("growth")), 2)}`;
 }
 
 function method(results: readonly ComparisonResult[]): string {
-  const machines = new Set(results.flatMap(({ runs }) => runs).map(machineOf));
   const spreads = results
     .flatMap(({ measurements }) => measurements)
     .flatMap(({ minRate, maxRate }) => ratioOf(maxRate, minRate) ?? [])
@@ -221,11 +225,15 @@ function method(results: readonly ComparisonResult[]): string {
 - Figures are medians of five 1-second rounds, or of three 4-second rounds under contention. Round trips, hand-offs in round trips and flushes come from one round. A row's fastest round was typically ${percent(medianOf(spreads))} faster than its slowest, and at most ${percent(Math.max(...spreads))}, so read ratios near 1 as ties.
 - Other libraries use their defaults, except that they wait without a timeout. A bare SQL driver has as many connections as dlock: 4 beside \`version\`, and otherwise 20. Unlike dlock, it does not prepare its statements. dlock's figures include deleting its empty ZooKeeper nodes; Curator leaves that to the server, where it is not measured.
 - Clients, servers and the relay that simulates the network share one machine, so trust the ratios more than the absolute figures. The relay's 1 ms round trip measured ${formatFigure({ pingP50 }, "pingP50")}. It does not delay the traffic among ZooKeeper's servers.
-- A release measures again only the figures that it may have changed, so the machine can differ between figures. They come from ${[...machines].join(", and ")}. Each ratio compares figures of one run.
+- A release measures again only the figures that it may have changed, so the machine can differ between figures. They come from ${machinesOf(results)}. Each ratio compares figures of one run.
 - ZooKeeper runs without a chroot, and its JVM is tuned for a fast start instead of throughput.
 
 [medians.csv](results/medians.csv) contains every figure, and [runs.csv](results/runs.csv) the command, date, machine, commit and versions. [Benchmarks](README.md) explains how to repeat the run and regenerate this page.
 `;
+}
+
+function machinesOf(results: readonly ComparisonResult[]): string {
+  return [...new Set(results.flatMap(({ runs }) => runs).map(machineOf))].join(", and ");
 }
 
 function machineOf({ environment }: Run): string {

@@ -4,6 +4,7 @@ import type { CellSummary } from "../run/cell-summary.js";
 import type { Control } from "../run/controls.js";
 import { shortCells } from "../run/short-cells.js";
 import { cellsAsCsv, cellsFile } from "./cells.js";
+import { checkerNames } from "./problems.js";
 
 /** The results of a run, and the options that it ran with. */
 export interface ReportData extends CellMinimum {
@@ -37,11 +38,8 @@ export function formatPage(data: ReportData): string {
   const forbidden = total(unannounced);
   const rows = [...new Set(summaries.map(serverOf))].toSorted().map((name) => formatRow(name, summaries));
   const day = new Date(Math.max(...summaries.map(({ begun }) => begun))).toISOString().slice(0, 10);
-  const earlier = summaries.filter((cell) => cell.commit !== commit).toSorted((a, b) => a.begun - b.begun);
-  const earlierNote =
-    earlier[0] === undefined
-      ? ""
-      : ` Of the ${summaries.length} cells, ${earlier.length} ran on earlier builds of this version, from \`${earlier[0].commit}\` on.`;
+  const isOneBuild = summaries.every((cell) => cell.commit === commit);
+  const builds = isOneBuild ? `dlock ${version} at commit \`${commit}\`` : `builds of dlock ${version}`;
   const missing = setups.filter((name) => !summaries.some(({ backend }) => backend === name)).toSorted();
   return `# Fault injection
 
@@ -49,19 +47,19 @@ dlock is tested under failures on real servers. Worker processes compete for loc
 
 ## Results
 
-- **${total((cell) => cell.sections)} critical sections** ran under **${total((cell) => cell.effective)} faults** that took effect, in ${summaries.length} cells. A cell tests one kind of fault, or a mix of all kinds, on one [setup](../tools/chaos/README.md#setups). A setup is a server with a particular strategy, deployment or mix of dlock versions, or a migration between two servers.
+- **${total((cell) => cell.sections)} critical sections** ran under **${total((cell) => cell.effective)} faults** that took effect, in ${summaries.length} cells. A cell tests one kind of [fault](../tools/chaos/README.md#faults), or a mix of all kinds, on one [setup](../tools/chaos/README.md#setups). A setup is a server with a particular strategy, deployment or mix of dlock versions, or a migration between two servers.
 - **The checkers found ${forbidden} ${forbidden === "1" ? "violation" : "violations"} that the guarantees forbid.**${failedCellsNote(summaries)}
 - They found ${total((cell) => cell.announced)} violations that the guarantees allow. In these cases, the backend forgot a lock or expired it early, fencing tokens went backwards after both data loss and a clock jump, a job ran again after its session or connection had ended, or the server noticed a closed connection milliseconds before the holder did.
 - A resource that checks fencing tokens accepted **${total((cell) => cell.violations["stale"] ?? 0)} stale writes** from former holders, and rejected ${total((cell) => cell.refused)}. A resource without that check accepted ${total((cell) => cell.unfenced)}.
 - As a control, the checkers caught ${controls.filter(({ caughtBy }) => caughtBy.length > 0).length} of ${controls.length} deliberately broken providers.
 
-| server | setups | critical sections | faults | violations that the guarantees allow, by fault |
+| Server | Setups | Critical sections | Faults | Violations that the guarantees allow |
 | --- | --: | --: | --: | --- |
 ${rows.join("\n")}
 
-The tool's page explains [the faults](../tools/chaos/README.md#faults), of which \`all\` is a mix. The figures were measured on ${day}, with dlock ${version} at commit \`${commit}\`.${earlierNote}
+The last column names the checker that found each kind of violation. The run ended on ${day}, and used ${builds}.
 ${missingSetupsNote(missing)}
-[cells.csv](../tools/chaos/results/cells.csv) has one row per cell, and the [known gaps](../tools/chaos/README.md#known-gaps) list what is not tested. This command repeats the run, and rewrites both this page and that file. Its counts are the minimum per cell.
+[cells.csv](../tools/chaos/results/cells.csv) has the fault and the commit of each cell, and the [known gaps](../tools/chaos/README.md#known-gaps) list what is not tested. This command repeats the run, and rewrites both this page and that file. Its counts are the minimum per cell.
 
 \`\`\`sh
 pnpm --filter chaos start --backend all --nemesis each --parallel 3 \\
@@ -100,10 +98,9 @@ function serverOf({ backend }: CellSummary): string {
 
 function formatRow(server: string, summaries: readonly CellSummary[]): string {
   const cells = summaries.filter((cell) => serverOf(cell) === server);
-  const faults = new Set(cells.filter((cell) => cell.announced > 0).map((cell) => cell.fault));
-  const announced = [...faults].map(
-    (fault) => `\`${fault}\` ${sumOf(cells, (cell) => (cell.fault === fault ? cell.announced : 0))}`,
-  );
+  const announced = checkerNames
+    .filter((checker) => cells.some((cell) => (cell.announcedBy[checker] ?? 0) > 0))
+    .map((checker) => `\`${checker}\` ${sumOf(cells, (cell) => cell.announcedBy[checker] ?? 0)}`);
   const setups = new Set(cells.map((cell) => cell.backend)).size;
   const counts = [setups, sumOf(cells, (cell) => cell.sections), sumOf(cells, (cell) => cell.effective)];
   return `| ${[server, ...counts, announced.join("; ") || "none"].join(" | ")} |`;

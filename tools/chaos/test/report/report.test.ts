@@ -4,19 +4,37 @@ import { formatPage } from "../../src/report/report.js";
 import { summary } from "../run/summary.js";
 
 const summaries = [
-  summary({ backend: "redis", fault: "flushall", commit: "aaaaaaaa", violations: { overlap: 2 }, announced: 2 }),
-  summary({ backend: "redis-quorum", fault: "flushall", commit: "bbbbbbbb", violations: { overlap: 4 }, announced: 3 }),
+  summary({
+    backend: "redis",
+    fault: "flushall",
+    commit: "aaaaaaaa",
+    violations: { overlap: 2 },
+    announced: 2,
+    announcedBy: { overlap: 2 },
+  }),
+  summary({
+    backend: "redis-quorum",
+    fault: "flushall",
+    commit: "bbbbbbbb",
+    violations: { overlap: 4 },
+    announced: 3,
+    announcedBy: { overlap: 3 },
+  }),
 ];
 
 const run = { summaries, controls: [], sections: 2_000, faults: 20, seed: 1, commit: "bbbbbbbb", version: "1.2.3" };
 
-test("the page names its version and commit, and has one row for all setups of a server", () => {
+test("the page names its version, and has one row for all setups of a server", () => {
   const page = formatPage({ ...run, setups: ["redis", "redis-quorum"] });
-  expect(page).toContain("with dlock 1.2.3 at commit `bbbbbbbb`");
-  expect(page).toContain("Of the 2 cells, 1 ran on earlier builds of this version, from `aaaaaaaa` on.");
+  expect(page).toContain("used builds of dlock 1.2.3.");
   expect(page).toContain("found 1 violation that the guarantees forbid.");
-  expect(page).toContain("| redis | 2 | 4,000 | 40 | `flushall` 5 |");
+  expect(page).toContain("| redis | 2 | 4,000 | 40 | `overlap` 5 |");
   expect(page).not.toContain("do not include");
+});
+
+test("the page names the commit if all cells ran on it", () => {
+  const page = formatPage({ ...run, summaries: summaries.slice(1), setups: [] });
+  expect(page).toContain("used dlock 1.2.3 at commit `bbbbbbbb`.");
 });
 
 test("the page names the setups without results, and which of them the short run covers", () => {
