@@ -12,6 +12,7 @@ export function searchRank(address: string, word: string): number {
     ["permissions", "/docs/sql#permissions"],
     ["contention", "/docs/hot-keys#hot-keys"],
     ["release", "/docs/locks#releasing"],
+    ["express", "/docs/recipes/web-servers#"],
     ["add adding", "/docs/writing-an-adapter#"],
   ];
   if (mainPages.some(([words = "", page = ""]) => words.split(" ").includes(word) && address.startsWith(page))) {
