@@ -37,7 +37,7 @@ function otherCodes(): string[] {
   ]);
   // A warning of the process has the prefix itself.
   return [...new Set(codes.map(([, code = ""]) => code.replace(/^DLOCK_/, "")))].filter(
-    (code) => !code.startsWith("LOCK_"),
+    (code) => !errors.some((error) => error.code === code),
   );
 }
 
