@@ -89,7 +89,7 @@ test("waiters that have timed out behind patient ones are freed", async () => {
     const memory = memoryProvider();
     const locks = await createLocks({ ...memory, guarantees: { ...memory.guarantees, order: "none" } });
     export const lock = await locks.acquire("k");
-    for (let count = 0; count < 200; count++) locks.acquire("k").catch(() => {});
+    for (let count = 0; count < 200; count++) locks.acquire("k", { waitTimeout: Infinity });
     const timeOut = () => locks.acquire("k", { waitTimeout: 20 }).catch((error) => new WeakRef(error));
     const errors = await Promise.all(Array.from({ length: 2_000 }, timeOut));
     const isFreed = () => errors.filter((error) => error.deref()).length <= 200;
