@@ -1,4 +1,3 @@
-import { maxOldKeys } from "../../families/contract/statements/leases.js";
 import type { LockRowStatements } from "../../families/contract/statements/lock-rows.js";
 import { textOf } from "../../families/tables/stored-key.js";
 import { Sweep, sweepBatchSize } from "../leases/sweep.js";
@@ -21,7 +20,7 @@ export function sweepLockRows(tokens: TokenTable, statements: LockRowStatements)
       const keys = listedKeys ?? (await findIdle(sweepBatchSize)).rows.map(({ key }) => textOf(key));
       return keys.length === 0 ? 0 : deleteKeys(keys);
     },
-    findOld: () => findIdle(maxOldKeys),
+    findOld: findIdle,
   });
   table.sweepAlso({ sweep, deleteKeys });
   return sweep;

@@ -46,7 +46,7 @@ export class HolderRows {
     const { sweep, findOld, deleteOld = sweep } = statements;
     this.sweep = new Sweep(releaseBatchesPerSweep, {
       deleteBatch: async (keys) => (await this.#querySweep(keys ? deleteOld : sweep, keys && { keys })).affected,
-      findOld: findOld === undefined ? undefined : () => this.#querySweep(findOld),
+      findOld: findOld === undefined ? undefined : (maxRows) => this.#querySweep(`${findOld} LIMIT ${maxRows}`),
     });
     leases.table.sweepAlso(this);
   }

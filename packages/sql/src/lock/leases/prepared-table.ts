@@ -31,7 +31,7 @@ export class PreparedTable {
   readonly clock: ServerClock = new ServerClock();
   readonly sweep: Sweep = new Sweep(releasesPerSweep, {
     deleteBatch: (keys) => this.#deleteOldLeases(keys),
-    findOld: () => this.querySweep(this.statements.findOld),
+    findOld: (maxRows) => this.querySweep(`${this.statements.findOld} LIMIT ${maxRows}`),
     onDone: () => this.#sweepRelatedTables(),
   });
   readonly #database: Database;

@@ -1,6 +1,5 @@
 import { backoff, delay, monotonicNow } from "@dlock/core/adapter";
 import type { CallLimits, Reply } from "../../families/contract/database.js";
-import { maxOldKeys } from "../../families/contract/statements/leases.js";
 import { textOf } from "../../families/tables/stored-key.js";
 
 /** The LIMIT of the statements that delete old rows. */
@@ -9,12 +8,15 @@ export const sweepBatchSize = 128;
 export const maxSweepWaitMs = 2_000;
 const maxPollDelayMs = 50;
 const restMs = 60_000;
+/** A short-lived process would exit before a long list of old keys has arrived. */
+const firstListSize = 2_048;
+const maxListSize = 32_768;
 
 interface SweepSteps {
   /** Deletes a batch of old rows, and resolves with their number. Without `keys`, it may have to scan the table. */
   deleteBatch(keys?: readonly string[]): Promise<number>;
-  /** Selects the `key` of up to `maxOldKeys` old rows. A table that stays small needs no such list. */
-  readonly findOld?: (() => Promise<Reply>) | undefined;
+  /** Selects the `key` of up to `maxRows` old rows. A table that stays small needs no such list. */
+  readonly findOld?: ((maxRows: number) => Promise<Reply>) | undefined;
   /** Called when no old rows are left. */
   onDone?(): void;
 }
@@ -26,7 +28,7 @@ export interface SweepRest {
 
 /**
  * Deletes a table's old rows in the background, one batch at a time, until none are left. No index separates them from
- * the rows that must stay, so a sweep avoids searching: after a full batch it lists the other old keys once, and when
+ * the rows that must stay, so a sweep avoids searching: after a full batch it lists the other old keys, and when
  * it is done it rests for a minute.
  */
 export class Sweep {
@@ -38,7 +40,9 @@ export class Sweep {
   #isRequested = false;
   #running: Promise<void> | undefined;
   #oldKeys: string[] = [];
-  #deletedSinceScan = 0;
+  #isListCutOff = false;
+  /** It is 0 unless there is a sign of old rows beyond those in `#oldKeys`. */
+  #nextListSize = 0;
 
   constructor(usesPerRun: number, steps: SweepSteps) {
     this.#usesPerRun = usesPerRun;
@@ -81,20 +85,28 @@ export class Sweep {
 
   /** Resolves with true if more old rows may be left. */
   async #deleteBatch(): Promise<boolean> {
-    if (this.#oldKeys.length === 0) {
-      const expectsMany = this.#deletedSinceScan >= sweepBatchSize;
-      this.#deletedSinceScan = 0;
-      if (!expectsMany || this.#steps.findOld === undefined) {
-        this.#deletedSinceScan = await this.#steps.deleteBatch();
-        return this.#deletedSinceScan >= sweepBatchSize;
-      }
-      this.#oldKeys = (await this.#steps.findOld()).rows.map(({ key }) => textOf(key));
-      return this.#oldKeys.length > 0;
+    if (this.#oldKeys.length > 0) return this.#deleteListed();
+    const listSize = this.#nextListSize;
+    this.#nextListSize = 0;
+    if (listSize === 0 || this.#steps.findOld === undefined) {
+      if ((await this.#steps.deleteBatch()) >= sweepBatchSize) this.#nextListSize = firstListSize;
+      return this.#nextListSize > 0;
     }
-    this.#deletedSinceScan += await this.#steps.deleteBatch(this.#oldKeys.slice(-sweepBatchSize));
-    this.#oldKeys.splice(-sweepBatchSize);
-    // A long list may have been cut off. Only deleted rows count, or locked ones would be listed again and again.
-    return this.#oldKeys.length > 0 || this.#deletedSinceScan > maxOldKeys / 2;
+    this.#oldKeys = (await this.#steps.findOld(listSize)).rows.map(({ key }) => textOf(key));
+    this.#isListCutOff = this.#oldKeys.length === listSize;
+    // Skip the pause, or a short-lived process might exit with a list that it has not used.
+    this.#isRequested = true;
+    return this.#oldKeys.length > 0;
+  }
+
+  async #deleteListed(): Promise<boolean> {
+    // Processes that start together have the same list, so in a fixed order all but one would delete nothing.
+    const start = sweepBatchSize * Math.floor((Math.random() * this.#oldKeys.length) / sweepBatchSize);
+    const deletedCount = await this.#steps.deleteBatch(this.#oldKeys.slice(start, start + sweepBatchSize));
+    this.#oldKeys.splice(start, sweepBatchSize);
+    // A list of nothing but locked rows must not be fetched again and again.
+    if (this.#isListCutOff && deletedCount > 0) this.#nextListSize = maxListSize;
+    return this.#oldKeys.length > 0 || this.#nextListSize > 0;
   }
 }
 

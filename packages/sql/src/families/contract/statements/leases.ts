@@ -87,7 +87,7 @@ export interface LeaseStatements {
   readonly sweep: string;
   /** True if `sweep` leaves the deletion to `deleteOld`. */
   readonly sweepOnlySelects?: boolean;
-  /** Selects the `key` of up to `maxOldKeys` old rows, without locking them. */
+  /** Selects the `key` of the old rows, without locking them. The caller appends a LIMIT. */
   readonly findOld: string;
   /** Deletes those of the `:keys` that are still old, skipping locked rows. */
   readonly deleteOld: string;
@@ -96,9 +96,6 @@ export interface LeaseStatements {
   /** ms that sweeping may take. */
   readonly sweepTimeoutMs: number;
 }
-
-/** The most keys that a sweep keeps in memory. */
-export const maxOldKeys = 32_768;
 
 /** Begins the `claim` of a token that was issued to a reader. This is a stored format: see LAYOUT.md. */
 export const readerPrefix = "reader/";

@@ -9,7 +9,6 @@ import {
   legacyGroupColumn,
   writerGroup,
 } from "../../contract/statements/holders.js";
-import { maxOldKeys } from "../../contract/statements/leases.js";
 import { isStaleQueueEntry, queueGroup } from "../../contract/statements/queue.js";
 import { storedKeyLength } from "../../tables/stored-key.js";
 import { assertWritable, ifWritable } from "../read-only.js";
@@ -104,7 +103,7 @@ WHERE \`key\` = :key AND ${group} = :group AND expires > ${now} ORDER BY ${holde
     deleteStale: `DELETE FROM ${holders} WHERE \`key\` IN (:keys) AND ${isStaleWaiter} AND ${assertWritable}`,
     deleteAbandoned: deleteRows(tables, `\`key\` = :key AND ${isAbandoned(now)}`, 1_000),
     sweep: deleteRows(tables, isOld, 128),
-    findOld: `SELECT \`key\` FROM ${holders} WHERE ${isOld} LIMIT ${maxOldKeys}`,
+    findOld: `SELECT \`key\` FROM ${holders} WHERE ${isOld}`,
     deleteOld: deleteRows(tables, `\`key\` IN (:keys) AND ${isOld}`, 1_000),
   };
 }

@@ -1,6 +1,5 @@
 import { LockBackendError } from "@dlock/core";
 import {
-  maxOldKeys,
   readerPrefix,
   type RunStatement,
   type ServerLeaseStatements,
@@ -262,7 +261,7 @@ WHERE \`key\` = :key AND claim = :claim AND version = CAST(:version AS SIGNED) A
     // A locking scan would also lock rows that are not old, so the keys are selected first.
     sweep: `SELECT \`key\` FROM ${table} WHERE ${isOld} LIMIT 128`,
     sweepOnlySelects: true,
-    findOld: `SELECT \`key\` FROM ${table} WHERE ${isOld} LIMIT ${maxOldKeys}`,
+    findOld: `SELECT \`key\` FROM ${table} WHERE ${isOld}`,
     mayBeSwept: `SELECT 1 FROM ${table} WHERE \`key\` = :key AND ${isOld}`,
     deleteOld: `DELETE lease FROM (
   SELECT \`key\` FROM ${table} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) AND ${isOld}

@@ -9,7 +9,6 @@ import {
   legacyGroupColumn,
   writerGroup,
 } from "../../contract/statements/holders.js";
-import { maxOldKeys } from "../../contract/statements/leases.js";
 import { isStaleQueueEntry, queueGroup } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import {
@@ -135,7 +134,7 @@ DELETE FROM ${holders} USING setting WHERE key = :key AND claim = :claim AND tok
     deleteStale: `DELETE FROM ${holders} WHERE key IN (:keys) AND ${isStaleWaiter}`,
     deleteAbandoned: deleteRows(holders, `key = :key AND expires < (SELECT ${now}) - ${abandonedAfterUs}`, 1_000),
     sweep: deleteRows(holders, isOld, 128),
-    findOld: `SELECT key FROM ${holders} WHERE ${isOld} LIMIT ${maxOldKeys}`,
+    findOld: `SELECT key FROM ${holders} WHERE ${isOld}`,
     deleteOld: deleteRows(holders, `${isListedKey} AND ${isOld}`, 1_000),
   };
 }

@@ -1,9 +1,4 @@
-import {
-  maxOldKeys,
-  readerPrefix,
-  type ServerLeaseStatements,
-  type TakeResult,
-} from "../../contract/statements/leases.js";
+import { readerPrefix, type ServerLeaseStatements, type TakeResult } from "../../contract/statements/leases.js";
 import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKey, textOf } from "../../tables/stored-key.js";
@@ -288,7 +283,7 @@ UPDATE ${table} SET claim = :revoked FROM setting
 WHERE key = :key AND claim = :claim AND version = CAST(:version AS bigint) AND expires > ${now}`,
     // Without the order, the planner expects to find old rows early in a scan, but newer rows reuse the space there.
     sweep: deleteLeases(`${isOld} ORDER BY day LIMIT 128`),
-    findOld: `SELECT key FROM ${table} WHERE ${isOld} LIMIT ${maxOldKeys}`,
+    findOld: `SELECT key FROM ${table} WHERE ${isOld}`,
     // IS TRUE keeps the planner from using the index on `day`.
     deleteOld: deleteLeases(`${isListedKey} AND (${isOld}) IS TRUE`),
     mayBeSwept: `SELECT 1 FROM ${table} AS lease WHERE key = :key AND ${isOld} AND ${isLockedByWriter}`,

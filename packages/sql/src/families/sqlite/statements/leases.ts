@@ -1,4 +1,4 @@
-import { type LeaseStatements, maxOldKeys } from "../../contract/statements/leases.js";
+import type { LeaseStatements } from "../../contract/statements/leases.js";
 import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 
@@ -100,7 +100,7 @@ WHERE key = :key AND claim = :claim AND version = CAST(:version AS INTEGER) AND 
     revoke: `UPDATE ${table} SET claim = :revoked
 WHERE key = :key AND claim = :claim AND version = CAST(:version AS INTEGER) AND expires > ${now}`,
     sweep: `DELETE FROM ${table} WHERE key IN (${selectOld} LIMIT 128)`,
-    findOld: `${selectOld} LIMIT ${maxOldKeys}`,
+    findOld: selectOld,
     // IS TRUE keeps the planner from using the index on `version`.
     deleteOld: `DELETE FROM ${table} WHERE key IN (SELECT value FROM json_each(:keys)) AND (${isOld}) IS TRUE`,
     // The timeout is so short that the sweep runs only if no other connection is writing.
