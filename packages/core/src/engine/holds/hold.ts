@@ -258,8 +258,7 @@ export class Hold implements KeepAliveListener {
       return this.finishRelease(undefined);
     }
     const reason = new LockLostError(key, "was no longer on the backend when it was released");
-    // Most runs end with a renewal instead, and the outcome must not depend on how much of the tick was left.
-    if (this.request.internal.isJob) return this.finishRelease(reason);
+    if (this.request.internal.toleratesLossAtRelease) return this.finishRelease(reason);
     this.keepAlive.loseAtRelease(reason);
     this.#lossAtRelease = reason;
     this.#end();

@@ -86,7 +86,8 @@ async function tryJob<Result>(
   task: Task<Result>,
 ): Promise<{ readonly result: Result } | undefined> {
   const routine: TryRoutine = (holds, waiter, admission) => new PlannedTry(holds, waiter, job.plan, admission);
-  const internal: InternalOptions = { priority: "due", givenTtl: job.givenTtl ?? 0, isJob: true };
+  // Most runs end with a renewal instead of a release, and the outcome must not depend on how much of the tick was left.
+  const internal: InternalOptions = { priority: "due", givenTtl: job.givenTtl ?? 0, toleratesLossAtRelease: true };
   const { firstTtl: ttl, maxHold, owner } = job;
   const options = { ...definedOptions({ ttl, maxHold, owner }), [tryRoutine]: routine, [internalOptions]: internal };
   let hasBegun = false;
