@@ -44,7 +44,8 @@ describe.each(await openServers("postgres"))("on $name", ({ database }) => {
 
   test("concurrent single attempts of one transaction all get their free keys", async () => {
     const locks = await locksOf(openProvider(database.url, { table: newTable() }));
-    const keys = ["a", "b", "c"];
+    // pg deprecates concurrent statements on one client, and warns from the third on.
+    const keys = ["a", "b"];
     for (const key of keys) await locks.withLock(key, () => {});
     const executor = pgExecutor(await begin());
     await Promise.all(keys.map((key) => lockInTransaction(executor, key, { locks, waitTimeout: 0 })));
