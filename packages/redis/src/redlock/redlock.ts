@@ -12,7 +12,7 @@ import type { ExecutionResult } from "./stats.js";
  * Redis, so it shares locks with processes that run either version.
  *
  * A lock that came from `lock` is extended and released as in redlock 4. Programs written for redlock 4 should import
- * `@dlock/redis/redlock4`, which reproduces all of its behaviour.
+ * `@dlock/redis/redlock4`, which reproduces all of its behavior.
  *
  * @example
  * ```ts
