@@ -1,49 +1,14 @@
 #!/usr/bin/env node
 import { readFileSync } from "node:fs";
-import { CommanderError } from "commander";
-import type { BackendOptions } from "./commands/backend-options.js";
-import { createParser } from "./commands/parser.js";
-import { statusOf } from "./processes/command.js";
-import { type Exit, exitStatus } from "./terminal/exit-status.js";
-import { report } from "./terminal/output.js";
-import { protectStandardStreams, setWriteMode } from "./terminal/standard-streams.js";
+import { recordInheritedDescriptors } from "./processes/descriptors.js";
+import { protectStandardStreams } from "./terminal/standard-streams.js";
 
-async function perform({ json }: BackendOptions, action: () => Promise<Exit>): Promise<void> {
-  // If the event loop drains before the action settles, Node exits early. That must not count as success.
-  process.exitCode = exitStatus.failed;
-  try {
-    const exit = await action();
-    process.exitCode = typeof exit === "number" ? exit : statusOf(exit);
-    if (typeof exit !== "number") dieBy(exit);
-  } catch (error) {
-    report(error, json);
-  }
-}
-
-/**
- * Flushes stderr, then sends the signal to this process. PID 1 is not killed by its own signal, so it exits with
- * `process.exitCode` instead.
- */
-function dieBy(signal: NodeJS.Signals): void {
-  process.stderr.write("", () => process.removeAllListeners(signal).kill(process.pid, signal));
-}
-
+recordInheritedDescriptors();
 protectStandardStreams();
-// The reader may close the pipe early, as in `dlock list | head`.
-process.stdout.on("error", (error: NodeJS.ErrnoException) => {
-  setWriteMode("blocking");
-  if (error.code !== "EPIPE") report(error, false);
-  process.exit(error.code === "EPIPE" ? statusOf("SIGPIPE") : exitStatus.failed);
-});
-// A closed stderr must not crash dlock, which still has to release the lock.
-process.stderr.on("error", () => {});
 
 const { version } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8")) as {
   version: string;
 };
-createParser(version, perform)
-  .parseAsync()
-  .catch((error: unknown) => {
-    if (!(error instanceof CommanderError)) throw error;
-    process.exitCode = error.exitCode === 0 ? exitStatus.ok : exitStatus.failed;
-  });
+// Everything else loads afterwards. On Node 24, a mere import of node:util opens `process.stderr`, which makes a shared
+// pipe non-blocking and adds descriptors that look inherited.
+void import("./commands/main.js").then(({ main }) => main(version));

@@ -1,8 +1,13 @@
 import { constants, fstatSync, readdirSync, readlinkSync } from "node:fs";
 import { readProcessFile } from "./process-table.js";
 
-/** The file behind each inherited descriptor. Recorded at module load, before dlock opens any file or socket itself. */
-const filesAtStart = new Map(foreignDescriptors().map((fd) => [fd, fileOf(fd)]));
+/** The file behind each inherited descriptor. */
+const filesAtStart = new Map<number, string | undefined>();
+
+/** Call this before dlock opens any file or socket itself. */
+export function recordInheritedDescriptors(): void {
+  for (const fd of foreignDescriptors()) filesAtStart.set(fd, fileOf(fd));
+}
 
 /** Returns the descriptors above 2 that dlock inherited. This needs /proc, so it returns none outside Linux. */
 export function inheritedDescriptors(): readonly number[] {

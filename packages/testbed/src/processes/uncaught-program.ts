@@ -1,6 +1,5 @@
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
-import { inspect } from "node:util";
 
 // Preloaded into every process that `UncaughtErrors` watches. Unlike a handler, a monitor does not change how the
 // process exits, and it also sees errors that the process's own handlers swallow.
@@ -20,6 +19,8 @@ if (process.env["DLOCK_FAIL_ON_WARNING"] === "true") {
 function report(error: Error, origin: string): void {
   const program = process.argv.slice(1).join(" ");
   if (folder === undefined) return;
+  // On Node 24, importing this module would open `process.stderr`, and so change the process under test.
+  const { inspect } = process.getBuiltinModule("node:util");
   try {
     appendFileSync(
       join(folder, `${process.pid}.txt`),
