@@ -154,7 +154,9 @@ test("a primary that joins later is subscribed to as well", async () => {
   if (!first) throw new Error("no such node");
   const id = String(await joining.client.cluster("MYID"));
   const hasJoined = async () => {
-    const known = String(await first.client.cluster("NODES")).includes(id);
+    // The slot can be on any node, and the others learn of the new one only through gossip.
+    const views = await Promise.all(redis.nodes.map(({ client }) => client.cluster("NODES")));
+    const known = views.every((view) => String(view).includes(id));
     return known && String(await joining.client.cluster("INFO")).includes("cluster_state:ok");
   };
   for (let tries = 0; tries < 20 && !(await hasJoined()); tries++) {

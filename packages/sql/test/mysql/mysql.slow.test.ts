@@ -19,7 +19,7 @@ test.runIf(isSelected("mariadb"))("a server that rejects this host causes a conf
     onTestFinished(() => locks.close());
     const refusal = {
       code: "LOCK_CONFIG",
-      message: expect.stringMatching(/from this host: CREATE USER .* not allowed to connect/),
+      message: expect.stringMatching(/not allowed to connect .* from this host: CREATE USER/),
     };
     await expect(locks.acquire(newKey())).rejects.toMatchObject(refusal);
   }

@@ -49,7 +49,8 @@ const recipeOperations: readonly Operation[] = [
       const lock = await locks.acquire(key);
       const waiting = rival.withLock(key, task);
       const wanted = recipes.wantedSignal(lock, { interval: briefMs });
-      await Promise.race([untilAborted(wanted), waiting]).finally(() => lock.release());
+      await Promise.race([untilAborted(wanted), waiting.catch(task)]);
+      await lock.release();
       await waiting;
     },
   },

@@ -7,7 +7,7 @@ import { createLocks, type Locks } from "@dlock/core";
 import * as testbed from "@dlock/testbed";
 import { until } from "@dlock/testbed/kit";
 import Sqlite from "libsql";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Operation, type OperationContext, operations, supports } from "../../src/soak/operations.js";
 
 interface Backend {
@@ -35,6 +35,16 @@ async function tablesOf(database: testbed.Database, table: string): Promise<stri
 async function repeat(count: number, { run }: Pick<Operation, "run">, context: OperationContext): Promise<void> {
   for (let call = 0; call < count; call++) await run(context);
 }
+
+// The count begins before any client exists, or a driver's periodic timers would look new when they restart.
+const timers = new Set<number>();
+const hook = createHook({
+  init(id, type) {
+    if (type === "Timeout") timers.add(id);
+  },
+  destroy: (id) => timers.delete(id),
+}).enable();
+afterAll(() => void hook.disable());
 
 const folder = mkdtempSync(join(tmpdir(), "dlock-ageing-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -100,14 +110,6 @@ describe.each(backends)(
 
     test.for(operations)("$name", async (operation, { skip }) => {
       skip(!(await supports({ url }, operation)), "The backend lacks this feature.");
-      const timers = new Set<number>();
-      const hook = createHook({
-        init(id, type) {
-          if (type === "Timeout") timers.add(id);
-        },
-        destroy: (id) => timers.delete(id),
-      }).enable();
-      onTestFinished(() => void hook.disable());
       const context = { locks, rival, key: `${name} ${operation.name}` };
       if (operation.sharesWith) await rival.acquire(context.key, operation.sharesWith);
 
@@ -143,8 +145,9 @@ describe.each(sqlSetups)("on $name, an old table costs no more reads", ({ url, t
   let clients: Pick<OperationContext, "locks" | "rival">;
 
   async function totalReads(): Promise<number> {
-    if (!isPostgres)
+    if (!isPostgres) {
       return sum((await database.query("SHOW GLOBAL STATUS LIKE 'Handler_read%'")).map(({ Value }) => Value));
+    }
     // A session of PostgreSQL reports its counts only after seconds, or when it ends.
     const ids = (await database.sessions()).map(({ id }) => id);
     for (const id of ids) await database.terminate(id);
