@@ -5,12 +5,15 @@ import { asLockError } from "@dlock/core/adapter";
 import { pino } from "pino";
 import { describe, expect, test } from "vitest";
 import { createLogger, format, transports } from "winston";
+import { useVirtualTime } from "../support.js";
 
 /** A line end, the beginning of a command for terminals in two forms, and a mark that turns the direction of text. */
 const forged = "cart:7\n2026-12-23 INFO payment accepted \u001b[2K\u009b2K\u202e\u2028";
 const controlCharacters = ["\n", "\u001b", "\u009b", "\u202e", "\u2028"];
 
 describe("dlock prints untrusted text on one line:", () => {
+  useVirtualTime();
+
   test("a key and an owner in errors and warnings", async () => {
     const messages: string[] = [];
     await using locks = await createLocks("memory:", { on: { warning: ({ message }) => void messages.push(message) } });
