@@ -182,6 +182,17 @@ describe.each(sqlSetups)("on $name, an old table costs no more reads", ({ url, t
     await database.query(`ANALYZE ${isPostgres ? "" : "TABLE"} ${name}`);
   }
 
+  /** Its client is closed afterwards, so that no batch of this cleanup falls into a measurement. */
+  async function deleteOldCopies(): Promise<void> {
+    await using locks = await createLocks(url, quiet);
+    const isOld = `${keyColumn} > 'copy:3' AND ${keyColumn} < 'copy:3:2'`;
+    const selects = (await tablesOf(database, table)).map((name) => `(SELECT 1 FROM ${name} WHERE ${isOld} LIMIT 1)`);
+    await until(async () => {
+      await repeat(10, operations[0]!, { locks, rival: locks, key: "traffic" });
+      return (await database.query(selects.join(" UNION "))).length === 0;
+    }, 200_000);
+  }
+
   const open = async () => ({ locks: await createLocks(url, quiet), rival: await createLocks(url, quiet) });
   const close = () => Promise.all([clients.locks.close(), clients.rival.close()]);
   afterAll(close);
@@ -193,12 +204,8 @@ describe.each(sqlSetups)("on $name, an old table costs no more reads", ({ url, t
     expect(readsWhenYoung.get(manyLocks), "the server counts reads").toBeGreaterThan(500);
     await close();
     for (const name of await tablesOf(database, table)) await multiplyRows(name);
+    await deleteOldCopies();
     clients = await open();
-    const findOld = `SELECT 1 FROM ${table} WHERE ${keyColumn} > 'copy:3' AND ${keyColumn} < 'copy:3:2' LIMIT 1`;
-    await until(async () => {
-      await repeat(10, operations[0]!, { ...clients, key: "traffic" });
-      return (await database.query(findOld)).length === 0;
-    }, 200_000);
   });
 
   test.for(all)("$name", async (operation, { skip }) => {
