@@ -213,7 +213,11 @@ describe.each(sqlSetups)("on $name, an old table costs no more reads", ({ url, t
     // The margin covers polls, whose number varies. Each client may also scan each table once a minute.
     const limit = 2 * young + copies / 10;
     let reads = await readsOf(operation);
-    for (let round = 0; round < 4 && reads >= limit; round++) reads = await readsOf(operation);
+    for (let round = 0; round < 4 && reads >= limit; round++) {
+      // One scan can outlast several rounds.
+      await until(async () => (await database.sessions()).every(({ state }) => /^(?:idle|sleep)/i.test(state)));
+      reads = await readsOf(operation);
+    }
     expect(reads).toBeLessThan(limit);
   });
 });
