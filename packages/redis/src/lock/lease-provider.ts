@@ -170,9 +170,9 @@ export class LeaseProvider<Scripts extends ClaimScripts = ClaimScripts> implemen
         return this.run(script, key, args, this.deployment.layout);
       }
       const failure = scriptError(error, keys, { key });
-      // A dead primary cannot redirect us to its replacement, so reload the slot map and retry if the slot has moved.
-      const isSafeToRetry = failure instanceof LockBackendError && failure.retryable && failure.noEffect;
-      if (server !== "" && isSafeToRetry) {
+      // A dead primary cannot redirect us to its replacement, and a new slot map closes the connection to a former
+      // primary with our script in flight. So reload the slot map, and retry if the slot has moved.
+      if (server !== "" && failure instanceof LockBackendError && failure.retryable) {
         await keepProcessAlive(connections.topology.reload());
         if (connections.serverOf(keys.slot) !== server) return this.run(script, key, args, layout);
       }

@@ -30,6 +30,14 @@ async function observerOf(url: string, options?: RedisOptions) {
 
 const idOf = async ({ client }: StartedRedis): Promise<string> => String(await client.cluster("MYID"));
 
+/** Resolves when the other primaries know of the change. */
+async function promoteFirstReplica({ nodes, replicas }: Awaited<ReturnType<typeof startRedisCluster>>): Promise<void> {
+  const [successor] = replicas as [StartedRedis];
+  await successor.client.cluster("FAILOVER", "TAKEOVER");
+  const owner = new RegExp(`^${await idOf(successor)} .* 0-`, "m");
+  for (const { client } of nodes.slice(1)) await until(async () => owner.test(String(await client.cluster("NODES"))));
+}
+
 test.each([
   ["a planned failover", "ioredis"],
   ["a planned failover", "node-redis"],
@@ -47,12 +55,8 @@ test.each([
     observerOf(url, { layout: "redisson" }),
   ]);
   if (change === "the death of a primary") await former.server.kill();
-  await successor.client.cluster("FAILOVER", "TAKEOVER");
+  await promoteFirstReplica(cluster);
   const [key, redissonKey] = [keyOfFirst(), keyOfFirst()];
-  const owner = new RegExp(`^${await idOf(successor)} .* 0-`, "m");
-  for (const { client } of cluster.nodes.slice(1)) {
-    await until(async () => owner.test(String(await client.cluster("NODES"))));
-  }
   await (await locksAt(url, { ttl })).acquire(key);
   await (await locksAt(`${url}&layout=redisson`, { ttl })).acquire(redissonKey);
 
@@ -66,6 +70,23 @@ test.each([
   expect(findings).not.toMatch(/^fail/m);
   expect(await releaser.provider.forceRelease?.(key)).toBe(true);
 });
+
+test.each(["ioredis", "node-redis"])(
+  "a call that is in flight to a former primary is repeated on the new one, with %s",
+  async (driver) => {
+    const cluster = await startRedisCluster(3, { "cluster-node-timeout": "5000" }, { replicated: true });
+    onTestFinished(() => cluster.stop());
+    const { provider } = await observerOf(`${cluster.url}?driver=${driver}`);
+    await promoteFirstReplica(cluster);
+    const key = keyOfFirst();
+    await (await locksAt(cluster.url, { ttl })).acquire(key);
+
+    // The former primary cannot redirect the call, so its connection closes without a reply.
+    await cluster.nodes[0]?.server.pause();
+
+    expect(await provider.forceRelease?.(key)).toBe(true);
+  },
+);
 
 test("a lock that moves to a new node is listed, and list rejects while it moves", async () => {
   const config = { "cluster-enabled": "yes", "cluster-node-timeout": "5000" };

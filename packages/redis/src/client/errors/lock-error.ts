@@ -14,7 +14,7 @@ const permissionsAdvice = "grant the permissions listed in the README of @dlock/
 const notConnectedMessage = "redis is not connected";
 const failoverMessage = "redis started a failover before it replied";
 /** What ioredis and node-redis say when a connection ends, which reads as if the application had closed it. */
-const closedMessages = ["Connection is closed.", "Socket closed unexpectedly"];
+const closedMessages = ["Connection is closed.", "Socket closed unexpectedly", "Disconnects client"];
 
 /** Converts a driver error to a `LockError`. With `namespace`, the advice about permissions names its keys. */
 export function toLockError(error: unknown, key?: string, namespace?: string): LockError {
