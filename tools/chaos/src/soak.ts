@@ -16,8 +16,9 @@ const { values } = parseArgs({
 });
 const seconds = 60 * Number(values.minutes);
 if (!(seconds > 0)) throw new Error("--minutes must be a number greater than 0.");
-/** These setups are skipped by default, because they combine other setups, or differ from one only under faults. */
-const redundantSetups = /-(?:five|roles|search-path|pool|released)$|^(?:postgres|zookeeper)-handoff$|^migration-/;
+/** These setups are skipped by default, because they combine other setups, or differ from one only in a fault run. */
+const redundantSetups =
+  /-(?:five|roles|search-path|pool|released|batches|tickets|group|replicated|steady)$|^(?:postgres|zookeeper)-handoff$|^migration-/;
 const names = values.backend?.split(",") ?? Object.keys(environments).filter((name) => !redundantSetups.test(name));
 const runs = [
   ...names.map((name) => ({ name, open: environmentNamed(name), isControl: false })),

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Environment } from "../environments/environment.js";
 import { now } from "../history/event.js";
+import type { BackendEntry } from "../workers/backend-entry.js";
 import type { LoadConfig } from "./load.js";
 import { type ProcessSample, type Sample, sampleCount } from "./sample.js";
 
@@ -17,7 +18,7 @@ const execArgv = ["--expose-gc", "--max-opt=0", "--no-lazy-feedback-allocation"]
  */
 export async function* soak(environment: Environment, seconds: number, isControl: boolean): AsyncGenerator<Sample> {
   const { entries, directEntry, clientLinks, ttl, localHandoffs } = environment;
-  const [first = directEntry, second = directEntry] = entries;
+  const [first = directEntry, second = directEntry] = entries.map(withDefaultSession);
   const leaksOn = isControl ? directEntry : undefined;
   const config: LoadConfig = { entries: [first, second], localHandoffs, leaksOn };
   const load = fork(new URL("load.js", import.meta.url), [JSON.stringify(config)], { execArgv });
@@ -43,4 +44,9 @@ export async function* soak(environment: Environment, seconds: number, isControl
   } finally {
     load.kill();
   }
+}
+
+/** The setups shorten ZooKeeper's session timeout for their faults. Users have the default. */
+function withDefaultSession(entry: BackendEntry): BackendEntry {
+  return "sessionTimeout" in entry ? { ...entry, sessionTimeout: undefined } : entry;
 }
