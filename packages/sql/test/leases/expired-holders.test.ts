@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import { createLocks } from "@dlock/core";
+import type { LeaseClaim } from "@dlock/core/adapter";
 import { until } from "@dlock/testbed/kit";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { knexHasSqlite, knexOnFile } from "../helpers/application.js";
 import { openProvider } from "../helpers/fresh-database.js";
 import { application, newTable, openServers } from "../helpers/server.js";
@@ -40,6 +41,20 @@ describe.each(knexHasSqlite ? [...servers, file] : servers)("on $name", ({ name,
     expect(await (await locks[call]("permit", { limit: 2 }))?.expireIn(300)).toBe(true);
     expect(await (await locks[call]("reader", { mode: "shared" }))?.expireIn(300)).toBe(true);
     await expect.poll(owners).toEqual([]);
+  });
+
+  test("the claim of a permit that is left for a day need not stay in memory", async () => {
+    const provider = openProvider(connect(), { table: newTable() });
+    const claim = vi.spyOn(provider, "claim");
+    const locks = await createLocks(provider);
+    onTestFinished(() => locks.close());
+    const permit = await locks.acquire("quota", { limit: 2 });
+    const forget = vi.spyOn(claim.mock.results[0]?.value as { forget: NonNullable<LeaseClaim["forget"]> }, "forget");
+
+    await permit.expireIn(86_400_000);
+
+    await vi.waitFor(() => expect(forget).toHaveResolvedWith(true));
+    expect((await locks.inspect("quota")).holders).toHaveLength(1);
   });
 
   test("a busy key loses the expired rows of other processes, and keeps its holder", async () => {

@@ -33,6 +33,11 @@ const slowRenewalMs = 2_000;
  * The timeout for changing a hold. It is generous, because a timeout destroys a connection that the next renewal needs.
  */
 const changeTimeoutMs = 5_000;
+/**
+ * A late release keeps its claim in memory, so the permits of a daily quota would fill the heap. The rows of longer
+ * leases are deleted like those of a process that has exited.
+ */
+const maxLateReleaseMs = 60_000;
 
 /** A release that timed out in the queue for a connection would rejoin it at the back, and might never get its turn. */
 function releaseLimits(): CallLimits {
@@ -64,6 +69,7 @@ export class VersionClaim implements LeaseClaim {
    */
   #isOutcomeUnknown = false;
   #renewalsInFlight = 0;
+  #lastTtl: number;
   /** True once a release or a move to a ticket has been sent. */
   #mayHaveEndedHold = false;
   /** The token of the most recent hold. */
@@ -73,6 +79,7 @@ export class VersionClaim implements LeaseClaim {
   constructor(context: LeaseContext, request: ClaimRequest) {
     this.#context = context;
     this.#request = request;
+    this.#lastTtl = request.ttl;
     this.#storedRequest = { ...request, key: context.leases.storedKey(request.key) };
     const isShared = request.mode === "shared" || request.limit > 1;
     this.#locations = [{ table: isShared ? context.holders : context.leases, request }];
@@ -109,6 +116,7 @@ export class VersionClaim implements LeaseClaim {
     const limits = { deadline, slowAt, failFast: this.#renewalsInFlight > 0, signal: this.#steps.released };
     const { clock } = this.#context.leases.table;
     let until = "0";
+    this.#lastTtl = ttl;
     this.#renewalsInFlight += 1;
     try {
       const isRenewed = await this.#steps.renew(ttl, {
@@ -141,7 +149,7 @@ export class VersionClaim implements LeaseClaim {
     this.#endLocalHold();
     const isExclusive = this.#locations.every(({ table }) => table === this.#context.leases);
     // A reader or a permit has a row of its own, which every later attempt would read until a release deletes it.
-    if (!isExclusive) return false;
+    if (!isExclusive && this.#lastTtl <= maxLateReleaseMs) return false;
     await this.#turnWait.withdraw(releaseLimits());
     return !this.#isOutcomeUnknown;
   }
