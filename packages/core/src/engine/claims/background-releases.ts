@@ -52,7 +52,7 @@ export class BackgroundReleases {
   }
 
   /**
-   * Schedules `abandon` for the monotonic time `at`, if the claim needs it. Neither the process nor `close` waits for
+   * Schedules a release for the monotonic time `at`, if the claim needs it. Neither the process nor `close` waits for
    * this, because the claim expires anyway. `hasAllReplies` tells that no renewal can still arrive.
    */
   abandonAt(at: number, claim: TrackedClaim, backendTimeout: number, hasAllReplies: boolean): void {
@@ -63,7 +63,7 @@ export class BackgroundReleases {
       claim.detachFromCaller();
       const { signal } = this.#closed;
       await delay(at - monotonicNow(), { background: true, signal });
-      if (!signal.aborted) this.abandon(claim, backendTimeout);
+      if (!signal.aborted) await claim.release(monotonicNow() + backendTimeout, { background: true }, () => {});
     });
   }
 

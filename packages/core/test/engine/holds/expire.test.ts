@@ -363,3 +363,13 @@ test("the event of expireIn(0) is that of a release", async () => {
   expect(released).toHaveBeenCalledOnce();
   expect(released.mock.calls[0]![0]).not.toHaveProperty("expiresIn");
 });
+
+test("close does not wait for the release of a lease that has already expired", async () => {
+  let releases = 0;
+  const locks = await createLocks(faulty({ release: () => new Promise(() => void (releases += 1)) }));
+  await (await locks.acquire("permit")).expireIn(400);
+  await sleep(700);
+  expect(releases).toBe(1);
+
+  await expect(Promise.race([locks.close().then(() => "closed"), sleep(100)])).resolves.toBe("closed");
+});
