@@ -56,6 +56,14 @@ test("a pipeline reports the failure of the source after the release", async () 
   expect(await isHeld()).toBe(false);
 });
 
+test("a pipeline that gets the stream from a function releases the lock when its destination fails", async () => {
+  const { stream, isHeld } = await start(Readable.from(["one", "two", "three"]));
+  const full = new Writable({ write: (_chunk, _encoding, done) => done(new Error("disk full")) });
+  await expect(Promise.race([pipeline(() => stream, full), sleep(2_000)])).rejects.toThrow("disk full");
+  await sleep(1);
+  expect(await isHeld()).toBe(false);
+});
+
 test("a loss fails a pipeline whose destination is stuck", async () => {
   const { stream } = await start(Readable.from(["one", "two"]), { ttl: 1_000, autoRenew: false });
   const outcome = pipeline(stream, new Writable({ highWaterMark: 1, write() {} }));

@@ -4,6 +4,8 @@ interface CallSites {
   getCallSites?(count: number, options: { sourceMap: boolean }): { functionName: string; scriptName: string }[];
 }
 
+const pipelineModule = "node:internal/streams/pipeline";
+
 /**
  * Lets `pipeline` report a destination that has already closed, and release the lock, as it does for an iterator.
  *
@@ -31,8 +33,8 @@ export function allowClosedDestination(stream: Readable): void {
     });
   }
   function pipe(destination: Writable, options?: { end?: boolean }): unknown {
-    if (isInPipeline) {
-      // A pipeline does not destroy a source that has skipped its check.
+    // A pipeline does not destroy a source that has skipped its check, or that a function has returned.
+    if (isInPipeline || new Error("pipe").stack?.includes(pipelineModule)) {
       const stopWatching = finished(destination, { readable: false }, (error) => stream.destroy(error ?? undefined));
       stream.once("close", stopWatching);
     }
@@ -44,5 +46,5 @@ export function allowClosedDestination(stream: Readable): void {
 function isCheckOfPipeline(): boolean {
   const util = process.getBuiltinModule("node:util") as CallSites;
   const [check, caller] = util.getCallSites?.(4, { sourceMap: false }).slice(2) ?? [];
-  return check?.functionName === "isNodeStream" && caller?.scriptName === "node:internal/streams/pipeline";
+  return check?.functionName === "isNodeStream" && caller?.scriptName === pipelineModule;
 }
