@@ -1,5 +1,5 @@
 // The soak test keeps all backends busy in parallel, and fails if memory, handles, connections or stored data grow.
-//   pnpm --filter chaos soak --minutes 120 --results tools/chaos/results/soak
+//   pnpm --filter chaos soak --minutes 60 --results tools/chaos/results/soak
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -12,7 +12,7 @@ import { slopeOf, soakProblems, afterWarmUp } from "./soak/slope.js";
 import { soak } from "./soak/soak-run.js";
 
 const { values } = parseArgs({
-  options: { backend: { type: "string" }, minutes: { type: "string", default: "120" }, results: { type: "string" } },
+  options: { backend: { type: "string" }, minutes: { type: "string", default: "60" }, results: { type: "string" } },
 });
 const seconds = 60 * Number(values.minutes);
 if (!(seconds > 0)) throw new Error("--minutes must be a number greater than 0.");

@@ -51,13 +51,14 @@ dlock is tested under failures on real servers. Worker processes compete for loc
 - **The checkers found ${forbidden} ${forbidden === "1" ? "violation" : "violations"} that the guarantees forbid.**${failedCellsNote(summaries)}
 - They found ${total((cell) => cell.announced)} violations that the guarantees allow. In these cases, the backend forgot a lock or expired it early, fencing tokens went backwards after both data loss and a clock jump, a job ran again after its session or connection had ended, or the server noticed a closed connection milliseconds before the holder did.
 - A resource that checks fencing tokens accepted **${total((cell) => cell.violations["stale"] ?? 0)} stale writes** from former holders, and rejected ${total((cell) => cell.refused)}. A resource without that check accepted ${total((cell) => cell.unfenced)}.
+${lossFindings(summaries)}
 - As a control, the checkers caught ${controls.filter(({ caughtBy }) => caughtBy.length > 0).length} of ${controls.length} deliberately broken providers.
 
 | Server | Setups | Critical sections | Faults | Violations that the guarantees allow |
 | --- | --: | --: | --: | --- |
 ${rows.join("\n")}
 
-The last column names the checker that found each kind of violation. The run ended on ${day}, and used ${builds}.
+The last column names the checker that found each kind of violation. The run ended on ${day}, and used ${builds}. It ran on Node ${process.versions.node}.
 ${missingSetupsNote(missing)}
 [cells.csv](../tools/chaos/results/cells.csv) has the fault and the commit of each cell, and the [known gaps](../tools/chaos/README.md#known-gaps) list what is not tested. This command repeats the run, and rewrites both this page and that file. Its counts are the minimum per cell.
 
@@ -68,6 +69,15 @@ pnpm --filter chaos start --backend all --nemesis each --parallel 3 \\
 
 ${simulationSection}
 `;
+}
+
+/** Returns the list items about losses. Mixed fleets count only for false alarms, because older versions raise none. */
+function lossFindings(summaries: readonly CellSummary[]): string {
+  const current = summaries.filter(({ backend }) => !backend.endsWith("-released"));
+  const total = (count: (summary: CellSummary) => number): string => sumOf(current, count);
+  const falseAlarms = sumOf(summaries, (cell) => cell.violations["false-alarm"] ?? 0);
+  return `- A rival got the lock of ${total((cell) => cell.overlapped)} holders before their release, as after a pause, a failover or a forced release. **dlock [told](how-a-lock-works.md#when-a-holder-finds-out) ${total((cell) => cell.toldEarly + cell.toldAtRelease)} of them:** ${total((cell) => cell.toldEarly)} while they were working, and ${total((cell) => cell.toldAtRelease)} at their release. These counts leave out permits and the fleets with earlier versions.
+- Of the ${sumOf(summaries, (cell) => cell.alarms)} losses that a release reported, **${falseAlarms} ${falseAlarms === "1" ? "was a false alarm" : "were false alarms"}.**`;
 }
 
 /** Returns a paragraph that names the setups without results, and which of them the short run tests. */

@@ -3,6 +3,7 @@ import { staleWrites } from "../checkers/stale.js";
 import type { Held } from "../history/hold.js";
 import type { Incident } from "../history/incident.js";
 import type { Outcome } from "../history/observed-run.js";
+import { overlappedHolds } from "../history/overlapped.js";
 
 const maxFindings = 8;
 
@@ -25,6 +26,14 @@ export interface CellSummary {
   /** The number of faults that took effect. Each fault verifies its own effect. */
   readonly effective: number;
   readonly losses: number;
+  /** The number of holders whose lock a rival got before their release. */
+  readonly overlapped: number;
+  /** How many of those noticed the loss before their release. */
+  readonly toldEarly: number;
+  /** How many of the others learned of it from their release. */
+  readonly toldAtRelease: number;
+  /** The number of releases that reported a loss, with or without a rival. */
+  readonly alarms: number;
   /** The number of attempts and releases whose outcome is unknown. */
   readonly unknown: number;
   readonly violations: Counts;
@@ -56,6 +65,8 @@ export function summaryOf({ run, violations }: Outcome, identity: CellIdentity):
   const { events, holds, held, incidents } = run;
   const injected = incidents.filter((incident) => incident.wasInjected);
   const announced = violations.filter((violation) => violation.announced);
+  const overlapped = overlappedHolds(holds);
+  const unaware = overlapped.filter(({ lossNoticedAt }) => lossNoticedAt === undefined);
   return {
     ...identity,
     seconds: ((events.at(-1)?.ts ?? 0) - (events[0]?.ts ?? 0)) / 1_000,
@@ -64,6 +75,10 @@ export function summaryOf({ run, violations }: Outcome, identity: CellIdentity):
     injected: injected.length,
     effective: injected.filter(({ hadNoEffect }) => !hadNoEffect).length,
     losses: held.filter(({ lossNoticedAt }) => lossNoticedAt !== undefined).length,
+    overlapped: overlapped.length,
+    toldEarly: overlapped.length - unaware.length,
+    toldAtRelease: unaware.filter(({ releaseOutcome }) => releaseOutcome === "lost").length,
+    alarms: holds.filter(({ releaseOutcome }) => releaseOutcome === "lost").length,
     unknown: events.filter((event) => "phase" in event && event.phase === "info").length,
     violations: countByChecker(violations),
     announced: announced.length,
@@ -95,6 +110,10 @@ export function sumOf(campaigns: readonly CellSummary[]): CellSummary {
     injected: a.injected + b.injected,
     effective: a.effective + b.effective,
     losses: a.losses + b.losses,
+    overlapped: a.overlapped + b.overlapped,
+    toldEarly: a.toldEarly + b.toldEarly,
+    toldAtRelease: a.toldAtRelease + b.toldAtRelease,
+    alarms: a.alarms + b.alarms,
     unknown: a.unknown + b.unknown,
     violations: merged(a.violations, b.violations),
     announced: a.announced + b.announced,

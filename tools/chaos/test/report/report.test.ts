@@ -32,6 +32,13 @@ test("the page names its version, and has one row for all setups of a server", (
   expect(page).not.toContain("do not include");
 });
 
+test("the page counts the holders that were told outside mixed fleets, and the false alarms everywhere", () => {
+  const mixed = summary({ backend: "redis-released", violations: { "false-alarm": 3 } });
+  const page = formatPage({ ...run, summaries: [...summaries, mixed], setups: [] });
+  expect(page).toMatch(/lock of 20 holders .* 18 of them:\*\* 14 while they were working, and 4 at their release/);
+  expect(page).toContain("Of the 24 losses that a release reported, **3 were false alarms.**");
+});
+
 test("the page names the commit if all cells ran on it", () => {
   const page = formatPage({ ...run, summaries: summaries.slice(1), setups: [] });
   expect(page).toContain("used dlock 1.2.3 at commit `bbbbbbbb`.");

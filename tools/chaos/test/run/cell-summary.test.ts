@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { hasPassed, sumOf, summaryOf } from "../../src/run/cell-summary.js";
-import { fault, history, runOf } from "../history/history-builder.js";
+import { fault, history, holdEvents, runOf } from "../history/history-builder.js";
 import { summary } from "./summary.js";
 
 test("combining campaigns adds up their counts and keeps their worst times", () => {
@@ -38,4 +38,20 @@ test("a fault without an effect counts as injected, but not as effective", () =>
   const missed = [...fault("link-cut", 100, 160).filter((event) => event.ts < 160), ...ended];
   const events = [...missed, ...fault("link-cut", 200, 260, 2)];
   expect(summaryOf({ run: runOf(events), violations: [] }, about)).toMatchObject({ injected: 2, effective: 1 });
+});
+
+test.each([
+  ["is not told", {}, "ok", [1, 0, 0, 0]],
+  ["notices before its release", { lossNoticedAt: 160 }, "info", [1, 1, 0, 0]],
+  ["learns it from its release", {}, "lost", [1, 0, 1, 1]],
+  ["has already begun its release", { releaseStartedAt: 140 }, "lost", [0, 0, 0, 1]],
+  ["is a reader like its rival", { mode: "shared" }, "ok", [0, 0, 0, 0]],
+] as const)("the counts of losses if a rival enters and the holder %s", (_, holder, phase, expected) => {
+  const events = [
+    ...holdEvents({ hold: "a1", token: 1, from: 100, until: 500, releaseStartedAt: 200, ...holder }),
+    ...holdEvents({ hold: "b1", token: 2, from: 150, until: 600, mode: "shared" }),
+    ...history([201, "a", { op: "release", phase, hold: "a1", key: "k" }]),
+  ];
+  const counts = summaryOf({ run: runOf(events), violations: [] }, summary({}));
+  expect([counts.overlapped, counts.toldEarly, counts.toldAtRelease, counts.alarms]).toEqual(expected);
 });
