@@ -3,7 +3,7 @@
 //
 // Usage: relay MICROSECONDS PORT...
 // It listens on one loopback port for each PORT and prints those ports on one line. For each byte on its standard
-// input, it prints its two counters. It exits when that input closes.
+// input, it prints its three counters. It exits when that input closes.
 #define _GNU_SOURCE
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -49,6 +49,7 @@ static int64_t delayNs;
 static Chunk *first, *last;
 // How often a client has sent data after a reply, and how many Redis commands clients have sent.
 static long roundTrips, redisCommands;
+static long openConnections;
 
 static int check(int result, const char *call) {
   if (result >= 0) return result;
@@ -103,6 +104,7 @@ static void acceptClient(Endpoint *listener) {
   check(connect(serverFd, (struct sockaddr *)&address, sizeof address), "connect");
   Endpoint *client = watch((Endpoint){.kind = CLIENT, .fd = clientFd, .lastByte = '\n'});
   client->peer = watch((Endpoint){.kind = SERVER, .fd = serverFd, .peer = client});
+  openConnections++;
 }
 
 static void count(Endpoint *source, const char *bytes, size_t length) {
@@ -150,6 +152,7 @@ static void deliver(Chunk *chunk) {
   shutdown(target->fd, SHUT_WR);
   source->hasEnded = true;
   if (!target->hasEnded) return;
+  openConnections--;
   close(source->fd);
   close(target->fd);
   free(source);
@@ -168,7 +171,7 @@ static void deliverDueChunks(void) {
 static void printCounters(void) {
   char byte;
   if (read(STDIN_FILENO, &byte, 1) <= 0) exit(0);
-  printf("%ld %ld\n", roundTrips, redisCommands);
+  printf("%ld %ld %ld\n", roundTrips, redisCommands, openConnections);
 }
 
 int main(int argc, char **argv) {

@@ -7,12 +7,8 @@ import { freezeMs, observedRecoveryMs, runStep, type Step, type StepResult } fro
 import { readRows, writeResult, writeTable } from "./report/results.js";
 import { describeRun } from "./run/versions.js";
 import { type BenchServer, startServer } from "./servers/start-server.js";
-import { comparisons } from "./subjects/all-comparisons.js";
+import { backendNames, backendOf } from "./subjects/backends.js";
 
-const sql = ["postgres", "mariadb"].flatMap((server) =>
-  ["version", "for-update", "advisory"].map((strategy) => `${server}-${strategy}`),
-);
-const backends = ["redis", "redis-quorum", ...sql, "zookeeper", "mongodb"];
 const surgeColumns = ["surge", "after the surge", "after a freeze", "peer surge", "peer after the surge"];
 const maxStepMs = 300_000;
 
@@ -26,7 +22,7 @@ const { values } = parseArgs({
 });
 if (values.write && values.large) throw new Error("--write stores only the default run. Leave out --large.");
 if (values.step === undefined) {
-  const names = values.only?.split(",") ?? (values.large ? ["redis", "postgres-version"] : backends);
+  const names = values.only?.split(",") ?? (values.large ? ["redis", "postgres-version"] : backendNames);
   const last = values.large ? columnsOf("acquireAll") : surgeColumns;
   const columns = ["backend", "capacity", ...columnsOf("burst"), ...columnsOf("peer"), ...last, "held lock"];
   printRow(columns);
@@ -52,7 +48,10 @@ function columnsOf(step: string): readonly string[] {
 function store(columns: readonly string[], row: readonly string[], version: string | undefined): void {
   const [backend = ""] = row;
   const rows = [row, ...readRows("overload")];
-  writeTable("overload", [columns, ...backends.flatMap((name) => rows.filter(([each]) => each === name).slice(0, 1))]);
+  writeTable("overload", [
+    columns,
+    ...backendNames.flatMap((name) => rows.filter(([each]) => each === name).slice(0, 1)),
+  ]);
   writeResult("overload", describeRun("overload", [backend], version), []);
 }
 
@@ -61,10 +60,9 @@ function printRow(cells: readonly string[]): void {
 }
 
 async function measureBackend(name: string): Promise<{ cells: readonly string[]; version: string | undefined }> {
-  const comparison = comparisons.find((each) => each.name === name);
-  if (comparison === undefined || !backends.includes(name)) throw new Error(`--only takes ${backends.join(", ")}.`);
-  const server = await startServer(comparison.server);
-  const url = sql.includes(name) ? `${server.url}?strategy=${name.slice(comparison.server.length + 1)}` : server.url;
+  const backend = backendOf(name);
+  const server = await startServer(backend.server);
+  const url = server.url + backend.query;
   let hasLostLock = false;
   const run = async (kind: Step["kind"], size: number): Promise<StepResult> => {
     const result = await runInChild(server, { kind, url, size });

@@ -16,6 +16,16 @@ export function overloadTable(overload: Table): Table {
   return [["Backend", "Capacity", "Burst", "Failed calls", ...surges, "Recovery after a freeze", "Held lock"], ...rows];
 }
 
+/** Returns the published figures from the rows of quiet.csv. */
+export function quietTable(quiet: Table): Table {
+  const rows = quiet.map(([name = "", , firstLockMs, ...counts]) => [
+    titleOf(name),
+    `${firstLockMs} ms`,
+    ...[0, 2, 4].map((at) => `${counts[at]} / ${counts[at + 1]}`),
+  ]);
+  return [["Backend", "First lock", "Idle", "Holding a lock", "Standing by"], ...rows];
+}
+
 /** Returns the results of one subject under a workload. */
 type Lookup = (workload: string) => Summary | undefined;
 

@@ -8,6 +8,7 @@ import {
   handOffTrips,
   lookUp,
   overloadTable,
+  quietTable,
   scalingTable,
   subjectTable,
   summaryTable,
@@ -23,7 +24,7 @@ const root = new URL("../../../", import.meta.url);
 export function writePage(): void {
   const results = comparisons.map(({ name }) => readResult(name));
   const pages = {
-    "docs/performance.md": [summary, advice],
+    "docs/performance.md": [summary, quietService, advice],
     "tools/bench/RESULTS.md": [
       introduction,
       uncontended,
@@ -50,7 +51,7 @@ This is dlock's latency and throughput with its default settings, for one proces
 
 ${markdown(summaryTable(results), 1)}
 
-The machine can differ between figures. They come from ${machinesOf(results)}.
+The figures come from ${machinesOf(results)}.
 
 - **For an occasional lock, choose by [guarantees](choosing-a-backend.md#guarantees-by-backend), not by speed.** By default, a free key takes one or two round trips on every backend. In production, SQL and ZooKeeper also [wait for the disk](../tools/bench/RESULTS.md#disk-flushes), which only MongoDB does in this table.
 - **For many keys at once,** choose Redis or SQL. The concurrent calls of a process share requests there, as they do on MongoDB.
@@ -59,6 +60,18 @@ The machine can differ between figures. They come from ${machinesOf(results)}.
 With one Redis server or PostgreSQL's advisory locks, the process's CPU is the limit, so most or all calls can fail during [a surge](../tools/bench/RESULTS.md#overload).
 
 [The full results](../tools/bench/RESULTS.md) compare each backend with other libraries, and describe the method.`;
+}
+
+function quietService(): string {
+  const rows = readRows("quiet");
+  const importMs = Math.round(medianOf(rows.map(([, ms]) => Number(ms))) ?? Number.NaN);
+  return `## A quiet service
+
+Importing \`@dlock/core\` takes ${importMs} ms. The time to the _first lock_ includes that, the import of the adapter and its driver, and connecting on loopback. The other columns show **open connections / requests per minute** at the default settings. A process _stands by_ while another is the [leader](leader.md).
+
+${markdown(quietTable(rows), 1)}
+
+On MongoDB and with \`version\`, a waiter [polls more often](sql-strategies.md#waiting) during its first minute.`;
 }
 
 function introduction(): string {
@@ -156,7 +169,7 @@ This table from \`pnpm --filter bench overload\` shows what happens when one pro
 
 ${markdown(overloadTable(readRows("overload")), 1)}
 
-- _Capacity_ is the throughput with 64 callers. _Burst_ and _Surge_ are shares of it. It comes from another program than the figures [on loopback](#on-loopback), and [the machine can differ](#method), so do not compare the two.
+- _Capacity_ is the throughput with 64 callers. _Burst_ and _Surge_ are shares of it. It comes from another program than the figures [on loopback](#on-loopback), so do not compare the two.
 - The burst makes 10,000 calls at once, without a \`waitTimeout\`. _Failed calls_ counts those that rejected.
 - The surge offers three times the capacity for ten seconds, with \`waitTimeout: 2_000\`, so the excess calls reject. The table shows its worst two seconds after the first two.
 - The peer gets the same surge, and its figure is a share of dlock's capacity too. It is redis-semaphore on Redis, and the bare driver elsewhere. Only calls that get their lock within two seconds count.
@@ -225,7 +238,8 @@ function method(results: readonly ComparisonResult[]): string {
 - Figures are medians of five 1-second rounds, or of three 4-second rounds under contention. Round trips, hand-offs in round trips and flushes come from one round. A row's fastest round was typically ${percent(medianOf(spreads))} faster than its slowest, and at most ${percent(Math.max(...spreads))}, so read ratios near 1 as ties.
 - Other libraries use their defaults, except that they wait without a timeout. A bare SQL driver has as many connections as dlock: 4 beside \`version\`, and otherwise 20. Unlike dlock, it does not prepare its statements. dlock's figures include deleting its empty ZooKeeper nodes; Curator leaves that to the server, where it is not measured.
 - Clients, servers and the relay that simulates the network share one machine, so trust the ratios more than the absolute figures. The relay's 1 ms round trip measured ${formatFigure({ pingP50 }, "pingP50")}. It does not delay the traffic among ZooKeeper's servers.
-- A release measures again only the figures that it may have changed, so the machine can differ between figures. They come from ${machinesOf(results)}. Each ratio compares figures of one run.
+- The figures come from ${machinesOf(results)}. Each ratio compares figures of one run.
+- For [a quiet service](../../docs/performance.md#a-quiet-service), the times are medians of five new processes. The relay counts requests for two minutes, after a client has been in its state for 80 seconds, and connections at the end.
 - ZooKeeper runs without a chroot, and its JVM is tuned for a fast start instead of throughput.
 
 [medians.csv](results/medians.csv) contains every figure, and [runs.csv](results/runs.csv) the command, date, machine, commit and versions. [Benchmarks](README.md) explains how to repeat the run and regenerate this page.

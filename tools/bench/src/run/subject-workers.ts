@@ -63,10 +63,9 @@ export class SubjectWorkers {
   async #readCounters(network: Network | undefined): Promise<Figures> {
     const usage = (await this.#server.usage?.()) ?? {};
     if (network === undefined) return usage;
-    const { roundTrips, redisCommands } = await network.traffic();
-    // Redis clients pipeline their commands, and ZooKeeper reports its own count in `usage`. In the other protocols,
-    // each request is one round trip on its connection.
-    return { roundTrips, requests: network.url.startsWith("redis") ? redisCommands : roundTrips, ...usage };
+    const { roundTrips, requests } = await network.traffic();
+    // A busy ZooKeeper client pipelines its requests too, so that server reports its own count in `usage`.
+    return { roundTrips, requests, ...usage };
   }
 
   #worker(index: number): Worker {

@@ -12,8 +12,8 @@ import { fileURLToPath } from "node:url";
 export interface Network {
   /** Reaches the same servers through the relay. */
   readonly url: string;
-  /** Resolves with what clients have sent since the start, without the pings. */
-  traffic(): Promise<{ readonly roundTrips: number; readonly redisCommands: number }>;
+  /** Resolves with what clients have sent since the start, and their open connections. Pings do not count. */
+  traffic(): Promise<{ readonly roundTrips: number; readonly requests: number; readonly connections: number }>;
   /** Pings an echo server through the relay until `work` settles. Resolves with the round-trip times in ms. */
   pingDuring(work: Promise<unknown>): Promise<readonly number[]>;
   stop(): void;
@@ -51,8 +51,11 @@ export async function startNetwork(serverUrl: string, roundTripMs: number): Prom
     url: serverUrl.replaceAll(portPattern, (port) => String(relayPorts[serverPorts.indexOf(port)])),
     traffic: async () => {
       relay.stdin.write("\n");
-      const [roundTrips = 0, redisCommands = 0] = await readNumbers();
-      return { roundTrips: roundTrips - pings, redisCommands };
+      const [allRoundTrips = 0, redisCommands = 0, allConnections = 0] = await readNumbers();
+      const roundTrips = allRoundTrips - pings;
+      // Redis clients pipeline their commands. In the other protocols, a request is one round trip on its connection.
+      const requests = serverUrl.startsWith("redis") ? redisCommands : roundTrips;
+      return { roundTrips, requests, connections: allConnections - 1 };
     },
     pingDuring: async (work) => {
       const settled = Promise.allSettled([work]).then(() => "settled");

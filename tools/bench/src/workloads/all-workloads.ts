@@ -24,9 +24,16 @@ const cold = { fresh: true, once: true };
 const network = { roundTripMs: 1 };
 const once = { once: true };
 
+export const firstLock: Workload = {
+  name: "first-lock",
+  title: "From import to the first held lock",
+  fresh: true,
+  work: { task: "first-lock" },
+};
+
 /** All workloads, in the order in which they run. */
 export const workloads: readonly Workload[] = [
-  { name: "first-lock", title: "From import to the first held lock", fresh: true, work: { task: "first-lock" } },
+  firstLock,
   load("cold", "The first second of a process, 1 in flight", { callers: 1, keys: "new" }, cold),
   uncontended(1),
   uncontended(8),
