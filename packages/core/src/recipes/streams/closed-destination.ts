@@ -34,7 +34,7 @@ export function allowClosedDestination(stream: Readable): void {
   }
   function pipe(destination: Writable, options?: { end?: boolean }): unknown {
     // A pipeline does not destroy a source that has skipped its check, or that a function has returned.
-    if (isInPipeline || new Error("pipe").stack?.includes(pipelineModule)) {
+    if (isInPipeline || String(new Error("pipe").stack).includes(pipelineModule)) {
       const stopWatching = finished(destination, { readable: false }, (error) => stream.destroy(error ?? undefined));
       stream.once("close", stopWatching);
     }
