@@ -71,7 +71,7 @@ Importing \`@dlock/core\` takes ${importMs} ms. The time to the _first lock_ inc
 
 ${markdown(quietTable(rows), 1)}
 
-On MongoDB and with \`version\`, a waiter [polls more often](sql-strategies.md#waiting) during its first minute.`;
+On MongoDB and with \`version\`, a waiter [polls more often](sql-strategies.md#waiting) during its first minute. On a quorum, the first waiter keeps polling every server.`;
 }
 
 function introduction(): string {
@@ -247,7 +247,8 @@ function method(results: readonly ComparisonResult[]): string {
 }
 
 function machinesOf(results: readonly ComparisonResult[]): string {
-  return [...new Set(results.flatMap(({ runs }) => runs).map(machineOf))].join(", and ");
+  const all = [...results, readResult("overload"), readResult("quiet")];
+  return [...new Set(all.flatMap(({ runs }) => runs).map(machineOf))].join(", and ");
 }
 
 function machineOf({ environment }: Run): string {

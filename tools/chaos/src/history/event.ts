@@ -38,8 +38,12 @@ export type Event =
   | (HoldEvent & { readonly op: "extend"; readonly ttl: number })
   | (HoldEvent & { readonly op: "downgrade" })
   | (HoldEvent & { readonly op: "lost"; readonly by: "signal" | "step"; readonly why?: string })
-  /** The phase `lost` means that the reply to the release reported a loss. */
-  | (HoldEvent & { readonly op: "release"; readonly phase: "invoke" | "ok" | "info" | "lost" })
+  /** The phase `lost` means that the reply to the release reported a loss. With `isAborted`, the signal has. */
+  | (HoldEvent & {
+      readonly op: "release";
+      readonly phase: "invoke" | "ok" | "info" | "lost";
+      readonly isAborted?: boolean;
+    })
   | (HoldEvent & { readonly op: "write"; readonly phase: "invoke" | "ok" | "fail"; readonly register: RegisterName })
   /** A register accepted a write. The register records these events itself, so they are in its order. */
   | (HoldEvent & { readonly op: "take"; readonly register: RegisterName; readonly token: string })

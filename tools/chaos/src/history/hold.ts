@@ -36,6 +36,8 @@ export interface Hold {
   releaseStartedAt: number | undefined;
   releasedAt: number | undefined;
   releaseOutcome?: "ok" | "info" | "lost";
+  /** True if the signal had aborted when the release returned, because of its reply or because the lease had run out. */
+  isAbortedAfterRelease?: boolean;
   /** When the process was killed. */
   killedAt: number | undefined;
   downgradedAt?: number;
@@ -148,6 +150,7 @@ function applyEvent(hold: Hold, event: Event): void {
   } else {
     hold.releasedAt = event.ts;
     hold.releaseOutcome = event.phase;
+    hold.isAbortedAfterRelease = event.isAborted ?? false;
   }
 }
 

@@ -58,7 +58,7 @@ ${lossFindings(summaries)}
 | --- | --: | --: | --: | --- |
 ${rows.join("\n")}
 
-The last column names the checker that found each kind of violation. The run ended on ${day}, and used ${builds}. It ran on Node ${process.versions.node}.
+The last column names the checker that found each kind of violation. The run ended on ${day} with Node ${process.versions.node}, and used ${builds}.
 ${missingSetupsNote(missing)}
 [cells.csv](../tools/chaos/results/cells.csv) has the fault and the commit of each cell, and the [known gaps](../tools/chaos/README.md#known-gaps) list what is not tested. This command repeats the run, and rewrites both this page and that file. Its counts are the minimum per cell.
 
@@ -71,13 +71,13 @@ ${simulationSection}
 `;
 }
 
-/** Returns the list items about losses. Mixed fleets count only for false alarms, because older versions raise none. */
+/** Returns the list items about losses. A lock under an id has no signal, and earlier versions report less. */
 function lossFindings(summaries: readonly CellSummary[]): string {
-  const current = summaries.filter(({ backend }) => !backend.endsWith("-released"));
+  const current = summaries.filter(({ backend }) => !/-(?:released|tickets)$/.test(backend));
   const total = (count: (summary: CellSummary) => number): string => sumOf(current, count);
   const falseAlarms = sumOf(summaries, (cell) => cell.violations["false-alarm"] ?? 0);
-  return `- A rival got the lock of ${total((cell) => cell.overlapped)} holders before their release, as after a pause, a failover or a forced release. **dlock [told](how-a-lock-works.md#when-a-holder-finds-out) ${total((cell) => cell.toldEarly + cell.toldAtRelease)} of them:** ${total((cell) => cell.toldEarly)} while they were working, and ${total((cell) => cell.toldAtRelease)} at their release. These counts leave out permits and the fleets with earlier versions.
-- Of the ${sumOf(summaries, (cell) => cell.alarms)} losses that a release reported, **${falseAlarms} ${falseAlarms === "1" ? "was a false alarm" : "were false alarms"}.**`;
+  return `- A rival got the lock of ${total((cell) => cell.overlapped)} holders before their release, as after a pause, a failover or a forced release. **dlock [told](how-a-lock-works.md#when-a-holder-finds-out) ${total((cell) => cell.toldEarly + cell.toldAtRelease)} of them:** ${total((cell) => cell.toldEarly)} while they were working, and ${total((cell) => cell.toldAtRelease)} at their release. These counts leave out permits, and the setups with ids or earlier versions.
+- Of the ${sumOf(summaries, (cell) => cell.alarms)} losses that the reply to a release reported, **${falseAlarms} ${falseAlarms === "1" ? "was a false alarm" : "were false alarms"}.** An alarm counts as false if no forced release, data loss, failover or clock jump explains it.`;
 }
 
 /** Returns a paragraph that names the setups without results, and which of them the short run tests. */

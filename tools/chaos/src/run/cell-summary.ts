@@ -32,7 +32,7 @@ export interface CellSummary {
   readonly toldEarly: number;
   /** How many of the others learned of it from their release. */
   readonly toldAtRelease: number;
-  /** The number of releases that reported a loss, with or without a rival. */
+  /** The number of releases whose reply reported a loss, with or without a rival. */
   readonly alarms: number;
   /** The number of attempts and releases whose outcome is unknown. */
   readonly unknown: number;
@@ -77,7 +77,7 @@ export function summaryOf({ run, violations }: Outcome, identity: CellIdentity):
     losses: held.filter(({ lossNoticedAt }) => lossNoticedAt !== undefined).length,
     overlapped: overlapped.length,
     toldEarly: overlapped.length - unaware.length,
-    toldAtRelease: unaware.filter(({ releaseOutcome }) => releaseOutcome === "lost").length,
+    toldAtRelease: unaware.filter(({ isAbortedAfterRelease }) => isAbortedAfterRelease).length,
     alarms: holds.filter(({ releaseOutcome }) => releaseOutcome === "lost").length,
     unknown: events.filter((event) => "phase" in event && event.phase === "info").length,
     violations: countByChecker(violations),

@@ -158,7 +158,7 @@ export class Worker {
     this.#record({ op: "release", phase: "invoke", hold, key });
     const released = await lock.release();
     const failure = String(signal.reason).endsWith("when it was released") ? "lost" : "info";
-    this.#record({ op: "release", phase: released ? "ok" : failure, hold, key });
+    this.#record({ op: "release", phase: released ? "ok" : failure, hold, key, isAborted: signal.aborted });
   }
 
   async #acquire(plan: AttemptPlan, owner: string): Promise<CheckedLock> {

@@ -36,7 +36,7 @@ test("the page counts the holders that were told outside mixed fleets, and the f
   const mixed = summary({ backend: "redis-released", violations: { "false-alarm": 3 } });
   const page = formatPage({ ...run, summaries: [...summaries, mixed], setups: [] });
   expect(page).toMatch(/lock of 20 holders .* 18 of them:\*\* 14 while they were working, and 4 at their release/);
-  expect(page).toContain("Of the 24 losses that a release reported, **3 were false alarms.**");
+  expect(page).toContain("Of the 24 losses that the reply to a release reported, **3 were false alarms.**");
 });
 
 test("the page names the commit if all cells ran on it", () => {

@@ -44,13 +44,14 @@ test.each([
   ["is not told", {}, "ok", [1, 0, 0, 0]],
   ["notices before its release", { lossNoticedAt: 160 }, "info", [1, 1, 0, 0]],
   ["learns it from its release", {}, "lost", [1, 0, 1, 1]],
+  ["finds at its release that its lease has run out", {}, "info", [1, 0, 1, 0]],
   ["has already begun its release", { releaseStartedAt: 140 }, "lost", [0, 0, 0, 1]],
   ["is a reader like its rival", { mode: "shared" }, "ok", [0, 0, 0, 0]],
 ] as const)("the counts of losses if a rival enters and the holder %s", (_, holder, phase, expected) => {
   const events = [
     ...holdEvents({ hold: "a1", token: 1, from: 100, until: 500, releaseStartedAt: 200, ...holder }),
     ...holdEvents({ hold: "b1", token: 2, from: 150, until: 600, mode: "shared" }),
-    ...history([201, "a", { op: "release", phase, hold: "a1", key: "k" }]),
+    ...history([201, "a", { op: "release", phase, hold: "a1", key: "k", isAborted: phase !== "ok" }]),
   ];
   const counts = summaryOf({ run: runOf(events), violations: [] }, summary({}));
   expect([counts.overlapped, counts.toldEarly, counts.toldAtRelease, counts.alarms]).toEqual(expected);
