@@ -60,7 +60,8 @@ export const mysqlAdvisoryLocks: AdvisoryLockStatements = {
   exclusive: {
     take: `SELECT GET_LOCK(${lockName}, 0) AS taken, ${now} AS clock`,
     wait: `SELECT GET_LOCK(${lockName}, ${waitSliceSeconds}) AS taken, ${now} AS clock`,
-    free: `SELECT RELEASE_LOCK(${lockName})`,
+    // Without the alias, the column's name would contain the lock's, and mysql2 would cache a parser for every key.
+    free: `SELECT RELEASE_LOCK(${lockName}) AS released`,
   },
   takeWithToken,
   waitWithToken: (table, dialect) => (dialect === "mariadb" ? mariadbWaitWithToken(table) : undefined),
