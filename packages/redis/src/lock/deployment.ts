@@ -113,7 +113,7 @@ export class Deployment<Scripts extends ClaimScripts = ClaimScripts> {
     const known = this.#channels.get(layout);
     if (known !== undefined) return known;
     const warn = (message: string) => this.warnOnce("NO_CHANNEL", message);
-    const channel = new Channel(layout.prefix + this.process, this.connections, warn);
+    const channel = new Channel(layout, this.process, this.connections, warn);
     this.#channels.set(layout, channel);
     return channel;
   }

@@ -4,7 +4,8 @@ import type { ServerConnection } from "../../client/driver/driver.js";
 import type { ServerName } from "../../client/driver/server-name.js";
 import { isNotPermitted } from "../../client/errors/error-reply.js";
 import { toLockError } from "../../client/errors/lock-error.js";
-import type { LockKeys } from "../../client/keys/lock-keys.js";
+import type { Layout } from "../../client/keys/layout.js";
+import { type LockKeys, lockKeysOf } from "../../client/keys/lock-keys.js";
 import { releaseScript } from "../scripts/release.js";
 import { Subscription } from "./subscription.js";
 
@@ -27,13 +28,14 @@ const framingLength = "2147483647".length + 3;
  */
 export class Channel {
   readonly name: string;
+  readonly #layout: Layout;
   readonly #connections: CommandConnections;
   readonly #warn: (message: string) => void;
   /** The waiting claims, by claim name. */
   readonly #waiting = new Map<string, WakeUp>();
   readonly #subscriptions = new Map<string, Subscription>();
-  /** The claims that left the queue, by claim name. */
-  readonly #abandoned = new Map<string, LockKeys>();
+  /** The lock of each claim that left the queue, by claim name. Its `LockKeys` would take several times the memory. */
+  readonly #abandoned = new Map<string, string>();
   /** No message for one of our claims can be longer than this, so longer ones are dropped unparsed. */
   #maxMessageLength = 0;
   #opening: Promise<void> | undefined;
@@ -41,8 +43,9 @@ export class Channel {
   #isMonitoring = false;
 
   /** `warn` is called whenever a persistent problem prevents notifications. */
-  constructor(name: string, connections: CommandConnections, warn: (message: string) => void) {
-    this.name = name;
+  constructor(layout: Layout, process: string, connections: CommandConnections, warn: (message: string) => void) {
+    this.name = layout.prefix + process;
+    this.#layout = layout;
     this.#connections = connections;
     this.#warn = warn;
   }
@@ -76,10 +79,10 @@ export class Channel {
    * Unregisters a released claim. If it ever tried to join the queue, it can still be granted the lock, either through
    * a delayed request or by a promoted replica that missed the release.
    */
-  leave(claimName: string, keys: LockKeys): void {
+  leave(claimName: string, { lock }: LockKeys): void {
     if (!this.#waiting.has(claimName)) return;
     this.#waiting.delete(claimName);
-    this.#abandoned.set(claimName, keys);
+    this.#abandoned.set(claimName, lock);
     const [oldest] = this.#abandoned.keys();
     if (oldest !== undefined && this.#abandoned.size > maxAbandoned) this.#abandoned.delete(oldest);
   }
@@ -194,8 +197,9 @@ export class Channel {
 
   /** Releases at most once per claim, although in a cluster every primary delivers the message. */
   #releaseAbandoned(claimName: string): void {
-    const keys = this.#abandoned.get(claimName);
-    if (keys === undefined) return;
+    const lock = this.#abandoned.get(claimName);
+    if (lock === undefined) return;
+    const keys = lockKeysOf(lock, this.#layout);
     this.#abandoned.delete(claimName);
     // Otherwise the grant to the abandoned claim would block all other waiters until its confirmation window expires.
     this.#connections.run(releaseScript, keys, { claimName }, monotonicNow() + 1_000).catch(() => {});
