@@ -21,7 +21,7 @@ export function quietTable(quiet: Table): Table {
   const rows = quiet.map(([name = "", , firstLockMs, ...counts]) => [
     titleOf(name),
     `${firstLockMs} ms`,
-    ...[0, 2, 4].map((at) => `${counts[at]} / ${counts[at + 1]}`),
+    ...[0, 2, 4].map((at) => `${counts[at]} / ${Number(counts[at + 1]).toLocaleString("en")}`),
   ]);
   return [["Backend", "First lock", "Idle", "Holding a lock", "Standing by"], ...rows];
 }
