@@ -60,7 +60,8 @@ test("a pipeline that gets the stream from a function releases the lock when its
   const { stream, isHeld } = await start(Readable.from(["one", "two", "three"]));
   const full = new Writable({ write: (_chunk, _encoding, done) => done(new Error("disk full")) });
   await expect(Promise.race([pipeline(() => stream, full), sleep(2_000)])).rejects.toThrow("disk full");
-  await sleep(1);
+  // On Node 20, a pipeline rejects without waiting for its source, and so before the slow release.
+  await sleep(100);
   expect(await isHeld()).toBe(false);
 });
 
