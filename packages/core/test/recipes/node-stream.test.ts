@@ -148,6 +148,15 @@ test.each(["before", "during"])("a destination that closes %s a pipeline release
   expect(await isHeld()).toBe(false);
 });
 
+test("a pipeline that starts after return ends normally", async () => {
+  const { stream, isHeld } = await start(Readable.from(["one", "two"]));
+  await stream.return!();
+  const write = vi.fn();
+  const destination = new Writable({ write });
+  await pipeline(stream, destination);
+  expect([destination.writableFinished, write.mock.calls, await isHeld()]).toEqual([true, [], false]);
+});
+
 test("return ends a pipeline normally, but its signal aborts it", async () => {
   const [returned, aborted] = [await start(idle()), await start(idle())];
   const destination = new Writable();

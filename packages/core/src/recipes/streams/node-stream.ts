@@ -67,8 +67,8 @@ function endingWith(stream: Readable, source: LockedSource): Source {
     cancel() {
       hasReturned = true;
       const canceled = source.cancel();
-      // A consumer such as `pipeline` gets a normal end from its next read, as it does from an iterator.
-      if (stream.readableFlowing === null) stream.destroy();
+      // A consumer such as `pipeline` gets a normal end, as it does from an iterator, even if it starts only later.
+      if (stream.readableFlowing === null) stream.resume().push(null);
       return canceled;
     },
   };
