@@ -4,25 +4,32 @@ const minBacklog = 1_000;
 const minFreeShare = 0.3;
 /** An application that needs most of a large heap may still have a backlog, if this much is free for each call. */
 const spareBytesPerCall = 8_000;
-/** The heap is measured again before calls of this size could have filled it. */
+/** If the heap grows by more than this for each call, the rest is the application's own data. */
 const maxBytesPerCall = 256_000;
 /** dlock's own part of a waiting call. */
 const ownBytesPerCall = 3_400;
+const callsPerCheck = 50;
 
 let callsUntilCheck = 0;
 let isShort = false;
+/** The least that the heap has held since a call last found a small backlog. */
+let baseline = Infinity;
 
 /** True if a backlog of this size must not grow. A process that ran out of memory would lose the locks that it holds. */
 export function isHeapShort(backlog: number): boolean {
   if (backlog < minBacklog) {
     callsUntilCheck = 0;
+    baseline = Infinity;
     return false;
   }
   callsUntilCheck -= 1;
   if (callsUntilCheck > 0) return isShort;
   const { limit, used } = measureHeap(backlog);
-  isShort = limit - used < Math.min(minFreeShare * limit, spareBytesPerCall * backlog);
-  callsUntilCheck = (limit - used) / maxBytesPerCall;
+  baseline = Math.min(baseline, used);
+  // Calls with large payloads need more room, because V8 can give up when a fifth of the heap is still free.
+  const growth = Math.min(used - baseline, maxBytesPerCall * backlog);
+  isShort = limit - used < Math.min(minFreeShare * limit, Math.max(spareBytesPerCall * backlog, growth));
+  callsUntilCheck = callsPerCheck;
   return isShort;
 }
 

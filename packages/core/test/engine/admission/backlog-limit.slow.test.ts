@@ -36,6 +36,7 @@ test("a batch that leaves half of a small heap free is not refused", async () =>
 test.each([
   { calls: 100_000, perTurn: 2_000, payloadKb: 0 },
   { calls: 100_000, perTurn: 100, payloadKb: 30 },
+  { calls: 100_000, perTurn: 100, payloadKb: 100, flags: "--max-old-space-size=512" },
   { calls: 100_000, perTurn: 2_000, payloadKb: 0, flags: "--max-heap-size=320 --max-semi-space-size=64" },
   { calls: 40_000, perTurn: 40_000, payloadKb: 0 },
 ])("calls are refused before the heap is full, but not those for another backend: %j", async (load) => {
