@@ -17,7 +17,7 @@ test("waiters learn of a worker thread that was terminated in its critical secti
   onTestFinished(async () => void (await worker.terminate()));
   const thread = worker.threadId;
   await once(worker, "message");
-  await expect(locks.acquire("job", { waitTimeout: 3_500 })).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
+  await expect(locks.acquire("job", { waitTimeout: 4_500 })).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
   expect(received).toEqual([]);
   await worker.terminate();
   const wait = locks.acquire("job", { waitTimeout: 15_000 }).catch(() => {});

@@ -43,10 +43,14 @@ export async function deadHolderWarning(status: LockStatus, lookup: StatusLookup
     const who = `"${predecessor.owner}". That is this process's label, but not one of its locks. Unless a request of this process was delayed or lost, an earlier process with the same label has exited`;
     if (later && predecessorOf(later)?.fencingToken === predecessor.fencingToken) return warning(predecessor, who);
   }
-  for (const holder of holders) {
-    const thread = await unresponsiveThread(holder.owner);
+  for (const { owner, fencingToken } of holders) {
+    const thread = await unresponsiveThread(owner);
+    if (thread === undefined) continue;
+    // A thread that has released the lock and exited does not reply either.
+    const later = await lookup.inspect(key);
+    const holder = later?.holders.find((candidate) => candidate.fencingToken === fencingToken);
     const who = `worker thread ${thread} of this process, which does not respond. Unless it is busy, it has exited without calling release()`;
-    if (thread !== undefined) return warning(holder, who);
+    if (holder) return warning(holder, who);
   }
   return undefined;
 }

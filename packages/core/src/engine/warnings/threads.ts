@@ -5,10 +5,12 @@ import { delay } from "../../time/delay.js";
 /** The broadcast channel on which the threads of this process ping each other. */
 const name = "dlock.threads";
 /**
- * A thread that is busy for longer than this misses the ping although it still holds its lock. The warning mentions
- * that.
+ * Even an idle thread may reply late, because from Node 22 on, its first message loads a large part of Node. A thread
+ * that is busy for longer than this misses the ping although it still holds its lock. The warning mentions that.
  */
-const responseTimeoutMs = 500;
+const responseTimeoutMs = 2_000;
+/** The timeout is counted in steps, so that a stall of the pinging thread or of the machine uses up only one of them. */
+const stepMs = 100;
 
 let channel: BroadcastChannel | undefined;
 
@@ -33,14 +35,17 @@ export async function unresponsiveThread(owner: string): Promise<number | undefi
   if (processPart !== processLabel().split("/")[0] || number === undefined || thread === threadId) return undefined;
   const pingChannel = new BroadcastChannel(name);
   try {
-    const reply = new Promise<undefined>((resolve) => {
-      pingChannel.onmessage = (event) => {
-        if ((event as { data?: unknown }).data === `${thread} runs`) resolve(undefined);
-      };
-    });
+    let hasReplied = false;
+    pingChannel.onmessage = (event) => {
+      if ((event as { data?: unknown }).data === `${thread} runs`) hasReplied = true;
+    };
     pingChannel.unref();
     pingChannel.postMessage(thread);
-    return await Promise.race([reply, delay(responseTimeoutMs, { background: true }).then(() => thread)]);
+    for (let waitedMs = 0; waitedMs < responseTimeoutMs; waitedMs += stepMs) {
+      await delay(stepMs, { background: true });
+      if (hasReplied) return undefined;
+    }
+    return thread;
   } finally {
     pingChannel.close();
   }
