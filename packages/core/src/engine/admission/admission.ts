@@ -56,6 +56,11 @@ export class Admission {
     return this.#backlog.isFull(this.#window.inFlight);
   }
 
+  /** Keeps the window from growing until the heartbeats of such a session, which wait behind it, are late. */
+  setSessionTimeout(timeoutMs: number): void {
+    this.#window.setSessionTimeout(timeoutMs);
+  }
+
   /** True if a new call would be dropped from the backlog anyway. */
   isHopeless({ waitTimeout }: LockRequest): boolean {
     // During an outage, the speed of the backlog says nothing about a backend that may return at any moment.

@@ -10,6 +10,8 @@ const lightLoadIntervalMs = 5_000;
 /** The window's size without congestion: the declared one, or more if that does not slow down a long link. */
 export class Ceiling {
   #declaredSize = defaultSize;
+  /** Known only once a session has been shorter than the requested ttl, which otherwise limits the delay. */
+  #sessionTimeoutMs = Number.POSITIVE_INFINITY;
   /** What a long link has added to the declared size. */
   #extraSize = 0;
   /** The requests that were sent under another declared size say nothing about this one. */
@@ -41,6 +43,10 @@ export class Ceiling {
     this.#sentBeforeResize = sentCount;
   }
 
+  setSessionTimeout(timeoutMs: number): void {
+    this.#sessionTimeoutMs = timeoutMs;
+  }
+
   recordAttempt({ load, sentAt }: Slot): void {
     if (load > this.#lightLoad) return;
     this.#lightLoadAt = sentAt;
@@ -52,7 +58,7 @@ export class Ceiling {
     if (slot.sequence <= this.#sentBeforeResize) return false;
     if (slot.load <= this.#lightLoad) this.#lightLatencyMs = latencyMs;
     const isNeeded = windowSize === this.fullSize && slot.load > (3 / 4) * this.fullSize;
-    const mayGrow = this.fullSize < defaultSize && isHarmlessDelay(slot.request, latencyMs);
+    const mayGrow = this.fullSize < defaultSize && isHarmlessDelay(slot.request, latencyMs, this.#sessionTimeoutMs);
     const grows = isNeeded && mayGrow && latencyMs < maxSlowdown * this.#lightLatencyMs;
     this.#extraSize = Math.max(0, this.#extraSize + (grows ? 1 : -1));
     const isStuck = isNeeded && mayGrow && this.#extraSize === 0;

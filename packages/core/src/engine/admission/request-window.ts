@@ -37,6 +37,10 @@ export class RequestWindow {
     return this.#congestion.windowSize < this.#ceiling.fullSize || (this.link.rises > 0 && this.inFlight > minSize);
   }
 
+  setSessionTimeout(timeoutMs: number): void {
+    this.#ceiling.setSessionTimeout(timeoutMs);
+  }
+
   /** A release never waits for attempts, because they may be waiting for the connection that it frees. */
   tryReserve(kind: RequestKind): boolean {
     if (this.inFlight > 0) this.#ceiling.setDeclaredSize(this.#readDeclaredSize(), this.#sentCount);

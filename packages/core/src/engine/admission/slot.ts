@@ -35,6 +35,10 @@ export function timeLimitOf({ waitTimeout, backendTimeout, ttl, internal: { roun
 }
 
 /** True if renewals, which wait behind the same requests, would still be in time after several such delays. */
-export function isHarmlessDelay({ backendTimeout, ttl }: LockRequest, delayMs: number): boolean {
-  return delayMs < Math.min(backendTimeout, ttl) / 8;
+export function isHarmlessDelay(
+  { backendTimeout, ttl }: LockRequest,
+  delayMs: number,
+  sessionTimeoutMs: number = ttl,
+): boolean {
+  return delayMs < Math.min(backendTimeout, ttl, sessionTimeoutMs) / 8;
 }

@@ -64,6 +64,8 @@ export class HoldRegistry implements HoldContext {
       grant = { ...grant, handoff: new LocalHandoff(claim.claim, request, grant.token, localHandoffs) };
     }
     const hold = new Hold(this, request, claim, grant);
+    const { leased, ttl } = hold.keepAlive;
+    if (!leased && ttl < request.ttl) this.admissionFor(key).setSessionTimeout(ttl);
     const keyHolds = this.#holds.get(key) ?? new Set<Hold>();
     if (keyHolds.size > 0) {
       const [oldest = hold] = keyHolds;
