@@ -56,7 +56,7 @@ export class Admission {
     return this.#backlog.isFull(this.#window.inFlight);
   }
 
-  /** Keeps the window from growing until the heartbeats of such a session, which wait behind it, are late. */
+  /** Limits the window's growth, so that the session's heartbeats, which wait behind its requests, stay in time. */
   setSessionTimeout(timeoutMs: number): void {
     this.#window.setSessionTimeout(timeoutMs);
   }

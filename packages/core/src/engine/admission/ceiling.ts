@@ -10,7 +10,7 @@ const lightLoadIntervalMs = 5_000;
 /** The window's size without congestion: the declared one, or more if that does not slow down a long link. */
 export class Ceiling {
   #declaredSize = defaultSize;
-  /** Known only once a session has been shorter than the requested ttl, which otherwise limits the delay. */
+  /** This is infinite until a lock is granted on a session that is shorter than the requested ttl. */
   #sessionTimeoutMs = Number.POSITIVE_INFINITY;
   /** What a long link has added to the declared size. */
   #extraSize = 0;

@@ -27,6 +27,7 @@ export function isHeapShort(backlog: number): boolean {
   const { limit, used } = measureHeap(backlog);
   baseline = Math.min(baseline, used);
   // Calls with large payloads need more room, because V8 can give up when a fifth of the heap is still free.
+  // Growth counts even while the backlog keeps its size, because large calls may be replacing small ones.
   const growth = Math.min(used - baseline, maxBytesPerCall * backlog);
   isShort = limit - used < Math.min(minFreeShare * limit, Math.max(spareBytesPerCall * backlog, growth));
   callsUntilCheck = callsPerCheck;
