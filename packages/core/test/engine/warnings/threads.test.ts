@@ -10,7 +10,7 @@ useVirtualTime();
 const thread = 7_000;
 
 /** Waits for the lock of a simulated worker thread, and resolves with the warnings. `onPing` gets the first ping. */
-async function warningsOfWait(onPing: (holder: { reply(): void; release(): Promise<void> }) => Promise<void>) {
+async function warningsOfWait(onPing: (holder: { reply: () => void; release: () => Promise<void> }) => Promise<void>) {
   const warnings: object[] = [];
   const provider = memoryProvider();
   await using locks = await createLocks(provider, { on: { warning: (notice) => warnings.push(notice) } });
