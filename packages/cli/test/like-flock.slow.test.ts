@@ -27,10 +27,14 @@ const wrappers = {
 const waiter = `import { writeFileSync } from "node:fs"; import { stdin, stdout, stderr } from "node:process";
 writeFileSync("waiting", ""); export default { url: "sqlite:./locks.db" };`;
 
-/** Prints how a program ended, because a shell cannot distinguish death by signal N from exit status 128 + N. */
+/**
+ * Prints how a program ended, because a shell cannot distinguish death by signal N from exit status 128 + N. The file
+ * `group` has the program's process group before the program starts.
+ */
 const ending = `#!/usr/bin/env perl
-my $pid = fork // die; if (!$pid) { $SIG{INT} = "DEFAULT"; setpgrp; exec @ARGV }
-open my $file, ">", "group.new"; print $file $pid; close $file; rename "group.new", "group"; waitpid $pid, 0;
+my $pid = fork // die;
+if (!$pid) { $SIG{INT} = "DEFAULT"; setpgrp; open my $file, ">", "group"; print $file $$; close $file; exec @ARGV }
+waitpid $pid, 0;
 print $? & 127 ? "signal " . ($? & 127) : "status " . ($? >> 8), "\\n";`;
 
 /** Counts the signals of one kind until the file `go` appears. */
@@ -92,8 +96,8 @@ const rows: readonly Row[] = [
   {
     title: "a signal to the process group reaches the step too",
     files: { ending },
-    script: `ending $LOCK bash -c 'trap : TERM; sh -c "touch began; exec sleep 60"; echo step $? > step' >/dev/null 2>&1 &
-      await began; kill -TERM -- -$(cat group); await step; wait; cat step`,
+    script: `ending $LOCK bash -c 'trap : TERM; sh -c "touch began; exec sleep 60"; echo step $? > step; touch ended' >/dev/null 2>&1 &
+      await began; kill -TERM -- -$(cat group); await ended; wait; cat step`,
     output: "step 143",
   },
   ...Object.entries({ HUP: 1, INT: 2, TERM: 15 }).map(([name, number]): Row => ({
@@ -105,7 +109,7 @@ const rows: readonly Row[] = [
   {
     title: "a waiter dies from SIGTERM, but not from SIGWINCH",
     files: { ending, job },
-    script: `$LOCK job & await began; DLOCK_URL=waiter.mjs ending $LOCK echo ran & awaitWaiter; await group
+    script: `$LOCK job & await began; DLOCK_URL=waiter.mjs ending $LOCK echo ran & awaitWaiter
       kill -WINCH $(cat group); ${settle}; kill -TERM $(cat group); wait $!; touch go; wait`,
     output: "signal 15\nfinished",
   },
