@@ -219,16 +219,20 @@ test("rows of NULLs are rejected once their column names exceed the memory limit
 /** A proxy that forwards all traffic until it is told to inject data for the clients. */
 async function relay(database: Database) {
   const clients = new Set<Socket>();
-  let doomed: ((client: Socket, data: Buffer) => void) | undefined;
+  let doomed: ((client: Socket, answer: Buffer, request: Buffer) => void) | undefined;
   const server = createServer((client) => {
     const behind = connect(database.port, database.host);
     clients.add(client);
     client.on("error", () => {}).on("close", () => (clients.delete(client), behind.destroy()));
     behind.on("error", () => {}).on("close", () => client.destroy());
     client.pipe(behind);
+    let request: Buffer = Buffer.alloc(0);
+    client.on("data", (data: Buffer) => {
+      request = data;
+    });
     behind.on("data", (data: Buffer) => {
       if (doomed === undefined) client.write(data);
-      else doomed(client, data);
+      else doomed(client, data, request);
     });
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -372,19 +376,22 @@ describe.runIf(isSelected("postgres"))("an established connection", () => {
   test("that drops the last replies does not grant a lock", async () => {
     const line = await relay(database);
     const query = `strategy=for-update&table=${newTable()}`;
-    const open = (url: string) => createLocks(`${url}?${query}`, { backendTimeout: 2_000 });
+    const open = (url: string) => createLocks(`${url}?${query}`);
     const [holder, other] = [await open(database.url), await open(line.url)];
-    onTestFinished(async () => void (await Promise.all([holder.close(), other.close()])));
+    onTestFinished(() => holder.close());
+    // Closing would otherwise wait until the failed attempts can no longer take effect.
+    onTestFinished(() => other.close({ timeout: 500 }));
     for (const statements of [1, 2, 3]) {
       const key = newKey();
       const lock = await holder.acquire(key);
-      // A connection is now open, and the next reply on it belongs to the attempt.
-      await other.withLock(newKey(), async () => {});
-      line.answerWith((client, answer) => {
-        line.answerWith(undefined);
-        client.write(shortened(answer, statements));
+      // Other replies must stay intact: the client logs in, and checks that the last round's session has ended.
+      line.answerWith((client, answer, request) => {
+        client.write(request.includes(key) ? shortened(answer, statements) : answer);
       });
-      await expect(other.tryAcquire(key)).rejects.toMatchObject({ code: "LOCK_BACKEND" });
+      await expect(other.tryAcquire(key)).rejects.toMatchObject({
+        code: "LOCK_BACKEND",
+        message: expect.stringContaining(`received ${statements} replies`) as string,
+      });
       await lock.release();
     }
   });
