@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { createLocks, type Locks } from "@dlock/core";
+import { createLocks, type Lock, type Locks } from "@dlock/core";
 import { once } from "@dlock/core/recipes";
 import type { Strategy } from "@dlock/sql";
 import {
@@ -36,21 +36,23 @@ async function open(url: string, strategy: Strategy): Promise<Locks> {
 /** Lets two clients compete for one key, and records everything that a procedure must not cause. */
 async function startTraffic(url: string, strategy: Strategy) {
   const faults: string[] = [];
-  let [sections, lastToken, isBusy, isRunning] = [0, 0n, false, true];
-  const runSection = async ({ fencingToken }: { readonly fencingToken: bigint }) => {
-    if (isBusy) faults.push(`${strategy}: two holders`);
+  let [sections, lastToken, isRunning] = [0, 0n, true];
+  // Only a lease outlives its connection. The server passes any other lock on while its holder is still working.
+  const mayBeLost = strategy !== "version";
+  const runSection = async ({ fencingToken, signal }: Lock) => {
     if (fencingToken <= lastToken) faults.push(`${strategy}: a token went back`);
-    [lastToken, isBusy] = [fencingToken, true];
+    lastToken = fencingToken;
     await sleep(5);
-    isBusy = false;
+    const isOverlapped = lastToken !== fencingToken;
+    const wasTold = mayBeLost && signal.aborted;
+    if (isOverlapped && !wasTold) faults.push(`${strategy}: two holders`);
     sections += 1;
   };
   const compete = async (locks: Locks) => {
     for (;;) {
       if (!isRunning) return;
       await locks.withLock("contended", runSection).catch((error: Error & { code: string }) => {
-        // Only a lease outlives its connection.
-        if (strategy === "version" || error.code !== "LOCK_LOST") faults.push(`${strategy}: ${error.message}`);
+        if (!mayBeLost || error.code !== "LOCK_LOST") faults.push(`${strategy}: ${error.message}`);
       });
     }
   };
