@@ -157,6 +157,14 @@ test("a pipeline that starts after return ends normally", async () => {
   expect([destination.writableFinished, write.mock.calls, await isHeld()]).toEqual([true, [], false]);
 });
 
+test("a pipeline of a destroyed stream fails, even after return", async () => {
+  const { stream } = await start(idle());
+  stream.destroy();
+  await stream.return!();
+  const outcome = Promise.race([pipeline(stream, new Writable()), sleep(1_000)]);
+  await expect(outcome).rejects.toMatchObject({ code: "ERR_STREAM_PREMATURE_CLOSE" });
+});
+
 test("return ends a pipeline normally, but its signal aborts it", async () => {
   const [returned, aborted] = [await start(idle()), await start(idle())];
   const destination = new Writable();

@@ -68,7 +68,8 @@ function endingWith(stream: Readable, source: LockedSource): Source {
       hasReturned = true;
       const canceled = source.cancel();
       // A consumer such as `pipeline` gets a normal end, as it does from an iterator, even if it starts only later.
-      if (stream.readableFlowing === null) stream.resume().push(null);
+      // A destroyed stream never emits that end, so the consumer would wait for it indefinitely.
+      if (stream.readableFlowing === null && !stream.destroyed) stream.resume().push(null);
       return canceled;
     },
   };
