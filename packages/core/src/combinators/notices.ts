@@ -18,7 +18,10 @@ export class Notices {
   readonly #listeners = new Set<Listener>();
   readonly #undelivered: ProviderNotice[] = [];
 
-  /** Adds `subscribeToNotices` to the provider, and returns it. Subscribers also receive the notices of `members`. */
+  /**
+   * Adds `subscribeToNotices` to the provider, and returns it. Subscribers also receive the notices of `members`. Give
+   * each provider its own `guarantees` object, because a provider with the same one counts as its wrapper.
+   */
   attachTo<Provider extends LockProvider>(provider: Provider, members: readonly LockProvider[] = []): Provider {
     const sources = members.map(noticeSourceOf);
     const subscribeToNotices = (listener: Listener): (() => void) => {

@@ -66,7 +66,8 @@ export function memoryStore(options: Pick<MemoryOptions, "now"> = {}): MemorySto
 export function memoryProvider(options: MemoryOptions = {}): LockProvider {
   const store = options.store ?? memoryStore(options);
   const provider: LockProvider = {
-    guarantees,
+    // `Notices` tells providers apart by this object.
+    guarantees: { ...guarantees },
     claim(request) {
       checkRequest(guarantees, request);
       return new MemoryClaim(store, request);

@@ -32,3 +32,12 @@ test.each<[string, (inner: LockProvider) => LockProvider]>([
   notices.emit({ code: "CLOSED", message: "" });
   expect(codes).toEqual(["EARLY", "OPEN"]);
 });
+
+test("the notices of one memory provider do not reach the locks of another", async () => {
+  const notices = new Notices();
+  notices.attachTo(memoryProvider());
+  const codes: string[] = [];
+  await using _locks = await createLocks("memory:", { on: { warning: ({ code }) => codes.push(code) } });
+  notices.emit({ code: "ELSEWHERE", message: "" });
+  expect(codes).toEqual([]);
+});
