@@ -7,16 +7,20 @@ import { expect, onTestFinished, test } from "vitest";
 test("after a server lost its data, an existing client can lock again as soon as new clients can", async () => {
   const zookeeper = await startZooKeeper();
   onTestFinished(() => zookeeper.stop());
+  const link = await zookeeper.link();
   const locksOf = async (): Promise<Locks> => {
-    const locks = await createLocks(`${zookeeper.url}?sessionTimeout=20000`, { backendTimeout: 60_000 });
+    const locks = await createLocks(`${link.url}?sessionTimeout=20000`, { backendTimeout: 60_000 });
     onTestFinished(() => locks.close());
     return locks;
   };
   const locks = await locksOf();
   for (let turn = 0; turn < 20; turn++) await locks.withLock("key", () => {});
   const held = await locks.acquire("held");
+  // A starting server can accept a connection and never answer it, which would add a login timeout to the time below.
+  link.cut();
   await zookeeper.server.kill();
   await zookeeper.server.restart({ keepData: false });
+  link.heal();
   const watch = new Stopwatch();
   const other = await locksOf();
   await other.withLock("key", () => {});
