@@ -115,6 +115,12 @@ describe.runIf(isSelected("redis"))("on Redis,", () => {
       expect(steps).toEqual(["worked", "released"]);
     });
 
+    test("causes no warning about the listeners of the response", async () => {
+      const { server, open } = await start();
+      const [[, response]] = await Promise.all([once(server, "request"), open()]);
+      expect(response.listenerCount("close")).toBeLessThanOrEqual(response.getMaxListeners());
+    });
+
     test("stops the work, and then releases, when the client leaves", async () => {
       const { steps, open } = await start();
       (await open()).destroy();

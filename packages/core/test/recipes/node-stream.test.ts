@@ -148,6 +148,15 @@ test.each(["before", "during"])("a destination that closes %s a pipeline release
   expect(await isHeld()).toBe(false);
 });
 
+test.each([0, 10])("a pipeline leaves its destination's limit of %i listeners as it was", async (limit) => {
+  const { stream } = await start(bytes("one"));
+  const destination = new Writable({ write: (_chunk, _encoding, done) => done() }).setMaxListeners(limit);
+  const piped = pipeline(stream, destination, { end: false });
+  expect(destination.getMaxListeners() === 0).toBe(limit === 0);
+  await Promise.all([piped, once(stream, "close")]);
+  expect(destination.getMaxListeners()).toBe(limit);
+});
+
 test("a pipeline that starts after return ends normally", async () => {
   const { stream, isHeld } = await start(Readable.from(["one", "two"]));
   await stream.return!();

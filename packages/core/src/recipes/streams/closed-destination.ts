@@ -5,6 +5,8 @@ interface CallSites {
 }
 
 const pipelineModule = "node:internal/streams/pipeline";
+/** A pipeline and this module add that many more "close" listeners to an HTTP response than for an iterator. */
+const extraListeners = 4;
 
 /**
  * Lets `pipeline` report a destination that has already closed, and release the lock, as it does for an iterator.
@@ -35,11 +37,20 @@ export function allowClosedDestination(stream: Readable): void {
   function pipe(destination: Writable, options?: { end?: boolean }): unknown {
     // A pipeline does not destroy a source that has skipped its check, or that a function has returned.
     if (isInPipeline || String(new Error("pipe").stack).includes(pipelineModule)) {
+      stream.once("close", raiseMaxListeners(destination));
       const stopWatching = finished(destination, { readable: false }, (error) => stream.destroy(error ?? undefined));
       stream.once("close", stopWatching);
     }
     return Readable.prototype.pipe.call(stream, destination, options);
   }
+}
+
+/** Keeps Node from warning of a leak on each request. Returns a function that lowers the limit again. */
+function raiseMaxListeners(destination: Writable): () => void {
+  // Zero means that there is no limit.
+  if (destination.getMaxListeners() === 0) return () => {};
+  destination.setMaxListeners(destination.getMaxListeners() + extraListeners);
+  return () => destination.setMaxListeners(Math.max(0, destination.getMaxListeners() - extraListeners));
 }
 
 /** Call this directly from a getter. Node 20 has neither `getCallSites` nor the check. */
