@@ -1,7 +1,6 @@
 import { createLocks } from "@dlock/core";
 import { type RedisClient, redisProvider } from "@dlock/redis";
 import { startRedisCluster } from "@dlock/testbed";
-import { name } from "@dlock/testbed/kit";
 import { Cluster } from "ioredis";
 import { Cluster as Cluster5 } from "ioredis-5";
 import { createCluster } from "redis";
@@ -29,7 +28,7 @@ const ways: Readonly<Record<string, (port: number) => Parameters<typeof createLo
     fromClient(createCluster({ rootNodes: [{ socket: { host, port } }], defaults: credentials })),
 };
 
-test.each(Object.entries(ways))("a slot that moved is followed at the same host, with %s", async (_, way) => {
+test.each(Object.entries(ways))("a slot that moved is followed at the same host, with %s", async (title, way) => {
   const [one, two] = cluster.nodes;
   if (one === undefined || two === undefined) throw new Error("no nodes");
   for (const { client } of cluster.nodes) {
@@ -37,8 +36,11 @@ test.each(Object.entries(ways))("a slot that moved is followed at the same host,
   }
   const locks = await createLocks(way(one.port));
   onTestFinished(() => locks.close());
-  await locks.withLock(name(), () => {});
-  const key = Array.from({ length: 200 }, name).find((each) => hashSlotOf(`dlock:${each}`) < 8_000) ?? "";
+  // The keys are fixed, because a random one may share the slot of an earlier lock. That lock's token counter would
+  // keep Redis from moving the slot.
+  await locks.withLock("first", () => {});
+  const keys = Array.from({ length: 200 }, (_, index) => `${title} ${index}`);
+  const key = keys.find((each) => hashSlotOf(`dlock:${each}`) < 8_000) ?? "";
   const slot = hashSlotOf(`dlock:${key}`);
   const id = String(await two.client.cluster("MYID"));
   for (const { client } of [two, one]) await client.cluster("SETSLOT", slot, "NODE", id);
