@@ -32,6 +32,11 @@ export interface InTransactionLock {
    * resort: when it loses a race, it keeps a row lock that blocks the winner's renewals until the transaction ends.
    */
   readonly confirm?: string;
+  /**
+   * Returns a row if `wait` timed out on a free lock. The timeout also limits the server's internal waits, such as that
+   * for another session that is adding a page to the table.
+   */
+  readonly stallCheck?: string;
 }
 
 /** A minimal view of a transaction that may already have ended. */

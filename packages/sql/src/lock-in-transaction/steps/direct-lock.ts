@@ -6,7 +6,7 @@ import { isReaderGroup } from "../../lock/leases/holder-group.js";
 import { corruptRow } from "../../families/tables/corrupt-row.js";
 import { createBackoff, type TransactionWait, retryUntilAcquired } from "./lock-attempts.js";
 import type { TransactionRunner } from "../../executors/transaction-runner.js";
-import { maxSweepWaitMs } from "../../lock/leases/sweep.js";
+import { maxSweepWaitMs, SweepWait } from "../../lock/leases/sweep.js";
 import { transactionState } from "./state.js";
 
 /**
@@ -59,10 +59,21 @@ export async function tryLockDirectly(
     if (waitTimeout === 0 && !isLeased && (await isBeingSwept(lock, hasRow)) && maySend()) {
       await trx.rows(prepare, [name, turnstile, String(maxSweepWaitMs), String(maxSweepWaitMs)]);
     }
-    if (!maySend()) return false;
     if (!isLeased) waitSliceMs = Math.min(2 * waitSliceMs, maxWaitMs);
-    await trx.count(lock.wait);
-    return hasRow(confirm ?? take, values);
+    return runWait(lock, deadline);
+  };
+  // A single attempt repeats a stalled wait instead of lengthening it, so that it never waits for a holder.
+  const runWait = async (lock: InTransactionLock, deadline: number): Promise<boolean> => {
+    const { take, values, confirm, stallCheck } = lock;
+    const retry = new SweepWait({ deadline, signal });
+    while (maySend()) {
+      await trx.count(lock.wait);
+      if (await hasRow(confirm ?? take, values)) return true;
+      const mayRepeat = waitTimeout === 0 && !isLeased && stallCheck !== undefined && !retry.isOver;
+      if (!mayRepeat || !(await hasRow(stallCheck))) return false;
+      await retry.pause();
+    }
+    return false;
   };
   const attempt = async (deadline: number): Promise<boolean> => {
     found ??= await find(deadline);

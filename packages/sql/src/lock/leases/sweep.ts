@@ -111,8 +111,8 @@ export class Sweep {
 }
 
 /**
- * Paces an attempt whose row may be locked by a sweep of any process, which makes a free lock look taken. It leaves half
- * of the attempt's time for acquiring the lock.
+ * Paces an attempt while a free lock looks taken, usually because a sweep of any process has locked its row. It leaves
+ * half of the attempt's time for acquiring the lock.
  */
 export class SweepWait {
   readonly #waitUntil: number;

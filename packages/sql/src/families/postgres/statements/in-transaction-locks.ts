@@ -20,19 +20,22 @@ FROM (SELECT CAST(? AS text) AS wanted, CAST(? AS text) AS turnstile, CAST(? AS 
 WHERE EXISTS (SELECT 1 FROM pg_catalog.pg_language WHERE lanname = 'plpgsql' AND pg_catalog.has_language_privilege(oid, 'USAGE'))${condition}`;
 
 /**
- * Builds a DO block that waits for a lock. It catches the lock timeout, which would otherwise abort the transaction. It
- * reads its parameters from settings so that its SQL is the same for all keys, because servers keep statistics for each
- * distinct statement.
+ * Builds a DO block that waits for a lock. It catches the lock timeout, which would otherwise abort the transaction,
+ * and stores the error's context. It reads its parameters from settings so that its SQL is the same for all keys,
+ * because servers keep statistics for each distinct statement.
  */
 const wait = (work: string) =>
   `DO '${`DECLARE
   dlock_timeout text := pg_catalog.current_setting('lock_timeout');
   dlock_wanted text := pg_catalog.current_setting('dlock.wanted');
+  dlock_context text;
 BEGIN
   PERFORM pg_catalog.set_config('lock_timeout', pg_catalog.current_setting('dlock.wait'), true);
   ${work}
   PERFORM pg_catalog.set_config('lock_timeout', dlock_timeout, true);
 EXCEPTION WHEN lock_not_available THEN
+  GET STACKED DIAGNOSTICS dlock_context = PG_EXCEPTION_CONTEXT;
+  PERFORM pg_catalog.set_config('dlock.context', dlock_context, true);
 END`.replaceAll("'", "''")}'`;
 
 const noHolderColumns = "NULL AS holder, NULL AS odd";
@@ -114,5 +117,9 @@ export function leaseLockInTransaction(table: string, key: string): InTransactio
   END;
   IF FOUND THEN PERFORM pg_catalog.set_config('dlock.taken', dlock_wanted, true); END IF;`),
     confirm: `SELECT 1 AS taken ${free("? AND key = pg_catalog.current_setting('dlock.taken', true)")} SKIP LOCKED`,
+    // A holder's uncommitted row is invisible. Only the context of the timeout shows it: in any language, it names the
+    // position of that row, such as "(0,1)".
+    stallCheck: `SELECT 1 AS stalled WHERE pg_catalog.current_setting('dlock.context', true) !~ '[0-9], *[0-9]'
+AND NOT EXISTS (SELECT 1 FROM ${table} WHERE key = pg_catalog.current_setting('dlock.wanted'))`,
   };
 }
