@@ -54,6 +54,33 @@ describe.each(await openServers("postgres"))("on $name", ({ database }) => {
     expect((await client.query("COMMIT")).command).toBe("COMMIT");
   });
 
+  test("a repeat does not abort the connection's next transaction", async () => {
+    const { table, locks } = await setUp();
+    const [blocker, client] = [await begin(), await begin()];
+    await blocker.query(`LOCK TABLE ${table} IN SHARE MODE`);
+    const executor = pgExecutor(client);
+    let transaction = {};
+    let hasStalled = false;
+    const reused: SqlExecutor = {
+      dialect: "postgres",
+      get transaction() {
+        return transaction;
+      },
+      async run(sql, values) {
+        if (hasStalled) {
+          await client.query("ROLLBACK; BEGIN");
+          transaction = {};
+        }
+        const answer = await executor.run(sql, values);
+        hasStalled = sql.includes("AS stalled");
+        return answer;
+      },
+    };
+    const attempt = lockInTransaction(reused, "new", { locks, waitTimeout: 0 });
+    await expect(attempt).rejects.toMatchObject({ code: "LOCK_CONFIG" });
+    expect((await client.query("COMMIT")).command).toBe("COMMIT");
+  });
+
   test.each(["new", "used"])("a single attempt does not wait for a transaction that holds a %s key", async (key) => {
     const { locks } = await setUp();
     const holder = await begin();

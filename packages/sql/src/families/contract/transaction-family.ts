@@ -33,8 +33,8 @@ export interface InTransactionLock {
    */
   readonly confirm?: string;
   /**
-   * Returns a row if `wait` timed out on a free lock. The timeout also limits the server's internal waits, such as that
-   * for another session that is adding a page to the table.
+   * Runs after a `wait` that failed, and returns a row if it shows no sign of a holder. The timeout of `wait` also limits
+   * the server's internal waits, such as that for another session that is adding a page to the table.
    */
   readonly stallCheck?: string;
 }

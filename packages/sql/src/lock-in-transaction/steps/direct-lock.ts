@@ -35,6 +35,7 @@ export async function tryLockDirectly(
   let found: InTransactionLock | undefined;
   let isPossible = true;
   let isLeased = false;
+  let isStalled = false;
   let hasEnded = false;
   let waitSliceMs = firstWaitMs;
   // Send nothing after the call has ended, because the connection may already be in another transaction.
@@ -42,7 +43,8 @@ export async function tryLockDirectly(
   const hasRow = async (sql: string, values?: readonly string[]) => maySend() && (await trx.count(sql, values)) > 0;
 
   const waitOnServer = async (lock: InTransactionLock, deadline: number): Promise<boolean> => {
-    const { take, values, prepare, confirm } = lock;
+    const { take, values, prepare, confirm, stallCheck } = lock;
+    isStalled = false;
     const remainingMs = waitTimeout === 0 ? 1 : Math.max(1, Math.ceil(deadline - monotonicNow()));
     if (!maySend()) return false;
     const [name = "", turnstile = ""] = values;
@@ -59,20 +61,11 @@ export async function tryLockDirectly(
     if (waitTimeout === 0 && !isLeased && (await isBeingSwept(lock, hasRow)) && maySend()) {
       await trx.rows(prepare, [name, turnstile, String(maxSweepWaitMs), String(maxSweepWaitMs)]);
     }
+    if (!maySend()) return false;
     if (!isLeased) waitSliceMs = Math.min(2 * waitSliceMs, maxWaitMs);
-    return runWait(lock, deadline);
-  };
-  // A single attempt repeats a stalled wait instead of lengthening it, so that it never waits for a holder.
-  const runWait = async (lock: InTransactionLock, deadline: number): Promise<boolean> => {
-    const { take, values, confirm, stallCheck } = lock;
-    const retry = new SweepWait({ deadline, signal });
-    while (maySend()) {
-      await trx.count(lock.wait);
-      if (await hasRow(confirm ?? take, values)) return true;
-      const mayRepeat = waitTimeout === 0 && !isLeased && stallCheck !== undefined && !retry.isOver;
-      if (!mayRepeat || !(await hasRow(stallCheck))) return false;
-      await retry.pause();
-    }
+    await trx.count(lock.wait);
+    if (await hasRow(confirm ?? take, values)) return true;
+    isStalled = waitTimeout === 0 && !isLeased && stallCheck !== undefined && (await hasRow(stallCheck));
     return false;
   };
   const attempt = async (deadline: number): Promise<boolean> => {
@@ -84,7 +77,14 @@ export async function tryLockDirectly(
       if (maySend() && (await takeOnPrimary(trx, lock, key))) return true;
       if (monotonicNow() >= deadline) return false;
     }
-    return afterOtherWaits(trx, () => waitOnServer(lock, deadline));
+    // A single attempt repeats a stalled wait, because a longer one would also wait for a holder. Each repeat starts
+    // with `prepare`: the connection may be in another transaction by then, which `wait` alone would abort.
+    const retry = new SweepWait({ deadline, signal });
+    while (!(await afterOtherWaits(trx, () => waitOnServer(lock, deadline)))) {
+      if (!isStalled || retry.isOver) return false;
+      await retry.pause();
+    }
+    return true;
   };
   // A held lease has no row lock to wait for. The client times the polls, because `pg_sleep` follows the wall clock: if
   // that were set back, the connection would stay busy for that long, and could not even roll back.
