@@ -49,9 +49,9 @@ export function decodeTry(raw: unknown, { proposed }: { readonly proposed?: bigi
   if (items.length === 2 && typeof items[1] === "string") {
     return { outcome: "held", token: items[1], serverMicros: Number(items[0]) };
   }
-  const numbers = items.slice(0, 5).map(Number);
+  const numbers = items.slice(0, 5).map((item) => (String(item) === "" ? Number.NaN : Number(item)));
   // The reply was corrupted or belongs to another command, so it does not prove that the attempt was refused.
-  if (numbers.some(Number.isNaN)) throw new Error("the reply to an attempt is malformed");
+  if (numbers.length === 0 || numbers.some(Number.isNaN)) throw new Error("the reply to an attempt is malformed");
   const [serverMicros = 0, pttl, rank, arrival, flags] = numbers;
   if (pttl === undefined || rank === undefined || flags === undefined) return { outcome: "late", serverMicros };
   const has = (bit: number) => (flags & bit) !== 0;
