@@ -5,7 +5,7 @@ interface CallSites {
 }
 
 const pipelineModule = "node:internal/streams/pipeline";
-/** A pipeline and this module add that many more "close" listeners to an HTTP response than for an iterator. */
+/** An HTTP response gets this many more "close" listeners from a piped Node stream than from an iterator. */
 const extraListeners = 4;
 
 /**
