@@ -1,5 +1,5 @@
 import { createLocks, LockBackendError } from "@dlock/core";
-import { type LeaseClaim } from "@dlock/core/adapter";
+import { type Claim, type LeaseClaim } from "@dlock/core/adapter";
 import { createTicket, resumeTicket } from "@dlock/core/recipes";
 import { startRedisSentinel } from "@dlock/testbed";
 import {
@@ -23,6 +23,21 @@ const open = opener((close) => onTestFinished(close));
 /** Resolves when the replica has all data of the primary. */
 const caughtUp = () => until(async () => (await redis.primary.client.wait(1, 1_000)) === 1, 10_000);
 
+/**
+ * Repeats an attempt after a retryable error, as core does. Replication passes through this process, so with a short
+ * `replicaTimeout`, a pause here makes even a healthy replica late.
+ */
+async function winWithRetries(claim: Claim): Promise<bigint> {
+  for (;;) {
+    try {
+      return await acquireClaim(claim);
+    } catch (error) {
+      if (!(error instanceof LockBackendError) || !error.retryable) throw error;
+      await sleep(50);
+    }
+  }
+}
+
 describe("a hold that replicas have to acknowledge", () => {
   beforeEach(caughtUp);
 
@@ -38,7 +53,7 @@ describe("a hold that replicas have to acknowledge", () => {
     const { claim } = open(redis.url, { replicas: 1, replicaTimeout: 100 });
     const key = name();
     const holder = claim(key);
-    const token = await acquireClaim(holder);
+    const token = await winWithRetries(holder);
     redis.replication.freeze();
     expect(await holder.tryAcquire(deadlineIn())).toBe(token);
     expect(await redis.primary.client.get(`dlock:${key}`)).toContain(String(token));
@@ -85,7 +100,7 @@ describe("a hold that replicas have to acknowledge", () => {
     test(`is undone and reported when they do not${flushed ? ", also when the script had to be sent again" : ""}`, async () => {
       const { claim } = open(redis.url, { replicas: 1, replicaTimeout: 100 });
       const key = name();
-      await acquireClaim(claim(name()));
+      await winWithRetries(claim(name()));
       redis.replication.freeze();
       if (flushed) await redis.primary.client.script("FLUSH");
       const attempt = claim(key);
@@ -93,7 +108,7 @@ describe("a hold that replicas have to acknowledge", () => {
       expect(await redis.primary.client.get(`dlock:${key}`)).toBeNull();
       redis.replication.heal();
       await caughtUp();
-      expect(await attempt.tryAcquire(deadlineIn())).toBeTypeOf("bigint");
+      expect(await winWithRetries(attempt)).toBeTypeOf("bigint");
     });
   }
 
@@ -146,7 +161,7 @@ describe("a hold that replicas have to acknowledge", () => {
     const key = name();
     const claims = peers.map(({ claim }) => claim(key));
     const [first, second, third] = claims as [LeaseClaim, LeaseClaim, LeaseClaim];
-    await acquireClaim(first);
+    await winWithRetries(first);
     expect(await second.tryAcquire(deadlineIn())).toBeUndefined();
     expect(await third.tryAcquire(deadlineIn())).toBeUndefined();
     redis.replication.freeze();
@@ -158,10 +173,10 @@ describe("a hold that replicas have to acknowledge", () => {
     }
     redis.replication.heal();
     await caughtUp();
-    await acquireClaim(second);
+    await winWithRetries(second);
     expect(await third.tryAcquire(deadlineIn())).toBeUndefined();
     await second.release();
-    await acquireClaim(third);
+    await winWithRetries(third);
   });
 });
 
@@ -226,14 +241,4 @@ describe("a promotion by Sentinel", () => {
   });
 
   /** Tries again after errors that are retryable, as core does. */
-  async function winWithRetries(claim: LeaseClaim | ReturnType<ReturnType<typeof open>["claim"]>): Promise<bigint> {
-    for (;;) {
-      try {
-        return await acquireClaim(claim);
-      } catch (error) {
-        if (!(error instanceof LockBackendError) || !error.retryable) throw error;
-        await sleep(50);
-      }
-    }
-  }
 });
