@@ -239,6 +239,4 @@ describe("a promotion by Sentinel", () => {
     await Promise.all(all);
     expect(served).toEqual([0, 1, 2]);
   });
-
-  /** Tries again after errors that are retryable, as core does. */
 });
