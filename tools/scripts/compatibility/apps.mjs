@@ -70,7 +70,7 @@ const apps = {
     steps: ["node node_modules/vitest/vitest.mjs run --globals"],
     says: "1 passed",
   },
-  bun: runtimeApp({ bun: "1" }, ["bun contend.mjs", "bun contend.mjs sqlite:./locks.db"]),
+  bun: runtimeApp({ bun: "1" }, ["bun stream.mjs", "bun contend.mjs", "bun contend.mjs sqlite:./locks.db"]),
   "bun-client": {
     with: { bun: "1", bluebird: "3" },
     files: ["tools/scripts/compatibility/apps/bun-client"],
@@ -86,6 +86,7 @@ const apps = {
   }),
   // These are the permissions that docs/bundlers.md lists.
   deno: runtimeApp({ deno: "2" }, [
+    "deno run --allow-env --allow-read --allow-sys stream.mjs",
     "deno run --allow-net=$ADDRESSES --allow-env --allow-read --allow-sys contend.mjs",
     "deno run --allow-write=. --allow-env --allow-read --allow-sys contend.mjs sqlite:./locks.db",
   ]),

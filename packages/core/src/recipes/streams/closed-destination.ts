@@ -1,10 +1,12 @@
 import type { Readable, Writable } from "node:stream";
+import type { BufferReader } from "./buffer-reader.js";
 
 interface CallSites {
   getCallSites?(count: number, options: { sourceMap: boolean }): { functionName: string; scriptName: string }[];
 }
 
-const pipelineModule = "node:internal/streams/pipeline";
+/** Node, Bun and Deno each spell the name of this module differently. */
+const pipelineModule = /internal[:/]streams\/pipeline/;
 /** An HTTP response gets this many more "close" listeners from a piped Node stream than from an iterator. */
 const extraListeners = 4;
 
@@ -14,7 +16,7 @@ const extraListeners = 4;
  * For a Node stream, the `pipeline` of current Node versions throws `ERR_STREAM_UNABLE_TO_PIPE` instead, even if it has
  * a callback. It does so before it calls any method of the stream, so the stream can only opt out of that one check.
  */
-export function allowClosedDestination(stream: Readable): void {
+export function allowClosedDestination(stream: Readable, reader: BufferReader): void {
   const { Readable, finished } = process.getBuiltinModule("node:stream");
   const state = Reflect.get(stream, "_readableState") as { readonly flowing: boolean | null };
   let isInPipeline = false;
@@ -25,7 +27,8 @@ export function allowClosedDestination(stream: Readable): void {
       configurable: true,
       get(): unknown {
         // Looking at the caller is too slow for a stream that is already being consumed.
-        if (state.flowing !== null || !isCheckOfPipeline()) return value;
+        const isIdle = state.flowing === null || reader.isBetweenReads;
+        if (!isIdle || !isCheckOfPipeline()) return value;
         isInPipeline = true;
         return undefined;
       },
@@ -36,11 +39,12 @@ export function allowClosedDestination(stream: Readable): void {
   }
   function pipe(destination: Writable, options?: { end?: boolean }): unknown {
     // A pipeline does not destroy a source that has skipped its check, or that a function has returned.
-    if (isInPipeline || String(new Error("pipe").stack).includes(pipelineModule)) {
+    if (isInPipeline || pipelineModule.test(String(new Error("pipe").stack))) {
       stream.once("close", raiseMaxListeners(destination));
       const stopWatching = finished(destination, { readable: false }, (error) => stream.destroy(error ?? undefined));
       stream.once("close", stopWatching);
     }
+    reader.yieldTo("pipe");
     return Readable.prototype.pipe.call(stream, destination, options);
   }
 }
@@ -57,5 +61,5 @@ function raiseMaxListeners(destination: Writable): () => void {
 function isCheckOfPipeline(): boolean {
   const util = process.getBuiltinModule("node:util") as CallSites;
   const [check, caller] = util.getCallSites?.(4, { sourceMap: false }).slice(2) ?? [];
-  return check?.functionName === "isNodeStream" && caller?.scriptName === pipelineModule;
+  return check?.functionName === "isNodeStream" && pipelineModule.test(caller?.scriptName ?? "");
 }

@@ -1,0 +1,122 @@
+import type { Readable } from "node:stream";
+import type { LockedSource } from "./locked-source.js";
+import { toIterator } from "./source.js";
+
+/** The stream's own `next` and `return`, or the iterator that a loop gets from it. */
+type IteratorKind = "stream" | "loop";
+
+/**
+ * Iterates over a locked Node stream. Like Node's iterator, it pauses the stream and reads from its buffer, so that
+ * other consumers get the same chunks as "data" events. Unlike Node's, it lets the stream flow again for a consumer
+ * that begins between two reads, because a program may read only the first chunk with `next`.
+ */
+export class BufferReader {
+  /** Why the stream was destroyed, which `errored` does not always tell. */
+  failure: { readonly error: unknown } | undefined;
+  readonly #stream: Readable;
+  readonly #source: LockedSource;
+  /** The chunks that have flowed since the last read. */
+  readonly #missed: unknown[] = [];
+  readonly #keep = (chunk: unknown): number => this.#missed.push(chunk);
+  #pausedBy: IteratorKind | undefined;
+  #pendingCount = 0;
+  #lastRead: Promise<unknown> = Promise.resolve();
+  #onChange: (() => void) | undefined;
+  #hasReturned = false;
+  readonly wake = (): void => this.#onChange?.();
+
+  constructor(stream: Readable, source: LockedSource) {
+    this.#stream = stream;
+    this.#source = source;
+    stream.on("end", this.wake).on("newListener", (event) => {
+      if (event === "data") this.yieldTo("listener");
+    });
+  }
+
+  get isOnlyConsumer(): boolean {
+    const listenerCount = this.#stream.listenerCount("data") + this.#stream.listenerCount("readable");
+    return this.#pausedBy !== undefined && listenerCount === 1;
+  }
+
+  get isBetweenReads(): boolean {
+    return this.#pausedBy !== undefined && this.#pendingCount === 0;
+  }
+
+  iterate(kind: IteratorKind): AsyncIterableIterator<unknown> {
+    const progress = { hasFailed: false };
+    return toIterator({ read: () => this.#enqueueRead(kind, progress), cancel: () => this.#cancel(kind) });
+  }
+
+  /** Lets the stream flow until the next read, if there is one. A listener does not take the pace from a loop. */
+  yieldTo(consumer: "listener" | "pipe"): void {
+    const kind = this.#pausedBy;
+    if (!this.isBetweenReads || (kind === "loop" && consumer === "listener")) return;
+    this.#unpause();
+    // A pipe after `next` takes the rest of the stream, which may not fit in memory.
+    if (kind === "loop" || consumer === "listener") this.#stream.on("data", this.#keep);
+  }
+
+  #unpause(): void {
+    this.#pausedBy = undefined;
+    this.#stream.off("readable", this.wake);
+  }
+
+  #enqueueRead(kind: IteratorKind, progress: { hasFailed: boolean }): Promise<IteratorResult<unknown>> {
+    this.#pendingCount += 1;
+    if (this.#pausedBy === undefined && !this.#hasReturned) {
+      this.#stream.off("data", this.#keep).on("readable", this.wake);
+    }
+    this.#pausedBy = kind;
+    const read = (): Promise<IteratorResult<unknown>> => this.#read(progress);
+    const step = this.#pendingCount === 1 ? read() : this.#lastRead.then(read, read);
+    this.#lastRead = step;
+    return step;
+  }
+
+  async #read(progress: { hasFailed: boolean }): Promise<IteratorResult<unknown>> {
+    const stream = this.#stream;
+    try {
+      while (!this.#hasReturned) {
+        const value: unknown = this.#missed.length > 0 ? this.#missed.shift() : stream.read();
+        if (value !== null) return { done: false, value };
+        if (stream.readableEnded) break;
+        if (stream.destroyed) return await this.#reportFailure(progress);
+        await new Promise<void>((resolve) => {
+          this.#onChange = resolve;
+        });
+      }
+      return { done: true, value: undefined };
+    } finally {
+      this.#pendingCount -= 1;
+    }
+  }
+
+  /** An iterator throws a loss at every read, and the source's own error once. */
+  async #reportFailure(progress: { hasFailed: boolean }): Promise<IteratorResult<unknown>> {
+    const step = await this.#source.read();
+    // After `destroy()`, a loop must not take the chunks so far for the whole stream.
+    if (this.failure === undefined) throw this.#stream.errored ?? destroyedError();
+    if (progress.hasFailed) return step;
+    progress.hasFailed = true;
+    throw this.failure.error;
+  }
+
+  #cancel(kind: IteratorKind): Promise<void> {
+    const stream = this.#stream;
+    const isUnused = this.isOnlyConsumer || stream.readableFlowing === null;
+    this.#hasReturned = true;
+    this.#unpause();
+    this.wake();
+    // A loop that stops early must not end an upload beside it as if that were complete.
+    if (kind === "loop" && stream.listenerCount("data") > 0) stream.destroy(destroyedError());
+    const canceled = this.#source.cancel();
+    // A consumer such as `pipeline` gets a normal end, as it does from an iterator, even if it starts only later.
+    // A destroyed stream never emits that end, so the consumer would wait for it indefinitely.
+    if (isUnused && !stream.destroyed) stream.resume().push(null);
+    return canceled;
+  }
+}
+
+function destroyedError(): DOMException {
+  return new DOMException("The stream was destroyed.", "AbortError");
+}
