@@ -21,3 +21,15 @@ test.each([
   expect(holder.missingAtRelease).toBe(missing);
   expect(lockCommands(commands)).toEqual(["findAndModify"]);
 });
+
+test("a document that was restored from an earlier dump shows no other holder", async () => {
+  const { client } = clientFor(mongodb.url);
+  const [key, collection] = [name(), client.db().collection("dlock")];
+  await (await locksFor(mongodb.url)).withLock(key, () => {});
+  const dump = await collection.findOne({ key }, { promoteLongs: false });
+  const holder = providerFor(client).claim(requestFor(key));
+  await acquireClaim(holder);
+  await collection.replaceOne({ key }, dump!);
+  await holder.release();
+  expect(holder.missingAtRelease).toBe("erased");
+});

@@ -1,5 +1,5 @@
-import { LockBackendError } from "@dlock/core";
-import { type ClaimRequest, type MissingHold, monotonicNow } from "@dlock/core/adapter";
+import { type FencingToken, LockBackendError } from "@dlock/core";
+import { type ClaimRequest, monotonicNow } from "@dlock/core/adapter";
 import type { Document } from "mongodb";
 import type { Connection } from "../client/connection.js";
 import type { RequestOptions } from "../client/request-sender.js";
@@ -17,7 +17,7 @@ import {
   type RenewalTerms,
 } from "./changes.js";
 import { idList, selectIds } from "./claim-ids.js";
-import { collation, documentId, filterByKeys, type QueueEntry } from "./lock-document.js";
+import { collation, documentId, filterByKeys, type QueueEntry, tokenOf } from "./lock-document.js";
 import { emptyQueue, type EntryView, entryView, type QueueView, queueView, soleHolderView } from "./queue-view.js";
 import type { TtlIndex } from "./ttl-index.js";
 
@@ -34,8 +34,17 @@ export type Outcome<View> = (step: Step) => View;
 /** `skipped` means that the claim holds the lock, but a guard stopped the renewal. */
 export type RenewalOutcome = "renewed" | "skipped" | "revoked" | "gone";
 
-/** Tells whether a release certainly found no entry of the claim. */
-type MissingHolds = (id: string) => MissingHold | undefined;
+/** A release that certainly found no entry of its claim. */
+export interface Miss {
+  /** The largest token that the key's document has issued, or 0 without a document. */
+  readonly lastToken: FencingToken;
+}
+
+type Misses = (id: string) => Miss | undefined;
+
+interface ReleaseReply {
+  readonly value: ({ readonly ids: string[] | null } & Pick<QueueEntry, "token">) | null;
+}
 
 interface UpdateOptions extends RequestOptions {
   /** Nothing is written, and no hold reported, unless this is true. The server refuses it in an upsert. */
@@ -130,24 +139,23 @@ export class LockStore {
   }
 
   /** Removes the entries of claims on several keys. Only a write to a single document can return what it has found. */
-  async releaseAll(idsByKey: ReadonlyMap<string, readonly string[]>): Promise<MissingHolds> {
+  async releaseAll(idsByKey: ReadonlyMap<string, readonly string[]>): Promise<Misses> {
     const keys = [...idsByKey.keys()];
     const ids = selectIds(idsByKey);
     if (keys.length > 1) {
       await this.#connection.write((now) => this.#updateKeys(keys, releasePipeline(ids, now)));
       return () => undefined;
     }
-    const { value: previous } = await this.#connection.write<{ value: { ids: string[] | null } | null }>((now) => ({
+    const { value: previous } = await this.#connection.write<ReleaseReply>((now) => ({
       findAndModify: this.#connection.collection,
       // With a filter on the ids, a miss would write nothing, and even a deposed primary would acknowledge it.
       query: filterByKeys(keys),
       update: releasePipeline(ids, now),
-      fields: { _id: 0, ids: { $setIntersection: ["$queue.id", idList(ids)] } },
+      fields: { _id: 0, token: 1, ids: { $setIntersection: ["$queue.id", idList(ids)] } },
       collation,
     }));
-    if (previous === null) return () => "erased";
-    const found = new Set(previous.ids);
-    return (id) => (found.has(id) ? undefined : "lost");
+    const found = new Set(previous?.ids);
+    return (id) => (found.has(id) ? undefined : { lastToken: tokenOf(previous ?? undefined) ?? 0n });
   }
 
   async #modify<View>(

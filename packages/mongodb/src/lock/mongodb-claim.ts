@@ -71,6 +71,8 @@ export class MongoDBClaim implements LeaseClaim {
   #holder: string | undefined;
   #revoked = false;
   #isGranted = false;
+  /** The token of the most recent hold. */
+  #token: FencingToken = 0n;
   #releaseCount = 0;
   /** True from a grant that took more than a third of the ttl until its first renewal. */
   #isRenewalOverdue = false;
@@ -102,7 +104,7 @@ export class MongoDBClaim implements LeaseClaim {
       if (!this.#isGranted) renewalPools?.recordAttempt(this, this.#request.ttl);
       const token = await (isPoll ? this.#attemptIfAtFront(deadline) : this.#attempt(deadline));
       this.#isGranted = token !== undefined;
-      if (this.#isGranted) this.#recordGrant(askedAt, this.#request.ttl);
+      if (token !== undefined) this.#recordGrant(token, askedAt, this.#request.ttl);
       else this.#forgetHold();
       this.#isRenewalOverdue = this.#isGranted && monotonicNow() - askedAt > this.#request.ttl / 3;
       return token;
@@ -172,7 +174,7 @@ export class MongoDBClaim implements LeaseClaim {
       if (skipped !== undefined && !skipped.revoked) holds = await send(tokenOf(skipped));
       const hold = holds.find((entry) => entry.id === targetId);
       const token = hold?.revoked ? undefined : tokenOf(hold);
-      if (token !== undefined && targetId === id) this.#recordGrant(askedAt, ttl);
+      if (token !== undefined && targetId === id) this.#recordGrant(token, askedAt, ttl);
       else if (token !== undefined) this.#forgetHold();
       return token;
     });
@@ -186,13 +188,16 @@ export class MongoDBClaim implements LeaseClaim {
       const { key, id } = this.#request;
       if (this.#attemptsToUndo <= 0) return;
       this.#releaseCount += 1;
-      const missing = await writes.release(key, id, renewals.headStartOf(id));
+      const miss = await writes.release(key, id, renewals.headStartOf(id));
       // A repeat on another connection may have overtaken this request and ended the hold.
-      if (this.#releaseCount === 1) this.missingAtRelease = missing;
+      if (miss === undefined || this.#releaseCount > 1) return;
+      // Every grant leaves its token in the document, so an older one, as in a restored dump, shows no other holder.
+      this.missingAtRelease = miss.lastToken < this.#token ? "erased" : "lost";
     });
   }
 
-  #recordGrant(askedAt: number, ttl: number): void {
+  #recordGrant(token: FencingToken, askedAt: number, ttl: number): void {
+    this.#token = token;
     if (this.#steps.released.aborted) return;
     this.#context.connection.renewalPools?.recordGrant(this, askedAt, ttl);
     this.#context.localHolds.recordGrant(this.#request, askedAt);

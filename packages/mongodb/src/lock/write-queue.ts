@@ -1,15 +1,8 @@
 import type { Signal } from "@dlock/core";
-import {
-  Batch,
-  type ClaimRequest,
-  DeadlineTimer,
-  hadNoEffect,
-  type MissingHold,
-  monotonicNow,
-} from "@dlock/core/adapter";
+import { Batch, type ClaimRequest, DeadlineTimer, hadNoEffect, monotonicNow } from "@dlock/core/adapter";
 import { acquire, release } from "./changes.js";
 import { groupForWrites, idsOf } from "./key-groups.js";
-import type { LockStore, Outcome, Step } from "./lock-store.js";
+import type { LockStore, Miss, Outcome, Step } from "./lock-store.js";
 import { emptyQueue, type QueueView, soleHolderView } from "./queue-view.js";
 import { type QueueHeads, type SharedAttempts, throwAsUnknown } from "./shared-attempts.js";
 
@@ -33,7 +26,7 @@ interface AttemptGroup extends Step {
 
 interface Release {
   readonly id: string;
-  readonly resolve: (done: Promise<MissingHold | undefined>) => void;
+  readonly resolve: (done: Promise<Miss | undefined>) => void;
 }
 
 /** The writes of one key that have not been sent yet. */
@@ -80,7 +73,7 @@ export class WriteQueue {
   }
 
   /** Removes the claim's hold or its position in the queue. `pause` delays that, and must not reject. */
-  release(key: string, id: string, pause?: Promise<void>): Promise<MissingHold | undefined> {
+  release(key: string, id: string, pause?: Promise<void>): Promise<Miss | undefined> {
     return new Promise((resolve) => {
       const line = this.#lineOf(key);
       line.releases.push({ id, resolve });

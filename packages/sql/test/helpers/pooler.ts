@@ -5,6 +5,7 @@ import { onTestFinished } from "vitest";
 const greetingHeader = 5;
 /** The requests that prepare a statement, and that run one. */
 const [prepares, executes] = [0x16, 0x17];
+const queries = 0x03;
 
 /** How ProxySQL refuses a client whose statements it would send to two servers. */
 const lockedToGroup = refusal(9006, "connection is locked to hostgroup 10 but trying to reach hostgroup 20");
@@ -17,11 +18,12 @@ export function refusal(code: number, why: string, number = 1): Buffer {
 
 /**
  * Stands between MySQL or MariaDB and its clients and numbers their sessions itself, as ProxySQL and MaxScale do: hence nothing is
- * set in sessions. `splits`: reads go to another server, except those of a client that has set something. Returns its URL.
+ * set in sessions. `splits`: reads go to another server, except those of a client that has set something. `repeats`: is asked
+ * for each statement whether to send it twice, as ProxySQL does if it loses the first reply. Returns its URL.
  */
 export async function startPooler(
   { url, host, port }: Pick<Database, "url" | "host" | "port">,
-  { splits = false }: { readonly splits?: boolean } = {},
+  { splits = false, repeats }: { readonly splits?: boolean; readonly repeats?: () => boolean } = {},
 ): Promise<string> {
   const sockets = new Set<Socket>();
   const server = createServer((client) => {
@@ -30,8 +32,13 @@ export async function startPooler(
       // After the protocol, one byte, and the version, which ends with a zero.
       greeting.writeUInt32LE(4_000_000_000, greeting.indexOf(0, greetingHeader) + 1);
       client.write(greeting);
-      behind.pipe(client);
+      behind.on("data", (reply: Buffer) => {
+        if (unanswered === undefined) client.write(reply);
+        else behind.write(unanswered);
+        unanswered = undefined;
+      });
     });
+    let unanswered: Buffer | undefined;
     let hasSet = false;
     // By the numbers that the server gives them.
     const prepared = [""];
@@ -41,6 +48,7 @@ export async function startPooler(
       hasSet ||= splits && sql.startsWith("SET STATEMENT");
       if (hasSet && sql.startsWith("SELECT")) return void client.write(lockedToGroup);
       if (request[4] === prepares) prepared.push(text);
+      if ((request[4] === queries || request[4] === executes) && repeats?.()) unanswered = request;
       behind.write(request);
     });
     for (const [socket, other] of [

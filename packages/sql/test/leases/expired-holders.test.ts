@@ -1,12 +1,13 @@
+import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { createLocks } from "@dlock/core";
+import { createLocks, type LockProvider } from "@dlock/core";
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { knexHasSqlite, knexOnFile } from "../helpers/application.js";
 import { openProvider } from "../helpers/fresh-database.js";
 import { application, newTable, openServers } from "../helpers/server.js";
-import { directory } from "../helpers/store.js";
+import { directory, open } from "../helpers/store.js";
 
 const servers = (await openServers("postgres", "mariadb", "mysql")).map(({ name, database }) => ({
   name,
@@ -14,6 +15,27 @@ const servers = (await openServers("postgres", "mariadb", "mysql")).map(({ name,
   unitsPerMs: 1_000,
 }));
 const file = { name: "sqlite", connect: () => knexOnFile(join(directory(), "locks.db")), unitsPerMs: 1 };
+
+/** Leaves a permit and a reader to expire, calls `reset`, and resolves with the warnings of their late releases. */
+async function expireAfter(provider: LockProvider, reset: () => unknown, { withLiveHolder = false } = {}) {
+  const [claim, codes] = [vi.spyOn(provider, "claim"), [] as string[]];
+  await using locks = await createLocks(provider, { on: { warning: ({ code }) => codes.push(code) } });
+  const left = [await locks.acquire("permit", { limit: 2 }), await locks.acquire("reader", { mode: "shared" })];
+  const claims = claim.mock.results.map(({ value }) => value as LeaseClaim);
+  const live = withLiveHolder ? await locks.acquire("permit", { limit: 2 }) : undefined;
+  for (const lock of left) await lock.expireIn(30_000);
+  await reset();
+  // These are the calls that core makes when the leases have run out.
+  await Promise.all([...claims.map((expired) => expired.release()), live?.release()]);
+  return codes;
+}
+
+test("a late release does not create a deleted SQLite file again", async () => {
+  const folder = directory();
+  const empty = () => readdirSync(folder).forEach((name) => rmSync(join(folder, name)));
+  expect(await expireAfter(open(join(folder, "locks.db")), empty)).toEqual([]);
+  expect(readdirSync(folder)).toEqual([]);
+});
 
 describe.each(knexHasSqlite ? [...servers, file] : servers)("on $name", ({ name, connect, unitsPerMs }) => {
   async function setUp() {
@@ -41,6 +63,25 @@ describe.each(knexHasSqlite ? [...servers, file] : servers)("on $name", ({ name,
     expect(await (await locks[call]("permit", { limit: 2 }))?.expireIn(300)).toBe(true);
     expect(await (await locks[call]("reader", { mode: "shared" }))?.expireIn(300)).toBe(true);
     await expect.poll(owners).toEqual([]);
+  });
+
+  test.each(["DELETE FROM", "DROP TABLE"])(
+    "a late release after %s creates nothing, and does not warn",
+    async (sql) => {
+      const [knex, table] = [connect(), newTable()];
+      const reset = async () => {
+        for (const emptied of [`${table}_holders`, table]) await knex.raw(`${sql} ${emptied}`);
+      };
+      expect(await expireAfter(openProvider(knex, { table }), reset)).toEqual([]);
+      if (sql === "DROP TABLE") expect(await knex.schema.hasTable(table)).toBe(false);
+      else expect(await knex(table)).toEqual([]);
+    },
+  );
+
+  test("a live holder that is released beside an expired one warns of a reset", async () => {
+    const [knex, table] = [connect(), newTable()];
+    const reset = () => Promise.all([knex(`${table}_holders`).delete(), knex(table).delete()]);
+    expect(await expireAfter(openProvider(knex, { table }), reset, { withLiveHolder: true })).toContain("TABLE_RESET");
   });
 
   test("the claim of a permit that is left for a day need not stay in memory", async () => {

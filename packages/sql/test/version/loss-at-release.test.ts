@@ -1,6 +1,7 @@
 import { createLocks, type Lock } from "@dlock/core";
 import { lockedTransaction } from "@dlock/sql";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
+import { startPooler } from "../helpers/pooler.js";
 import { application, newKey, newTable, openServers, provide } from "../helpers/server.js";
 
 describe.each(await openServers("postgres", "mariadb", "mysql"))("a release on $name", ({ database, postgres }) => {
@@ -32,6 +33,28 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("a release on $
     await using locks = await createLocks(provide(database.url));
     const lock = await locks.acquire(newKey(), options);
     await locks.forceRelease(lock.key, { any: true, grace: 0 });
+    expect(await lock.release()).toBe(false);
+  });
+
+  test.runIf(!postgres).each([{}, { mode: "shared" }, { limit: 2 }] as const)(
+    "that a proxy sends twice is no loss with %o",
+    async (options) => {
+      const repeats = vi.fn(() => false);
+      await using locks = await createLocks(provide(await startPooler(database, { repeats }), { table: newTable() }));
+      const lock = await locks.acquire("k", options);
+      repeats.mockReturnValueOnce(true);
+      expect(await lock.release()).toBe(true);
+      expect(repeats).toHaveReturnedWith(true);
+    },
+  );
+
+  test.runIf(!postgres)("behind a proxy reports an exclusive lock that a rival has had", async () => {
+    const provider = provide(await startPooler(database));
+    await using locks = await createLocks(provider);
+    await using rival = await createLocks(provide(database.url));
+    const lock = await locks.acquire(newKey());
+    await provider.forceRelease(lock.key);
+    await rival.withLock(lock.key, () => {});
     expect(await lock.release()).toBe(false);
   });
 

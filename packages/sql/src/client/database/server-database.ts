@@ -28,6 +28,7 @@ export class ServerDatabase implements Database {
   readonly #pool: ConnectionPool;
   readonly #warmUpStatements: readonly (readonly [sql: string, Bindings])[];
   readonly #creating = new Map<readonly string[], Promise<void>>();
+  #hasSeenProxy = false;
   readonly stalls: StallWarnings;
 
   /**
@@ -51,6 +52,10 @@ export class ServerDatabase implements Database {
 
   get location(): string {
     return this.#connector.source.label;
+  }
+
+  get mayRepeatStatements(): boolean {
+    return this.#hasSeenProxy;
   }
 
   query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply> {
@@ -125,6 +130,7 @@ export class ServerDatabase implements Database {
       const opened = await this.#pool.acquire(limits);
       try {
         this.#checkVersion(opened);
+        this.#hasSeenProxy ||= !opened.isDirect && opened.dialect !== "postgres";
         return await work(opened);
       } catch (error) {
         if (!hasCode(error, codes) || monotonicNow() >= limits.deadline) throw error;

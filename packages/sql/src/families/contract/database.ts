@@ -54,6 +54,8 @@ export interface CallLimits {
   readonly slowAt?: number | undefined;
   /** If no connection is free, rejects immediately and opens one for the next call. Default: `false`. */
   readonly failFast?: boolean | undefined;
+  /** Set only for a cleanup, which is skipped if its SQLite file is gone, instead of creating that file again. */
+  readonly isCleanup?: boolean | undefined;
   /** Aborts the call if the statement has not been sent yet. */
   readonly signal?: Signal | undefined;
 }
@@ -62,6 +64,8 @@ export interface CallLimits {
 export interface Database {
   /** Identifies the database in error messages. */
   readonly location: string;
+  /** True behind a proxy for MySQL. ProxySQL sends a statement again if it loses its server before the reply. */
+  readonly mayRepeatStatements?: boolean;
   /**
    * Runs one statement in autocommit mode. On PostgreSQL and SQLite, `sql` may also hold several statements separated
    * by a semicolon and a newline. They run in one transaction, and the reply is that of the last statement.

@@ -57,7 +57,8 @@ export class SqliteDatabase implements Database {
     return this.#file;
   }
 
-  query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply> {
+  async query(sql: string, bindings: Bindings, limits: CallLimits): Promise<Reply> {
+    if (limits.isCleanup && !isAtItsPath(await this.#open)) return { rows: [], affected: 0 };
     return this.#use(limits, (open) => {
       // Switch to WAL only for the first write. By then, the tables are known to be dlock's, so a file that belongs to
       // another program is never modified.
@@ -144,7 +145,7 @@ export class SqliteDatabase implements Database {
     const opening = this.#open;
     const open = await opening;
     if (this.#isClosed) throw new LockClosedError();
-    if (isSameFile(open.stats, statsOf(open.file)) && !pathHasMoved(open)) return open;
+    if (isAtItsPath(open)) return open;
     if (this.#open === opening) {
       this.#open = undefined;
       // Other processes that open this path now get a different file, so locks in the old file no longer exclude them.
@@ -216,6 +217,10 @@ export class SqliteDatabase implements Database {
       throw error;
     }
   }
+}
+
+function isAtItsPath(open: OpenState | undefined): boolean {
+  return open !== undefined && isSameFile(open.stats, statsOf(open.file)) && !pathHasMoved(open);
 }
 
 /** Returns true if opening the configured path would now yield a different file. */

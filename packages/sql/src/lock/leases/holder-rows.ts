@@ -177,6 +177,13 @@ export class HolderRows {
     return (await this.#query(this.#statements.leave, this.#bindingsOf(claims), limits)).affected;
   }
 
+  /** Like `leave` and `syncLeaseExpiry`, for claims whose leases have run out. */
+  async leaveExpired(claims: readonly ClaimKey[], limits: CallLimits): Promise<void> {
+    const bindings = this.#bindingsOf(claims);
+    await this.#querySweep(this.#statements.leave, bindings, limits);
+    await this.#querySweep(this.#statements.syncLease, { key: bindings.key }, limits);
+  }
+
   /** Cleans up after a failed join or downgrade. Unlike `leave`, it is safe for claims that go on trying. */
   async deletePending(claims: readonly ClaimKey[], limits: CallLimits): Promise<void> {
     const { deletePending } = this.#statements;
@@ -238,9 +245,9 @@ export class HolderRows {
     this.#isDeletingAbandoned = false;
   }
 
-  #querySweep(sql: string, bindings?: Bindings): Promise<Reply> {
+  #querySweep(sql: string, bindings?: Bindings, limits?: CallLimits): Promise<Reply> {
     const { table } = this.#leases;
-    return table.querySweep(putGroupColumn(sql, this.#groupColumn ?? groupColumnOf(table.existsRow)), bindings);
+    return table.querySweep(putGroupColumn(sql, this.#groupColumn ?? groupColumnOf(table.existsRow)), bindings, limits);
   }
 
   get #name(): string {

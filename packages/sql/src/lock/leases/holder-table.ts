@@ -31,6 +31,11 @@ export class HolderTable implements HoldTable {
   readonly #leases: LeaseTable;
   readonly #joins = new KeyBatch<ClaimRequest, AcquireResult>((requests, limits) => this.#joinAll(requests, limits));
   readonly #releases = new KeyBatch<ClaimKey, boolean>((claims, limits) => this.#releaseAll(claims, limits));
+  readonly #lateReleases = new KeyBatch<ClaimKey, void>(async (claims, limits) => {
+    await this.rows.leaveExpired(withRevoked(claims), limits);
+    this.#recordRelease();
+    return [];
+  });
   readonly #renewals = new LeaseBatch<HolderRenewal, boolean>({
     runOne: (hold, limits) => this.rows.renew([hold], hold.renewal, limits),
     runAll: async (holds, limits) => {
@@ -80,6 +85,11 @@ export class HolderTable implements HoldTable {
 
   release(request: ClaimRequest, limits: CallLimits): Promise<boolean> {
     return this.#leases.table.countGroupOperation(this.#releases.add(request.key, request, limits));
+  }
+
+  /** Deletes the row of a hold that was left to expire. Nothing is lost if that row or its table is gone. */
+  releaseExpired(request: ClaimRequest, limits: CallLimits): Promise<void> {
+    return this.#leases.table.countGroupOperation(this.#lateReleases.add(request.key, request, limits));
   }
 
   undo(request: ClaimRequest, token: FencingToken, limits: CallLimits): Promise<void> {
@@ -154,13 +164,20 @@ export class HolderTable implements HoldTable {
 
   /** Removes claims for one key from their group. The lease then expires with the last remaining member. */
   async #releaseAll(claims: readonly ClaimKey[], limits: CallLimits): Promise<readonly boolean[]> {
-    const revoked = claims.map(({ key, id }) => ({ key, id: revokedId(id) }));
-    const deletedCount = await this.rows.leave([...claims, ...revoked], limits);
+    const deletedCount = await this.rows.leave(withRevoked(claims), limits);
     await this.rows.syncLeaseExpiry(claims[0]?.key ?? "", limits);
     if (deletedCount < claims.length) await this.#leases.table.checkForReset();
-    this.#leases.recordRelease();
-    this.rows.sweep.recordUse();
+    this.#recordRelease();
     // Any other count does not tell which of the claims were missing.
     return claims.map(() => deletedCount === 0);
   }
+
+  #recordRelease(): void {
+    this.#leases.recordRelease();
+    this.rows.sweep.recordUse();
+  }
+}
+
+function withRevoked(claims: readonly ClaimKey[]): readonly ClaimKey[] {
+  return [...claims, ...claims.map(({ key, id }) => ({ key, id: revokedId(id) }))];
 }

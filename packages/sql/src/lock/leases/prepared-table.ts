@@ -176,6 +176,10 @@ export class PreparedTable {
     return this.#database.location;
   }
 
+  get mayRepeatStatements(): boolean {
+    return this.#database.mayRepeatStatements === true;
+  }
+
   close(signal?: Signal): Promise<void> {
     return this.#database.close(signal);
   }
@@ -195,9 +199,13 @@ export class PreparedTable {
     this.#relatedTables.push(table);
   }
 
-  /** Runs a statement of a sweep, which never creates a missing table. */
-  querySweep(sql: string, bindings: Bindings = {}): Promise<Reply> {
-    return this.#database.query(sql, bindings, { deadline: monotonicNow() + this.statements.sweepTimeoutMs });
+  /** Runs a statement that removes expired rows. If their table or file is gone, it neither creates it nor warns. */
+  querySweep(sql: string, bindings: Bindings = {}, limits?: CallLimits): Promise<Reply> {
+    const deadline = monotonicNow() + this.statements.sweepTimeoutMs;
+    return this.#database.query(sql, bindings, { deadline, ...limits, isCleanup: true }).catch((error: unknown) => {
+      if (this.#database.isMissingTable(error)) return { rows: [], affected: 0 };
+      throw error;
+    });
   }
 
   /** Waits while a sweep of any process may have locked the key's row. Never rejects. */

@@ -70,6 +70,7 @@ export class VersionClaim implements LeaseClaim {
   #isOutcomeUnknown = false;
   #renewalsInFlight = 0;
   #lastTtl: number;
+  #isLeftToExpire = false;
   /** True once a release or a move to a ticket has been sent. */
   #mayHaveEndedHold = false;
   /** The token of the most recent hold. */
@@ -147,10 +148,10 @@ export class VersionClaim implements LeaseClaim {
 
   async forget(): Promise<boolean> {
     this.#endLocalHold();
-    const isExclusive = this.#locations.every(({ table }) => table === this.#context.leases);
-    // A reader or a permit has a row of its own, which every later attempt would read until a release deletes it.
-    if (!isExclusive && this.#lastTtl <= maxLateReleaseMs) return false;
+    this.#isLeftToExpire = true;
     await this.#turnWait.withdraw(releaseLimits());
+    // A reader or a permit has a row of its own, which every later attempt would read until a release deletes it.
+    if (!this.#isIn(this.#context.leases) && this.#lastTtl <= maxLateReleaseMs) return false;
     return !this.#isOutcomeUnknown;
   }
 
@@ -268,6 +269,8 @@ export class VersionClaim implements LeaseClaim {
   }
 
   async #releaseLease(limits: CallLimits): Promise<void> {
+    const { holders } = this.#context;
+    if (this.#isLeftToExpire && this.#isIn(holders)) return holders.releaseExpired(this.#request, limits);
     // With two locations, a late downgrade can move the hold between the two statements.
     const canProveLoss = !this.#mayHaveEndedHold && this.#locations.length === 1;
     this.#mayHaveEndedHold = true;
@@ -282,11 +285,20 @@ export class VersionClaim implements LeaseClaim {
   async #explainMiss(limits: CallLimits): Promise<MissingHold | undefined> {
     if (this.#token === undefined) return undefined;
     const { key, id } = this.#request;
+    const { leases } = this.#context;
     // The release itself has succeeded, so a failed read only leaves the loss unproven.
-    const last = await this.#context.leases.lastAcquisition(key, limits).catch(() => undefined);
+    const last = await leases.lastAcquisition(key, limits).catch(() => undefined);
     // The release may have reached a node of a cluster that had not applied the grant yet.
     if (last?.claim === id) return undefined;
-    return last !== undefined && Number(last.version) >= Number(this.#token) ? "lost" : "erased";
+    if (last === undefined || Number(last.version) < Number(this.#token)) return "erased";
+    // A proxy may have sent the release twice. Only a newer token behind an exclusive hold then points to a rival.
+    const version = BigInt(last.version);
+    const showsRival = this.#isIn(leases) && version !== this.#token && !this.#floors.has(version);
+    return showsRival || !leases.table.mayRepeatStatements ? "lost" : undefined;
+  }
+
+  #isIn(table: HoldTable): boolean {
+    return this.#locations.every((location) => location.table === table);
   }
 
   /**
