@@ -18,6 +18,7 @@ const notForDoctor = {
     "NEXT_IN_PAST",
     "NOT_RELEASED",
     "ONCE_IN_PROCESS",
+    "ONCE_WITHOUT_PERIOD",
     "RELEASED_BEFORE_COMMIT",
     "RESERVED_KEY",
     "ROW_CONFLICT",

@@ -53,13 +53,13 @@ export interface LockEvents {
     readonly remaining: number;
   };
   /**
-   * The lock may have expired or been taken away before its holder released it. If the release discovers that, this
-   * event replaces `released`.
+   * The lock may have expired or been taken away before its holder released it. If the release or `Lock.expireIn`
+   * discovers that, this event replaces `released`.
    */
   lost: HoldInfo & {
     /** Milliseconds from the grant to the loss. */
     readonly heldFor: number;
-    /** The error with which the lock's `signal` aborts. */
+    /** The error with which the lock's `signal` aborts, unless a job or a cooldown found the loss at its end. */
     readonly reason: LockLostError;
   };
   /**

@@ -18,7 +18,7 @@ export interface InternalOptions {
   readonly set?: SetProgress | undefined;
   /** True if the lock is dlock's own, so its key may have a reserved ending. */
   readonly isHelperLock?: boolean | undefined;
-  /** True if a loss that the release finds is reported only as `releaseFailed`, like one that `expireIn` finds. */
+  /** True if a loss that the release finds only emits `lost`, like one that `expireIn` finds. */
   readonly toleratesLossAtRelease?: boolean | undefined;
   /** True if a `close` with a grace period lets the call proceed, because it ends or extends an earlier lock. */
   readonly isAllowedWhileClosing?: boolean | undefined;

@@ -44,6 +44,7 @@ const warningCodes: ReadonlySet<string> = new Set([
   "NO_ANSWER",
   "NO_CHANNEL",
   "NO_CHROOT",
+  "ONCE_WITHOUT_PERIOD",
   "OTHER_LIBRARY",
   "PREFIX_TWICE",
   "RESERVED_KEY",

@@ -98,9 +98,13 @@ export class TrackedClaim {
     return this.#releaseFailure;
   }
 
-  /** A repeated release proves nothing, because the first one may have ended the hold. */
+  /** A repeated release or `expire` proves no loss, because the first request may have ended the hold. */
+  get hasReleasedOnce(): boolean {
+    return this.#releaseCount === 1;
+  }
+
   get missingAtRelease(): MissingHold | undefined {
-    return this.#releaseCount === 1 ? this.claim.missingAtRelease : undefined;
+    return this.hasReleasedOnce ? this.claim.missingAtRelease : undefined;
   }
 
   /**

@@ -140,9 +140,7 @@ function sendRelease(hold: Hold, until: number, admission: Admission, slot: Slot
     else if (slot !== undefined) admission.failed(slot, error);
     const missing = error === undefined ? hold.tracked.missingAtRelease : undefined;
     if (missing === undefined) return hold.finishRelease(error);
-    // A lease that ran out while the release was on its way has still protected the work.
-    const mayHaveExpired = monotonicNow() >= until || hold.keepAlive.wasSuspended;
-    return mayHaveExpired ? hold.finishRelease(undefined) : hold.finishMissing(missing);
+    return mayHaveExpired(hold, until) ? hold.finishRelease(undefined) : hold.finishMissing(missing);
   };
   const successor = hold.mode === "exclusive" ? hold.context.successors.get(hold.key) : undefined;
   if (!successor?.tracked.hasAttempted || hold.tracked.claim.handOver === undefined) {
@@ -151,6 +149,11 @@ function sendRelease(hold: Hold, until: number, admission: Admission, slot: Slot
   const { confirmed, reply } = hold.tracked.handOver(successor.tracked, until, onDone);
   successor.receiveReply(reply);
   return confirmed.then(finish);
+}
+
+/** A lease that ran out while its last request was on its way has still protected the work. */
+function mayHaveExpired(hold: Hold, until: number): boolean {
+  return monotonicNow() >= until || hold.keepAlive.wasSuspended;
 }
 
 /** Leaves the lease on the backend until the monotonic time `end`. */
@@ -164,7 +167,8 @@ async function expireAt(hold: Hold, end: number): Promise<boolean> {
   const error = await hold.context.releases.runWithoutCaller(() =>
     hold.tracked.expire(end, until, hold.keepAlive.unanswered, onDone),
   );
-  const isConfirmed = hold.finishRelease(error, end);
+  const isLost = error instanceof LockLostError && hold.tracked.hasReleasedOnce && !mayHaveExpired(hold, until);
+  const isConfirmed = isLost ? hold.finishLost(error) : hold.finishRelease(error, end);
   hold.cleanUpAfter(end);
   return isConfirmed;
 }

@@ -9,7 +9,10 @@ const minPeriodMs = 20;
 /** Caps the default `atLeast` at 24 days, which every backend and Node's timers support. */
 const maxAtLeastMs = 24 * 86_400_000;
 
-/** The options of `once`. At least one of `next`, `every` and `ttl` is required. Durations are in milliseconds. */
+/**
+ * The options of `once`. Pass `every` or `next`. With only a `ttl`, it prevents overlaps but not repeats, and warns
+ * unless `atLeast` is set. Durations are in milliseconds.
+ */
 export interface OnceOptions {
   /**
    * The time of the next tick, as reported by your scheduler. Use it instead of `every` for irregular schedules: the

@@ -1,6 +1,7 @@
 import type { Locks, Task } from "../../api/locks.js";
 import { ScopedLocks } from "../../locks/scoped-locks.js";
 import { maxTimerMs } from "../../contract/check.js";
+import { sharedByCopies } from "../../copies/shared.js";
 import { checkKey } from "../../contract/text.js";
 import { LockConfigError } from "../../errors/config-error.js";
 import { monotonicNow } from "../../time/clock.js";
@@ -13,6 +14,8 @@ import { TickPlan } from "./tick-plan.js";
 const maxHealthyLatencyMs = 250;
 /** After an outage, all processes reach the backend within this time, because their backoff is at most one second. */
 const stragglersMs = 2_500;
+/** The emitters that have sent `ONCE_WITHOUT_PERIOD`. The scopes of a `Locks` share its emitter. */
+const warnedOfNoPeriod = sharedByCopies("warnedOfNoPeriod", new WeakSet<object>());
 
 /**
  * Runs a scheduled task in only one process per tick. Call it from every process at every tick. Resolves with
@@ -55,6 +58,7 @@ export async function once<Result>(
   const settings = checkOnce(options, checkKey(key), failoverWaitMs(locks, key));
   if (typeof task !== "function") throw new LockConfigError("task", task, "a function", key);
   if (options.next && settings.periodMs === undefined) warnOfPastNext(locks, key);
+  if (options.every === undefined && !settings.hasNext && !settings.isStrict) warnOfNoPeriod(locks, key);
   const { ttl, atLeast, maxHold = defaultMaxHold(locks), retryFailed, owner, periodMs } = settings;
   const calledAt = monotonicNow();
   const plan = new TickPlan(settings, calledAt);
@@ -70,6 +74,15 @@ function warnOfPastNext(locks: Locks, relativeKey: string): void {
   const key = scope.prefix + relativeKey;
   const message = `The "next" of "${key}" is now or in the past, so its lock is not kept and every instance may run the job. Pass the time of the next tick, not of the current one.`;
   scope.coordinator.emitter.warn({ code: "NEXT_IN_PAST", message, key });
+}
+
+function warnOfNoPeriod(locks: Locks, relativeKey: string): void {
+  const scope = ScopedLocks.scopeOf(locks);
+  if (scope === undefined || warnedOfNoPeriod.has(scope.coordinator.emitter)) return;
+  warnedOfNoPeriod.add(scope.coordinator.emitter);
+  const key = scope.prefix + relativeKey;
+  const message = `The job "${key}" has no period, so once() prevents overlaps but not repeats: every instance may run it in turn. Pass "every" or "next", or "atLeast: 0" if that is intended.`;
+  scope.coordinator.emitter.warn({ code: "ONCE_WITHOUT_PERIOD", message, key });
 }
 
 /** Computes how long the run keeps its lock. Called when the lock has just been acquired. */

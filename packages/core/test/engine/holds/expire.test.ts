@@ -201,7 +201,7 @@ describe("expireIn", () => {
     store.forceRelease("k2");
     const next = await (await createLocks(memoryProvider({ store }))).acquire("k2", { ttl: 1_000 });
     expect(await ended.expireIn(50_000)).toBe(false);
-    expect(events).toEqual(["lost", "releaseFailed"]);
+    expect(events).toEqual(["lost", "lost"]);
     next.throwIfLost();
     expect(store.inspect("k2").holders[0]?.expiresIn).toBeLessThanOrEqual(1_000);
     await vi.advanceTimersByTimeAsync(60_000);

@@ -45,13 +45,38 @@ test.each(Object.entries(calls))("%s prefers the task's own error", async (_, ca
 test("a job that outlasts its tick only emits the loss", async () => {
   const { locks, events, evict } = await open();
   expect(await once(locks, "k", { every: 1_000 }, () => sleep(1_100).then(evict))).toEqual({ result: "paid" });
-  expect(events).toEqual(["releaseFailed"]);
+  expect(events).toEqual(["lost"]);
+});
+
+test("a job that keeps its lock for the tick only emits the loss", async () => {
+  const { locks, events, evict } = await open();
+  expect(await once(locks, "k", { every: 60_000 }, evict)).toEqual({ result: "paid" });
+  expect(events).toEqual(["lost"]);
+});
+
+test("a cooldown only emits the loss", async () => {
+  const { locks, events, evict } = await open();
+  const outcome = await locks.withLock("k", async (lock) => [
+    await evict(),
+    await lock.expireIn(5_000),
+    lock.signal.aborted,
+  ]);
+  expect([outcome, events]).toEqual([["paid", false, false], ["lost"]]);
+});
+
+test.each([
+  ["after the end of the lease", [async () => stall(600)]],
+  ["that was repeated", [() => Promise.reject(new LockBackendError("cut", { retryable: true })), async () => {}]],
+])("a refused cooldown %s proves nothing", async (_, requests) => {
+  const { locks, events } = await open(faulty({ renew: () => requests.shift()!().then(() => false) }));
+  const lock = await locks.acquire("k", { ttl: 500 });
+  expect([await lock.expireIn(5_000), events, requests]).toEqual([false, ["releaseFailed"], []]);
 });
 
 test("runNow only emits the loss", async () => {
   const { locks, events, evict } = await open();
   expect(await runNow(locks, "k", evict)).toBe("paid");
-  expect(events).toEqual(["releaseFailed"]);
+  expect(events).toEqual(["lost"]);
 });
 
 test.each(["lock", "set"])("the signal of a %s aborts, and lost replaces released", async (kind) => {

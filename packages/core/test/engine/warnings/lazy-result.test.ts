@@ -10,7 +10,7 @@ test.each<[string, (locks: Locks, task: () => unknown) => Promise<unknown>]>([
   ["tryWithLock", (locks, task) => locks.tryWithLock("k", task)],
   ["withLocks", (locks, task) => withLocks(locks, ["k", "l"], task)],
   ["withPermits", (locks, task) => withPermits(locks, "k", { permits: 2, limit: 2 }, task)],
-  ["once", (locks, task) => once(locks, "k", { ttl: 30_000 }, task)],
+  ["once", (locks, task) => once(locks, "k", { ttl: 30_000, atLeast: 0 }, task)],
 ])("%s warns of a generator but of no finished result, and still releases", async (_, run) => {
   const warnings: string[] = [];
   await using locks = await createLocks("memory:");
