@@ -30,6 +30,33 @@ describe.each(backends.filter(([name]) => name === "sqlite" || isSelected(name))
       stdout: "",
     });
   });
+
+  test("--retry-failed frees the tick after a status, a missing command and a signal", async () => {
+    const url = await open();
+    const job = ["once", crypto.randomUUID(), "--every", "1d", "--retry-failed"];
+    expect(await dlock(url, ...job, "-c", "echo one; exit 3")).toMatchObject({ status: 3, stdout: "one\n" });
+    expect(await dlock(url, ...job, "--", "./no-such-command")).toMatchObject({ status: 127 });
+    const stopped = start(url, ...job, "-c", "echo three; exec sleep 300");
+    await stopped.printed("three");
+    stopped.child.kill("SIGTERM");
+    expect((await stopped.ended).status).toBe("SIGTERM");
+    await start(url, ...job, "-c", "echo four").printed("four");
+    expect(await dlock(url, ...job, "-c", "echo five")).toMatchObject({ status: 0, stdout: "" });
+  });
+
+  test("neither the lock nor dlock outlasts --at-least", async () => {
+    const url = await open();
+    const job = ["once", crypto.randomUUID(), "--every", "1d", "--at-least", "200ms", "-c", "echo ran"];
+    expect(await dlock(url, ...job)).toMatchObject({ status: 0, stdout: "ran\n" });
+    await expect.poll(() => dlock(url, ...job), { timeout: 60_000 }).toMatchObject({ status: 0, stdout: "ran\n" });
+  });
+});
+
+test("--at-least must be shorter than --every, but --now ignores it", async () => {
+  const job = ["once", "k", "--every", "1m", "--at-least", "1m", "--retry-failed", "-c", "exit 3"];
+  const refused = await dlock(sqlite(), ...job);
+  expect(refused).toMatchObject({ status: 125, stderr: expect.stringContaining("--at-least must be shorter") });
+  expect(await dlock(sqlite(), ...job, "--now")).toEqual({ status: 3, stdout: "", stderr: "" });
 });
 
 test("a tick warns if an unmarked lease blocks it for longer than its period", async () => {

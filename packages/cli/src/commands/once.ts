@@ -1,4 +1,4 @@
-import { LockTimeoutError } from "@dlock/core";
+import { type Lock, LockTimeoutError } from "@dlock/core";
 import { once as oncePerTick, runNow } from "@dlock/core/recipes";
 import { maxTimerMs } from "../terminal/duration.js";
 import { type Exit, exitStatus } from "../terminal/exit-status.js";
@@ -10,25 +10,39 @@ import { runCommand } from "./run-command.js";
 /** The options of `dlock once`. Durations are in milliseconds. */
 export interface OnceOptions extends BackendOptions {
   readonly every?: number | undefined;
+  readonly atLeast?: number | undefined;
+  readonly retryFailed?: boolean | undefined;
   readonly now?: boolean | undefined;
   readonly ttl?: number | undefined;
   readonly owner?: string | undefined;
   readonly conflictExitCode: number;
 }
 
+/** Tells `once` that the run has failed. The exit status reports that to the user. */
+class CommandFailed extends Error {}
+
 /** Runs a command unless another process is running it or has already run it in this tick. */
 export function once(key: string, argv: readonly string[], every: number, options: OnceOptions): Promise<Exit> {
-  const { ttl, owner, conflictExitCode } = options;
+  const { atLeast, retryFailed, ttl, owner, conflictExitCode } = options;
   return runCommand(argv, options, async (locks, task, signal) => {
     warnOfDoublePrefix(locks, key);
-    const ran = await oncePerTick(locks, key, { every, ttl, owner }, task);
+    const job = async (lock: Lock): Promise<void> => {
+      const status = await task(lock);
+      if (retryFailed && status !== exitStatus.ok) throw new CommandFailed();
+    };
+    let isSkipped = false;
+    try {
+      isSkipped = (await oncePerTick(locks, key, { every, atLeast, retryFailed, ttl, owner }, job)) === undefined;
+    } catch (error) {
+      if (!(error instanceof CommandFailed)) throw error;
+    }
     // On a session or connection backend, the lock ends when this process exits. The process therefore stays alive for
-    // the rest of the tick, unless it receives a signal.
+    // as long as it keeps the lock, unless it receives a signal.
     signal.addEventListener("abort", () => {
       void locks.close();
     });
     await locks.close({ grace: signal.aborted ? 0 : Math.min(every, maxTimerMs) });
-    return ran === undefined ? conflictExitCode : undefined;
+    return isSkipped ? conflictExitCode : undefined;
   });
 }
 

@@ -90,16 +90,22 @@ export function createParser(
     "once <key> [command...]",
     "run a scheduled command on only one of the machines that start it",
     "once report --every 5m -- ./report.sh",
+    "once backup --every 1d --at-least 12h --retry-failed -- ./backup.sh",
     "once report --now -- ./report.sh",
   )
     .option("--every <time>", "the interval between runs, matching the crontab", durationWithin(20, Infinity))
+    .option("--at-least <time>", "how long a run keeps others out (default: 90% of --every)", durationWithin(0))
+    .option("--retry-failed", "if the command fails, let the next call in the same tick run it again")
     .option("--now", "run it outside its schedule, unless another run is in progress");
   withCommand(onceCommand, 0).action((key: string, argv: string[], options: OnceOptions & ShellOption) => {
-    const { now, every } = options;
+    const { now, every, atLeast = 0 } = options;
     const command = commandLine(argv, options);
     if (now) return perform(program.opts(), () => onceNow(key, command, withGlobalOptions(options)));
     if (every === undefined) {
       return onceCommand.error("dlock: specify the interval between runs, such as --every 5m, or --now");
+    }
+    if (atLeast >= every) {
+      return onceCommand.error("dlock: --at-least must be shorter than --every, or the next tick would be missed");
     }
     return perform(program.opts(), () => once(key, command, every, withGlobalOptions(options)));
   });

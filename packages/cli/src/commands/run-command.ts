@@ -8,12 +8,12 @@ import { report } from "../terminal/output.js";
 import { type BackendOptions, withLocks } from "./backend-options.js";
 
 /**
- * Acquires the lock and runs the task under it. Resolves with an exit status if the task did not run. `signal` aborts
- * when dlock has to exit.
+ * Acquires the lock and runs the task under it. The task resolves with the command's exit status, and this function
+ * with a status of its own if the task did not run. `signal` aborts when dlock has to exit.
  */
 export type RunLocked = (
   locks: Locks,
-  task: (lock: Lock) => Promise<void>,
+  task: (lock: Lock) => Promise<number>,
   signal: AbortSignal,
 ) => Promise<number | void>;
 
@@ -47,11 +47,12 @@ export async function runCommand(
       throw new LockConfigError("url", "memory:", "a backend that other processes share, such as sqlite:./locks.db");
     }
     let status: number | undefined;
-    const task = async (lock: Lock): Promise<void> => {
+    const task = async (lock: Lock): Promise<number> => {
       const watcher = await Watcher.start(locks.guarantees);
       try {
         stopped.signal.throwIfAborted();
         status = statusOfEnd(await runHeld(lock, command, watcher), argv, options);
+        return status;
       } finally {
         watcher.finish();
       }
