@@ -47,20 +47,18 @@ export function withDeadline<Reply, Value = Reply>(
     const dueAt = Math.max(deadline, monotonicNow());
     let isSettled = false;
     let timer: DeadlineTimer | undefined;
-    const markSettled = () => {
-      isSettled = true;
-      timer?.clear();
-    };
     invoke(call).then(
       (reply) => {
-        markSettled();
+        isSettled = true;
+        timer?.clear();
         // Without a listener, `Value` is the same type as `Reply`.
         resolve(listener === undefined ? (reply as unknown as Value) : listener.answered(reply));
       },
       (error: unknown) => {
         // An error that follows the timeout is late without a pause, and it may fail other calls too.
         if (!isSettled) notePause(error, dueAt);
-        markSettled();
+        isSettled = true;
+        timer?.clear();
         listener?.failed(error);
         reject(error);
       },
@@ -68,12 +66,13 @@ export function withDeadline<Reply, Value = Reply>(
     // Start the timer one microtask later. The in-memory backend has replied by then, so it never needs a timer.
     void resolved.then(() => {
       if (isSettled) return;
-      const fail = () => {
-        if (isSettled) return;
-        isSettled = true;
-        reject(notePause(createTimeoutError(), dueAt));
-      };
-      timer = new DeadlineTimer(() => afterPendingReplies(deadline, fail), options);
+      timer = new DeadlineTimer(() => {
+        afterPendingReplies(deadline, () => {
+          if (isSettled) return;
+          isSettled = true;
+          reject(notePause(createTimeoutError(), dueAt));
+        });
+      }, options);
       timer.set(deadline);
     });
   });
