@@ -8,7 +8,8 @@ const layers = {
   "packages/core": `copies errors collections contract time adapter-kit/lock api
     engine/admission engine/renewal engine/claims engine/holds engine/warnings engine/waiting
     memory combinators adapter-kit/client config backends locks deprecated recipes telemetry`,
-  "packages/redis": `client/keys client/errors client/sockets client/driver client/ioredis client/node-redis client
+  "packages/redis": `client/keys client/errors client/sockets client/driver
+    client/sentinel client/cluster client/sources client/ioredis client/node-redis client
     config
     lock/names lock/scripts lock/notifications lock lock/quorum
     redlock`,

@@ -22,12 +22,12 @@ import { isCertificateDateError } from "./errors/tls-error.js";
 import { wrongServerError } from "./errors/wrong-server.js";
 import type { LockKeys } from "./keys/lock-keys.js";
 import type { Script } from "./driver/script.js";
-import { ClusterNodes } from "./cluster-nodes.js";
-import { ClusterTopology } from "./cluster-topology.js";
+import { ClusterNodes } from "./cluster/cluster-nodes.js";
+import { ClusterTopology } from "./cluster/cluster-topology.js";
 import { ConnectDiagnosis, type ConnectionHistory } from "./connect-diagnosis.js";
-import { setUpConnection } from "./connection-setup.js";
+import { setUpConnection } from "./driver/connection-setup.js";
 import { KnownScripts } from "./known-scripts.js";
-import { ServerClocks } from "./server-clocks.js";
+import { ServerClocks } from "./driver/server-clocks.js";
 
 /** Throttles the reloads of a cluster's slot map that connection failures trigger. */
 const minRefreshIntervalMs = 250;

@@ -1,5 +1,5 @@
 import { delay, monotonicNow } from "@dlock/core/adapter";
-import { maxRedirects, sendAsking } from "./driver/cluster-client.js";
+import { maxRedirects, sendAsking } from "./cluster/cluster-client.js";
 import type { Redirect } from "./driver/driver.js";
 import type { ServerName } from "./driver/server-name.js";
 import { isErrorReply, isTransient, isUnknownScript } from "./errors/error-reply.js";

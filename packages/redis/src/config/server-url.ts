@@ -17,7 +17,7 @@ import {
   type DeploymentAddress,
   notInstalledError,
   type User,
-} from "../client/driver/client-library.js";
+} from "../client/sources/client-library.js";
 import type { ConnectionSource } from "../client/driver/driver.js";
 import { driverNames, refuseClient } from "../client/driver/redis-client.js";
 import type { RedisServer } from "./redis-server.js";

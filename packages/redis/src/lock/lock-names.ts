@@ -1,4 +1,4 @@
-import { movingSlotsError } from "../client/cluster-topology.js";
+import { movingSlotsError } from "../client/cluster/cluster-topology.js";
 import type { CommandConnections } from "../client/command-connections.js";
 import type { ServerConnection } from "../client/driver/driver.js";
 import { errorCodeOf } from "../client/errors/error-reply.js";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterTopology } from "../../src/client/cluster-topology.js";
+import { ClusterTopology } from "../../src/client/cluster/cluster-topology.js";
 
 test("a listing rejects if the client is closed while it confirms the slot map", async () => {
   const node = {

@@ -1,8 +1,14 @@
 import { Connection } from "./connection.js";
 import type { DriverClient, DriverObserver, ServerConnection } from "./driver.js";
-import type { Sentinels } from "./sentinels.js";
 import type { ServerName } from "./server-name.js";
 import type { OpenConnection } from "./single-connection.js";
+
+/** What a client needs of the sentinels that lead it to its primary. */
+interface Sentinels {
+  readonly isPaused: boolean;
+  rotate(): void;
+  close(): void;
+}
 
 /** The client for a standalone server, or for the primary behind Sentinel. */
 export class ServerClient extends Connection implements DriverClient {

@@ -1,5 +1,5 @@
 import type * as Ioredis from "ioredis";
-import { type ClientLibrary, notInstalledError } from "../driver/client-library.js";
+import { type ClientLibrary, notInstalledError } from "../sources/client-library.js";
 import { loadInstalledModule } from "../driver/driver-modules.js";
 import { ioredisOpener } from "./ioredis-connection.js";
 

@@ -1,7 +1,7 @@
 import { LockConfigError } from "@dlock/core";
 import type { Address } from "@dlock/core/adapter";
 import type { Cluster, ClusterOptions, Redis, RedisOptions as DriverOptions } from "ioredis";
-import { clusterSource, type Opener, sentinelSource, serverSource } from "../driver/connection-source.js";
+import { clusterSource, type Opener, sentinelSource, serverSource } from "../sources/connection-source.js";
 import type { ConnectionSource } from "../driver/driver.js";
 import type { IoredisClient } from "../driver/redis-client.js";
 import { nameOf } from "../driver/server-name.js";

@@ -1,4 +1,4 @@
-import { notInstalledError } from "../driver/client-library.js";
+import { notInstalledError } from "../sources/client-library.js";
 import { type DriverPackages, loadInstalledModule } from "../driver/driver-modules.js";
 import type { NodeRedisClient } from "./node-redis-client.js";
 

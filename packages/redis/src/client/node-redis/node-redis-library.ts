@@ -1,5 +1,5 @@
 import { currentTls } from "@dlock/core/tls";
-import type { ClientLibrary } from "../driver/client-library.js";
+import type { ClientLibrary } from "../sources/client-library.js";
 import { loadNodeRedis, newClient, nodeRedisPackages } from "./new-client.js";
 import { nodeRedisOpener } from "./node-redis-connection.js";
 

@@ -6,7 +6,7 @@ import {
   type Opener,
   sentinelSource,
   serverSource,
-} from "../driver/connection-source.js";
+} from "../sources/connection-source.js";
 import type { ConnectionSource } from "../driver/driver.js";
 import { nameOf } from "../driver/server-name.js";
 import { loadNodeRedis, newClient } from "./new-client.js";

@@ -1,6 +1,6 @@
 import type { Address } from "@dlock/core/adapter";
 import { isErrorReply } from "../errors/error-reply.js";
-import type { Connection } from "./connection.js";
+import type { Connection } from "../driver/connection.js";
 
 /** The states of a failover in which its sentinel already names the new primary. */
 const promotedStates = ["reconf_slaves", "update_config"];

@@ -1,13 +1,13 @@
 import type { Address } from "@dlock/core/adapter";
-import type { Connection } from "./connection.js";
-import type { DriverClient, DriverObserver, Redirect, ServerConnection } from "./driver.js";
-import { firstSuccess } from "./first-success.js";
-import { addressOf, type ServerName } from "./server-name.js";
+import type { Connection } from "../driver/connection.js";
+import type { DriverClient, DriverObserver, Redirect, ServerConnection } from "../driver/driver.js";
+import { firstSuccess } from "../driver/first-success.js";
+import { addressOf, type ServerName } from "../driver/server-name.js";
 import { addressOfNode, isSlotList, slotOwnersOf, type SlotRange } from "./slot-list.js";
 import { errorCodeOf, isErrorReply } from "../errors/error-reply.js";
 import { notConnectedError } from "../errors/lock-error.js";
 import { hashSlotCount } from "../keys/hash-slot.js";
-import type { ScriptCall } from "./script.js";
+import type { ScriptCall } from "../driver/script.js";
 import { replyTimeoutMs } from "../sockets/reply-timer.js";
 
 export const maxRedirects = 5;

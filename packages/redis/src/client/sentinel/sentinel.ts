@@ -1,7 +1,7 @@
 import { type Address, monotonicNow } from "@dlock/core/adapter";
 import { isErrorReply } from "../errors/error-reply.js";
-import type { Connection } from "./connection.js";
-import type { ConnectionListener } from "./driver.js";
+import type { Connection } from "../driver/connection.js";
+import type { ConnectionListener } from "../driver/driver.js";
 import { askSentinel, type Peer, type SentinelReport } from "./sentinel-report.js";
 
 /** About 120 ms after this event, the sentinel promotes a replica. Later writes to the old primary are lost. */

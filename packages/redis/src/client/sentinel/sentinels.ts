@@ -2,7 +2,7 @@ import { type Address, delay, messageOf, monotonicNow } from "@dlock/core/adapte
 import { SentinelMembers } from "./sentinel-members.js";
 import type { SentinelReport } from "./sentinel-report.js";
 import { type ConnectToSentinel, Sentinel, type SentinelListener } from "./sentinel.js";
-import { nameOf } from "./server-name.js";
+import { nameOf } from "../driver/server-name.js";
 
 /** A promotion takes about 1.2 s. One that fails is aborted only after `failover-timeout`, three minutes by default. */
 const maxPauseMs = 5_000;

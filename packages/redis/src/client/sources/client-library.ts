@@ -2,10 +2,10 @@ import { LockConfigError } from "@dlock/core";
 import type { Address, ReadSecret } from "@dlock/core/adapter";
 import type { Tls } from "@dlock/core/tls";
 import { clusterSource, type Opener, sentinelSource, serverSource } from "./connection-source.js";
-import type { DriverPackages } from "./driver-modules.js";
-import type { DriverName } from "./redis-client.js";
-import type { ConnectionSource } from "./driver.js";
-import { nameOf } from "./server-name.js";
+import type { DriverPackages } from "../driver/driver-modules.js";
+import type { DriverName } from "../driver/redis-client.js";
+import type { ConnectionSource } from "../driver/driver.js";
+import { nameOf } from "../driver/server-name.js";
 
 /** A client library (ioredis or node-redis) that dlock uses to connect to the servers in a URL. */
 export interface ClientLibrary {

@@ -1,14 +1,14 @@
 import type { Address } from "@dlock/core/adapter";
 import type { SocketObserver } from "../sockets/guarded-socket.js";
-import { ClusterClient } from "./cluster-client.js";
-import { Connection } from "./connection.js";
-import type { ConnectionSource, DriverObserver } from "./driver.js";
-import { openPrimary } from "./primary-connection.js";
-import type { ConnectToSentinel } from "./sentinel.js";
-import { Sentinels } from "./sentinels.js";
-import { ServerClient } from "./server-client.js";
-import { addressOf, nameOf, type ServerName } from "./server-name.js";
-import type { OpenConnection } from "./single-connection.js";
+import { ClusterClient } from "../cluster/cluster-client.js";
+import { Connection } from "../driver/connection.js";
+import type { ConnectionSource, DriverObserver } from "../driver/driver.js";
+import { openPrimary } from "../sentinel/primary-connection.js";
+import type { ConnectToSentinel } from "../sentinel/sentinel.js";
+import { Sentinels } from "../sentinel/sentinels.js";
+import { ServerClient } from "../driver/server-client.js";
+import { addressOf, nameOf, type ServerName } from "../driver/server-name.js";
+import type { OpenConnection } from "../driver/single-connection.js";
 
 /** Returns a function that opens connections to the server at this address. */
 export type Opener = (address: Address, observer: SocketObserver) => OpenConnection;

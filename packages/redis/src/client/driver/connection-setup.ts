@@ -1,9 +1,9 @@
 import { LockBackendError } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
-import type { ServerConnection } from "./driver/driver.js";
-import { selectDatabase } from "./driver/select-database.js";
-import { errorCodeOf, isErrorReply, isAuthFailure, isTransient } from "./errors/error-reply.js";
-import { checkServerMode } from "./errors/wrong-server.js";
+import type { ServerConnection } from "./driver.js";
+import { selectDatabase } from "./select-database.js";
+import { errorCodeOf, isErrorReply, isAuthFailure, isTransient } from "../errors/error-reply.js";
+import { checkServerMode } from "../errors/wrong-server.js";
 import type { ServerClock } from "@dlock/core/adapter";
 
 /**

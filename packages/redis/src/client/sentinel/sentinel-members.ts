@@ -1,10 +1,10 @@
 import { type Address, delay, monotonicNow } from "@dlock/core/adapter";
 import { isAuthFailure } from "../errors/error-reply.js";
 import { authError, notConnectedError } from "../errors/lock-error.js";
-import { headStartMs } from "./first-success.js";
+import { headStartMs } from "../driver/first-success.js";
 import type { Peer, SentinelReport } from "./sentinel-report.js";
 import type { Sentinel } from "./sentinel.js";
-import { nameOf, type ServerName } from "./server-name.js";
+import { nameOf, type ServerName } from "../driver/server-name.js";
 
 const maxLearntSentinels = 100;
 /** After the first report, the other sentinels get twice the time that it took, within these limits. */

@@ -1,5 +1,5 @@
 import { ServerClock } from "@dlock/core/adapter";
-import type { ServerName } from "./driver/server-name.js";
+import type { ServerName } from "./server-name.js";
 
 /** The clock estimates for all servers of a deployment. */
 export class ServerClocks {

@@ -1,8 +1,8 @@
 import type { Address } from "@dlock/core/adapter";
 import { announcedAddressError, failoverError } from "../errors/lock-error.js";
 import type { PrimaryUser, Sentinels } from "./sentinels.js";
-import { nameOf } from "./server-name.js";
-import type { ConnectionEvents, OpenConnection, SingleConnection } from "./single-connection.js";
+import { nameOf } from "../driver/server-name.js";
+import type { ConnectionEvents, OpenConnection, SingleConnection } from "../driver/single-connection.js";
 
 /**
  * Creates a connection to the primary that the sentinels name, which closes when they start to replace that server.

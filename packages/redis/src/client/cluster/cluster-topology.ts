@@ -1,9 +1,9 @@
 import { LockBackendError } from "@dlock/core";
 import { delay, monotonicNow } from "@dlock/core/adapter";
-import type { DriverClient, ServerConnection } from "./driver/driver.js";
-import { isSlotList, slotOwnersOf } from "./driver/slot-list.js";
-import { isErrorReply } from "./errors/error-reply.js";
-import { notConnectedError } from "./errors/lock-error.js";
+import type { DriverClient, ServerConnection } from "../driver/driver.js";
+import { isSlotList, slotOwnersOf } from "./slot-list.js";
+import { isErrorReply } from "../errors/error-reply.js";
+import { notConnectedError } from "../errors/lock-error.js";
 
 /** How long the nodes get to learn of a change from each other. */
 const gossipTimeoutMs = 5_000;

@@ -1,10 +1,10 @@
 import { LockBackendError } from "@dlock/core";
 import { backoff, messageOf, monotonicNow } from "@dlock/core/adapter";
-import type { ServerConnection } from "./driver/driver.js";
-import type { ServerName } from "./driver/server-name.js";
-import { announcedAddressError } from "./errors/lock-error.js";
-import { measureClock } from "./connection-setup.js";
-import type { ServerClocks } from "./server-clocks.js";
+import type { ServerConnection } from "../driver/driver.js";
+import type { ServerName } from "../driver/server-name.js";
+import { announcedAddressError } from "../errors/lock-error.js";
+import { measureClock } from "../driver/connection-setup.js";
+import type { ServerClocks } from "../driver/server-clocks.js";
 
 /** A node's backoff starts over after this long without a failure. */
 const backoffResetMs = 5_000;
