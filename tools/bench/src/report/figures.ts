@@ -2,6 +2,7 @@
 export const figureNames = [
   "rate",
   "cpu",
+  "allocated",
   "p50",
   "p99",
   "maxWait",

@@ -16,6 +16,7 @@ const percent = (value: number) => `${digits(100 * value)}%`;
 export const columns: Readonly<Record<FigureName, Column>> = {
   rate: { title: "locks/s", format: digits },
   cpu: { title: "client CPU", format: micros },
+  allocated: { title: "allocated", format: kilobytes },
   p50: { title: "p50 wait", format: ms },
   p99: { title: "p99 wait", format: ms },
   maxWait: { title: "max wait", format: ms },

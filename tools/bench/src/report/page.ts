@@ -86,6 +86,7 @@ function uncontended(results: readonly ComparisonResult[]): string {
   const rates = subjectTable(results, "network-1", [
     ...throughput("1 in flight", "network-1"),
     ...throughput("64 in flight", "network-64"),
+    ...throughput("256 in flight", "network-256"),
     ...throughput("Reused key", "network-reused"),
   ]);
   const trips = subjectTable(results, "round-trips", [
@@ -94,7 +95,7 @@ function uncontended(results: readonly ComparisonResult[]): string {
   ]).map((row) => row.toSpliced(1, 1));
   return `## Uncontended locks
 
-This is the throughput at a 1 ms round trip. Every lock has a new key, like \`order:<id>\`, except in the last two columns, where one caller reuses its key. With one call in flight, round trips decide. With 64, they overlap, so CPU time and connections decide.
+This is the throughput at a 1 ms round trip. Every lock has a new key, like \`order:<id>\`, except in the last two columns, where one caller reuses its key. With one call in flight, round trips decide. With more, they overlap, so CPU time and connections decide.
 
 ${markdown(rates, 2)}
 
@@ -190,12 +191,13 @@ function loopback(results: readonly ComparisonResult[]): string {
   const table = subjectTable(results, "uncontended-1", [
     ...throughput("1 in flight", "uncontended-1"),
     figure("Client CPU per lock", "uncontended-1", "cpu"),
+    figure("Allocated per lock", "uncontended-1", "allocated"),
     ...throughput("64 in flight", "uncontended-64"),
   ]);
   const paused = lookUp(results, "redis-quorum")("paused-1") ?? {};
   return `## On loopback
 
-Without a network, CPU time decides the throughput of uncontended locks. Every lock has a new key.
+Without a network, CPU time decides the throughput of uncontended locks. Every lock has a new key. _Allocated_ counts the bytes on the JavaScript heap, including garbage.
 
 ${markdown(table, 2)}
 

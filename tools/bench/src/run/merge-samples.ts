@@ -6,9 +6,11 @@ export function mergeSamples(samples: readonly LoadSample[], windowMs: number, i
   const served = samples.flatMap((sample) => sample.served);
   const wait = quantilesOf(samples.flatMap((sample) => sample.waits));
   const handOffs = samples.flatMap((sample) => sample.handOffs);
+  const allocated = samples.flatMap((sample) => sample.allocated ?? []);
   return {
     rate: (1_000 * sum(served)) / windowMs,
     cpu: sum(samples.map(({ cpu }) => cpu)) / sectionsIn(samples),
+    ...(allocated.length > 0 && { allocated: sum(allocated) / sectionsIn(samples) }),
     p50: wait(0.5),
     p99: wait(0.99),
     ...(handOffs.length > 0 && { handOff: sum(handOffs) / handOffs.length }),

@@ -113,7 +113,7 @@ export const comparisons: readonly Comparison[] = [
     name: "redis",
     title: "Redis",
     server: "redis",
-    workloads: [...loopback, ...network],
+    workloads: [...loopback, ...network, "network-256"],
     subjects: [
       bareRedis,
       dlock(),

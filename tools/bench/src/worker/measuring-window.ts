@@ -1,3 +1,5 @@
+import { countAllocations } from "./process-usage.js";
+
 /** The callers work for `rampUpMs` before the window opens, and the window lasts for `windowMs`. */
 export interface Timing {
   readonly rampUpMs: number;
@@ -16,6 +18,8 @@ export interface LoadSample {
   readonly total: number;
   /** The CPU time for all of those sections, in µs. */
   readonly cpu: number;
+  /** The bytes that those sections allocated on the heap. A JVM does not report them. */
+  readonly allocated?: number;
 }
 
 /** Counts the critical sections of one process. All processes use the same window, even if their callers starve. */
@@ -23,6 +27,7 @@ export class MeasuringWindow {
   readonly #opensAt: number;
   readonly #closesAt: number;
   readonly #cpuAtStart = process.cpuUsage();
+  readonly #stopCounting = countAllocations();
   readonly #served: number[];
   readonly #waits: number[] = [];
   readonly #handOffs: number[] = [];
@@ -66,6 +71,7 @@ export class MeasuringWindow {
       handOffs: this.#handOffs,
       total: this.#total,
       cpu: user + system,
+      allocated: this.#stopCounting(),
     };
   }
 }

@@ -41,6 +41,7 @@ export const workloads: readonly Workload[] = [
   uncontended(64),
   load("network-1", "1 ms round trip, uncontended, 1 in flight", { callers: 1, keys: "new" }, network),
   load("network-64", "1 ms round trip, uncontended, 64 in flight", { callers: 64, keys: "new" }, network),
+  load("network-256", "1 ms round trip, uncontended, 256 in flight", { callers: 256, keys: "new" }, network),
   load(
     "network-reused",
     "1 ms round trip, a reused key, 1 in flight",
