@@ -53,6 +53,13 @@ function explainMistake(method: SectionMethod, args: readonly unknown[]): string
   return undefined;
 }
 
+/** Throws `LockConfigError` if the caller of a recipe forgot to await `createLocks`. */
+export function refusePromise(locks: unknown): void {
+  if (!isPromise(locks) || "withLock" in Object(locks)) return;
+  const message = "locks is a promise. Await createLocks() before you pass its result.";
+  throw new LockConfigError({ field: "locks", value: locks, accepted: "the result of await createLocks()", message });
+}
+
 function isPromise(value: unknown): boolean {
   return typeof value === "object" && value !== null && "then" in value && typeof value.then === "function";
 }

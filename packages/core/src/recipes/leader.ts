@@ -3,6 +3,7 @@ import type { Lock } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import { awaitConfirmation } from "../engine/claims/background-releases.js";
 import { ScopedLocks } from "../locks/scoped-locks.js";
+import { refusePromise } from "../locks/section-arguments.js";
 import { checkDuration, checkFields, checkTtl } from "../contract/check.js";
 import type { FencingToken } from "../contract/fencing-token.js";
 import type { HolderStatus } from "../contract/lock-status.js";
@@ -112,6 +113,7 @@ export interface Election<Yielded extends Term = Term> {
  * ```
  */
 export function leader(locks: Locks, name: string, options: LeaderOptions = {}): Election<LockTerm> {
+  refusePromise(locks);
   checkKey(name, "name");
   const settings = checkLeader(options);
   const current = async () => (await ScopedLocks.inspectHolders(locks, name)).holders[0];

@@ -6,6 +6,7 @@ import type { AcquireOptions } from "../api/options.js";
 import { definedOptions, type InternalOptions, internalOptions, type SetProgress } from "../api/internal-options.js";
 import { awaitConfirmation } from "../engine/claims/background-releases.js";
 import { ScopedLocks } from "../locks/scoped-locks.js";
+import { refusePromise } from "../locks/section-arguments.js";
 import { checkDuration, checkFields, checkSignal } from "../contract/check.js";
 import { gateTag, withoutGateTag } from "../contract/mark-key.js";
 import { checkKey, checkTextBefore } from "../contract/text.js";
@@ -64,6 +65,7 @@ const roundTrips = 2;
  * ```
  */
 export async function acquirePermits(locks: Locks, key: string, options: PermitOptions): Promise<LockSet> {
+  refusePromise(locks);
   const scope = ScopedLocks.scopeOf(locks);
   checkOptions(scope?.prefix ?? "", key, options);
   const { permits, ...lockOptions } = options;

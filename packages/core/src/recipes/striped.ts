@@ -4,7 +4,7 @@ import { acquireOptionNames } from "../api/lock-request.js";
 import type { Lock } from "../api/lock.js";
 import type { Locks, Task } from "../api/locks.js";
 import type { AcquireOptions } from "../api/options.js";
-import { parseSectionArguments, type SectionArguments } from "../locks/section-arguments.js";
+import { parseSectionArguments, refusePromise, type SectionArguments } from "../locks/section-arguments.js";
 import { checkDuration, checkFields, checkSignal } from "../contract/check.js";
 import { checkKey, checkTextBefore } from "../contract/text.js";
 import { isLockError, isRetryable } from "../errors/classify.js";
@@ -71,6 +71,7 @@ export interface Striped {
  * ```
  */
 export function striped(locks: Locks, name: string, stripes: number): Striped {
+  refusePromise(locks);
   if (!Number.isSafeInteger(stripes) || stripes < 1) {
     throw new LockConfigError("stripes", stripes, "a whole number from 1", name);
   }

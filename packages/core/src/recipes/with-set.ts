@@ -3,7 +3,7 @@ import type { Locks } from "../api/locks.js";
 import type { AcquireOptions } from "../api/options.js";
 import { awaitConfirmation } from "../engine/claims/background-releases.js";
 import { throwIfLostAtRelease } from "../locks/scoped-locks.js";
-import { parseSectionArguments, type SectionArguments } from "../locks/section-arguments.js";
+import { parseSectionArguments, refusePromise, type SectionArguments } from "../locks/section-arguments.js";
 import { LockLostError } from "../errors/errors.js";
 import { LockHandle } from "../engine/holds/lock-handle.js";
 import { runInSections, runOutside } from "../engine/waiting/section.js";
@@ -47,6 +47,7 @@ export async function withLocks<Result>(
   keys: readonly string[],
   ...rest: SectionArguments<AcquireOptions, SetTask<Result>>
 ): Promise<Result> {
+  refusePromise(locks);
   const { options, task } = parseSectionArguments("withLocks", keys, rest);
   return runAndReleaseSet(await locks.acquireAll(keys, options), task);
 }

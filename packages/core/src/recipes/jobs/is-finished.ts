@@ -3,6 +3,7 @@ import { checkLockRequest } from "../../api/lock-request.js";
 import type { Locks } from "../../api/locks.js";
 import { callBackend } from "../../locks/call-backend.js";
 import { ScopedLocks } from "../../locks/scoped-locks.js";
+import { refusePromise } from "../../locks/section-arguments.js";
 import type { HolderStatus, LockStatus } from "../../contract/lock-status.js";
 import { type FinishedMark, readMark } from "./finished-mark.js";
 
@@ -22,6 +23,7 @@ import { type FinishedMark, readMark } from "./finished-mark.js";
  * ```
  */
 export async function isFinished(locks: Locks, { key, keyIsCut, holders }: LockStatus): Promise<boolean> {
+  refusePromise(locks);
   const scope = ScopedLocks.scopeOf(locks);
   const [holder, ...others] = holders;
   if (scope === undefined || keyIsCut || holder?.mode !== "exclusive" || others.length > 0) return false;

@@ -1,5 +1,6 @@
 import type { Locks, Task } from "../../api/locks.js";
 import { ScopedLocks } from "../../locks/scoped-locks.js";
+import { refusePromise } from "../../locks/section-arguments.js";
 import { maxTimerMs } from "../../contract/check.js";
 import { sharedByCopies } from "../../copies/shared.js";
 import { checkKey } from "../../contract/text.js";
@@ -55,6 +56,7 @@ export async function once<Result>(
     }
   | undefined
 > {
+  refusePromise(locks);
   const settings = checkOnce(options, checkKey(key), failoverWaitMs(locks, key));
   if (typeof task !== "function") throw new LockConfigError("task", task, "a function", key);
   if (options.next && settings.periodMs === undefined) warnOfPastNext(locks, key);

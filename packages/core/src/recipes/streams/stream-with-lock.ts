@@ -2,7 +2,7 @@ import type { Lock } from "../../api/lock.js";
 import type { Locks } from "../../api/locks.js";
 import type { AcquireOptions } from "../../api/options.js";
 import { ScopedLocks } from "../../locks/scoped-locks.js";
-import { parseSectionArguments, type SectionArguments } from "../../locks/section-arguments.js";
+import { parseSectionArguments, refusePromise, type SectionArguments } from "../../locks/section-arguments.js";
 import type { Signal } from "../../contract/signal.js";
 import { onAbort } from "../../time/on-abort.js";
 import { LockedSource } from "./locked-source.js";
@@ -77,6 +77,7 @@ export function streamWithLock(
   ...rest: SectionArguments<AcquireOptions, StreamTask<Streamable>>
 ): Promise<unknown> {
   return new Promise((resolve, reject) => {
+    refusePromise(locks);
     const { options, task } = parseSectionArguments("streamWithLock", key, rest);
     const call: Promise<unknown> = locks.withLock(key, options, async (lock) => {
       const stop = new AbortController();

@@ -3,6 +3,7 @@ import type { Locks } from "../../api/locks.js";
 import type { AcquireOptions } from "../../api/options.js";
 import { withJson } from "../../api/with-json.js";
 import { ScopedLocks } from "../../locks/scoped-locks.js";
+import { refusePromise } from "../../locks/section-arguments.js";
 import { checkFields } from "../../contract/check.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { HolderStatus } from "../../contract/lock-status.js";
@@ -149,6 +150,7 @@ function openId(
   options: AcquireOptions | undefined,
   fields: readonly string[],
 ): IdCall {
+  refusePromise(locks);
   const target = ScopedLocks.locate(locks, key);
   if (target === undefined) {
     refuseForeign("locks", locks, "the result of createLocks, or a wrapper that forwards tryAcquire immediately");

@@ -6,6 +6,7 @@ import type { TryOptions } from "../../api/options.js";
 import { isStackless } from "../../api/timeout-error.js";
 import { certainUntil, isFresh, leaseEnd } from "../../engine/renewal/lease-validity.js";
 import { type Scope, ScopedLocks } from "../../locks/scoped-locks.js";
+import { refusePromise } from "../../locks/section-arguments.js";
 import { checkFields, checkTtl } from "../../contract/check.js";
 import type { Claim } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
@@ -30,6 +31,7 @@ export const requestFields: readonly string[] = ["backendTimeout", "signal"];
 export const releaseFields: readonly string[] = [...requestFields, "warnInTransaction"];
 
 export function checkScope(locks: Locks): Scope {
+  refusePromise(locks);
   const scope = ScopedLocks.scopeOf(locks);
   if (scope === undefined) {
     refuseForeign("locks", locks, "the result of createLocks, or a wrapper that forwards on() immediately");
