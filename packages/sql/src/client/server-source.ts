@@ -138,11 +138,12 @@ export function loadServerDriver(name: string): unknown {
       firstError ??= error;
     }
   }
-  const message = `The ${name} driver is not installed. Run: npm install ${name}`;
+  const inBundle = `bundle needs import { sqlProvider } from "@dlock/sql/${name === "pg" ? "postgres" : "mysql"}"`;
+  const message = `The ${name} driver is not installed. Run: npm install ${name}. A ${inBundle}`;
   throw new LockConfigError({
     field: "driver",
     value: name,
-    accepted: `the driver to be installed: npm install ${name}`,
+    accepted: `the driver to be installed: npm install ${name}; a ${inBundle}`,
     cause: firstError,
     message,
   });

@@ -26,6 +26,8 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
       : [
           "pool=5&connectionLimit=1&queueLimit=1&waitForConnections=false&connectTimeout=1",
           "dateStrings=true&bigNumberStrings=false&typeCast=false&rowsAsArray=true&nestTables=true",
+          "multipleStatements=true&namedPlaceholders=true&stringifyObjects=true&noBackslashEscapes=true",
+          "compress=true&pipelining=true&maxAllowedPacket=1&trace=false&debug=true&disableEval=true",
         ]),
   ])("both entry points accept ?%s", (query) => expectSameLocks(`${database.url}?${query}`));
 

@@ -102,8 +102,9 @@ test("a missing server driver is reported with its install command as soon as th
 for (const url of ["postgres://db/app", "mariadb://db/app"])
   try { sqlProvider({ url }) } catch ({ code, message }) { console.log(code, message) }`;
   writeFileSync(join(folder, "main.mjs"), program);
-  const sentence = (name: string) => `LOCK_CONFIG The ${name} driver is not installed. Run: npm install ${name}`;
-  expect((await run()).split("\n")).toEqual([sentence("pg"), sentence("mysql2")]);
+  const sentence = (name: string, entryPoint: string) =>
+    `LOCK_CONFIG The ${name} driver is not installed. Run: npm install ${name}. A bundle needs import { sqlProvider } from "@dlock/sql/${entryPoint}"`;
+  expect((await run()).split("\n")).toEqual([sentence("pg", "postgres"), sentence("mysql2", "mysql")]);
 });
 
 test("the driver of a server is also found in the working directory", async () => {
