@@ -226,6 +226,17 @@ const onPostgres: readonly Row[] = [
     },
   ],
   [
+    "SCHEMAS_SHARE_LOCKS",
+    "advisory locks in two schemas",
+    /^warn +schema .*share its locks.*other/,
+    async () => {
+      const url = `${await urlOf("CREATE SCHEMA other")}?strategy=advisory`;
+      await servers.withTables(url);
+      await servers.withTables(`${url}&schema=other`);
+      return url;
+    },
+  ],
+  [
     "READ_ONLY",
     "a read-only database",
     /^fail .*read-only/,

@@ -12,6 +12,7 @@ const noticeChecks: Readonly<Record<string, readonly [string, Finding["level"]]>
   NO_CHANNEL: ["waiting", "warn"],
   READ_ONLY: ["replica", "fail"],
   REFUSED: ["reachable", "warn"],
+  SCHEMAS_SHARE_LOCKS: ["schema", "warn"],
   TABLE_ELSEWHERE: ["schema", "fail"],
   TABLE_OF_ROLE: ["schema", "warn"],
   TABLE_OPEN: ["schema", "warn"],

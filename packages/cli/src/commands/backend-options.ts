@@ -1,4 +1,5 @@
-import { createLocks, type Locks, type LocksOptions } from "@dlock/core";
+import { createLocks, type Locks, type ProviderNotice } from "@dlock/core";
+import { helpUrl, warnOfUrlFlag, warnProcess } from "@dlock/core/adapter";
 import { setWriteMode } from "../terminal/standard-streams.js";
 
 /** The global options, which every subcommand accepts. */
@@ -11,13 +12,17 @@ export interface BackendOptions {
 
 /** Creates a `Locks` instance from the options, passes it to `work`, and closes it afterwards. */
 export async function withLocks<Result>(
-  { url, config, prefix }: BackendOptions,
+  { url, config, prefix, ttl }: BackendOptions & { readonly ttl?: number | undefined },
   work: (locks: Locks) => Promise<Result>,
-  on?: LocksOptions["on"],
+  onWarning?: (warning: ProviderNotice) => void,
 ): Promise<Result> {
   // The limits that a configuration sets for an application's tasks do not suit a deployment or a backup.
   const unlimited = { waitTimeout: Number.POSITIVE_INFINITY, maxHold: Number.POSITIVE_INFINITY };
-  const locks = await createLocks(url ?? config, { prefix, on, ...unlimited });
+  const supplied = { prefix, ttl, ...unlimited };
+  const locks = await createLocks(url ?? config, { ...supplied, on: onWarning && { warning: onWarning } });
+  const emit = (notice: ProviderNotice): void =>
+    (onWarning ?? warnProcess)({ ...notice, helpUrl: helpUrl(notice.code) });
+  if (url !== undefined) warnOfUrlFlag(url, supplied, { emit });
   // Writes have to block until now: a JavaScript configuration file may print a message and call `process.exit`.
   setWriteMode("background");
   try {

@@ -1,5 +1,5 @@
 import { type Finding, type LockProvider, missingFeatures, openProviders, type ProviderNotice } from "@dlock/core";
-import { printable } from "@dlock/core/adapter";
+import { printable, warnOfUrlFlag } from "@dlock/core/adapter";
 import { withAdvice } from "../checks/advice.js";
 import { examine } from "../checks/examine.js";
 import { failure, findingsOf } from "../checks/notices.js";
@@ -10,7 +10,7 @@ import type { BackendOptions } from "./backend-options.js";
 const colors = { ok: "green", warn: "yellow", fail: "red" } as const;
 
 /** Checks each configured backend and prints one line per finding. Resolves with the exit status. */
-export async function doctor({ url, config, json }: BackendOptions): Promise<number> {
+export async function doctor({ url, config, prefix, json }: BackendOptions): Promise<number> {
   const notices: ProviderNotice[] = [];
   let status: number = exitStatus.ok;
   const show = async (backend: string | undefined, findings: readonly Finding[]): Promise<void> => {
@@ -25,10 +25,12 @@ export async function doctor({ url, config, json }: BackendOptions): Promise<num
     }
   };
 
-  const opened = await openProviders(url ?? config, { emit: (notice) => notices.push(notice) }).catch(
-    (error: unknown) => show(undefined, [failure("configuration", error)]),
+  const context = { emit: (notice: ProviderNotice) => notices.push(notice) };
+  const opened = await openProviders(url ?? config, context).catch((error: unknown) =>
+    show(undefined, [failure("configuration", error)]),
   );
   if (opened === undefined) return status;
+  if (url !== undefined) warnOfUrlFlag(url, { prefix }, context);
   try {
     await show(undefined, []);
     // Backends are checked sequentially, because a notice does not identify the backend that emitted it.

@@ -70,7 +70,7 @@ export async function runCommand(
       throw error;
     }
   };
-  const exit = await withLocks(options, runUnderLock, { warning: printWarning });
+  const exit = await withLocks(options, runUnderLock, printWarning);
   // If a signal caused the exit, dlock has to die from that signal too. Otherwise a shell loop would continue after
   // Ctrl-C, and systemd would not record a clean stop.
   return [...received].find((signal) => statusOf(signal) === exit) ?? exit;
@@ -78,7 +78,8 @@ export async function runCommand(
 
 function printWarning(warning: ProviderNotice): void {
   // These warnings would recur on every run, and cron emails any output.
-  if (["IGNORED_SETTING", "IGNORED_TTL"].includes(warning.code) && !process.stderr.isTTY) return;
+  const recurs = ["IGNORED_SETTING", "IGNORED_TTL", "SCHEMAS_SHARE_LOCKS"].includes(warning.code);
+  if (recurs && !process.stderr.isTTY) return;
   warnProcess(warning);
 }
 

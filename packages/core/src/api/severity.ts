@@ -48,6 +48,7 @@ const warningCodes: ReadonlySet<string> = new Set([
   "OTHER_LIBRARY",
   "PREFIX_TWICE",
   "RESERVED_KEY",
+  "SCHEMAS_SHARE_LOCKS",
   "SHORT_TTL",
   "STREAM_UNREAD",
   "TABLE_OPEN",

@@ -3,6 +3,7 @@ import { pathToFileURL } from "node:url";
 import { membersOf, schemeOf, suggestUrl } from "../config/check-config.js";
 import type { BackendRef, Config } from "../config/config.js";
 import { importFrom, isImportUnsupported, requireFrom } from "../adapter-kit/client/module-loading.js";
+import { explainUrl } from "../adapter-kit/client/url-options.js";
 import { ownFile } from "../adapter-kit/lock/own-file.js";
 import { workingDirectory } from "../adapter-kit/client/working-directory.js";
 import type { ProviderFactory } from "../contract/provider.js";
@@ -94,7 +95,7 @@ export async function loadAdapter(url: string): Promise<ProviderFactory> {
   if (scheme === "memory") return createMemory;
   const adapter = Object.hasOwn(adapters, scheme) ? adapters[scheme] : undefined;
   if (adapter === undefined) {
-    const suggestedUrl = suggestUrl(url);
+    const suggestedUrl = suggestUrl(url) ?? explainUrl(url);
     if (suggestedUrl !== undefined) throw new LockConfigError("url", url, suggestedUrl);
     const accepted = `a scheme out of memory:, ${Object.keys(adapters).join(":, ")}:, or an entry that names its package: { url, adapter }`;
     throw new LockConfigError("url", placeholderOf(url) ?? `${scheme}:`, accepted);

@@ -4,9 +4,11 @@ import type { DefaultOptions } from "../config/config-defaults.js";
 import { withPath } from "../config/config-path.js";
 import type { BackendConfig, Config } from "../config/config.js";
 import { warnOfDroppedDefaults } from "../config/dropped-defaults.js";
+import type { Expansions } from "../config/interpolate.js";
 import { loadConfig } from "../config/load-config.js";
 import type { LockProvider, ProviderCloseOptions, ProviderContext } from "../contract/provider.js";
 import { closeAll, ConfiguredBackends } from "./configured-backends.js";
+import { warnOfStrayConfig } from "./stray-text.js";
 import { delegatesOf } from "../combinators/wrapper.js";
 
 /**
@@ -67,6 +69,7 @@ export function openProviders(
 ): Promise<OpenProviders> {
   return withBackends(where, context, true, async (backends) => {
     warnOfUnreachableRoutes(await backends.openRouted(), backends.defaults.prefix ?? "", context);
+    warnOfStrayConfig({ prefix: backends.defaults.prefix }, backends.expansions, context);
     if (!where) warnOfDroppedDefaults([backends.defaults], context);
     return { providers: backends.opened, combined: backends.combined, close: () => backends.close() };
   });
@@ -99,6 +102,7 @@ export interface OpenBackend {
   /** What errors call the backend. */
   readonly name: string;
   readonly defaults: DefaultOptions;
+  readonly expansions?: Expansions | undefined;
   readonly close: (options?: ProviderCloseOptions) => Promise<void>;
 }
 
@@ -129,6 +133,7 @@ export function openBackend(
     provider: await backends.openRouted(),
     name: backends.describeRouted(),
     defaults: backends.defaults,
+    expansions: backends.expansions,
     close: (options) => backends.close(options),
   }));
 }

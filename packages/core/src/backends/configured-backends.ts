@@ -19,7 +19,7 @@ import { maskedValue } from "../errors/masked-text.js";
 import { masked } from "../errors/masked.js";
 import { loadAdapter, loadThirdPartyAdapter } from "./adapters.js";
 import { checkRequirements } from "./check-backend.js";
-import { warnOfStrayText } from "./stray-text.js";
+import { warnOfStrayConfig } from "./stray-text.js";
 
 /** Creates the providers of one configuration. Each named backend is created once, however often it is referenced. */
 export class ConfiguredBackends {
@@ -30,16 +30,18 @@ export class ConfiguredBackends {
   /** The configuration. A single entry is wrapped in a configuration with one backend, which has the name `"where"`. */
   readonly config: Config;
   readonly defaults: LoadedConfig["defaults"];
+  readonly expansions: LoadedConfig["expansions"];
   readonly #isSingle: boolean;
   readonly #folder: string;
   readonly #context: ProviderContext;
   readonly #isStrict: boolean;
   readonly #namedProviders = new Map<string, Promise<LockProvider>>();
 
-  constructor({ content, defaults, folder }: LoadedConfig, context: ProviderContext, isStrict: boolean) {
+  constructor({ content, defaults, expansions, folder }: LoadedConfig, context: ProviderContext, isStrict: boolean) {
     this.#isSingle = !("backends" in content);
     this.config = this.#isSingle ? { backends: { where: content as BackendConfig } } : (content as Config);
     this.defaults = defaults;
+    this.expansions = expansions;
     this.#folder = folder;
     this.#context = context;
     this.#isStrict = isStrict;
@@ -105,7 +107,7 @@ export class ConfiguredBackends {
     const provider = checkProvider("createProvider", await createMasked(create, entry as ProviderEntry, this.#context));
     this.opened.push({ name: nameOf(entry.url), provider });
     warnOfConflictingOptions(entry as ProviderEntry, this.#context);
-    warnOfStrayText(entry as ProviderEntry, this.#context);
+    warnOfStrayConfig(entry, this.expansions, this.#context);
     return provider;
   }
 

@@ -41,8 +41,9 @@ export interface BackendOptions {
    */
   readonly tls?: object | undefined;
   /**
-   * The password of the user in the URL. In code it can be a function, which dlock calls before each connection
-   * attempt. For `redis:`, `redis+quorum:`, `zookeeper:`, `mongodb:`, `postgres:`, `mysql:` URLs.
+   * The password of the user in the URL. An empty string means none. In code it can be a function, which dlock calls
+   * before each connection attempt. For `redis:`, `redis+quorum:`, `zookeeper:`, `mongodb:`, `postgres:`, `mysql:`
+   * URLs.
    */
   readonly password?: Secret | undefined;
   /**
@@ -105,8 +106,8 @@ export interface BackendOptions {
    */
   readonly table?: string | undefined;
   /**
-   * The table's schema. Default: the schema on the search path that contains the table, or else the first one. For
-   * `postgres:` URLs.
+   * The table's schema. Default: the schema on the search path that contains the table, or else the first one. It
+   * separates locks only with the strategy version. For `postgres:` URLs.
    *
    * The table's database. Default: the database in the URL. For `mysql:` URLs.
    *

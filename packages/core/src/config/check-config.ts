@@ -1,3 +1,4 @@
+import { explainUrl } from "../adapter-kit/client/url-options.js";
 import { maxMembers } from "../combinators/quorum/quorum.js";
 import { maxRoutes } from "../combinators/route.js";
 import { checkCount, checkFields, checkPlain } from "../contract/check.js";
@@ -103,7 +104,7 @@ export function checkEntry(path: string, entry: unknown, names: readonly string[
 
 function checkUrl(path: string, url: unknown): void {
   if (typeof url !== "string" || !urlScheme.test(url)) {
-    const suggestedUrl = typeof url === "string" ? suggestUrl(url) : undefined;
+    const suggestedUrl = typeof url === "string" ? (suggestUrl(url) ?? explainUrl(url)) : undefined;
     throw new LockConfigError(
       path,
       url,

@@ -20,7 +20,7 @@ function firstWritableByOthers(paths: readonly string[]): string | undefined {
   });
 }
 
-const names = ["dlock.config.json", "dlock.config.jsonc", "dlock.config.js", "dlock.config.mjs", "dlock.config.ts"];
+const usualNames = ["json", "jsonc", "js", "mjs", "ts"].map((extension) => `dlock.config.${extension}`);
 
 const otherFormats = ["dlock.config.yml", "dlock.config.yaml", "dlock.config.toml"];
 /** The `accepted` text of the error for a configuration file in an unsupported format. */
@@ -47,6 +47,15 @@ export interface FoundConfig {
  */
 export function findConfig(): FoundConfig {
   const start = absolutePath("");
+  // Earlier releases do not know the last name. It must not hide a file that they use, which may name other locks.
+  const found = findNearest(start, usualNames) ?? findNearest(start, ["dlock.config.mts"]);
+  if (found !== undefined) return found;
+  const other = otherFormats.find((name) => exists(join(start, name)));
+  if (other !== undefined) throw new LockConfigError("configuration file", other, useJsonInstead);
+  return {};
+}
+
+function findNearest(start: string, names: readonly string[]): FoundConfig | undefined {
   const folders = ancestorsOf(start);
   const projectRoot = folders.find((folder) => exists(join(folder, "package.json"))) ?? start;
   const last = folders.indexOf(projectRoot);
@@ -63,9 +72,7 @@ export function findConfig(): FoundConfig {
     }
     return { file, above, unsafe };
   }
-  const other = otherFormats.find((name) => exists(join(start, name)));
-  if (other !== undefined) throw new LockConfigError("configuration file", other, useJsonInstead);
-  return {};
+  return undefined;
 }
 
 /** A broken symbolic link counts as existing: failing to read it is better than silently using a file further up. */

@@ -1,4 +1,4 @@
-import { secretFile } from "../adapter-kit/client/secret.js";
+import { type ReadSecret, secretFile } from "../adapter-kit/client/secret.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { recordPlaceholder } from "../errors/display-value.js";
 import { childPath } from "./config-path.js";
@@ -12,26 +12,71 @@ const fileReference = /^\$\{file:([^{}]+)\}$/;
  */
 const passwordFile = /^[a-z][a-z\d+.-]*:\/\/[^/?#@:]*:\$\{file:[^{}?#]+\}@/i;
 
-/**
- * Returns a deep copy with environment variables substituted in string values, but not in field names. A value that is
- * entirely `${file:…}` becomes a function that reads the file. Throws `LockConfigError` if a variable is unset and has
- * no default.
- */
-export function interpolate(value: unknown, path: string): unknown {
-  if (typeof value === "string") {
-    const [, file] = fileReference.exec(value) ?? [];
-    return file === undefined ? substitute(value, path) : secretFile(path, file);
-  }
-  if (Array.isArray(value)) return value.map((item, index) => interpolate(item, childPath(path, index)));
-  if (!isPlain(value)) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([name, item]) => [name, interpolate(item, childPath(path, name))]),
-  );
+/** Matches the path of a backend's URL, followed by a dot. */
+const urlPath = /^(?:backends\.[\w-]+\.)?(?:quorum\[\d+\]\.|migrate\.(?:from|to)\.)*(?:url\.)?$/;
+
+/** How a string of the configuration was expanded. */
+export interface Expansion {
+  /** The result, except that a deliberate `$${` is still written that way. */
+  readonly text: string;
+  /** The variables that were substituted, each with the index of its value in `text`. */
+  readonly variables: readonly { readonly name: string; readonly value: string; readonly index: number }[];
 }
 
-function substitute(text: string, path: string): string {
-  const withPasswordFile = passwordFile.test(text.replace(/\$\{(?!file:)[^{}]*\}/g, "x"));
-  return text.replace(reference, (found, literal: string | undefined, inside: string, end: string) => {
+/** Maps each string that had a `${` to its expansion. The key is the expanded string. */
+export type Expansions = ReadonlyMap<string, Expansion>;
+
+export interface Interpolated {
+  readonly content: unknown;
+  readonly expansions: Expansions;
+}
+
+/**
+ * Resolves with a deep copy in which environment variables are substituted in string values, but not in field names. A
+ * value that is entirely `${file:…}` becomes a function that reads the file. A backend's URL is read at once instead,
+ * because it must not change while locks are held. Rejects with `LockConfigError` if a variable is unset and has no
+ * default.
+ */
+export async function interpolate(config: unknown): Promise<Interpolated> {
+  const expansions = new Map<string, Expansion>();
+  const urlFiles = new Set<unknown>();
+  const copy = (value: unknown, path: string): unknown => {
+    if (typeof value === "string") {
+      const [, file] = fileReference.exec(value) ?? [];
+      if (file === undefined) return value.includes("${") ? substitute(value, path, expansions) : value;
+      const read = secretFile(path, file);
+      if (urlPath.test(`${path}.`)) urlFiles.add(read);
+      return read;
+    }
+    if (Array.isArray(value)) return value.map((item, index) => copy(item, childPath(path, index)));
+    if (!isPlain(value)) return value;
+    return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, copy(item, childPath(path, name))]));
+  };
+  const content = copy(config, "");
+  if (urlFiles.size > 0) await readUrls(content, urlFiles);
+  return { content, expansions };
+}
+
+/** Replaces each of the functions in `urlFiles` by the URL that it reads. */
+async function readUrls(parent: unknown, urlFiles: ReadonlySet<unknown>): Promise<void> {
+  if (!Array.isArray(parent) && !isPlain(parent)) return;
+  for (const [name, item] of Object.entries(parent)) {
+    if (urlFiles.has(item)) {
+      const url = unquote(await (item as ReadSecret)());
+      recordPlaceholder(url, "the content of the file");
+      Object.assign(parent, { [name]: url });
+    } else {
+      await readUrls(item, urlFiles);
+    }
+  }
+}
+
+function substitute(template: string, path: string, expansions: Map<string, Expansion>): string {
+  const withPasswordFile = passwordFile.test(template.replace(/\$\{(?!file:)[^{}]*\}/g, "x"));
+  const variables: Expansion["variables"][number][] = [];
+  let text = "";
+  let copiedUpTo = 0;
+  const result = template.replace(reference, (found, literal: string | undefined, inside: string, end: string, at) => {
     if (literal !== undefined) return literal;
     if (inside.startsWith("file:")) {
       if (withPasswordFile) return found;
@@ -44,11 +89,35 @@ function substitute(text: string, path: string): string {
       const shown = `\${${known}${known === inside ? "" : "…"}${end}`;
       throw new LockConfigError(path, shown, "${NAME}, ${NAME:-default} with a plain default, or $${ for a plain ${");
     }
-    const value = readEnv(name) ?? fallback;
-    if (value !== undefined && found === text) recordPlaceholder(value, text);
-    if (value !== undefined) return value;
-    throw new LockConfigError(path, found, `the environment variable ${name} to be set, or a default: \${${name}:-…}`);
+    const fromEnv = at === 0 && urlPath.test(`${path}.`) ? readUrlFromEnv(name) : readEnv(name);
+    const value = fromEnv ?? fallback;
+    if (value === undefined) {
+      throw new LockConfigError(
+        path,
+        found,
+        `the environment variable ${name} to be set, or a default: \${${name}:-…}`,
+      );
+    }
+    if (found === template) recordPlaceholder(value, template);
+    text += template.slice(copiedUpTo, at);
+    if (fromEnv !== undefined) variables.push({ name, value, index: text.length });
+    text += value;
+    copiedUpTo = at + found.length;
+    return value;
   });
+  expansions.set(result, { text: text + template.slice(copiedUpTo), variables });
+  return result;
+}
+
+/** Removing the quotes around a URL renames no lock, because no URL that begins with a quote is accepted. */
+function readUrlFromEnv(name: string): string | undefined {
+  const value = readEnv(name);
+  return value !== undefined && /^\s*(["']).*:.*\1\s*$/s.test(value) ? unquote(value) : value;
+}
+
+/** Strips the surrounding whitespace and quotes that some env-file loaders leave in. */
+export function unquote(text: string): string {
+  return text.trim().replace(/^(["'])(.*)\1$/s, "$2");
 }
 
 /** True for plain objects. Class instances, such as clients and certificate buffers, are passed through unchanged. */

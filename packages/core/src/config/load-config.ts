@@ -1,4 +1,5 @@
 import { dirname } from "node:path";
+import { explainUrl } from "../adapter-kit/client/url-options.js";
 import { absolutePath } from "../adapter-kit/client/working-directory.js";
 import type { ProviderContext } from "../contract/provider.js";
 import { checkPlain } from "../contract/check.js";
@@ -7,13 +8,13 @@ import { checkConfig, checkEntry, entryKinds, isObject, suggestUrl, urlScheme } 
 import { type DefaultOptions, parseDefaults } from "./config-defaults.js";
 import { withPath } from "./config-path.js";
 import type { BackendConfig, Config } from "./config.js";
-import { interpolate, readEnv } from "./interpolate.js";
+import { type Expansions, interpolate, readEnv, unquote } from "./interpolate.js";
 import { findConfig, useJsonInstead } from "./find-config.js";
 import { configFile, readConfig, displayPath } from "./read-config.js";
 import { refuseClient } from "./refuse-client.js";
 
 const accepted =
-  "a URL such as sqlite:./locks.db, the path of a .json, .js, .mjs or .ts file, { url, ...options }, { backends } or a LockProvider; without it DLOCK_URL, DLOCK_CONFIG or a dlock.config.json";
+  "a URL such as sqlite:./locks.db, the path of a .json, .js, .mjs, .ts or .mts file, { url, ...options }, { backends } or a LockProvider; without it DLOCK_URL, DLOCK_CONFIG or a dlock.config.json";
 const acceptedIfUnset =
   "a URL such as redis://localhost:6379 or sqlite:./locks.db; you can also pass it to createLocks(…) or put it in a dlock.config.json";
 
@@ -21,6 +22,8 @@ const acceptedIfUnset =
 export interface LoadedConfig {
   readonly content: BackendConfig | Config;
   readonly defaults: DefaultOptions;
+  /** Absent if dlock expands nothing in this kind of source. */
+  readonly expansions?: Expansions;
   /** The directory from which third-party adapters are resolved. */
   readonly folder: string;
   /** Precedes field names in error messages: the file name and a colon, or an empty string. */
@@ -38,7 +41,7 @@ export async function loadConfig(where: unknown, context: ProviderContext): Prom
     if (urlScheme.test(chosen)) return { ...parseEntry({ url: chosen }), ...inline };
     if (configFile.test(chosen)) return loadFile(absolutePath(chosen), context);
     if (/\.(?:ya?ml|toml|ini)$/i.test(chosen)) throw new LockConfigError("where", chosen, useJsonInstead);
-    const suggestedUrl = suggestUrl(chosen);
+    const suggestedUrl = suggestUrl(chosen) ?? explainUrl(chosen);
     // The string may be a malformed URL, so hide anything that could be a password.
     throw new LockConfigError("where", chosen.replace(/.*@/s, "…@"), suggestedUrl ?? accepted);
   }
@@ -50,18 +53,17 @@ export async function loadConfig(where: unknown, context: ProviderContext): Prom
       checkPlain("entry", chosen);
       return { ...parseEntry(withStringUrl(chosen)), ...inline };
     }
-    if ("backends" in chosen) return { ...parseConfig(interpolate(chosen, "")), ...inline };
+    if ("backends" in chosen) {
+      const { content, expansions } = await interpolate(chosen);
+      return { ...parseConfig(content), expansions, ...inline };
+    }
   }
   throw new LockConfigError("where", chosen, accepted);
 }
 
-/**
- * Reads a URL or path from the environment. Strips the surrounding whitespace and quotes that some env-file loaders
- * leave in.
- */
+/** Reads a URL or path from the environment, without surrounding whitespace and quotes. */
 export function sourceFromEnv(name: string): string | undefined {
-  const text = readEnv(name)?.trim();
-  return text?.replace(/^(["'])(.*)\1$/s, "$2") || undefined;
+  return unquote(readEnv(name) ?? "") || undefined;
 }
 
 /**
@@ -85,9 +87,10 @@ function search(context: ProviderContext): string {
 function loadFile(file: string, context: ProviderContext): Promise<LoadedConfig> {
   const errorPrefix = `${displayPath(file)}: `;
   return withPath(errorPrefix, async () => {
-    const content = await readConfig(file, context);
+    const { content, expansions } = await readConfig(file, context);
     return {
       ...(isObject(content) && isEntry(content) ? parseEntry(withoutField(content, "$schema")) : parseConfig(content)),
+      expansions,
       folder: dirname(file),
       errorPrefix,
     };

@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { relative, resolve } from "node:path";
+import { basename, relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { isImportUnsupported, importFrom } from "../adapter-kit/client/module-loading.js";
 import { workingDirectory } from "../adapter-kit/client/working-directory.js";
@@ -9,7 +9,7 @@ import { LockConfigError } from "../errors/config-error.js";
 import { fieldOf } from "../errors/thrown-values.js";
 import { messageOf } from "../errors/masked.js";
 import { decode } from "../adapter-kit/client/decode.js";
-import { interpolate } from "./interpolate.js";
+import { interpolate, type Interpolated } from "./interpolate.js";
 import { JsonSyntaxError, parseJson } from "./parse-json.js";
 
 export const jsonFile: RegExp = /\.jsonc?$/i;
@@ -27,11 +27,10 @@ export function displayPath(file: string): string {
  * Reads a configuration file and substitutes environment variables, but does not validate the result. Rejects with
  * `LockConfigError`.
  */
-export async function readConfig(file: string, context: ProviderContext): Promise<unknown> {
+export async function readConfig(file: string, context: ProviderContext): Promise<Interpolated> {
   if (jsonFile.test(file)) {
     return interpolate(
       parse(file, decode(await readFile(file).catch((error: unknown) => refuse(file, error))), context),
-      "",
     );
   }
   const loaded = await importFile(pathToFileURL(resolve(file)).href).catch((error: unknown) => refuse(file, error));
@@ -40,7 +39,7 @@ export async function readConfig(file: string, context: ProviderContext): Promis
   }
   try {
     // The export may be a promise that rejects, or have getters that throw.
-    return interpolate(await defaultOf(loaded), "");
+    return await interpolate(await defaultOf(loaded));
   } catch (error) {
     if (isLockError(error)) throw error;
     return refuse(file, error);
@@ -79,9 +78,18 @@ async function importFile(url: string): Promise<object> {
 }
 
 function refuse(file: string, error: unknown): never {
-  const accepted =
-    fieldOf(error, "code") === "ERR_UNKNOWN_FILE_EXTENSION"
-      ? `a .json, .js or .mjs file: Node ${process.versions.node} does not import TypeScript (22.18 and later do, or a loader such as tsx)`
-      : `a file that can be read: ${messageOf(error)}`;
+  const accepted = explainFailure(file, error);
   throw new LockConfigError({ field: "configuration file", value: displayPath(file), accepted, cause: error });
+}
+
+function explainFailure(file: string, error: unknown): string {
+  if (fieldOf(error, "code") === "ERR_UNKNOWN_FILE_EXTENSION") {
+    return `a .json, .js or .mjs file: Node ${process.versions.node} does not import TypeScript (22.18 and later do, or a loader such as tsx)`;
+  }
+  const message = messageOf(error);
+  const moduleName = basename(file).replace(/\.([jt]s)$/, ".m$1");
+  if (moduleName !== basename(file) && /import statement outside a module|Unexpected token 'export'/.test(message)) {
+    return `the name ${moduleName}, because import and export do not work in a CommonJS project: ${message}`;
+  }
+  return `a file that can be read: ${message}`;
 }

@@ -4,7 +4,7 @@ import type { Locks } from "../api/locks.js";
 import type { LocksOptions } from "../api/options.js";
 import { type BackendSource, isProvider, type OpenBackend, openBackend, passedBackend } from "../backends/backend.js";
 import { checkFeatures, checkRequirements } from "../backends/check-backend.js";
-import { warnOfStrayText } from "../backends/stray-text.js";
+import { warnOfStrayConfig } from "../backends/stray-text.js";
 import { noticeSourceOf } from "../combinators/notices.js";
 import { warnOfUnreachableRoutes } from "../combinators/route-prefix.js";
 import { warnOfDroppedDefaults } from "../config/dropped-defaults.js";
@@ -30,7 +30,7 @@ import { guaranteesOfKey } from "../combinators/wrapper.js";
  * you pass a provider, close it yourself or set `closeProvider`.
  *
  * Without `where`, dlock uses `DLOCK_URL`, then `DLOCK_CONFIG`, and then the nearest
- * `dlock.config.{json,jsonc,js,mjs,ts}` in or above the working directory. It uses a file above the nearest
+ * `dlock.config.{json,jsonc,js,mjs,ts,mts}` in or above the working directory. It uses a file above the nearest
  * `package.json` only if no other user could have written it. The `defaults` of a configuration apply to the options
  * that you omit.
  *
@@ -147,7 +147,7 @@ function assemble(
   const defaults = defaultsOf(backend, options);
   const prefix = options.prefix ?? configured.prefix ?? "";
   const context: ProviderContext = { emit: (notice) => emitter.warn(notice) };
-  warnOfStrayText({ prefix }, context);
+  warnOfStrayConfig({ prefix }, backend.expansions, context);
   warnOfUnreachableRoutes(provider, prefix, context);
   if (!where) warnOfDroppedDefaults([options, configured], context);
   replyToPings();

@@ -1,5 +1,5 @@
 import { execFile, spawnSync } from "node:child_process";
-import { chmod, chown, mkdir, mkdtemp, realpath, rm, symlink, writeFile } from "node:fs/promises";
+import { chmod, chown, mkdir, mkdtemp, realpath, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -76,6 +76,29 @@ test.each(Object.entries(modules))(
       ]);
       expect(ran).toBe(kind === "json" ? undefined : kind);
     }
+  },
+);
+
+test("dlock.config.mts is found only if no folder has a file with another name", async () => {
+  await writeFiles({ "package.json": "{}", "app/dlock.config.mts": modules.mjs });
+  const found = async () => (await runIn("app")).received[0]?.[1];
+  expect(await found()).toContain("app/dlock.config.mts");
+  for (const file of ["dlock.config.json", "app/dlock.config.json"]) {
+    await writeFiles({ [file]: config });
+    expect(await found()).toContain(join(root, file));
+  }
+});
+
+test.for(["js", "ts"])(
+  "the error for a .%s module in a CommonJS project names a file that loads",
+  async (kind, { skip }) => {
+    skip(kind === "ts" && !process.features.typescript, "this Node does not import TypeScript");
+    for (const content of [modules.mjs, `import "node:fs"; ${modules.mjs}`]) {
+      await writeFiles({ "package.json": '{ "type": "commonjs" }', [`dlock.config.${kind}`]: content });
+      expect((await runIn(".")).refused).toContain(`the name dlock.config.m${kind}`);
+    }
+    await rename(join(root, `dlock.config.${kind}`), join(root, `dlock.config.m${kind}`));
+    expect(await runIn(".")).toEqual({ received: [["CONFIG_FOUND", expect.any(String)]], ran: "mjs" });
   },
 );
 

@@ -20,6 +20,8 @@ export function parseUrl(server: MongoDBServer): ParsedUrl {
   if (typeof url !== "string" || !/^mongodb(?:\+srv)?:\/\//.test(url)) {
     refuseUrl(url, "a URL that starts with mongodb:// or mongodb+srv://");
   }
+  // The driver would refuse such a port too, but without its cause.
+  if (/^[^/]*\/\/[^/?]*:tcp:\/\/[^@]*$/.test(url)) refuseUrl(url, "a number as the port");
   if (readPassword !== undefined && !/^[^/]*\/\/[^/?@:]+:?@/.test(url)) {
     throw new LockConfigError("url", url, "a user for the password, as in mongodb://user@host");
   }

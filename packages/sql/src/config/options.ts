@@ -18,6 +18,8 @@ export interface SqlOptions {
    * On PostgreSQL, the default is the schema on the search path that already has the table. If the table does not exist
    * anywhere in the database, dlock creates it in the first schema on the path other than `$user`. On MySQL and
    * MariaDB, the default is the connection's database.
+   *
+   * On PostgreSQL, another schema separates locks only with the `version` strategy.
    */
   readonly schema?: string | undefined;
   /**

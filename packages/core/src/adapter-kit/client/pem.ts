@@ -18,8 +18,10 @@ const kinds: Readonly<Record<"ca" | "cert" | "key", readonly [begin: RegExp, wha
 export function checkPem(kind: "ca" | "cert" | "key", content: unknown, field: string, file?: string): void {
   const [begin, what] = kinds[kind];
   const text = textOf(content);
-  if (begin.test(text) && (kind !== "ca" || isReadable(text))) return;
-  const advice = file === undefined ? "Pass the contents of the file, not its name." : `Check the file ${file}.`;
+  const lacksLineBreaks = begin.test(text) && !/-----BEGIN [^-]+-----\s*\n/.test(text);
+  if (begin.test(text) && !lacksLineBreaks && (kind !== "ca" || isReadable(text))) return;
+  let advice = file === undefined ? "Pass the contents of the file, not its name." : `Check the file ${file}.`;
+  if (lacksLineBreaks) advice = "Its line breaks are missing or written as \\n. Replace them with real line breaks.";
   const message = `${field} does not contain ${what} in PEM format. ${advice}`;
   throw new LockConfigError({ field, value: "…", accepted: `${what} in PEM format`, message });
 }

@@ -23,7 +23,7 @@ export type ReadSecret = () => Promise<string>;
 
 /** The entry options that supply the password for the user in the URL. */
 export interface Password {
-  /** The password, or a function that returns it before each connection attempt. */
+  /** The password, or a function that returns it before each connection attempt. An empty string means none. */
   readonly password?: Secret | undefined;
   /**
    * The path of a file that contains the password. It is read before each connection attempt, and one trailing newline
@@ -77,7 +77,8 @@ export function takePassword<Url>(
   }
   const trimmedUrl = typeof url === "string" ? (text as Url) : url;
   if (passwordFile !== undefined) return { url: trimmedUrl, password: secretFile("passwordFile", passwordFile) };
-  return { url: trimmedUrl, password: password === undefined ? undefined : secretOf("password", password) };
+  const hasPassword = password !== undefined && password !== "";
+  return { url: trimmedUrl, password: hasPassword ? secretOf("password", password) : undefined };
 }
 
 /**
@@ -89,7 +90,7 @@ export function secretOf(field: string, secret: unknown): ReadSecret {
     if (typeof secret !== "string" || secret === "") {
       throw new LockConfigError(
         field,
-        typeof secret,
+        secret === "" ? secret : typeof secret,
         "a non-empty string, or a function that returns one or a promise of one",
       );
     }
@@ -109,7 +110,7 @@ export function secretOf(field: string, secret: unknown): ReadSecret {
       if (typeof result === "string" && result !== "") return result;
       throw new LockConfigError(
         field,
-        typeof result,
+        result === "" ? result : typeof result,
         "a function that returns a non-empty string, or a promise of one",
       );
     });

@@ -8,6 +8,18 @@ const wellFormed = "options after a single ?, separated by &; write a literal ?,
 const optionInAddress = /[&;#][\w-]+=|[/,\s][\w-]*(?:ssl|tls)[\w-]*=/i;
 const optionInValue = /\?|[;#,\s][\w-]*(?:ssl|tls)[\w-]*=/i;
 
+/** A scheme such as `unix:`, a Redis URL with a path in place of its host, or only the path of a socket. */
+const unixSocket = /^(?:\w+\+)?(?:unix|socket):|^(?:redis|valkey)s?:\/\/(?:[^/]*@)?\/\D|^\/.*\.sock$/i;
+
+/** Returns the `accepted` text for a refused URL whose cause is a known one, and otherwise `undefined`. */
+export function explainUrl(url: string): string | undefined {
+  if (/:tcp:\/\/[^@]*$/.test(url)) {
+    return "a number as the port, not a tcp: address. Kubernetes puts one in NAME_PORT for each Service, so use NAME_SERVICE_PORT or a variable of your own";
+  }
+  if (!unixSocket.test(url)) return undefined;
+  return "a URL with a host. For a Unix socket, pass your own Redis client to redisProvider(client), or set ?host= on PostgreSQL and ?socketPath= on MySQL";
+}
+
 /**
  * Returns advice to append to the error for a malformed URL, if an unescaped character in the password seems to be the
  * cause. Otherwise returns an empty string.
@@ -20,7 +32,7 @@ export function passwordHint(url: unknown): string {
 
 /** Throws a `LockConfigError` for a malformed URL. `accepted` describes the expected format. */
 export function refuseUrl(url: unknown, accepted: string): never {
-  throw new LockConfigError("url", url, accepted + passwordHint(url));
+  throw new LockConfigError("url", url, explainUrl(String(url)) ?? accepted + passwordHint(url));
 }
 
 /** Percent-decodes one part of a URL. Throws `LockConfigError` if the part is not valid percent-encoded UTF-8. */

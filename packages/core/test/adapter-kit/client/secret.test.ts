@@ -57,8 +57,16 @@ test("two passwords are refused, whichever is meant", () => {
   }
 });
 
+test("an empty password means none", () => {
+  expect(takePassword(url, { password: "" })).toEqual({ url, password: undefined });
+});
+
+test("the error for a function that returns an empty password is readable", async () => {
+  await expect(read({ password: () => "" })).rejects.toThrow("a function that returns a non-empty string");
+});
+
 test("an invalid password is rejected without being shown", async () => {
-  for (const password of ["", 42, ["hunter2"], { hunter2: 1 }, null]) {
+  for (const password of [42, ["hunter2"], { hunter2: 1 }, null]) {
     expect(() => takePassword(url, { password } as object)).toThrow(config("password"));
   }
   for (const value of ["", undefined, 42, Buffer.from("hunter2")]) {

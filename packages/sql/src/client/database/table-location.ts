@@ -5,8 +5,7 @@ import type { OpenConnection } from "../connector.js";
 import type { ServerSource } from "../server-source.js";
 import { bindStatement } from "./bound-statement.js";
 
-interface TableName {
-  readonly table: string;
+interface TableName extends Pick<TableSearch, "table" | "strategy" | "keys"> {
   /** The schema that the user configured, if any. */
   readonly schema: string | undefined;
   readonly emit: ProviderContext["emit"];
@@ -21,16 +20,28 @@ export class TableLocation {
   readonly #source: ServerSource;
   readonly #configuredSchema: string | undefined;
   readonly #emit: ProviderContext["emit"];
+  readonly #lockKind: Pick<TableSearch, "strategy" | "keys">;
   /** Caches the bound text of the provider's few dozen statements. `names` lists the binding for each placeholder. */
   readonly #templates = new Map<string, { readonly text: string; readonly names: readonly string[] }>();
   #knownSchema: string | undefined;
+  #hasWarnedOfSharing = false;
 
-  constructor(source: ServerSource, { table, schema, emit }: TableName) {
+  constructor(source: ServerSource, { table, schema, strategy, keys, emit }: TableName) {
     this.table = table;
     this.#source = source;
     this.#configuredSchema = schema === undefined ? undefined : source.family.checkSchema(schema);
     this.#emit = emit;
+    this.#lockKind = { strategy, keys };
   }
+
+  /** Reports the notices of a search. A provider searches several times, but warns of shared locks only once. */
+  readonly emit: ProviderContext["emit"] = (notice) => {
+    if (notice.code === "SCHEMAS_SHARE_LOCKS") {
+      if (this.#hasWarnedOfSharing) return;
+      this.#hasWarnedOfSharing = true;
+    }
+    this.#emit(notice);
+  };
 
   /** Throws if the tables have not been located yet. */
   get schema(): string {
@@ -92,11 +103,12 @@ export class TableLocation {
     const { prepare, searchPath } = this.#source;
     return {
       table: this.table,
+      ...this.#lockKind,
       configuredSchema: this.#configuredSchema,
       knownSchema: this.#knownSchema,
       searchPath,
       hasOwnPath: prepare !== undefined && opened.isPrepared,
-      emit: this.#emit,
+      emit: this.emit,
       query: this.queryOn(opened, deadline),
       run: (sql) => opened.connection.queryRows(sql, deadline),
     };

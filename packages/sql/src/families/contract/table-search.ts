@@ -1,5 +1,5 @@
 import type { ProviderContext } from "@dlock/core/adapter";
-import type { Bindings, Row } from "./database.js";
+import type { Bindings, Row, Strategy } from "./database.js";
 
 /** The schema of a table; on MySQL and MariaDB, its database. */
 export interface LocatedTable {
@@ -11,6 +11,9 @@ export interface LocatedTable {
 /** The inputs for finding a table's schema. */
 export interface TableSearch {
   readonly table: string;
+  /** On PostgreSQL, the strategy and the kind of keys decide whether another schema or table separates locks. */
+  readonly strategy: Strategy;
+  readonly keys: "hashed" | "numeric";
   /** The schema that the user configured. */
   readonly configuredSchema: string | undefined;
   /** The schema in which an earlier search found the table. */

@@ -12,6 +12,8 @@ export interface SchemaChoice {
   readonly roles: readonly string[];
   /** Every existing schema on the path, plus every schema in the database that contains the table. */
   readonly found: ReadonlyMap<string, { readonly hasTable: boolean }>;
+  /** What separate locks need, if another schema is not enough. */
+  readonly separator?: string | undefined;
 }
 
 /** Splits a `search_path` setting into schema names. */
@@ -33,7 +35,7 @@ interface ChosenSchema {
  * second table with the same name is never created, because processes that use different tables would not exclude each
  * other. Throws `LockConfigError` if two configurations could choose different schemas.
  */
-export function chooseSchema({ table, path, roles, found }: SchemaChoice): ChosenSchema {
+export function chooseSchema({ table, path, roles, found, separator }: SchemaChoice): ChosenSchema {
   const explicitSchemas = path.filter((name) => name !== userEntry && !isSystem(name) && found.has(name));
   const [target] = explicitSchemas;
   const schemasWithTable = [...found]
@@ -62,9 +64,10 @@ export function chooseSchema({ table, path, roles, found }: SchemaChoice): Chose
     );
   }
   if (schemasWithTable.length > 0) {
+    const otherSchema = `${target ?? "another schema"}${separator === undefined ? "" : ` with ${separator}`}`;
     throw schemaRequired(
       `A table "${table}" exists in ${list(schemasWithTable)}, outside the search_path (${path.join(", ")}).`,
-      `${list(schemasWithTable)} to share its locks, or to ${target ?? "another schema"} for separate locks`,
+      `${list(schemasWithTable)} to share its locks, or to ${otherSchema} for separate locks`,
     );
   }
   if (target === undefined) {

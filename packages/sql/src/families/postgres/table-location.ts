@@ -13,11 +13,13 @@ FROM pg_catalog.pg_namespace AS space LEFT JOIN pg_catalog.pg_class AS class
   ON class.relnamespace = space.oid AND class.relname = :table AND class.relkind IN ('r', 'p', 'v', 'm', 'f')
 WHERE space.nspname IN (:names) OR class.oid IS NOT NULL`;
 const combinedQuery = `SELECT * FROM (${sessionQuery}) AS session LEFT JOIN (${schemasQuery}) AS schemas ON true`;
+/** A database can have a schema for each of thousands of tenants. */
+const maxNamedSchemas = 3;
 
 /**
- * Finds the table's schema. Emits `TABLE_ELSEWHERE` if another schema has a table with the same name, and
- * `TABLE_OF_ROLE` if other roles must set the schema explicitly to find it. Rejects with `LockConfigError` if another
- * process could resolve a different schema.
+ * Finds the table's schema. Emits `TABLE_ELSEWHERE` or `SCHEMAS_SHARE_LOCKS` if another schema has a table with the
+ * same name, and `TABLE_OF_ROLE` if other roles must set the schema explicitly to find it. Rejects with
+ * `LockConfigError` if another process could resolve a different schema.
  */
 export async function locateInPostgres(search: TableSearch): Promise<LocatedTable> {
   const { table, configuredSchema, knownSchema, searchPath, hasOwnPath, isBorrowed, emit, query } = search;
@@ -36,6 +38,15 @@ export async function locateInPostgres(search: TableSearch): Promise<LocatedTabl
   const found = new Map(rows.map(({ name, has }) => [String(name), { hasTable: has === "yes" }]));
   const otherSchemasWithTable = (schema: string) =>
     [...found].filter(([name, { hasTable }]) => hasTable && name !== schema && !isSystem(name)).map(([name]) => name);
+  const separator = separatorOf(search);
+  const warnOfOtherTables = (schema: string, isSuspect: (name: string) => boolean): void => {
+    const others = otherSchemasWithTable(schema);
+    if (separator === undefined) {
+      if (others.some(isSuspect)) emit(tableElsewhere(table, schema, others.filter(isSuspect)));
+    } else if (others.length > 0) {
+      emit(schemasShareLocks(search, schema, others, separator));
+    }
+  };
   if (configuredSchema !== undefined) {
     const entry = found.get(configuredSchema);
     if (entry === undefined) {
@@ -45,18 +56,35 @@ export async function locateInPostgres(search: TableSearch): Promise<LocatedTabl
         `an existing schema. dlock does not create schemas, so run CREATE SCHEMA first`,
       );
     }
-    // Warn only about tables on the search path. The others, such as one table per tenant, are separate on purpose.
-    const duplicates = otherSchemasWithTable(configuredSchema).filter((name) => isOnPath(name, defaultPath, roles));
-    if (duplicates.length > 0) emit(tableElsewhere(table, configuredSchema, duplicates));
+    // Tables outside the search path, such as one table per tenant, are meant to be separate.
+    warnOfOtherTables(configuredSchema, (name) => isOnPath(name, defaultPath, roles));
     return { schema: configuredSchema, exists: entry.hasTable };
   }
-  const { schema, exists, isRoleSchema } = chooseSchema({ table, path: candidates, roles, found });
+  const { schema, exists, isRoleSchema } = chooseSchema({ table, path: candidates, roles, found, separator });
   if (isRoleSchema) {
     const message = `locks are kept in ${schema}.${table}, which is reachable only through "$user". Other roles are rejected unless they set ?schema=${schema}`;
     emit({ code: "TABLE_OF_ROLE", message });
   }
-  if (otherSchemasWithTable(schema).length > 0) emit(tableElsewhere(table, schema, otherSchemasWithTable(schema)));
+  warnOfOtherTables(schema, () => true);
   return { schema: checkPostgresSchema(schema), exists };
+}
+
+/** Says what separates locks if a schema does not. The ID of an advisory lock, which `for-update` takes too, has none. */
+function separatorOf({ strategy, keys }: TableSearch): string | undefined {
+  if (strategy === "version") return undefined;
+  return keys === "numeric" ? 'another prefix, such as "7,"' : "another prefix or table";
+}
+
+function schemasShareLocks(
+  { table, strategy }: TableSearch,
+  schema: string,
+  others: readonly string[],
+  separator: string,
+): ProviderNotice {
+  const rest = others.length > maxNamedSchemas ? ` and ${others.length - maxNamedSchemas} more` : "";
+  const names = others.toSorted().slice(0, maxNamedSchemas).join(", ") + rest;
+  const message = `${schema}.${table} may share its locks with the table of the same name in ${names}, because a schema does not separate the locks of the strategy ${strategy}. Their processes then block each other, and a migration between them blocks every key. For separate locks, give each schema ${separator}. For common locks, use one schema`;
+  return { code: "SCHEMAS_SHARE_LOCKS", message };
 }
 
 function tableElsewhere(table: string, schema: string, others: readonly string[]): ProviderNotice {

@@ -5,7 +5,7 @@ import { defaultDeadline, grantOf, TokenTable } from "../../lock/connection-lock
 import type { LockRowStatements, TransactionRowStatements } from "../../families/contract/statements/lock-rows.js";
 import { TableLocation } from "../../client/database/table-location.js";
 import { Connector } from "../../client/connector.js";
-import type { ServerSource } from "../../client/server-source.js";
+import type { TransactionRunner } from "../../executors/transaction-runner.js";
 import { storedKey } from "../../families/tables/stored-key.js";
 import { hasCode } from "../../families/transport/error-code.js";
 import { type TransactionWait, noReplyError } from "../steps/lock-attempts.js";
@@ -30,8 +30,14 @@ export class CompanionRows {
   readonly #sweep: Sweep;
   readonly #ensuring = new Map<string, Promise<void>>();
 
-  constructor(source: ServerSource, { table, schema }: TransactionWait, sql: LockRowStatements, rest: SweepRest) {
-    this.#location = new TableLocation(source, resolveSettings({ table, schema }));
+  constructor(
+    { source, locks }: TransactionRunner,
+    { table, schema }: TransactionWait,
+    sql: LockRowStatements,
+    rest: SweepRest,
+  ) {
+    const settings = resolveSettings({ table, schema, strategy: "for-update", emit: locks?.location.emit });
+    this.#location = new TableLocation(source, settings);
     this.#tokens = new TokenTable(new Connector(source, undefined, "for-update"), this.#location, [sql]);
     this.#tokens.leases.table.sweep.rest = rest;
     this.#sql = sql;

@@ -28,7 +28,7 @@ export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Pr
   const { inTransactionLocks } = family;
   const sql = source.family.lockRows(wait.table);
   const share = () =>
-    shareResource(trx, resourceName("for-update", wait), (rest) => new CompanionRows(source, wait, sql, rest));
+    shareResource(trx, resourceName("for-update", wait), (rest) => new CompanionRows(trx, wait, sql, rest));
   if (sql.inTransaction !== undefined) return lockWithCompanion(trx, wait, sql.inTransaction, share());
   if (inTransactionLocks === undefined) throw new Error("unreachable: every server can lock a row in a transaction");
   await lockDirectly(trx, wait, async (deadline) => {
