@@ -21,7 +21,7 @@ const calls: Readonly<Record<string, (locks: Locks) => unknown>> = {
   striped: (locks) => recipes.striped(locks, "k", 2),
   withLocks: (locks) => recipes.withLocks(locks, ["k"], task),
   withPermits: (locks) => recipes.withPermits(locks, "k", { limit: 2, permits: 2 }, task),
-  withTicket: (locks) => recipes.withTicket(locks, ticket, {}, task),
+  withTicket: (locks) => recipes.withTicket(locks, ticket, { retryTtl: 1_000 }, task),
 };
 
 test.each(Object.entries(calls))("%s says that the promise of createLocks has to be awaited", async (_, call) => {
