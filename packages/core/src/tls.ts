@@ -1,7 +1,7 @@
 export { HostLookups, isResolvedByPlatform, lookUpAhead } from "./adapter-kit/client/host-lookups.js";
 export { checkPem } from "./adapter-kit/client/pem.js";
 export { askInClear, leadingText, probe, speaksTls } from "./adapter-kit/client/probe.js";
-export { type TlsFailure, tlsFailure } from "./adapter-kit/client/tls-failure.js";
+export { tlsAdvice, type TlsFailure, tlsFailure } from "./adapter-kit/client/tls-failure.js";
 export { tlsOptionsFor, withSafeIdentityCheck } from "./adapter-kit/client/tls-identity.js";
 export {
   checkTls,

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Locks, LockStatus } from "@dlock/core";
+import { settledWithin } from "@dlock/core/adapter";
 import { report } from "../terminal/output.js";
 import { holderText } from "../terminal/status-lines.js";
 
@@ -9,12 +10,12 @@ const maxLookupMs = 2_000;
 /**
  * Looks up the holders of a lock for use in a message. Resolves with an empty array if the lookup fails or times out.
  */
-export function holdersOf(locks: Locks, key: string): Promise<LockStatus["holders"]> {
+export async function holdersOf(locks: Locks, key: string): Promise<LockStatus["holders"]> {
   const lookup = locks.inspect(key).then(
     ({ holders }) => holders,
     () => [],
   );
-  return Promise.race([lookup, delay(maxLookupMs, [], { ref: false })]);
+  return (await settledWithin(maxLookupMs, [lookup], { background: true })) ? lookup : [];
 }
 
 /**

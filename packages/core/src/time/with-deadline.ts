@@ -78,6 +78,29 @@ export function withDeadline<Reply, Value = Reply>(
   });
 }
 
+/**
+ * Like `withDeadline`, for a deadline that may be postponed during the wait, as by a slow DNS lookup. The wait does not
+ * keep the process alive.
+ */
+export async function withMovingDeadline<Reply>(
+  reply: Promise<Reply>,
+  readDeadline: () => number,
+  createTimeoutError: () => Error,
+): Promise<Reply> {
+  let postponed: Error | undefined;
+  const onDeadline = (): Error => {
+    postponed = readDeadline() > monotonicNow() ? new Error("the deadline has moved") : undefined;
+    return postponed ?? createTimeoutError();
+  };
+  for (;;) {
+    try {
+      return await withDeadline(() => reply, readDeadline(), onDeadline, { background: true });
+    } catch (error) {
+      if (postponed === undefined || error !== postponed) throw error;
+    }
+  }
+}
+
 /** Creates the error for a request that was sent at the monotonic time `since` and got no reply. */
 export function noReplyError(key: string, since: number): LockBackendError {
   const elapsedMs = Math.round(monotonicNow() - since);

@@ -1,4 +1,4 @@
-import { defaultBackendTimeout, monotonicNow, withDeadline } from "@dlock/core/adapter";
+import { defaultBackendTimeout, monotonicNow } from "@dlock/core/adapter";
 import type { DatabaseSource } from "./database-source.js";
 
 /** A lookup that never ends must not keep a request waiting for ever. */
@@ -29,18 +29,5 @@ export class RequestDeadline {
 
   recordSent(): void {
     this.#finalDeadline = this.at;
-  }
-
-  /** Settles like `reply`, or rejects at the deadline. */
-  async limit<Reply>(reply: Promise<Reply>, createError: () => Error): Promise<Reply> {
-    for (;;) {
-      const deadline = this.at;
-      try {
-        return await withDeadline(() => reply, deadline, createError, { background: true });
-      } catch (error) {
-        const wasPostponed = monotonicNow() >= deadline && this.at > Math.max(deadline, monotonicNow());
-        if (!wasPostponed) throw error;
-      }
-    }
   }
 }

@@ -1,5 +1,5 @@
 import { LockBackendError, LockConfigError, type LockError } from "@dlock/core";
-import { defaultBackendTimeout, delay, monotonicNow } from "@dlock/core/adapter";
+import { defaultBackendTimeout, delay, monotonicNow, withMovingDeadline } from "@dlock/core/adapter";
 import type { Db } from "mongodb";
 import { clientOf, type DatabaseSource } from "./database-source.js";
 import { asOutage } from "./handshake-watch.js";
@@ -114,7 +114,7 @@ export class RequestSender {
       return source.use(sendReserved);
     };
     try {
-      return await deadline.limit(call(), createTimeoutError);
+      return await withMovingDeadline(call(), () => deadline.at, createTimeoutError);
     } catch (error) {
       if (isReplicationTimeout(error)) this.#stalledUntil = monotonicNow() + 2 * defaultBackendTimeout;
       void delay(abortDelayMs, { background: true }).then(() => {

@@ -1,4 +1,4 @@
-import { monotonicNow, withDeadline } from "@dlock/core/adapter";
+import { monotonicNow } from "@dlock/core/adapter";
 import type { HostLookups } from "@dlock/core/tls";
 import type { LookUp } from "../families/contract/driver/server-driver.js";
 
@@ -25,26 +25,8 @@ export class AttemptLookup {
     this.#known.answer.then((answer) => callback(...answer), callback);
   };
 
-  /** Like `withDeadline`, but the deadline moves by the time that the lookup takes. */
-  async withDeadline<Result>(attempt: Promise<Result>, deadline: number, timeoutError: () => Error): Promise<Result> {
-    const expired = new Error("the deadline has passed");
-    for (;;) {
-      const extensionMs = this.#elapsedMs;
-      try {
-        return await withDeadline(
-          () => attempt,
-          deadline + extensionMs,
-          () => expired,
-          { background: true },
-        );
-      } catch (error) {
-        if (error !== expired) throw error;
-        if (this.#elapsedMs === extensionMs) throw timeoutError();
-      }
-    }
-  }
-
-  get #elapsedMs(): number {
+  /** How long the lookup has taken so far. */
+  get elapsedMs(): number {
     if (this.#startedAt === undefined) return 0;
     return Math.min((this.#endedAt ?? monotonicNow()) - this.#startedAt, maxLookupMs);
   }

@@ -7,6 +7,7 @@ import {
   onAbort,
   type ProviderContext,
   withDeadline,
+  withMovingDeadline,
 } from "@dlock/core/adapter";
 import { HostLookups, isResolvedByPlatform } from "@dlock/core/tls";
 import type { DriverConnection } from "../families/contract/driver/driver-connection.js";
@@ -165,7 +166,8 @@ export class Connector {
     const unsubscribe = onAbort(this.#dropped.signal, () => failed.abort(this.#dropped.signal.reason));
     try {
       const lookup = new AttemptLookup(this.#lookups);
-      return await lookup.withDeadline(run({ failed: failed.signal, lookup }), deadline, timeoutError);
+      const attempt = run({ failed: failed.signal, lookup });
+      return await withMovingDeadline(attempt, () => deadline + lookup.elapsedMs, timeoutError);
     } catch (error) {
       failed.abort(error);
       this.#dropped.signal.throwIfAborted();

@@ -1,6 +1,6 @@
 import { isRetryable } from "../../errors/classify.js";
 import { LockConfigError } from "../../errors/config-error.js";
-import { backoff, delay } from "../../time/delay.js";
+import { backoff, delay, settledWithin } from "../../time/delay.js";
 import { monotonicNow } from "../../time/clock.js";
 
 /** A client in this process that connects through a `ConnectBackoff`. */
@@ -99,7 +99,7 @@ export class ConnectBackoff {
  */
 async function outcomeOf({ client, connecting }: SharedAttempt): Promise<void> {
   try {
-    await Promise.race([connecting, delay(attemptTimeoutMs, { background: true })]);
+    if (await settledWithin(attemptTimeoutMs, [connecting], { background: true })) await connecting;
   } catch (error) {
     const isClientSpecific = client?.closed || !isRetryable(error) || (error as Error).cause instanceof LockConfigError;
     if (!isClientSpecific) throw error;

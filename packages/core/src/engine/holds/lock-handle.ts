@@ -127,8 +127,8 @@ export class LockHandle implements Lock {
     return { key: this.key, fencingToken: String(this.fencingToken), ttl: this.ttl };
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return awaitConfirmation(this.release());
+  async [Symbol.asyncDispose](): Promise<void> {
+    await awaitConfirmation(this.release());
   }
 
   #release(end?: number): Promise<boolean> {

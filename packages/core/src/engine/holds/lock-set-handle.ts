@@ -28,8 +28,8 @@ export class LockSetHandle implements LockSet {
     return this.#releaseResult;
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return awaitConfirmation(this.release());
+  async [Symbol.asyncDispose](): Promise<void> {
+    await awaitConfirmation(this.release());
   }
 
   async #release(): Promise<boolean> {

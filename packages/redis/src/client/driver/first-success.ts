@@ -1,4 +1,4 @@
-import { delay } from "@dlock/core/adapter";
+import { settledWithin } from "@dlock/core/adapter";
 
 /** How long a preferred server has to reply before we also ask the others. A silent one fails only after seconds. */
 export const headStartMs = 250;
@@ -12,7 +12,7 @@ export async function firstSuccess<Result extends object>(steps: readonly (() =>
   for (const step of steps) {
     started.push(step());
     const outcome = Promise.any(started).catch(() => undefined);
-    const result = await Promise.race([outcome, delay(headStartMs, { background: true })]);
+    const result = (await settledWithin(headStartMs, [outcome], { background: true })) && (await outcome);
     if (result) return result;
   }
   return Promise.any(started);
