@@ -134,7 +134,7 @@ export class ReplicatedCommands {
       results = await Promise.allSettled(replies);
       count = await waitReply;
     } catch (error) {
-      // `explain` also reloads the slot map, in case the cluster has replaced this node.
+      // `translateError` also reloads the slot map, in case the cluster has replaced this node.
       for (const request of batch) request.reject(this.#connections.translateError(error));
       return;
     }

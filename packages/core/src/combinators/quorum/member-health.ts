@@ -3,10 +3,8 @@ import { isLockError, isRetryable } from "../../errors/classify.js";
 import { messageOf } from "../../errors/masked.js";
 import { monotonicNow } from "../../time/clock.js";
 import { noReplyError, withDeadline } from "../../time/with-deadline.js";
+import { OutageThrottle } from "./outage-throttle.js";
 
-const warningIntervalMs = 600_000;
-/** The least time between warnings if the member recovered in between. It quadruples while the member flaps. */
-const minRelapseIntervalMs = 1_000;
 /** The least time that a probe gets for its reply, and that a member may leave requests open before it is probed. */
 const minProbeTimeoutMs = 1_000;
 
@@ -20,9 +18,7 @@ export class MemberHealth {
   #failingSince: number | undefined;
   /** When the first request was sent after the last one with a known outcome. */
   #unknownSince: number | undefined;
-  #lastDownAt = Number.NEGATIVE_INFINITY;
-  #warnedAt = Number.NEGATIVE_INFINITY;
-  #relapseIntervalMs = minRelapseIntervalMs;
+  readonly #throttle = new OutageThrottle();
 
   constructor(name: string, provider: LockProvider, memberTimeoutMs: number, emit: ProviderContext["emit"]) {
     this.#name = name;
@@ -61,13 +57,8 @@ export class MemberHealth {
     this.#unknownSince = undefined;
     this.#failingSince ??= now;
     if (!isDown) return;
-    const wasStable = now - this.#lastDownAt >= warningIntervalMs;
-    this.#lastDownAt = now;
-    const isNewOutage = this.#failingSince > this.#warnedAt;
-    if (now - this.#warnedAt < (isNewOutage ? this.#relapseIntervalMs : warningIntervalMs)) return;
-    this.#warnedAt = now;
-    if (wasStable) this.#relapseIntervalMs = minRelapseIntervalMs;
-    else if (isNewOutage) this.#relapseIntervalMs = Math.min(4 * this.#relapseIntervalMs, warningIntervalMs);
+    const shouldWarn = this.#throttle.record(this.#failingSince, now);
+    if (!shouldWarn) return;
     const message = `The quorum cannot use ${this.#name} (${messageOf(error)}). Locks work only while a majority of the members responds, so check that server and its network.`;
     this.#emit({ code: "MEMBER_DOWN", message, error });
   }

@@ -1,3 +1,14 @@
+// An attempt may be sent while fewer requests are in flight than the window allows:
+//
+//   window = min(ceiling, shrunk size)
+//
+// - The ceiling is the size that the backend declares. On a long link it grows for as long as the latency does not.
+// - The shrunk size is unlimited until attempts spend over a quarter of their spare time behind other requests. It then
+//   drops to the load that the backend answers in time, or to `minSize` after a timeout, and grows with timely replies.
+//   It is unlimited again once the window has not been full for a second.
+//
+// A release is limited only by the ceiling. Beyond the first few requests, a `Pacer` also spreads the sending over turns
+// of the event loop.
 import type { LockRequest } from "../../api/lock-request.js";
 import { LinkedList } from "../../collections/linked-list.js";
 import { Ceiling } from "./ceiling.js";

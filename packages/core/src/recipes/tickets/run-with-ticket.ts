@@ -1,8 +1,10 @@
 import type { Task } from "../../api/locks.js";
 import { runAndRelease } from "../../locks/scoped-locks.js";
 import type { Hold } from "../../engine/holds/hold.js";
-import { Takeover, type TicketCall } from "./takeover.js";
+import { type ReleaseAction, Takeover, type TicketCall } from "./takeover.js";
 import { openClaim } from "./ticket-calls.js";
+
+type TaskState = "not started" | "started" | { readonly failedWith: Hold };
 
 /**
  * Implements `withTicket`. The return to the ticket takes the place of the claim's release, so it happens after the
@@ -13,24 +15,25 @@ export async function runWithTicket<Result>(
   retryTtlMs: number,
   task: Task<Result>,
 ): Promise<{ result: Result } | undefined> {
-  let hasStarted = false;
-  let failedHold: Hold | undefined;
-  const shouldReturn = (): boolean => !hasStarted || (failedHold !== undefined && canReturn(failedHold));
-  const takeover = new Takeover(call, openClaim(call), () => (shouldReturn() ? retryTtlMs : 0));
+  // The assertion keeps the compiler from narrowing the type, because only `runTask` assigns the other states.
+  let state = "not started" as TaskState;
+  const onRelease = (): ReleaseAction =>
+    retryTtlMs > 0 && mayBeRedelivered(state) ? { returnToTicketFor: retryTtlMs } : "release";
+  const takeover = new Takeover(call, openClaim(call), onRelease);
   const lock = await takeover.acquire();
   if (lock === undefined) return undefined;
 
   const runTask = async (): Promise<Result> => {
-    hasStarted = true;
+    state = "started";
     try {
       return await task(lock);
     } catch (error) {
       // Wait here, where the lease is still being renewed.
       await takeover.settle();
       if (!lock.checkEnded()) {
-        failedHold = lock.hold;
+        state = { failedWith: lock.hold };
         // The ticket counts as a writer, so that a nested reader that outlives the task does not downgrade the lock.
-        failedHold.writerCount += 1;
+        lock.hold.writerCount += 1;
       }
       throw error;
     }
@@ -39,11 +42,13 @@ export async function runWithTicket<Result>(
     return { result: await runAndRelease(lock, runTask) };
   } finally {
     // `runAndRelease` waits only briefly for the backend, and a retry that came before the return would be refused.
-    if (failedHold !== undefined) await lock.release();
+    if (typeof state === "object") await lock.release();
   }
 }
 
-/** After a loss, a nested task may still be running, and the next delivery must not overlap it. */
-function canReturn({ mode, keepAlive }: Hold): boolean {
+function mayBeRedelivered(state: TaskState): boolean {
+  if (typeof state === "string") return state === "not started";
+  // After a loss, a nested task may still be running, and the next delivery must not overlap it.
+  const { mode, keepAlive } = state.failedWith;
   return mode === "exclusive" && keepAlive.checkLoss() === undefined;
 }

@@ -31,6 +31,9 @@ export interface TicketCall {
   readonly backlog?: BacklogOptions | undefined;
 }
 
+/** Whether the release of a claim frees the lock, or gives it back to its ticket for a number of milliseconds. */
+export type ReleaseAction = "release" | { readonly returnToTicketFor: number };
+
 /** A request without a reply has to be waited out, so it gets a short timeout, which doubles if the backend is slow. */
 const firstRequestTimeoutMs = 2_000;
 /** The retries end this long before the attempt does. Otherwise its timeout could hide the error that names the cause. */
@@ -46,7 +49,7 @@ const reportMarginMs = 5;
 export class Takeover {
   readonly #call: TicketCall;
   readonly #claim: Claim;
-  readonly #returnTtl: () => number;
+  readonly #onRelease: () => ReleaseAction;
   readonly #released = new PlainSignal();
   #requestTimeoutMs: number;
   /** Resolves when the latest request has a reply or has failed. */
@@ -56,12 +59,11 @@ export class Takeover {
   #mayHaveMoved = false;
   #hold: Hold | undefined;
 
-  /** `returnTtl` is read on release. Unless it is 0, the lock then goes back to the ticket for that many ms. */
-  constructor(call: TicketCall, claim: Claim, returnTtl: () => number = () => 0) {
+  constructor(call: TicketCall, claim: Claim, onRelease: () => ReleaseAction = () => "release") {
     checkTicketSupport(claim, call.request.key);
     this.#call = call;
     this.#claim = claim;
-    this.#returnTtl = returnTtl;
+    this.#onRelease = onRelease;
     this.#requestTimeoutMs = call.isIdReused ? firstRequestTimeoutMs : Number.POSITIVE_INFINITY;
   }
 
@@ -144,14 +146,15 @@ export class Takeover {
   #keptMs(): number {
     // A downgraded lock cannot move to a ticket.
     if (this.#hold?.mode === "shared") return 0;
-    return Math.max(this.#returnTtl(), restOfTickMs(this.#call.tickUntil));
+    const action = this.#onRelease();
+    return Math.max(action === "release" ? 0 : action.returnToTicketFor, restOfTickMs(this.#call.tickUntil));
   }
 
   async #release(): Promise<void> {
     this.#released.abort(new LockClosedError(this.#call.request.key));
     const ttl = this.#keptMs();
     // A used ticket must not become valid again, so the rest of a tick goes to a ticket that no caller has.
-    if (ttl > 0) await this.#moveToTicket(this.#returnTtl() > 0 ? this.#call.ticketId : newTicketId(), ttl);
+    if (ttl > 0) await this.#moveToTicket(this.#onRelease() === "release" ? newTicketId() : this.#call.ticketId, ttl);
     await this.#claim.release();
   }
 

@@ -15,7 +15,7 @@ export const mysqlUrls: UrlRules = {
       query["socketPath"] = socket.replace(/^\((.*)\)$/s, "$1");
       delete query["socket"];
     }
-    // `tlsOf` is called for validation: it throws for conflicting parameters and for values that could disable TLS.
+    // The call only validates: it throws for conflicting parameters and for values that could disable TLS.
     parseTlsParameters(normalizeSslMode(query));
   },
 };
