@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from "node:fs";
 /** The layers of each package, from lowest to highest. Entry points sit directly in `src` and may import any layer. */
 const layers = {
   "packages/core": `copies errors collections contract time adapter-kit/lock api
-    engine/admission engine/renewal engine/claims engine/holds engine/warnings engine/waiting
+    engine/admission engine/renewal engine/claims engine/warnings/holds engine/holds engine/warnings engine/waiting
     memory combinators adapter-kit/client config backends locks deprecated recipes telemetry`,
   "packages/redis": `client/keys client/errors client/sockets client/driver
     client/sentinel client/cluster client/sources client/ioredis client/node-redis client
@@ -14,7 +14,7 @@ const layers = {
     lock/names lock/scripts lock/notifications lock lock/quorum
     redlock`,
   "packages/sql": `families/tables families/contract families/transport families/postgres families/mysql families/sqlite
-    client client/database
+    client client/pool client/database
     config
     lock/strategy lock/leases lock/queue lock/version lock/connection-locks lock
     executors

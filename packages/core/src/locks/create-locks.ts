@@ -14,7 +14,7 @@ import { features } from "../contract/features.js";
 import { locksOptionNames } from "../contract/misplaced-option.js";
 import type { LockProvider, ProviderContext } from "../contract/provider.js";
 import { checkKey } from "../contract/text.js";
-import { IgnoredTtlWarning } from "../engine/holds/ignored-ttl-warning.js";
+import { IgnoredTtlWarning } from "../engine/warnings/holds/ignored-ttl-warning.js";
 import { LockCoordinator } from "../engine/waiting/lock-coordinator.js";
 import { replyToPings } from "../engine/warnings/threads.js";
 import { LockConfigError } from "../errors/config-error.js";

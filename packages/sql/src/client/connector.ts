@@ -13,12 +13,11 @@ import { HostLookups, isResolvedByPlatform } from "@dlock/core/tls";
 import type { DriverConnection } from "../families/contract/driver/driver-connection.js";
 import type { ServerVersion, SessionId, SessionIdentity, SessionSettings } from "../families/contract/session.js";
 import type { Row, Strategy } from "../families/contract/database.js";
-import { noConnectionError } from "./connection-queue.js";
 import { Connection } from "./connection.js";
 import { AttemptLookup } from "./attempt-lookup.js";
 import { logIn } from "./log-in.js";
 import { hasDedicatedSessions } from "./dedicated-sessions.js";
-import { toServerError } from "./server-failure.js";
+import { toServerError, noConnectionError } from "./server-failure.js";
 import type { ServerSource } from "./server-source.js";
 import { SessionTerminator } from "./session-terminator.js";
 

@@ -122,3 +122,8 @@ export function missingPermissionAdvice(serverMessage: string): string {
   const [grant] = Object.values(families).flatMap((family) => family.missingGrant(serverMessage) ?? []);
   return `a role that has the required permissions (${grant ?? `GRANT ${rowPrivileges} ON each table of these locks TO …`}): ${serverMessage}`;
 }
+
+/** Creates the error for a call that never got a connection and therefore had no effect. */
+export function noConnectionError(message: string): LockBackendError {
+  return new LockBackendError(message, { retryable: true, noEffect: true });
+}

@@ -1,7 +1,7 @@
 import type { ProviderNotice } from "@dlock/core";
 import { expect, test } from "vitest";
 import { now } from "@dlock/testbed/kit";
-import { ConnectionQueue } from "../../src/client/connection-queue.js";
+import { ConnectionQueue } from "../../src/client/pool/connection-queue.js";
 
 test("a call that waits several times in a row causes one warning", async () => {
   const notices: ProviderNotice[] = [];

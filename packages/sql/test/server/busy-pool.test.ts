@@ -1,8 +1,8 @@
 import { lockInTransaction } from "@dlock/sql";
 import { deadlineIn, now, sleep } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { ConnectionPool } from "../../src/client/connection-pool.js";
-import { ConnectionQueue } from "../../src/client/connection-queue.js";
+import { ConnectionPool } from "../../src/client/pool/connection-pool.js";
+import { ConnectionQueue } from "../../src/client/pool/connection-queue.js";
 import { Connector } from "../../src/client/connector.js";
 import { urlSource } from "../../src/client/server-source.js";
 import { createProvider } from "../../src/index.js";

@@ -7,7 +7,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { LockSession } from "../../src/lock/connection-locks/lock-session.js";
 import { RowLock } from "../../src/lock/connection-locks/row-lock.js";
 import { postgresLockRows } from "../../src/families/postgres/statements/lock-rows.js";
-import { ConnectionPool } from "../../src/client/connection-pool.js";
+import { ConnectionPool } from "../../src/client/pool/connection-pool.js";
 import { Connector } from "../../src/client/connector.js";
 import { urlSource } from "../../src/client/server-source.js";
 import { FrequentStatements } from "../../src/families/mysql/driver/frequent-statements.js";

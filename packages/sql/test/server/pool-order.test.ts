@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { deadlineIn } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { ConnectionPool } from "../../src/client/connection-pool.js";
+import { ConnectionPool } from "../../src/client/pool/connection-pool.js";
 import { Connector } from "../../src/client/connector.js";
 import { urlSource } from "../../src/client/server-source.js";
 import type { LockSession } from "../../src/lock/connection-locks/lock-session.js";

@@ -6,7 +6,7 @@ import { type Claim, isLease } from "../../contract/claim.js";
 import type { LockProvider } from "../../contract/provider.js";
 import { LockConfigError } from "../../errors/config-error.js";
 import { LatencyEstimate } from "../../time/latency-estimate.js";
-import { NoReplyWarning } from "./no-reply-warning.js";
+import { NoReplyWarning } from "../warnings/holds/no-reply-warning.js";
 
 /** Creates the claims on one provider, and collects what their attempts reveal about the backend's health. */
 export class ClaimFactory {

@@ -3,7 +3,7 @@ import type { Emitter } from "../../api/emitter.js";
 import type { BackgroundReleases } from "../claims/background-releases.js";
 import type { RenewalPace } from "../renewal/renewal-pace.js";
 import type { LockProvider } from "../../contract/provider.js";
-import type { IgnoredTtlWarning } from "./ignored-ttl-warning.js";
+import type { IgnoredTtlWarning } from "../warnings/holds/ignored-ttl-warning.js";
 import type { Successors } from "./successor.js";
 
 /**

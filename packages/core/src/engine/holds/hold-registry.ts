@@ -10,7 +10,7 @@ import { version } from "../../copies/version.js";
 import { ClaimFactory } from "./claim-factory.js";
 import type { HoldContext } from "./hold-context.js";
 import { Hold } from "./hold.js";
-import type { IgnoredTtlWarning } from "./ignored-ttl-warning.js";
+import type { IgnoredTtlWarning } from "../warnings/holds/ignored-ttl-warning.js";
 import { LockHandle } from "./lock-handle.js";
 import { addHoldsOfProcess } from "./process-holds.js";
 import { Successors } from "./successor.js";

@@ -10,8 +10,8 @@ import { settledWithin } from "../../time/delay.js";
 import { keepProcessAlive } from "../../time/keep-process-alive.js";
 import type { Hold } from "./hold.js";
 import { sendTransfer, ticketCleanup, type TicketTarget } from "./ticket-transfer.js";
-import { warnIfInTransaction } from "./transaction-warning.js";
-import { addLeftLease } from "./left-leases.js";
+import { warnIfInTransaction } from "../warnings/holds/transaction-warning.js";
+import { addLeftLease } from "../warnings/holds/left-leases.js";
 
 /**
  * Implements `Lock.release` and, with `end`, `Lock.expireIn`. Only the last handle of a hold gives up the lock: it
@@ -24,7 +24,7 @@ export function releaseHandle(hold: Hold, end?: number): Promise<boolean> {
   if (!wasLastHandle) return Promise.resolve(true);
   const { keepUntil, handoff, context } = hold;
   if (keepUntil !== undefined && keepUntil > monotonicNow()) return expireAt(hold, keepUntil);
-  warnIfInTransaction(hold);
+  warnIfInTransaction(hold.request, context.emitter);
   const shouldHandOff = handoff?.canHandOff === true && context.successors.get(hold.key) !== undefined;
   return shouldHandOff ? handOffLocally(hold, handoff).finally(context.releases.begin()) : release(hold);
 }

@@ -4,7 +4,7 @@ import type { Severity } from "../../api/severity.js";
 import type { HolderStatus, LockStatus } from "../../contract/lock-status.js";
 import { markKeyOf, markTag } from "../../contract/mark-key.js";
 import type { ProviderNotice } from "../../contract/provider.js";
-import { hasLeftLease } from "../holds/left-leases.js";
+import { hasLeftLease } from "./holds/left-leases.js";
 import { holdsOfProcess, isOfProcess } from "../holds/process-holds.js";
 import { delay } from "../../time/delay.js";
 import type { StatusLookup } from "./status-lookup.js";

@@ -3,8 +3,8 @@ import { isRetryable, monotonicNow, delay, withDeadline } from "@dlock/core/adap
 import type { Bindings, BoundStatement, CallLimits, Database, Reply } from "../../families/contract/database.js";
 import type { Codes } from "../../families/contract/failure-codes.js";
 import type { ServerFamily } from "../../families/contract/server-family.js";
-import { ConnectionPool } from "../connection-pool.js";
-import { stepDeadline } from "../connection-request.js";
+import { ConnectionPool } from "../pool/connection-pool.js";
+import { stepDeadline } from "../pool/connection-request.js";
 import type { Connector, OpenConnection } from "../connector.js";
 import { hasCode } from "../../families/transport/error-code.js";
 import { StallWarnings } from "./stall-warnings.js";

@@ -3,7 +3,7 @@ import { LockBackendError, type Signal } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
 import type { Settings } from "../../config/options.js";
 import { waitSliceMs } from "../../families/contract/session.js";
-import { noConnectionError } from "../../client/connection-queue.js";
+import { noConnectionError } from "../../client/server-failure.js";
 import { isConnectionLimit } from "../../client/server-failure.js";
 import type { HeldChecks } from "./held-checks.js";
 import type { LockPrimitive, AcquiredLock, LockTarget } from "./lock-primitive.js";

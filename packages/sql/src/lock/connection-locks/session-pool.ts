@@ -2,7 +2,7 @@ import { LockClosedError, LockConfigError, type Signal } from "@dlock/core";
 import { isRetryable, monotonicNow, defaultBackendTimeout } from "@dlock/core/adapter";
 import { type SessionSettings, waitSliceMs } from "../../families/contract/session.js";
 import type { Strategy } from "../../families/contract/database.js";
-import { ConnectionQueue } from "../../client/connection-queue.js";
+import { ConnectionQueue } from "../../client/pool/connection-queue.js";
 import type { Connector, OpenConnection } from "../../client/connector.js";
 import { LockSession } from "./lock-session.js";
 

@@ -11,7 +11,7 @@ import {
   monotonicNow,
   type Transfer,
 } from "@dlock/core/adapter";
-import { wasCrowdedOut } from "../../client/connection-pool.js";
+import { wasCrowdedOut } from "../../client/pool/connection-pool.js";
 import { statementTimeoutMs } from "../../client/database/server-database.js";
 import { retryOnNewPrimary } from "../../client/former-primary.js";
 import type { CallLimits, Row } from "../../families/contract/database.js";

@@ -1,10 +1,11 @@
 import { isError, isRetryable, monotonicNow } from "@dlock/core/adapter";
-import type { BoundStatement, CallLimits } from "../families/contract/database.js";
+import type { BoundStatement, CallLimits } from "../../families/contract/database.js";
 import { BusyConnections } from "./busy-connections.js";
 import { ConnectionOpener } from "./connection-opener.js";
-import { ConnectionQueue, noConnectionError } from "./connection-queue.js";
+import { ConnectionQueue } from "./connection-queue.js";
+import { noConnectionError } from "../server-failure.js";
 import { ConnectionRequest } from "./connection-request.js";
-import type { Connector, OpenConnection } from "./connector.js";
+import type { Connector, OpenConnection } from "../connector.js";
 import { type IdleConnection, IdleConnections } from "./idle-connections.js";
 
 /**

@@ -1,7 +1,7 @@
-import type { Emitter } from "../../api/emitter.js";
-import { withoutIds } from "../../api/process-warning.js";
+import type { Emitter } from "../../../api/emitter.js";
+import type { LockRequest } from "../../../api/lock-request.js";
+import { withoutIds } from "../../../api/process-warning.js";
 import { type AmbientLibrary, findAmbientLibraries } from "./ambient-transactions.js";
-import type { Hold } from "./hold.js";
 
 /**
  * Bounds the warnings of one `Locks`. Keys that contain names have any number of patterns, and must not use up the
@@ -12,17 +12,17 @@ const maxWarnings = 10;
 const watches = new WeakMap<Emitter, TransactionWatch>();
 
 /**
- * Warns if the caller, which is about to release the hold, runs inside a `@Transactional()` method. The next holder
+ * Warns if the caller, which is about to release its lock, runs inside a `@Transactional()` method. The next holder
  * would read the rows as they were before that transaction, and overwrite its changes.
  */
-export function warnIfInTransaction({ key, request, context: { emitter } }: Hold): void {
+export function warnIfInTransaction(request: LockRequest, emitter: Emitter): void {
   if (!request.warnInTransaction) return;
   let watch = watches.get(emitter);
   if (watch === undefined) {
     watch = new TransactionWatch();
     watches.set(emitter, watch);
   }
-  watch.checkRelease(key, emitter);
+  watch.checkRelease(request.key, emitter);
 }
 
 /** Checks the releases of one `Locks`, and warns once for each key pattern. */

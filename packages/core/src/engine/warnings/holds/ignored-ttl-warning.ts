@@ -1,7 +1,7 @@
-import type { Emitter } from "../../api/emitter.js";
-import type { LockRequest } from "../../api/lock-request.js";
-import { type Claim, isLease } from "../../contract/claim.js";
-import type { Guarantees } from "../../contract/guarantees.js";
+import type { Emitter } from "../../../api/emitter.js";
+import type { LockRequest } from "../../../api/lock-request.js";
+import { type Claim, isLease } from "../../../contract/claim.js";
+import type { Guarantees } from "../../../contract/guarantees.js";
 
 /** Warns, once for each `Locks`, that a silent holder keeps its lock for less time than the user asked for. */
 export class IgnoredTtlWarning {

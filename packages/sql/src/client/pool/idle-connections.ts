@@ -1,5 +1,5 @@
 import { DeadlineTimer, monotonicNow } from "@dlock/core/adapter";
-import type { OpenConnection } from "./connector.js";
+import type { OpenConnection } from "../connector.js";
 
 /** Idle connections are closed after this time, because servers have few and other processes may be waiting for one. */
 const idleTimeoutMs = 30_000;

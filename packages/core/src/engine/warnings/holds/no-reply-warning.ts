@@ -1,9 +1,9 @@
-import type { Emitter } from "../../api/emitter.js";
-import type { LockProvider } from "../../contract/provider.js";
-import { messageOf } from "../../errors/masked.js";
-import type { LatencyEstimate } from "../../time/latency-estimate.js";
-import { monotonicNow } from "../../time/clock.js";
-import { DeadlineTimer } from "../../time/deadline-timer.js";
+import type { Emitter } from "../../../api/emitter.js";
+import type { LockProvider } from "../../../contract/provider.js";
+import { messageOf } from "../../../errors/masked.js";
+import type { LatencyEstimate } from "../../../time/latency-estimate.js";
+import { monotonicNow } from "../../../time/clock.js";
+import { DeadlineTimer } from "../../../time/deadline-timer.js";
 
 /** A running server replies sooner than this, even on the first connection. */
 const warnAfterMs = 1_000;

@@ -1,4 +1,4 @@
-import { monotonicNow } from "../../time/clock.js";
+import { monotonicNow } from "../../../time/clock.js";
 
 /** Bounds the memory of a process with very many cooldowns. Forgetting one can only cause a needless warning. */
 const maxLeases = 10_000;

@@ -1,6 +1,6 @@
 import { monotonicNow } from "@dlock/core/adapter";
-import type { BoundStatement } from "../families/contract/database.js";
-import type { Connector, OpenConnection } from "./connector.js";
+import type { BoundStatement } from "../../families/contract/database.js";
+import type { Connector, OpenConnection } from "../connector.js";
 
 /** Opening and warming up a connection may each take this long, even if the caller's deadline is earlier. */
 const openTimeoutMs = 5_000;

@@ -1,5 +1,5 @@
 import { monotonicNow } from "@dlock/core/adapter";
-import type { CallLimits } from "../families/contract/database.js";
+import type { CallLimits } from "../../families/contract/database.js";
 import type { ConnectionWait } from "./connection-queue.js";
 
 /** How long a renewal waits for an ordinary connection before it opens the reserved one. */

@@ -1,5 +1,5 @@
 import { DeadlineTimer, monotonicNow } from "@dlock/core/adapter";
-import type { OpenConnection } from "./connector.js";
+import type { OpenConnection } from "../connector.js";
 
 interface Use {
   readonly since: number;

@@ -1,14 +1,9 @@
-import { LockBackendError, type Signal } from "@dlock/core";
+import type { Signal } from "@dlock/core";
 import { DeadlineTimer, monotonicNow, onAbort, type ProviderContext } from "@dlock/core/adapter";
 
 const warnAfterMs = 1_000;
 /** After the server refuses a connection, the pool uses only its open connections for this long. */
 const refusalBackoffMs = 5_000;
-
-/** Creates the error for a call that never got a connection and therefore had no effect. */
-export function noConnectionError(message: string): LockBackendError {
-  return new LockBackendError(message, { retryable: true, noEffect: true });
-}
 
 /** Describes one wait for a connection. All times are monotonic. */
 export interface ConnectionWait {

@@ -1,4 +1,4 @@
-import { removeItem } from "../../collections/remove-item.js";
+import { removeItem } from "../../../collections/remove-item.js";
 
 interface DropListener {
   dropped(): void;
