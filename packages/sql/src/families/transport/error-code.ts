@@ -1,4 +1,4 @@
-import { LockError } from "@dlock/core";
+import { LockBackendError, LockError } from "@dlock/core";
 import { isError } from "@dlock/core/adapter";
 import type { Codes } from "../contract/failure-codes.js";
 
@@ -56,4 +56,10 @@ export function driverErrorOf(error: unknown): unknown {
   // Sequelize uses `original` instead of `cause`.
   const inner = error.cause ?? (error as { readonly original?: unknown }).original;
   return isError(inner) ? inner : error;
+}
+
+/** With `noEffect`, the claim would not release a lease that an earlier statement has granted. */
+export function throwAsUnknown(error: unknown): never {
+  if (!(error instanceof LockBackendError && error.noEffect)) throw error;
+  throw new LockBackendError(error.message, { cause: error.cause, retryable: error.retryable });
 }

@@ -56,8 +56,7 @@ export class AdvisoryLock implements LockPrimitive {
     const acquiring = this.#acquireWithToken(step);
     if (acquiring === undefined) return this.#runAcquire(step, this.#statementsFor(step).take);
     try {
-      const token = await acquiring;
-      return token === undefined ? undefined : { token };
+      return await acquiring;
     } catch (error) {
       if (!this.#tokens.isLockTimeout(error)) throw error;
     }
@@ -65,14 +64,19 @@ export class AdvisoryLock implements LockPrimitive {
   }
 
   /** Tries the lock and issues its token in one round trip. Returns `undefined` if this step cannot combine the two. */
-  #acquireWithToken(step: LockStep): Promise<FencingToken | undefined> | undefined {
-    const { key } = step.target;
+  #acquireWithToken(step: LockStep): Promise<AcquiredLock | undefined> | undefined {
     const batch = this.#batchFor(step);
-    if (batch !== undefined) return batch.add(step, true).then((row) => this.#tokens.tokenFromResult(row, key));
+    if (batch !== undefined) {
+      return batch.add(step, true).then((row) => {
+        const token = this.#tokens.tokenFromResult(row, step.target.key);
+        return token === undefined ? undefined : { token };
+      });
+    }
     // This statement can wait for seconds, which would block the heartbeats of a shared session.
     if (this.#takeWithToken === undefined || step.session.isShared) return undefined;
     const replies = this.#tokens.runAllOn(step, [this.#takeWithToken]);
-    return replies.then(([reply]) => this.#tokens.tokenFromInsert(reply, key));
+    // If the insert ID is 0, `nextToken` finds out whether the row is corrupt or a trigger has cleared the ID.
+    return replies.then(([reply]) => (reply?.affected ? { token: reply.insertId || undefined } : undefined));
   }
 
   /** The fallback for when another session has locked the lease table. The advisory lock itself can still be tried. */

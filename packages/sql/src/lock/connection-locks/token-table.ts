@@ -143,13 +143,6 @@ export class TokenTable {
     return BigInt(textOf(row["token"]));
   }
 
-  /** Like `tokenFromResult`, for a statement that returns its token as the insert ID. */
-  tokenFromInsert(reply: Reply | undefined, key: string): FencingToken | undefined {
-    if (reply === undefined || reply.affected === 0) return undefined;
-    if (!reply.insertId) throw this.leases.corruptRowError(key, "version");
-    return reply.insertId;
-  }
-
   /** Whether a statement timed out while it waited for a lock on the server. */
   isLockTimeout(error: unknown): boolean {
     return hasCode(error, this.family.codes.lockTimeout);

@@ -1,8 +1,8 @@
-import { LockBackendError } from "@dlock/core";
 import { type ClaimRequest, delay, monotonicNow } from "@dlock/core/adapter";
 import type { Bindings } from "../../families/contract/database.js";
 import type { RunStatement, TakeBindings, Precedence } from "../../families/contract/statements/leases.js";
 import { corruptRow } from "../../families/tables/corrupt-row.js";
+import { throwAsUnknown } from "../../families/transport/error-code.js";
 import { checkLimit, isGroup } from "./holder-group.js";
 import type { BatchOperation } from "./lease-batch.js";
 import type { AcquireResult } from "./hold-table.js";
@@ -92,10 +92,4 @@ export function acquireOperation(table: PreparedTable): BatchOperation<Attempt, 
     runAll:
       statements.takeAll && ((attempts, limits) => table.use(limits, (run) => takeAll(run, attempts, limits.deadline))),
   };
-}
-
-/** With `noEffect`, the claim would not release a lease that the batch has granted. */
-function throwAsUnknown(error: unknown): never {
-  if (!(error instanceof LockBackendError && error.noEffect)) throw error;
-  throw new LockBackendError(error.message, { cause: error.cause, retryable: error.retryable });
 }

@@ -46,7 +46,7 @@ export interface AdvisoryLockStatements {
   /**
    * For servers without `batch`: returns a statement that acquires one exclusive lock if it is free, and only then
    * issues its token. It affects a row if it got the lock. Its insert ID is the token, or 0 if the stored version
-   * cannot be incremented. If the lease table is locked, it fails like a batch.
+   * cannot be incremented or the table has a trigger. If the lease table is locked, it fails like a batch.
    */
   takeWithToken?(table: string): string;
   /** Returns `undefined` if one request cannot carry both the wait and a later statement. */

@@ -31,8 +31,8 @@ export function joinStatements(
       await run(insertPending, bindings);
       const { affected, insertId } = await run(isExistingGroup ? joinGroup : startGroup, bindings);
       if (affected === 0) return [];
-      // An UPDATE can return only one value, as its insert ID.
-      if (claims.length === 1) return [{ claim: claims[0], token: insertId }];
+      // An UPDATE can return only one value, as its insert ID, and a trigger clears that.
+      if (claims.length === 1 && insertId !== 0n) return [{ claim: claims[0], token: insertId }];
       return (await run(tokens, { key, claims })).rows;
     },
     tokens,

@@ -1,4 +1,5 @@
 import { LockBackendError } from "@dlock/core";
+import type { Bindings, Reply } from "../../contract/database.js";
 import {
   readerPrefix,
   type RunStatement,
@@ -8,7 +9,7 @@ import {
 import { corruptColumn, canIncrement, parseToken } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKey, storedKeyLength, textOf } from "../../tables/stored-key.js";
-import { codeOf, hasCode } from "../../transport/error-code.js";
+import { codeOf, hasCode, throwAsUnknown } from "../../transport/error-code.js";
 import { mysqlCodes } from "../failure-codes.js";
 import { assertWritable, ifWritable } from "../read-only.js";
 import { utc } from "../session.js";
@@ -18,6 +19,8 @@ const nodeNotReady = 1047;
 const duplicateKey = 1062;
 const lockWaitTimeout = 1205;
 const lockNotAvailable = 3572;
+/** The number of affected rows after an upsert has changed a row. A new row counts 1, and so may an unchanged one. */
+const changedRow = 2;
 
 /**
  * The current time in Unix µs. It must never be derived from local time, which goes back an hour when daylight saving
@@ -77,7 +80,8 @@ const passesGuard = `${canIncrement("version")} AND (version <= CAST(:ceiling AS
 
 /**
  * The lease statements for MySQL and MariaDB. An UPDATE cannot use `RETURNING` there, so the token is returned through
- * LAST_INSERT_ID. Times, versions and days work as in `postgresLeases`.
+ * LAST_INSERT_ID. A trigger on the table clears that ID in the reply, and the token is then read back. Times, versions
+ * and days work as in `postgresLeases`.
  */
 export function mysqlLeases(name: string): ServerLeaseStatements {
   const table = `${inSchema}\`${name}\``;
@@ -143,6 +147,14 @@ SELECT \`key\`, claim, version AS token FROM ${table} WHERE \`key\` IN (:keys) A
   const guardedIncrement = `INSERT ${issueToken(table, `VALUES (${tokenRow})`, passesGuard)}`;
   const insertLayout = (version: string): string => `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
 VALUES ('', '', 'layout of dlock', ${version}, ${2n ** 63n - 1n}, 2147483647) ON DUPLICATE KEY UPDATE day = 2147483647`;
+  /** Resolves with `undefined` if the row is corrupt, or if another claim has written it since. */
+  const readToken = async (run: RunStatement, bindings: Bindings, condition = "TRUE"): Promise<bigint | undefined> => {
+    const sql = `SELECT version AS token FROM ${table}
+WHERE \`key\` = :key AND claim = :claim AND version > 0 AND ${canIncrement("version")} AND ${condition}`;
+    const [row] = (await run(sql, bindings).catch(throwAsUnknown)).rows;
+    return row && BigInt(textOf(row["token"]));
+  };
+  const isLive = `expires > ${now}`;
   return {
     layout,
     stored: storedKey,
@@ -171,20 +183,23 @@ FROM ${table} WHERE \`key\` = ''`,
         return {};
       }
       if (updated !== undefined && updated.affected > 0 && updated.insertId !== 0n) return { token: updated.insertId };
+      const token = updated?.affected === changedRow ? await readToken(run, bindings, isLive) : undefined;
+      if (token !== undefined) return { token };
       if (bindings.precedence === precedences.early) return {};
       const [found] = (await run(readLease, { key: bindings.key, precedence: bindings.precedence })).rows;
       const clock = Number(found?.["clock"]);
       const holder = found?.["holder"] as Uint8Array | null | undefined;
       const column = found?.["odd"] as "version" | "expires" | null | undefined;
+      // Without an insert ID, the reply for a new row looks like a refusal.
+      const wasInserted = updated?.affected === 1 && !column && textOf(holder) === bindings.claim;
+      if (wasInserted) return { token: await readToken(run, bindings, isLive) };
       // The lease is free, but the update was blocked. Throw if that is because the whole table is locked.
       if (updated === undefined && Number(found?.["free"]) === 1) await run(touch, {});
       if (Number(found?.["is_old"]) === 1) return { clock, isOld: true };
       if (holder) return { clock, holder: Buffer.from(holder).toString(), corrupt: column ?? undefined };
+      let inserted: Reply;
       try {
-        const inserted = await run(insert, bindings);
-        return inserted.affected > 0
-          ? { token: inserted.insertId, isInsertedSeparately: true }
-          : { clock: Math.max(clock, Number(bindings.deadline)) };
+        inserted = await run(insert, bindings);
       } catch (error) {
         // Another claim inserted the row first, and may not have committed yet.
         const code = codeOf(error);
@@ -192,6 +207,8 @@ FROM ${table} WHERE \`key\` = ''`,
         if (code === lockWaitTimeout) await run(touch, {});
         return { clock };
       }
+      if (inserted.affected === 0) return { clock: Math.max(clock, Number(bindings.deadline)) };
+      return { token: inserted.insertId || (await readToken(run, bindings, isLive)), isInsertedSeparately: true };
     },
     batchesOnlyFirstTries: true,
     async takeAll(run, leases) {
@@ -216,8 +233,11 @@ FROM ${table} WHERE \`key\` = ''`,
       }
     },
     async nextToken(run, bindings, guard) {
-      const { insertId } = await run(guard ? guardedIncrement : incrementVersion, { ...bindings, ...guard });
-      return insertId === 0n ? undefined : insertId;
+      const { affected, insertId } = await run(guard ? guardedIncrement : incrementVersion, { ...bindings, ...guard });
+      if (insertId !== 0n) return insertId;
+      // After a guard has refused, the row may still have an earlier token of this claim. A new row cannot be told from
+      // that, so it counts as a refusal too, and the caller's next request changes it.
+      return guard && affected !== changedRow ? undefined : readToken(run, bindings);
     },
     raiseAny: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS SIGNED)), day = ${today}
 WHERE \`key\` = :key AND ${assertWritable}`,
