@@ -12,6 +12,7 @@ const libraries: readonly OtherLibrary[] = [
   { name: "Kysely", methods: ["selectFrom", "withoutPlugins"], executor: "kyselyExecutor(db, dialect)" },
   { name: "Drizzle", methods: ["$with", "select"], executor: "drizzleExecutor(db, sql, dialect)" },
   { name: "Prisma", methods: ["$queryRawUnsafe"], executor: "prismaExecutor(client, dialect)" },
+  { name: "Prisma", methods: ["toSql", "prepare", "execute"], executor: "prismaExecutor(client, dialect)" },
   {
     name: "TypeORM",
     methods: ["createQueryBuilder", "getRepository", "query"],

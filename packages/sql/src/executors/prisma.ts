@@ -1,7 +1,9 @@
 import { LockConfigError } from "@dlock/core";
 import type { SqlExecutor } from "../families/contract/sql-executor.js";
+import { codeOf } from "../families/transport/error-code.js";
+import { isPrisma8, prisma8Executor, type Prisma8Like } from "./prisma-8.js";
 
-/** The members of a Prisma client or transaction that dlock uses. */
+/** The members of a client or transaction of Prisma 7 or earlier that dlock uses. */
 export interface PrismaLike {
   /** Runs a statement that returns rows. Despite the name, the values are bound as parameters. */
   $queryRawUnsafe(sql: string, ...values: unknown[]): Promise<unknown>;
@@ -29,7 +31,15 @@ interface PrismaError extends AdapterError {
 }
 
 /** Wraps a Prisma client or interactive transaction for `lockInTransaction` and the row helpers. */
-export function prismaExecutor(client: PrismaLike, dialect: SqlExecutor["dialect"]): SqlExecutor {
+export function prismaExecutor(client: PrismaLike | Prisma8Like, dialect: SqlExecutor["dialect"]): SqlExecutor {
+  if (isPrisma8(client)) {
+    if (dialect === "postgres") return prisma8Executor(client);
+    throw new LockConfigError(
+      "dialect",
+      dialect,
+      '"postgres" with Prisma 8. On other databases, use lockedTransaction',
+    );
+  }
   if (typeof client?.$queryRawUnsafe !== "function") {
     throw new LockConfigError("client", client, "a Prisma client or transaction");
   }
@@ -66,6 +76,7 @@ export function prismaExecutor(client: PrismaLike, dialect: SqlExecutor["dialect
  * conflict. Other errors are returned unchanged.
  */
 export function serverErrorOf(error: unknown): unknown {
+  if (codeOf(error) === "RUNTIME.TRANSACTION_COMMIT_FAILED") return (error as Error).cause;
   const known = error as PrismaError | undefined;
   const { driverAdapterError, code: own, message } = known?.meta ?? {};
   const details = (driverAdapterError ?? known)?.cause ?? { originalCode: own, originalMessage: message };

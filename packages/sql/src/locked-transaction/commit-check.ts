@@ -2,7 +2,7 @@ import { isLockError, LockBackendError } from "@dlock/core";
 import { messageOf } from "@dlock/core/adapter";
 import { serverErrorOf } from "../executors/prisma.js";
 import { keepsSavepoints } from "../families/mysql/transaction-check.js";
-import { codeOf, driverErrorOf } from "../families/transport/error-code.js";
+import { codeOf, driverErrorOf, hasCode } from "../families/transport/error-code.js";
 import { firstRow } from "../families/transport/first-row.js";
 import type { Transaction } from "./libraries/library.js";
 import { nestedTransactionError } from "./nesting.js";
@@ -25,7 +25,8 @@ const probeSql =
 const unnamedInPostgres = "?column?";
 /** MariaDB's error for a scalar subquery that returns two rows, which the probe provokes outside a transaction. */
 const tooManyRows = 1242;
-const prismaTimeout = "P2028";
+/** The codes of Prisma 7 and 8 for a transaction that has timed out. */
+const prismaTimeouts = ["P2028", "RUNTIME.TRANSACTION_TIMEOUT"];
 /** PostgreSQL's error for every statement that follows a failed one. Some libraries keep only its message. */
 const abortedCode = "25P02";
 const abortedMessage = "current transaction is aborted";
@@ -68,7 +69,7 @@ export async function hasEndedEarly(trx: Transaction, key: string): Promise<bool
 
 /** Whether Prisma rolled the transaction back because it timed out. */
 export function isPrismaTimeout(error: unknown): boolean {
-  return codeOf(error) === prismaTimeout;
+  return hasCode(error, prismaTimeouts);
 }
 
 /** Creates the error for a transaction that was rolled back instead of committed. */

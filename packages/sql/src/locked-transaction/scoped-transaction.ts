@@ -1,6 +1,7 @@
 // Avoid the global function, which an application's tests may have replaced with a fake timer.
 import { setImmediate } from "node:timers";
 import { LockConfigError } from "@dlock/core";
+import { isPrismaTimeout, rolledBackError } from "./commit-check.js";
 import { commitFailure } from "./commit-failure.js";
 import type { CommitProgress } from "./libraries/commit-hooks.js";
 import type { Begin, Scope, Transaction } from "./libraries/library.js";
@@ -46,7 +47,8 @@ export async function workInScope<Result>(
     });
     await transaction?.confirmCommit?.(key);
   } catch (error) {
-    if (outcome === undefined) throw error;
+    // Prisma 8 reports a timeout without waiting for the work.
+    if (outcome === undefined) throw working && isPrismaTimeout(error) ? rolledBackError(key, error) : error;
     // Prefer the work's own error, because the library may have wrapped it.
     throw "error" in outcome ? outcome.error : commitFailure(error, key, commit?.state());
   } finally {

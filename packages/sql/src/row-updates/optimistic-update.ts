@@ -1,5 +1,6 @@
 import { LockConfigError } from "@dlock/core";
 import { checkFields, checkText, largestToken } from "@dlock/core/adapter";
+import { textExecutors } from "../executors/prisma-8.js";
 import type { SqlExecutor } from "../families/contract/sql-executor.js";
 import type { ApplicationKnex } from "./knex-rows.js";
 import { checkChanges, Row, type RowPlace } from "./row.js";
@@ -52,6 +53,12 @@ export async function optimisticUpdate<Columns extends object = Record<string, u
   checkFields("place", place, ["table", "key", "version"]);
   checkFields("options", options, ["retries"]);
   const column = checkText("version", place.version);
+  if (textExecutors.has(knex)) {
+    // A change such as `row.stock + 1` would concatenate strings.
+    const message =
+      "optimisticUpdate does not support Prisma 8, which returns raw rows as text. Read the row with Prisma, and write it with conditionalUpdate.";
+    throw new LockConfigError({ field: "knex", value: "Prisma 8", accepted: "another library", message });
+  }
   const row = new Row(knex, place);
   return row.attempt(options.retries, async () => {
     // The column types are the caller's assertion and are not checked.

@@ -47,7 +47,7 @@ async function shop({ db }: Library) {
   await db.run(`INSERT INTO ${table} (id, name, stock, version) VALUES (1, 'x', 10, 1)`, []);
   const stock = async () => {
     const { rows } = await db.run(`SELECT stock FROM ${table}`, []);
-    return (rows[0] as { readonly stock: number }).stock;
+    return Number((rows[0] as { readonly stock: unknown }).stock);
   };
   return { place: { table, key: { id: 1 } }, stock };
 }
@@ -63,7 +63,10 @@ async function locksOf({ pool }: Library, strategy: Strategy, notify = false) {
 }
 
 describe.each(all)("$title", (library) => {
-  test("updates rows outside of a transaction as with knex", async () => {
+  // Prisma 8 has tests of its own for row updates, because `optimisticUpdate` refuses it.
+  const testRowUpdates = test.skipIf(library.title === "Prisma 8");
+
+  testRowUpdates("updates rows outside of a transaction as with knex", async () => {
     const { db } = library;
     const { place, stock } = await shop(library);
     const sell = () =>
@@ -104,7 +107,7 @@ describe.each(all)("$title", (library) => {
     expect(rows).toEqual([{ version: String(large + 1n) }]);
   });
 
-  test("updates rows in a transaction with one attempt, and rolls them back with it", async () => {
+  testRowUpdates("updates rows in a transaction with one attempt, and rolls them back with it", async () => {
     const { db, transaction } = library;
     const { place, stock } = await shop(library);
     const versioned = { ...place, version: "version" };
@@ -371,7 +374,7 @@ describe.each(all)("$title", (library) => {
     },
   );
 
-  test("an update that omits a column returns that column's stored value", async () => {
+  testRowUpdates("an update that omits a column returns that column's stored value", async () => {
     const { place } = await shop(library);
     const change = () => ({ name: undefined, stock: 7 });
     const row = await optimisticUpdate<Record<string, unknown>>(library.db, { ...place, version: "version" }, change);

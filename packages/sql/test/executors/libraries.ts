@@ -23,6 +23,7 @@ import postgres from "postgres";
 import { Sequelize, type Transaction as SequelizeTransaction } from "sequelize";
 import { DataSource, type DataSourceOptions, type EntityManager } from "typeorm";
 import { afterAll } from "vitest";
+import { runsPrisma8 } from "./prisma-8.js";
 import { prismaClient } from "./prisma-client.js";
 
 /** A library on a server, as an application uses it. */
@@ -101,6 +102,7 @@ async function postgresLibraries(database: Database): Promise<readonly Library[]
       (tx) => drizzleExecutor(tx, sql, dialect),
     ),
     prismaLibrary(database, dialect, pool),
+    ...(runsPrisma8 ? [await prisma8Library(database, pool)] : []),
     await typeormLibrary({ type: "postgres", url: database.url }, dialect, pool),
     sequelizeLibrary(database, pool),
   ];
@@ -157,6 +159,13 @@ function prismaLibrary({ url }: Database, dialect: Library["dialect"], pool: Sql
   };
   const parts = { title: `Prisma on ${dialect}`, dialect, pool, db: prismaExecutor(prisma, dialect) };
   return library(parts, scoped, (tx) => prismaExecutor(tx, dialect));
+}
+
+async function prisma8Library({ url }: Database, pool: SqlSource): Promise<Library> {
+  const db = (await import("./prisma-8-client.js")).prisma8Client(url);
+  afterAll(() => db.close());
+  const parts = { title: "Prisma 8", dialect: "postgres", pool, db: prismaExecutor(db, "postgres") } as const;
+  return library(parts, db, (tx) => prismaExecutor(tx, "postgres"));
 }
 
 async function typeormLibrary(

@@ -111,7 +111,8 @@ describe.each(servers)("on $name", (server) => {
         const joining = wrapper((scope) => scope(outer));
         await lockedTransaction(locks, joining, key, task);
         const rows = await library.run(outer as never, `SELECT balance FROM ${table}`);
-        expect(JSON.stringify(rows)).toContain('"balance":80');
+        // Prisma 8 returns raw rows as text.
+        expect(JSON.stringify(rows)).toContain(library.title === "Prisma 8" ? '"balance":"80"' : '"balance":80');
         throw endOfTest;
       });
       await expect(inside).rejects.toBe(endOfTest);

@@ -19,6 +19,7 @@ import { Sequelize } from "sequelize";
 import { type CommonQueryMethods, createPool as createSlonikPool, sql as slonikSql } from "slonik";
 import { DataSource } from "typeorm";
 import { afterAll } from "vitest";
+import { runOnPrisma8, runsPrisma8 } from "../executors/prisma-8.js";
 import { type PrismaClient, prismaClient } from "../executors/prisma-client.js";
 import type { Server } from "../helpers/server.js";
 
@@ -55,6 +56,7 @@ export async function libraryCases(server: Server): Promise<readonly LibraryCase
   return [
     knexCase(server, url),
     prismaCase(server.database.url),
+    ...(server.postgres && runsPrisma8 ? [await prisma8Case(url)] : []),
     await typeormCase(server),
     sequelizeCase(url),
     await mikroOrmCase(server),
@@ -89,6 +91,20 @@ function prismaCase(url: string): LibraryCase {
     transaction: (scope) => prisma.$transaction(scope, { timeout: 60_000 }),
     savepoint: (outer: PrismaClient, scope) => outer.$transaction(scope),
     run: (tx: PrismaClient, sql) => tx.$queryRawUnsafe(sql),
+  };
+}
+
+async function prisma8Case(url: string): Promise<LibraryCase> {
+  const db = (await import("../executors/prisma-8-client.js")).prisma8Client(url);
+  afterAll(() => db.close());
+  return {
+    title: "Prisma 8",
+    serializable: { isolationLevel: "Serializable" },
+    locked: (locks, options, task) =>
+      lockedTransaction(locks, db, key, options, (tx) => task((sql) => runOnPrisma8(tx, sql))),
+    transaction: (scope) => db.transaction(scope),
+    savepoint: (outer: typeof db, scope) => outer.transaction(scope),
+    run: runOnPrisma8,
   };
 }
 

@@ -1,7 +1,9 @@
 import { checkFields } from "@dlock/core/adapter";
 import { type PrismaLike, prismaExecutor } from "../../executors/prisma.js";
+import { isPrisma8, prisma8Executor } from "../../executors/prisma-8.js";
 import { hasMethods, type Library, type Scope } from "./library.js";
 import { beginSavepoint, nestedDatabase } from "./savepoint.js";
+import type { TransactionWrapper } from "./wrapper.js";
 
 /** Where Prisma 7 keeps the transaction and its open savepoints. */
 const scopeKey = Symbol.for("prisma.client.transaction.scope_context");
@@ -14,6 +16,7 @@ interface TransactionClient extends PrismaLike {
   readonly [scopeKey]?: { readonly scopeState?: { readonly stack?: readonly unknown[] } };
 }
 
+/** Prisma 7 and earlier. */
 export const prisma: Library = {
   asDatabase(db, options) {
     if (hasMethods<Client>(db, "$transaction", "$connect")) {
@@ -34,4 +37,16 @@ export const prisma: Library = {
     const depth = (): number => scope.scopeState?.stack?.length ?? 0;
     return { statements, isSavepoint: depth() > 1, isOpen: () => depth() > 0 };
   },
+};
+
+export const prisma8: Library = {
+  asDatabase(db, options) {
+    if (!isPrisma8(db) || !hasMethods<TransactionWrapper>(db, "transaction")) return undefined;
+    if ("invalidated" in db) return nestedDatabase((scope) => db.transaction(scope));
+    checkFields("transaction", options ?? {}, ["isolationLevel", "timeout"]);
+    return { begin: (scope) => db.transaction(scope, options) };
+  },
+
+  // A savepoint looks like a transaction. Reporting no `isOpen` leaves it to `TransactionAge` to tell them apart.
+  asTransaction: (trx) => (isPrisma8(trx) ? { statements: prisma8Executor(trx) } : undefined),
 };

@@ -9,7 +9,7 @@ import type { Database, Library, Transaction } from "./library.js";
 import { lucid } from "./lucid.js";
 import { mikroOrm } from "./mikro-orm.js";
 import { postgresJs } from "./postgres-js.js";
-import { prisma } from "./prisma.js";
+import { prisma, prisma8 } from "./prisma.js";
 import { sequelize } from "./sequelize.js";
 import { slonik } from "./slonik.js";
 import { typeorm } from "./typeorm.js";
@@ -28,6 +28,7 @@ const libraries: readonly Library[] = [
   sequelize,
   drizzle,
   slonik,
+  prisma8,
   wrapper,
   prisma,
   postgresJs,

@@ -1,0 +1,58 @@
+import type { SqlExecutor } from "../families/contract/sql-executor.js";
+import { driverErrorOf } from "../families/transport/error-code.js";
+
+/** The members of a Prisma 8 client or transaction that dlock uses. */
+export interface Prisma8Like {
+  /** Its `sql` tag builds the plan of a raw statement. */
+  readonly raw: { sql(text: TemplateStringsArray, ...values: unknown[]): { affectedCount(): { build(): object } } };
+  /** Runs a plan, and resolves with its rows. */
+  query(plan: object): PromiseLike<readonly unknown[]>;
+  /** Runs a plan, and resolves with the number of affected rows. */
+  execute(plan: object): Promise<{ readonly affectedRows: number }>;
+  /** Only a transaction has this property. */
+  readonly invalidated?: boolean;
+}
+
+/** The executors that return every column as text, whatever its type. */
+export const textExecutors: WeakSet<object> = new WeakSet();
+
+export function isPrisma8(value: unknown): value is Prisma8Like {
+  const { raw, toSql } = Object(value) as Partial<Prisma8Like> & { readonly toSql?: unknown };
+  return typeof toSql === "function" && typeof raw?.sql === "function";
+}
+
+/** Prisma 8 shares no method with earlier versions, and runs plans instead of SQL text. */
+export function prisma8Executor(client: Prisma8Like): SqlExecutor {
+  const executor: SqlExecutor = {
+    dialect: "postgres",
+    transaction: "invalidated" in client ? client : undefined,
+    async run(sql, values) {
+      try {
+        const plan = planOf(client, sql, values);
+        if (!/^(?:SELECT|SHOW)\b/i.test(sql)) return { rows: [], affected: (await client.execute(plan)).affectedRows };
+        const rows = await client.query(plan);
+        return { rows, affected: rows.length };
+      } catch (error) {
+        throw driverErrorOf(error);
+      }
+    },
+  };
+  textExecutors.add(executor);
+  return executor;
+}
+
+/** The plan declares no columns, because they are not known here. Prisma then returns the rows as the server sent them. */
+function planOf({ raw }: Prisma8Like, sql: string, values: readonly unknown[]): object {
+  const parameters: unknown[] = [];
+  // Quoted text is skipped. The tag accepts neither null nor a date.
+  const text = sql.replaceAll(/"[^"]*"|'[^']*'|\$(\d+)/g, (match, position?: string) => {
+    if (position === undefined) return match;
+    const value = values[Number(position) - 1] ?? null;
+    if (value === null) return "NULL";
+    parameters.push(value instanceof Date ? value.toISOString() : value);
+    return "\0";
+  });
+  const parts = text.split("\0");
+  const statement = raw.sql(Object.assign(parts, { raw: parts }), ...parameters);
+  return statement.affectedCount().build();
+}
