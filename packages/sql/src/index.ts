@@ -13,6 +13,7 @@ export { type SqliteFile, sqlProvider, type SqlServer, type SqlSource } from "./
 export { lockInTransaction, type TransactionLockOptions } from "./lock-in-transaction/lock-in-transaction.js";
 export {
   lockedTransaction,
+  type LockedSetTask,
   type LockedTask,
   type LockedTransactionOptions,
   type TransactionalDatabase,
@@ -27,6 +28,7 @@ export { type KyselyLike, kyselyExecutor } from "./executors/kysely.js";
 export { type Mysql2Queryable, mysql2Executor } from "./executors/mysql2.js";
 export { pgExecutor, type PgQueryable } from "./executors/pg.js";
 export { prismaExecutor, type PrismaLike } from "./executors/prisma.js";
+export type { Prisma8Like } from "./executors/prisma-8.js";
 export { typeormExecutor, type TypeormLike } from "./executors/typeorm.js";
 export { conditionalUpdate, type ConditionalRow } from "./row-updates/conditional-update.js";
 export { fencedUpdate, type FencedRow } from "./row-updates/fenced-update.js";

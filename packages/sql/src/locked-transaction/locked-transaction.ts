@@ -1,4 +1,14 @@
-import { type AcquireOptions, isLockError, type Lock, LockConfigError, LockLostError, type Locks } from "@dlock/core";
+import {
+  type AcquireOptions,
+  isLockError,
+  type Lock,
+  LockConfigError,
+  LockLostError,
+  type Locks,
+  type LockSet,
+} from "@dlock/core";
+import { withLocks } from "@dlock/core/recipes";
+import { checkAwaited } from "../lock-in-transaction/locks-option.js";
 import { ReplyTimeout } from "./reply-timeout.js";
 import { checkCommittable, hasEndedEarly } from "./commit-check.js";
 import type { Transaction as KnownTransaction } from "./libraries/library.js";
@@ -37,6 +47,66 @@ export interface TransactionalDatabase<Transaction> {
 /** The work to do while the lock is held and the transaction is open. It must not commit or roll back itself. */
 export type LockedTask<Transaction, Result> = (trx: Transaction, lock: Lock) => Result | PromiseLike<Result>;
 
+/** Like `LockedTask`, for a call with several keys. */
+export type LockedSetTask<Transaction, Result> = (trx: Transaction, set: LockSet) => Result | PromiseLike<Result>;
+
+/** Rejects a key of the type `any`, which selects the overloads for one key. */
+type NotAny<Keys> = 0 extends 1 & Keys ? never : Keys;
+
+type AnyTask<Result> = (trx: never, held: never) => Result | PromiseLike<Result>;
+
+// The overloads for several keys come first, because `Parameters<typeof lockedTransaction>` describes the last one.
+/**
+ * Acquires all keys or none like `withLocks`, and runs the task in a transaction. It commits only if every lock is
+ * certain to be held for at least `margin` more milliseconds, and otherwise behaves as with one key.
+ *
+ * @example
+ * ```ts
+ * import { lockedTransaction } from "@dlock/sql";
+ *
+ * await lockedTransaction(locks, pool, ["account:7", "account:9"], async (client) => {
+ *   await client.query("UPDATE account SET balance = balance - 10 WHERE id = 7");
+ *   await client.query("UPDATE account SET balance = balance + 10 WHERE id = 9");
+ * });
+ * ```
+ */
+export function lockedTransaction<
+  Library extends TransactionLibrary,
+  Result,
+  Keys extends readonly string[] = readonly string[],
+>(
+  locks: Locks,
+  database: Library,
+  keys: NotAny<Keys>,
+  task: LockedSetTask<TransactionOf<Library>, Result>,
+): Promise<Result>;
+/** Runs the task in a transaction under the locks of all keys, with options. */
+export function lockedTransaction<
+  Library extends TransactionLibrary,
+  Result,
+  Keys extends readonly string[] = readonly string[],
+>(
+  locks: Locks,
+  database: Library,
+  keys: NotAny<Keys>,
+  options: LockedTransactionOptions | undefined,
+  task: LockedSetTask<TransactionOf<Library>, Result>,
+): Promise<Result>;
+/** Runs the task under the locks of all keys in a transaction of knex, Drizzle, Prisma 8 or a wrapper. */
+export function lockedTransaction<Transaction, Result, Keys extends readonly string[] = readonly string[]>(
+  locks: Locks,
+  database: TransactionalDatabase<Transaction>,
+  keys: NotAny<Keys>,
+  task: LockedSetTask<Transaction, Result>,
+): Promise<Result>;
+/** Runs the task under the locks of all keys in a transaction of knex, Drizzle, Prisma 8 or a wrapper, with options. */
+export function lockedTransaction<Transaction, Result, Keys extends readonly string[] = readonly string[]>(
+  locks: Locks,
+  database: TransactionalDatabase<Transaction>,
+  keys: NotAny<Keys>,
+  options: LockedTransactionOptions | undefined,
+  task: LockedSetTask<Transaction, Result>,
+): Promise<Result>;
 /**
  * Acquires the lock, begins a transaction and runs the task. It commits only if the lock is certain to be held for at
  * least `margin` more milliseconds. Otherwise it rolls back and rejects with `LockLostError`. That error has a `result`
@@ -94,29 +164,33 @@ export function lockedTransaction<Transaction, Result>(
 export async function lockedTransaction<Result>(
   locks: Locks,
   database: unknown,
-  key: string,
-  ...rest: [LockedTask<never, Result>] | [LockedTransactionOptions | undefined, LockedTask<never, Result>]
+  keys: string | readonly string[],
+  ...rest: [AnyTask<Result>] | [LockedTransactionOptions | undefined, AnyTask<Result>]
 ): Promise<Result> {
+  checkAwaited(locks);
+  // An error that concerns the transaction, and no lock in particular, names the first key.
+  const key = isKeyList(keys) ? (keys[0] ?? "") : keys;
   const [allOptions, task] = rest.length === 1 ? [{}, rest[0]] : [rest[0] ?? {}, rest[1]];
   const { margin, transaction, ...options } = allOptions;
   const { mayNest, begin } = recognizeDatabase(database, transaction ?? undefined, key);
   if (margin !== undefined && !(margin >= 0)) throw new LockConfigError("margin", margin, "milliseconds, 0 or more");
   const age = mayNest && !isNestingAllowed() ? new TransactionAge() : undefined;
   const outcome = new TransactionOutcome();
-  const runLocked = async (lock: Lock): Promise<Result> => {
+  const runLocked = async (held: Lock | LockSet, members: readonly Lock[]): Promise<Result> => {
     let isEndReported = false;
-    const replyTimeout = new ReplyTimeout(lock);
-    const lostError = (detail: string) => () => new LockLostError(key, `was lost ${detail}`);
+    const replyTimeout = new ReplyTimeout(held.signal);
+    const lostKey = () => (isKeyList(keys) ? (held.signal.reason as LockLostError).key : undefined) ?? key;
+    const lostError = (detail: string) => () => new LockLostError(lostKey(), `was lost ${detail}`);
     const work = async (trx: unknown, known: KnownTransaction, onTaskDone: () => void) => {
       isEndReported = known.isOpen !== undefined;
       // Some transaction functions retry the work, so the previous run may have left the timeout armed.
       replyTimeout.stop();
       // The lock may have been lost while the transaction waited for a connection.
-      lock.throwIfLost();
+      held.throwIfLost();
       outcome.recordTaskStart();
       let result: Result;
       try {
-        result = await task(trx as never, lock);
+        result = await task(trx as never, held as never);
         outcome.recordTaskReturn();
         replyTimeout.start(lostError("before its COMMIT: nothing was committed"));
         await known.flush?.();
@@ -131,7 +205,7 @@ export async function lockedTransaction<Result>(
       onTaskDone();
       await checkCommittable(known, key, age);
       if (known.hasCommittedEarly?.()) outcome.recordPossibleCommit();
-      lock.throwIfLost(margin ?? Math.min(1_000, lock.ttl / 4));
+      for (const lock of members) lock.throwIfLost(margin ?? Math.min(1_000, lock.ttl / 4));
       outcome.recordPossibleCommit();
       replyTimeout.start(lostError("during a COMMIT that got no reply: whether it took effect is not known"));
       return result;
@@ -149,8 +223,13 @@ export async function lockedTransaction<Result>(
     }
   };
   try {
-    return await locks.withLock(key, options, runLocked);
+    if (isKeyList(keys)) return await withLocks(locks, keys, options, (set) => runLocked(set, set.locks));
+    return await locks.withLock(key, options, (lock) => runLocked(lock, [lock]));
   } catch (error) {
     throw outcome.label(error);
   }
+}
+
+function isKeyList(keys: string | readonly string[]): keys is readonly string[] {
+  return Array.isArray(keys);
 }

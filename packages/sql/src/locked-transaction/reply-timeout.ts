@@ -1,4 +1,4 @@
-import type { Lock } from "@dlock/core";
+import type { Signal } from "@dlock/core";
 import { DeadlineTimer, monotonicNow, onAbort } from "@dlock/core/adapter";
 
 /** How long to keep waiting for the database's reply after the lock is lost. */
@@ -9,13 +9,14 @@ const replyGraceMs = 2_000;
  * other client can hold the lock.
  */
 export class ReplyTimeout {
-  readonly #lock: Lock;
+  readonly #lost: Signal;
   readonly #timeout: Promise<never>;
   #reject: (reason: unknown) => void = () => {};
   #cancel: () => void = () => {};
 
-  constructor(lock: Lock) {
-    this.#lock = lock;
+  /** `lost` aborts when the lock is lost. */
+  constructor(lost: Signal) {
+    this.#lost = lost;
     this.#timeout = new Promise((_, reject) => {
       this.#reject = reject;
     });
@@ -27,7 +28,7 @@ export class ReplyTimeout {
   start(reason: () => unknown): void {
     this.#cancel();
     const timer = new DeadlineTimer(() => this.#reject(reason()), { background: false });
-    const stopListening = onAbort(this.#lock.signal, () => timer.set(monotonicNow() + replyGraceMs));
+    const stopListening = onAbort(this.#lost, () => timer.set(monotonicNow() + replyGraceMs));
     this.#cancel = () => {
       stopListening();
       timer.clear();

@@ -1,5 +1,5 @@
 import { createLocks, type Lock, LockBackendError } from "@dlock/core";
-import { lockedTransaction } from "@dlock/sql";
+import { lockedTransaction, lockInTransaction } from "@dlock/sql";
 import type { Knex } from "knex";
 import mysql from "mysql2/promise";
 import pg from "pg";
@@ -142,4 +142,18 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("the outcome on
       });
     });
   });
+});
+
+test("a promise in place of the locks is refused with its cause", async () => {
+  const pending = createLocks("memory:");
+  onTestFinished(async () => (await pending).close());
+  const database = { transaction: () => expect.fail("a transaction began") };
+  for (const keys of ["a", ["a", "b"]]) {
+    await expect(lockedTransaction(pending as never, database, keys as string, () => {})).rejects.toMatchObject({
+      code: "LOCK_CONFIG",
+      field: "locks",
+      message: "locks is a promise. Await createLocks() before you pass its result.",
+    });
+  }
+  await expect(lockInTransaction({} as never, "a", { locks: pending as never })).rejects.toThrow("Await createLocks()");
 });
