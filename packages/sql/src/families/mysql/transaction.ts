@@ -26,7 +26,8 @@ interface OkPacket {
 
 /**
  * Transaction support for MySQL and MariaDB. They take a transaction's snapshot at its first plain read, not while it
- * waits for a lock.
+ * waits for a lock. The exception is SERIALIZABLE with MariaDB's `innodb_snapshot_isolation`, where the server then
+ * fails the read of a row that the previous holder has changed.
  */
 export const mysqlTransactions: TransactionFamily = {
   strategies: strategyNames,
