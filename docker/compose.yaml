@@ -122,6 +122,7 @@ services:
       <<: *healthcheck
       test: ["CMD-SHELL", "MYSQL_PWD=$$MYSQL_PASSWORD mysqladmin ping -h 127.0.0.1 -u app"]
   mongodb:
+    # MongoDB 8 is reported to refuse Linux 6.19 to 7.0.13. On such a kernel, set DLOCK_IMAGE_MONGODB=mongo:7.0 in .env.
     image: ${DLOCK_IMAGE_MONGODB:-mongo:8.0}
     environment:
       MONGO_INITDB_ROOT_USERNAME: app

@@ -18,6 +18,8 @@ jobs:
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
           node-version: 20
+      # Some slow tests install MariaDB's client, which conflicts with the MySQL packages of the runner.
+      - run: sudo apt-get remove --yes 'mysql-client*' 'mysql-server*'
       - run: sudo env "PATH=$PATH" npm run pnpm -- --filter scripts test:drivers
   # The default seeds only guard against known bugs. A failure prints the command that repeats it.
   simulation:
