@@ -84,6 +84,15 @@ describe.each(await openServers("mariadb", "mysql"))("with triggers on $name", (
     expect([...tokens].filter((token) => token > first)).toHaveLength(9);
   });
 
+  test("a burst of readers with for-update does not keep replacing each other's tokens", async () => {
+    const { locks, open, countWrites } = await setUp("for-update", writes);
+    const clients = [locks, await open(), await open()];
+    const read = (client: Locks) => client.withLock("old", { mode: "shared" }, (lock) => lock.fencingToken);
+    const tokens = await Promise.all(clients.flatMap((client) => Array.from({ length: 10 }, () => read(client))));
+    expect(new Set(tokens).size).toBe(30);
+    expect(await countWrites()).toBeLessThan(120);
+  });
+
   test.for<Strategy>(["version", "for-update"])("a transaction holds a new key with %s", async (strategy) => {
     const { locks } = await setUp(strategy, writes);
     await application(database.url).transaction(async (trx) => {

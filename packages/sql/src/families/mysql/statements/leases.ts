@@ -93,6 +93,7 @@ export function mysqlLeases(name: string): ServerLeaseStatements {
   const dayFor = (precedence: string): string => `${today} * IF(${precedence} < 0, -1, 1)`;
   const isFree = isFreeFor(precedenceBinding);
   let isMariadb: boolean | undefined;
+  let hasTrigger = false;
   const readLease = `SELECT ${now} AS clock, (SELECT IF(expires > ${now}, claim, X'') FROM ${table} WHERE \`key\` = :key) AS holder,
   (SELECT expires <= ${now} FROM ${table} WHERE \`key\` = :key) AS free,
   (SELECT ${isOld} AND ${isFree} FROM ${table} WHERE \`key\` = :key) AS is_old,
@@ -233,11 +234,18 @@ FROM ${table} WHERE \`key\` = ''`,
       }
     },
     async nextToken(run, bindings, guard) {
+      if (guard && hasTrigger) {
+        // A later request could not read the token back, because concurrent readers replace each other's.
+        const sql = `${guardedIncrement};\nSELECT CAST(LAST_INSERT_ID() AS CHAR) AS token`;
+        const [row] = (await run(sql, { ...bindings, ...guard })).rows;
+        return BigInt(textOf(row?.["token"])) || undefined;
+      }
       const { affected, insertId } = await run(guard ? guardedIncrement : incrementVersion, { ...bindings, ...guard });
       if (insertId !== 0n) return insertId;
-      // After a guard has refused, the row may still have an earlier token of this claim. A new row cannot be told from
-      // that, so it counts as a refusal too, and the caller's next request changes it.
-      return guard && affected !== changedRow ? undefined : readToken(run, bindings);
+      if (guard === undefined) return readToken(run, bindings);
+      // A hidden token counts as a refusal, after which the caller asks for another one.
+      hasTrigger ||= affected === changedRow;
+      return undefined;
     },
     raiseAny: `UPDATE ${table} SET version = greatest(version, CAST(:floor AS SIGNED)), day = ${today}
 WHERE \`key\` = :key AND ${assertWritable}`,
