@@ -18,6 +18,12 @@ test.for<[string, string, (locks: Locks, ticket: string) => Promise<unknown>]>([
       Promise.allSettled([withTicket(locks, ticket, { retryTtl: ttl }, () => Promise.reject(new Error("failed")))]),
   ],
   [
+    "a failure with a retryTtl of 0",
+    "ran",
+    (locks, ticket) =>
+      Promise.allSettled([withTicket(locks, ticket, { retryTtl: 0 }, () => Promise.reject(new Error("failed")))]),
+  ],
+  [
     "a second ticket",
     "LOCK_TIMEOUT",
     async (locks, ticket) => createTicket((await resumeTicket(locks, ticket))!, { ttl }),
