@@ -7,10 +7,9 @@ export function searchRank(address: string, word: string): number {
   const mainPages = [
     ["throughput latency", "/docs/performance#"],
     ["instances", "/docs/jobs#scheduled-jobs"],
-    ["deadlock deadlocks", "/docs/recipes/several-keys#"],
-    ["redlock", "/docs/migrating-to-dlock#"],
+    ["redlock", "/docs/redlock#"],
     ["permissions", "/docs/sql#permissions"],
-    ["contention", "/docs/hot-keys#hot-keys"],
+    ["contention", "/docs/performance#hot-keys"],
     ["release", "/docs/locks#releasing"],
     ["express", "/docs/recipes/web-servers#"],
     ["add adding", "/docs/writing-an-adapter#"],

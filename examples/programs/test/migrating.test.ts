@@ -1,8 +1,8 @@
-import type { Locks } from "@dlock/core";
+import { createLocks, type Locks } from "@dlock/core";
 import { isSelected, startPostgres, startRedis } from "@dlock/testbed";
 import { sleep } from "@dlock/testbed/kit";
 import type { Redis } from "ioredis";
-import pg from "pg";
+import pg, { type PoolClient } from "pg";
 import { expect, onTestFinished, test } from "vitest";
 import { blocksOf, expectNoWarnings, importCode, type Work } from "./import-block.js";
 
@@ -62,11 +62,50 @@ test.runIf(isSelected("redis"))("the rollout from SET NX has one holder at every
   });
 });
 
-test.runIf(isSelected("postgres"))("the rollout from advisory locks has one holder at every step", async () => {
+async function openPostgres() {
   const postgres = await startPostgres();
   onTestFinished(() => postgres.stop());
   // `end` does not wait for the connections to close, so they may see the server stop.
   const pool = new pg.Pool({ connectionString: postgres.url }).on("error", () => {});
   onTestFinished(() => pool.end());
-  await rollOut("From your own advisory locks", ', waiting: "queue"', { pool });
+  return { pool, url: postgres.url };
+}
+
+test.runIf(isSelected("postgres"))("the rollout from advisory locks has one holder at every step", async () => {
+  const { pool } = await openPostgres();
+  const heading = "From your own advisory locks";
+  const instances = await rollOut(heading, ', waiting: "queue"', { pool });
+
+  type Guide = { lockOrder: (client: PoolClient, id: number) => Promise<void> };
+  const [, , code = ""] = blocksOf("migrating-to-dlock.md", heading);
+  const { lockOrder } = await importCode<Guide>(code, { locks: instances[3]!.locks });
+  const tryOldLock = async () => (await pool.query("SELECT pg_try_advisory_xact_lock(7, 43) AS free")).rows[0].free;
+  const client = await pool.connect();
+  onTestFinished(() => client.release());
+  await client.query("BEGIN");
+  await lockOrder(client, 43);
+  expect(await tryOldLock()).toBe(false);
+  await client.query("COMMIT");
+  expect(await tryOldLock()).toBe(true);
+});
+
+test.runIf(isSelected("postgres"))("two rollouts replace a row lock, with one holder at every step", async () => {
+  const { pool, url } = await openPostgres();
+  await pool.query("CREATE TABLE order_locks (id int PRIMARY KEY)");
+  async function withOldLock(id: number, task: Work): Promise<void> {
+    const insert = () => pool.query("INSERT INTO order_locks VALUES ($1) ON CONFLICT DO NOTHING", [id]);
+    while ((await insert()).rowCount === 0) await sleep(5);
+    await task();
+    await pool.query("DELETE FROM order_locks WHERE id = $1", [id]);
+  }
+  const steps = blocksOf("migrating-to-dlock.md", "From any lock").map((code) => code.replace(/^declare .*/, ""));
+  expect(steps).toHaveLength(2);
+
+  const instances: Instance[] = [1, 2, 3].map(() => ({ withOrder: withOldLock }));
+  for (const code of steps.flatMap((step) => [step, step, step])) {
+    const locks = await createLocks(url);
+    onTestFinished(() => locks.close());
+    instances.push(await startInstance(code, { locks, withOldLock }));
+    await expectExclusion(...instances.slice(-3));
+  }
 });

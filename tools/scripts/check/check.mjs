@@ -2,7 +2,7 @@ import { run, scheduleAsBatch } from "../run.mjs";
 
 /** One page of each kind. `pnpm --filter docs look` opens all pages. */
 const samplePages =
-  "/ /docs/errors /docs/choosing-a-backend /docs/performance /docs/api/core /packages/redis/ /docs/recipes/stock";
+  "/ /docs/errors /docs/choosing-a-backend /docs/performance /docs/api/core /packages/redis/ /docs/recipes/payment";
 
 /**
  * The two lanes run in parallel. The steps of a lane run in order, so the site is built before the browser opens it.

@@ -128,7 +128,7 @@ function shimApp(version, dependent) {
   return {
     with: { ...dependent, jest: "29", typescript: "5.9", "@types/node": "20" },
     files: ["tools/scripts/compatibility/apps/redlock-shim"],
-    env: { REDLOCK: String(version), PAGE: join(root, "docs/migrating-to-dlock.md") },
+    env: { REDLOCK: String(version), PAGE: join(root, "docs/redlock.md") },
     steps: [
       "node add-shim.mjs",
       npm,

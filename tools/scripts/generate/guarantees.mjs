@@ -1,4 +1,4 @@
-// Generates the tables of features and guarantees in docs/choosing-a-backend.md, and their copy in core, from the
+// Generates the tables of features and guarantees in the manual, and their copy in core, from the
 // providers themselves; none of them connects. With `--check`, it writes nothing and fails if a file is out of date.
 import { missingFeatures, openProviders } from "@dlock/core";
 import { between, update } from "./generated-file.mjs";
@@ -100,4 +100,4 @@ export const knownBackends: readonly { readonly name: string; readonly guarantee
 
 await update("packages/core/src/backends/known-backends.ts", () => data);
 await update("docs/choosing-a-backend.md", between("features", featureTable));
-await update("docs/choosing-a-backend.md", between("guarantees", table));
+await update("docs/configuration.md", between("guarantees", table));

@@ -105,7 +105,8 @@ export async function loadAdapter(url: string): Promise<ProviderFactory> {
     const inBundle = `createLocks(${adapter.provider}), imported from ${adapter.entryPoint}`;
     const accepted = `its adapter to be installed: npm install ${adapter.install}; in a bundle, ${inBundle}`;
     const message =
-      `No adapter found for ${scheme}: URLs. Run "npm install ${adapter.install}". ` +
+      `No adapter found for ${scheme}: URLs. Run "npm install ${adapter.install}", ` +
+      `or use the adapter's tarball if you installed @dlock/core from one. ` +
       `A bundled program cannot load an adapter by URL, and has to call ${inBundle}.`;
     throw new LockConfigError({ field: "url", value: `${scheme}:`, accepted, message });
   }

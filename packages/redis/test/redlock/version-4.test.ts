@@ -204,7 +204,7 @@ test.each(["redlock-4", "@dlock/redis/redlock4"])(
   },
 );
 
-describe("the differences that docs/redlock-differences.md lists:", () => {
+describe("the differences that docs/redlock.md lists:", () => {
   test("a ttl that is a string gives the right expiration", async () => {
     const program: Program = async ({ create, key, see }) => {
       const lock = await create().lock(key, "60000");

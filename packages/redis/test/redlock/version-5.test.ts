@@ -106,7 +106,7 @@ test("a stub gets the same calls from both", async () => {
   expect(await run(ours, program)).toEqual(await run(original, program));
 });
 
-describe("the differences that docs/redlock-differences.md lists:", () => {
+describe("the differences that docs/redlock.md lists:", () => {
   test("a failed attempt emits no events for its cleanup, and an error of a server is also a clientError", async () => {
     const program: Program = ({ create, key, see }) =>
       see(

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { comparisons } from "../subjects/all-comparisons.js";
 import { formatFigure } from "./format-figure.js";
 import { medianOf, ratioOf } from "./measurement.js";
@@ -24,7 +24,7 @@ const root = new URL("../../../", import.meta.url);
 export function writePage(): void {
   const results = comparisons.map(({ name }) => readResult(name));
   const pages = {
-    "docs/performance.md": [summary, quietService, advice],
+    "docs/performance.md": [summary, quietService, advice, writtenSections],
     "tools/bench/RESULTS.md": [
       introduction,
       uncontended,
@@ -53,7 +53,7 @@ ${markdown(summaryTable(results), 1)}
 
 The figures come from ${machinesOf(results)}.
 
-- **For an occasional lock, choose by [guarantees](choosing-a-backend.md#guarantees-by-backend), not by speed.** By default, a free key takes one or two round trips on every backend. In production, SQL and ZooKeeper also [wait for the disk](../tools/bench/RESULTS.md#disk-flushes), which only MongoDB does in this table.
+- **For an occasional lock, choose by [guarantees](configuration.md#guarantees-by-backend), not by speed.** By default, a free key takes one or two round trips on every backend. In production, SQL and ZooKeeper also [wait for the disk](../tools/bench/RESULTS.md#disk-flushes), which only MongoDB does in this table.
 - **For many keys at once,** choose Redis or SQL. The concurrent calls of a process share requests there, as they do on MongoDB.
 - **For a hot key,** choose Redis, ZooKeeper or the \`advisory\` strategy of SQL. On MongoDB and with the default SQL strategy, waiters poll, which takes more requests and is slow for [short holds](../tools/bench/RESULTS.md#short-holds).
 
@@ -166,7 +166,7 @@ ${markdown(table, 2)}`;
 function overload(): string {
   return `## Overload
 
-This table from \`pnpm --filter bench overload\` shows what happens when one process [makes more calls than it can complete](../../docs/hot-keys.md#overload). Every call has a new key, the server is on loopback, and each figure comes from one run. **With one Redis server or PostgreSQL's advisory locks, [the process's CPU is the limit](README.md#overload), so most or all calls can fail while a surge lasts.**
+This table from \`pnpm --filter bench overload\` shows what happens when one process [makes more calls than it can complete](../../docs/performance.md#overload). Every call has a new key, the server is on loopback, and each figure comes from one run. **With one Redis server or PostgreSQL's advisory locks, [the process's CPU is the limit](README.md#overload), so most or all calls can fail while a surge lasts.**
 
 ${markdown(overloadTable(readRows("overload")), 1)}
 
@@ -201,7 +201,7 @@ Without a network, CPU time decides the throughput of uncontended locks. Every l
 
 ${markdown(table, 2)}
 
-[A quorum](../../docs/combinators.md#quorum) grants a lock as soon as a majority has replied. With two of five Redis servers paused, the median latency is ${formatFigure(paused, "p50")}.`;
+[A quorum](../../docs/redis.md#quorum) grants a lock as soon as a majority has replied. With two of five Redis servers paused, the median latency is ${formatFigure(paused, "p50")}.`;
 }
 
 function advice(results: readonly ComparisonResult[]): string {
@@ -210,12 +210,18 @@ function advice(results: readonly ComparisonResult[]): string {
   );
   return `## Improving throughput
 
-- Use more keys, because [each has one holder at a time](hot-keys.md).
-- For many short critical sections on one key, use [local hand-offs](hot-keys.md#local-hand-offs), which need no round trip. With 64 callers and Redis on loopback, they raised the throughput from ${remote} to ${local}.
+- Use more keys, because [each has one holder at a time](#hot-keys).
+- For many short critical sections on one key, use [local hand-offs](#local-hand-offs), which need no round trip. With 64 callers and Redis on loopback, they raised the throughput from ${remote} to ${local}.
 - On MySQL and MariaDB, prefer the \`version\` strategy for many keys, because the others need a statement for each lock.
-- On SQL, acquiring a semaphore's permit counts the other holders, so its cost grows with their number. Concurrent calls share that count.
+- On SQL, acquiring a semaphore's permit counts the other holders, so its cost grows with their number. Concurrent calls share that count.`;
+}
 
-[Sizing](sizing.md) covers the load that a large fleet puts on its server.`;
+/** The rest of the manual's page is written by hand. */
+function writtenSections(): string {
+  const page = readFileSync(new URL("docs/performance.md", root), "utf8");
+  const start = page.indexOf("## Hot keys\n");
+  if (start < 0) throw new Error('docs/performance.md has no section "Hot keys".');
+  return page.slice(start);
 }
 
 function scaling(): string {

@@ -43,7 +43,7 @@ export function formatPage(data: ReportData): string {
   const missing = setups.filter((name) => !summaries.some(({ backend }) => backend === name)).toSorted();
   return `# Fault injection
 
-dlock is tested under failures on real servers. Worker processes compete for locks while the test pauses and kills processes, freezes connections, wipes servers and moves clocks. Afterwards, [checkers](../tools/chaos/README.md#checkers) search the recorded history for violations of the [guarantees](choosing-a-backend.md#guarantees-by-backend).
+dlock is tested under failures on real servers. Worker processes compete for locks while the test pauses and kills processes, freezes connections, wipes servers and moves clocks. Afterwards, [checkers](../tools/chaos/README.md#checkers) search the recorded history for violations of the [guarantees](configuration.md#guarantees-by-backend).
 
 ## Results
 

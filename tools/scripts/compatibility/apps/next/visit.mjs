@@ -2,7 +2,9 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 
-const server = spawn("node", ["node_modules/next/dist/bin/next", "start", "--port", "0"]);
+// A production build does not fall back to SQLite.
+const env = { ...process.env, DLOCK_URL: "sqlite:./locks.db" };
+const server = spawn("node", ["node_modules/next/dist/bin/next", "start", "--port", "0"], { env });
 const address = new Promise((resolve, reject) => {
   let printed = "";
   server.stdout.on("data", (text) => {
