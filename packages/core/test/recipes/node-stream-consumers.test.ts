@@ -145,6 +145,33 @@ describe("unlike a plain stream, a locked one", () => {
     expect(await consume(opened.stream, "pipeline", 1)).toEqual(rest);
   });
 
+  test("gives the rest to a readable listener after one call of next", async () => {
+    await using opened = await start();
+    const { stream } = opened;
+    const chunks = [(await stream.next()).value];
+    stream.on("readable", () => {
+      for (let chunk = stream.read(); chunk !== null; chunk = stream.read()) chunks.push(chunk);
+    });
+    await Promise.race([finished(stream), sleep(1_000)]);
+    expect(chunks).toEqual(["one", "two", "three"]);
+  });
+
+  test("keeps the chunks for next if it is paused and resumed in between", async () => {
+    await using opened = await start();
+    await opened.stream.next();
+    opened.stream.pause().resume();
+    await sleep(100);
+    expect(await consume(opened.stream, "next", 1)).toEqual(rest);
+  });
+
+  test("does not keep the chunks of a pipeline that follows next and a listener", async () => {
+    await using opened = await start();
+    await opened.stream.next();
+    opened.stream.on("data", () => {});
+    expect(await consume(opened.stream, "pipeline", 1)).toEqual(rest);
+    expect(await opened.stream.next()).toMatchObject({ done: true });
+  });
+
   test("can be drained after one call of next", async () => {
     await using opened = await start();
     await opened.stream.next();

@@ -18,7 +18,8 @@ export class BufferReader {
   /** The chunks that have flowed since the last read. */
   readonly #missed: unknown[] = [];
   readonly #keep = (chunk: unknown): number => this.#missed.push(chunk);
-  #pausedBy: IteratorKind | undefined;
+  #lastReader: IteratorKind | undefined;
+  #isPausing = false;
   #pendingCount = 0;
   #lastRead: Promise<unknown> = Promise.resolve();
   #onChange: (() => void) | undefined;
@@ -30,16 +31,18 @@ export class BufferReader {
     this.#source = source;
     stream.on("end", this.wake).on("newListener", (event) => {
       if (event === "data") this.yieldTo("listener");
+      // Node starts to read only for the first such listener, which is this reader's.
+      if (event === "readable" && this.isBetweenReads) process.nextTick(() => stream.read(0));
     });
   }
 
   get isOnlyConsumer(): boolean {
     const listenerCount = this.#stream.listenerCount("data") + this.#stream.listenerCount("readable");
-    return this.#pausedBy !== undefined && listenerCount === 1;
+    return this.#isPausing && listenerCount === 1;
   }
 
   get isBetweenReads(): boolean {
-    return this.#pausedBy !== undefined && this.#pendingCount === 0;
+    return this.#isPausing && this.#pendingCount === 0;
   }
 
   iterate(kind: IteratorKind): AsyncIterableIterator<unknown> {
@@ -49,24 +52,27 @@ export class BufferReader {
 
   /** Lets the stream flow until the next read, if there is one. A listener does not take the pace from a loop. */
   yieldTo(consumer: "listener" | "pipe"): void {
-    const kind = this.#pausedBy;
-    if (!this.isBetweenReads || (kind === "loop" && consumer === "listener")) return;
-    this.#unpause();
+    const isLoop = this.#lastReader === "loop";
+    if (this.isBetweenReads && (!isLoop || consumer === "pipe")) {
+      this.#unpause();
+      this.#stream.on("data", this.#keep);
+    }
     // A pipe after `next` takes the rest of the stream, which may not fit in memory.
-    if (kind === "loop" || consumer === "listener") this.#stream.on("data", this.#keep);
+    if (!isLoop && consumer === "pipe") this.#stream.off("data", this.#keep);
   }
 
   #unpause(): void {
-    this.#pausedBy = undefined;
+    this.#isPausing = false;
     this.#stream.off("readable", this.wake);
   }
 
   #enqueueRead(kind: IteratorKind, progress: { hasFailed: boolean }): Promise<IteratorResult<unknown>> {
     this.#pendingCount += 1;
-    if (this.#pausedBy === undefined && !this.#hasReturned) {
+    if (!this.#isPausing && !this.#hasReturned) {
       this.#stream.off("data", this.#keep).on("readable", this.wake);
     }
-    this.#pausedBy = kind;
+    this.#isPausing = true;
+    this.#lastReader = kind;
     const read = (): Promise<IteratorResult<unknown>> => this.#read(progress);
     const step = this.#pendingCount === 1 ? read() : this.#lastRead.then(read, read);
     this.#lastRead = step;

@@ -56,8 +56,7 @@ export function toNodeStream(original: Readable, source: LockedSource): Readable
       return stream.destroyed ? null : Readable.prototype.read.call(stream, size);
     },
     resume(): Readable {
-      // With a "data" listener, the caller may be a pipe whose destination has drained.
-      if (stream.listenerCount("data") === 0) reader.yieldTo("pipe");
+      reader.yieldTo("listener");
       return Readable.prototype.resume.call(stream);
     },
     [Symbol.asyncIterator]: () => reader.iterate("loop"),
