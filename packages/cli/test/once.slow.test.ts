@@ -52,6 +52,22 @@ describe.each(backends.filter(([name]) => name === "sqlite" || isSelected(name))
   });
 });
 
+test.each([["--every", "1d"], ["--now"]])(
+  "once %s reports a loss at its end, and keeps its status",
+  async (...flags) => {
+    const url = sqlite();
+    const job = start(url, "once", "k", ...flags, "--ttl", "1h", "-c", "echo began; read line; exit 0");
+    await job.printed("began");
+    await using locks = await createLocks(url);
+    await locks.forceRelease("k", { any: true, grace: 0 });
+    job.child.stdin.end();
+    expect(await job.ended).toMatchObject({
+      status: 0,
+      stderr: expect.stringMatching(/^dlock: .*had already finished\n$/),
+    });
+  },
+);
+
 test("--at-least must be shorter than --every, but --now ignores it", async () => {
   const job = ["once", "k", "--every", "1m", "--at-least", "1m", "--retry-failed", "-c", "exit 3"];
   const refused = await dlock(sqlite(), ...job);

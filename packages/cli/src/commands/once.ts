@@ -1,4 +1,4 @@
-import { type Lock, LockTimeoutError } from "@dlock/core";
+import { type Lock, type Locks, LockTimeoutError } from "@dlock/core";
 import { once as oncePerTick, runNow } from "@dlock/core/recipes";
 import { maxTimerMs } from "../terminal/duration.js";
 import { type Exit, exitStatus } from "../terminal/exit-status.js";
@@ -28,6 +28,7 @@ export function once(key: string, argv: readonly string[], every: number, option
     warnOfDoublePrefix(locks, key);
     const job = async (lock: Lock): Promise<void> => {
       const status = await task(lock);
+      reportLossAtEnd(locks, status, options);
       if (retryFailed && status !== exitStatus.ok) throw new CommandFailed();
     };
     let isSkipped = false;
@@ -52,7 +53,9 @@ export function onceNow(key: string, argv: readonly string[], options: OnceOptio
   return runCommand(argv, options, async (locks, task) => {
     warnOfDoublePrefix(locks, key);
     try {
-      return await runNow(locks, key, { ttl, owner }, task);
+      return await runNow(locks, key, { ttl, owner }, async (lock) => {
+        reportLossAtEnd(locks, await task(lock), options);
+      });
     } catch (error) {
       if (!(error instanceof LockTimeoutError)) throw error;
       report(error, json);
@@ -61,4 +64,13 @@ export function onceNow(key: string, argv: readonly string[], options: OnceOptio
       return conflictExitCode === exitStatus.ok ? exitStatus.no : conflictExitCode;
     }
   });
+}
+
+/**
+ * Call this when the command has ended. A job still resolves if its last request finds the lease gone, although another
+ * run may have overlapped it. A lock without a lease stays with this process, and its later end is no such loss.
+ */
+function reportLossAtEnd(locks: Locks, status: number, { json }: OnceOptions): void {
+  if (status === exitStatus.lost || locks.guarantees.alive !== "lease") return;
+  locks.on("lost", ({ reason }) => report(`${reason.message}; the command had already finished`, json));
 }
