@@ -30,7 +30,7 @@ export function warnOfDroppedDefaults(inEffect: readonly DefaultOptions[], conte
 export function warnOfUrlFlag(url: string, supplied: DefaultOptions, context: ProviderContext): void {
   // A path in `--url` selects that file and its defaults, as `--config` does.
   if (!urlScheme.test(url)) return;
-  const remedy = "Use --config instead of --url, or set them with flags such as --prefix.";
+  const remedy = "Use --config instead of --url, or pass --prefix if only the prefix matters.";
   warnOfSource({ name: "--url", url, remedy }, [supplied], context);
 }
 

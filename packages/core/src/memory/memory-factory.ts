@@ -17,7 +17,8 @@ const shared = globalThis as { [stores]?: Map<string, MemoryStore> };
  * with every provider in this thread that uses the same name.
  */
 export function createProvider(entry: ProviderEntry): LockProvider {
-  checkFields("memory:", entry, ["url"]);
+  // An empty password means none, so one configuration file can serve both tests and a server.
+  checkFields("memory:", entry, entry["password"] === "" ? ["url", "password"] : ["url"]);
   const name = nameIn(checkText("url", entry.url, undefined, Number.POSITIVE_INFINITY).trim());
   if (name === "") return memoryProvider();
   shared[stores] ??= new Map();

@@ -42,3 +42,11 @@ test.each(["\\n", " "])("the error for PEM text with %j for its line breaks name
     expect(() => checkTls({ [name]: text.replaceAll("\n", "\r\n") })).not.toThrow();
   }
 });
+
+test("memory: accepts an empty password, but no other", async () => {
+  await using locks = await createLocks({ url: "memory:", password: "" } as never);
+  expect(await locks.withLock("k", () => "ran")).toBe("ran");
+  await expect(createLocks({ url: "memory:", password: "secret" } as never)).rejects.toMatchObject({
+    code: "LOCK_CONFIG",
+  });
+});
