@@ -16,6 +16,9 @@ export interface Prisma8Like {
 /** The executors that return every column as text, whatever its type. */
 export const textExecutors: WeakSet<object> = new WeakSet();
 
+/** Matches `$1`, and what may contain such text without being a placeholder: names, all kinds of strings, and comments. */
+const textOrPlaceholder = /\$(\d+)|"[^"]*"|\bE'(?:[^'\\]|\\.|'')*'|'[^']*'|(\$\w*\$).*?\2|--[^\n]*|\/\*.*?\*\//gis;
+
 export function isPrisma8(value: unknown): value is Prisma8Like {
   const { raw, toSql } = Object(value) as Partial<Prisma8Like> & { readonly toSql?: unknown };
   return typeof toSql === "function" && typeof raw?.sql === "function";
@@ -44,8 +47,8 @@ export function prisma8Executor(client: Prisma8Like): SqlExecutor {
 /** The plan declares no columns, because they are not known here. Prisma then returns the rows as the server sent them. */
 function planOf({ raw }: Prisma8Like, sql: string, values: readonly unknown[]): object {
   const parameters: unknown[] = [];
-  // Quoted text is skipped. The tag accepts neither null nor a date.
-  const text = sql.replaceAll(/"[^"]*"|'[^']*'|\$(\d+)/g, (match, position?: string) => {
+  // The tag accepts neither null nor a date.
+  const text = sql.replaceAll(textOrPlaceholder, (match, position?: string) => {
     if (position === undefined) return match;
     const value = values[Number(position) - 1] ?? null;
     if (value === null) return "NULL";

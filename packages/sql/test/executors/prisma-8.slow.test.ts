@@ -98,6 +98,24 @@ describe.runIf(runsPrisma8).each(await openServers("postgres"))("Prisma 8 on $na
     expect(await balance()).toBe(5);
   });
 
+  test("an apostrophe in a comment or a string does not shift the values", async () => {
+    const { db, balance } = await setUp();
+    const expressions = [
+      sqlFragment`balance /* the customer's */ - ${10} /* the bank's fee */`,
+      sqlFragment`balance -- the customer's\n - ${10} - length('')`,
+      sqlFragment`balance + length(E'\\'') - ${10} - length(E'\\'')`,
+      sqlFragment`balance + length($a$'$a$) - ${10} - length($$'$$)`,
+    ];
+    for (const expression of expressions) {
+      await conditionalUpdate(
+        prismaExecutor(db, "postgres"),
+        { ...place, when: { due: null } },
+        { balance: expression },
+      );
+    }
+    expect(await balance()).toBe(60);
+  });
+
   test("optimisticUpdate and the dialect mysql are refused", async () => {
     const { db } = await setUp();
     const update = optimisticUpdate(prismaExecutor(db, "postgres"), { ...place, version: "balance" }, () => ({}));
