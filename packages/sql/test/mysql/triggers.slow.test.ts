@@ -66,6 +66,25 @@ describe.each(await openServers("mariadb", "mysql"))("with triggers on $name", (
     });
   });
 
+  test("a call that is aborted during the insert of a new key leaves no lock behind", async () => {
+    const { locks, open, table } = await setUp("version", writes);
+    // The trigger waits for this named lock, which keeps the insert in flight.
+    const wait = `SET @waited = GET_LOCK('${table}', 30) + RELEASE_LOCK('${table}')`;
+    await database.query(`CREATE TRIGGER ${newTable()} AFTER INSERT ON ${table} FOR EACH ROW ${wait}`);
+    await application(database.url).transaction(async (trx) => {
+      await trx.raw("SELECT GET_LOCK(?, 0)", [table]);
+      const stop = new AbortController();
+      const call = locks.acquire("new", { signal: stop.signal });
+      const findWaits = () => database.query("SELECT id FROM information_schema.processlist WHERE state = 'User lock'");
+      await expect.poll(findWaits).not.toEqual([]);
+      stop.abort();
+      await expect(call).rejects.toMatchObject({ name: "AbortError" });
+      await trx.raw("SELECT RELEASE_LOCK(?)", [table]);
+    });
+    await locks.close();
+    expect((await (await open()).inspect("new")).holders).toEqual([]);
+  });
+
   test("a new key behind a proxy gets its token", async () => {
     await expectTokens("version", writes, await startPooler(database));
   });

@@ -1,5 +1,6 @@
-import { isError, isRetryable, monotonicNow } from "@dlock/core/adapter";
+import { isRetryable, monotonicNow } from "@dlock/core/adapter";
 import type { BoundStatement, CallLimits } from "../../families/contract/database.js";
+import { crowdedOutErrors } from "../../families/transport/error-code.js";
 import { BusyConnections } from "./busy-connections.js";
 import { ConnectionOpener } from "./connection-opener.js";
 import { ConnectionQueue } from "./connection-queue.js";
@@ -18,13 +19,6 @@ const maxProbeWaitMs = 500;
 const probeTimeoutMs = 5_000;
 /** An older reply does not show that the server is still reachable. */
 export const recentReplyMs = 1_000;
-
-const crowdedOutErrors = new WeakSet<Error>();
-
-/** True if a statement failed only because others used all connections, while the server kept answering them. */
-export function wasCrowdedOut(error: unknown): boolean {
-  return isError(error) && crowdedOutErrors.has(error);
-}
 
 /**
  * Decides which call gets which connection. The pool has at most `size` connections, plus one that is reserved for

@@ -63,3 +63,11 @@ export function throwAsUnknown(error: unknown): never {
   if (!(error instanceof LockBackendError && error.noEffect)) throw error;
   throw new LockBackendError(error.message, { cause: error.cause, retryable: error.retryable });
 }
+
+/** The pool adds the errors for which `wasCrowdedOut` is true. */
+export const crowdedOutErrors: WeakSet<Error> = new WeakSet();
+
+/** True if a statement failed only because others used all connections, while the server kept answering them. */
+export function wasCrowdedOut(error: unknown): boolean {
+  return isError(error) && crowdedOutErrors.has(error);
+}

@@ -11,11 +11,11 @@ import {
   monotonicNow,
   type Transfer,
 } from "@dlock/core/adapter";
-import { wasCrowdedOut } from "../../client/pool/connection-pool.js";
 import { statementTimeoutMs } from "../../client/database/server-database.js";
 import { retryOnNewPrimary } from "../../client/former-primary.js";
 import type { CallLimits, Row } from "../../families/contract/database.js";
 import { textOf } from "../../families/tables/stored-key.js";
+import { wasCrowdedOut } from "../../families/transport/error-code.js";
 import { transferLease } from "../leases/lease-transfer.js";
 import { type HoldTable, isRevokedId } from "../leases/hold-table.js";
 import { callTimeoutMs, type LeaseContext, TurnWait } from "./turn-wait.js";

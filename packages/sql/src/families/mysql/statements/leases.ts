@@ -9,7 +9,7 @@ import {
 import { corruptColumn, canIncrement, parseToken } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKey, storedKeyLength, textOf } from "../../tables/stored-key.js";
-import { codeOf, hasCode, throwAsUnknown } from "../../transport/error-code.js";
+import { codeOf, hasCode, throwAsUnknown, wasCrowdedOut } from "../../transport/error-code.js";
 import { mysqlCodes } from "../failure-codes.js";
 import { assertWritable, ifWritable } from "../read-only.js";
 import { utc } from "../session.js";
@@ -187,12 +187,18 @@ FROM ${table} WHERE \`key\` = ''`,
       const token = updated?.affected === changedRow ? await readToken(run, bindings, isLive) : undefined;
       if (token !== undefined) return { token };
       if (bindings.precedence === precedences.early) return {};
-      const [found] = (await run(readLease, { key: bindings.key, precedence: bindings.precedence })).rows;
+      // Without an insert ID, the reply for a new row looks like a refusal.
+      const mayBeInserted = updated?.affected === 1;
+      const reading = run(readLease, { key: bindings.key, precedence: bindings.precedence }).catch((error: unknown) => {
+        // A waiter in a crowded pool tries again and then finds its row. An unknown outcome would count as an outage.
+        if (mayBeInserted && !wasCrowdedOut(error)) throwAsUnknown(error);
+        throw error;
+      });
+      const [found] = (await reading).rows;
       const clock = Number(found?.["clock"]);
       const holder = found?.["holder"] as Uint8Array | null | undefined;
       const column = found?.["odd"] as "version" | "expires" | null | undefined;
-      // Without an insert ID, the reply for a new row looks like a refusal.
-      const wasInserted = updated?.affected === 1 && !column && textOf(holder) === bindings.claim;
+      const wasInserted = mayBeInserted && !column && textOf(holder) === bindings.claim;
       if (wasInserted) return { token: await readToken(run, bindings, isLive) };
       // The lease is free, but the update was blocked. Throw if that is because the whole table is locked.
       if (updated === undefined && Number(found?.["free"]) === 1) await run(touch, {});
