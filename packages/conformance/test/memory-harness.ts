@@ -4,15 +4,20 @@ import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { wholeAndInParts } from "./model/aliases.js";
 import { Network } from "./model/network.js";
 
-/** The memory provider, with a wire between each peer and the store. `provider` is the one on the side of the store. */
-export function memoryHarness(): Harness & { readonly provider: LockProvider } {
+/**
+ * The memory provider, with a wire between each peer and the store. `provider` is the one on the side of the store, and
+ * `wrap` changes how it answers.
+ */
+export function memoryHarness(
+  wrap = (server: LockProvider): LockProvider => server,
+): Harness & { readonly provider: LockProvider } {
   let store = memoryStore();
-  let provider = memoryProvider({ store });
+  let provider = wrap(memoryProvider({ store }));
   const network = new Network(
     () => provider,
     (keepData) => {
       if (!keepData) store = memoryStore();
-      provider = memoryProvider({ store });
+      provider = wrap(memoryProvider({ store }));
     },
   );
   return {

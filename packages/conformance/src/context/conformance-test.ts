@@ -35,6 +35,8 @@ export interface ConformanceTest {
   readonly exempt?: ((guarantees: Guarantees) => string | undefined) | undefined;
   /** True if the test would disturb concurrent tests, or they would disturb its measurements. */
   readonly runsAlone?: boolean | undefined;
+  /** True if the test's durations are fixed, so that a repeat with longer holds would only be a second chance. */
+  readonly hasFixedTtl?: boolean | undefined;
   /** Lengthens the timeout of a test that consists of many runs. */
   readonly extraTimeMs?: number | undefined;
   readonly run: (context: TestContext) => Promise<void>;

@@ -10,10 +10,13 @@ import {
 import type { Claim, ClaimRequest } from "@dlock/core/adapter";
 import type { Harness, LinkedPeer, Peer } from "../harness/harness.js";
 import { now, sleep } from "../time/clock.js";
-import { settledWithin } from "../time/deadlines.js";
+import { isSettledWithin, overtimeMs, settledWithin, until } from "../time/deadlines.js";
 import { Stopwatch } from "../time/stopwatch.js";
 import type { Holder } from "../harness/holder.js";
-import { assertInTime } from "../time/timing-error.js";
+import { Bystander } from "./bystander.js";
+import { TimingError } from "../time/timing-error.js";
+import { Countdown } from "../time/countdown.js";
+import { assumeHoldLasted, withShortTtl } from "../time/short-holds.js";
 
 const runId = crypto.randomUUID().slice(0, 8);
 let keyCount = 0;
@@ -39,16 +42,20 @@ export class TestContext {
   readonly #claims: Claim[] = [];
   readonly #locks: Locks[] = [];
   readonly #cleanups: (() => unknown)[] = [];
+  readonly #bystander: Bystander;
+  readonly #stretch: number;
   #failure: { readonly error: unknown } | undefined;
 
-  /** `pace` multiplies all durations, to compensate for a busy machine. */
-  constructor(harness: Harness, pace = 1) {
+  /** `pace` multiplies all durations, to compensate for a busy machine. `stretch` multiplies only the short ttls. */
+  constructor(harness: Harness, pace = 1, stretch = 1) {
     const { ttl = 400, slack: slackMs = 300, deadWaiter: deadWaiterMs = ttl } = harness.timing ?? {};
     this.harness = harness;
     // The harness opens a session with a fixed timeout, which `pace` cannot change.
-    this.ttl = ttl * (harness.guarantees.alive === "session" ? 1 : pace);
+    this.ttl = ttl * (harness.guarantees.alive === "session" ? 1 : pace * stretch);
     this.slackMs = slackMs * pace;
-    this.deadWaiterMs = deadWaiterMs * pace;
+    this.deadWaiterMs = deadWaiterMs * pace * stretch;
+    this.#stretch = stretch;
+    this.#bystander = new Bystander(harness, () => this.key());
   }
 
   /**
@@ -56,7 +63,7 @@ export class TestContext {
    * renewal may take the whole slack.
    */
   get renewedTtlMs(): number {
-    return Math.max(this.ttl, 2 * this.slackMs);
+    return Math.max(this.ttl, 2 * this.slackMs * this.#stretch);
   }
 
   /** True if `inspect` shows this token. A quorum may show the larger one of a member that joined late, if it says so. */
@@ -117,7 +124,9 @@ export class TestContext {
   }
 
   async locks(peer: { readonly provider: LockProvider }, options?: LocksOptions): Promise<Locks> {
-    const locks = await createLocks(peer.provider, options);
+    // With core's default ttl, a leaked lease would end during the longer waits, and pass for a late release.
+    const defaults = this.harness.guarantees.alive === "lease" ? { ttl: this.longTtlMs } : {};
+    const locks = await createLocks(peer.provider, { ...defaults, ...options });
     this.#locks.push(locks);
     return locks;
   }
@@ -154,28 +163,56 @@ export class TestContext {
     }
   }
 
-  /** Polls `tryAcquire` until the claim holds the lock. Rejects with a `TimingError` after the timeout. */
-  async acquireWithin(claim: Claim, timeoutMs: number = this.slackMs, what = "the lock"): Promise<Acquisition> {
-    const stopwatch = new Stopwatch();
-    for (;;) {
-      const sentAt = now();
-      const token = await this.tryAcquire(claim);
-      const grantedAt = now();
-      if (token !== undefined) return { token, sentAt, grantedAt };
-      assertInTime(!(await stopwatch.passed(timeoutMs)), `${what} was not acquired within ${Math.round(timeoutMs)} ms`);
-      await sleep(5);
-    }
+  /** Like `settledWithin`, but counts the limit in round trips, so that a pause of the backend does not use it up. */
+  within<Value>(ms: number, promise: PromiseLike<Value>, what: string): Promise<Value> {
+    return settledWithin(ms, promise, what, this.#bystander.timer);
+  }
+
+  /** Polls `condition` until it is true, and fails like `within`. */
+  until(condition: () => boolean | Promise<boolean>, ms: number, what: string): Promise<void> {
+    return until(condition, ms, what, this.#bystander.timer);
   }
 
   /**
-   * Renews a hold whose short ttl began at `since`, and resolves with the time at which the renewal was sent. A refusal
-   * is a `TimingError` only if the hold may have expired by then.
+   * Like `within`, for a waiter whose turn has come. If the provider declares `push`, there is no overtime: a waiter
+   * that sleeps on while the backend answers has lost its wake-up, even if a fallback poll finds the lock later.
    */
+  async wokenWithin<Value>(ms: number, waiter: PromiseLike<Value>, what: string): Promise<Value> {
+    if (this.harness.guarantees.waiting !== "push") return this.within(ms, waiter, what);
+    if (await isSettledWithin(ms, waiter, this.#bystander.timer)) return waiter;
+    const message = `${what}: not within ${Math.round(ms)} ms`;
+    const wasWriting = await isSettledWithin(0, waiter, () => this.#bystander.write());
+    assert.ok(wasWriting, `${message}, although the backend answered. The wake-up was lost.`);
+    await waiter;
+    throw new TimingError(message);
+  }
+
+  /** Polls `tryAcquire` until the claim holds the lock, and fails like `within`. Its own attempts are the clock. */
+  async acquireWithin(claim: Claim, timeoutMs: number = this.slackMs, what = "the lock"): Promise<Acquisition> {
+    const acquisition = await this.#poll(claim, timeoutMs, 5);
+    if (acquisition !== undefined) return acquisition;
+    const message = `${what} was not acquired within ${Math.round(timeoutMs)} ms`;
+    assert.ok(await this.#poll(claim, overtimeMs, 50), `${message}, nor in ${overtimeMs} ms more`);
+    throw new TimingError(message);
+  }
+
+  /** Resolves with `undefined` once an attempt that was sent after the limit has been refused. */
+  async #poll(claim: Claim, limitMs: number, intervalMs: number): Promise<Acquisition | undefined> {
+    for (const countdown = new Countdown(limitMs); ; countdown.step()) {
+      const sentAt = now();
+      const token = await this.tryAcquire(claim);
+      if (token !== undefined) return { token, sentAt, grantedAt: now() };
+      if (countdown.isOver) return undefined;
+      await sleep(intervalMs);
+    }
+  }
+
+  /** Renews a hold whose short ttl began at `since`, and resolves with the time at which the renewal was sent. */
   async renew(claim: Claim, since: number): Promise<number> {
     const validUntil = this.certainUntil(claim, since);
     const sentAt = now();
-    const isRenewed = claim.renew === undefined || (await claim.renew(this.ttl));
-    assertInTime(isRenewed || now() < validUntil, "the hold expired before its renewal");
+    const isRenewed = await withShortTtl(this.ttl, async () => claim.renew?.(this.ttl) ?? true);
+    assumeHoldLasted(isRenewed || now() < validUntil, "the hold expired before its renewal");
     assert.equal(isRenewed, true, "the renewal of a valid hold was refused");
     return sentAt;
   }
@@ -220,6 +257,7 @@ export class TestContext {
     await settled(Promise.all(this.#locks.map((locks) => settled(locks.close()))));
     await settled(Promise.all(this.#claims.map((claim) => settled(claim.release()))));
     await settled(Promise.all(this.#peers.map((peer) => settled(peer.close()))));
+    await settled(this.#bystander.close());
     if (this.#failure) throw this.#failure.error;
   }
 }
@@ -230,7 +268,7 @@ function isRetryable(error: unknown): boolean {
 
 /** Waits at most 200 ms and ignores errors, because core undoes attempts with an unknown outcome in the background. */
 async function settled(outcome: unknown): Promise<void> {
-  await settledWithin(200, Promise.resolve(outcome), "cleaning up").catch(() => {});
+  await isSettledWithin(200, Promise.resolve(outcome));
 }
 
 /** Starts a holder process, which is killed when the test ends. */

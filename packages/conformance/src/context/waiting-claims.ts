@@ -1,47 +1,38 @@
 import assert from "node:assert/strict";
-import type { FencingToken } from "@dlock/core";
 import type { Claim } from "@dlock/core/adapter";
 import { now, sleep } from "../time/clock.js";
-import { handledLater, settledWithin } from "../time/deadlines.js";
+import { handledLater } from "../time/deadlines.js";
 import { Stopwatch } from "../time/stopwatch.js";
 import type { TestContext } from "./context.js";
-import { assertInTime } from "../time/timing-error.js";
+
+/** Calls the claim's `waitTurn` if it has one, and aborts that call when the test ends. */
+export function nextTurn(context: TestContext, claim: Claim): Promise<void> {
+  const controller = new AbortController();
+  context.finally(() => controller.abort());
+  return handledLater(Promise.resolve(claim.waitTurn?.(controller.signal)));
+}
 
 /**
  * Starts `waitTurn` on each claim that has it. Returns a function that waits until all of those calls have returned.
+ * Call that with a timeout if the turn comes by an expiry, and without one after a release.
  */
 export function listenForTurn(
   context: TestContext,
   ...claims: readonly Claim[]
 ): (timeoutMs?: number) => Promise<void> {
-  const controller = new AbortController();
-  context.finally(() => controller.abort());
-  const turns = claims.map((claim) => handledLater(Promise.resolve(claim.waitTurn?.(controller.signal))));
-  return async (timeoutMs = context.slackMs) => {
-    await settledWithin(timeoutMs, Promise.all(turns), "waitTurn");
+  const turns = claims.map((claim) => nextTurn(context, claim));
+  return async (timeoutMs) => {
+    if (timeoutMs === undefined) await context.wokenWithin(context.slackMs, Promise.all(turns), "waitTurn");
+    else await context.within(timeoutMs, Promise.all(turns), "waitTurn");
   };
 }
 
-/**
- * Alternates `tryAcquire` and `waitTurn`, as core does, until the claim holds the lock. Rejects with a
- * `TimingError` after the timeout.
- */
-export async function acquireInTurn(
-  context: TestContext,
-  claim: Claim,
-  timeoutMs: number,
-  what: string,
-): Promise<FencingToken> {
-  const stopwatch = new Stopwatch();
-  for (;;) {
-    const token = await context.tryAcquire(claim);
-    if (token !== undefined) return token;
-    const remainingMs = timeoutMs - (await stopwatch.elapsed());
-    assertInTime(remainingMs > 0, `${what} was not acquired within ${Math.round(timeoutMs)} ms`);
-    // Allow `waitTurn` at least `slackMs`, even if less time remains: a claim that is woken just before the timeout is
-    // still in time, and gets one more attempt.
-    if (claim.waitTurn) await listenForTurn(context, claim)(Math.max(remainingMs, context.slackMs));
-    else await sleep(5);
+/** Alternates `tryAcquire` and `waitTurn`, as core does, until the claim holds the lock or the test ends. */
+export async function acquireInTurn(context: TestContext, claim: Claim): Promise<void> {
+  const controller = new AbortController();
+  context.finally(() => controller.abort());
+  while (!controller.signal.aborted && (await context.tryAcquire(claim)) === undefined) {
+    await (claim.waitTurn?.(controller.signal) ?? sleep(5));
   }
 }
 
@@ -67,6 +58,6 @@ export async function acquireAfterExpiry(
       return assert.ok(now() >= validUntil, `the lock was granted ${Math.round(validUntil - now())} ms too early`);
     }
   }
-  const remainingMs = Math.max(0, lifetimeMs + context.slackMs - (await stopwatch.elapsed()));
-  await acquireInTurn(context, claim, remainingMs, "the lock of a dead holder");
+  const remainingMs = Math.max(0, lifetimeMs - (await stopwatch.elapsed())) + context.slackMs;
+  await context.within(remainingMs, acquireInTurn(context, claim), "the lock of a dead holder");
 }

@@ -53,6 +53,11 @@ export interface LateRequests {
    * as a network may. The data is decoded as Latin-1.
    */
   readonly cancellation?: RegExp | undefined;
+  /**
+   * Set this if the adapter relies on the server to close a stalled connection, as when its session expires. Otherwise
+   * a test warns when such a close kept it from delivering a request. Default: false.
+   */
+  readonly guardedByClose?: boolean | undefined;
 }
 
 /** Gives the suite access to the individual members of a quorum. */
@@ -151,9 +156,9 @@ export interface Link {
   /**
    * Calls `onRequest` before it forwards data to the server. If that returns a promise, the data and all that follows
    * on its connection wait until the promise settles, and arrive even if the client has closed the connection. Only a
-   * harness that sets `lateRequests` needs this.
+   * harness that sets `lateRequests` needs this. `canDeliver` returns false once the server has closed that connection.
    */
-  intercept?(onRequest: (data: Uint8Array) => Promise<unknown> | undefined): void;
+  intercept?(onRequest: (data: Uint8Array, canDeliver?: () => boolean) => Promise<unknown> | undefined): void;
   /** Removes all faults. */
   heal(): void;
 }

@@ -27,7 +27,7 @@ export interface LinkConditions {
   readonly delay: Record<Direction, number>;
   dropping: boolean;
   touched: number;
-  onRequest: ((data: Uint8Array) => Promise<unknown> | undefined) | undefined;
+  onRequest: ((data: Uint8Array, canDeliver: () => boolean) => Promise<unknown> | undefined) | undefined;
   /** The next request that matches `to` is forwarded, and the connection breaks in place of its reply. */
   answerToCut: { readonly to: RegExp; cut(): void } | undefined;
 }

@@ -62,8 +62,11 @@ export class ProxyStream {
     this.#queue.length = 0;
   }
 
+  /** The socket is half-open, so it would accept a write even after the receiver has closed its end. */
+  readonly #canDeliver = (): boolean => !this.#to.readableEnded && !this.#to.destroyed;
+
   #deliverOrHoldBack(data: Buffer): void {
-    const hold = this.#direction === "requests" ? this.#conditions.onRequest?.(data) : undefined;
+    const hold = this.#direction === "requests" ? this.#conditions.onRequest?.(data, this.#canDeliver) : undefined;
     if (hold === undefined) return this.#deliver(data);
     this.#conditions.touched += 1;
     this.#isHoldingBack = true;

@@ -98,7 +98,7 @@ export class TcpProxy implements Link {
     });
   }
 
-  intercept(onRequest: (data: Uint8Array) => Promise<unknown> | undefined): void {
+  intercept(onRequest: (data: Uint8Array, canDeliver?: () => boolean) => Promise<unknown> | undefined): void {
     this.#conditions.onRequest = onRequest;
   }
 

@@ -1,8 +1,10 @@
+import { finalIfNeverFree } from "../context/assertions.js";
 import { TestContext } from "../context/context.js";
 import { skipReason, type ConformanceTest } from "../context/conformance-test.js";
 import type { Harness } from "../harness/harness.js";
 import { settledWithin } from "../time/deadlines.js";
 import { judge } from "../time/judge.js";
+import { hasHoldRunOut, PauseMeter } from "../time/short-holds.js";
 import { allTests } from "./all-tests.js";
 import { TestScheduler } from "./scheduler.js";
 
@@ -22,8 +24,8 @@ export interface LawTest {
    */
   readonly run: () => Promise<void>;
   /**
-   * Runs the test once, without retrying after a stall. `pace` is an integer that multiplies all durations, to
-   * compensate for a busy machine.
+   * Runs the test without retrying after a stall. It starts over only if one of its own short holds ran out. `pace` is
+   * an integer that multiplies all durations, to compensate for a busy machine.
    */
   readonly attempt: (pace?: number) => Promise<void>;
 }
@@ -33,6 +35,8 @@ export interface LawTest {
  * tests.
  */
 const scheduler = new TestScheduler();
+/** The largest factor by which a test's short holds are lengthened. */
+const maxStretch = 8;
 
 /**
  * Returns all conformance tests for a backend, in a stable order. Use this instead of `conformance` to run them without
@@ -52,9 +56,7 @@ export function laws(harness: Harness): readonly LawTest[] {
     const { ttl = 400, slack = 300, idle = 0 } = harness.timing ?? {};
     const limit = 30_000 + 100 * (ttl + slack) + idle + (test.extraTimeMs ?? 0);
     const attempt = (pace = 1): Promise<void> =>
-      scheduler.run(test.runsAlone ?? false, () =>
-        settledWithin(limit * pace, runTest(test, harness, pace), test.title),
-      );
+      scheduler.run(test.runsAlone ?? false, () => runTest(test, harness, pace, limit));
     return {
       id: test.id,
       title: test.title,
@@ -67,11 +69,22 @@ export function laws(harness: Harness): readonly LawTest[] {
   });
 }
 
-async function runTest(test: ConformanceTest, harness: Harness, pace: number): Promise<void> {
-  const context = new TestContext(harness, pace);
-  try {
-    await test.run(context);
-  } finally {
-    await context.end();
+/** A run in which the test's own hold ran out has shown nothing, so it is repeated with twice the ttl. */
+async function runTest(test: ConformanceTest, harness: Harness, pace: number, limitMs: number): Promise<void> {
+  // The harness opens a session with a fixed timeout.
+  const canStretch = harness.guarantees.alive !== "session" && test.hasFixedTtl !== true;
+  for (let stretch = 1; ; stretch *= 2) {
+    const context = new TestContext(harness, pace, stretch);
+    const pauses = new PauseMeter();
+    try {
+      return await settledWithin(limitMs * pace * stretch, test.run(context), test.title);
+    } catch (error) {
+      const shouldRepeat =
+        canStretch && stretch < maxStretch && hasHoldRunOut(error, pauses.longestMs > context.ttl / 2);
+      if (!shouldRepeat) throw finalIfNeverFree(error);
+    } finally {
+      pauses.stop();
+      await context.end();
+    }
   }
 }

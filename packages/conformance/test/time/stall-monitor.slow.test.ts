@@ -90,9 +90,9 @@ describe("a time limit", () => {
   });
 
   test("is exceeded by a late result", async () => {
-    const never = new Promise(() => {});
-    await expect(settledWithin(100, never, "what never comes")).rejects.toThrow("what never comes: not within 100 ms");
-    await expect(until(() => false, 100, "what never is")).rejects.toThrow("what never is: not within 100 ms");
+    const watch = new Stopwatch();
+    const late = until(() => watch.passed(1_000), 20_000, "a second");
+    await expect(settledWithin(100, late, "what is late")).rejects.toThrow(TimingError);
   });
 });
 

@@ -3,7 +3,7 @@ import { assertReleases, hasCode } from "../../context/assertions.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { untilContended } from "../../context/observations.js";
 import { sleep } from "../../time/clock.js";
-import { handledLater, settledWithin } from "../../time/deadlines.js";
+import { handledLater } from "../../time/deadlines.js";
 import { Stopwatch } from "../../time/stopwatch.js";
 import { assertInTime } from "../../time/timing-error.js";
 
@@ -20,14 +20,14 @@ export const brokenConnections: readonly ConformanceTest[] = [
       const lock = await holder.acquire(key);
       const waits = untilContended(waiter, lock);
       const next = handledLater(waiter.acquire(key));
-      await settledWithin(2 * context.slackMs, waits, "waiting");
+      await context.within(2 * context.slackMs, waits, "waiting");
       peer.link.cut();
       await sleep(context.slackMs / 2);
       peer.link.heal();
       // Give the waiter time to reconnect.
       await sleep(context.slackMs);
       await lock.release();
-      const served = await settledWithin(2_000 + context.ttl + context.slackMs, next, "the waiter");
+      const served = await context.wokenWithin(2_000 + context.ttl + context.slackMs, next, "the waiter");
       await assertReleases(served);
     },
   },
@@ -46,9 +46,9 @@ export const brokenConnections: readonly ConformanceTest[] = [
       await waiter.withLock(context.key(), () => {});
       const waits = untilContended(waiter, { key });
       const next = handledLater(waiter.acquire(key, { waitTimeout: 4 * context.slackMs }));
-      await settledWithin(2 * context.slackMs, waits, "waiting");
+      await context.within(2 * context.slackMs, waits, "waiting");
       peer.link.cut();
-      await assert.rejects(settledWithin(5 * context.slackMs, next, "the waiter"), hasCode("LOCK_BACKEND"));
+      await assert.rejects(context.within(5 * context.slackMs, next, "the waiter"), hasCode("LOCK_BACKEND"));
       peer.link.heal();
       await holder.release();
       await context.assertFree(other, key, 2_000 + context.ttl + context.slackMs);
@@ -65,12 +65,12 @@ export const brokenConnections: readonly ConformanceTest[] = [
       const lock = await holder.acquire(key);
       const waits = untilContended(waiter, lock);
       const next = handledLater(waiter.acquire(key, { ttl: context.ttl }));
-      await settledWithin(2 * context.slackMs, waits, "waiting");
+      await context.within(2 * context.slackMs, waits, "waiting");
       peer.link.cut();
       await lock.release();
       await sleep(context.slackMs / 2);
       peer.link.heal();
-      await settledWithin(2_000 + 2 * context.ttl + context.slackMs, next, "the waiter");
+      await context.wokenWithin(2_000 + 2 * context.ttl + context.slackMs, next, "the waiter");
     },
   },
   {
@@ -91,7 +91,7 @@ export const brokenConnections: readonly ConformanceTest[] = [
       await sleep(context.slackMs);
       peer.link.forgetConnections();
       await sleep(context.harness.timing?.idle ?? 0);
-      await settledWithin(5_000 + context.slackMs, useLock(), "the first call after the connections were dropped");
+      await context.within(5_000 + context.slackMs, useLock(), "the first call after the connections were dropped");
     },
   },
   {
@@ -106,7 +106,7 @@ export const brokenConnections: readonly ConformanceTest[] = [
       peer.link.dropReplies();
       const released = lock.release();
       await context.assertFree(other, key, lock.ttl + context.slackMs);
-      await settledWithin(lock.ttl + context.slackMs, released, "release");
+      await context.within(lock.ttl + context.slackMs, released, "release");
     },
   },
   {
@@ -142,7 +142,7 @@ export const brokenConnections: readonly ConformanceTest[] = [
       dying.link.freeze();
       await holder.release();
       const bound = Math.max(context.deadWaiterMs, context.lifetimeMs(dead));
-      const lock = await settledWithin(bound + context.slackMs, waiting, "the waiter behind a dead one");
+      const lock = await context.within(bound + context.slackMs, waiting, "the waiter behind a dead one");
       await assertReleases(lock);
     },
   },

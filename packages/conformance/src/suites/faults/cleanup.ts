@@ -5,7 +5,7 @@ import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { abortTime } from "../../context/observations.js";
 import { now, sleep } from "../../time/clock.js";
-import { handledLater, until, settledWithin } from "../../time/deadlines.js";
+import { handledLater, until } from "../../time/deadlines.js";
 import { Stopwatch } from "../../time/stopwatch.js";
 
 /** Tests of `close` and of data that is left behind in the store. */
@@ -23,12 +23,12 @@ export const cleanup: readonly ConformanceTest[] = [
       const next = handledLater(other.acquire(held).then(() => lock.signal.aborted));
       const closed = locks.close();
       await assert.rejects(
-        settledWithin(context.slackMs, waiter, "a waiter, when its locks close"),
+        context.within(context.slackMs, waiter, "a waiter, when its locks close"),
         hasCode("LOCK_CLOSED"),
       );
-      await settledWithin(2 * context.slackMs, closed, "close");
+      await context.within(2 * context.slackMs, closed, "close");
       assert.equal(
-        await settledWithin(context.slackMs, next, "the next holder"),
+        await context.wokenWithin(context.slackMs, next, "the next holder"),
         true,
         "the lock was granted to another client before the signal aborted",
       );
@@ -80,22 +80,23 @@ export const cleanup: readonly ConformanceTest[] = [
         await assert.rejects(other.acquire(key, { signal: AbortSignal.timeout(1) }), "a held lock was granted");
         const next = handledLater(other.withLock(key, async () => {}));
         await lock.release();
-        await settledWithin(10_000 + context.slackMs, next, "the waiter behind two cancelled waiters");
+        await context.within(10_000 + context.slackMs, next, "the waiter behind two cancelled waiters");
         context.claim(local, { key });
         await context.claim(local, { key }).release();
       }
       for (const options of concurrentModes(context)) {
         const key = context.key();
         const holding = [locks, other].map((client) => client.acquire(key, { ...options, ttl: context.longTtlMs }));
-        const held = await settledWithin(10_000 + context.slackMs, Promise.all(holding), "two concurrent holders");
+        const held = await context.within(10_000 + context.slackMs, Promise.all(holding), "two concurrent holders");
         await assert.rejects(other.acquire(key, { limit: options.limit, waitTimeout: 1 }), "a full lock was granted");
         await Promise.all(held.map((lock) => lock.release()));
       }
-      await until(
-        async () => (await newResidue(context, before)).length === 0,
-        context.ttl + context.slackMs,
-        "an empty store",
-      ).catch(async () => assert.deepEqual(await newResidue(context, before), []));
+      // This waits in real time, because the round trips of another client could leave data of their own.
+      const isEmpty = async (): Promise<boolean> => (await newResidue(context, before)).length === 0;
+      await until(isEmpty, context.ttl + context.slackMs, "an empty store").catch(async (error: unknown) => {
+        assert.deepEqual(await newResidue(context, before), []);
+        throw error;
+      });
     },
   },
   {
@@ -132,7 +133,7 @@ async function assertFinishesWithinGrace(context: TestContext): Promise<void> {
     await sleep(30);
     return { closed: closing };
   });
-  await settledWithin(2 * context.slackMs, closed, "close, after the last section has finished");
+  await context.within(2 * context.slackMs, closed, "close, after the last section has finished");
 }
 
 async function assertAbortsAfterGrace(context: TestContext): Promise<void> {
@@ -146,14 +147,14 @@ async function assertAbortsAfterGrace(context: TestContext): Promise<void> {
       return aborted;
     }),
   );
-  await until(() => aborted !== undefined, 2 * context.slackMs, "the section");
+  await context.until(() => aborted !== undefined, 2 * context.slackMs, "the section");
   assert.ok(aborted);
   const graceEnd = now() + graceMs;
   const closed = handledLater(locks.close({ grace: graceMs }));
-  const abortedAt = await settledWithin(timeoutMs, aborted, "the signal");
+  const abortedAt = await context.within(timeoutMs, aborted, "the signal");
   assert.ok(abortedAt >= graceEnd, "the critical section was aborted before the grace period ended");
   await assert.rejects(section, hasCode("LOCK_LOST"));
-  await settledWithin(timeoutMs, closed, "close");
+  await context.within(timeoutMs, closed, "close");
 }
 
 /** Returns the supported modes in which several claims can hold a lock together. */

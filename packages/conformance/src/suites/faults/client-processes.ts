@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { assertTokenIncreased } from "../../context/assertions.js";
 import { sleep } from "../../time/clock.js";
-import { settledWithin } from "../../time/deadlines.js";
 
 /** Tests of the client process: unhandled errors and a skewed wall clock. */
 export const clientProcesses: readonly ConformanceTest[] = [
@@ -42,8 +41,8 @@ export const clientProcesses: readonly ConformanceTest[] = [
         const closed = locks.close();
         await sleep(5);
         peer.link.heal();
-        await settledWithin(context.ttl + 2_000 + context.slackMs, closed, "close");
-        await settledWithin(context.ttl + 2_000 + context.slackMs, settled, "all calls");
+        await context.within(context.ttl + 2_000 + context.slackMs, closed, "close");
+        await context.within(context.ttl + 2_000 + context.slackMs, settled, "all calls");
       }
       assert.deepEqual(unhandled, []);
     },

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawn, type TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { now, sleep } from "../../time/clock.js";
-import { handledLater, until, settledWithin } from "../../time/deadlines.js";
+import { handledLater } from "../../time/deadlines.js";
 import { assertReleases } from "../../context/assertions.js";
 
 /** Tests with real processes that contend, crash and pause. */
@@ -15,7 +15,7 @@ export const processes: readonly ConformanceTest[] = [
       const key = context.key();
       const holders = await Promise.all([spawn(context), spawn(context), spawn(context)]);
       const contending = Promise.all(holders.map((holder) => holder.contend(key, 15)));
-      const spans = (await settledWithin(5_000 + 60 * context.slackMs, contending, "contending")).flat();
+      const spans = (await context.within(5_000 + 60 * context.slackMs, contending, "contending")).flat();
       spans.sort((a, b) => (a.from < b.from ? -1 : 1));
       for (const [index, span] of spans.entries()) {
         const before = spans[index - 1];
@@ -37,7 +37,7 @@ export const processes: readonly ConformanceTest[] = [
       const locks = await context.locks(peer);
       const next = handledLater(locks.acquire(key, { ttl: context.ttl }));
       await holder.kill();
-      const lock = await settledWithin(
+      const lock = await context.within(
         Math.max(context.ttl, lifetime(context)) + context.slackMs,
         next,
         "the next holder",
@@ -60,7 +60,7 @@ export const processes: readonly ConformanceTest[] = [
       const next = handledLater(locks.acquire(key, { ttl: context.ttl * 2 }));
       await doomed.kill();
       await lock.release();
-      const served = await settledWithin(
+      const served = await context.within(
         context.deadWaiterMs + lifetime(context) + context.slackMs,
         next,
         "the waiter behind a dead one",
@@ -84,10 +84,10 @@ export const processes: readonly ConformanceTest[] = [
       holder.stop();
       context.finally(() => holder.continue());
       const stoppedAt = now();
-      const { lock, grantedAt } = await settledWithin(lifetime(context) + context.slackMs, next, "the next holder");
+      const { lock, grantedAt } = await context.within(lifetime(context) + context.slackMs, next, "the next holder");
       await sleep(stoppedAt + lifetime(context) - now());
       holder.continue();
-      await until(async () => (await holder.report()).lost, context.slackMs, "the loss, after SIGCONT");
+      await context.until(async () => (await holder.report()).lost, context.slackMs, "the loss, after SIGCONT");
       const { lastStep } = await holder.report();
       assert.ok(lastStep < grantedAt, "throwIfLost did not throw after the next holder's grant");
       assert.equal(await holder.release(), false);
@@ -104,7 +104,7 @@ export const processes: readonly ConformanceTest[] = [
       const [holder, peer] = [await spawn(context), await context.peer()];
       const key = context.key();
       await holder.acquire(key, { ttl: context.ttl });
-      await settledWithin(2_000 + context.slackMs, holder.leave(), "the exit of a process that closed everything");
+      await context.within(2_000 + context.slackMs, holder.leave(), "the exit of a process that closed everything");
       await context.assertFree(peer, key);
     },
   },
@@ -123,7 +123,7 @@ async function untilQueued(
 ): Promise<void> {
   const { inspect } = context.harness.offers?.includes("inspect") ? peer.provider : {};
   if (context.harness.guarantees.order === "none" || inspect === undefined) return sleep(context.slackMs);
-  await until(
+  await context.until(
     async () => (await peer.provider.inspect?.(key))?.waiters.length === 1,
     2_000 + context.slackMs,
     "the other process joining the queue",

@@ -4,8 +4,7 @@ import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import type { Link, Peer } from "../../harness/harness.js";
 import { sleep } from "../../time/clock.js";
-import { Stopwatch } from "../../time/stopwatch.js";
-import { assertInTime } from "../../time/timing-error.js";
+import { until } from "../../time/deadlines.js";
 
 const ofQuorum = {
   exempt: ({ exclusion }) => (exclusion === "quorum" ? undefined : `exclusion: ${exclusion}`),
@@ -38,7 +37,7 @@ export const slowMembers: readonly ConformanceTest[] = [
     async run(context) {
       const quorum = await openQuorum(context);
       await holdWithoutSlow(context, quorum, () => quorum.claim.release());
-      await until(context, async () => (await quorum.heldAt()) === 0, "a late grant was not undone");
+      await until(async () => (await quorum.heldAt()) === 0, 2 * context.slackMs, "undoing a late grant");
     },
   },
   {
@@ -89,8 +88,8 @@ async function openQuorum(context: TestContext): Promise<OpenQuorum> {
     await claim.release();
     return count === members.length;
   };
-  await until(context, reachesAll, "an uncontended lock was not acquired on all members");
-  await until(context, async () => (await heldAt()) === 0, "a lock was not released on all members");
+  await until(reachesAll, 2 * context.slackMs, "acquiring an uncontended lock on all members");
+  await until(async () => (await heldAt()) === 0, 2 * context.slackMs, "releasing a lock on all members");
   const majority = Math.floor(members.length / 2) + 1;
   const [fast, slow] = [peer.links.slice(0, majority), peer.links.slice(majority)];
   return { key, claim: context.claim(peer, { key }), members, fast, slow, heldAt };
@@ -110,10 +109,4 @@ async function holdWithoutSlow(
   await meanwhile();
   for (const link of slow) link.heal();
   await sleep(context.slackMs / 4);
-}
-
-async function until(context: TestContext, holds: () => Promise<boolean>, failure: string): Promise<void> {
-  for (const stopwatch = new Stopwatch(); !(await holds()); await sleep(5)) {
-    assertInTime(!(await stopwatch.passed(2 * context.slackMs)), failure);
-  }
 }

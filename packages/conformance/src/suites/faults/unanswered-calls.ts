@@ -2,9 +2,6 @@ import assert from "node:assert/strict";
 import { hasCode } from "../../context/assertions.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { now, sleep } from "../../time/clock.js";
-import { settledWithin } from "../../time/deadlines.js";
-import { Stopwatch } from "../../time/stopwatch.js";
-import { assertInTime } from "../../time/timing-error.js";
 
 /** Tests of requests that get no reply in time. */
 export const unansweredCalls: readonly ConformanceTest[] = [
@@ -23,7 +20,7 @@ export const unansweredCalls: readonly ConformanceTest[] = [
         (token) => assert.fail(`tryAcquire resolved with ${String(token)} without a reply from the server`),
         () => {},
       );
-      await settledWithin(timeout + context.slackMs, outcome, "a tryAcquire that gets no reply");
+      await context.within(timeout + context.slackMs, outcome, "a tryAcquire that gets no reply");
       await sleep(20);
       peer.link.heal();
       for (const end = now() + context.slackMs; now() < end; await sleep(10)) await context.assertFree(other, key);
@@ -35,20 +32,19 @@ export const unansweredCalls: readonly ConformanceTest[] = [
     needs: ["openLinked"],
     async run(context) {
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
-      const locks = await context.locks(peer, { backendTimeout: 2 * context.slackMs });
+      const locks = await context.locks(peer);
       const key = context.key();
-      // Connect first, because on a busy machine connecting may take longer than this `backendTimeout`.
+      // Connect first, so that connecting does not count as latency.
       await context.assertFree(peer, key);
       const warmUpAt = now();
       await locks.withLock(key, async () => {});
       // Core blames the backend only after four times its recent latency, which is long on a busy machine.
       const waitTimeout = context.slackMs + 4 * Math.ceil(now() - warmUpAt);
       peer.link.freeze();
-      const stopwatch = new Stopwatch();
-      await assert.rejects(locks.acquire(key, { waitTimeout }), hasCode("LOCK_BACKEND"));
-      assertInTime(
-        (await stopwatch.elapsed()) <= waitTimeout + context.slackMs,
-        "waitTimeout was exceeded while the backend was unresponsive",
+      const call = locks.acquire(key, { waitTimeout, backendTimeout: 2 * context.slackMs });
+      await assert.rejects(
+        context.within(waitTimeout + context.slackMs, call, "the timeout of a call to an unresponsive backend"),
+        hasCode("LOCK_BACKEND"),
       );
       peer.link.heal();
       await context.assertFree(other, key, 1_000 + 3 * context.slackMs);
@@ -70,8 +66,8 @@ export const unansweredCalls: readonly ConformanceTest[] = [
       const attempt = claim.tryAcquire(now() + 5_000).catch(() => undefined);
       await sleep(10);
       // The release may wait for the attempt, whose deadline is five seconds away.
-      await settledWithin(10_000, claim.release(), "release");
-      await settledWithin(10_000, attempt, "tryAcquire");
+      await context.within(10_000, claim.release(), "release");
+      await context.within(10_000, attempt, "tryAcquire");
       await context.assertFree(other, key);
     },
   },
@@ -90,9 +86,9 @@ export const unansweredCalls: readonly ConformanceTest[] = [
         assert.rejects(locks.tryAcquire(context.key(), options), hasCode("LOCK_BACKEND")),
         assert.rejects(locks.acquire(context.key(), { ...options, waitTimeout: 0 }), hasCode("LOCK_BACKEND")),
       ]);
-      await settledWithin(150 + context.slackMs, calls, "calls to an unresponsive backend");
+      await context.within(150 + context.slackMs, calls, "calls to an unresponsive backend");
       peer.link.heal();
-      const again = await settledWithin(
+      const again = await context.within(
         2_000 + context.slackMs,
         locks.acquire(key),
         "acquire, after the backend recovered",

@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
-import type { AcquireOptions } from "@dlock/core";
+import type { AcquireOptions, Lock } from "@dlock/core";
 import { assertReleases, hasCode } from "../../context/assertions.js";
 import { withLease, withoutSemaphore, withoutLease, withoutShared } from "../../context/exemptions.js";
 import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { now } from "../../time/clock.js";
-import { settledWithin } from "../../time/deadlines.js";
-import { assertInTime } from "../../time/timing-error.js";
+import { assumeHoldLasted } from "../../time/short-holds.js";
 
 /** Tests of `expireIn`, with which a holder leaves its lock to expire. */
 export const endings: readonly ConformanceTest[] = [
@@ -42,11 +41,11 @@ export const endings: readonly ConformanceTest[] = [
       const stays = await other.acquire(key, { limit: 2 });
       const lock = await holder.acquire(key, { limit: 2, ttl: context.longTtlMs });
       const since = now();
-      assert.equal(await lock.expireIn(context.ttl), true);
+      await assertConfirmsExpiry(lock, context.ttl);
       await holder.close();
       const next = other.acquire(key, { limit: 2 }).then(() => now() - since);
       assertNotEarly(
-        await settledWithin(context.ttl + context.slackMs, next, "the next holder of the permit"),
+        await context.within(context.ttl + context.slackMs, next, "the next holder of the permit"),
         context.ttl,
       );
       stays.throwIfLost();
@@ -84,13 +83,21 @@ async function assertExpiresIn(
   const [holder, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
   const lock = await holder.acquire(key, { ttl, ...options });
   const since = now();
-  const validUntil = since + Math.min(ms, lock.certainFor());
-  const isConfirmed = await lock.expireIn(ms);
-  assertInTime(isConfirmed || now() < validUntil, "the lease ran out before expireIn was confirmed");
-  assert.equal(isConfirmed, true, "the backend did not confirm expireIn");
-  await settledWithin(2_000 + context.slackMs, holder.close({ grace: 60_000 }), "close, which has nothing to wait for");
+  await assertConfirmsExpiry(lock, ms);
+  await context.within(
+    2_000 + context.slackMs,
+    holder.close({ grace: 60_000 }),
+    "close, which has nothing to wait for",
+  );
   const next = other.acquire(key).then(() => now() - since);
-  assertNotEarly(await settledWithin(ms + context.slackMs, next, "the next holder"), ms);
+  assertNotEarly(await context.within(ms + context.slackMs, next, "the next holder"), ms);
+}
+
+async function assertConfirmsExpiry(lock: Lock, ms: number): Promise<void> {
+  const validUntil = now() + Math.min(0.99 * ms - 2, lock.certainFor());
+  const isConfirmed = await lock.expireIn(ms);
+  assumeHoldLasted(isConfirmed || now() < validUntil, "the lease ran out before expireIn was confirmed");
+  assert.equal(isConfirmed, true, "the backend did not confirm expireIn");
 }
 
 /** To allow for clock drift, core treats a lease as expired early, by 1% of its ttl plus 2 ms. */

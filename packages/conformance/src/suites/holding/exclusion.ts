@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { sleep } from "../../time/clock.js";
-import { settledWithin } from "../../time/deadlines.js";
 
 /** Tests of mutual exclusion. */
 export const exclusion: readonly ConformanceTest[] = [
@@ -78,7 +77,7 @@ export const exclusion: readonly ConformanceTest[] = [
         }
       };
       const sold = Promise.all(sellers.flatMap((seller) => [sell(seller), sell(seller)]));
-      await settledWithin(10_000 + 50 * context.slackMs, sold, "all sections");
+      await context.within(10_000 + 50 * context.slackMs, sold, "all sections");
       assert.equal(stock, 0);
     },
   },

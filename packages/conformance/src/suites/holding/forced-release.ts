@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import type { AcquireOptions } from "@dlock/core";
 import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
-import { handledLater, settledWithin, until } from "../../time/deadlines.js";
+import { assertKeepsOut } from "../../context/observations.js";
+import { handledLater } from "../../time/deadlines.js";
 
 /** Tests of `Locks.forceRelease` and of the provider methods that it uses, `revoke` and `evict`. */
 export const forcedRelease: readonly ConformanceTest[] = [
@@ -13,7 +14,11 @@ export const forcedRelease: readonly ConformanceTest[] = [
     async run(context) {
       const { key, remote, operator, lock, shown } = await setUpHold(context, { ttl: 3 * context.ttl });
       const forced = handledLater(operator.forceRelease(key, { fencingToken: shown, grace: context.longTtlMs }));
-      await until(() => lock.signal.aborted, lock.ttl / 3 + 2 * context.slackMs, "the abort of the holder's signal");
+      await context.until(
+        () => lock.signal.aborted,
+        lock.ttl / 3 + 2 * context.slackMs,
+        "the abort of the holder's signal",
+      );
       assert.equal(
         (lock.signal.reason as { readonly revoked?: boolean }).revoked,
         true,
@@ -22,7 +27,7 @@ export const forcedRelease: readonly ConformanceTest[] = [
       await context.assertTaken(remote, key);
       await lock.release();
       await context.assertFree(remote, key);
-      const { ended, certain } = await settledWithin(250 + 2 * context.slackMs, forced, "forceRelease");
+      const { ended, certain } = await context.within(250 + 2 * context.slackMs, forced, "forceRelease");
       assert.deepEqual([ended.map(({ owner }) => owner), certain], [["the holder"], true]);
     },
   },
@@ -47,7 +52,7 @@ export const forcedRelease: readonly ConformanceTest[] = [
       await remote.provider.revoke?.(key, shown);
       await remote.provider.evict?.(key, shown);
       await lock.extend();
-      await context.assertTaken(remote, key);
+      await assertKeepsOut(lock, operator);
       await lock.extend();
     },
   },
@@ -66,7 +71,7 @@ export const forcedRelease: readonly ConformanceTest[] = [
         void lock.release();
       });
       const forced = operator.forceRelease(key, { fencingToken: shown, grace: context.longTtlMs });
-      await settledWithin(lock.ttl / 3 + 250 + 2 * context.slackMs, forced, "forceRelease");
+      await context.within(lock.ttl / 3 + 250 + 2 * context.slackMs, forced, "forceRelease");
       await other.extend();
       const { holders } = await operator.inspect(key);
       assert.deepEqual(
@@ -104,6 +109,7 @@ async function setUpHold(context: TestContext, options: AcquireOptions) {
   const key = context.key();
   const lock = await holder.acquire(key, options);
   const [status] = (await operator.inspect(key)).holders;
+  lock.throwIfLost();
   assert.ok(status !== undefined, "inspect shows no holder");
   return { key, remote, holder, operator, lock, shown: status.fencingToken };
 }

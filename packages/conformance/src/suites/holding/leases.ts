@@ -4,7 +4,7 @@ import type { TestContext, Acquisition } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { now, sleep } from "../../time/clock.js";
 import { Stopwatch } from "../../time/stopwatch.js";
-import { TimingError } from "../../time/timing-error.js";
+import { assumeHoldLasted } from "../../time/short-holds.js";
 
 /** Tests of how long a lease lasts. */
 export const leases: readonly ConformanceTest[] = [
@@ -33,9 +33,10 @@ export const leases: readonly ConformanceTest[] = [
         await sleep(context.ttl * 0.5);
         const sentAt = now();
         const token = await context.tryAcquire(claim);
-        if (token === undefined && now() >= context.certainUntil(claim, acquisition.sentAt)) {
-          throw new TimingError("the lease had run out before the second tryAcquire was answered");
-        }
+        assumeHoldLasted(
+          token !== undefined || now() < context.certainUntil(claim, acquisition.sentAt),
+          "the lease had run out before the second tryAcquire was answered",
+        );
         assert.notEqual(token, undefined, "tryAcquire refused a claim that holds the lock");
         // An attempt whose deadline has already passed must not affect the hold.
         await claim.tryAcquire(now()).catch(() => {});

@@ -3,7 +3,6 @@ import type { Claim, ClaimRequest } from "@dlock/core/adapter";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import type { TestContext } from "../../context/context.js";
 import type { Peer } from "../../harness/harness.js";
-import { settledWithin, until } from "../../time/deadlines.js";
 
 /** Tests of `Claim.missingAtRelease`. No provider may raise a false alarm, but only one that offers it must see a loss. */
 export const lossAtRelease: readonly ConformanceTest[] = [
@@ -51,7 +50,7 @@ export const lossAtRelease: readonly ConformanceTest[] = [
       local.link.cut();
       local.link.heal();
       const repeated = context.retryTransientErrors(() => claim.release());
-      await settledWithin(5_000, Promise.allSettled([first, repeated]), "the releases").catch(() => {});
+      await context.within(5_000, Promise.allSettled([first, repeated]), "the releases").catch(() => {});
       assert.equal(claim.missingAtRelease, undefined, "a hold that its own release had ended was reported as missing");
     },
   },
@@ -86,7 +85,8 @@ export const lossAtRelease: readonly ConformanceTest[] = [
       // A session can notice the loss before its release.
       const isReported = (): boolean => claim.missingAtRelease === "lost" || claim.lost?.aborted === true;
       // A quorum resolves at its first majority, so the deciding reply can come later.
-      if (harness.guarantees.exclusion === "quorum") await until(isReported, context.slackMs, "the report of the loss");
+      if (harness.guarantees.exclusion === "quorum")
+        await context.until(isReported, context.slackMs, "the report of the loss");
       assert.ok(isReported(), `missingAtRelease is ${claim.missingAtRelease} although a rival holds the lock`);
       await context.assertTaken(remote, key);
     },

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { assertReleases, hasCode } from "../../context/assertions.js";
+import { assertForcesRelease, assertReleases, hasCode } from "../../context/assertions.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { abortTime, assertLossReportedFirst, EventLoopMonitor } from "../../context/observations.js";
 import { now, sleep, blockEventLoop } from "../../time/clock.js";
-import { handledLater, until, settledWithin } from "../../time/deadlines.js";
+import { handledLater } from "../../time/deadlines.js";
 
 /** Tests that a holder is notified when it loses its lock. */
 export const loss: readonly ConformanceTest[] = [
@@ -20,13 +20,13 @@ export const loss: readonly ConformanceTest[] = [
       const eventLoop = new EventLoopMonitor(context);
       const next = handledLater(waiter.acquire(key).then((acquired) => ({ acquired, at: now() })));
       peer.link.freeze();
-      const notifiedAt = await settledWithin(
+      const notifiedAt = await context.within(
         lock.ttl + context.slackMs,
         notified,
         "the signal of a holder that is cut off",
       );
       assert.throws(() => lock.throwIfLost(), isLost);
-      const { acquired, at } = await settledWithin(
+      const { acquired, at } = await context.within(
         lock.ttl + context.deadWaiterMs + context.slackMs,
         next,
         "the next holder",
@@ -34,7 +34,7 @@ export const loss: readonly ConformanceTest[] = [
       assertLossReportedFirst(notifiedAt, at, eventLoop);
       peer.link.heal();
       assert.equal(
-        await settledWithin(lock.ttl + context.slackMs, lock.release(), "the release of a lost hold"),
+        await context.within(lock.ttl + context.slackMs, lock.release(), "the release of a lost hold"),
         false,
       );
       acquired.throwIfLost();
@@ -87,12 +87,12 @@ export const loss: readonly ConformanceTest[] = [
       const eventLoop = new EventLoopMonitor(context);
       const next = handledLater(waiter.acquire(key).then(() => now()));
       peer.link.cut();
-      const notifiedAt = await settledWithin(
+      const notifiedAt = await context.within(
         lock.ttl + context.slackMs,
         notified,
         "the signal of a holder that is cut off",
       );
-      const nextAt = await settledWithin(lock.ttl + context.deadWaiterMs + context.slackMs, next, "the next holder");
+      const nextAt = await context.within(lock.ttl + context.deadWaiterMs + context.slackMs, next, "the next holder");
       assertLossReportedFirst(notifiedAt, nextAt, eventLoop);
     },
   },
@@ -108,8 +108,8 @@ export const loss: readonly ConformanceTest[] = [
       await context.assertFree(other, context.key());
       const lock = await locks.acquire(key, { ttl: context.renewedTtlMs });
       const notified = abortTime(lock.signal);
-      assert.equal(await other.provider.forceRelease?.(key), true, "forceRelease found no hold");
-      await settledWithin(
+      await assertForcesRelease(other, lock);
+      await context.within(
         lock.ttl + context.slackMs,
         notified,
         "the signal of a holder whose lock was released by force",
@@ -126,7 +126,7 @@ export const loss: readonly ConformanceTest[] = [
       const key = context.key();
       const sentAt = now();
       const lock = await locks.acquire(key, { ttl: context.ttl, autoRenew: false });
-      const notifiedAt = await settledWithin(context.ttl + context.slackMs, abortTime(lock.signal), "the signal");
+      const notifiedAt = await context.within(context.ttl + context.slackMs, abortTime(lock.signal), "the signal");
       assert.ok(notifiedAt - sentAt >= context.ttl * 0.9, "the holder was notified long before the ttl expired");
       await context.assertFree(other, key, lock.ttl + context.slackMs);
       assert.equal(await lock.release(), false);
@@ -138,12 +138,12 @@ export const loss: readonly ConformanceTest[] = [
     async run(context) {
       const locks = await context.locks(await context.peer());
       const outlasting = locks.withLock(context.key(), { ttl: context.ttl, autoRenew: false }, async (lock) => {
-        await until(() => lock.signal.aborted, context.ttl + context.slackMs, "the signal");
+        await context.until(() => lock.signal.aborted, context.ttl + context.slackMs, "the signal");
         return 42;
       });
       await assert.rejects(outlasting, (error: Error) => isLost(error) && "result" in error && error.result === 42);
       const failing = locks.withLock(context.key(), { ttl: context.ttl, autoRenew: false }, async (lock) => {
-        await until(() => lock.signal.aborted, context.ttl + context.slackMs, "the signal");
+        await context.until(() => lock.signal.aborted, context.ttl + context.slackMs, "the signal");
         throw new RangeError("the task's own");
       });
       await assert.rejects(failing, RangeError);

@@ -6,6 +6,7 @@ import { abortTime } from "../../context/observations.js";
 import type { Peer } from "../../harness/harness.js";
 import { sleep } from "../../time/clock.js";
 import { settledWithin } from "../../time/deadlines.js";
+import { withShortTtl } from "../../time/short-holds.js";
 
 /** Tests that only a hold's own claim can release or renew it. */
 export const ownership: readonly ConformanceTest[] = [
@@ -15,7 +16,7 @@ export const ownership: readonly ConformanceTest[] = [
     needsExpiry: true,
     async run(context) {
       const { stale, successor, key, other, token } = await expireAndSucceed(context);
-      await stale.release();
+      await withShortTtl(context.ttl, () => stale.release());
       assert.equal(await context.tryAcquire(successor), token, "the successor lost its hold");
       await context.assertTaken(other, key);
     },
@@ -26,7 +27,7 @@ export const ownership: readonly ConformanceTest[] = [
     needsExpiry: true,
     async run(context) {
       const { stale, successor, key, other } = await expireAndSucceed(context);
-      await stale.release();
+      await withShortTtl(context.ttl, () => stale.release());
       await successor.release();
       await context.assertFree(other, key);
     },
@@ -117,7 +118,7 @@ export const ownership: readonly ConformanceTest[] = [
         const attempt = claim.tryAcquire(performance.now() + 5_000).catch(() => undefined);
         if (round % 2 === 1) await sleep(Math.random() * 3);
         await claim.release();
-        await settledWithin(5_000 + context.slackMs, attempt, "tryAcquire");
+        await context.within(5_000 + context.slackMs, attempt, "tryAcquire");
         await context.assertFree(remote, key);
       }
     },
@@ -149,8 +150,12 @@ async function expireAndSucceed(context: TestContext): Promise<Succession> {
  * Asserts that a claim detects its loss: at the next renewal for a lease, or through the `lost` signal for a session.
  */
 async function assertGone(context: TestContext, claim: Claim): Promise<void> {
-  if (claim.renew) assert.equal(await renewed(claim, context.ttl), false, "a hold that ended was renewed");
-  else if (claim.lost) await settledWithin(context.slackMs, abortTime(claim.lost), "the claim's `lost`");
+  if (claim.renew) {
+    const isRenewed = await withShortTtl(context.ttl, () => renewed(claim, context.ttl));
+    assert.equal(isRenewed, false, "a hold that ended was renewed");
+  } else if (claim.lost) {
+    await context.within(context.slackMs, abortTime(claim.lost), "the claim's `lost`");
+  }
 }
 
 function renewed(claim: Claim, ttl: number): Promise<boolean> {

@@ -5,8 +5,7 @@ import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { abortTime, assertKeepsOut } from "../../context/observations.js";
 import { now, sleep } from "../../time/clock.js";
-import { settledWithin } from "../../time/deadlines.js";
-import { assertReleases } from "../../context/assertions.js";
+import { assertForcesRelease, assertReleases } from "../../context/assertions.js";
 
 /** Tests of automatic renewal. */
 export const renewal: readonly ConformanceTest[] = [
@@ -48,7 +47,7 @@ export const renewal: readonly ConformanceTest[] = [
       const { lock, notified } = await holdThrough(context, "dropReplies");
       // A connection cannot continue after data was dropped from the middle of its stream.
       if (context.harness.guarantees.alive === "connection") {
-        await settledWithin(lock.ttl + context.slackMs, notified, "the signal");
+        await context.within(lock.ttl + context.slackMs, notified, "the signal");
         return;
       }
       await sleep(lock.ttl);
@@ -62,7 +61,7 @@ export const renewal: readonly ConformanceTest[] = [
     async run(context) {
       const { lock, notified } = await holdThrough(context, "cut");
       if (context.harness.guarantees.alive === "connection") {
-        await settledWithin(lock.ttl + context.slackMs, notified, "the signal");
+        await context.within(lock.ttl + context.slackMs, notified, "the signal");
       } else {
         await sleep(lock.ttl);
         lock.throwIfLost();
@@ -73,6 +72,7 @@ export const renewal: readonly ConformanceTest[] = [
     id: "renewal/late-answer",
     title:
       "a hold survives a link on which a renewal takes more than a third of the ttl, or a quarter of a session timeout",
+    hasFixedTtl: true,
     needs: ["openLinked"],
     async run(context) {
       const [peer, other] = [await context.linkedPeer(), await context.peer()];
@@ -112,8 +112,8 @@ export const renewal: readonly ConformanceTest[] = [
       const take = () => locks.acquire(context.key(), { ttl: 2 * context.ttl });
       const [ended, ...kept] = await Promise.all([take(), take(), take(), take()]);
       const notified = abortTime(ended.signal);
-      assert.equal(await other.provider.forceRelease?.(ended.key), true);
-      await settledWithin(ended.ttl + context.slackMs, notified, "the signal of the hold that ended");
+      await assertForcesRelease(other, ended);
+      await context.within(ended.ttl + context.slackMs, notified, "the signal of the hold that ended");
       await sleep(ended.ttl);
       for (const lock of kept) await assertReleases(lock);
     },

@@ -2,8 +2,7 @@ import assert from "node:assert/strict";
 import type { FencingToken } from "@dlock/core";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { assertTokenIncreased } from "../../context/assertions.js";
-import { sleep } from "../../time/clock.js";
-import { settledWithin } from "../../time/deadlines.js";
+import { now, sleep } from "../../time/clock.js";
 
 /** Tests of fencing tokens. */
 export const tokens: readonly ConformanceTest[] = [
@@ -82,9 +81,10 @@ export const tokens: readonly ConformanceTest[] = [
       const earlier = await context.assertFree(peer, key);
       const claim = context.claim(peer, { key });
       peer.link.dropReplies();
-      const unanswered = claim.tryAcquire(performance.now() + context.slackMs);
+      // The replies must resume before a session times out, and its timeout does not grow with the pace.
+      const unanswered = claim.tryAcquire(now() + Math.min(context.slackMs, context.ttl / 2));
       await assert.rejects(
-        settledWithin(3 * context.slackMs, unanswered, "a tryAcquire whose reply is lost"),
+        context.within(3 * context.slackMs, unanswered, "a tryAcquire whose reply is lost"),
         isNoAssertion,
       );
       peer.link.heal();

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { Claim, ClaimRequest } from "@dlock/core/adapter";
 import { hasCode } from "../../context/assertions.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
+import { withShortTtl } from "../../time/short-holds.js";
 
 const long = "k".repeat(300);
 
@@ -55,7 +56,7 @@ export const input: readonly ConformanceTest[] = [
       for (const key of ["'", '"', "*", "{}", "/", "..", " ", "%", "\\"]) {
         const claim = context.claim(peer, { key, ttl: context.ttl });
         await context.acquireWithin(claim, 2 * context.ttl + context.slackMs);
-        await claim.release();
+        await withShortTtl(context.ttl, () => claim.release());
       }
     },
   },

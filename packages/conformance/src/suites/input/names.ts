@@ -4,7 +4,6 @@ import type { ConformanceTest } from "../../context/conformance-test.js";
 import { nameInFailure } from "../../context/assertions.js";
 import type { Peer } from "../../harness/harness.js";
 import { sleep } from "../../time/clock.js";
-import { settledWithin } from "../../time/deadlines.js";
 
 /** Tests of different configurations that refer to the same locks. */
 export const names: readonly ConformanceTest[] = [
@@ -87,5 +86,5 @@ async function contend(context: TestContext, peers: readonly Peer[]): Promise<vo
     }
   };
   const done = Promise.all(all.flatMap((locks) => [work(locks), work(locks)]));
-  await settledWithin(3_000 + 25 * context.slackMs, done, "all sections");
+  await context.within(3_000 + 25 * context.slackMs, done, "all sections");
 }

@@ -5,7 +5,6 @@ import { hasCode, nameInFailure } from "../../context/assertions.js";
 import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import type { Peer } from "../../harness/harness.js";
-import { settledWithin } from "../../time/deadlines.js";
 import { hostilePrefixes, hostileTexts, refusedTexts } from "./hostile-text.js";
 
 const keyCount = 150;
@@ -75,7 +74,7 @@ export const text: readonly ConformanceTest[] = [
       for (const prefix of hostilePrefixes()) {
         await nameInFailure(prefix, async () => {
           await context.assertFree(remote, prefix + name);
-          const lock = await settledWithin(
+          const lock = await context.within(
             5_000 + context.slackMs,
             locks.prefixed(prefix).acquire(name),
             "acquiring the prefixed key",
@@ -111,7 +110,7 @@ export const text: readonly ConformanceTest[] = [
           for (const name of ["inspect", "forceRelease"] as const) {
             if (provider[name] === undefined) continue;
             const refusal = assert.rejects(async () => provider[name]?.(bad), hasCode("LOCK_CONFIG"));
-            await settledWithin(context.slackMs, refusal, "a rejection without a request");
+            await context.within(context.slackMs, refusal, "a rejection without a request");
           }
         });
       }

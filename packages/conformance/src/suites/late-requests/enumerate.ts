@@ -11,17 +11,19 @@ const maxConcurrentRuns = 10;
 const maxRequestsPerEnd = 8;
 
 /** Runs the story once to count its requests, and then once for each request that could arrive late. */
-export async function holdBackEachRequest(context: TestContext, story: Story): Promise<void> {
+export async function holdBackEachRequest(context: TestContext, title: string, story: Story): Promise<void> {
   const rival = await context.locks(await context.peer(), { ttl: longTtlMs });
   const { requestCounts } = await play(context.harness, rival, story);
   const delays = delaysOf(requestCounts);
   let lateRequests = 0;
+  const undelivered: Delay[] = [];
   // The workers share one iterator, which also stops the others when one fails.
   const work = async (): Promise<void> => {
     for (const delay of delays) {
       await nameInFailure(describe(story, delay), async () => {
-        const { wasHeldBack } = await play(context.harness, rival, story, delay);
+        const { wasHeldBack, wasCutOff } = await play(context.harness, rival, story, delay);
         if (wasHeldBack) lateRequests += 1;
+        if (wasCutOff) undelivered.push(delay);
       });
     }
   };
@@ -29,6 +31,23 @@ export async function holdBackEachRequest(context: TestContext, story: Story): P
   const errors = results.flatMap((result): unknown[] => (result.status === "rejected" ? [result.reason] : []));
   if (errors.length > 0) throw errors.find((error) => !isTimingFailure(error)) ?? errors[0];
   assert.ok(lateRequests > 0, "no request was held back, so the client does not use the link");
+  if (context.harness.lateRequests?.guardedByClose !== true) warnOfUndelivered(context, title, story, undelivered);
+}
+
+function warnOfUndelivered(
+  { harness }: TestContext,
+  title: string,
+  { steps }: Story,
+  undelivered: readonly Delay[],
+): void {
+  if (undelivered.length === 0) return;
+  const requests = undelivered.map(({ step, request }) => `request ${request + 1} of "${steps[step]?.name}"`);
+  process.emitWarning(
+    `The test "${title}" could not deliver ${[...new Set(requests)].join(", ")} to ${harness.name}, because the server ` +
+      "had closed the connection. It has not shown that they are harmless. Turn off the server's idle timeout, or set " +
+      "lateRequests.guardedByClose if the adapter relies on that close.",
+    { type: "ConformanceWarning", code: "REQUEST_NOT_DELIVERED" },
+  );
 }
 
 /** A request arrives after the last step. With `DLOCK_TEST_ALL`, further runs deliver it after each earlier step. */

@@ -26,6 +26,8 @@ export interface Outcome {
   readonly requestCounts: readonly number[];
   /** False if this run sent fewer requests than the one that was counted. */
   readonly wasHeldBack: boolean;
+  /** True if the server closed the connection of the request that was held back, which therefore never arrived. */
+  readonly wasCutOff: boolean;
 }
 
 /** Leaves a client the time to notice a stalled connection and to retry over another. */
@@ -53,7 +55,9 @@ async function playSteps(context: TestContext, rival: Locks, story: Story, delay
   const [delivery, end] = [gate(context), gate(context)];
   let earlierRequests = 0;
   let wasHeldBack = false;
-  peer.link.intercept((data) => {
+  let wasCutOff = false;
+  let canDeliver: (() => boolean) | undefined;
+  peer.link.intercept((data, isOpen) => {
     const isCancellation = context.harness.lateRequests?.cancellation?.test(Buffer.from(data).toString("latin1"));
     if (wasHeldBack && isCancellation) return end.opened;
     const isChosen = requestCounts.length === delay?.step && scene.requestCount - earlierRequests === delay.request;
@@ -61,6 +65,7 @@ async function playSteps(context: TestContext, rival: Locks, story: Story, delay
     const prelude = scene.beforeRequest?.();
     if (!isChosen) return prelude;
     wasHeldBack = true;
+    canDeliver = isOpen;
     return delivery.opened;
   });
 
@@ -73,6 +78,7 @@ async function playSteps(context: TestContext, rival: Locks, story: Story, delay
       // If the client has given up for good, its request must not harm the next holder either.
       const isLastStep = index === story.steps.length - 1;
       if (isLastStep && !scene.isFull) await scene.tryRival(story.access);
+      wasCutOff = canDeliver?.() === false;
       delivery.open();
       // The client no longer waits for the reply, so nothing reports that the server has run the request.
       await sleep(context.slackMs / 2);
@@ -85,7 +91,7 @@ async function playSteps(context: TestContext, rival: Locks, story: Story, delay
     await scene.probe();
   }
   if (delay === undefined) assertInTime(scene.isFull, "without any fault, the story did not end with a held lock");
-  return { requestCounts, wasHeldBack };
+  return { requestCounts, wasHeldBack, wasCutOff };
 }
 
 /** Returns a promise that resolves on `open`, or when the run ends. */

@@ -112,6 +112,7 @@ export const lateRequests: readonly ConformanceTest[] = stories.map(({ id, when,
   needs: ["openLinked", "lateRequests"],
   offer,
   exempt,
+  hasFixedTtl: true,
   extraTimeMs: 600_000,
-  run: (context) => holdBackEachRequest(context, story),
+  run: (context) => holdBackEachRequest(context, `late/${id}`, story),
 }));

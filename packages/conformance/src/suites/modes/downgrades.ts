@@ -2,8 +2,6 @@ import assert from "node:assert/strict";
 import { withoutShared } from "../../context/exemptions.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { listenForTurn } from "../../context/waiting-claims.js";
-import { Stopwatch } from "../../time/stopwatch.js";
-import { assertInTime } from "../../time/timing-error.js";
 
 const shared = { mode: "shared" } as const;
 
@@ -117,12 +115,7 @@ export const downgrades: readonly ConformanceTest[] = [
         lock.throwIfLost();
         assert.equal(await reader.release(), true);
       });
-      const stopwatch = new Stopwatch();
-      const lock = await remote.acquire(key, { waitTimeout: 30_000 });
-      assertInTime(
-        (await stopwatch.elapsed()) <= context.slackMs,
-        "a downgraded hold was not released when its critical section ended",
-      );
+      const lock = await context.within(context.slackMs, remote.acquire(key), "the release of a downgraded hold");
       await lock.release();
     },
   },

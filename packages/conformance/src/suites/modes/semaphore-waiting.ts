@@ -5,7 +5,7 @@ import { withPolling, withoutSemaphore, withoutOrder } from "../../context/exemp
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { acquireInTurn } from "../../context/waiting-claims.js";
 import { sleep } from "../../time/clock.js";
-import { handledLater, until, settledWithin } from "../../time/deadlines.js";
+import { handledLater } from "../../time/deadlines.js";
 import { assertReleases } from "../../context/assertions.js";
 
 const limit = 3;
@@ -50,17 +50,15 @@ export const semaphoreWaiting: readonly ConformanceTest[] = [
         for (const holder of holders) await context.acquireWithin(holder);
         const waiters = [remote, local].map((peer) => context.claim(peer, { key, limit }));
         const leavers = round % 2 === 0 ? holders.slice(1) : holders.slice(0, 2);
-        const what = `a permit, in round ${round},`;
-        const serving = handledLater(
-          Promise.all(waiters.map((waiter) => acquireInTurn(context, waiter, context.slackMs, what))),
-        );
+        const serving = handledLater(Promise.all(waiters.map((waiter) => acquireInTurn(context, waiter))));
         // In some rounds, make sure that the claims are already waiting when the permits are released.
         if (round % 5 === 0) await sleep(20);
         const gone = leavers.map((holder) =>
           handledLater(sleep((round % 4) * Math.random()).then(() => holder.release())),
         );
-        await serving;
-        await Promise.all([...gone, ...waiters.map((waiter) => waiter.release())]);
+        await Promise.all(gone);
+        await context.wokenWithin(context.slackMs, serving, `two permits in round ${round}`);
+        await Promise.all(waiters.map((waiter) => waiter.release()));
       }
     },
   },
@@ -80,7 +78,7 @@ export const semaphoreWaiting: readonly ConformanceTest[] = [
       const attempts = counted.calls("tryAcquire");
       assert.ok(attempts <= 8, `${attempts} attempts while the holders renewed for three times their ttl`);
       await assertReleases(locks[0]);
-      await settledWithin(context.slackMs, next, "the waiter, after the release");
+      await context.wokenWithin(context.slackMs, next, "the waiter, after the release");
     },
   },
   {
@@ -101,13 +99,13 @@ export const semaphoreWaiting: readonly ConformanceTest[] = [
             assert.ok(inside <= limit, `${inside} critical sections are running, but the limit is ${limit}`);
             // The first holders stay until the limit is reached, which must happen because there are more callers than
             // permits.
-            await until(() => maxConcurrent === limit, timeout, "reaching the limit");
+            await context.until(() => maxConcurrent === limit, timeout, "reaching the limit");
             await sleep(2);
             inside -= 1;
           });
         for (let round = 0; round < 8; round++) await Promise.all([section(), section()]);
       };
-      await settledWithin(timeout, Promise.all(peers.map(work)), "all sections");
+      await context.within(timeout, Promise.all(peers.map(work)), "all sections");
     },
   },
 ];

@@ -83,15 +83,14 @@ export const sharedClaims: readonly ConformanceTest[] = [
         const readers = [local, remote].map((peer) => context.claim(peer, { key, ...shared }));
         for (const reader of readers) await context.acquireWithin(reader);
         const writer = context.claim(round % 2 === 0 ? local : remote, { key });
-        const what = `the lock after the last reader, in round ${round},`;
-        const serving = handledLater(acquireInTurn(context, writer, context.slackMs, what));
+        const serving = handledLater(acquireInTurn(context, writer));
         // In some rounds, make sure that the writer is already waiting when the readers release.
         if (round % 5 === 0) await sleep(20);
         const gone = readers.map((reader) =>
           handledLater(sleep((round % 4) * Math.random()).then(() => reader.release())),
         );
-        await serving;
         await Promise.all(gone);
+        await context.wokenWithin(context.slackMs, serving, `the lock after the last reader, in round ${round}`);
         await writer.release();
       }
     },

@@ -43,10 +43,11 @@ export const sharedLeases: readonly ConformanceTest[] = [
       assert.equal(await context.tryAcquire(writer), undefined);
       const notified = listenForTurn(context, writer);
       context.simulateCrash(expiring);
-      const last = now() + context.lifetimeMs(dead) + context.slackMs;
+      const expiresAt = now() + context.lifetimeMs(dead);
       await alive.release();
-      await notified(last - now());
-      await acquireInTurn(context, writer, last - now(), "the lock of a reader that died");
+      const limitMs = (): number => Math.max(0, expiresAt - now()) + context.slackMs;
+      await notified(limitMs());
+      await context.within(limitMs(), acquireInTurn(context, writer), "the lock of a reader that died");
     },
   },
   {

@@ -5,9 +5,7 @@ import { withPolling, withoutShared } from "../../context/exemptions.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { untilContended } from "../../context/observations.js";
 import { sleep } from "../../time/clock.js";
-import { handledLater, settledWithin } from "../../time/deadlines.js";
-import { Stopwatch } from "../../time/stopwatch.js";
-import { assertInTime } from "../../time/timing-error.js";
+import { handledLater } from "../../time/deadlines.js";
 
 const shared = { mode: "shared" } as const;
 
@@ -33,7 +31,7 @@ export const sharedLocks: readonly ConformanceTest[] = [
         `${attempts} attempts of two waiters while the holders renewed for three times their ttl`,
       );
       for (const lock of [...readers, writer]) await assertReleases(lock);
-      await settledWithin(context.slackMs, Promise.all([toWrite, toRead]), "the waiters, after the release");
+      await context.wokenWithin(context.slackMs, Promise.all([toWrite, toRead]), "the waiters, after the release");
     },
   },
   {
@@ -64,7 +62,7 @@ export const sharedLocks: readonly ConformanceTest[] = [
           }
         }
       };
-      await settledWithin(15_000 + 20 * context.slackMs, Promise.all(peers.map(work)), "all sections");
+      await context.within(15_000 + 20 * context.slackMs, Promise.all(peers.map(work)), "all sections");
     },
   },
   {
@@ -74,21 +72,20 @@ export const sharedLocks: readonly ConformanceTest[] = [
     async run(context) {
       const locks = await context.locks(await context.peer());
       const key = context.key();
-      const stopwatch = new Stopwatch();
-      await locks.withLock(key, shared, async (lock) => {
+      const section = locks.withLock(key, shared, async (lock) => {
         for (const reentrant of [false, true]) {
           await assert.rejects(locks.acquire(key, { reentrant }), hasCode("LOCK_REENTRY"));
           assert.equal(await locks.tryAcquire(key, { reentrant }), undefined);
         }
         lock.throwIfLost();
       });
-      assertInTime((await stopwatch.elapsed()) < 5_000 + context.slackMs, "the upgrade was not rejected immediately");
+      await context.within(5_000 + context.slackMs, section, "the rejection of the upgrade");
       const reader = await locks.acquire(key, shared);
       const joined = untilContended(locks, reader);
       const writer = handledLater(locks.acquire(key));
-      await settledWithin(2_000 + context.slackMs, joined, "the contended event");
+      await context.within(2_000 + context.slackMs, joined, "the contended event");
       assert.equal(await reader.release(), true);
-      await (await settledWithin(context.slackMs, writer, "the writer outside of the section")).release();
+      await (await context.wokenWithin(context.slackMs, writer, "the writer outside of the section")).release();
     },
   },
   {

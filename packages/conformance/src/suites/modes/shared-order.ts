@@ -6,9 +6,10 @@ import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { listenForTurn } from "../../context/waiting-claims.js";
 import { now } from "../../time/clock.js";
-import { handledLater, settledWithin, until } from "../../time/deadlines.js";
+import { handledLater } from "../../time/deadlines.js";
 import { ReaderStream } from "./reader-stream.js";
 import { assertReleases } from "../../context/assertions.js";
+import { withShortTtl } from "../../time/short-holds.js";
 
 const shared = { mode: "shared" } as const;
 const exempt = (guarantees: Guarantees) => withoutShared(guarantees) ?? withoutOrder(guarantees);
@@ -93,7 +94,7 @@ export const sharedOrder: readonly ConformanceTest[] = [
         assert.equal(await context.tryAcquire(late), undefined);
         const notified = listenForTurn(context, late);
         if (gone === "released") {
-          await writer.release();
+          await withShortTtl(context.ttl, () => writer.release());
         } else {
           linked.link.freeze();
           await reader.release();
@@ -102,7 +103,7 @@ export const sharedOrder: readonly ConformanceTest[] = [
           gone === "released"
             ? context.slackMs
             : Math.max(context.deadWaiterMs, context.lifetimeMs(writer)) + 2 * context.slackMs;
-        await notified(timeout);
+        await notified(gone === "released" ? undefined : timeout);
         await context.acquireWithin(late, timeout, `the lock behind a ${gone} writer`);
         await late.release();
       }
@@ -148,9 +149,13 @@ export const sharedOrder: readonly ConformanceTest[] = [
       }
       for (let round = 0; round < 2; round++) {
         const before = stream.entered;
-        await until(() => stream.entered >= before + 3 && stream.inside > 0, 6 * holdMs + 2_000, "a stream of readers");
+        await context.until(
+          () => stream.entered >= before + 3 && stream.inside > 0,
+          6 * holdMs + 2_000,
+          "a stream of readers",
+        );
         const since = now();
-        const lock = await settledWithin(
+        const lock = await context.within(
           2 * holdMs,
           handledLater(writer.acquire(key)),
           `a writer behind a stream of readers`,

@@ -5,7 +5,7 @@ import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { abortTime, assertLossReportedFirst, EventLoopMonitor } from "../../context/observations.js";
 import { now, sleep } from "../../time/clock.js";
-import { handledLater, until, settledWithin } from "../../time/deadlines.js";
+import { handledLater } from "../../time/deadlines.js";
 
 /** Tests of the `leader` recipe. */
 export const leaders: readonly ConformanceTest[] = [
@@ -27,7 +27,7 @@ export const leaders: readonly ConformanceTest[] = [
       term.throwIfOver();
       assert.equal(followed, false, "there are two leaders at the same time");
       await term.resign();
-      const { fencingToken } = await settledWithin(context.slackMs, next, "the next term");
+      const { fencingToken } = await context.wokenWithin(context.slackMs, next, "the next term");
       assert.ok(fencingToken > term.fencingToken, "a term's token is not larger than the previous term's");
     },
   },
@@ -49,12 +49,12 @@ export const leaders: readonly ConformanceTest[] = [
       const next = handledLater(termOf(await candidate(context, key)).then(() => now()));
       await sleep(0.4 * context.ttl);
       peer.link.freeze();
-      const notifiedAt = await settledWithin(
+      const notifiedAt = await context.within(
         context.ttl + context.slackMs,
         notified,
         "the end of the term of a leader that is cut off",
       );
-      const nextAt = await settledWithin(context.deadWaiterMs + context.slackMs, next, "the next term");
+      const nextAt = await context.within(context.deadWaiterMs + context.slackMs, next, "the next term");
       assertLossReportedFirst(notifiedAt, nextAt, eventLoop);
       if (context.harness.guarantees.alive !== "lease") return;
       const early = renewedAt + context.ttl - nextAt;
@@ -77,13 +77,19 @@ export const leaders: readonly ConformanceTest[] = [
       const observed = handledLater(watching());
       for (const owner of ["one", "another"]) {
         const term = await termOf(await candidate(context, key, { owner, retry: context.ttl / 2 }));
-        const leads = (holder: HolderStatus | undefined): boolean =>
-          holder?.owner === owner && context.showsToken(holder, term.fencingToken);
-        await until(async () => leads(await watcher.current()), 2 * context.slackMs, `current() returning "${owner}"`);
-        await until(() => leads(seen), 2 * context.slackMs, `observe() yielding "${owner}"`);
+        const leads = (holder: HolderStatus | undefined): boolean => {
+          term.throwIfOver();
+          return holder?.owner === owner && context.showsToken(holder, term.fencingToken);
+        };
+        await context.until(
+          async () => leads(await watcher.current()),
+          2 * context.slackMs,
+          `current() returning "${owner}"`,
+        );
+        await context.until(() => leads(seen), 2 * context.slackMs, `observe() yielding "${owner}"`);
         await term.resign();
       }
-      await until(() => seen === undefined, 2 * context.slackMs, "observe() yielding no leader");
+      await context.until(() => seen === undefined, 2 * context.slackMs, "observe() yielding no leader");
       controller.abort();
       await observed;
     },

@@ -7,7 +7,7 @@ import { spawn, type TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { abortTime } from "../../context/observations.js";
 import { now, sleep } from "../../time/clock.js";
-import { handledLater, until, settledWithin } from "../../time/deadlines.js";
+import { handledLater } from "../../time/deadlines.js";
 
 /** Tests of the `once` recipe. */
 export const onlyOnce: readonly ConformanceTest[] = [
@@ -29,7 +29,7 @@ export const onlyOnce: readonly ConformanceTest[] = [
           );
         }
       };
-      await settledWithin(atLeast + 2 * context.slackMs, Promise.all(fleet.map(work)), "the next run");
+      await context.within(atLeast + 2 * context.slackMs, Promise.all(fleet.map(work)), "the next run");
       const next = ran[1] ?? 0;
       assert.ok(next >= atLeast - 1, `ran again after ${Math.round(next)} of ${atLeast} ms`);
     },
@@ -44,7 +44,7 @@ export const onlyOnce: readonly ConformanceTest[] = [
       const options = tickOf(context.longTtlMs, 2 * context.ttl);
       const since = now();
       assert.ok(await context.retryTransientErrors(() => once(runner, key, options, () => {})));
-      await settledWithin(
+      await context.within(
         2_000 + context.slackMs,
         runner.close({ grace: 60_000 }),
         "close, which has nothing to wait for",
@@ -68,12 +68,12 @@ export const onlyOnce: readonly ConformanceTest[] = [
         return abortTime(signal);
       };
       const work = handledLater(context.retryTransientErrors(() => once(runner, key, { ttl }, task)));
-      await until(() => running, 2 * context.slackMs, "the task");
+      await context.until(() => running, 2 * context.slackMs, "the task");
       peer.link.freeze();
       const next = () => context.retryTransientErrors(() => once(other, key, { ttl }, () => "it runs"));
-      await until(async () => (await next()) !== undefined, ttl + context.slackMs, "the next run");
+      await context.until(async () => (await next()) !== undefined, ttl + context.slackMs, "the next run");
       await assert.rejects(
-        settledWithin(context.slackMs, work, "the task of the partitioned runner"),
+        context.within(context.slackMs, work, "the task of the partitioned runner"),
         hasCode("LOCK_LOST"),
       );
     },
@@ -88,10 +88,10 @@ export const onlyOnce: readonly ConformanceTest[] = [
       const [runner, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
       const run = (locks: Locks) =>
         context.retryTransientErrors(() => once(locks, key, { every: 600_000 }, () => "ran"));
-      assert.deepEqual(await settledWithin(2_000 + context.slackMs, run(runner), "the task"), { result: "ran" });
+      assert.deepEqual(await context.within(2_000 + context.slackMs, run(runner), "the task"), { result: "ran" });
       assert.equal(await run(other), undefined, "ran again in the same tick");
       await runner.close();
-      await until(async () => (await run(other)) !== undefined, 2_000 + context.slackMs, "the next run");
+      await context.until(async () => (await run(other)) !== undefined, 2_000 + context.slackMs, "the next run");
     },
   },
   {
@@ -107,7 +107,7 @@ export const onlyOnce: readonly ConformanceTest[] = [
       const since = now();
       assert.equal(await runner.runOnce(key, options, "returns"), true);
       const next = handledLater(assertNextRunAt(context, other, key, since, options.atLeast));
-      await settledWithin(timeout, runner.leave(), "the exit of a process that ran once");
+      await context.within(timeout, runner.leave(), "the exit of a process that ran once");
       await next;
     },
   },
@@ -188,7 +188,7 @@ async function assertNextRunAt(
     ran = await next();
     return ran !== undefined;
   };
-  await until(hasRun, latest, "the next run");
+  await context.until(hasRun, latest, "the next run");
   const after = ran?.result ?? 0;
   assert.ok(after >= atLeast - 1, `ran again after ${Math.round(after)} of ${atLeast} ms`);
 }

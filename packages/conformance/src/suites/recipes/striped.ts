@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { nextStripe, striped, type Striped } from "@dlock/core/recipes";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { sleep } from "../../time/clock.js";
-import { until, settledWithin } from "../../time/deadlines.js";
 
 const stripes = 3;
 
@@ -26,7 +25,7 @@ export const stripedLocks: readonly ConformanceTest[] = [
               // The first holders stay until all stripes are in use. A timeout is ignored here and asserted after the
               // sale, because throwing now would leave the other callers waiting.
               if (round === 0) {
-                await until(() => maxConcurrent === stripes, context.slackMs, "all stripes").catch(() => {});
+                await context.until(() => maxConcurrent === stripes, context.slackMs, "all stripes").catch(() => {});
               }
               const left = stock[part] ?? 0;
               await sleep(1);
@@ -45,7 +44,7 @@ export const stripedLocks: readonly ConformanceTest[] = [
         [0, 1, 2].map(async () => striped(await context.locks(await context.peer()), key, stripes)),
       );
       const sale = [...counters, ...counters].map(sell);
-      await settledWithin(2_000 + 20 * context.slackMs, Promise.all(sale), "the sale");
+      await context.within(2_000 + 20 * context.slackMs, Promise.all(sale), "the sale");
       assert.equal(maxConcurrent, stripes, "sections under different stripes did not run at the same time");
       assert.equal(sold, 3 * stripes, "an item was sold twice, or not at all");
     },

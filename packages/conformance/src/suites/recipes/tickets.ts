@@ -15,6 +15,7 @@ import { hasCode } from "../../context/assertions.js";
 import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { now, sleep } from "../../time/clock.js";
+import { assumeHoldLasted } from "../../time/short-holds.js";
 
 /** Opens the locks of another process. */
 async function openLocks(context: TestContext): Promise<Locks> {
@@ -154,8 +155,12 @@ export const tickets: readonly ConformanceTest[] = [
       const key = context.key();
       await worker.withLock(key, () => {});
       const ttl = context.ttl + context.slackMs;
-      const ticket = await createTicket(await sender.acquire(key), { ttl });
-      assert.equal(await extendTicket(worker, ticket, { ttl: context.longTtlMs }), true);
+      const lock = await sender.acquire(key);
+      const validUntil = now() + ttl;
+      const ticket = await createTicket(lock, { ttl });
+      const isExtended = await extendTicket(worker, ticket, { ttl: context.longTtlMs });
+      assumeHoldLasted(isExtended || now() < validUntil, "the ticket expired before its extension");
+      assert.equal(isExtended, true, "a valid ticket was not extended");
       assert.equal(await extendTicket(worker, ticket, { ttl: 10 }), true);
       await sleep(ttl + 50);
       await context.assertTaken(other, key);

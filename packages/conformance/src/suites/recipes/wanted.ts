@@ -4,7 +4,7 @@ import { wantedSignal } from "@dlock/core/recipes";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import type { TestContext } from "../../context/context.js";
 import { sleep } from "../../time/clock.js";
-import { handledLater, settledWithin, until } from "../../time/deadlines.js";
+import { handledLater } from "../../time/deadlines.js";
 import { untilContended } from "../../context/observations.js";
 
 const intervalMs = 20;
@@ -54,7 +54,11 @@ async function assertSignalled(
   const refused = untilContended(waiter, lock);
   // The wait ends when the test closes its locks. Other tests cover the hand-off.
   void handledLater(waiter.acquire(key, { limit }));
-  await settledWithin(2_000 + context.slackMs, refused, "the contended event");
-  await until(() => signal.aborted, 1_000 + context.slackMs, `the signal of a hold with ${JSON.stringify(held)}`);
+  await context.within(2_000 + context.slackMs, refused, "the contended event");
+  await context.until(
+    () => signal.aborted,
+    1_000 + context.slackMs,
+    `the signal of a hold with ${JSON.stringify(held)}`,
+  );
   lock.throwIfLost();
 }

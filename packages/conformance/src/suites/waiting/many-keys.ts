@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
+import { assertForcesRelease } from "../../context/assertions.js";
 import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { untilContended } from "../../context/observations.js";
 import { now, sleep } from "../../time/clock.js";
-import { handledLater, settledWithin } from "../../time/deadlines.js";
+import { handledLater } from "../../time/deadlines.js";
 
 /** Tests of `acquireAll`, which acquires several keys. */
 export const manyKeys: readonly ConformanceTest[] = [
@@ -26,7 +27,7 @@ export const manyKeys: readonly ConformanceTest[] = [
           assert.equal(await set.release(), true);
         }
       };
-      await settledWithin(3_000 + 10 * context.slackMs, Promise.all(orders.map(work)), "all processes");
+      await context.within(3_000 + 10 * context.slackMs, Promise.all(orders.map(work)), "all processes");
     },
   },
   {
@@ -37,13 +38,19 @@ export const manyKeys: readonly ConformanceTest[] = [
       const [first, second] = keysOf(context);
       const busy = await other.acquire(second);
       const refused = untilContended(locks, busy);
+      const losses: unknown[] = [];
+      locks.on("lost", ({ reason }) => losses.push(reason));
       const contendedKey = handledLater(locks.acquireAll([second, first], { ttl: context.renewedTtlMs }));
-      await settledWithin(2_000 + context.slackMs, refused, "the contended event");
+      await context.within(2_000 + context.slackMs, refused, "the contended event");
       for (const end = now() + 1.3 * context.renewedTtlMs; now() < end; await sleep(context.renewedTtlMs / 10)) {
-        assert.equal(await other.tryAcquire(first), undefined, "a held key was granted to another client");
+        const taken = await other.tryAcquire(first);
+        // After a pause, the timer that reports the expiry may still be due.
+        if (taken !== undefined) await sleep(1);
+        if (losses.length > 0) throw losses[0];
+        assert.ok(taken === undefined, "a held key was granted to another client");
       }
       await busy.release();
-      const set = await settledWithin(context.slackMs, contendedKey, "all of the keys");
+      const set = await context.wokenWithin(context.slackMs, contendedKey, "all of the keys");
       set.throwIfLost();
       assert.equal(await set.release(), true);
     },
@@ -59,7 +66,7 @@ export const manyKeys: readonly ConformanceTest[] = [
       const refused = untilContended(locks, busy);
       const controller = new AbortController();
       const contendedKey = handledLater(locks.acquireAll([first, second, last], { signal: controller.signal }));
-      await settledWithin(2_000 + context.slackMs, refused, "the contended event");
+      await context.within(2_000 + context.slackMs, refused, "the contended event");
       controller.abort("enough");
       await assert.rejects(contendedKey, (reason) => reason === "enough");
       for (const key of [second, first]) await context.assertFree(remote, key);
@@ -77,13 +84,14 @@ export const manyKeys: readonly ConformanceTest[] = [
       const [first, second] = keysOf(context);
       const busy = await other.acquire(second);
       const refused = untilContended(locks, busy);
+      const validUntil = now() + context.renewedTtlMs;
       const lost = new Promise<bigint>((resolve) => locks.on("lost", ({ fencingToken }) => resolve(fencingToken)));
       const contendedKey = handledLater(locks.acquireAll([first, second], { ttl: context.renewedTtlMs }));
-      await settledWithin(2_000 + context.slackMs, refused, "the contended event");
-      assert.equal(await remote.provider.forceRelease?.(first), true);
-      const token = await settledWithin(context.renewedTtlMs + context.slackMs, lost, "the lost event");
+      await context.within(2_000 + context.slackMs, refused, "the contended event");
+      await assertForcesRelease(remote, { key: first, certainFor: () => validUntil - now() });
+      const token = await context.within(context.renewedTtlMs + context.slackMs, lost, "the lost event");
       await busy.release();
-      const set = await settledWithin(2 * context.slackMs, contendedKey, "all of the keys");
+      const set = await context.wokenWithin(2 * context.slackMs, contendedKey, "all of the keys");
       set.throwIfLost();
       await context.assertTaken(remote, first);
       assert.ok((set.locks[0]?.fencingToken ?? 0n) > token, "the reacquired key does not have a larger token");

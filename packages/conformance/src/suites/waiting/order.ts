@@ -5,7 +5,7 @@ import { withoutOrder } from "../../context/exemptions.js";
 import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { untilContended } from "../../context/observations.js";
-import { handledLater, settledWithin, until } from "../../time/deadlines.js";
+import { handledLater } from "../../time/deadlines.js";
 
 /** Tests of the order in which waiters get the lock. */
 export const order: readonly ConformanceTest[] = [
@@ -79,10 +79,10 @@ export const order: readonly ConformanceTest[] = [
           served.push(index);
         };
         waits.push(handledLater(locks.withLock(key, section)));
-        await settledWithin(context.slackMs, joined, "joining the queue");
+        await context.within(context.slackMs, joined, "joining the queue");
       }
       await lock.release();
-      await settledWithin(2_000 + 10 * context.slackMs, Promise.all(waits), "all waiters");
+      await context.within(2_000 + 10 * context.slackMs, Promise.all(waits), "all waiters");
       assert.deepEqual(served, [0, 1, 2, 3, 4]);
     },
   },
@@ -110,10 +110,10 @@ export const order: readonly ConformanceTest[] = [
       for (const locks of waiters) {
         waits.push(wait(locks));
         const isQueued = async () => (await context.harness.queued?.(key)) === waits.length;
-        await until(isQueued, 2 * context.slackMs, "joining the queue");
+        await context.until(isQueued, 2 * context.slackMs, "joining the queue");
       }
       await lock.release();
-      await settledWithin(2_000 + 10 * context.slackMs, Promise.all([...waits, wait(holder)]), "all waiters");
+      await context.within(2_000 + 10 * context.slackMs, Promise.all([...waits, wait(holder)]), "all waiters");
       assert.deepEqual(served, [1, 2, 3, 0]);
     },
   },

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { untilContended } from "../../context/observations.js";
 import { sleep } from "../../time/clock.js";
-import { handledLater, settledWithin } from "../../time/deadlines.js";
+import { handledLater } from "../../time/deadlines.js";
 
 const again = { reentrant: true } as const;
 
@@ -46,10 +46,10 @@ export const reentry: readonly ConformanceTest[] = [
       const outsider = await other.acquire(key);
       const refused = untilContended(locks, outsider);
       go();
-      await settledWithin(2_000 + context.slackMs, refused, "the contended event");
+      await context.within(2_000 + context.slackMs, refused, "the contended event");
       outsider.throwIfLost();
       assert.equal(await outsider.release(), true);
-      const token = await settledWithin(
+      const token = await context.wokenWithin(
         context.slackMs,
         Promise.resolve(child),
         "the work that outlived its critical section",

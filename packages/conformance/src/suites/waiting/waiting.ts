@@ -2,9 +2,7 @@ import assert from "node:assert/strict";
 import { assertReleases, hasCode } from "../../context/assertions.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { now, sleep } from "../../time/clock.js";
-import { handledLater, settledWithin } from "../../time/deadlines.js";
-import { Stopwatch } from "../../time/stopwatch.js";
-import { assertInTime } from "../../time/timing-error.js";
+import { handledLater } from "../../time/deadlines.js";
 
 /** Tests of waiting for a lock, including timeouts and aborts. */
 export const waiting: readonly ConformanceTest[] = [
@@ -29,9 +27,9 @@ export const waiting: readonly ConformanceTest[] = [
       const [holder, other] = [await context.locks(local), await context.locks(remote)];
       const key = context.key();
       const lock = await holder.acquire(key);
-      assert.equal(await settledWithin(context.slackMs, other.tryAcquire(key), "tryAcquire"), undefined);
+      assert.equal(await context.within(context.slackMs, other.tryAcquire(key), "tryAcquire"), undefined);
       const zero = other.acquire(key, { waitTimeout: 0 });
-      await assert.rejects(settledWithin(context.slackMs, zero, "waitTimeout: 0"), hasCode("LOCK_TIMEOUT"));
+      await assert.rejects(context.within(context.slackMs, zero, "waitTimeout: 0"), hasCode("LOCK_TIMEOUT"));
       await lock.release();
       await context.assertFree(local, key);
     },
@@ -64,8 +62,10 @@ export const waiting: readonly ConformanceTest[] = [
         const stop = waiter.on("contended", () => {
           notified = true;
         });
-        const [since, stopwatch] = [now(), new Stopwatch()];
-        await assert.rejects(waiter.acquire(key, { waitTimeout }), (error) => {
+        const since = now();
+        const call = waiter.acquire(key, { waitTimeout }).then(() => assert.fail("a held lock was granted"));
+        const limitMs = waitTimeout + Math.min(context.slackMs, 200);
+        await assert.rejects(context.within(limitMs, call, `a timeout of ${waitTimeout} ms`), (error) => {
           const { code, holder: named = lock.key } = error as { readonly code?: unknown; readonly holder?: string };
           // If no reply arrived within this short timeout, the call cannot know that the lock was contended.
           if (notified || code !== "LOCK_BACKEND") hasCode("LOCK_TIMEOUT")(error);
@@ -75,10 +75,6 @@ export const waiting: readonly ConformanceTest[] = [
         stop();
         const waited = now() - since;
         assert.ok(waited >= waitTimeout - 1, `timed out after ${waited} of ${waitTimeout} ms`);
-        assertInTime(
-          (await stopwatch.elapsed()) <= waitTimeout + Math.min(context.slackMs, 200),
-          `timed out after ${waited} of ${waitTimeout} ms`,
-        );
         await lock.release();
         await context.assertFree(local, key);
       }
@@ -124,7 +120,7 @@ export const waiting: readonly ConformanceTest[] = [
         );
         await sleep(Math.random() * 6);
         controller.abort(`round ${round}`);
-        await settledWithin(context.slackMs, outcome, "an aborted wait");
+        await context.within(context.slackMs, outcome, "an aborted wait");
         await held?.release();
         await context.assertFree(local, key);
       }
@@ -171,7 +167,7 @@ export const waiting: readonly ConformanceTest[] = [
       }
       const all = handledLater(Promise.all(waits));
       await lock.release();
-      await settledWithin(5_000 + 50 * context.slackMs, all, "fifty waiters");
+      await context.within(5_000 + 50 * context.slackMs, all, "fifty waiters");
       assert.equal(served, 50);
     },
   },

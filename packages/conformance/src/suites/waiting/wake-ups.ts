@@ -3,8 +3,9 @@ import { getEventListeners } from "node:events";
 import { countCalls } from "../../context/call-counter.js";
 import { withPolling } from "../../context/exemptions.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
+import { nextTurn } from "../../context/waiting-claims.js";
 import { now, sleep } from "../../time/clock.js";
-import { handledLater, settledWithin } from "../../time/deadlines.js";
+import { handledLater } from "../../time/deadlines.js";
 import { assertReleases } from "../../context/assertions.js";
 
 /** Tests of `waitTurn`. */
@@ -22,11 +23,7 @@ export const wakeUps: readonly ConformanceTest[] = [
       assert.equal(await context.tryAcquire(waiter), undefined);
       await holder.release();
       await sleep(20);
-      await assertReturnsWithin(
-        context.slackMs,
-        (signal) => waiter.waitTurn?.(signal),
-        "waitTurn, called after the turn came",
-      );
+      await context.wokenWithin(context.slackMs, nextTurn(context, waiter), "waitTurn, called after the turn came");
       await context.acquireWithin(waiter);
     },
   },
@@ -43,11 +40,9 @@ export const wakeUps: readonly ConformanceTest[] = [
         const waiter = context.claim(remote, { key });
         const released = handledLater(sleep((round % 6) * Math.random()).then(() => holder.release()));
         while ((await context.tryAcquire(waiter)) === undefined) {
-          await assertReturnsWithin(
-            context.slackMs,
-            (signal) => waiter.waitTurn?.(signal),
-            `waitTurn in round ${round}`,
-          );
+          const turn = nextTurn(context, waiter);
+          await released;
+          await context.wokenWithin(context.slackMs, turn, `waitTurn in round ${round}`);
         }
         await released;
         await waiter.release();
@@ -69,11 +64,8 @@ export const wakeUps: readonly ConformanceTest[] = [
       const waiter = context.claim(other, { key });
       while ((await context.tryAcquire(waiter)) === undefined) {
         // A claim whose attempt was delayed by a busy CPU may also be woken late.
-        await assertReturnsWithin(
-          Math.max(0, end - now()) + context.slackMs,
-          (signal) => waiter.waitTurn?.(signal),
-          "waitTurn, after the holder died",
-        );
+        const limitMs = Math.max(0, end - now()) + context.slackMs;
+        await context.within(limitMs, nextTurn(context, waiter), "waitTurn, after the holder died");
       }
     },
   },
@@ -91,7 +83,7 @@ export const wakeUps: readonly ConformanceTest[] = [
         const controller = new AbortController();
         if (delay === undefined) controller.abort();
         else setTimeout(() => controller.abort(), delay);
-        await settledWithin(
+        await context.within(
           context.slackMs + (delay ?? 0),
           Promise.resolve(waiter.waitTurn?.(controller.signal)),
           "waitTurn, aborted",
@@ -116,23 +108,7 @@ export const wakeUps: readonly ConformanceTest[] = [
       const attempts = counted.calls("tryAcquire");
       assert.ok(attempts <= 8, `${attempts} attempts while the holder renewed for three times its ttl`);
       await assertReleases(lock);
-      await settledWithin(context.slackMs, next, "the waiter, after the release");
+      await context.wokenWithin(context.slackMs, next, "the waiter, after the release");
     },
   },
 ];
-
-/**
- * Asserts that `wait` returns within `ms` without being aborted. Its signal is always aborted afterwards, to clean up.
- */
-async function assertReturnsWithin(
-  ms: number,
-  wait: (signal: AbortSignal) => Promise<void> | undefined,
-  what: string,
-): Promise<void> {
-  const controller = new AbortController();
-  try {
-    await settledWithin(ms, Promise.resolve(wait(controller.signal)), what);
-  } finally {
-    controller.abort();
-  }
-}
