@@ -1,4 +1,16 @@
 export { acquireClaim, allowBackendError, assertNoOverlap, name, requestFor } from "./kit/claims.js";
+export { shareOf } from "./kit/conformance-share.js";
 export { slowDns } from "./kit/slow-dns.js";
 export { RolloutTraffic } from "./kit/rollout-traffic.js";
-export { assertFasterThan, deadlineIn, now, paced, sleep, staysPending, took, until } from "./kit/time.js";
+export {
+  assertFasterThan,
+  becomesTrue,
+  deadlineIn,
+  now,
+  paced,
+  sleep,
+  staysPending,
+  took,
+  until,
+  within,
+} from "./kit/time.js";

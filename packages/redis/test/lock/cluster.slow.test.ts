@@ -1,6 +1,6 @@
 import { createLocks, type Lock, type LockBackendError } from "@dlock/core";
 import { type Redis, startRedis, startRedisCluster } from "@dlock/testbed";
-import { acquireClaim, assertFasterThan, deadlineIn, name, sleep, took, until } from "@dlock/testbed/kit";
+import { acquireClaim, assertFasterThan, becomesTrue, deadlineIn, name, sleep, took, until } from "@dlock/testbed/kit";
 import { Cluster } from "ioredis";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { hashSlotOf } from "../../src/client/keys/hash-slot.js";
@@ -162,7 +162,7 @@ test("a primary that joins later is subscribed to as well", async () => {
   for (let tries = 0; tries < 20 && !(await hasJoined()); tries++) {
     // Repeated: a node forgets a CLUSTER MEET if the other node does not answer within its timeout.
     await first.client.call("CLUSTER", "MEET", joining.host, joining.port);
-    await until(hasJoined, 3_000).catch(() => {});
+    await becomesTrue(hasJoined, 3_000);
   }
   const [here, there] = [open(redis.url), open(redis.url)];
   const key = name();

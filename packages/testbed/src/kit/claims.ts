@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { TimingError } from "@dlock/conformance";
 import { isLockError } from "@dlock/core";
 import type { Claim, ClaimRequest } from "@dlock/core/adapter";
-import { deadlineIn, sleep } from "./time.js";
+import { deadlineIn, now, overtimeMs, sleep } from "./time.js";
 
 /** Returns a lock name that no other test uses. */
 export function name(): string {
@@ -16,17 +16,21 @@ export function requestFor(key: string, overrides: Partial<ClaimRequest> = {}): 
   return { id, owner: "test", ttl: 20_000, mode: "exclusive", limit: 1, join: true, key, ...overrides };
 }
 
-/** Retries the claim until it holds the lock, and resolves with the fencing token. Rejects after `timeoutMs`. */
+/** Retries the claim until it holds the lock, and resolves with the fencing token. After `timeoutMs` it fails like `until`. */
 export async function acquireClaim(claim: Pick<Claim, "tryAcquire" | "waitTurn">, timeoutMs = 30_000): Promise<bigint> {
+  const startedAt = now();
+  const message = `The claim did not acquire the lock within ${timeoutMs} ms`;
   const aborter = new AbortController();
-  const timer = setTimeout(() => aborter.abort(), timeoutMs);
+  const timer = setTimeout(() => aborter.abort(), timeoutMs + overtimeMs);
   try {
     while (!aborter.signal.aborted) {
+      const isLate = now() - startedAt > timeoutMs;
       const token = await claim.tryAcquire(deadlineIn());
+      if (token !== undefined && isLate) throw new TimingError(`${message}.`);
       if (token !== undefined) return token;
       await (claim.waitTurn ? claim.waitTurn(aborter.signal) : sleep(20));
     }
-    throw new TimingError(`The claim did not acquire the lock within ${timeoutMs} ms.`);
+    return assert.fail(`${message}, nor in ${overtimeMs} ms more.`);
   } finally {
     clearTimeout(timer);
   }

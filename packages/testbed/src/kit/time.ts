@@ -1,7 +1,10 @@
+import assert from "node:assert/strict";
 import { judge, Stopwatch, TimingError } from "@dlock/conformance";
 
 /** How far a timing in a paced test may be off on an idle machine. */
 const toleranceMs = 100;
+/** How long a wait goes on after its limit, to tell what is late from what never happens. */
+export const overtimeMs = 10_000;
 
 /**
  * Wraps the body of a timing-sensitive test. `run` must multiply its durations by `pace`. If the machine stalls,
@@ -28,13 +31,38 @@ export function deadlineIn(ms = 5_000): number {
   return now() + ms;
 }
 
-/** Polls until `condition` is true. Rejects after `timeoutMs`, not counting time during which the machine stalled. */
+/**
+ * Polls until `condition` is true, not counting time during which the machine stalled. After `timeoutMs` it goes on for
+ * ten seconds. If the condition becomes true only then, it rejects with a `TimingError`, which allows a rerun. If it
+ * never does, the failure is final.
+ */
 export async function until(condition: () => boolean | Promise<boolean>, timeoutMs = 30_000): Promise<void> {
+  if (await becomesTrue(condition, timeoutMs)) return;
+  const message = `not within ${timeoutMs} ms: ${condition.toString()}`;
+  assert.ok(await becomesTrue(condition, overtimeMs), `${message}, nor in ${overtimeMs} ms more`);
+  throw new TimingError(message);
+}
+
+/** Settles like `promise`, and fails like `until`. Use it for an event that must come before a slower fallback. */
+export async function within<Value>(timeoutMs: number, promise: Promise<Value>): Promise<Value> {
+  let isSettled = false;
+  void Promise.allSettled([promise]).then(() => {
+    isSettled = true;
+  });
+  await until(() => isSettled, timeoutMs);
+  return promise;
+}
+
+/** Polls `condition` for up to `timeoutMs`. Use it where the test goes on either way. */
+export async function becomesTrue(condition: () => boolean | Promise<boolean>, timeoutMs: number): Promise<boolean> {
   const since = now();
   // Conditions often query a server, so back off during a long wait to leave CPU time for other tests.
   const pollDelayMs = (): number => Math.min(25, Math.max(5, (now() - since) / 50));
-  for (const stopwatch = new Stopwatch(); !(await condition()); await sleep(pollDelayMs())) {
-    if (await stopwatch.passed(timeoutMs)) throw new TimingError(`not within ${timeoutMs} ms: ${condition.toString()}`);
+  for (const stopwatch = new Stopwatch(); ; await sleep(pollDelayMs())) {
+    // An answer may be out of date after a pause, so only a query that began after the limit ends the wait.
+    const isLast = await stopwatch.passed(timeoutMs);
+    if (await condition()) return true;
+    if (isLast) return false;
   }
 }
 

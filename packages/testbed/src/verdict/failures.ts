@@ -35,10 +35,14 @@ function isIndependentOfLoad(test: TestCase): boolean {
   return test.options.retry === 0 || "usesVirtualTime" in test.meta();
 }
 
-/** Races are intermittent, so a rerun would hide them. Only the errors that a busy machine explains may get one. */
+/**
+ * Races are intermittent, so a rerun would hide them. Only the errors that a busy machine explains may get one. A test
+ * that hangs, or a lock that does not become free, may be a lost wake-up or a leak.
+ */
 function tookTooLong(error: SerializedError): boolean {
-  const isRunnerTimeout = /^(?:Test|Hook) timed out in \d+ms/.test(error.message);
-  return isRunnerTimeout || error.name === "ServerStartError" || isTimingFailure(error);
+  if (error["code"] === "LOCK_TIMEOUT") return false;
+  const isSlowSetup = /^Hook timed out in \d+ms/.test(error.message) || error.name === "ServerStartError";
+  return isSlowSetup || isTimingFailure(error);
 }
 
 /** Returns the file, its suites and its tests. */

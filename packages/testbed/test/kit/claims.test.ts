@@ -11,9 +11,3 @@ test("acquireClaim waits while somebody else holds the lock, and resolves with a
   await holder.release();
   expect(await won).toBeGreaterThan(token);
 });
-
-test("acquireClaim rejects when the lock does not become free in time", async () => {
-  const provider = memoryProvider();
-  await acquireClaim(provider.claim(requestFor("k")));
-  await expect(acquireClaim(provider.claim(requestFor("k")), 30)).rejects.toThrow();
-});

@@ -1,11 +1,37 @@
-import { sleep, staysPending, took, until } from "@dlock/testbed/kit";
-import { expect, test } from "vitest";
+import { isTimingFailure, StallMonitor } from "@dlock/conformance";
+import { memoryProvider } from "@dlock/core/memory";
+import { acquireClaim, now, requestFor, sleep, staysPending, took, until, within } from "@dlock/testbed/kit";
+import { beforeEach, describe, expect, test, vi } from "vitest";
+import { useVirtualTime } from "../../../core/test/virtual-time.js";
 
-test("until resolves when its condition becomes true, and rejects with the condition when it stays false", async () => {
-  let asked = 0;
-  await until(() => ++asked === 3);
-  expect(asked).toBe(3);
-  await expect(until(() => asked < 0, 30)).rejects.toThrow("not within 30 ms: () => asked < 0");
+/** Each function waits for an event that happens after `afterMs`, with a limit of 100 ms. */
+const waits: Record<string, (afterMs: number) => Promise<unknown>> = {
+  until(afterMs) {
+    const at = now() + afterMs;
+    return until(() => now() >= at, 100);
+  },
+  within: (afterMs) => within(100, sleep(afterMs)),
+  async acquireClaim(afterMs) {
+    const provider = memoryProvider();
+    await acquireClaim(provider.claim(requestFor("k", { ttl: afterMs })));
+    return acquireClaim(provider.claim(requestFor("k")), 100);
+  },
+};
+
+describe.each(Object.entries(waits))("%s", (_, wait) => {
+  useVirtualTime();
+  beforeEach(() => {
+    vi.spyOn(StallMonitor.prototype, "stalls").mockResolvedValue([]);
+    vi.spyOn(StallMonitor.prototype, "queued").mockReturnValue(0);
+  });
+
+  test("resolves for an event in time, allows a rerun for a late one, and fails for good without one", async () => {
+    await wait(50);
+    await expect(wait(5_000)).rejects.toSatisfy(isTimingFailure);
+    const never = wait(60_000);
+    await expect(never).rejects.toThrow("nor in 10000 ms more");
+    await expect(never).rejects.not.toSatisfy(isTimingFailure);
+  });
 });
 
 test("staysPending is true only for a promise that neither resolves nor rejects in time", async () => {

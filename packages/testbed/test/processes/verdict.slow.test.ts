@@ -29,14 +29,12 @@ test("a test that takes too long and then passes its reruns is reported, but doe
   const { status, output } = await runVitest(`${imports}
     test("passing", () => fails("passing", [2]));
     test("disturbed", () => fails("disturbed", [1]));
-    test("hanging", { timeout: 2_000 }, () => (count("hanging") === 1 ? new Promise(() => {}) : undefined));
     describe("suite", () => {
       beforeAll(() => fails("preparation", [1]));
       test("in it", () => {});
     });`);
   expect(output).toContain("REPEATED, and passed 5 times alone: it.test.mjs > disturbed (disturbed 1)");
   expect(output).toContain("REPEATED, and passed 5 times alone: it.test.mjs > suite (preparation 1)");
-  expect(output).toContain("alone: it.test.mjs > hanging (Test timed out");
   expect(output).toMatch(/\n\d passed, 0 failed; the rest\n$/);
   expect(status).toBe(0);
 });
@@ -62,10 +60,12 @@ test("a failed or skipped rerun fails the run; an overlap or a test that allows 
   expect(status).toBe(1);
 });
 
-test("a wrong result, an unknown error and a timeout on virtual time are never rerun", async () => {
+test("a wrong result, an unknown error, a hang, a taken lock and a timeout on virtual time are never rerun", async () => {
   const { status, output } = await runVitest(`${imports}
     test("wrong", () => expect(count("wrong")).not.toBe(1));
     test("unknown", () => { if (count("unknown") === 1) throw new Error("timed out"); });
+    test("hanging", { timeout: 200 }, () => (count("hanging") === 1 ? new Promise(() => {}) : undefined));
+    test("taken", () => { if (count("taken") === 1) throw Object.assign(new Error("taken"), { code: "LOCK_TIMEOUT" }); });
     test("both", () => { expect.soft(count("both")).not.toBe(1); fails("late", [1]); });
     describe("virtual time", () => {
       beforeEach(() => void vi.useFakeTimers());
@@ -73,7 +73,7 @@ test("a wrong result, an unknown error and a timeout on virtual time are never r
       test("late", () => fails("virtual", [1]));
     });`);
   expect(output).not.toContain("REPEATED");
-  expect(output).toMatch(/\n0 passed, 4 failed; the rest\n$/);
+  expect(output).toMatch(/\n0 passed, 6 failed; the rest\n$/);
   expect(status).toBe(1);
 });
 

@@ -3,6 +3,7 @@ import {
   acquireClaim,
   assertFasterThan,
   assertNoOverlap,
+  becomesTrue,
   deadlineIn,
   name,
   requestFor,
@@ -139,7 +140,7 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
       await Promise.all(keys.flatMap((key) => [once(key), once(key), once(key)]));
       await provider.close();
       const left = async () => (await tree.paths("/residue")).toSorted();
-      await until(async () => (await left()).length <= 2).catch(() => {});
+      await becomesTrue(async () => (await left()).length <= 2, 30_000);
       expect(await left()).toEqual(["/residue/here", "/residue/here/%offset"]);
     }
   });
