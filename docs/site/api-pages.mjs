@@ -52,7 +52,8 @@ export const sections = {
   },
   "@dlock/core/adapter": {
     "The contract": "Provider.* Claim .*Claim ClaimRequest InspectOptions Transfer",
-    "Building claims": "ClaimSteps WakeUp Batch KeepAlive.* ServerClock listLocks .*Token tokenTime limitConflict",
+    "Building claims":
+      "ClaimSteps StepOptions Renewal.* Gap WakeUp Batch KeepAlive.* ServerClock listLocks .*Token tokenTime limitConflict",
     "Validating input": "check.* parseDuration duration.*",
     "URLs and passwords": ".*Url.* queryOf mergeOptions .*Address.* .*[pP]assword.* .*[sS]ecret.* readRenewable",
     "Connections and drivers": "Connect.* DriverModules [rR]equire.* tcpKeepAliveDelay keepProcessAlive",

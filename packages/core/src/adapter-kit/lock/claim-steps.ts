@@ -7,7 +7,7 @@ import { invoke, withDeadline } from "../../time/with-deadline.js";
 import { RenewalOrder, type RenewalSender } from "./renewal-order.js";
 
 /** Options for backends that need more than sequential steps. */
-interface StepOptions {
+export interface StepOptions {
   /**
    * If true, a step does not wait for the reply to the previous step. A release that may have overtaken an attempt is
    * sent again after that attempt. Use this only if the backend itself rejects requests that arrive after their

@@ -17,7 +17,8 @@ export interface RenewalGuards {
   readonly gap: Gap;
 }
 
-type RenewalOutcome = boolean | "longer" | "skipped";
+/** The result of one renewal request. See `RenewalSender.send`. */
+export type RenewalOutcome = boolean | "longer" | "skipped";
 
 /** How an adapter renews a lease. */
 export interface RenewalSender {
