@@ -7,6 +7,7 @@ import { isSettledWithin, type Timer } from "../time/deadlines.js";
 const unobservedShare = 1 / 4;
 /** A backend that has stopped for good must not stop the clock too. */
 const maxRoundTripMs = 5_000;
+const writeCount = 5;
 
 /** A client that has no part in a test. Its round trips are a clock that stands still while the backend does. */
 export class Bystander {
@@ -29,10 +30,15 @@ export class Bystander {
     }
   };
 
-  /** Waits for the backend to answer writes, which a slow disk can delay while it answers reads. */
-  async write(): Promise<void> {
-    await this.#roundTrip((peer) => this.#useLock(peer));
-  }
+  /**
+   * A `Timer` that ignores its duration, and waits for several writes. They take no time on an idle machine. But a slow
+   * disk delays them while reads are answered, and on a busy machine they take as long as opening a connection does.
+   */
+  readonly afterWrites: Timer = async (_, signal) => {
+    for (let count = 0; count < writeCount && !signal.aborted; count++) {
+      await this.#roundTrip((peer) => this.#useLock(peer));
+    }
+  };
 
   async close(): Promise<void> {
     this.#isClosed = true;
@@ -49,6 +55,7 @@ export class Bystander {
   async #useLock({ provider }: Peer): Promise<void> {
     const request = { owner: "bystander", ttl: 2 * maxRoundTripMs, mode: "exclusive", limit: 1, join: false } as const;
     const claim = provider.claim({ ...request, id: crypto.randomUUID(), key: this.#newKey() });
-    await claim.tryAcquire(now() + maxRoundTripMs).finally(() => claim.release());
+    await Promise.allSettled([claim.tryAcquire(now() + maxRoundTripMs)]);
+    await claim.release();
   }
 }

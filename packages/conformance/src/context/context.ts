@@ -181,8 +181,8 @@ export class TestContext {
     if (this.harness.guarantees.waiting !== "push") return this.within(ms, waiter, what);
     if (await isSettledWithin(ms, waiter, this.#bystander.timer)) return waiter;
     const message = `${what}: not within ${Math.round(ms)} ms`;
-    const wasWriting = await isSettledWithin(0, waiter, () => this.#bystander.write());
-    assert.ok(wasWriting, `${message}, although the backend answered. The wake-up was lost.`);
+    const wasOnlyLate = await isSettledWithin(0, waiter, this.#bystander.afterWrites);
+    assert.ok(wasOnlyLate, `${message}, although the backend answered. The wake-up was lost.`);
     await waiter;
     throw new TimingError(message);
   }

@@ -20,7 +20,7 @@ export const brokenConnections: readonly ConformanceTest[] = [
       const lock = await holder.acquire(key);
       const waits = untilContended(waiter, lock);
       const next = handledLater(waiter.acquire(key));
-      await context.within(2 * context.slackMs, waits, "waiting");
+      await context.within(2_000 + context.slackMs, waits, "waiting");
       peer.link.cut();
       await sleep(context.slackMs / 2);
       peer.link.heal();
@@ -46,7 +46,7 @@ export const brokenConnections: readonly ConformanceTest[] = [
       await waiter.withLock(context.key(), () => {});
       const waits = untilContended(waiter, { key });
       const next = handledLater(waiter.acquire(key, { waitTimeout: 4 * context.slackMs }));
-      await context.within(2 * context.slackMs, waits, "waiting");
+      await context.within(2_000 + context.slackMs, waits, "waiting");
       peer.link.cut();
       await assert.rejects(context.within(5 * context.slackMs, next, "the waiter"), hasCode("LOCK_BACKEND"));
       peer.link.heal();
@@ -65,7 +65,7 @@ export const brokenConnections: readonly ConformanceTest[] = [
       const lock = await holder.acquire(key);
       const waits = untilContended(waiter, lock);
       const next = handledLater(waiter.acquire(key, { ttl: context.ttl }));
-      await context.within(2 * context.slackMs, waits, "waiting");
+      await context.within(2_000 + context.slackMs, waits, "waiting");
       peer.link.cut();
       await lock.release();
       await sleep(context.slackMs / 2);

@@ -85,8 +85,9 @@ export const lossAtRelease: readonly ConformanceTest[] = [
       // A session can notice the loss before its release.
       const isReported = (): boolean => claim.missingAtRelease === "lost" || claim.lost?.aborted === true;
       // A quorum resolves at its first majority, so the deciding reply can come later.
-      if (harness.guarantees.exclusion === "quorum")
+      if (harness.guarantees.exclusion === "quorum") {
         await context.until(isReported, context.slackMs, "the report of the loss");
+      }
       assert.ok(isReported(), `missingAtRelease is ${claim.missingAtRelease} although a rival holds the lock`);
       await context.assertTaken(remote, key);
     },

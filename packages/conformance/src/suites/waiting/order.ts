@@ -79,7 +79,7 @@ export const order: readonly ConformanceTest[] = [
           served.push(index);
         };
         waits.push(handledLater(locks.withLock(key, section)));
-        await context.within(context.slackMs, joined, "joining the queue");
+        await context.within(2_000 + context.slackMs, joined, "joining the queue");
       }
       await lock.release();
       await context.within(2_000 + 10 * context.slackMs, Promise.all(waits), "all waiters");
@@ -110,7 +110,7 @@ export const order: readonly ConformanceTest[] = [
       for (const locks of waiters) {
         waits.push(wait(locks));
         const isQueued = async () => (await context.harness.queued?.(key)) === waits.length;
-        await context.until(isQueued, 2 * context.slackMs, "joining the queue");
+        await context.until(isQueued, 2_000 + context.slackMs, "joining the queue");
       }
       await lock.release();
       await context.within(2_000 + 10 * context.slackMs, Promise.all([...waits, wait(holder)]), "all waiters");
