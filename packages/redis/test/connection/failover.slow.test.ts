@@ -1,17 +1,9 @@
+import { TimingError } from "@dlock/conformance";
 import { createLocks, LockBackendError } from "@dlock/core";
 import { type Claim, type LeaseClaim } from "@dlock/core/adapter";
 import { createTicket, resumeTicket } from "@dlock/core/recipes";
 import { startRedisSentinel } from "@dlock/testbed";
-import {
-  acquireClaim,
-  allowBackendError,
-  assertFasterThan,
-  deadlineIn,
-  name,
-  sleep,
-  took,
-  until,
-} from "@dlock/testbed/kit";
+import { acquireClaim, allowBackendError, deadlineIn, name, sleep, until } from "@dlock/testbed/kit";
 import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
 
@@ -122,7 +114,7 @@ describe("a hold that replicas have to acknowledge", () => {
   });
 
   test("does not delay renewals or releases while it waits", async () => {
-    const { claim } = open(redis.url, { replicas: 1, replicaTimeout: 1_500 });
+    const { claim } = open(redis.url, { replicas: 1, replicaTimeout: 2_000 });
     const [held, other] = [claim(name()) as LeaseClaim, claim(name())];
     await acquireClaim(held);
     await acquireClaim(other);
@@ -130,8 +122,9 @@ describe("a hold that replicas have to acknowledge", () => {
     const attempt = claim(name()).tryAcquire(deadlineIn());
     const settled = attempt.catch(() => "undone");
     await sleep(50);
-    assertFasterThan(await took(held.renew(20_000)), 200);
-    assertFasterThan(await took(other.release()), 200);
+    const others = Promise.all([held.renew(20_000), other.release()]);
+    const first = await Promise.race([others.then(() => "others"), settled]);
+    if (first !== "others") throw new TimingError("the renewal or the release was answered only after the attempt");
     expect(await settled).toBe("undone");
   });
 

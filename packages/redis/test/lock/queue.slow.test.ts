@@ -16,7 +16,7 @@ import {
   took,
   until,
 } from "@dlock/testbed/kit";
-import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { opener } from "../side.js";
 
 const redis = await startRedis();
@@ -160,7 +160,7 @@ describe("the queue", () => {
     expect(served).toEqual(Array.from({ length: 500 }, (_, place) => place));
   });
 
-  test("five killed waiters cause no delay: the next waiter gets the lock within 50 ms of the release", async () => {
+  test("five killed waiters cause no delay: the release itself grants the lock to the next waiter", async () => {
     const key = name();
     const holder = open(redis.url).claim(key);
     await acquireClaim(holder);
@@ -169,10 +169,9 @@ describe("the queue", () => {
     expect(await next.tryAcquire(deadlineIn())).toBeUndefined();
     await Promise.all(dead.map((one) => one.kill()));
     await until(async () => (await listeners()) === 1);
-    const turn = acquireClaim(next);
-    await sleep(20);
-    const waited = await took(Promise.all([holder.release(), turn]));
-    assertFasterThan(waited, 50);
+    await holder.release();
+    expect(await queueLength(key)()).toBe(0);
+    expect(await next.tryAcquire(deadlineIn())).toBeTypeOf("bigint");
   });
 
   test("a stopped process that is granted the lock at ttl 20 s costs one claim window", async () => {
@@ -255,8 +254,12 @@ describe("the queue", () => {
     await ghost.release();
     // A delayed request that comes after the release would do this.
     await redis.client.zadd(queue, 1, member);
-    await holder.release();
-    assertFasterThan(await took(acquireClaim(open(redis.url).claim(key))), 200);
+    const { eval: whole = 0, evalsha = 0 } = await sent(async () => {
+      await holder.release();
+      await until(async () => (await redis.client.exists(`dlock:${key}`)) === 0);
+    });
+    // Without a second release, the grant would only have expired.
+    expect(whole + evalsha).toBe(2);
   });
 
   test("a grant that is confirmed is a hold like any other", async () => {
@@ -594,10 +597,12 @@ describe("a lock of another library on the same key", () => {
     expect(await ours.tryAcquire(deadlineIn())).toBeUndefined();
     expect((await provider.inspect(key)).holders).toMatchObject([{ owner: "(another library)", fencingToken: 0n }]);
     expect(JSON.stringify((await provider.inspect(key)).holders.map(({ owner }) => owner))).not.toContain("theirs");
+    // The other library sends no notification, so the claim polls. The fallback timer would make two attempts at most.
+    const attempts = vi.spyOn(ours, "tryAcquire");
     const turn = acquireClaim(ours);
-    await sleep(50);
+    await until(() => attempts.mock.calls.length >= 10, 4_000);
     await redis.client.del(key);
-    assertFasterThan(await took(turn), 150);
+    await turn;
     expect(await plain(key, "theirs")).toBeNull();
     await ours.release();
     expect(await plain(key, "theirs")).toBe("OK");

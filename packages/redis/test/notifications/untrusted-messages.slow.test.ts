@@ -1,7 +1,7 @@
 import { createLocks } from "@dlock/core";
 import { type LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
-import { acquireClaim, assertFasterThan, deadlineIn, name, sleep, took, until } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name, sleep, until, within } from "@dlock/testbed/kit";
 import { Redis } from "ioredis";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { opener } from "../side.js";
@@ -19,6 +19,8 @@ afterAll(async () => {
   await redis.stop();
 });
 const open = opener((close) => onTestFinished(close));
+/** Only a notification wakes a waiter this soon. */
+const beforeFallbackMs = 1_000;
 
 beforeAll(async () => {
   await redis.client.acl("SETUSER", "stranger", "reset", "on", ">secret", "&*", "-@all", "+publish");
@@ -202,7 +204,8 @@ describe("junk costs little", () => {
       await stranger.publish(channel, Buffer.from([0x30, 0x20, 0xff, 0xfe, 0x20, 0xc3]));
     });
     expect(ran).toBe(0);
-    assertFasterThan(await took(provider.forceRelease(key).then(() => served)), 300);
+    await provider.forceRelease(key);
+    await within(beforeFallbackMs, served);
   });
 
   test("a flood of messages for a queued claim is rate limited, and the claim is still served promptly when the flood ends", async () => {
@@ -216,6 +219,7 @@ describe("junk costs little", () => {
     over = true;
     await flooding;
     await sleep(1_200);
-    assertFasterThan(await took(provider.forceRelease(key).then(() => served)), 80);
+    await provider.forceRelease(key);
+    await within(beforeFallbackMs, served);
   });
 });

@@ -3,7 +3,17 @@ import { createLocks, type LockBackendError } from "@dlock/core";
 import { type Claim, type ClaimRequest } from "@dlock/core/adapter";
 import { createProvider, redisQuorum, type RedisQuorumOptions } from "@dlock/redis";
 import { startRedisQuorum } from "@dlock/testbed";
-import { allowBackendError, assertFasterThan, deadlineIn, name, paced, sleep, took, until } from "@dlock/testbed/kit";
+import {
+  allowBackendError,
+  assertFasterThan,
+  deadlineIn,
+  name,
+  paced,
+  sleep,
+  took,
+  until,
+  within,
+} from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
 
@@ -58,21 +68,22 @@ describe("with two of five servers", () => {
       expect(await others.tryAcquire(key)).toBeUndefined();
       await sleep(pace * 2_000);
       lock.throwIfLost();
-      assertFasterThan(await took(lock.release()), pace * 300);
+      expect(await lock.release()).toBe(true);
       const next = await others.acquire(key, { waitTimeout: pace * 2_000 });
       expect(next.fencingToken).toBeGreaterThan(lock.fencingToken);
       expect(await next.release()).toBe(true);
     }),
   );
 
-  test("paused, a lock takes only a few milliseconds longer", async () => {
-    const locks = await createLocks(open());
+  test("paused, a lock does not wait for their replies", async () => {
+    const locks = await createLocks(open({ memberTimeout: 60_000 }));
     await locks.withLock(name(), async () => {});
     onTestFinished(() => resume(0, 4));
     await pause(0, 4);
-    const times: number[] = [];
-    for (let round = 0; round < 5; round++) times.push(await took(locks.withLock(name(), async () => {})));
-    assertFasterThan(Math.min(...times), 150);
+    for (let round = 0; round < 5; round++) {
+      const lock = await within(2_000, locks.acquire(name()));
+      expect(await within(2_000, lock.release())).toBe(true);
+    }
   });
 });
 

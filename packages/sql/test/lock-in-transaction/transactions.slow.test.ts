@@ -2,7 +2,7 @@ import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockBackendError, LockConfigError, type Locks, LockTimeoutError } from "@dlock/core";
 import { lockInTransaction, pgExecutor, sqlProvider, type Strategy } from "@dlock/sql";
 import { isSelected, startPgbouncer } from "@dlock/testbed";
-import { assertFasterThan, assertNoOverlap, now, sleep } from "@dlock/testbed/kit";
+import { assertFasterThan, assertNoOverlap, now, sleep, staysPending, within } from "@dlock/testbed/kit";
 import type { Knex } from "knex";
 import pg from "pg";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
@@ -258,10 +258,10 @@ describe.each(variants)("$title", (variant) => {
     const reason = new Error("enough");
     const aborter = new AbortController();
     await knex.transaction(async (trx) => {
-      setTimeout(() => aborter.abort(reason), 100);
-      const watch = new Stopwatch();
-      await expect(lock(trx, key, { signal: aborter.signal })).rejects.toBe(reason);
-      assertFasterThan(await watch.elapsed(), 300);
+      const waiting = lock(trx, key, { signal: aborter.signal });
+      expect(await staysPending(waiting, 100)).toBe(true);
+      aborter.abort(reason);
+      await expect(within(1_000, waiting)).rejects.toBe(reason);
       await expect(lock(trx, key, { signal: aborter.signal })).rejects.toBe(reason);
     });
   });

@@ -2,12 +2,14 @@ import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockConfigError } from "@dlock/core";
 import { sqlProvider } from "@dlock/sql";
 import { isSelected, startPgbouncer, startPostgres } from "@dlock/testbed";
-import { assertFasterThan, sleep, until } from "@dlock/testbed/kit";
+import { assertFasterThan, sleep, staysPending, until, within } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { application, newKey, provide } from "../helpers/server.js";
 import { claim, tryAcquire } from "../helpers/store.js";
 
 const notify = { notify: true } as const;
+/** A listening waiter polls every two seconds, so only a notification wakes it this soon. */
+const beforeNextPollMs = 1_000;
 
 describe.runIf(isSelected("postgres"))("on postgres, strategy version", async () => {
   if (!isSelected("postgres")) return;
@@ -73,12 +75,14 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
       const before = await countPolls();
       await sleep(3_000);
       expect((await countPolls()) - before).toBeLessThan(6);
-      const watch = new Stopwatch();
       await holder.release();
       await turn;
-      assertFasterThan(await watch.elapsed(), 250);
       expect(await tryAcquire(waiter)).toBeTypeOf("bigint");
+      // A new wait polls at once, so its next poll is two seconds away.
+      const nextTurn = claim(there, key).waitTurn!(new AbortController().signal);
+      expect(await staysPending(nextTurn, 300)).toBe(true);
       await waiter.release();
+      await within(beforeNextPollMs, nextTurn);
     }
   });
 
@@ -126,12 +130,10 @@ describe.runIf(isSelected("postgres"))("on postgres, strategy version", async ()
     const provider = provide(database.url, notify);
     const key = newKey();
     await tryAcquire(claim(provider, key));
-    const turn = claim(provider, key).waitTurn?.(new AbortController().signal);
-    await sleep(700);
-    const watch = new Stopwatch();
+    const turn = claim(provider, key).waitTurn!(new AbortController().signal);
+    expect(await staysPending(turn, 700)).toBe(true);
     expect(await provider.forceRelease(key)).toBe(true);
-    await turn;
-    assertFasterThan(await watch.elapsed(), 250);
+    await within(beforeNextPollMs, turn);
     expect(await provider.forceRelease(key)).toBe(false);
   });
 

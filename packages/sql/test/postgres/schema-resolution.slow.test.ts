@@ -288,12 +288,16 @@ describe.runIf(postgres)("on postgres", () => {
 
   test("the schema is resolved once, so later changes to the path have no effect", async () => {
     const database = await freshDatabase(server);
-    const locks = await locksOf(openProvider(database.url, { connections: 1 }));
+    const locks = await locksOf(openProvider(`${database.url}?application_name=resolved`, { connections: 1 }));
     const key = newKey();
     const lock = await locks.acquire(key);
     await database.query("CREATE SCHEMA a", `ALTER DATABASE ${database.name} SET search_path TO a, public`);
     await database.query("CREATE TABLE a.dlock_leases (LIKE public.dlock_leases INCLUDING ALL)");
-    for (const { id } of await server.database.sessions()) void id;
+    // Only a new session sees the changed path.
+    const sessions = `FROM pg_stat_activity WHERE datname = '${database.name}' AND application_name = 'resolved'`;
+    expect(await server.database.query(`SELECT pg_terminate_backend(pid) ${sessions}`)).not.toEqual([]);
+    await until(async () => (await server.database.query(`SELECT pid ${sessions}`)).length === 0);
+    expect((await locks.inspect(key)).holders).toHaveLength(1);
     expect(await locks.tryAcquire(key)).toBeUndefined();
     await lock.release();
     // A dropped table is recreated in its old schema, and never alongside another one.

@@ -305,12 +305,14 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
   test("a partitioned leader's term ends at its renew deadline, even if its session is guaranteed for longer", async () => {
     const way = await link();
     const locks = await createLocks(open(way.url, { sessionTimeout: 30_000 }).provider);
+    expect.hasAssertions();
     for await (const term of leader(locks, name(), { renewDeadline: 1_000, retry: 100 }).terms()) {
       await sleep(1_500);
       term.throwIfOver();
       way.freeze();
       const over = took(until(() => term.signal.aborted));
       assertFasterThan(await over, 3_000);
+      expect(String(term.signal.reason)).toContain("renew deadline");
       way.heal();
       break;
     }
@@ -319,9 +321,11 @@ describe.runIf(isSelected("zookeeper"))("under faults", async () => {
   test("a leader on both a session and a lease continues beyond its renew deadline", async () => {
     const sides = { from: memoryProvider(), to: open(zookeeper.url).provider, names: { from: "a", to: "b" } };
     const locks = await createLocks(migrate(sides));
+    expect.hasAssertions();
     for await (const term of leader(locks, name(), { lease: 8_000, renewDeadline: 500, retry: 100 }).terms()) {
       await sleep(1_500);
       term.throwIfOver();
+      expect(term.signal.aborted).toBe(false);
       break;
     }
   });

@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer } from "node:net";
 import { promisify } from "node:util";
 import { Stopwatch } from "@dlock/conformance";
 import { isSelected, Proxy, startZooKeeper, type StartedZooKeeper } from "@dlock/testbed";
-import { assertFasterThan, sleep, took, until } from "@dlock/testbed/kit";
+import { assertFasterThan, sleep, staysPending, took, until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { Session } from "../../src/client/session.js";
 import { bytes, name, opener } from "./open-session.js";
@@ -81,7 +81,7 @@ describe.runIf(isSelected("zookeeper"))("a session under faults", () => {
       session.checkNode(path),
       session.exists(path),
     ];
-    assertFasterThan(await took(Promise.allSettled(asked)), 50);
+    expect(await staysPending(Promise.allSettled(asked), 0)).toBe(false);
     for (const each of asked) await expect(each).rejects.toMatchObject(unsent);
     link.heal();
     await session.ready(performance.now() + 2_000);

@@ -1,7 +1,6 @@
 import { type AddressInfo, connect, createServer } from "node:net";
-import { Stopwatch } from "@dlock/conformance";
 import { isSelected, startZooKeeper, type StartedZooKeeper } from "@dlock/testbed";
-import { assertFasterThan, paced, sleep, until } from "@dlock/testbed/kit";
+import { paced, sleep, until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { PendingCalls } from "../../src/client/connection/pending-calls.js";
 import { exists } from "../../src/client/protocol/operation.js";
@@ -176,20 +175,25 @@ describe.runIf(isSelected("zookeeper"))("a session", () => {
   test("replies arrive in order, and the requests of one tick take one round trip", async () => {
     const link = await zookeeper.link();
     onTestFinished(() => link.close());
-    link.delay(50);
     const session = await open(link.port, { timeoutMs: 20_000 });
     const path = name();
     await session.create(path, bytes(""), { kind: "persistent" });
     const order: string[] = [];
-    const watch = new Stopwatch();
+    let sent = "";
+    link.intercept((data) => {
+      sent += Buffer.from(data).toString("latin1");
+      return undefined;
+    });
+    link.freeze("replies");
     const made = session.create(`${path}/n-`, bytes(""), { kind: "ephemeral-sequential" });
     const listed = session.getChildren(path);
     void made.then(() => order.push("made"));
     void listed.then(() => order.push("listed"));
+    // Both requests name the path, and are sent before the first reply.
+    await until(() => sent.split(path).length === 3, 5_000);
+    link.heal();
     expect((await listed).children).toEqual([(await made).path.slice(path.length + 1)]);
     expect(order).toEqual(["made", "listed"]);
-    // One round trip, not two.
-    assertFasterThan(await watch.elapsed(), 190);
   });
 
   describe("its watches", () => {

@@ -70,7 +70,7 @@ test("keys whose requests hang do not block the other keys of their backend", as
     tryAcquire: (inner, _, { key }) => (key.startsWith("dead") ? never() : server.serve(inner)),
   });
   await using locks = await createLocks(server.provider, { waitTimeout: 1_000 });
-  const keys = keysOf(150).flatMap((key) => [key, `dead:${key}`]);
+  const keys = keysOf(150).flatMap((key) => [key, ...keysOf(3, `dead:${key}`)]);
   const errors = await errorsOf(keys.map((key) => locks.acquire(key)));
   expect(errors.filter(({ key }) => !key?.startsWith("dead"))).toEqual([]);
 });
