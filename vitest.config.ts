@@ -36,6 +36,8 @@ const shared = {
     "--expose-gc",
     // Tests provoke these warnings on purpose. Listeners still receive them.
     "--disable-warning=DlockWarning",
+    // Tests load modules as dlock does under Jest, and open node:sqlite themselves. Node calls both experimental.
+    "--disable-warning=ExperimentalWarning",
     // With a larger heap, the other collections take less time. Helper threads would find no free CPU.
     "--min-semi-space-size=32",
     "--max-semi-space-size=32",
@@ -64,14 +66,16 @@ const shared = {
 
 const exclude = [...configDefaults.exclude, ...excluded];
 const slowFiles = "**/*.slow.test.ts";
-const fileAdapter = "examples/file-adapter/test/**/*.test.ts";
-const simulation = "tools/simulation/test/**/*.test.ts";
+const quickOutsidePackages = [
+  "examples/file-adapter/test/**/!(*.slow).test.ts",
+  "tools/simulation/test/**/!(*.slow).test.ts",
+];
 
 /** The conformance suites are short files that take long. If one started last, it would run alone at the end. */
 class ConformanceFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification) =>
-      /(?:conformance|test\/conformance\/)[\w-]*(?:\.slow)?\.test\.ts$/.test(moduleId) ? 0 : 1;
+      /(?:conformance|test\/conformance\/)[\w.-]*\.test\.ts$/.test(moduleId) ? 0 : 1;
     return (await super.sort(files)).toSorted((one, other) => rank(one) - rank(other));
   }
 }
@@ -85,7 +89,7 @@ export default defineConfig({
         test: {
           ...shared,
           name: "quick",
-          include: ["packages/*/test/**/*.test.ts", fileAdapter, simulation],
+          include: ["packages/*/test/**/*.test.ts", ...quickOutsidePackages],
           exclude: [...exclude, slowFiles],
         },
       },
@@ -94,7 +98,7 @@ export default defineConfig({
           ...shared,
           name: "slow",
           include: [`packages/*/test/${slowFiles}`, "{examples,tools}/*/test/**/*.test.ts"],
-          exclude: [...exclude, fileAdapter, simulation, "tools/interop/**"],
+          exclude: [...exclude, ...quickOutsidePackages, "tools/interop/**"],
         },
       },
     ],

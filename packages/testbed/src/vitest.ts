@@ -1,4 +1,4 @@
-import { StallMonitor, longestStall } from "@dlock/conformance";
+import { StallMonitor } from "@dlock/conformance";
 import { engineFor, installInstructions } from "./engine/choose-engine.js";
 import { shareDataTemplates } from "./engine/data-templates.js";
 import { recordServers } from "./engine/run-record.js";
@@ -15,7 +15,7 @@ import { removeOnExit } from "./processes/watchdog.js";
 
 /**
  * Vitest's `globalSetup`. It finds or installs the required servers before any test runs. The teardown prints which
- * backends were tested, how their servers ran and how long the machine stalled. It fails the run if a child process
+ * backends were tested, how their servers ran and how busy the machine was. It fails the run if a child process
  * that outlived its test file had an uncaught error.
  */
 export default async function setup(): Promise<() => Promise<void>> {
@@ -32,7 +32,7 @@ export default async function setup(): Promise<() => Promise<void>> {
     const [elapsedMs, stalls] = [performance.now() - since, await monitor.stalls(since, performance.now())];
     const stalledMs = stalls.reduce((sum, { from, to }) => sum + to - from, 0);
     process.stdout.write(
-      `dlock testbed: processes waited for a CPU ${Math.round((100 * stalledMs) / elapsedMs)}% of the time; the longest stall was ${Math.round(longestStall(stalls))} ms\n`,
+      `dlock testbed: processes waited for a CPU ${Math.round((100 * stalledMs) / elapsedMs)}% of the time\n`,
     );
     removeTemplates();
     const records = stopRecording();

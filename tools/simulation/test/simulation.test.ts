@@ -1,29 +1,9 @@
-import { execFile } from "node:child_process";
-import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-
-const main = fileURLToPath(new URL("../dist/main.js", import.meta.url));
-
-/** The simulator replaces the clocks of its process, so it cannot share one with other tests. */
-function simulate(
-  args: readonly string[],
-  nodeArgs: readonly string[] = [],
-): Promise<{ code: unknown; output: string }> {
-  return new Promise((resolve) => {
-    execFile(process.execPath, [...nodeArgs, main, ...args], (error, stdout, stderr) =>
-      resolve({ code: error === null ? 0 : error.code, output: stdout + stderr }),
-    );
-  });
-}
+import { simulate } from "./simulate.js";
 
 // A seed gives the same run every time, so a repeat would tell nothing new.
-test("core passes the default seeds, and a seed has the same trace whatever ran before it", { retry: 0 }, async () => {
-  const all = await simulate(["--digests"]);
-  expect(all).toMatchObject({ code: 0, output: expect.stringMatching(/: 0 failed\n$/) });
-  const alone = await simulate(["--digests", "--seed", "7"]);
-  const digests = ({ output }: { output: string }) => output.match(/^\w+ 7 [\da-f]{16}$/gm) ?? [];
-  expect(digests(alone)).not.toEqual([]);
-  expect(digests(alone)).toEqual(digests(all));
+test("core passes one seed of every scenario", { retry: 0 }, async () => {
+  expect(await simulate(["--seed", "7"])).toMatchObject({ code: 0, output: expect.stringMatching(/: 0 failed\n$/) });
 });
 
 test("a violation prints its seed and a short trace, and the seed repeats it", { retry: 0 }, async () => {

@@ -1,13 +1,13 @@
 import { copyFileSync, existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { conformance, type Peer, spawnHolder } from "@dlock/conformance";
+import { conformance, type Harness, type Peer, spawnHolder } from "@dlock/conformance";
 import { sqlProvider } from "@dlock/sql";
 import { afterAll, test } from "vitest";
 import { connect, type Driver } from "./store.js";
 
-/** Runs the conformance tests on files that this driver opens. */
-export function sqliteConformance(driver: Driver): void {
+/** Runs the wanted conformance tests on files that this driver opens. */
+export function sqliteConformance(driver: Driver, isWanted?: (id: string) => boolean): void {
   // Use a RAM disk if possible. A checkpoint blocks this thread, and all tests with it, and the stall monitor cannot
   // see that.
   const directory = mkdtempSync(join(existsSync("/dev/shm") ? "/dev/shm" : tmpdir(), "dlock-sql-laws-"));
@@ -19,7 +19,7 @@ export function sqliteConformance(driver: Driver): void {
     return { provider, close: () => provider.close() };
   }
 
-  conformance(test.concurrent, {
+  const harness: Harness = {
     name: driver === "libsql" ? "sqlite" : driver,
     guarantees: {
       exclusion: "host",
@@ -61,5 +61,6 @@ export function sqliteConformance(driver: Driver): void {
       },
     },
     // There is no residue check: rows of free and expired keys stay for a day, so that their tokens keep increasing.
-  });
+  };
+  conformance(test.concurrent, harness, isWanted);
 }

@@ -1,3 +1,4 @@
+import { shareOf } from "@dlock/testbed/kit";
 import { sqliteConformance } from "../helpers/sqlite-conformance.js";
 
-sqliteConformance("libsql");
+sqliteConformance("libsql", shareOf("quick"));

@@ -13,6 +13,8 @@ export class Progress implements Reporter {
   onTestRunStart(files: readonly TestSpecification[]): void {
     const since = performance.now();
     this.#timer = setInterval(() => {
+      // Until the first file has finished, the run may still be installing servers, and says so itself.
+      if (this.#finishedFiles === 0) return;
       const seconds = Math.round((performance.now() - since) / 1_000);
       const tests = `passed: ${this.#passedTests}, failed: ${this.#failures}`;
       console.log(`dlock: ${this.#finishedFiles} of ${files.length} test files after ${seconds} s (${tests})`);

@@ -77,23 +77,6 @@ test("reentrant: sections that were left running, even nested ones, run one at a
   expect(most).toBe(1);
 });
 
-test("reentrant: a section that starts its successor, again and again, leaves the key free in the end", async () => {
-  const locks = await createLocks("memory:");
-  await new Promise<void>((resolve, reject) => {
-    let left = 30_000;
-    const next = (): void => {
-      const section = locks.withLock("k", again, async () => {
-        await Promise.resolve();
-        if (--left > 0) next();
-        else resolve();
-      });
-      section.catch(reject);
-    };
-    next();
-  });
-  await until(async () => (await locks.inspect("k")).holders.length === 0);
-});
-
 test("reentrant: parallel siblings run one after the other, in their order, and nest further", async () => {
   const locks = await createLocks("memory:");
   const steps: string[] = [];

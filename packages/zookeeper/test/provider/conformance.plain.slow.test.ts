@@ -1,0 +1,4 @@
+import { shareOf } from "@dlock/testbed/kit";
+import { standaloneConformance } from "./standalone-conformance.js";
+
+standaloneConformance(shareOf("slow"));
