@@ -44,6 +44,7 @@ export class TestContext {
   readonly #cleanups: (() => unknown)[] = [];
   readonly #bystander: Bystander;
   readonly #stretch: number;
+  #queuedSince: number | undefined;
   #failure: { readonly error: unknown } | undefined;
 
   /** `pace` multiplies all durations, to compensate for a busy machine. `stretch` multiplies only the short ttls. */
@@ -142,10 +143,24 @@ export class TestContext {
   }
 
   /** Calls the claim's `tryAcquire`, and retries it after retryable errors. */
-  tryAcquire(claim: Claim): Promise<FencingToken | undefined> {
-    return this.retryTransientErrors(() =>
+  async tryAcquire(claim: Claim): Promise<FencingToken | undefined> {
+    const sentAt = now();
+    const token = await this.retryTransientErrors(() =>
       settledWithin(5_000 + this.slackMs, claim.tryAcquire(now() + 5_000), "tryAcquire"),
     );
+    if (token === undefined) this.#queuedSince ??= sentAt;
+    return token;
+  }
+
+  /**
+   * Asserts that the claim is refused a lock that is free, because an earlier claim waits for it. That claim's position
+   * is a short hold too: the test does not keep it alive, so after a pause the backend may take it for dead.
+   */
+  async assertStaysBehind(claim: Claim, message: string): Promise<void> {
+    if ((await this.tryAcquire(claim)) === undefined) return;
+    const queuedMs = now() - (this.#queuedSince ?? now());
+    assumeHoldLasted(queuedMs < this.deadWaiterMs / this.#stretch, `${message}, whose position may have expired`);
+    assert.fail(message);
   }
 
   /** Retries the call after retryable errors, for up to `slackMs`. */

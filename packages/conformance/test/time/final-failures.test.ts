@@ -77,3 +77,17 @@ test.for(["waiting/free-again", "text/prefixes"])("%s makes a LOCK_TIMEOUT final
   expect(isTimingFailure(timeout)).toBe(true);
   expect(await failureOf(harness, id)).toEqual({ message: expect.stringContaining(timeout.message), isFinal: true });
 });
+
+test("order/first-come starts over if a waiter lost its position during a pause", async () => {
+  let releaseCount = 0;
+  const harness = harnessWith((inner) => ({
+    async release() {
+      await inner.release();
+      releaseCount += 1;
+      // The head of the queue has one second to take the lock.
+      if (releaseCount === 1) await sleep(4_500);
+    },
+  }));
+  const { attempt } = laws(harness).find(({ id }) => id === "order/first-come")!;
+  await expect(attempt()).resolves.toBeUndefined();
+});

@@ -31,7 +31,7 @@ export const semaphoreWaiting: readonly ConformanceTest[] = [
         await running.shift()?.release();
         const newcomer = context.claim(peers[0], { key, limit: 2, join: false });
         for (const behind of [newcomer, ...queue.slice(index + 1).toReversed()]) {
-          assert.equal(await context.tryAcquire(behind), undefined, "a waiter overtook an earlier waiter");
+          await context.assertStaysBehind(behind, "a waiter overtook an earlier waiter");
         }
         await context.acquireWithin(claim);
         running.push(claim);

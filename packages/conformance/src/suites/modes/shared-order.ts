@@ -32,11 +32,11 @@ export const sharedOrder: readonly ConformanceTest[] = [
         context.claim(local, { key, ...shared, join: false }),
       ];
       for (const late of [waiting, nonJoining]) {
-        assert.equal(await context.tryAcquire(late), undefined, "a reader overtook a waiting writer");
+        await context.assertStaysBehind(late, "a reader overtook a waiting writer");
       }
       assert.ok(await context.tryAcquire(reader), "a reader lost its hold to a waiting writer");
       await reader.release();
-      assert.equal(await context.tryAcquire(waiting), undefined, "a reader overtook a writer whose turn it is");
+      await context.assertStaysBehind(waiting, "a reader overtook a writer whose turn it is");
       await context.acquireWithin(writer);
       await writer.release();
       await context.acquireWithin(waiting);
@@ -70,7 +70,7 @@ export const sharedOrder: readonly ConformanceTest[] = [
       }
       const writerNotified = listenForTurn(context, writer);
       await readers[0]?.release();
-      assert.equal(await context.tryAcquire(last), undefined, "a reader overtook the writer before it");
+      await context.assertStaysBehind(last, "a reader overtook the writer before it");
       await writerNotified();
       await context.acquireWithin(writer);
       await writer.release();

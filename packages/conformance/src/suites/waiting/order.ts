@@ -29,7 +29,7 @@ export const order: readonly ConformanceTest[] = [
       const peer = await context.peer();
       for (const join of [false, true]) {
         const newcomer = context.claim(peer, { key, join });
-        assert.equal(await context.tryAcquire(newcomer), undefined, "a newcomer overtook the waiter");
+        await context.assertStaysBehind(newcomer, "a newcomer overtook the waiter");
         await newcomer.release();
       }
       await serve(context, queue);
@@ -141,7 +141,7 @@ async function joinQueue(
 async function serve(context: TestContext, queue: readonly Claim[]): Promise<void> {
   for (const [index, claim] of queue.entries()) {
     for (const behind of queue.slice(index + 1).toReversed()) {
-      assert.equal(await context.tryAcquire(behind), undefined, "a waiter overtook an earlier waiter");
+      await context.assertStaysBehind(behind, "a waiter overtook an earlier waiter");
     }
     await context.acquireWithin(claim);
     await claim.release();
