@@ -92,7 +92,7 @@ describe("a time limit", () => {
   test("is exceeded by a late result", async () => {
     const watch = new Stopwatch();
     const late = until(() => watch.passed(1_000), 20_000, "a second");
-    await expect(settledWithin(100, late, "what is late")).rejects.toThrow(TimingError);
+    await expect(settledWithin(100, late, "what is late")).rejects.toThrow(/^what is late: not within 100 ms$/);
   });
 });
 
