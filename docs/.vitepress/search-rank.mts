@@ -12,7 +12,7 @@ export function searchRank(address: string, word: string): number {
     ["contention", "/docs/performance#hot-keys"],
     ["release", "/docs/locks#releasing"],
     ["express", "/docs/recipes/web-servers#"],
-    ["add adding", "/docs/writing-an-adapter#"],
+    ["add adding", "/docs/contributing/writing-an-adapter#"],
   ];
   if (mainPages.some(([words = "", page = ""]) => words.split(" ").includes(word) && address.startsWith(page))) {
     return 5;
@@ -20,10 +20,13 @@ export function searchRank(address: string, word: string): number {
   // People search for what an error says.
   if (address.startsWith("/docs/errors")) return 1.2;
   if (
-    /^\/(?:tools|docker|CONTRIBUTING|RELEASING|CHANGELOG|packages\/testbed|docs\/(?:architecture|design))/.test(address)
+    /^\/(?:tools|docker|CONTRIBUTING|RELEASING|CHANGELOG|packages\/testbed|docs\/contributing\/(?:architecture|design))/.test(
+      address,
+    )
   ) {
     return 0.2;
   }
-  if (/^\/docs\/(?:#|api|configuration-reference|glossary|known-limits)|^\/examples/.test(address)) return 0.3;
+  if (/^\/docs\/(?:#|api|configuration-reference|contributing\/glossary|known-limits)|^\/examples/.test(address))
+    return 0.3;
   return address.startsWith("/docs/") ? 1 : 0.6;
 }

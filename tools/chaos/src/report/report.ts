@@ -21,9 +21,9 @@ export interface ReportData extends CellMinimum {
 
 const simulationSection = `## Deterministic simulation
 
-Fault injection cannot replay a run, because the timing of real servers varies. The [simulator](../tools/simulation/README.md) can: it runs the unchanged \`@dlock/core\` for several clients on a virtual clock, against simulated servers and a simulated network. A seed determines every delay and fault, so a failure repeats exactly.
+Fault injection cannot replay a run, because the timing of real servers varies. The [simulator](../../tools/simulation/README.md) can: it runs the unchanged \`@dlock/core\` for several clients on a virtual clock, against simulated servers and a simulated network. A seed determines every delay and fault, so a failure repeats exactly.
 
-The simulation does not cover the real adapters: their Lua scripts, their SQL, the ZooKeeper protocol and the drivers. Fault injection and the conformance tests cover those on real servers. The simulator's page lists [its other limits](../tools/simulation/README.md#what-is-not-covered).`;
+The simulation does not cover the real adapters: their Lua scripts, their SQL, the ZooKeeper protocol and the drivers. Fault injection and the conformance tests cover those on real servers. The simulator's page lists [its other limits](../../tools/simulation/README.md#what-is-not-covered).`;
 
 /** Writes the summary of a run to the Markdown file `page`, and one row per cell to `results/cells.csv`. */
 export function writeReport(page: string, data: ReportData): void {
@@ -31,7 +31,7 @@ export function writeReport(page: string, data: ReportData): void {
   writeFileSync(cellsFile, cellsAsCsv(data.summaries));
 }
 
-/** Returns the text of docs/fault-injection.md. Its table combines all setups of a server in one row. */
+/** Returns the text of docs/contributing/fault-injection.md. Its table combines all setups of a server in one row. */
 export function formatPage(data: ReportData): string {
   const { summaries, controls, setups, sections, faults, seed, commit, version } = data;
   const total = (count: (summary: CellSummary) => number): string => sumOf(summaries, count);
@@ -43,11 +43,11 @@ export function formatPage(data: ReportData): string {
   const missing = setups.filter((name) => !summaries.some(({ backend }) => backend === name)).toSorted();
   return `# Fault injection
 
-dlock is tested under failures on real servers. Worker processes compete for locks while the test pauses and kills processes, freezes connections, wipes servers and moves clocks. Afterwards, [checkers](../tools/chaos/README.md#checkers) search the recorded history for violations of the [guarantees](configuration.md#guarantees-by-backend).
+dlock is tested under failures on real servers. Worker processes compete for locks while the test pauses and kills processes, freezes connections, wipes servers and moves clocks. Afterwards, [checkers](../../tools/chaos/README.md#checkers) search the recorded history for violations of the [guarantees](../configuration.md#guarantees-by-backend).
 
 ## Results
 
-- **${total((cell) => cell.sections)} critical sections** ran under **${total((cell) => cell.effective)} faults** that took effect, in ${summaries.length} cells. A cell tests one kind of [fault](../tools/chaos/README.md#faults), or a mix of all kinds, on one [setup](../tools/chaos/README.md#setups). A setup is a server with a particular strategy, deployment or mix of dlock versions, or a migration between two servers.
+- **${total((cell) => cell.sections)} critical sections** ran under **${total((cell) => cell.effective)} faults** that took effect, in ${summaries.length} cells. A cell tests one kind of [fault](../../tools/chaos/README.md#faults), or a mix of all kinds, on one [setup](../../tools/chaos/README.md#setups). A setup is a server with a particular strategy, deployment or mix of dlock versions, or a migration between two servers.
 - **The checkers found ${forbidden} ${forbidden === "1" ? "violation" : "violations"} that the guarantees forbid.**${failedCellsNote(summaries)}
 - They found ${total((cell) => cell.announced)} violations that the guarantees allow. In these cases, the backend forgot a lock or expired it early, fencing tokens went backwards after both data loss and a clock jump, a job ran again after its session or connection had ended, or the server noticed a closed connection milliseconds before the holder did.
 - A resource that checks fencing tokens accepted **${total((cell) => cell.violations["stale"] ?? 0)} stale writes** from former holders, and rejected ${total((cell) => cell.refused)}. A resource without that check accepted ${total((cell) => cell.unfenced)}.
@@ -60,11 +60,11 @@ ${rows.join("\n")}
 
 The last column names the checker that found each kind of violation. The run ended on ${day} with Node ${process.versions.node}, and used ${builds}.
 ${missingSetupsNote(missing)}
-[cells.csv](../tools/chaos/results/cells.csv) has the fault and the commit of each cell, and the [known gaps](../tools/chaos/README.md#known-gaps) list what is not tested. This command repeats the run, and rewrites both this page and that file. Its counts are the minimum per cell.
+[cells.csv](../../tools/chaos/results/cells.csv) has the fault and the commit of each cell, and the [known gaps](../../tools/chaos/README.md#known-gaps) list what is not tested. This command repeats the run, and rewrites both this page and that file. Its counts are the minimum per cell.
 
 \`\`\`sh
 pnpm --filter chaos start --backend all --nemesis each --parallel 3 \\
-  --sections ${sections} --faults ${faults} --seed ${seed} --report docs/fault-injection.md
+  --sections ${sections} --faults ${faults} --seed ${seed} --report docs/contributing/fault-injection.md
 \`\`\`
 
 ${simulationSection}
@@ -76,7 +76,7 @@ function lossFindings(summaries: readonly CellSummary[]): string {
   const current = summaries.filter(({ backend }) => !/-(?:released|tickets)$/.test(backend));
   const total = (count: (summary: CellSummary) => number): string => sumOf(current, count);
   const falseAlarms = sumOf(summaries, (cell) => cell.violations["false-alarm"] ?? 0);
-  return `- A rival got the lock of ${total((cell) => cell.overlapped)} holders before their release, as after a pause, a failover or a forced release. **dlock [told](how-a-lock-works.md#when-a-holder-finds-out) ${total((cell) => cell.toldEarly + cell.toldAtRelease)} of them:** ${total((cell) => cell.toldEarly)} while they were working, and ${total((cell) => cell.toldAtRelease)} at their release. These counts leave out permits, and the setups with ids or earlier versions.
+  return `- A rival got the lock of ${total((cell) => cell.overlapped)} holders before their release, as after a pause, a failover or a forced release. **dlock [told](../how-a-lock-works.md#when-a-holder-finds-out) ${total((cell) => cell.toldEarly + cell.toldAtRelease)} of them:** ${total((cell) => cell.toldEarly)} while they were working, and ${total((cell) => cell.toldAtRelease)} at their release. These counts leave out permits, and the setups with ids or earlier versions.
 - Of the ${sumOf(summaries, (cell) => cell.alarms)} losses that the reply to a release reported, **${falseAlarms} ${falseAlarms === "1" ? "was a false alarm" : "were false alarms"}.** An alarm counts as false if no forced release, data loss, failover or clock jump explains it.`;
 }
 
@@ -99,7 +99,7 @@ function failedCellsNote(summaries: readonly CellSummary[]): string {
   );
   return failures.length === 0
     ? ""
-    : ` See ${failures.join(", and ")}, and the [known gaps](../tools/chaos/README.md#known-gaps).`;
+    : ` See ${failures.join(", and ")}, and the [known gaps](../../tools/chaos/README.md#known-gaps).`;
 }
 
 function serverOf({ backend }: CellSummary): string {
