@@ -7,7 +7,6 @@ export function searchRank(address: string, word: string): number {
   const mainPages = [
     ["throughput latency", "/docs/performance#"],
     ["instances", "/docs/jobs#scheduled-jobs"],
-    ["redlock", "/docs/redlock#"],
     ["permissions", "/docs/sql#permissions"],
     ["contention", "/docs/performance#hot-keys"],
     ["release", "/docs/locks#releasing"],

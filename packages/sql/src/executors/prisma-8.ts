@@ -1,14 +1,18 @@
 import type { SqlExecutor } from "../families/contract/sql-executor.js";
 import { driverErrorOf } from "../families/transport/error-code.js";
 
+interface RawBuilder {
+  sql(text: TemplateStringsArray, ...values: unknown[]): { affectedCount(): { build(): object } };
+}
+
 /** The members of a Prisma 8 client or transaction that dlock uses. */
 export interface Prisma8Like {
-  /** Its `sql` tag builds the plan of a raw statement. */
-  readonly raw: { sql(text: TemplateStringsArray, ...values: unknown[]): { affectedCount(): { build(): object } } };
+  /** Builds the plans of raw statements. */
+  readonly raw: RawBuilder;
   /** Runs a plan, and resolves with its rows. */
   query(plan: object): PromiseLike<readonly unknown[]>;
   /** Runs a plan, and resolves with the number of affected rows. */
-  execute(plan: object): Promise<{ readonly affectedRows: number }>;
+  execute(plan: object): Promise<Record<"affectedRows", number>>;
   /** Only a transaction has this property. */
   readonly invalidated?: boolean;
 }

@@ -1,6 +1,8 @@
 /** A span of monotonic time. It is empty unless `from` is before `to`. */
 export interface Gap {
+  /** When the span begins. */
   readonly from: number;
+  /** When the span ends. */
   readonly to: number;
 }
 
