@@ -39,6 +39,19 @@ describe.each(await openServers("postgres", "mariadb"))("a busy pool on $name", 
     for (const key of "abcd") expect((await provider.inspect?.(key))?.holders).toEqual([]);
   });
 
+  test("names the outage when attempts to connect occupy the pool", async () => {
+    const link = await database.link();
+    await link.close();
+    const connector = new Connector(urlSource({ url: link.url }));
+    onTestFinished(() => connector.close());
+    const pool = new ConnectionPool(connector, 1);
+    const failureOf = (ms: number) => pool.acquire({ deadline: deadlineIn(ms) }).then(() => "connected", String);
+    expect(await failureOf(20_000)).toMatch(/ECONNREFUSED/);
+
+    const [, queued] = await Promise.all([failureOf(20_000), failureOf(0)]);
+    expect(queued).toMatch(/ECONNREFUSED/);
+  });
+
   describe("with a long queue for its only connection", () => {
     async function openCrowdedProvider() {
       const link = await database.link();

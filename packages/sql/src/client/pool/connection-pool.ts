@@ -1,4 +1,5 @@
-import { isRetryable, monotonicNow } from "@dlock/core/adapter";
+import { LockBackendError } from "@dlock/core";
+import { isRetryable, messageOf, monotonicNow } from "@dlock/core/adapter";
 import type { BoundStatement, CallLimits } from "../../families/contract/database.js";
 import { crowdedOutErrors } from "../../families/transport/error-code.js";
 import { BusyConnections } from "./busy-connections.js";
@@ -42,6 +43,8 @@ export class ConnectionPool {
   /** The calls that wait in a full pool, including those that have been woken but have not run yet. */
   #queuedCount = 0;
   #lastReplyAt = Number.NEGATIVE_INFINITY;
+  /** Why the latest attempt to connect failed, unless a connection has been used since. */
+  #openFailure: unknown;
 
   constructor(connector: Connector, size: number, onWarmUpFailed: (error: unknown) => void = () => {}) {
     this.#serverLabel = connector.source.label;
@@ -164,6 +167,11 @@ export class ConnectionPool {
   }
 
   #fullPoolError({ since }: ConnectionRequest): Error {
+    const cause = this.#openFailure;
+    // In an outage, the attempts to connect occupy the pool, and more connections would not help.
+    if (cause !== undefined && this.#opener.openCount === 0) {
+      return new LockBackendError(messageOf(cause), { cause, retryable: true, noEffect: true });
+    }
     const error = noConnectionError(`all ${this.#size} connections stayed in use until the deadline`);
     if (this.#lastReplyAt > Math.max(since, monotonicNow() - recentReplyMs)) crowdedOutErrors.add(error);
     return error;
@@ -178,6 +186,7 @@ export class ConnectionPool {
   }
 
   #checkOut(opened: OpenConnection, { slowAt }: CallLimits): OpenConnection {
+    this.#openFailure = undefined;
     this.#busy.add(opened, slowAt);
     return opened;
   }
@@ -235,6 +244,7 @@ export class ConnectionPool {
 
   /** As long as one connection works, a refusal only means that the pool cannot grow, so queued calls keep waiting. */
   #onOpenFailed(error: unknown): void {
+    this.#openFailure = error;
     if (this.#responsiveCount > 0) {
       if (isRetryable(error)) this.#queue.startBackoff();
       this.#queue.wakeNext();
