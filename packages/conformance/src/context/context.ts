@@ -20,6 +20,9 @@ import { assumeHoldLasted, withShortTtl } from "../time/short-holds.js";
 
 const runId = crypto.randomUUID().slice(0, 8);
 let keyCount = 0;
+/** A high pace must not stretch the wait for a wake-up to a fallback poll, which comes after 2.5 seconds on Redis. */
+const maxPacedWakeUpMs = 2_000;
+const promptnessSamples = 5;
 
 /** A successful `tryAcquire`. */
 export interface Acquisition {
@@ -44,7 +47,9 @@ export class TestContext {
   readonly #cleanups: (() => unknown)[] = [];
   readonly #bystander: Bystander;
   readonly #stretch: number;
-  #queuedSince: number | undefined;
+  readonly #pace: number;
+  /** When a claim was first refused, when the latest attempt ended, and the longest time between two attempts since. */
+  #queueing: { readonly since: number; readonly lastAt: number; readonly longestStepMs: number } | undefined;
   #failure: { readonly error: unknown } | undefined;
 
   /** `pace` multiplies all durations, to compensate for a busy machine. `stretch` multiplies only the short ttls. */
@@ -56,6 +61,7 @@ export class TestContext {
     this.slackMs = slackMs * pace;
     this.deadWaiterMs = deadWaiterMs * pace * stretch;
     this.#stretch = stretch;
+    this.#pace = pace;
     this.#bystander = new Bystander(harness, () => this.key());
   }
 
@@ -148,7 +154,10 @@ export class TestContext {
     const token = await this.retryTransientErrors(() =>
       settledWithin(5_000 + this.slackMs, claim.tryAcquire(now() + 5_000), "tryAcquire"),
     );
-    if (token === undefined) this.#queuedSince ??= sentAt;
+    if (token === undefined || this.#queueing !== undefined) {
+      const { since = sentAt, lastAt = sentAt, longestStepMs = 0 } = this.#queueing ?? {};
+      this.#queueing = { since, lastAt: now(), longestStepMs: Math.max(longestStepMs, now() - lastAt) };
+    }
     return token;
   }
 
@@ -158,9 +167,20 @@ export class TestContext {
    */
   async assertStaysBehind(claim: Claim, message: string): Promise<void> {
     if ((await this.tryAcquire(claim)) === undefined) return;
-    const queuedMs = now() - (this.#queuedSince ?? now());
-    assumeHoldLasted(queuedMs < this.deadWaiterMs / this.#stretch, `${message}, whose position may have expired`);
+    const { since = now(), longestStepMs = 0 } = this.#queueing ?? {};
+    const mayHaveExpired = longestStepMs > this.slackMs / 2 && now() - since >= this.deadWaiterMs / this.#stretch;
+    assumeHoldLasted(!mayHaveExpired, `${message}, whose position may have expired in a pause`);
     assert.fail(message);
+  }
+
+  /** Asserts that one of several requests takes less than the slack. A pause delays only one, and a slow adapter all. */
+  async assertPrompt(request: () => Promise<unknown>, what: string): Promise<void> {
+    for (let sample = 0; sample < promptnessSamples; sample++) {
+      const stopwatch = new Stopwatch();
+      await this.within(this.slackMs, request(), what);
+      if (!(await stopwatch.passed(this.slackMs))) return;
+    }
+    throw new TimingError(`${what} took over ${this.slackMs} ms, ${promptnessSamples} times in a row`);
   }
 
   /** Retries the call after retryable errors, for up to `slackMs`. */
@@ -194,8 +214,9 @@ export class TestContext {
    */
   async wokenWithin<Value>(ms: number, waiter: PromiseLike<Value>, what: string): Promise<Value> {
     if (this.harness.guarantees.waiting !== "push") return this.within(ms, waiter, what);
-    if (await isSettledWithin(ms, waiter, this.#bystander.timer)) return waiter;
-    const message = `${what}: not within ${Math.round(ms)} ms`;
+    const limitMs = Math.min(ms, Math.max(ms / this.#pace, maxPacedWakeUpMs));
+    if (await isSettledWithin(limitMs, waiter, this.#bystander.timer)) return waiter;
+    const message = `${what}: not within ${Math.round(limitMs)} ms`;
     const wasOnlyLate = await isSettledWithin(0, waiter, this.#bystander.afterWrites);
     assert.ok(wasOnlyLate, `${message}, although the backend answered. The wake-up was lost.`);
     await waiter;

@@ -32,7 +32,9 @@ export async function acquireInTurn(context: TestContext, claim: Claim): Promise
   const controller = new AbortController();
   context.finally(() => controller.abort());
   while (!controller.signal.aborted && (await context.tryAcquire(claim)) === undefined) {
-    await (claim.waitTurn?.(controller.signal) ?? sleep(5));
+    await claim.waitTurn?.(controller.signal);
+    // A turn that is always due would otherwise keep the timers of an in-process backend from firing.
+    await sleep(claim.waitTurn === undefined ? 5 : 0);
   }
 }
 

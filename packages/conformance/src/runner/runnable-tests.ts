@@ -79,9 +79,11 @@ async function runTest(test: ConformanceTest, harness: Harness, pace: number, li
     try {
       return await settledWithin(limitMs * pace * stretch, test.run(context), test.title);
     } catch (error) {
-      const shouldRepeat =
-        canStretch && stretch < maxStretch && hasHoldRunOut(error, pauses.longestMs > context.ttl / 2);
+      const wasPaused = pauses.longestMs > context.renewedTtlMs / 2;
+      const shouldRepeat = canStretch && stretch < maxStretch && hasHoldRunOut(error, wasPaused);
       if (!shouldRepeat) throw finalIfNeverFree(error);
+      const [firstLine] = String(error).split("\n");
+      process.stderr.write(`dlock: starting over with a longer ttl: ${test.title}: ${firstLine}\n`);
     } finally {
       pauses.stop();
       await context.end();

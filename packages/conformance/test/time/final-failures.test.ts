@@ -2,14 +2,16 @@ import { type Harness, isTimingFailure, laws } from "@dlock/conformance";
 import { type LockProvider, LockTimeoutError } from "@dlock/core";
 import type { Claim } from "@dlock/core/adapter";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { sleep } from "../../src/time/clock.js";
 import { useVirtualTimeWithoutStalls } from "../model/virtual-time.js";
 
 useVirtualTimeWithoutStalls();
 
 /** Returns a harness for the memory provider, whose claims have the members that `override` returns. */
-function harnessWith(override: (inner: Claim) => Partial<Pick<Claim, "tryAcquire" | "release" | "waitTurn">>): Harness {
+function harnessWith(
+  override: (inner: Claim) => Partial<Pick<Claim, "tryAcquire" | "renew" | "release" | "waitTurn">>,
+): Harness {
   const server = memoryProvider({ store: memoryStore() });
   const provider: LockProvider = {
     guarantees: server.guarantees,
@@ -78,6 +80,26 @@ test.for(["waiting/free-again", "text/prefixes"])("%s makes a LOCK_TIMEOUT final
   expect(await failureOf(harness, id)).toEqual({ message: expect.stringContaining(timeout.message), isFinal: true });
 });
 
+test("renewal/keeps fails an adapter whose renewals are all slow", async () => {
+  const harness = harnessWith((inner) => ({
+    async renew(ttl) {
+      await sleep(1_000);
+      return inner.renew?.(ttl) ?? true;
+    },
+  }));
+  expect((await failureOf(harness, "renewal/keeps")).message).toContain("a renewal");
+});
+
+test("waiting/try-once fails an adapter whose refusals are all slow", async () => {
+  const harness = harnessWith((inner) => ({
+    async tryAcquire(deadline) {
+      await sleep(700);
+      return inner.tryAcquire(deadline);
+    },
+  }));
+  expect((await failureOf(harness, "waiting/try-once")).message).toContain("tryAcquire");
+});
+
 test("order/first-come starts over if a waiter lost its position during a pause", async () => {
   let releaseCount = 0;
   const harness = harnessWith((inner) => ({
@@ -89,5 +111,7 @@ test("order/first-come starts over if a waiter lost its position during a pause"
     },
   }));
   const { attempt } = laws(harness).find(({ id }) => id === "order/first-come")!;
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   await expect(attempt()).resolves.toBeUndefined();
+  expect(write).toHaveBeenCalledWith(expect.stringContaining("starting over"));
 });

@@ -1,11 +1,13 @@
 import { type Harness, laws } from "@dlock/conformance";
-import { expect, test } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 import { stall } from "../../../core/test/virtual-time.js";
 import { sleep } from "../../src/time/clock.js";
 import { memoryHarness } from "../memory-harness.js";
 import { useVirtualTimeWithoutStalls } from "../model/virtual-time.js";
 
 useVirtualTimeWithoutStalls();
+// The suite prints a line whenever a test starts over, which is expected here.
+beforeEach(() => void vi.spyOn(process.stderr, "write").mockReturnValue(true));
 
 const pauseMs = 800;
 const requests = new Set<PropertyKey>(["tryAcquire", "renew", "release", "downgrade", "raise", "transfer"]);

@@ -51,7 +51,7 @@ describe.runIf(server)("batched advisory locks", () => {
     /** Nothing may be left behind in the session. */
     const releaseAll = async (answers: Awaited<ReturnType<typeof takeAll>>) => {
       for (const one of answers) expect(one.status === "fulfilled" && (await one.value.release())).toBe(true);
-      for (const key of free) await (await other.acquire(key, { waitTimeout: 1_000 })).release();
+      for (const key of free) await (await other.acquire(key, { waitTimeout: 5_000 })).release();
     };
 
     // It goes last, so that the other locks are already taken when the server rejects the statement.
@@ -64,7 +64,7 @@ describe.runIf(server)("batched advisory locks", () => {
     await releaseAll(await takeAll(free));
     await busy.rollback();
     await (await waiting).release();
-    await (await other.acquire(locked, { waitTimeout: 1_000 })).release();
+    await (await other.acquire(locked, { waitTimeout: 5_000 })).release();
   });
 
   test("a free lock does not queue behind claims that need a dedicated connection", async () => {

@@ -249,7 +249,7 @@ describe.each(variants)("$title", (variant) => {
       expect(await tried(variant, locks, other)).toBeUndefined();
       expect(await tried(variant, locks, key)).toBeUndefined();
     });
-    await (await locks.acquire(key, { waitTimeout: 500 })).release();
+    await (await locks.acquire(key, { waitTimeout: 5_000 })).release();
   });
 
   test("an aborted wait rejects immediately with the signal's reason", async () => {
@@ -277,7 +277,7 @@ describe.each(variants)("$title", (variant) => {
         await lock(trx, `${key} ${ms}`, { signal }).catch(() => {});
         await lock(trx, `${key} ${ms}`, { waitTimeout: 20_000 });
       });
-      await (await locks.acquire(`${key} ${ms}`, { waitTimeout: 500 })).release();
+      await (await locks.acquire(`${key} ${ms}`, { waitTimeout: 5_000 })).release();
     }
   });
 

@@ -43,13 +43,16 @@ export async function until(condition: () => boolean | Promise<boolean>, timeout
   throw new TimingError(message);
 }
 
-/** Settles like `promise`, and fails like `until`. Use it for an event that must come before a slower fallback. */
+/**
+ * Settles like `promise`, which must come before a slower fallback. It fails for good after `timeoutMs`, because in an
+ * overtime the fallback would pass for a late event.
+ */
 export async function within<Value>(timeoutMs: number, promise: Promise<Value>): Promise<Value> {
   let isSettled = false;
   void Promise.allSettled([promise]).then(() => {
     isSettled = true;
   });
-  await until(() => isSettled, timeoutMs);
+  assert.ok(await becomesTrue(() => isSettled, timeoutMs), `the event did not come within ${timeoutMs} ms`);
   return promise;
 }
 

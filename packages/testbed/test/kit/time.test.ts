@@ -10,7 +10,6 @@ const waits: Record<string, (afterMs: number) => Promise<unknown>> = {
     const at = now() + afterMs;
     return until(() => now() >= at, 100);
   },
-  within: (afterMs) => within(100, sleep(afterMs)),
   async acquireClaim(afterMs) {
     const provider = memoryProvider();
     await acquireClaim(provider.claim(requestFor("k", { ttl: afterMs })));
@@ -32,6 +31,11 @@ describe.each(Object.entries(waits))("%s", (_, wait) => {
     await expect(never).rejects.toThrow("nor in 10000 ms more");
     await expect(never).rejects.not.toSatisfy(isTimingFailure);
   });
+});
+
+test("within fails for good after its limit", async () => {
+  expect(await within(20_000, Promise.resolve("woken"))).toBe("woken");
+  await expect(within(20, new Promise(() => {}))).rejects.not.toSatisfy(isTimingFailure);
 });
 
 test("staysPending is true only for a promise that neither resolves nor rejects in time", async () => {

@@ -14,6 +14,8 @@ export const renewal: readonly ConformanceTest[] = [
     title: "a hold lasts for several ttls while its process lives, and excludes other clients throughout",
     async run(context) {
       const [holder, other] = [await context.locks(await context.peer()), await context.locks(await context.peer())];
+      // A longer ttl would hide renewals that are always slow.
+      await holder.withLock(context.key(), (long) => context.assertPrompt(() => long.extend(), "a renewal"));
       const key = context.key();
       const lock = await holder.acquire(key, { ttl: context.renewedTtlMs });
       for (const end = now() + 3 * lock.ttl; now() < end; await sleep(lock.ttl / 5)) await assertKeepsOut(lock, other);

@@ -28,6 +28,7 @@ export const waiting: readonly ConformanceTest[] = [
       const key = context.key();
       const lock = await holder.acquire(key);
       assert.equal(await context.within(context.slackMs, other.tryAcquire(key), "tryAcquire"), undefined);
+      await context.assertPrompt(async () => assert.equal(await other.tryAcquire(key), undefined), "tryAcquire");
       const zero = other.acquire(key, { waitTimeout: 0 });
       await assert.rejects(context.within(context.slackMs, zero, "waitTimeout: 0"), hasCode("LOCK_TIMEOUT"));
       await lock.release();
