@@ -55,9 +55,7 @@ The figures come from ${machinesOf(results)}.
 
 - **For an occasional lock, choose by [guarantees](configuration.md#guarantees-by-backend), not by speed.** By default, a free key takes one or two round trips on every backend. In production, SQL and ZooKeeper also [wait for the disk](../tools/bench/RESULTS.md#disk-flushes), which only MongoDB does in this table.
 - **For many keys at once,** choose Redis or SQL. The concurrent calls of a process share requests there, as they do on MongoDB.
-- **For a hot key,** choose Redis, ZooKeeper or the \`advisory\` strategy of SQL. On MongoDB and with the default SQL strategy, waiters poll, which takes more requests and is slow for [short holds](../tools/bench/RESULTS.md#short-holds).
-
-With one Redis server or PostgreSQL's advisory locks, the process's CPU is the limit, so most or all calls can fail during [a surge](../tools/bench/RESULTS.md#overload).
+- **For a hot key with very short holds,** choose Redis, ZooKeeper or the \`advisory\` strategy of SQL. On MongoDB and with the default SQL strategy, waiters poll, which takes more requests and is slow for [short holds](../tools/bench/RESULTS.md#short-holds).
 
 [The full results](../tools/bench/RESULTS.md) compare each backend with other libraries, and describe the method.`;
 }
@@ -71,7 +69,7 @@ Importing \`@dlock/core\` takes ${importMs} ms. The time to the _first lock_ inc
 
 ${markdown(quietTable(rows), 1)}
 
-On MongoDB and with \`version\`, a waiter [polls more often](sql-strategies.md#waiting) during its first minute. On a quorum, the first waiter keeps polling every server.`;
+On MongoDB and [with \`version\`](sql-strategies.md#waiting), a waiter polls more often during its first minute. On a quorum, the first waiter keeps polling every server.`;
 }
 
 function introduction(): string {
@@ -211,7 +209,7 @@ function advice(results: readonly ComparisonResult[]): string {
   return `## Improving throughput
 
 - Use more keys, because [each has one holder at a time](#hot-keys).
-- For many short critical sections on one key, use [local hand-offs](#local-hand-offs), which need no round trip. With 64 callers and Redis on loopback, they raised the throughput from ${remote} to ${local}.
+- For many short critical sections on one key, use [local hand-offs](#local-hand-offs), which need no round trip. With 64 callers and Redis on loopback, they raised the throughput from ${remote} to ${local} locks per second.
 - On MySQL and MariaDB, prefer the \`version\` strategy for many keys, because the others need a statement for each lock.
 - On SQL, acquiring a semaphore's permit counts the other holders, so its cost grows with their number. Concurrent calls share that count.`;
 }
