@@ -25,7 +25,8 @@ export function searchRank(address: string, word: string): number {
   ) {
     return 0.2;
   }
-  if (/^\/docs\/(?:#|api|configuration-reference|contributing\/glossary|known-limits)|^\/examples/.test(address))
+  if (/^\/docs\/(?:#|api|configuration-reference|contributing\/glossary|known-limits)|^\/examples/.test(address)) {
     return 0.3;
+  }
   return address.startsWith("/docs/") ? 1 : 0.6;
 }

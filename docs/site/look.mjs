@@ -37,7 +37,7 @@ const searches = {
   checklist: /^\/docs\/production/,
   "race condition": /^\/docs\/locks/,
   instances: /^\/docs\/jobs/,
-  deadlock: /^\/docs\/locks#several-keys/,
+  deadlock: /^\/docs\/(?:errors#self_deadlock|locks#several-keys)/,
 };
 const types = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };
 
