@@ -1,6 +1,6 @@
 import { type Harness, isTimingFailure, laws } from "@dlock/conformance";
 import { type LockProvider, LockTimeoutError } from "@dlock/core";
-import type { Claim } from "@dlock/core/adapter";
+import type { Claim, LeaseClaim } from "@dlock/core/adapter";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { expect, test, vi } from "vitest";
 import { sleep } from "../../src/time/clock.js";
@@ -10,7 +10,7 @@ useVirtualTimeWithoutStalls();
 
 /** Returns a harness for the memory provider, whose claims have the members that `override` returns. */
 function harnessWith(
-  override: (inner: Claim) => Partial<Pick<Claim, "tryAcquire" | "renew" | "release" | "waitTurn">>,
+  override: (inner: Claim) => Partial<Pick<LeaseClaim, "tryAcquire" | "renew" | "release" | "waitTurn">>,
 ): Harness {
   const server = memoryProvider({ store: memoryStore() });
   const provider: LockProvider = {
