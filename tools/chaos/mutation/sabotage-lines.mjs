@@ -407,7 +407,7 @@ export const lines = [
   {
     name: "transaction: no task after a loss",
     file: "packages/sql/src/locked-transaction/locked-transaction.ts",
-    edits: [["lock.throwIfLost();", ""]],
+    edits: [["held.throwIfLost();", ""]],
     test: "packages/sql/test/locked-transaction/locked-transaction.slow.test.ts",
     title: "sqlite.* a task whose hold was lost while it waited for a connection",
   },
