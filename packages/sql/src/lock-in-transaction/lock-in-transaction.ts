@@ -94,15 +94,15 @@ export async function lockInTransaction(
   const keys = parts?.settings.keys ?? checkKeysOption(tableOptions.keys, strategy);
   if (schema !== undefined) runner.family.checkSchema(schema);
   checkDuration("waitTimeout", waitTimeout, 0, checkKey(fullKey));
+  const { pool } = runner;
+  // The executors that report the end of a transaction have an error listener already.
+  if (runner.ended === undefined) guardPgPool(pool?.id);
   if (parts !== undefined) await checkSameDatabase(runner, parts, signal);
   const deadline = waitTimeout === 0 ? Number.POSITIVE_INFINITY : monotonicNow() + waitTimeout;
   const { lockedKeys } = transactionState(runner);
   const isAbortable = signal !== undefined;
   const wait = { key: fullKey, table: checkTable(table), schema, keys, waitTimeout, deadline, signal, isAbortable };
   const take = (until: Signal | undefined) => acquireByStrategy[strategy](runner, { ...wait, signal: until });
-  const { pool } = runner;
-  // The executors that report the end of a transaction have an error listener already.
-  if (runner.ended === undefined) guardPgPool(pool?.id);
   try {
     if (pool === undefined || waitTimeout === 0) await take(signal);
     else await whileWaiting(pool, { key: fullKey, inspect: () => holdersOf(runner, wait, strategy) }, signal, take);

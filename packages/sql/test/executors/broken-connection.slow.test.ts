@@ -10,7 +10,11 @@ import { newTable, openServers } from "../helpers/server.js";
 
 describe.each(await openServers("postgres"))("a connection that breaks during the wait", ({ database }) => {
   // Without a listener, the error is uncaught, which fails the run.
-  test.each(["Kysely", "Drizzle"])("only rejects the call under %s", async (library) => {
+  test.each([
+    ["Kysely", 0],
+    ["Kysely", 0.1],
+    ["Drizzle", 0.1],
+  ])("only rejects the call under %s, after %s seconds", async (library, seconds) => {
     const pool = new pg.Pool({ connectionString: database.url });
     onTestFinished(() => pool.end());
     await using locks = await createLocks(
@@ -21,7 +25,7 @@ describe.each(await openServers("postgres"))("a connection that breaks during th
     const wait = async (trx: SqlExecutor) => {
       const [session] = (await trx.run("SELECT pg_backend_pid() AS id", [])).rows as { id: number }[];
       const waiting = lockInTransaction(trx, "key", { locks }).catch((error: unknown) => error);
-      await database.query(`SELECT pg_sleep(0.1), pg_terminate_backend(${session?.id})`);
+      await database.query(`SELECT pg_sleep(${seconds}), pg_terminate_backend(${session?.id})`);
       failure = await waiting;
     };
     const transaction =
