@@ -49,7 +49,7 @@ export class TestContext {
   readonly #stretch: number;
   readonly #pace: number;
   /** When a claim was first refused, when the latest attempt ended, and the longest time between two attempts since. */
-  #queueing: { readonly since: number; readonly lastAt: number; readonly longestStepMs: number } | undefined;
+  #attemptTimes: { readonly since: number; readonly lastAt: number; readonly longestGapMs: number } | undefined;
   #failure: { readonly error: unknown } | undefined;
 
   /** `pace` multiplies all durations, to compensate for a busy machine. `stretch` multiplies only the short ttls. */
@@ -154,9 +154,9 @@ export class TestContext {
     const token = await this.retryTransientErrors(() =>
       settledWithin(5_000 + this.slackMs, claim.tryAcquire(now() + 5_000), "tryAcquire"),
     );
-    if (token === undefined || this.#queueing !== undefined) {
-      const { since = sentAt, lastAt = sentAt, longestStepMs = 0 } = this.#queueing ?? {};
-      this.#queueing = { since, lastAt: now(), longestStepMs: Math.max(longestStepMs, now() - lastAt) };
+    if (token === undefined || this.#attemptTimes !== undefined) {
+      const { since = sentAt, lastAt = sentAt, longestGapMs = 0 } = this.#attemptTimes ?? {};
+      this.#attemptTimes = { since, lastAt: now(), longestGapMs: Math.max(longestGapMs, now() - lastAt) };
     }
     return token;
   }
@@ -167,8 +167,8 @@ export class TestContext {
    */
   async assertStaysBehind(claim: Claim, message: string): Promise<void> {
     if ((await this.tryAcquire(claim)) === undefined) return;
-    const { since = now(), longestStepMs = 0 } = this.#queueing ?? {};
-    const mayHaveExpired = longestStepMs > this.slackMs / 2 && now() - since >= this.deadWaiterMs / this.#stretch;
+    const { since = now(), longestGapMs = 0 } = this.#attemptTimes ?? {};
+    const mayHaveExpired = longestGapMs > this.slackMs / 2 && now() - since >= this.deadWaiterMs / this.#stretch;
     assumeHoldLasted(!mayHaveExpired, `${message}, whose position may have expired in a pause`);
     assert.fail(message);
   }

@@ -50,6 +50,7 @@ export const lossAtRelease: readonly ConformanceTest[] = [
       local.link.cut();
       local.link.heal();
       const repeated = context.retryTransientErrors(() => claim.release());
+      // A release may fail or stay unanswered after the cut. It only must not report a loss.
       await context.within(5_000, Promise.allSettled([first, repeated]), "the releases").catch(() => {});
       assert.equal(claim.missingAtRelease, undefined, "a hold that its own release had ended was reported as missing");
     },

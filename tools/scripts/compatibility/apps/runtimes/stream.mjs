@@ -17,6 +17,7 @@ const locks = await createLocks("memory:");
 for (const [key, open] of Object.entries(destinations)) {
   for (const wrap of [(stream) => stream, (stream) => () => stream]) {
     const stream = await streamWithLock(locks, key, () => Readable.from(["one", "two", "three"]));
+    // Each destination makes the pipeline fail, and the next line checks that the lock is free anyway.
     await pipeline(wrap(stream), await open()).catch(() => {});
     await locks.withLock(key, { waitTimeout: 5_000 }, () => {});
   }
