@@ -17,7 +17,7 @@ import { Connection } from "./connection.js";
 import { AttemptLookup } from "./attempt-lookup.js";
 import { logIn } from "./log-in.js";
 import { hasDedicatedSessions } from "./dedicated-sessions.js";
-import { toServerError, noConnectionError } from "./server-failure.js";
+import { noConnectionError, toServerError } from "./server-failure.js";
 import type { ServerSource } from "./server-source.js";
 import { SessionTerminator } from "./session-terminator.js";
 

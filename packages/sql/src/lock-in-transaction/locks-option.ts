@@ -1,5 +1,5 @@
 import { LockConfigError, type Locks } from "@dlock/core";
-import { resolveKey } from "@dlock/core/adapter";
+import { refusePromise, resolveKey } from "@dlock/core/adapter";
 import { isSameFile, statsOf } from "../families/sqlite/file.js";
 import { type ServerProvider, serverProviderOf } from "../lock/sql-provider.js";
 import type { SqlProvider } from "../lock/strategy/sql-provider.js";
@@ -16,7 +16,7 @@ interface ResolvedLock {
 /** Resolves the `locks` option of `lockInTransaction`. Throws `LockConfigError` unless one SQL database has the key. */
 export function resolveLocksOption(locks: Locks | SqlProvider | undefined, key: string): ResolvedLock {
   if (locks === undefined) return { fullKey: key };
-  checkAwaited(locks);
+  refusePromise(locks);
   const target = isLocks(locks) ? resolveKey(locks, key) : undefined;
   const fullKey = target?.key ?? key;
   const parts = serverProviderOf(target?.provider ?? locks);
@@ -39,13 +39,6 @@ export async function checkSameFile(trx: TransactionRunner, provider: LeaseProvi
   }
   const accepted = "locks in the database of the transaction. For locks elsewhere, use lockedTransaction";
   throw new LockConfigError("locks", `in ${provider.location}`, accepted);
-}
-
-/** Throws `LockConfigError` if the caller has passed the promise of `createLocks` instead of its result. */
-export function checkAwaited(locks: unknown): void {
-  if (!(locks instanceof Promise)) return;
-  const message = "locks is a promise. Await createLocks() before you pass its result.";
-  throw new LockConfigError({ field: "locks", value: "a promise", accepted: "the result of createLocks()", message });
 }
 
 function isLocks(value: unknown): value is Locks {

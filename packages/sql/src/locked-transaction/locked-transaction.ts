@@ -7,8 +7,8 @@ import {
   type Locks,
   type LockSet,
 } from "@dlock/core";
+import { refusePromise } from "@dlock/core/adapter";
 import { withLocks } from "@dlock/core/recipes";
-import { checkAwaited } from "../lock-in-transaction/locks-option.js";
 import { ReplyTimeout } from "./reply-timeout.js";
 import { checkCommittable, hasEndedEarly } from "./commit-check.js";
 import type { Transaction as KnownTransaction } from "./libraries/library.js";
@@ -167,7 +167,7 @@ export async function lockedTransaction<Result>(
   keys: string | readonly string[],
   ...rest: [AnyTask<Result>] | [LockedTransactionOptions | undefined, AnyTask<Result>]
 ): Promise<Result> {
-  checkAwaited(locks);
+  refusePromise(locks);
   // An error that concerns the transaction, and no lock in particular, names the first key.
   const key = isKeyList(keys) ? (keys[0] ?? "") : keys;
   const [allOptions, task] = rest.length === 1 ? [{}, rest[0]] : [rest[0] ?? {}, rest[1]];
