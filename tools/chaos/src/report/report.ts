@@ -76,7 +76,7 @@ function lossFindings(summaries: readonly CellSummary[]): string {
   const current = summaries.filter(({ backend }) => !/-(?:released|tickets)$/.test(backend));
   const total = (count: (summary: CellSummary) => number): string => sumOf(current, count);
   const falseAlarms = sumOf(summaries, (cell) => cell.violations["false-alarm"] ?? 0);
-  return `- A rival got the lock of ${total((cell) => cell.overlapped)} holders before their release, as after a pause, a failover or a forced release. **dlock [told](../how-a-lock-works.md#when-a-holder-finds-out) ${total((cell) => cell.toldEarly + cell.toldAtRelease)} of them:** ${total((cell) => cell.toldEarly)} while they were working, and ${total((cell) => cell.toldAtRelease)} at their release. These counts leave out permits, and the setups with ids or earlier versions.
+  return `- A rival got the lock of ${total((cell) => cell.overlapped)} holders before their release, as after a pause, a failover or a forced release. **dlock [told](../how-a-lock-works.md#when-a-holder-finds-out) ${total((cell) => cell.toldEarly + cell.toldAtRelease)} of them:** ${total((cell) => cell.toldEarly)} while they were working, and ${total((cell) => cell.toldAtRelease)} at their release. A release [misses some losses](../known-limits.md#losses-that-a-release-misses), and [a late reply](../../tools/chaos/README.md#known-gaps) can make a holder count as overlapped. These counts leave out permits, and the setups with ids or earlier versions.
 - Of the ${sumOf(summaries, (cell) => cell.alarms)} losses that the reply to a release reported, **${falseAlarms} ${falseAlarms === "1" ? "was a false alarm" : "were false alarms"}.** An alarm counts as false if no forced release, data loss, failover or clock jump explains it.`;
 }
 
