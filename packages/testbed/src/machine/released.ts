@@ -14,7 +14,18 @@ import { delimiter, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 
 /** The released versions, oldest first. */
-export const releases = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"] as const;
+export const releases = [
+  "0.1.0",
+  "0.2.0",
+  "0.3.0",
+  "0.4.0",
+  "0.5.0",
+  "0.6.0",
+  "0.7.0",
+  "0.8.0",
+  "0.9.0",
+  "0.10.0",
+] as const;
 export type Release = (typeof releases)[number];
 
 /** Must match the table in SUPPORT.md. */
@@ -28,6 +39,7 @@ const commits: Readonly<Record<Release, string>> = {
   "0.7.0": "f57c345b",
   "0.8.0": "37960234",
   "0.9.0": "9cafa45e",
+  "0.10.0": "8dcb590b",
 };
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
