@@ -167,6 +167,18 @@ export class MemberClaim {
     return grant.token;
   }
 
+  /**
+   * Brings the next background renewal forward, with its usual ttl. Resolves with false if the hold is gone, and rejects
+   * if the outcome is unknown.
+   */
+  async renewNow(): Promise<boolean> {
+    if (this.#keepAlive === undefined) return false;
+    await this.#keepAlive.extend().catch((error: unknown) => {
+      if (this.checkCertain()) throw error;
+    });
+    return this.checkCertain();
+  }
+
   /** Stops the background renewal. The caller is responsible for renewing the lease from now on. */
   stopRenewing(): void {
     this.#keepAlive?.giveUp();

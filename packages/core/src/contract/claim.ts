@@ -75,7 +75,10 @@ export interface SessionClaim extends BaseClaim {
    * was sent.
    */
   certainUntil(): number;
-  /** Sends a heartbeat, which advances `certainUntil`. Core calls it after every third of the ttl. */
+  /**
+   * Sends a heartbeat, which advances `certainUntil`. Core calls it after every third of the ttl, and for `Lock.extend`.
+   * Without this method, `extend` sends nothing, and proves only what `certainUntil` and `lost` already tell.
+   */
   readonly renew?: ((ttl: number) => Promise<boolean>) | undefined;
 }
 
@@ -190,6 +193,8 @@ interface CombinatorSupport {
   readonly mayBlockWinner?: (() => Promise<boolean>) | undefined;
   /** For a claim that needs several backends: its claim on each of them, so that a ticket can be released on any. */
   readonly backendClaims?: readonly Claim[] | undefined;
+  /** True for a claim whose members each renew themselves at their own pace. Core then schedules no `renew`. */
+  readonly hasSelfRenewingMembers?: boolean | undefined;
 }
 
 /**

@@ -28,6 +28,8 @@ import { describeWrapper } from "../wrapper.js";
  * itself.
  */
 class SessionMigrationClaim extends MigrationClaim implements SessionClaim {
+  readonly hasSelfRenewingMembers = true;
+
   constructor(state: MigrationState, request: ClaimRequest) {
     super(state, request, { renewsLeases: true });
   }
@@ -39,6 +41,11 @@ class SessionMigrationClaim extends MigrationClaim implements SessionClaim {
 
   certainUntil(): number {
     return Math.min(...this.claims.map((claim) => claim.checkDeadline()));
+  }
+
+  /** It ignores the caller's ttl. Core goes by this claim's `ttl`, and so would outlast a lease that was shortened. */
+  renew(): Promise<boolean> {
+    return this.sendToBoth((claim) => claim.renewNow());
   }
 }
 

@@ -63,15 +63,15 @@ export abstract class MigrationClaim implements Required<
   #holder: string | undefined;
 
   /**
-   * With `renewsLeases`, this claim keeps renewing leases after `tryAcquire` resolves, because core does not renew a
-   * session claim.
+   * With `renewsLeases`, this claim keeps renewing leases after `tryAcquire` resolves, because core's interval would
+   * follow the longer side's ttl.
    */
   constructor(state: MigrationState, request: ClaimRequest, { renewsLeases }: { readonly renewsLeases: boolean }) {
     this.request = request;
     this.#state = state;
     this.#renewsLeases = renewsLeases;
     this.#claims = [this.#createClaim(0), this.#createClaim(1)];
-    const raise = (floor: FencingToken) => this.#sendToBoth((claim) => claim.raise(floor));
+    const raise = (floor: FencingToken) => this.sendToBoth((claim) => claim.raise(floor));
     if (state.raisesTokens) this.raise = raise;
     if (this.#claims.every(({ claim }) => claim.downgrade !== undefined)) this.downgrade = this.#downgrade.bind(this);
   }
@@ -187,12 +187,12 @@ export abstract class MigrationClaim implements Required<
   }
 
   protected renewAll(ttl: number): Promise<boolean> {
-    return this.#renewals.track(ttl, (renewal) => this.#sendToBoth((claim) => claim.renew(renewal)));
+    return this.#renewals.track(ttl, (renewal) => this.sendToBoth((claim) => claim.renew(renewal)));
   }
 
   /** Neither backend admits a writer at any point, so the two need not change at the same moment. */
   #downgrade(): Promise<boolean> {
-    return this.#sendToBoth(async ({ claim }) => claim.downgrade?.() ?? false).catch((error: unknown) => {
+    return this.sendToBoth(async ({ claim }) => claim.downgrade?.() ?? false).catch((error: unknown) => {
       throw withoutNoEffect(error, this.request.key);
     });
   }
@@ -294,7 +294,7 @@ export abstract class MigrationClaim implements Required<
   }
 
   /** Sends a request to both backends. Resolves with false as soon as either of them does. */
-  async #sendToBoth(send: (claim: MemberClaim) => Promise<boolean>): Promise<boolean> {
+  protected async sendToBoth(send: (claim: MemberClaim) => Promise<boolean>): Promise<boolean> {
     if (this.#isReleased || !this.#isComplete) return false;
     const refusal = new LockBackendError("refused");
     try {

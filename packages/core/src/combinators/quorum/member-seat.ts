@@ -111,6 +111,11 @@ export class MemberSeat {
     return this.#whileHeld((claim) => this.#send(() => claim.renew(renewal)));
   }
 
+  /** Like a background renewal, it leaves the member's health alone, because it may settle without a request. */
+  renewNow(): Promise<boolean> {
+    return this.#whileHeld((claim) => claim.renewNow());
+  }
+
   async forget(): Promise<boolean> {
     // A join that has failed leaves no held claim, so the result is false and core keeps its late release.
     await this.#joining?.catch(() => {});

@@ -33,8 +33,8 @@ export abstract class QuorumClaim {
   #place: QueuePlace | undefined;
 
   /**
-   * With `renewsLeases`, this claim keeps renewing the members' leases while the lock is held, because core does not
-   * renew a session claim.
+   * With `renewsLeases`, this claim keeps renewing the members' leases while the lock is held, because core's
+   * interval would follow the longest member's ttl.
    */
   constructor(
     { members, needed, callTimeout, raisesTokens }: QuorumMembers,

@@ -42,6 +42,7 @@ export const quorums: WeakMap<LockProvider, QuorumParts> = new WeakMap();
 /** A quorum claim in which at least one member uses sessions. It renews the leases of the other members itself. */
 class SessionQuorumClaim extends QuorumClaim implements SessionClaim {
   declare readonly lost: Signal;
+  readonly hasSelfRenewingMembers = true;
 
   constructor(quorumMembers: QuorumMembers, queues: QueueDirectory | undefined, request: ClaimRequest) {
     super(quorumMembers, queues, request, true);
@@ -55,6 +56,11 @@ class SessionQuorumClaim extends QuorumClaim implements SessionClaim {
 
   certainUntil(): number {
     return this.round?.checkMajorityDeadline() ?? Number.NEGATIVE_INFINITY;
+  }
+
+  /** It ignores the caller's ttl. Core goes by this claim's `ttl`, and so would outlast a lease that was shortened. */
+  renew(): Promise<boolean> {
+    return this.round?.renewNow() ?? Promise.resolve(false);
   }
 }
 

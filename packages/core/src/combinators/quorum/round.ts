@@ -134,11 +134,21 @@ export class Round {
     return this.#sendToHolders((seat) => seat.confirm(deadline, this.#context.renewsLeases));
   }
 
-  async renew(ttl: number): Promise<boolean> {
+  renew(ttl: number): Promise<boolean> {
     this.#ttl = ttl;
     this.#renewals ??= new PendingRenewals();
+    const renewals = this.#renewals;
     const send = (renewal: CombinedRenewal) => this.#sendToHolders((seat) => seat.renew(renewal));
-    const isAlive = !this.isRevoked && (await this.#renewals.track(ttl, send)) && !this.isRevoked;
+    return this.#renewWith(() => renewals.track(ttl, send));
+  }
+
+  /** Like `renew`, for members that renew themselves. */
+  renewNow(): Promise<boolean> {
+    return this.#renewWith(() => this.#sendToHolders((seat) => seat.renewNow()));
+  }
+
+  async #renewWith(send: () => Promise<boolean>): Promise<boolean> {
+    const isAlive = !this.isRevoked && (await send()) && !this.isRevoked;
     // Reacquire the lock on members that lost it. Otherwise every transient failure would shrink the majority
     // permanently.
     if (isAlive) this.#lateMembers?.rejoinAll();
