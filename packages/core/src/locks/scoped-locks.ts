@@ -87,6 +87,11 @@ export class ScopedLocks implements Locks {
     return own && scopes.get(own);
   }
 
+  /** Like `scopeOf`, but returns `undefined` for a wrapper too, which may send a key elsewhere. */
+  static unwrappedScopeOf(locks: Locks): Scope | undefined {
+    return scopes.get(locks);
+  }
+
   /**
    * Returns the instance and the key that `locks.tryAcquire(key)` reaches, or `undefined` unless it immediately reaches
    * exactly one. A wrapper may rewrite keys, and a recipe that bypassed it would then take a different lock.

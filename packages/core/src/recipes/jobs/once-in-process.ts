@@ -2,11 +2,34 @@ import type { Lock } from "../../api/lock.js";
 import type { Locks } from "../../api/locks.js";
 import type { TryOptions } from "../../api/options.js";
 import { ScopedLocks } from "../../locks/scoped-locks.js";
+import { guaranteesOfKey } from "../../combinators/wrapper.js";
+import { newClaimId } from "../../contract/claim-request.js";
+import { isLease } from "../../contract/claim.js";
 import { sharedByCopies } from "../../copies/shared.js";
 import { isLockError } from "../../errors/classify.js";
 
 /** The `Locks` that have already emitted the `ONCE_IN_PROCESS` warning. */
 const warned = sharedByCopies("warnedInProcess", new WeakSet<Locks>());
+
+/**
+ * True if the key's backend is known to have no leases. Otherwise a job finds that out by a try that fails, which emits
+ * `abandoned`.
+ */
+export function lacksLeases(locks: Locks, key: string, ttl: number): boolean {
+  const scope = ScopedLocks.unwrappedScopeOf(locks);
+  if (scope === undefined) return false;
+  const { provider } = scope.coordinator;
+  const fullKey = scope.prefix + key;
+  try {
+    if (guaranteesOfKey(provider, fullKey).alive === "lease") return false;
+    // A user's wrapper around a route has the guarantees of the weakest backend. A claim is exact, and sends nothing.
+    const request = { key: fullKey, id: newClaimId(), owner: scope.defaults.owner, ttl, limit: 1, join: false };
+    return !isLease(provider.claim({ ...request, mode: "exclusive" }));
+  } catch {
+    // The job's try reports the same error.
+    return false;
+  }
+}
 
 /** True if the error means that the backend cannot keep a lock after its process exits. */
 export function endsWithProcess(error: unknown): boolean {

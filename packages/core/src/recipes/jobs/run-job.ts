@@ -5,7 +5,7 @@ import { awaitConfirmation } from "../../engine/claims/background-releases.js";
 import { ScopedLocks } from "../../locks/scoped-locks.js";
 import { hadNoEffect, isRetryable } from "../../errors/classify.js";
 import { LockHandle } from "../../engine/holds/lock-handle.js";
-import { endsWithProcess, tryInProcess } from "./once-in-process.js";
+import { endsWithProcess, lacksLeases, tryInProcess } from "./once-in-process.js";
 import { backoff, delay } from "../../time/delay.js";
 import { monotonicNow } from "../../time/clock.js";
 import { type TryRoutine, tryRoutine } from "../../engine/waiting/try-once.js";
@@ -91,7 +91,7 @@ async function tryJob<Result>(
   const { firstTtl: ttl, maxHold, owner } = job;
   const options = { ...definedOptions({ ttl, maxHold, owner }), [tryRoutine]: routine, [internalOptions]: internal };
   let hasBegun = false;
-  let inProcess = false;
+  let inProcess = lacksLeases(locks, key, ttl);
   let marked: Promise<void> | undefined;
   const runLeased = (lock: Lock): Promise<Result> => {
     hasBegun = true;
