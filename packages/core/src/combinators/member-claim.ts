@@ -17,7 +17,7 @@ import { noReplyError, withDeadline } from "../time/with-deadline.js";
 import type { CombinedRenewal } from "./pending-renewals.js";
 
 const maxPollDelayMs = 200;
-/** How long `release` retries before it settles and leaves further retries to the background. */
+/** The length of the first round of a release's retries. `TrackedClaim` then goes on for one ttl. */
 const releaseTimeoutMs = 10_000;
 
 /** The options of a `MemberClaim`. */
@@ -239,16 +239,20 @@ export class MemberClaim {
   }
 
   /**
-   * Releases the claim. Resolves with `undefined` once the member confirms it. Otherwise resolves with the error, and
-   * keeps retrying in the background. Never rejects.
+   * Releases the claim. Resolves with `undefined` once the member confirms it. Otherwise resolves with the error
+   * when the last retry has failed, because a quorum or migration keeps this result. Never rejects.
    */
   release(): Promise<unknown> {
     this.stopRenewing();
     this.#stopListening();
     this.#token = undefined;
     if (this.#isClean) return Promise.resolve();
-    const until = monotonicNow() + Math.min(this.#request.ttl, releaseTimeoutMs);
-    this.#releasing ??= this.#tracked.release(until, { background: true }, () => {});
+    this.#releasing ??= new Promise((resolve) => {
+      const until = monotonicNow() + Math.min(this.#request.ttl, releaseTimeoutMs);
+      const onDone = (): void => resolve(firstRound);
+      const firstRound = this.#tracked.release(until, { background: true }, onDone);
+      this.#tracked.onReleased(() => resolve(undefined));
+    });
     return this.#releasing;
   }
 

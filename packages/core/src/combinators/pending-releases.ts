@@ -23,7 +23,7 @@ export class PendingReleases {
     this.#claims.set(claim, released);
   }
 
-  /** Waits for the releases that are pending now. Rejects if one fails, which is then retried in the background. */
+  /** Waits for the releases that are pending now. Rejects if one has failed for good. */
   async confirmed(key: string): Promise<void> {
     const failures = await Promise.all(this.#claims.values());
     const failure = failures.find((reason) => reason !== undefined);

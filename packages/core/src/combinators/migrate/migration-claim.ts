@@ -45,6 +45,7 @@ export abstract class MigrationClaim implements Required<
   readonly lost: Signal = this.#lost.signal;
   readonly #state: MigrationState;
   readonly #renewsLeases: boolean;
+  readonly #callTimeoutMs: number;
   readonly #releases = new PendingReleases();
   readonly #renewals = new PendingRenewals();
   readonly #attempts = new ClaimSteps("the migration");
@@ -70,6 +71,7 @@ export abstract class MigrationClaim implements Required<
     this.request = request;
     this.#state = state;
     this.#renewsLeases = renewsLeases;
+    this.#callTimeoutMs = Math.min(maxCallTimeoutMs, request.ttl);
     this.#claims = [this.#createClaim(0), this.#createClaim(1)];
     const raise = (floor: FencingToken) => this.sendToBoth((claim) => claim.raise(floor));
     if (state.raisesTokens) this.raise = raise;
@@ -264,7 +266,9 @@ export abstract class MigrationClaim implements Required<
     this.#holder = claims.find(({ token }) => token === undefined)?.claim.holder;
     if (this.request.join || this.#isReleased) return undefined;
     this.#replace((claim) => claims.includes(claim));
-    await settledWithin(Math.max(1, deadline - monotonicNow()), [this.#releases.confirmed(this.request.key)]);
+    // The retries of a release can outlast the deadline, which would turn the denial into a timeout.
+    const waitMs = Math.min(this.#callTimeoutMs, deadline - monotonicNow());
+    await settledWithin(Math.max(1, waitMs), [this.#releases.confirmed(this.request.key)]);
     return undefined;
   }
 
@@ -281,9 +285,8 @@ export abstract class MigrationClaim implements Required<
   }
 
   #createClaim(side: 0 | 1): MemberClaim {
-    const callTimeoutMs = Math.min(maxCallTimeoutMs, this.request.ttl);
     const claim: MemberClaim = new MemberClaim(newClaim(this.#state.sides[side], this.request), this.request, {
-      callTimeoutMs,
+      callTimeoutMs: this.#callTimeoutMs,
       onUncertain: (reason) => {
         if (!this.#claims.includes(claim)) return;
         if (this.#isComplete) this.#lost.abort(reason);

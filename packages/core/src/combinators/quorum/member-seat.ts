@@ -10,10 +10,7 @@ import type { PendingReleases } from "../pending-releases.js";
 import type { CombinedRenewal } from "../pending-renewals.js";
 import type { QuorumMember } from "./quorum-members.js";
 
-/**
- * A member with this many unconfirmed releases gets no new attempt, because each release is retried for several
- * seconds.
- */
+/** A member with this many unconfirmed releases gets no new attempt, because each release is retried for a ttl. */
 const maxPendingReleases = 3;
 
 /** One round's claim on one member. Once the seat is closed, it never holds the lock again. */
