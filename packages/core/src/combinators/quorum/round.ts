@@ -47,6 +47,8 @@ export class Round {
   #holdingAtRelease: Round["holding"] = [];
   #isWon = false;
   #isClosed = false;
+  /** True once the members have refused a request of the hold. Their seats are empty, so the release finds no miss. */
+  #hasLostMajority = false;
 
   constructor(context: RoundContext) {
     this.#context = context;
@@ -80,6 +82,7 @@ export class Round {
 
   /** Set once the members that have missed the hold rule out a majority. */
   get missingAtRelease(): MissingHold | undefined {
+    if (this.#hasLostMajority) return "lost";
     const { members, needed } = this.#context;
     return missingOnMembers(this.#holdingAtRelease, members.length - needed);
   }
@@ -279,7 +282,8 @@ export class Round {
     const seats = this.#seats.filter((seat) => seat.held !== undefined || seat.isJoining);
     const votes = await countVotes(seats.map(send), needed);
     if (votes.yes >= needed) return !this.#isClosed;
-    if (votes.yes + votes.failed.size < needed) return false;
-    throw noMajorityError(seats, needed, votes.failed, request.key);
+    if (votes.yes + votes.failed.size >= needed) throw noMajorityError(seats, needed, votes.failed, request.key);
+    this.#hasLostMajority ||= !this.#isClosed && !this.isRevoked;
+    return false;
   }
 }

@@ -153,3 +153,16 @@ test.each(["from", "to"] as const)("a migration reports a loss on its %s side", 
   await sides[side].forceRelease!("k");
   expect(await lock.release()).toBe(false);
 });
+
+test("a quorum reports the loss although a local waiter's reservation has already found it", async () => {
+  const provider = quorum([memoryProvider(), memoryProvider(), memoryProvider()]);
+  const { locks, events, evict } = await open(provider);
+  const handoff = { local: 2 };
+  const lock = await locks.acquire("k", { handoff });
+  await evict();
+  await using rivals = await createLocks(provider);
+  await using _ = await rivals.acquire("k");
+  await expect(locks.acquire("k", { handoff, waitTimeout: 1_500 })).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
+  expect(await lock.release()).toBe(false);
+  expect(events).toEqual(["lost"]);
+});
