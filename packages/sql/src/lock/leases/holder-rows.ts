@@ -24,6 +24,10 @@ const unlimited = 2 ** 31;
 const releaseBatchesPerSweep = 32;
 /** Fewer abandoned rows do not slow down the attempts on their key, and are left to the sweep. */
 const minAbandonedRows = 32;
+/** A try has only one chance, so it waits until an uncommitted row cannot be that of another reader. */
+const tryInsertWaitMs = 200;
+/** A waiter tries again, and would keep a connection from other calls for as long as it waits for the row. */
+const waiterInsertWaitMs = 1;
 
 export type ClaimKey = Pick<ClaimRequest, "key" | "id">;
 
@@ -67,8 +71,11 @@ export class HolderRows {
     await this.#leases.table.query(renew, emptyRenewal, limits);
   }
 
-  /** Reads the state of the claims' key, and inserts its lease row if there is none. */
-  async read(claims: readonly ClaimKey[], limits: CallLimits): Promise<Occupancy> {
+  /**
+   * Reads the state of the claims' key, and inserts its lease row if there is none. Resolves with `undefined` if a
+   * transaction holds the lock through a row that it has inserted and not committed.
+   */
+  async read(claims: readonly ClaimRequest[], limits: CallLimits): Promise<Occupancy | undefined> {
     const { key, claims: ids } = this.#bindingsOf(claims);
     for (;;) {
       const sentAt = monotonicNow();
@@ -79,7 +86,8 @@ export class HolderRows {
         if (Number(row["abandoned"]) >= minAbandonedRows) void this.#deleteAbandoned(key);
         return snapshot;
       }
-      await this.#query(this.#statements.insertLease, { key }, limits);
+      const waitMs = claims.every(({ join }) => join) ? waiterInsertWaitMs : tryInsertWaitMs;
+      if (!(await this.#insertLease(key, waitMs, limits))) return undefined;
     }
   }
 
@@ -234,6 +242,19 @@ export class HolderRows {
   async evict(claim: ClaimKey, token: FencingToken, limits: CallLimits): Promise<void> {
     await this.#query(this.#statements.evict, { ...this.#bindings(claim), token: String(token) }, limits);
     await this.syncLeaseExpiry(claim.key, limits);
+  }
+
+  /** Resolves with false if another session's uncommitted row is in the way. */
+  #insertLease(key: string, waitMs: number, limits: CallLimits): Promise<boolean> {
+    return this.#withTable(limits, async (run) => {
+      try {
+        await run(this.#statements.insertLease, { key, wait: String(waitMs) });
+        return true;
+      } catch (error) {
+        if (await this.#leases.table.statements.isRowLocked?.(run, error)) return false;
+        throw error;
+      }
+    });
   }
 
   /** Deletes one batch at a time, which leaves the other connections to the callers. */

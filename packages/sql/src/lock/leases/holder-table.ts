@@ -78,7 +78,8 @@ export class HolderTable implements HoldTable {
   /** Converts an exclusive holder to a reader. Resolves with false if the claim does not hold the lock. Idempotent. */
   async downgrade(request: ClaimRequest, limits: CallLimits): Promise<boolean> {
     if (await this.rows.downgrade(request, newGroupName({ ...request, mode: "shared" }), limits)) return true;
-    if ((await this.rows.read([request], limits)).presentCount > 0) return true;
+    const snapshot = await this.rows.read([request], limits);
+    if (snapshot !== undefined && snapshot.presentCount > 0) return true;
     await this.rows.deletePending([request], limits);
     return false;
   }
@@ -117,6 +118,7 @@ export class HolderTable implements HoldTable {
       const [first] = waiting;
       if (first === undefined) break;
       const snapshot = await this.rows.read(waiting, limits);
+      if (snapshot === undefined) break;
       this.rows.check(snapshot, first.key);
       if (snapshot.presentCount > 0) {
         const recovered = await this.#recoverHolds(waiting, first.ttl, snapshot, limits);

@@ -23,7 +23,18 @@ export function transferLease(
     let skipped: { readonly version: string; readonly until: string } | undefined;
     for (let attempt = 0; attempt < maxAttempts; attempt++) {
       const bindings = { key: storedKey, source, claim: target, owner, ttl, deadline: clock.at(limits.deadline) };
-      const { affected } = await run(statements.transfer, { ...bindings, version: 0, until: 0, ...skipped });
+      const updating = run(statements.transfer, { ...bindings, version: 0, until: 0, ...skipped });
+      const affected = await updating.then(
+        (reply) => reply.affected,
+        async (error: unknown) => {
+          // MySQL and MariaDB wait for a row that a transaction has locked, even if the update would skip it.
+          if (!(await statements.isRowLocked?.(run, error))) throw error;
+          const [locked] = (await run(statements.holder, { key: storedKey })).rows;
+          if ([source, target].includes(textOf(locked?.["claim"] ?? ""))) throw error;
+          return undefined;
+        },
+      );
+      if (affected === undefined) return undefined;
       const { rows } = await run(statements.holder, { key: storedKey }).catch((cause: unknown) => {
         // The error may claim that nothing took effect, which is true of the read but not of the update.
         const message = `Cannot confirm the transfer of "${key}": ${messageOf(cause)}`;

@@ -53,7 +53,10 @@ export interface HolderStatements {
   readonly unitsPerMs: bigint;
   /** Encodes an owner label for the JSON in `:entering`. By default, labels are not encoded. */
   readonly encodeForJson?: (text: string) => string;
-  /** Inserts a free lease row unless the key already has a row. */
+  /**
+   * Inserts a free lease row unless the key already has a row. On PostgreSQL, it waits at most `:wait` milliseconds for
+   * a row that another session has inserted and not committed.
+   */
   readonly insertLease: string;
   /**
    * Selects the `Occupancy` of each of the `:keys` from the point of view of the `:claims`. Numbers are returned as

@@ -93,6 +93,11 @@ export interface LeaseStatements {
   readonly deleteOld: string;
   /** Returns a row while a sweep may have locked the row of `:key`. Not on SQLite, which has no row locks. */
   readonly mayBeSwept?: string | undefined;
+  /**
+   * Resolves with true if a statement failed with `error` only because another session has locked its row. Rejects if
+   * the whole table is locked. Not on SQLite.
+   */
+  readonly isRowLocked?: ((run: RunStatement, error: unknown) => Promise<boolean>) | undefined;
   /** ms that sweeping may take. */
   readonly sweepTimeoutMs: number;
 }

@@ -301,6 +301,11 @@ WHERE \`key\` = :key AND claim = :claim AND version = CAST(:version AS SIGNED) A
   SELECT \`key\` FROM ${table} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) AND ${isOld}
   LIMIT 128 FOR UPDATE SKIP LOCKED
 ) AS old ${joined} ON lease.\`key\` = old.\`key\` WHERE ${assertWritable}`,
+    async isRowLocked(run, error) {
+      if (codeOf(error) !== lockWaitTimeout) return false;
+      await run(touch, {});
+      return true;
+    },
     sweepTimeoutMs: 2_000,
   };
 }

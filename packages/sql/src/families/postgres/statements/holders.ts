@@ -80,7 +80,11 @@ UPDATE ${holders} AS mine SET expires = ${expires} FROM lease WHERE ${isLiveHold
       `(SELECT pg_catalog.count(*) FROM pg_catalog.pg_attribute WHERE attrelid = class.oid AND attname = '${legacyGroupColumn}') AS old`,
     ),
     unitsPerMs: 1_000n,
-    insertLease: `INSERT INTO ${leases} (key, claim, owner, version, expires, day) VALUES (:key, '', '', 0, 0, ${today})
+    // The commit does not wait for the disk, because a rival that timed out meanwhile would take the free row for a
+    // transaction's lock. The commit of the join makes the row durable.
+    insertLease: `WITH setting AS (SELECT pg_catalog.set_config('lock_timeout', CAST(:wait AS text), true),
+  pg_catalog.set_config('synchronous_commit', 'off', true))
+INSERT INTO ${leases} (key, claim, owner, version, expires, day) SELECT :key, '', '', 0, 0, ${today} FROM setting
 ON CONFLICT DO NOTHING`,
     readOccupancy: `SELECT lease.key, lease.claim, CAST(lease.version AS text) AS version, CAST(lease.expires AS text) AS expires,
   CAST(lease.clock AS text) AS clock, pg_catalog.count(CASE WHEN ${isAlive} THEN 1 END) AS others,

@@ -1,4 +1,9 @@
-import { readerPrefix, type ServerLeaseStatements, type TakeResult } from "../../contract/statements/leases.js";
+import {
+  readerPrefix,
+  type RunStatement,
+  type ServerLeaseStatements,
+  type TakeResult,
+} from "../../contract/statements/leases.js";
 import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKey, textOf } from "../../tables/stored-key.js";
@@ -173,6 +178,11 @@ FROM own WHERE lease.key = own.key AND lease.key = ANY (ARRAY(SELECT key FROM ow
   // This no-op write distinguishes a locked table from a locked row: it fails only if another session has locked the
   // whole table.
   const touch = `UPDATE ${table} SET day = day WHERE false`;
+  const isRowLocked = async (run: RunStatement, error: unknown): Promise<boolean> => {
+    if (codeOf(error) !== lockNotAvailable) return false;
+    await run(touch, {});
+    return true;
+  };
   const incrementVersion = issueToken(table, `VALUES (:key, :claim, :owner, ${tokenColumns})`);
   const guardedIncrement = issueToken(table, `VALUES (:key, :claim, :owner, ${tokenColumns})`, passesGuard);
   const deleteLeases = (selection: string): string => `DELETE FROM ${table}
@@ -213,9 +223,8 @@ FROM ${table} WHERE key = ''`,
           isOld: Number(old) === 1,
         };
       } catch (error) {
-        // Either another claim is inserting the row and has not committed yet, or the whole table is locked.
-        if (codeOf(error) !== lockNotAvailable) throw error;
-        await run(touch, {});
+        if (!(await isRowLocked(run, error))) throw error;
+        // Another claim is inserting the row and has not committed yet.
         return {};
       }
     },
@@ -229,8 +238,7 @@ FROM ${table} WHERE key = ''`,
         }
         return results;
       } catch (error) {
-        if (codeOf(error) !== lockNotAvailable) throw error;
-        await run(touch, {});
+        if (!(await isRowLocked(run, error))) throw error;
         // Only a row is blocked. The caller now tries each lease alone, so that the others do not wait for it.
         return new Map();
       }
@@ -287,6 +295,7 @@ WHERE key = :key AND claim = :claim AND version = CAST(:version AS bigint) AND e
     // IS TRUE keeps the planner from using the index on `day`.
     deleteOld: deleteLeases(`${isListedKey} AND (${isOld}) IS TRUE`),
     mayBeSwept: `SELECT 1 FROM ${table} AS lease WHERE key = :key AND ${isOld} AND ${isLockedByWriter}`,
+    isRowLocked,
     sweepTimeoutMs: 2_000,
   };
 }
