@@ -3,6 +3,9 @@ import type { AcquireOptions } from "@dlock/core";
 import type { TestContext } from "../../context/context.js";
 import type { ConformanceTest } from "../../context/conformance-test.js";
 import { assertKeepsOut } from "../../context/observations.js";
+import { acquireInTurn } from "../../context/waiting-claims.js";
+import type { Peer } from "../../harness/harness.js";
+import { sleep } from "../../time/clock.js";
 import { handledLater } from "../../time/deadlines.js";
 
 /** Tests of `Locks.forceRelease` and of the provider methods that it uses, `revoke` and `evict`. */
@@ -100,7 +103,64 @@ export const forcedRelease: readonly ConformanceTest[] = [
       }
     },
   },
+  {
+    id: "force/eviction-wakes",
+    title: "an eviction wakes a waiter",
+    offer: ["evict", "inspect", "waitTurn"],
+    async run(context) {
+      const [local, remote] = [await context.peer(), await context.peer()];
+      const key = context.key();
+      await context.acquireWithin(context.claim(local, { key, owner: "the holder" }));
+      const waiting = handledLater(acquireInTurn(context, context.claim(remote, { key })));
+      // The first turns may be early, as while the waiter subscribes, and would find the lock without a wake-up.
+      await sleep(context.slackMs);
+      await evict(local, key, "the holder");
+      await context.wokenWithin(context.slackMs, waiting, "the waiter");
+    },
+  },
+  {
+    id: "force/evicts-one",
+    title: "an eviction ends only the hold that it names, and leaves the other holders and the waiters",
+    offer: ["evict", "inspect"],
+    async run(context) {
+      const [local, remote] = [await context.peer(), await context.peer()];
+      const operator = await context.locks(remote);
+      const { modes, order } = context.harness.guarantees;
+      const accesses = { exclusive: {}, shared: { mode: "shared" }, semaphore: { limit: 2 } } as const;
+      for (const mode of modes) {
+        const request = { key: context.key(), ...accesses[mode] };
+        const { key } = request;
+        const others = mode === "exclusive" ? [] : ["another holder"];
+        for (const owner of ["the holder", ...others]) {
+          await context.acquireWithin(context.claim(local, { ...request, owner }));
+        }
+        // Only a queue promises to remember a waiter, and the order shows whether it did.
+        const hasQueue = mode === "exclusive" && order === "fifo";
+        const [first, second] = [context.claim(remote, { key }), context.claim(remote, { key })];
+        for (const waiter of hasQueue ? [first, second] : []) assert.equal(await context.tryAcquire(waiter), undefined);
+        await evict(remote, key, "the holder");
+        if (hasQueue) {
+          await context.assertStaysBehind(second, "a waiter overtook an earlier waiter after an eviction");
+          await context.acquireWithin(first);
+        } else {
+          const { holders } = await operator.inspect(key);
+          assert.deepEqual(
+            holders.map(({ owner }) => owner),
+            others,
+            `the eviction of one ${mode} hold left the wrong holders`,
+          );
+        }
+      }
+    },
+  },
 ];
+
+async function evict({ provider }: Peer, key: string, owner: string): Promise<void> {
+  const status = await provider.inspect?.(key, { keepTokens: true });
+  const holder = status?.holders.find((candidate) => candidate.owner === owner);
+  assert.ok(holder !== undefined, "inspect does not show the holder");
+  await provider.evict?.(key, holder.fencingToken);
+}
 
 /** Acquires a lock in one peer. `shown` is its token as another peer sees it through `inspect`. */
 async function setUpHold(context: TestContext, options: AcquireOptions) {

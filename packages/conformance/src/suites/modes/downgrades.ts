@@ -73,6 +73,24 @@ export const downgrades: readonly ConformanceTest[] = [
     },
   },
   {
+    id: "shared/downgrade-owner",
+    title: "a downgrade keeps the owner of the hold",
+    exempt: withoutShared,
+    offer: ["downgrade", "inspect"],
+    async run(context) {
+      const [local, remote] = [await context.peer(), await context.peer()];
+      const key = context.key();
+      const holder = context.claim(local, { key, owner: "the holder" });
+      await context.acquireWithin(holder);
+      assert.equal(await holder.downgrade?.(), true);
+      const status = await remote.provider.inspect?.(key);
+      assert.deepEqual(
+        status?.holders.map(({ owner }) => owner),
+        ["the holder"],
+      );
+    },
+  },
+  {
     id: "shared/lost-downgrade",
     title: "downgrading a hold that has ended fails and does not downgrade the next holder",
     exempt: withoutShared,

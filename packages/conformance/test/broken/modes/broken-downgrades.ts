@@ -57,3 +57,15 @@ export class DowngradesWithoutOwnerCheck extends ModelStore {
     return super.downgrade({ ...request, id: hold?.id ?? request.id });
   }
 }
+
+/** Writes the reader's record without the label of the writer that it replaces. */
+export class LosesOwnerOnDowngrade extends ModelStore {
+  override downgrade(request: ClaimRequest): boolean {
+    const { key, id } = request;
+    this.holds.set(
+      key,
+      this.held(key).map((hold) => (hold.id === id ? { ...hold, owner: "" } : hold)),
+    );
+    return super.downgrade(request);
+  }
+}

@@ -140,6 +140,10 @@ export const modeDefects: Readonly<Record<string, Defect>> = {
     breaks: "shared/downgrade",
     also: { "the writer is admitted whenever it tries to acquire": ["shared/downgrade-gap"] },
   },
+  "loses the owner in a downgrade": {
+    harness: over(() => new downgrades.LosesOwnerOnDowngrade()),
+    breaks: "shared/downgrade-owner",
+  },
   "downgrades without checking the owner": {
     harness: over(() => new downgrades.DowngradesWithoutOwnerCheck()),
     breaks: "shared/lost-downgrade",

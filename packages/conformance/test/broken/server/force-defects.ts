@@ -1,7 +1,10 @@
 import type { Harness } from "@dlock/conformance";
 import type { FencingToken, LockProvider } from "@dlock/core";
 import { memoryHarness } from "../../memory-harness.js";
+import { family } from "../../model/model-provider.js";
+import { withProvider } from "../../model/with-provider.js";
 import type { Defect } from "../defect.js";
+import { type EvictingStore, EvictsAllHolders, EvictsWaiters, SkipsWakeUpOnEviction } from "./broken-evictions.js";
 
 /** The memory provider, with some methods overridden for each peer. */
 function withMethods(methods: (provider: LockProvider) => Partial<LockProvider>): Harness {
@@ -11,6 +14,13 @@ function withMethods(methods: (provider: LockProvider) => Partial<LockProvider>)
     return { ...peer, provider: { ...peer.provider, ...methods(peer.provider) } };
   };
   return { ...harness, open, openLinked: open };
+}
+
+/** The model provider, with the store's `evict`. */
+function overStore(store: EvictingStore): Harness {
+  const evict = async (key: string, token: FencingToken) => store.evict(key, token);
+  const model = { store, guarantees: family, offers: ["raise", "downgrade", "evict"] } as const;
+  return withProvider((provider) => ({ ...provider, evict }), model);
 }
 
 const tokensOf = async (provider: LockProvider, key: string) =>
@@ -24,6 +34,7 @@ export const forceDefects: Readonly<Record<string, Defect>> = {
   "evicts without checking the fencing token": {
     harness: () => withMethods((provider) => ({ evict: async (key) => void (await provider.forceRelease!(key)) })),
     breaks: "force/other-token",
+    also: { "it ends the other holds too": ["force/evicts-one"] },
   },
   "revokes all readers together": {
     harness: () =>
@@ -38,5 +49,18 @@ export const forceDefects: Readonly<Record<string, Defect>> = {
   "ignores evictions": {
     harness: () => withMethods(() => ({ evict: async () => {} })),
     breaks: "force/silent-holder",
+    also: { "these tests evict a holder too": ["force/eviction-wakes", "force/evicts-one"] },
+  },
+  "wakes no waiter after an eviction": {
+    harness: () => overStore(new SkipsWakeUpOnEviction()),
+    breaks: "force/eviction-wakes",
+  },
+  "evicts the other holders too": {
+    harness: () => overStore(new EvictsAllHolders()),
+    breaks: "force/evicts-one",
+  },
+  "empties the queue in an eviction": {
+    harness: () => overStore(new EvictsWaiters()),
+    breaks: "force/evicts-one",
   },
 };
