@@ -106,7 +106,8 @@ async function main(): Promise<void> {
   const specifier = isAbsolute(module) ? pathToFileURL(module).href : module;
   const { open } = (await import(specifier)) as { open: (...args: readonly string[]) => Promise<Peer> };
   const peer = await open(...args);
-  const holder = new HolderProcess(peer, await createLocks(peer.provider));
+  // Core rightly warns of the pauses and expiries that the tests provoke, but the adapter's author can do nothing there.
+  const holder = new HolderProcess(peer, await createLocks(peer.provider, { on: { warning() {} } }));
   const respond = (message: HolderResponse): void => {
     process.send?.(message);
   };

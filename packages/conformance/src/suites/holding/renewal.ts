@@ -97,7 +97,8 @@ export const renewal: readonly ConformanceTest[] = [
     async run(context) {
       const counted = countCalls((await context.peer()).provider);
       const locks = await context.locks(counted);
-      const lock = await locks.acquire(context.key(), { ttl: Math.ceil(context.ttl / 8) });
+      // Core warns of a ttl below 100 ms.
+      const lock = await locks.acquire(context.key(), { ttl: Math.max(100, Math.ceil(context.ttl / 8)) });
       const span = 8 * lock.ttl;
       await sleep(span);
       const renewals = counted.calls("renew");

@@ -67,10 +67,10 @@ export const onlyOnce: readonly ConformanceTest[] = [
         running = true;
         return abortTime(signal);
       };
-      const work = handledLater(context.retryTransientErrors(() => once(runner, key, { ttl }, task)));
+      const work = handledLater(context.retryTransientErrors(() => once(runner, key, { ttl, atLeast: 0 }, task)));
       await context.until(() => running, 2 * context.slackMs, "the task");
       peer.link.freeze();
-      const next = () => context.retryTransientErrors(() => once(other, key, { ttl }, () => "it runs"));
+      const next = () => context.retryTransientErrors(() => once(other, key, { ttl, atLeast: 0 }, () => "it runs"));
       await context.until(async () => (await next()) !== undefined, ttl + context.slackMs, "the next run");
       await assert.rejects(
         context.within(context.slackMs, work, "the task of the partitioned runner"),
@@ -182,7 +182,8 @@ async function assertNextRunAt(
 ): Promise<void> {
   // The previous run may have begun at any time up to now.
   const latest = atLeast + 2 * context.slackMs;
-  const next = () => context.retryTransientErrors(() => once(locks, key, { ttl: context.ttl }, () => now() - since));
+  const options = { ttl: context.ttl, atLeast: 0 };
+  const next = () => context.retryTransientErrors(() => once(locks, key, options, () => now() - since));
   let ran: { readonly result: number } | undefined;
   const hasRun = async (): Promise<boolean> => {
     ran = await next();
