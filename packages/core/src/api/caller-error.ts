@@ -18,7 +18,7 @@ export function errorForCaller(error: unknown, replaces: unknown = error): unkno
   const shouldNamePause = pauseMs > (hasHolder ? minPauseBesideHolderMs : 0) && !error.message.includes(pauseText);
   const own = shouldNamePause || delivered.has(error) || !Object.isExtensible(error) ? copyOf(error) : error;
   if (shouldNamePause) {
-    const pause = `Meanwhile, ${pauseText} for at least ${Math.round(pauseMs)} ms, which may be the real cause.`;
+    const pause = `The timeout was noticed ${Math.round(pauseMs)} ms late because ${pauseText}, which may be the real cause.`;
     own.message = `${error.message.replace(/\.$/, "")}. ${pause}`;
   }
   delivered.set(own, error);
@@ -26,7 +26,8 @@ export function errorForCaller(error: unknown, replaces: unknown = error): unkno
   return own;
 }
 
-function copyOf(error: Error): Error {
-  const copy = new Error(error.message, "cause" in error ? { cause: error.cause } : undefined);
+/** Returns an error of the same class and with the same fields. The original may be shared, so it must not change. */
+export function copyOf(error: Error, message: string = error.message): Error {
+  const copy = new Error(message, "cause" in error ? { cause: error.cause } : undefined);
   return Object.setPrototypeOf(Object.assign(copy, error), Object.getPrototypeOf(error) as object) as Error;
 }

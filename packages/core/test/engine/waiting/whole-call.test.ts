@@ -1,0 +1,90 @@
+// A call of several steps gives each only the time that is left. Its errors must describe the call, not the step.
+import { createLocks, type Locks } from "@dlock/core";
+import { memoryProvider } from "@dlock/core/memory";
+import { acquirePermits, withLocks, withPermits } from "@dlock/core/recipes";
+import { describe, expect, test } from "vitest";
+import { faulty, never, sleep, stall, useVirtualTime } from "../../support.js";
+
+useVirtualTime();
+
+const waitTimeout = 10_000;
+const gate = "b#dlock:gate";
+const failure = (call: Promise<unknown>): Promise<Error> =>
+  call.then(
+    () => expect.unreachable(),
+    (error: Error) => error,
+  );
+const takePermits = (locks: Locks) => withPermits(locks, "b", { permits: 2, limit: 2, waitTimeout }, () => {});
+
+/** Opens locks whose attempts for one key get no reply, and a rival whose attempts all do. */
+async function openWithSilentKey(silentKey: string): Promise<{ locks: Locks; rival: Locks }> {
+  const inner = memoryProvider();
+  const provider = faulty({ tryAcquire: (send, _, { key }) => (key === silentKey ? never() : send()) }, inner);
+  return { locks: await createLocks(provider), rival: await createLocks(inner) };
+}
+
+describe.for<[name: string, firstKey: string, call: (locks: Locks) => Promise<unknown>]>([
+  ["withLocks", "a", (locks) => withLocks(locks, ["a", "b"], { waitTimeout }, () => {})],
+  ["withPermits", gate, takePermits],
+])("%s, after a long wait for its first lock,", ([, firstKey, call]) => {
+  async function failWith(leftMs: number): Promise<Error> {
+    const { locks, rival } = await openWithSilentKey("b");
+    rival.on("warning", () => {});
+    const first = await rival.acquire(firstKey);
+    setTimeout(() => void first.release(), waitTimeout - leftMs);
+    return failure(call(locks));
+  }
+
+  test("does not blame the backend for a reply that is a little late", async () => {
+    const message = '"b" was not free within 10000 ms';
+    expect(await failWith(400)).toMatchObject({ code: "LOCK_TIMEOUT", key: "b", waitTimeout, message });
+  });
+
+  test("still reports a silent backend", async () => {
+    expect(await failWith(700)).toMatchObject({ code: "LOCK_BACKEND", key: "b" });
+  });
+});
+
+test("a set that runs out of time in a backlog names its whole waitTimeout", async () => {
+  const inner = memoryProvider();
+  const locks = await createLocks(faulty({ tryAcquire: (send) => sleep(50).then(send) }, inner));
+  const firstKeys = Array.from({ length: 300 }, (_, index) => `a${index}`);
+  const held = await (await createLocks(inner)).acquireAll(firstKeys);
+  const calls = Promise.allSettled(firstKeys.map((key) => locks.acquireAll([key, `then ${key}`], { waitTimeout })));
+  await sleep(waitTimeout - 80);
+  await held.release();
+  const messages = (await calls).flatMap((call) => (call.status === "rejected" ? (call.reason as Error).message : []));
+  const limits = messages.filter((text) => text.includes("backlog")).map((text) => /within \d+ ms/.exec(text)?.[0]);
+  expect(new Set(limits)).toEqual(new Set(["within 10000 ms"]));
+});
+
+describe("an error at the gate names the semaphore", () => {
+  test("if the backend is silent", async () => {
+    const { locks } = await openWithSilentKey(gate);
+    const error = await failure(takePermits(locks));
+    expect(error).toMatchObject({ name: "LockBackendError", code: "LOCK_BACKEND", key: "b", retryable: true });
+    expect(error.message).toMatch(/^Cannot acquire "b"/);
+    expect(error.stack).not.toContain(gate);
+  });
+
+  test("if the locks close", async () => {
+    const provider = memoryProvider();
+    const [locks, rival] = [await createLocks(provider), await createLocks(provider)];
+    await acquirePermits(rival, "b", { permits: 2, limit: 2 });
+    void failure(takePermits(rival));
+    await sleep(10);
+    const waiting = failure(takePermits(locks));
+    await sleep(10);
+    await Promise.all([locks.close(), rival.close()]);
+    expect(await waiting).toMatchObject({ code: "LOCK_CLOSED", key: "b" });
+    expect((await waiting).message).not.toContain(gate);
+  });
+});
+
+test("the hint about a pause says how late the timeout was noticed", async () => {
+  const { locks } = await openWithSilentKey("b");
+  const waiting = failure(withLocks(locks, ["a", "b"], { waitTimeout: 100 }, () => {}));
+  await sleep(10);
+  stall(2_090);
+  expect((await waiting).message).toContain("The timeout was noticed 2000 ms late because this process was paused");
+});
