@@ -1,3 +1,4 @@
+import type { LocalHold } from "@dlock/core/adapter";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { precedences } from "../../src/families/contract/statements/leases.js";
 import { QueueEntry } from "../../src/lock/queue/queue-entry.js";
@@ -15,6 +16,7 @@ function delayAfterPoll(
   { at, taken, ahead }: Record<"at" | "taken" | "ahead", number>,
   isNotified: boolean,
   changes: Partial<QueueSnapshot> = {},
+  localHold?: LocalHold,
 ): number {
   time = at;
   const view: QueueSnapshot = {
@@ -27,7 +29,7 @@ function delayAfterPoll(
     longestWaitMs: 24,
     entries: new Map([["mine", { ahead, arrival: "1" }]]),
   };
-  return entry.update({ ...view, ...changes }, isNotified);
+  return entry.update({ ...view, ...changes }, isNotified, localHold);
 }
 
 test("a notified waiter polls during the hold before its turn, not between the release and its attempt", () => {
@@ -65,6 +67,21 @@ test("a waiter that has moved to the front retries without delay only near the e
   ]);
   expect(delayAfterPoll(entry, { at: 136, taken: 118, ahead: 0 }, false)).toBeGreaterThan(0);
 });
+
+test.each([
+  { turnMs: 4, ahead: 3, delayMs: 5.6 },
+  { turnMs: 4, ahead: 2, delayMs: 2 },
+  { turnMs: 4, ahead: 0, delayMs: undefined },
+  { turnMs: 500, ahead: 3, delayMs: 30 },
+])(
+  "with turns of $turnMs ms and $ahead ahead, a waiter sleeps through a local hold, and polls $delayMs ms after it",
+  ({ turnMs, ahead, delayMs }) => {
+    const entry = new QueueEntry("key", "mine");
+    const hold = { id: "another", pollDelayMs: 250 } as LocalHold;
+    expect(delayAfterPoll(entry, { at: 101, taken: 100, ahead }, false, { longestWaitMs: 4 * turnMs }, hold)).toBe(250);
+    expect(entry.onReleaseNotification()).toBe(delayMs);
+  },
+);
 
 test("a queue is fast after several brief holds, and slow during a long one", () => {
   const paces = (...polls: readonly Record<"at" | "taken" | "ahead", number>[]) => {

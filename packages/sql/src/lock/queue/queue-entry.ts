@@ -2,10 +2,8 @@ import { type LocalHold, monotonicNow } from "@dlock/core/adapter";
 import { type Precedence, precedences } from "../../families/contract/statements/leases.js";
 import { type NewQueueEntry, queueEntryTtlMs } from "../../families/contract/statements/queue.js";
 import { isReaderGroup } from "../leases/holder-group.js";
+import { holderChangeMs, pollDelay, standbyAfterMs, standbyDelayMs } from "./poll-delay.js";
 import type { QueueSnapshot } from "./queue-rows.js";
-
-/** The assumed duration of a change of holder, when there is no measurement. */
-const holderChangeMs = 10;
 
 /** For this long after a hold begins, the next claim sends attempts instead of polls. That saves a round trip. */
 const shortHoldMs = 16;
@@ -21,13 +19,6 @@ const minPaceSample = 3;
 
 /** One hold of this length makes a queue slow. It is well above `shortHoldMs`, so that the pace seldom changes. */
 const longHoldMs = 50;
-
-/** The longest delay between polls for a claim with `ahead` entries in front of it. */
-const maxPollDelayMs = (ahead: number): number => 100 + holderChangeMs * ahead;
-
-/** Once its queue has stood still for this long, as behind a leader, an entry polls only every `standbyDelayMs`. */
-const standbyAfterMs = 60_000;
-const standbyDelayMs = 1_000;
 
 /**
  * How long a lease must stay free before a claim overtakes the entries ahead of it, whose processes may have died. This
@@ -61,6 +52,8 @@ export class QueueEntry implements NewQueueEntry {
   #refreshAt = 0;
   /** How many releases must happen before the release that frees the lease for this claim. */
   #releasesAhead = 0;
+  /** Behind a holder in this process: how soon after its release the entry must poll to keep up with the queue. */
+  #maxDelayAfterReleaseMs = Number.POSITIVE_INFINITY;
   /** The state of the queue at the first poll. The version is the time of an acquisition, in microseconds. */
   #start: { readonly version: number; readonly ahead: number } | undefined;
   /** Until this time, the claim sends attempts instead of polls. */
@@ -146,22 +139,21 @@ export class QueueEntry implements NewQueueEntry {
     if (isNext) this.#precedence = isAlone ? precedences.alone : precedences.beforeOthers;
     else this.#precedence = precedences.newcomer;
     if (remainingMs <= 0) return 0;
-    if (!free) {
-      // Make an attempt now: it either finds that this claim already holds the lease, or that it must request
-      // precedence over readers.
-      if (snapshot.holder === this.claim || isReaderGroup(snapshot.holder)) return 0;
-      if (isSubscribed) return remainingMs;
-      if (now - since >= standbyAfterMs) return Math.min(remainingMs, standbyDelayMs);
-      if (localHold?.id === snapshot.holder) return Math.min(remainingMs, localHold.pollDelayMs);
-      if (this.ahead === 0) this.#predictHoldEnd(snapshot, now);
+    // An attempt either finds that this claim already holds the lease, or that it must request precedence over readers.
+    if (!free && (snapshot.holder === this.claim || isReaderGroup(snapshot.holder))) return 0;
+    if (!free && isSubscribed) return remainingMs;
+    const localHoldDelayMs = !free && localHold?.id === snapshot.holder ? localHold.pollDelayMs : undefined;
+    if (!free && this.ahead === 0 && localHoldDelayMs === undefined) {
+      this.#predictHoldEnd(snapshot, now);
       if (this.precedence === precedences.early) return 0;
     }
-    // The first entry polls often enough to be late by at most an eighth of the hold. The others estimate their wait
-    // from how long the first has waited, and poll a little earlier. The second must learn that it has become first
-    // before the next hold ends.
-    const holds = this.ahead === 1 ? 0.5 : 0.7 * this.ahead;
-    const delayMs = this.ahead === 0 ? (now - since) / 8 : (holds * snapshot.longestWaitMs) / snapshot.length;
-    return Math.min(remainingMs, Math.max(1, delayMs), maxPollDelayMs(this.ahead));
+    const turnMs = snapshot.longestWaitMs / snapshot.length;
+    const position = { ahead: this.ahead, isHeld: !free, unchangedMs: now - since, turnMs, localHoldDelayMs };
+    // After a local release, the first entry takes the lease, and this one moves up without a further notification.
+    if (localHoldDelayMs !== undefined && this.ahead > 0) {
+      this.#maxDelayAfterReleaseMs = pollDelay({ ahead: this.ahead - 1, isHeld: true, unchangedMs: 0, turnMs });
+    }
+    return Math.min(remainingMs, pollDelay(position));
   }
 
   /**
@@ -175,7 +167,9 @@ export class QueueEntry implements NewQueueEntry {
       this.#hasSkippedPoll = true;
       return undefined;
     }
-    if (releasesAhead !== 1 || this.#hasPolledAtFront) return holderChangeMs * releasesAhead;
+    if (releasesAhead !== 1 || this.#hasPolledAtFront) {
+      return Math.min(holderChangeMs * releasesAhead, this.#maxDelayAfterReleaseMs);
+    }
     // Poll once during the next hold, so that no poll is needed between its release and this claim's attempt.
     this.#hasPolledAtFront = true;
     return acquireMs;
@@ -202,6 +196,7 @@ export class QueueEntry implements NewQueueEntry {
     this.#start ??= { version: Number(version), ahead };
     this.ahead = ahead;
     this.#failedPolls = 0;
+    this.#maxDelayAfterReleaseMs = Number.POSITIVE_INFINITY;
     this.#releasesAhead = free ? ahead - 1 : ahead;
   }
 }
