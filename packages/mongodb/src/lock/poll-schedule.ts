@@ -5,9 +5,16 @@ const maxDelayMs = 250;
 /** Once its queue has stood still for this long, as behind a leader, a waiter polls only every `standbyDelayMs`. */
 const standbyAfterMs = 60_000;
 const standbyDelayMs = 1_000;
+/**
+ * The share of the turns ahead that a waiter sleeps through. The measured turn includes the time for which earlier
+ * waiters overslept, so with a share near 1, one late waiter would make all others late, and they the next ones.
+ */
+const sleptShare = 0.35;
+/** The waiter at the head polls after this share of a turn. */
+const minSleptTurns = 0.125;
 
 /**
- * Decides when a waiter polls. It measures how fast the queue moves and sleeps through most of the expected wait, so
+ * Decides when a waiter polls. It measures how fast the queue moves and sleeps through a part of the expected wait, so
  * the waiter at the head polls often and the others seldom.
  */
 export class PollSchedule {
@@ -32,7 +39,7 @@ export class PollSchedule {
   delayMs(blockers: number): number {
     const now = monotonicNow();
     const turnMs = (now - this.#waitingSince) / Math.max(1, this.#initialBlockers - blockers);
-    const expectedMs = turnMs * Math.max(0.8 * (blockers - 1), 0.25);
+    const expectedMs = turnMs * Math.max(sleptShare * (blockers - 1), minSleptTurns);
     const delayMs = Math.max(
       2,
       this.minDelayMs(blockers),
