@@ -32,6 +32,61 @@ async function contend(clients: readonly Locks[], { key = "k", holdMs = 20, tota
   return { maxPassed, maxIdleMs };
 }
 
+describe("a standby on a quorum", () => {
+  useVirtualTime();
+
+  /** Resolves when the second client has waited for a minute. `takeover` resolves with the time of its grant. */
+  async function standBy() {
+    const { clients, members, host } = await fleet(3);
+    for (const locks of clients) locks.on("warning", () => {});
+    const held = await clients[0].acquire("k");
+    const takeover = clients[1].withLock("k", () => performance.now());
+    await sleep(60_000);
+    return { clients, members, host, held, takeover };
+  }
+
+  test("votes seldom, keeps its turn, and takes over as soon as the lock is released", async () => {
+    const { clients, members, held, takeover } = await standBy();
+    const later = clients[2].withLock("k", () => performance.now());
+    const { log } = members[1]!;
+    log.length = 0;
+    await sleep(60_000);
+    // The later waiter tries out of turn about 20 times a minute.
+    expect(log.filter((call) => call.endsWith("tryAcquire")).length).toBeLessThan(50);
+    const releasedAt = performance.now();
+    await held.release();
+    expect((await takeover) - releasedAt).toBeLessThan(20);
+    expect(await later).toBeGreaterThan(await takeover);
+  });
+
+  test("takes over as soon as the lease of a crashed holder has expired", async () => {
+    const { clients, members } = await fleet(1);
+    clients[0].on("warning", () => {});
+    const expiresAt = performance.now() + 70_000;
+    for (const { inner } of members) await claimOf(inner, { ttl: 70_000 }).tryAcquire(deadlineIn());
+    expect(await clients[0].withLock("k", () => performance.now() - expiresAt)).toBeLessThan(20);
+  });
+
+  test.each([0, 900, 1_800, 2_700])("takes at most four seconds if a release misses the host (%i)", async (ms) => {
+    const { host, held, takeover } = await standBy();
+    await sleep(ms);
+    host.stuck = true;
+    const releasedAt = performance.now();
+    await held.release();
+    expect((await takeover) - releasedAt).toBeLessThan(4_000);
+    host.stuck = false;
+  });
+
+  test("notices within about a second that the host is silent", async () => {
+    const { host, held, takeover } = await standBy();
+    host.state = "silent";
+    const releasedAt = performance.now();
+    await held.release();
+    expect((await takeover) - releasedAt).toBeLessThan(1_100);
+    host.state = "up";
+  });
+});
+
 describe("the queue of a quorum", () => {
   useVirtualTime();
 

@@ -4,7 +4,7 @@ import type { LockProvider } from "../../contract/provider.js";
 import type { Signal } from "../../contract/signal.js";
 import { monotonicNow } from "../../time/clock.js";
 import { DeadlineTimer } from "../../time/deadline-timer.js";
-import { backoff, delay } from "../../time/delay.js";
+import { backoff, delay, settledWithin } from "../../time/delay.js";
 import { onAbort } from "../../time/on-abort.js";
 import { pollDelay } from "../../time/poll-delay.js";
 import { MemberClaim, newClaim } from "../member-claim.js";
@@ -19,6 +19,12 @@ const hostCheckMs = 500;
 /** A waiter tries the quorum out of turn after one to two times this long, in case the queue is stuck. */
 const minPatienceMs = 2_000;
 const maxPollDelayMs = 200;
+/**
+ * The waiter with the turn is woken by the release, so it votes only in case the release has missed the host. It does
+ * so after this share of its wait so far. Together with a slow check of the host, the longest delay is four seconds.
+ */
+const voteDelayShare = 0.2;
+const maxVoteDelayMs = 3_500;
 const withoutRenewal = { keepAlive: false };
 
 /**
@@ -32,6 +38,8 @@ export class QueuePlace {
   readonly #directory: QueueDirectory;
   readonly #request: ClaimRequest;
   readonly #callTimeoutMs: number;
+  readonly #turnTtlMs: number;
+  readonly #since = monotonicNow();
   #entry: { readonly host: LockProvider; readonly claim: MemberClaim } | undefined;
   /** The request in flight. An aborted wait leaves it behind, and a claim must not have two. */
   #refreshing: Promise<void> | undefined;
@@ -43,6 +51,7 @@ export class QueuePlace {
     this.#directory = directory;
     this.#request = request;
     this.#callTimeoutMs = Math.min(callTimeoutMs, hostCheckMs);
+    this.#turnTtlMs = Math.max(minTurnTtlMs, Math.min(request.ttl, maxTurnTtlMs));
   }
 
   /** True if another client had the turn when the host last responded. */
@@ -67,6 +76,8 @@ export class QueuePlace {
     const stopListening = onAbort(signal, () => wait.abort());
     await Promise.race([this.#waitUntilDue(wait.signal), aborted]);
     stopListening();
+    // A watcher may still be waiting, and its timer would keep the process alive.
+    wait.abort("the wait has ended");
     this.#wait = undefined;
   }
 
@@ -131,12 +142,24 @@ export class QueuePlace {
     });
     try {
       const token = await watcher.tryAcquire(monotonicNow() + this.#callTimeoutMs, withoutRenewal);
-      if (token === undefined) return await waitTurnWithin(pollDelay(maxPollDelayMs), watcher, signal);
+      if (token === undefined) return await this.#keepTurnUntilWoken(watcher, signal);
     } finally {
       stopListening();
       void watcher.release();
     }
     await this.#pause(signal);
+  }
+
+  /** Restarts the turn's lease while the watcher waits. It ends early if the host fails or the turn has passed on. */
+  async #keepTurnUntilWoken(watcher: MemberClaim, signal: Signal): Promise<void> {
+    const entry = this.#entry;
+    const voteDelayMs = Math.min(voteDelayShare * (monotonicNow() - this.#since), maxVoteDelayMs);
+    const woken = waitTurnWithin(pollDelay(Math.max(maxPollDelayMs, voteDelayMs)), watcher, signal);
+    while (!(await settledWithin(Math.max(maxPollDelayMs, this.#turnTtlMs / 2), [woken]))) {
+      await this.refresh();
+      if (this.#entry !== entry || this.isBehind) return;
+    }
+    await woken;
   }
 
   #pause(signal: Signal): Promise<void> {
@@ -145,9 +168,8 @@ export class QueuePlace {
   }
 
   #claimOn(host: LockProvider, key: string, mode: ClaimRequest["mode"]): MemberClaim {
-    const ttl = Math.max(minTurnTtlMs, Math.min(this.#request.ttl, maxTurnTtlMs));
     // With the caller's owner, `inspect` and `forceRelease` would take the claim for a part of that owner's hold.
-    const request = { ...this.#request, key, mode, owner: queueTag, ttl, join: true };
+    const request = { ...this.#request, key, mode, owner: queueTag, ttl: this.#turnTtlMs, join: true };
     const options = { callTimeoutMs: this.#callTimeoutMs, onUncertain: () => {} };
     return new MemberClaim(newClaim(host, request), request, options);
   }
