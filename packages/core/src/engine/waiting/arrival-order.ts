@@ -18,8 +18,13 @@ export class ArrivalOrder {
     this.#groups = groups;
   }
 
-  add(waiter: Waiter, group: WaiterGroup): void {
-    this.#unserved?.push({ waiter, group });
+  /** Call this after `joined` has joined its group. */
+  add(joined: Waiter, group: WaiterGroup): void {
+    // The key of a set can go before waiters that have a claim. The last of them then needs a new one.
+    const waiter = group.lacksClaimFor(joined) ? joined : group.waiters[group.claims.length];
+    if (waiter === undefined || this.#unserved === undefined) return;
+    const index = this.#unserved.findLastIndex((other) => other.waiter.order < waiter.order) + 1;
+    this.#unserved.splice(index, 0, { waiter, group });
   }
 
   /** Drops the waiters that have left once they may be half of the list, which keeps a mass timeout linear. */

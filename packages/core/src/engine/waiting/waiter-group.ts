@@ -22,8 +22,10 @@ export class WaiterGroup {
   readonly request: LockRequest;
   /** The `groupKeyOf` value that all requests in the group share. */
   readonly groupKey: string;
-  /** Oldest first. */
+  /** Sorted by `order`, in which they get the lock. */
   readonly waiters: Waiter[] = [];
+  /** The same waiters, oldest first. The later key of a set joins last, but may be served first. */
+  readonly waitersByAge: Waiter[] = [];
   /** In the order in which they joined the backend's queue. */
   readonly claims: QueuedClaim[] = [];
   /** The number of claims that can hold the lock at the same time. */
@@ -35,8 +37,8 @@ export class WaiterGroup {
   #lastDeadline = 0;
   /** True if the last attempt found the lock held, so a call that joins now will have to wait. */
   #wasRefused = false;
-  /** The `order` of the last waiter for which `contended` was emitted. */
-  #lastReportedOrder = -1;
+  /** The `id` of the last waiter for which `contended` was emitted. */
+  #lastReportedId = -1;
   /** Set after a session loss. No claim is opened until it fires. */
   #backoffTimer: DeadlineTimer | undefined;
 
@@ -67,13 +69,15 @@ export class WaiterGroup {
   }
 
   join(waiter: Waiter, emitter: Emitter): void {
-    this.waiters.push(waiter);
+    this.waiters.splice(this.waiters.findLastIndex(({ order }) => order < waiter.order) + 1, 0, waiter);
+    this.waitersByAge.push(waiter);
     this.#lastDeadline = Math.max(this.#lastDeadline, waiter.deadline);
     if (this.#wasRefused) waiter.reportContended(emitter);
   }
 
   leave(waiter: Waiter): void {
     removeItem(this.waiters, waiter);
+    removeItem(this.waitersByAge, waiter);
     if (this.waiters.length === 0) this.#backoffTimer?.clear();
   }
 
@@ -87,9 +91,9 @@ export class WaiterGroup {
     if (this.#wasRefused) return;
     this.#wasRefused = true;
     // Skip the waiters that were already reported. Otherwise every acquisition would iterate over thousands of them.
-    const lastReportedIndex = this.waiters.findLastIndex(({ order }) => order <= this.#lastReportedOrder);
-    for (const waiter of this.waiters.slice(lastReportedIndex + 1)) waiter.reportContended(emitter);
-    this.#lastReportedOrder = this.waiters.at(-1)?.order ?? this.#lastReportedOrder;
+    const lastReportedIndex = this.waitersByAge.findLastIndex(({ id }) => id <= this.#lastReportedId);
+    for (const waiter of this.waitersByAge.slice(lastReportedIndex + 1)) waiter.reportContended(emitter);
+    this.#lastReportedId = this.waitersByAge.at(-1)?.id ?? this.#lastReportedId;
   }
 
   failAll(error: unknown): void {

@@ -16,8 +16,10 @@ import { notePause } from "../../time/pause.js";
  * the backend.
  */
 export class Waiter {
-  static #nextOrder = 0;
-  /** A sequence number. Earlier calls have smaller numbers. */
+  static #nextNumber = 0;
+  /** A sequence number. Earlier waiters have smaller numbers. */
+  readonly id: number = Waiter.takeNumber();
+  /** The place in the key's queue. It is the `id`, except that all keys of a set have the number of the whole call. */
   readonly order: number;
   readonly request: LockRequest;
   /** The monotonic time at which the call began. */
@@ -52,8 +54,7 @@ export class Waiter {
   readonly #unsubscribe: (() => void) | undefined;
 
   constructor(request: LockRequest, createTimeoutError: () => LockError) {
-    this.order = Waiter.#nextOrder;
-    Waiter.#nextOrder += 1;
+    this.order = request.internal.order ?? this.id;
     this.request = request;
     this.#createTimeoutError = createTimeoutError;
     this.deadline = request.waitTimeout === 0 ? Number.POSITIVE_INFINITY : this.since + request.waitTimeout;
@@ -66,6 +67,11 @@ export class Waiter {
       this.#timer.set(this.deadline);
     }
     if (request.signal) this.#unsubscribe = onAbort(request.signal, () => this.fail(request.signal?.reason));
+  }
+
+  static takeNumber(): number {
+    Waiter.#nextNumber += 1;
+    return Waiter.#nextNumber;
   }
 
   /** True until the waiter settles. */
