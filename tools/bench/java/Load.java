@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -90,6 +91,7 @@ public class Load {
     private final List<Client> clients = new ArrayList<>();
     private final List<Double> waits = new ArrayList<>();
     private final List<Double> handOffs = new ArrayList<>();
+    private final AtomicBoolean isHeld = new AtomicBoolean();
     private final String key, keys;
     private final long holdMs;
     private final int[] served;
@@ -139,8 +141,10 @@ public class Load {
                 Lock lock = keys.equals("new") ? locks.apply(callerKey + "-" + section) : reused;
                 AutoCloseable hold = lock.acquire();
                 double waitMs = (System.nanoTime() - calledAt) / 1e6;
+                if (isContended && isHeld.getAndSet(true)) throw new IllegalStateException("Two callers hold the lock.");
                 if (isContended) recordHandOff();
                 if (holdMs > 0) Thread.sleep(ThreadLocalRandom.current().nextLong(1, 2 * holdMs));
+                if (isContended) isHeld.set(false);
                 if (isContended) releasedAt = System.nanoTime();
                 hold.close();
                 record(caller, waitMs);

@@ -1,4 +1,4 @@
-import { Rotation, supports } from "./run/rotation.js";
+import { otherBuildsOf, Rotation, supports } from "./run/rotation.js";
 import { checkFilter, isSelected, readSettings, type Settings } from "./run/settings.js";
 import { describeRun } from "./run/versions.js";
 import { writePage } from "./report/page.js";
@@ -40,7 +40,7 @@ function chosenWorkloads(comparison: Comparison): Workload[] {
 function subjectNames(comparison: Comparison): string[] {
   return comparison.subjects
     .filter((subject) => chosenWorkloads(comparison).some((workload) => supports(subject, workload)))
-    .flatMap((subject) => [subject, ...(subject.kind === "dlock" ? settings.against : [])])
+    .flatMap((subject) => [subject, ...otherBuildsOf(subject, settings)])
     .map(({ name }) => name);
 }
 

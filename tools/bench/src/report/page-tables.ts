@@ -84,6 +84,18 @@ export function summaryTable(results: readonly ComparisonResult[]): Table {
   return [["Backend", "Time to acquire a new key", "Locks per second, many keys", "Hand-off on a hot key"], ...rows];
 }
 
+/** Returns dlock's throughput and tail latency with and without local hand-offs, for several callers in each process. */
+export function handoffTable(results: readonly ComparisonResult[]): Table {
+  const rows = results
+    .filter(({ comparison }) => summariesOf(results, comparison, "service").length > 0)
+    .map(({ comparison }) => {
+      const both = ["dlock", "dlock, handoff 4"].map((name) => lookUp(results, comparison, name)("service") ?? {});
+      const cells = (["rate", "p99"] as const).flatMap((name) => both.map((summary) => formatFigure(summary, name)));
+      return [titleOf(comparison), ...cells];
+    });
+  return [["Backend", "Locks per second", "With `local: 4`", "p99 latency", "With `local: 4`"], ...rows];
+}
+
 const scalingLabels: Readonly<Record<string, string>> = {
   "acquire-all": "Keys in one `acquireAll`",
   "waiters-with-owners": "Waiters for one key, in memory",
@@ -114,5 +126,8 @@ export function lookUp(results: readonly ComparisonResult[], comparison: string,
 
 function labelOf({ kind, subject }: Summary): string {
   if (kind === "bare") return subject.startsWith("Hand-written") ? subject : "Bare driver";
-  return subject.replace(/^dlock, (.*)/, "dlock, `$1`").replace(/^dlock/, "**dlock**");
+  return subject
+    .replace("handoff ", "local: ")
+    .replace(/^dlock, (.*)/, "dlock, `$1`")
+    .replace(/^dlock/, "**dlock**");
 }

@@ -5,6 +5,7 @@ import { formatFigure } from "./format-figure.js";
 import { medianOf, ratioOf } from "./measurement.js";
 import {
   figure,
+  handoffTable,
   handOffTrips,
   lookUp,
   overloadTable,
@@ -16,6 +17,7 @@ import {
 } from "./page-tables.js";
 import { plotSubjects } from "./plots.js";
 import { type ComparisonResult, readResult, readRows, type Run } from "./results.js";
+import { titleOf } from "./titles.js";
 import type { Table } from "./workload-table.js";
 
 const root = new URL("../../../", import.meta.url);
@@ -31,6 +33,7 @@ export function writePage(): void {
       contended,
       longHolds,
       ownWaiters,
+      service,
       flushes,
       loopback,
       overload,
@@ -45,17 +48,23 @@ export function writePage(): void {
 }
 
 function summary(results: readonly ComparisonResult[]): string {
+  const machine = machinesOf(results, "network-1");
+  const exceptions = results.flatMap((result) => {
+    const other = machinesOf([result], "network-contended");
+    return ["", machine].includes(other) ? [] : `. The hand-off on ${titleOf(result.comparison)} comes from ${other}`;
+  });
   return `# Performance
 
 This is dlock's latency and throughput with its default settings, for one process whose server is a 1 ms round trip away:
 
 ${markdown(summaryTable(results), 1)}
 
-The figures come from ${machinesOf(results)}.
+The figures come from ${machine}${exceptions.join("")}.
 
 - **For an occasional lock, choose by [guarantees](configuration.md#guarantees-by-backend), not by speed.** By default, a free key takes one or two round trips on every backend. In production, SQL and ZooKeeper also [wait for the disk](../tools/bench/RESULTS.md#disk-flushes), which only MongoDB does in this table.
 - **For many keys at once,** choose Redis or SQL. The concurrent calls of a process share requests there, as they do on MongoDB.
-- **For a hot key with very short holds,** choose Redis, ZooKeeper or the \`advisory\` strategy of SQL. On MongoDB and with the default SQL strategy, waiters poll, which takes more requests and is slow for [short holds](../tools/bench/RESULTS.md#short-holds).
+- **For a hot key with several callers in each process,** as in a web server, use [local hand-offs](#local-hand-offs) on any backend.
+- **For a hot key with very short holds and one caller in each process,** choose Redis, ZooKeeper or the \`advisory\` strategy of SQL. On MongoDB and with the default SQL strategy, waiters poll, which takes more requests and is slow for [short holds](../tools/bench/RESULTS.md#short-holds).
 
 [The full results](../tools/bench/RESULTS.md) compare each backend with other libraries, and describe the method.`;
 }
@@ -69,7 +78,7 @@ Importing \`@dlock/core\` takes ${importMs} ms. The time to the _first lock_ inc
 
 ${markdown(quietTable(rows), 1)}
 
-On MongoDB and [with \`version\`](sql-strategies.md#waiting), a waiter polls more often during its first minute. On a quorum, the first waiter keeps polling every server.`;
+On MongoDB and [with \`version\`](sql-strategies.md#waiting), a waiter polls more often during its first minute. On a quorum, it does so during its first 20 seconds. These figures come from ${machinesOf([readResult("quiet")])}.`;
 }
 
 function introduction(): string {
@@ -161,6 +170,33 @@ Eight callers of one process take turns on a key, at a 1 ms round trip, and hold
 ${markdown(table, 2)}`;
 }
 
+function service(results: readonly ComparisonResult[]): string {
+  const table = (workload: string): string => {
+    const shown = [
+      ...throughput("Throughput", workload),
+      figure("p50 latency", workload, "p50"),
+      figure("p99 latency", workload, "p99"),
+      figure("Requests", workload, "requests"),
+    ];
+    return markdown(subjectTable(results, workload, shown), 2);
+  };
+  return `## Several callers in each process
+
+A web server has many callers. Here four instances with 16 callers each contend for one key at a 1 ms round trip, and hold it for 1 to 9 ms. \`local: 4\` stands for the option [\`handoff: { local: 4 }\`](../../docs/performance.md#local-hand-offs), with which later calls can overtake one, and a task that takes over locally starts without a reply from the server. The hand-written row lock is a \`SELECT … FOR UPDATE\` in a transaction. SQL and ZooKeeper were measured without disk flushes, and MongoDB with them.
+
+${table("service")}
+
+With holds of 1 ms:
+
+${table("service-short")}
+
+With eight instances of eight callers, and holds of 1 to 9 ms:
+
+${table("service-wide")}
+
+These figures come from ${machinesOf(results, "service")}. They are medians of three 2-second rounds, and a round fails if two holds overlap. Calls that still wait at the end of a round count with their whole wait, but no new calls compete with them, so the p99 latency of a library without a queue would be higher in a longer round.`;
+}
+
 function overload(): string {
   return `## Overload
 
@@ -209,9 +245,15 @@ function advice(results: readonly ComparisonResult[]): string {
   return `## Improving throughput
 
 - Use more keys, because [each has one holder at a time](#hot-keys).
-- For many short critical sections on one key, use [local hand-offs](#local-hand-offs), which need no round trip. With 64 callers and Redis on loopback, they raised the throughput from ${remote} to ${local} locks per second.
+- For many short critical sections on one key, use [local hand-offs](#local-hand-offs), which need no round trip. With 64 callers of one process and Redis on loopback, \`local: 32\` raised the throughput from ${remote} to ${local} locks per second.
 - On MySQL and MariaDB, prefer the \`version\` strategy for many keys, because the others need a statement for each lock.
-- On SQL, acquiring a semaphore's permit counts the other holders, so its cost grows with their number. Concurrent calls share that count.`;
+- On SQL, acquiring a semaphore's permit counts the other holders, so its cost grows with their number. Concurrent calls share that count.
+
+This is what [\`handoff: { local: 4 }\`](#local-hand-offs) gains for four instances with 16 callers each, which hold one key for 1 to 9 ms at a 1 ms round trip:
+
+${markdown(handoffTable(results), 1)}
+
+SQL and ZooKeeper were measured without disk flushes, and MongoDB with them, on ${machinesOf(results, "service")}. [The full results](../tools/bench/RESULTS.md#several-callers-in-each-process) add other libraries and shorter holds.`;
 }
 
 /** The rest of the manual's page is written by hand. */
@@ -241,10 +283,10 @@ function method(results: readonly ComparisonResult[]): string {
   return `## Method
 
 - Each library runs in its own warmed-up process, and the libraries take turns, so that noise affects all of them alike. Contending clients share that process, but each has its own connections.
-- Figures are medians of five 1-second rounds, or of three 4-second rounds under contention. Round trips, hand-offs in round trips and flushes come from one round. A row's fastest round was typically ${percent(medianOf(spreads))} faster than its slowest, and at most ${percent(Math.max(...spreads))}, so read ratios near 1 as ties.
+- Figures are medians of five 1-second rounds, or of three 4-second rounds under contention, unless a section says otherwise. Round trips, hand-offs in round trips and flushes come from one round. A row's fastest round was typically ${percent(medianOf(spreads))} faster than its slowest, and at most ${percent(Math.max(...spreads))}, so read ratios near 1 as ties.
 - Other libraries use their defaults, except that they wait without a timeout. A bare SQL driver has as many connections as dlock: 4 beside \`version\`, and otherwise 20. Unlike dlock, it does not prepare its statements. dlock's figures include deleting its empty ZooKeeper nodes; Curator leaves that to the server, where it is not measured.
 - Clients, servers and the relay that simulates the network share one machine, so trust the ratios more than the absolute figures. The relay's 1 ms round trip measured ${formatFigure({ pingP50 }, "pingP50")}. It does not delay the traffic among ZooKeeper's servers.
-- The figures come from ${machinesOf(results)}. Each ratio compares figures of one run.
+- The figures come from ${machinesOf([...results, readResult("overload"), readResult("quiet")])}. Each ratio compares figures of one run. Before you compare two backends, look up their machines in [runs.csv](results/runs.csv).
 - For [a quiet service](../../docs/performance.md#a-quiet-service), the times are medians of five new processes. The relay counts requests for two minutes, after a client has been in its state for 80 seconds, and connections at the end.
 - ZooKeeper runs without a chroot, and its JVM is tuned for a fast start instead of throughput.
 
@@ -252,9 +294,10 @@ function method(results: readonly ComparisonResult[]): string {
 `;
 }
 
-function machinesOf(results: readonly ComparisonResult[]): string {
-  const all = [...results, readResult("overload"), readResult("quiet")];
-  return [...new Set(all.flatMap(({ runs }) => runs).map(machineOf))].join(", and ");
+/** Names the machines of all runs, or of those that measured one workload. */
+function machinesOf(results: readonly ComparisonResult[], workload?: string): string {
+  const isWanted = ({ workloads }: Run): boolean => workload === undefined || workloads.split(" ").includes(workload);
+  return [...new Set(results.flatMap(({ runs }) => runs.filter(isWanted)).map(machineOf))].join(", and ");
 }
 
 function machineOf({ environment }: Run): string {

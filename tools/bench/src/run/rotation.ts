@@ -38,7 +38,7 @@ export class Rotation {
     this.#contenders = subjects
       .flatMap((subject) => [
         contender(subject, subject.name),
-        ...(subject.kind === "dlock" ? settings.against : []).map(({ name, core }) => contender(subject, name, core)),
+        ...otherBuildsOf(subject, settings).map(({ name, core }) => contender(subject, name, core)),
       ])
       .filter(({ name }) => isSelected(name, settings.subject));
   }
@@ -117,13 +117,18 @@ export class Rotation {
     return isContended(work) ? Math.ceil(rounds / 2) : rounds;
   }
 
-  #timing({ fresh = false, work }: Workload): Timing {
+  #timing({ fresh = false, brief = false, work }: Workload): Timing {
     if (fresh) return { rampUpMs: 0, windowMs: 1_000 };
     const { windowMs } = this.#settings;
     // Some libraries poll only a few times per second, so a short window would cut off their longest waits.
-    if (isContended(work)) return { rampUpMs, windowMs: 4 * windowMs };
+    if (isContended(work)) return { rampUpMs, windowMs: (brief ? 2 : 4) * windowMs };
     return { rampUpMs: rampUpMs + (this.#server.cleanUpDelayMs ?? 0), windowMs };
   }
+}
+
+/** Returns the same subject in each build that `--against` names. */
+export function otherBuildsOf({ kind, name }: Subject, { against }: Settings): { name: string; core: string }[] {
+  return kind === "dlock" ? against.map(({ commit, core }) => ({ name: `${name} at ${commit}`, core })) : [];
 }
 
 function isContended(work: Workload["work"]): boolean {

@@ -5,7 +5,7 @@ import { commitOf } from "./commit.js";
 
 /** Another build of dlock, which is measured as an additional subject. */
 interface OtherBuild {
-  readonly name: string;
+  readonly commit: string;
   /** The URL of its module @dlock/core. */
   readonly core: string;
 }
@@ -85,7 +85,7 @@ export function checkFilter(flag: string, patterns: readonly string[], names: re
 
 function otherBuild(folder: string): OtherBuild {
   return {
-    name: `dlock at ${commitOf(folder)}`,
+    commit: commitOf(folder),
     core: pathToFileURL(join(resolve(folder), "packages/core/dist/index.js")).href,
   };
 }

@@ -62,6 +62,12 @@ const curator = onJvm("Curator", "curator");
 const withSetting = (setting: string): Subject => dlock(`?${setting}`, `dlock, ${setting.replace("strategy=", "")}`);
 const sqlStrategies = [dlock(), withSetting("strategy=for-update"), withSetting("strategy=advisory")] as const;
 
+/** Returns the comparison for a hot key with several callers in each process. */
+function asService(server: Comparison["server"], title: string, others: readonly Subject[]): Comparison {
+  const workloads = ["service", "service-short", ...(server === "mongodb" ? ["service-wide"] : [])];
+  return { name: `${server}-service`, title, server, workloads, subjects: [dlock(), dlockWithHandoff(4), ...others] };
+}
+
 /** `waysToWait` are settings of the default strategy. */
 function onSql(server: "postgres" | "mariadb", title: string, waysToWait: readonly string[]): readonly Comparison[] {
   const strategy = (name: string, baseline: Subject, workloads: readonly string[]): Comparison => ({
@@ -89,6 +95,11 @@ function onSql(server: "postgres" | "mariadb", title: string, waysToWait: readon
       extras: ["clients-16-long", "callers-64"],
       subjects: [...sqlStrategies, ...waysToWait.map(withSetting), bareAdvisory],
     },
+    asService(server, title, [
+      withSetting("strategy=advisory"),
+      bareAdvisory,
+      bare("Hand-written row lock", forUpdate, true),
+    ]),
     {
       name: `${server}-flushes`,
       title,
@@ -161,12 +172,14 @@ export const comparisons: readonly Comparison[] = [
     workloads: ["uncontended-1", "network-1", "network-64"],
     subjects: [redisSemaphore, dlock()],
   },
+  asService("redis", "Redis", [verrou, redlock5, redisSemaphore]),
+  asService("redis-quorum", "Redis, quorum of five", [redisSemaphore]),
   {
     name: "redis-handoff",
     title: "Redis, local hand-offs",
     server: "redis",
     workloads: ["callers-64"],
-    subjects: [dlock(), dlockWithHandoff()],
+    subjects: [dlock(), dlockWithHandoff(32)],
   },
   {
     name: "striped",
@@ -190,7 +203,7 @@ export const comparisons: readonly Comparison[] = [
     server: "postgres",
     workloads: [],
     extras: ["callers-64"],
-    subjects: [dlock("?strategy=version"), dlockWithHandoff("?strategy=version")],
+    subjects: [dlock("?strategy=version"), dlockWithHandoff(32, "?strategy=version")],
   },
   {
     name: "transactions",
@@ -241,6 +254,7 @@ export const comparisons: readonly Comparison[] = [
     extras: ["uncontended-8", "faulty-8"],
     subjects: [dlock(), ...curator],
   },
+  asService("zookeeper", "ZooKeeper", curator),
   {
     name: "zookeeper-flushes",
     title: "ZooKeeper",
@@ -254,7 +268,7 @@ export const comparisons: readonly Comparison[] = [
     server: "zookeeper",
     workloads: [],
     extras: ["callers-64"],
-    subjects: [dlock(), dlockWithHandoff()],
+    subjects: [dlock(), dlockWithHandoff(32)],
   },
   {
     name: "mongodb",
@@ -264,6 +278,7 @@ export const comparisons: readonly Comparison[] = [
     extras: tuning,
     subjects: [bareMongoDB, dlock()],
   },
+  asService("mongodb", "MongoDB", []),
   {
     name: "mongodb-replica-set",
     title: "MongoDB, three members",

@@ -7,10 +7,10 @@ export function dlock(query = "", name = "dlock"): Subject {
   return { name, kind: "dlock", load: (core) => loadDlock(query, {}, core) };
 }
 
-/** Returns dlock with local hand-offs. */
-export function dlockWithHandoff(query = ""): Subject {
-  const handoff = { local: 32 };
-  return { name: "dlock, handoff 32", kind: "dlock", load: (core) => loadDlock(query, { handoff }, core) };
+/** Returns dlock with up to `local` hand-offs in a row. */
+export function dlockWithHandoff(local: number, query = ""): Subject {
+  const handoff = { local };
+  return { name: `dlock, handoff ${local}`, kind: "dlock", load: (core) => loadDlock(query, { handoff }, core) };
 }
 
 async function loadDlock(query: string, options: AcquireOptions, core = "@dlock/core"): Promise<OpenLocker> {

@@ -6,6 +6,8 @@ export interface Locker {
   /** Waits for the lock. With `shared`, it acquires a read lock. */
   acquire(key: string, shared?: boolean): Promise<Release>;
   close(): Promise<unknown>;
+  /** How many callers may hold one key at the same time. The default is 1. */
+  readonly maxHolders?: number;
 }
 
 /** Opens a new client for the server at `url`. */

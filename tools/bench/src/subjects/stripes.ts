@@ -27,6 +27,7 @@ async function loadStriped(count: number): Promise<OpenLocker> {
           left.catch(reject);
         }),
       close: () => locks.close(),
+      maxHolders: count,
     };
   };
 }

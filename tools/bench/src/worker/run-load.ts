@@ -11,7 +11,7 @@ export interface ConnectedLoad {
   disconnect(): Promise<unknown>;
 }
 
-/** Connects the clients of one process. */
+/** Connects the clients of one process. A run rejects if it sees too many holders of its one key. */
 export async function connectLoad(open: OpenLocker, { url, key, work }: Job<Load>): Promise<ConnectedLoad> {
   const { processes = 1, clients = 1, callers, keys, holdMs = 0, readers = false } = work;
   const lockers = await Promise.all(Array.from({ length: clients }, async () => open(url)));
@@ -26,6 +26,7 @@ export async function connectLoad(open: OpenLocker, { url, key, work }: Job<Load
 
   const seesEveryHandOff = keys === "one" && processes === 1 && !readers;
   let releasedAt = 0;
+  let holders = 0;
 
   async function runCaller(locker: Locker, caller: number, window: MeasuringWindow): Promise<void> {
     const callerKey = keys === "one" ? key : `${key}-${caller}`;
@@ -34,8 +35,13 @@ export async function connectLoad(open: OpenLocker, { url, key, work }: Job<Load
       const calledAt = performance.now();
       const release = await locker.acquire(keys === "new" ? `${callerKey}-${section}` : callerKey, isReader);
       const waitMs = performance.now() - calledAt;
-      if (seesEveryHandOff) window.recordHandOff(releasedAt);
+      holders += 1;
+      if (seesEveryHandOff) {
+        if (holders > (locker.maxHolders ?? 1)) throw new Error(`${holders} callers hold the lock at the same time.`);
+        window.recordHandOff(releasedAt);
+      }
       if (holdMs > 0) await delay(randomInt(1, 2 * holdMs));
+      holders -= 1;
       if (seesEveryHandOff) releasedAt = performance.now();
       await release();
       window.record(caller, waitMs);

@@ -4,7 +4,7 @@ const load = (
   name: string,
   title: string,
   work: Omit<Load, "task">,
-  options: Pick<Workload, "roundTripMs" | "fresh" | "once" | "only"> = {},
+  options: Pick<Workload, "roundTripMs" | "fresh" | "once" | "brief" | "only"> = {},
 ): Workload => ({ name, title, work: { task: "load", ...work }, ...options });
 
 const uncontended = (callers: number) =>
@@ -19,9 +19,11 @@ const steadyState = (task: SteadyState["task"], count: number, only?: "dlock"): 
 });
 
 const clients = { clients: 16, callers: 1, keys: "one" } as const;
+const service = { clients: 4, callers: 16, keys: "one" } as const;
 const callers = { callers: 64, keys: "one" } as const;
 const cold = { fresh: true, once: true };
 const network = { roundTripMs: 1 };
+const briefOnNetwork = { ...network, brief: true };
 const once = { once: true };
 
 export const firstLock: Workload = {
@@ -59,6 +61,14 @@ export const workloads: readonly Workload[] = [
   },
   load("network-contended", "1 ms round trip, 16 clients, held for 1 to 9 ms", { ...clients, holdMs: 5 }, network),
   load("network-long-holds", "1 ms round trip, 16 clients, held for 1 to 99 ms", { ...clients, holdMs: 50 }, network),
+  load("service", "1 ms round trip, 4 × 16 callers, held for 1 to 9 ms", { ...service, holdMs: 5 }, briefOnNetwork),
+  load("service-short", "1 ms round trip, 4 × 16 callers, held for 1 ms", { ...service, holdMs: 1 }, briefOnNetwork),
+  load(
+    "service-wide",
+    "1 ms round trip, 8 × 8 callers, held for 1 to 9 ms",
+    { ...service, clients: 8, callers: 8, holdMs: 5 },
+    briefOnNetwork,
+  ),
   load(
     "network-own-waiters",
     "1 ms round trip, 8 callers of one process, held for 1 to 169 ms",

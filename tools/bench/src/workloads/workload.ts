@@ -43,6 +43,8 @@ export interface Workload {
   readonly fresh?: boolean;
   /** True if one round is enough, because it is long or has many callers. */
   readonly once?: boolean;
+  /** True if a contended round is half as long as usual, because many subjects take part. */
+  readonly brief?: boolean;
   /** The kinds of subjects that take part. By default, every subject that supports the work does. */
   readonly only?: readonly ("dlock" | "bare")[];
   readonly work: Load | SteadyState | FirstLock | RoundTrips;
