@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { resolve as resolvePath } from "node:path";
+import { isAbsolute, resolve as resolvePath } from "node:path";
 import { fileURLToPath } from "node:url";
 
 export const root = resolvePath(fileURLToPath(new URL("../..", import.meta.url)));
@@ -9,7 +9,7 @@ let interrupted = false;
 /** Runs a program until it exits. With `show: false`, its output is returned instead of printed. */
 export function run(program, args, { show = true, env = {}, cwd = root, timeout } = {}) {
   return new Promise((resolve) => {
-    const child = spawn(program, args, {
+    const child = start(program, args, {
       cwd,
       env: { ...process.env, ...env },
       stdio: show ? "inherit" : ["ignore", "pipe", "pipe"],
@@ -38,6 +38,19 @@ export function run(program, args, { show = true, env = {}, cwd = root, timeout 
       end(status ?? 1, signal === null ? "" : `${program} was ended by ${signal}\n`),
     );
   });
+}
+
+/** On Windows, npm and the programs in node_modules/.bin are batch files, which only cmd.exe can run. */
+function start(program, args, options) {
+  if (process.platform !== "win32" || program === "node" || isAbsolute(program)) return spawn(program, args, options);
+  // cmd.exe expands %NAME% even between quotes, but not in the value of a variable, so a variable carries the command.
+  const env = { ...options.env, DLOCK_COMMAND: [program, ...args.map(quoteForWindows)].join(" ") };
+  return spawn("%DLOCK_COMMAND%", { ...options, env, shell: true });
+}
+
+/** A doubled quote is text, and keeps cmd.exe between quotes. Backslashes are special only before a quote. */
+function quoteForWindows(argument) {
+  return `"${argument.replaceAll(/\\+(?="|$)/g, "$&$&").replaceAll('"', '""')}"`;
 }
 
 /**

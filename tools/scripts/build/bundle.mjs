@@ -1,7 +1,7 @@
 // Bundles the package in the working directory into a few files, because loading each module costs about a millisecond.
 import { rolldown } from "rolldown";
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, isAbsolute, join } from "node:path";
 import { writeCommonJs } from "./commonjs.mjs";
 import { reachableDeclarations } from "./declarations.mjs";
 
@@ -22,7 +22,7 @@ for (const old of built) {
 const bundle = await rolldown({
   input: Object.fromEntries(inputs.map((file) => [basename(file, ".ts"), join("src", file)])),
   // Other packages are not bundled, so that the application's installed versions are used.
-  external: /^(?!\.|\/)/,
+  external: (id) => !id.startsWith(".") && !isAbsolute(id),
   platform: "node",
   // Tree shaking would remove calls that exist only to throw, and property reads that have side effects.
   treeshake: false,
@@ -41,6 +41,14 @@ await writeCommonJs(bundle, options);
 await bundle.close();
 removeHelpers();
 if (output.length === 0) throw new Error(`nothing was built for ${name}`);
+checkImports();
+
+/** A source file that was taken for another package is missing from the build, which would fail only when it is used. */
+function checkImports() {
+  const imported = output.flatMap(({ imports = [], dynamicImports = [] }) => [...imports, ...dynamicImports]);
+  const source = imported.find((id) => /^\.|^src\/|\.ts$/.test(id) || isAbsolute(id));
+  if (source !== undefined) throw new Error(`${source} was left out of the build of ${name}`);
+}
 
 /**
  * Removes rolldown's runtime helpers. No package needs them, Jest cannot load them in CommonJS tests, and an

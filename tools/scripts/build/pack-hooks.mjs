@@ -1,6 +1,6 @@
 // `prepack` and `postpack` of the package in the working directory.
 import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, join, posix } from "node:path";
 import { root, run } from "../run.mjs";
 
 const { files } = JSON.parse(readFileSync("package.json", "utf8"));
@@ -23,7 +23,7 @@ async function buildIfMissing() {
 function copyErrorReference() {
   const page = readFileSync(join(root, "docs/errors.md"), "utf8");
   const linkToOtherPage = /\[([^\]]+)\]\((?!#|\w+:)([^)]+)\)/g;
-  const copy = page.replaceAll(linkToOtherPage, (_, text, path) => `${text} (${join("docs", path)})`);
+  const copy = page.replaceAll(linkToOtherPage, (_, text, path) => `${text} (${posix.join("docs", path)})`);
   writeFileSync("errors.md", copy);
 }
 

@@ -27,7 +27,9 @@ export class UncaughtErrors {
   /** Environment variables that make a Node process, and every process that it starts, report its errors. */
   get env(): { readonly NODE_OPTIONS: string; readonly DLOCK_UNCAUGHT: string } {
     // Strict mode raises a rejection as an uncaught error before the child's own handler can swallow it.
-    const options = ["--unhandled-rejections=strict", "--report-on-fatalerror", `"--report-directory=${this.folder}"`];
+    const options = ["--unhandled-rejections=strict", "--report-on-fatalerror"];
+    // Between the quotes of NODE_OPTIONS, the backslashes of a Windows path have to be escaped.
+    options.push(JSON.stringify(`--report-directory=${this.folder}`));
     const nodeOptions = [process.env["NODE_OPTIONS"] ?? "", `--import=${program}`, ...options];
     return { NODE_OPTIONS: nodeOptions.join(" ").trim(), DLOCK_UNCAUGHT: this.folder };
   }
