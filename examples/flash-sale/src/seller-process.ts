@@ -1,5 +1,6 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { SaleError } from "./error.js";
 import type { FromSeller, Order, Served, ToSeller } from "./messages.js";
@@ -7,6 +8,7 @@ import type { FromSeller, Order, Served, ToSeller } from "./messages.js";
 const program = fileURLToPath(new URL("seller.js", import.meta.url));
 // This must outlast a ZooKeeper session (30 s by default), because a paused seller keeps its lock for that long.
 const replyTimeoutMs = 60_000;
+const hasSigstop = process.platform !== "win32";
 
 type Kind = FromSeller["kind"];
 type Message<K extends Kind> = Extract<FromSeller, { kind: K }>;
@@ -17,12 +19,15 @@ type Message<K extends Kind> = Extract<FromSeller, { kind: K }>;
 export class SellerProcess {
   readonly name: string;
   readonly #process: ChildProcess;
+  /** Without SIGSTOP, the seller pauses itself: it blocks its event loop until this file exists. */
+  readonly #resumeFile: string;
   readonly #pending = new Map<Kind, (reply: FromSeller | Error) => void>();
   #failure: Error | undefined;
 
   constructor(name: string, stockFile: string) {
     this.name = name;
-    this.#process = fork(program, [stockFile])
+    this.#resumeFile = `${stockFile}.resume`;
+    this.#process = fork(program, hasSigstop ? [stockFile] : [stockFile, this.#resumeFile])
       .on("message", (message: FromSeller) => {
         if (message.kind === "failed") this.fail(new SaleError(`${name}: ${message.message}`));
         else this.#pending.get(message.kind)?.(message);
@@ -47,11 +52,11 @@ export class SellerProcess {
   }
 
   pause(): void {
-    this.#process.kill("SIGSTOP");
+    if (hasSigstop) this.#process.kill("SIGSTOP");
   }
 
   resume(): void {
-    this.#process.kill("SIGCONT");
+    this.#continue();
     this.#send("resume");
   }
 
@@ -64,11 +69,16 @@ export class SellerProcess {
   async stop(): Promise<void> {
     if (this.#process.exitCode !== null || this.#process.signalCode !== null) return;
     const exited = once(this.#process, "exit");
-    this.#process.kill("SIGCONT");
+    this.#continue();
     if (this.#process.connected) this.#process.disconnect();
     const killTimer = setTimeout(() => this.#process.kill("SIGKILL"), 2_000);
     await exited;
     clearTimeout(killTimer);
+  }
+
+  #continue(): void {
+    if (hasSigstop) this.#process.kill("SIGCONT");
+    else writeFileSync(this.#resumeFile, "");
   }
 
   #send(message: ToSeller): void {

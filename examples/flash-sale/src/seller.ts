@@ -1,4 +1,5 @@
 import { once } from "node:events";
+import { existsSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createLocks, LockError, LockLostError } from "@dlock/core";
 import { nextStripe, striped } from "@dlock/core/recipes";
@@ -7,7 +8,8 @@ import { partOf, Stock } from "./stock.js";
 
 // One of several processes that sell from the same stock. DLOCK_URL selects the lock backend.
 const locks = await createLocks();
-const stock = new Stock(process.argv[2] ?? "stock.db");
+const [stockFile = "stock.db", resumeFile] = process.argv.slice(2);
+const stock = new Stock(stockFile);
 
 /** The critical section, which is the same in every round: a read-modify-write of the stock. */
 async function sell(order: Order, token?: bigint): Promise<Outcome> {
@@ -53,7 +55,15 @@ async function serve(order: Order): Promise<Served> {
 async function simulateWork(order: Order, left: number): Promise<void> {
   if (!order.waitForResume) return sleep(5);
   send({ kind: "stock read", left });
+  if (resumeFile !== undefined) blockUntilCreated(resumeFile);
   await once(process, "message");
+}
+
+/** Stands in for SIGSTOP, which Windows lacks. A blocked event loop cannot renew the lock either. */
+function blockUntilCreated(file: string): void {
+  const neverNotified = new Int32Array(new SharedArrayBuffer(4));
+  while (!existsSync(file)) Atomics.wait(neverNotified, 0, 0, 10);
+  rmSync(file);
 }
 
 function send(message: FromSeller): void {
