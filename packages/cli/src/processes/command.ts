@@ -84,7 +84,8 @@ export class Command {
 
 /** Returns the exit status that a shell reports for a process killed by `signal`. */
 export function statusOf(signal: NodeJS.Signals): number {
-  return 128 + constants.signals[signal];
+  // Windows has no SIGPIPE, but a closed pipe gets the same status there as elsewhere.
+  return 128 + (signal === "SIGPIPE" ? 13 : constants.signals[signal]);
 }
 
 function hasTerminal(): boolean {

@@ -32,8 +32,8 @@ export interface FoundConfig {
   /** The project root, if the file was found above it. */
   readonly above?: string | undefined;
   /**
-   * A path that other users can modify: the file itself, or a directory between it and the working directory. If this
-   * is set, the file must not be used.
+   * A path that other users can modify, or whose permissions cannot be checked: the file itself, or a directory between
+   * it and the working directory. If this is set, the file must not be used.
    */
   readonly unsafe?: string | undefined;
 }

@@ -75,7 +75,11 @@ function search(context: ProviderContext): string {
   if (file === undefined) throw unsetError(acceptedIfUnset);
   const remedy = `Set DLOCK_CONFIG=${file} to use it`;
   if (unsafe !== undefined) {
-    const why = `${file} was skipped, because it is above the project root ${above} and other users can modify ${unsafe}`;
+    const risk =
+      process.geteuid === undefined
+        ? "dlock cannot check on this system who may modify it"
+        : `other users can modify ${unsafe}`;
+    const why = `${file} was skipped, because it is above the project root ${above} and ${risk}`;
     context.emit({ code: "CONFIG_BEYOND", message: `${why}. ${remedy} anyway.` });
     throw unsetError(`${acceptedIfUnset}. ${why}. ${remedy} anyway.`);
   }

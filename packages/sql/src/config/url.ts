@@ -147,7 +147,9 @@ function parseOptionValue(name: string, value: string): unknown {
 function parseSqliteUrl(url: string): ParsedUrl {
   const { address, query } = splitUrl(url);
   const path = address.slice("sqlite:".length);
-  const filename = decode(path.startsWith("///") ? path.slice(2) : path, url);
+  const decoded = decode(path.startsWith("///") ? path.slice(2) : path, url);
+  // As in a file: URL, the slashes before a Windows drive are not part of the path. Elsewhere, /C: is a directory.
+  const filename = process.platform === "win32" ? decoded.replace(/^\/+(?=[a-z]:[/\\])/i, "") : decoded;
   if (filename === "" || filename === ":memory:") {
     return refuseUrl(
       url,
