@@ -1,9 +1,11 @@
 import { spawnSync } from "node:child_process";
 import { availableParallelism } from "node:os";
+import { pathToFileURL } from "node:url";
 import { configDefaults, defineConfig, type TestUserConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
-const root = import.meta.dirname;
+// Vitest's patterns need forward slashes on Windows too.
+const root = import.meta.dirname.replaceAll("\\", "/");
 const testbed = `${root}/packages/testbed/dist`;
 const hasWatchFlag = process.argv.some((argument) => /^(?:-w|--watch(?:=true)?)$/.test(argument));
 if (hasWatchFlag || /^(?:watch|dev)$/.test(process.argv[2] ?? "")) {
@@ -19,7 +21,7 @@ if (process.env["DLOCK_BUILT"] === undefined && process.env["DLOCK_PREPARED"] ==
 }
 // A static import would fail before the build.
 const { planRun, Progress, Verdict } = (await import(
-  `${testbed}/vitest-config.js`
+  pathToFileURL(`${testbed}/vitest-config.js`).href
 )) as typeof import("./packages/testbed/dist/vitest-config.js");
 
 const { excluded, runsOnlyQuickTests } = await planRun(process.argv.slice(2));

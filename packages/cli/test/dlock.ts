@@ -1,10 +1,10 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { until } from "@dlock/testbed/kit";
+import { removeSqliteFolder, until } from "@dlock/testbed/kit";
 import { onTestFinished } from "vitest";
 
 export const program = fileURLToPath(new URL("../dist/dlock.js", import.meta.url));
@@ -29,7 +29,7 @@ export const dlock = (url: string, ...args: string[]) => start(url, ...args).end
 
 export function folder(): string {
   const path = mkdtempSync(join(tmpdir(), "dlock-cli-"));
-  onTestFinished(() => rmSync(path, { recursive: true, force: true }));
+  onTestFinished(() => removeSqliteFolder(path));
   return path;
 }
 

@@ -21,16 +21,23 @@ test("dlock release ends nothing without --yes or with another token, and report
   expect((await locks.inspect("k")).holders).toEqual([]);
 });
 
-test("a command whose lock is released by force gets SIGTERM, and exits before the lock is free", async () => {
-  const url = sqlite();
-  const script = 'trap "echo tidied; exit" TERM; echo began; sleep 300 & wait';
-  const running = start(url, "run", "k", "--ttl", "9s", "--", "sh", "-c", script);
-  await running.printed("began");
-  const released = await dlock(url, "release", "k", "--any", "--yes");
-  expect(released).toMatchObject({ status: 0, stdout: expect.stringContaining("has ended") });
-  expect(running.output.stdout).toBe("began\ntidied\n");
-  expect(await running.ended).toMatchObject({ status: 124, stderr: expect.stringContaining("was released by force") });
-});
+// On Windows, `dlock run` refuses to run.
+test.skipIf(process.platform === "win32")(
+  "a command whose lock is released by force gets SIGTERM, and exits before the lock is free",
+  async () => {
+    const url = sqlite();
+    const script = 'trap "echo tidied; exit" TERM; echo began; sleep 300 & wait';
+    const running = start(url, "run", "k", "--ttl", "9s", "--", "sh", "-c", script);
+    await running.printed("began");
+    const released = await dlock(url, "release", "k", "--any", "--yes");
+    expect(released).toMatchObject({ status: 0, stdout: expect.stringContaining("has ended") });
+    expect(running.output.stdout).toBe("began\ntidied\n");
+    expect(await running.ended).toMatchObject({
+      status: 124,
+      stderr: expect.stringContaining("was released by force"),
+    });
+  },
+);
 
 test("dlock release is not certain of a token that may belong to a local hand-off", async () => {
   const url = sqlite();

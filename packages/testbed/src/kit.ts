@@ -14,3 +14,4 @@ export {
   until,
   within,
 } from "./kit/time.js";
+export { removeSqliteFolder } from "./processes/remove-sqlite-folder.js";

@@ -44,6 +44,7 @@ export interface ConformanceTest {
 
 /** Returns why the test does not apply to the backend, or `undefined` if it applies. */
 export function skipReason(test: ConformanceTest, harness: Harness): string | undefined {
+  if (test.id === "processes/stopped-holder" && process.platform === "win32") return "Windows has no SIGSTOP";
   const exemption = test.exempt?.(harness.guarantees);
   if (exemption !== undefined) return `guarantees ${exemption}`;
   const lacking = [test.offer ?? []].flat().find((offer) => !offers(harness, offer));

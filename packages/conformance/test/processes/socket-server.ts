@@ -1,4 +1,5 @@
-import { rm } from "node:fs/promises";
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -20,7 +21,9 @@ export interface SocketServer {
 
 /** Serves a provider of this process to others, over a socket and in JSON. `provider` is called for each connection. */
 export async function serve(provider: () => LockProvider): Promise<SocketServer> {
-  const path = join(tmpdir(), `dlock-conformance-${crypto.randomUUID()}.sock`);
+  // The name is short, because macOS allows 104 bytes for the path, and its temporary folder takes half of them.
+  const name = `dlock-${randomBytes(8).toString("hex")}.sock`;
+  const path = join(process.platform === "win32" ? String.raw`\\.\pipe` : tmpdir(), name);
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
     sockets.add(socket);
@@ -28,13 +31,12 @@ export async function serve(provider: () => LockProvider): Promise<SocketServer>
     socket.on("close", () => sockets.delete(socket));
     socket.on("error", () => socket.destroy());
   });
-  await new Promise<void>((resolve) => server.listen(path, resolve));
+  await once(server.listen(path), "listening");
   return {
     path,
     async close() {
       for (const socket of sockets) socket.destroy();
       await new Promise((resolve) => server.close(resolve));
-      await rm(path, { force: true });
     },
   };
 }

@@ -7,6 +7,9 @@ import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 
+/** Windows has no POSIX permissions, so dlock loads no file above the project there. Symbolic links need a privilege. */
+const posixTest = test.skipIf(process.platform === "win32");
+
 let root: string;
 beforeEach(async () => {
   root = await realpath(await mkdtemp(join(tmpdir(), "dlock-search-")));
@@ -82,7 +85,7 @@ test.each(Object.entries(modules))(
 test("dlock.config.mts is found only if no folder has a file with another name", async () => {
   await writeFiles({ "package.json": "{}", "app/dlock.config.mts": modules.mjs });
   const found = async () => (await runIn("app")).received[0]?.[1];
-  expect(await found()).toContain("app/dlock.config.mts");
+  expect(await found()).toContain(join("app", "dlock.config.mts"));
   for (const file of ["dlock.config.json", "app/dlock.config.json"]) {
     await writeFiles({ [file]: config });
     expect(await found()).toContain(join(root, file));
@@ -108,10 +111,12 @@ test("a file below the package.json, nearer to the program, comes first", async 
     "app/dlock.config.json": "no JSON",
     "app/job/dlock.config.json": config,
   });
-  expect(await runIn("app/job")).toMatchObject({ received: [["CONFIG_FOUND", expect.stringContaining("app/job/")]] });
+  expect(await runIn("app/job")).toMatchObject({
+    received: [["CONFIG_FOUND", expect.stringContaining(join("app/job/"))]],
+  });
 });
 
-test.each(Object.entries(modules))(
+posixTest.each(Object.entries(modules))(
   "a .%s file above the nearest package.json is used if no other user could have put it there, and named with the fix",
   async (kind, content) => {
     // A workspace: the package has a package.json of its own, the configuration lies in the root.
@@ -158,7 +163,7 @@ async function changed(name: string, change: (path: string) => Promise<void>): P
   return join(root, name);
 }
 
-test.each(Object.entries(unsafe))(
+posixTest.each(Object.entries(unsafe))(
   "%s: what is above the nearest package.json is not run, but named with the remedy",
   async (_, makeUntrusted) => {
     await writeFiles({ "dlock.config.mjs": modules.mjs, "packages/x/package.json": "{}" });
@@ -174,7 +179,16 @@ test.each(Object.entries(unsafe))(
   },
 );
 
-test("two files in one folder are an error, unless another user may have put them there", async () => {
+test("a system without POSIX permissions skips a file above the project, and does not blame other users", async () => {
+  await writeFiles({ "dlock.config.mjs": modules.mjs, "app/package.json": "{}" });
+  const { received, refused, ran } = await runIn("app", {}, { first: "delete process.geteuid;" });
+  expect(ran).toBeUndefined();
+  const why = "and dlock cannot check on this system who may modify it. Set DLOCK_CONFIG=";
+  expect(received).toEqual([["CONFIG_BEYOND", expect.stringContaining(why)]]);
+  expect(refused).toContain(why);
+});
+
+posixTest("two files in one folder are an error, unless another user may have put them there", async () => {
   await writeFiles({ "dlock.config.json": config, "dlock.config.mjs": modules.mjs, "app/package.json": "{}" });
   for (const folder of ["", "app"]) {
     expect((await runIn(folder)).refused).toMatch(/dlock\.config\.json and dlock\.config\.mjs.*Keep only one of them/);
@@ -183,7 +197,7 @@ test("two files in one folder are an error, unless another user may have put the
   expect((await runIn("app")).received).toMatchObject([["CONFIG_BEYOND", expect.any(String)]]);
 });
 
-test("without a package.json, the search stops at the working directory", async () => {
+posixTest("without a package.json, the search stops at the working directory", async () => {
   await writeFiles({ "dlock.config.json": config, "deep/x.js": "" });
   expect((await runIn("")).received).toMatchObject([["CONFIG_FOUND", expect.not.stringContaining("above")]]);
   expect((await runIn("deep")).received).toMatchObject([["CONFIG_FOUND", expect.stringContaining("above")]]);
@@ -199,7 +213,7 @@ test("a missing configuration is reported without a guess, and an explicit one s
   expect(await runIn("app", { DLOCK_URL: "memory:" })).toEqual({ received: [] });
 });
 
-test("a symlinked working directory is searched at its target", async () => {
+posixTest("a symlinked working directory is searched at its target", async () => {
   await writeFiles({ "real/package.json": "{}", "real/dlock.config.json": config, "other/package.json": "{}" });
   await symlink(join(root, "real"), join(root, "other/link"));
   expect((await runIn("other/link")).received).toMatchObject([
@@ -207,7 +221,7 @@ test("a symlinked working directory is searched at its target", async () => {
   ]);
 });
 
-test("a nearer file that is a broken link is rejected instead of falling back to a parent", async () => {
+posixTest("a nearer file that is a broken link is rejected instead of falling back to a parent", async () => {
   await writeFiles({ "package.json": "{}", "dlock.config.json": config, "app/x.js": "", "job/x.js": "" });
   await symlink(join(root, "missing.json"), join(root, "app/dlock.config.json"));
   await symlink("dlock.config.json", join(root, "job/dlock.config.json"));
@@ -219,7 +233,7 @@ test("a nearer file that is a broken link is rejected instead of falling back to
   }
 });
 
-test("a package.json that is a broken link still ends the search", async () => {
+posixTest("a package.json that is a broken link still ends the search", async () => {
   await writeFiles({ "package.json": "{}", "dlock.config.json": config, "app/x.js": "" });
   await symlink(join(root, "missing.json"), join(root, "app/package.json"));
   expect((await runIn("app")).received).toMatchObject([["CONFIG_FOUND", expect.stringContaining("above")]]);
@@ -241,7 +255,8 @@ test.runIf(canRunAsNobody)("an unreadable folder does not fall back to a file fu
   expect(refused).toMatch(/^configuration file: .*expected a folder that can be searched: EACCES/);
 });
 
-describe("in a working directory that was deleted", () => {
+// Windows cannot delete the working directory of a process.
+describe.skipIf(process.platform === "win32")("in a working directory that was deleted", () => {
   const gone = {
     first: `
     const folder = process.cwd();

@@ -1,6 +1,6 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { inspect } from "node:util";
 import { createLocks, type Locks } from "@dlock/core";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
@@ -31,7 +31,7 @@ async function open(content: string | Buffer, name = "locks.json"): Promise<Open
   await writeFile(file, content);
   const received: string[] = [];
   const locks = await createLocks(file, {
-    on: { warning: ({ code, message }) => void received.push(`${code} ${message.replace(`${folder}/`, "")}`) },
+    on: { warning: ({ code, message }) => void received.push(`${code} ${message.replace(folder + sep, "")}`) },
   });
   onTestFinished(() => locks.close());
   return { locks, received };
@@ -43,7 +43,7 @@ async function refusal(work: Promise<unknown>): Promise<string> {
     (reason: unknown) => reason,
   );
   expect(error).toMatchObject({ code: "LOCK_CONFIG" });
-  return (error as Error).message.replaceAll(`${folder}/`, "");
+  return (error as Error).message.replaceAll(folder + sep, "");
 }
 
 /** The same text, as editors and people save it. */
@@ -89,8 +89,11 @@ test.each([
   ["that ends too early", '{ "backends": {', "line 1 needs a name in double quotes, or }"],
   ["with text behind it", `${text}\n}`, "line 6 needs nothing after the configuration"],
 ])("a configuration %s is refused with the line and the cause", async (_, content, cause) => {
+  // A message shortens a long value, such as a path in the temporary folder of macOS.
+  const file = join(folder, "locks.json");
+  const value = JSON.stringify(file.length > 60 ? `${file.slice(0, 57)}…` : file).replace(folder + sep, "");
   expect(await refusal(open(content))).toBe(
-    `locks.json: configuration file: "locks.json" is not accepted; expected JSON: ${cause}`,
+    `locks.json: configuration file: ${value} is not accepted; expected JSON: ${cause}`,
   );
 });
 

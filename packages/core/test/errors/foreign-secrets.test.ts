@@ -180,8 +180,8 @@ describe("an error of a configuration module", () => {
       "that starts a program",
       "mjs",
       `import { execFileSync } from "node:child_process";
-       execFileSync("false", ["--password", "hunter2"], { stdio: "ignore" })`,
-      /Command failed: false --password …$/,
+       execFileSync("node", ["--password", "hunter2"], { stdio: "ignore" })`,
+      /Command failed: node --password …$/,
     ],
     [
       "that reads what is no JSON",

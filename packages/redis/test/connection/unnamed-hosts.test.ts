@@ -9,7 +9,8 @@ import { hashSlotOf } from "../../src/client/keys/hash-slot.js";
 
 // These nodes announce only a port. The client must reuse the host that it has already reached.
 const cluster = await startRedisCluster(2, {
-  bind: "127.0.0.1 127.0.0.2",
+  // The dash lets Redis start on a system without that address.
+  bind: "127.0.0.1 -127.0.0.2",
   "cluster-preferred-endpoint-type": "unknown-endpoint",
 });
 afterAll(() => cluster.stop());
@@ -28,7 +29,10 @@ const ways: Readonly<Record<string, (port: number) => Parameters<typeof createLo
     fromClient(createCluster({ rootNodes: [{ socket: { host, port } }], defaults: credentials })),
 };
 
-test.each(Object.entries(ways))("a slot that moved is followed at the same host, with %s", async (title, way) => {
+// Only Linux has more than one loopback address by default.
+const onLinux = test.runIf(process.platform === "linux");
+
+onLinux.each(Object.entries(ways))("a slot that moved is followed at the same host, with %s", async (title, way) => {
   const [one, two] = cluster.nodes;
   if (one === undefined || two === undefined) throw new Error("no nodes");
   for (const { client } of cluster.nodes) {

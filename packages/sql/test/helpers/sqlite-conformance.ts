@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { conformance, type Harness, type Peer, spawnHolder } from "@dlock/conformance";
 import { sqlProvider } from "@dlock/sql";
+import { removeSqliteFolder } from "@dlock/testbed/kit";
 import { afterAll, test } from "vitest";
 import { connect, type Driver } from "./store.js";
 
@@ -12,7 +13,7 @@ export function sqliteConformance(driver: Driver, isWanted?: (id: string) => boo
   // see that.
   const directory = mkdtempSync(join(existsSync("/dev/shm") ? "/dev/shm" : tmpdir(), "dlock-sql-laws-"));
   const filename = join(directory, "locks.db");
-  afterAll(() => rmSync(directory, { recursive: true, force: true }));
+  afterAll(() => removeSqliteFolder(directory));
 
   async function open(): Promise<Peer> {
     const provider = sqlProvider({ filename, driver }, { strategy: "version" });
@@ -62,5 +63,6 @@ export function sqliteConformance(driver: Driver, isWanted?: (id: string) => boo
     },
     // There is no residue check: rows of free and expired keys stay for a day, so that their tokens keep increasing.
   };
-  conformance(test.concurrent, harness, isWanted);
+  // Windows cannot delete or replace an open file, so there is no such restart.
+  conformance(test.concurrent, process.platform === "win32" ? { ...harness, server: {} } : harness, isWanted);
 }

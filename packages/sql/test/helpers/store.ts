@@ -1,17 +1,17 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { LockProvider } from "@dlock/core";
 import type { Claim, ClaimRequest } from "@dlock/core/adapter";
 import { type SqliteFile, sqlProvider, type VersionProvider } from "@dlock/sql";
-import { deadlineIn, requestFor } from "@dlock/testbed/kit";
+import { deadlineIn, removeSqliteFolder, requestFor } from "@dlock/testbed/kit";
 import { onTestFinished, vi } from "vitest";
 
-/** Creates a directory that is deleted after the test. */
+/** Creates a directory that is deleted after the test. Its path has no symbolic link, like those in messages. */
 export function directory(): string {
-  const path = mkdtempSync(join(tmpdir(), "dlock-sql-"));
-  onTestFinished(() => rmSync(path, { recursive: true, force: true }));
+  const path = realpathSync(mkdtempSync(join(tmpdir(), "dlock-sql-")));
+  onTestFinished(() => removeSqliteFolder(path));
   return path;
 }
 

@@ -30,7 +30,8 @@ async function expireAfter(provider: LockProvider, reset: () => unknown, { withL
   return codes;
 }
 
-test("a late release does not create a deleted SQLite file again", async () => {
+// Windows cannot delete an open file.
+test.skipIf(process.platform === "win32")("a late release does not create a deleted SQLite file again", async () => {
   const folder = directory();
   const empty = () => readdirSync(folder).forEach((name) => rmSync(join(folder, name)));
   expect(await expireAfter(open(join(folder, "locks.db")), empty)).toEqual([]);

@@ -1,4 +1,5 @@
 import { join, relative } from "node:path";
+import { pathToFileURL } from "node:url";
 import { createLocks, LockConfigError } from "@dlock/core";
 import { type ProviderEntry } from "@dlock/core/adapter";
 import { createProvider, schema, type SqlOptions, sqlProvider } from "@dlock/sql";
@@ -156,7 +157,7 @@ test("a relative path starts at the working directory, and createLocks opens the
   const file = join(directory(), "locks.db");
   const [here, there] = [
     await createLocks(`sqlite:${relative(process.cwd(), file)}`),
-    await createLocks(new URL(`file://${file}`.replace("file:", "sqlite:"))),
+    await createLocks(new URL(pathToFileURL(file).href.replace("file:", "sqlite:"))),
   ];
   onTestFinished(async () => {
     await here.close();

@@ -96,7 +96,7 @@ test.each(["UTF-16le", "UTF-16be"])("an SQLite file in %s is refused, and left a
   ]) {
     const error = await refusal(call());
     expect(error).toBeInstanceOf(LockConfigError);
-    expect((error as Error).message).toMatch(/locks\.db.*UTF-8.*not UTF-16/);
+    expect(error).toMatchObject({ value: filename, message: expect.stringMatching(/UTF-8.*not UTF-16/) as string });
   }
   expect(foreign(filename).prepare("SELECT name FROM sqlite_schema").all()).toEqual([{ name: "application" }]);
 });

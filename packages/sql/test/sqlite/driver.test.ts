@@ -20,7 +20,7 @@ function application(): { readonly folder: string; readonly run: (driver?: strin
   copyFileSync(join(here, "package.json"), join(sql, "package.json"));
   mkdirSync(join(sql, "node_modules", "@dlock"), { recursive: true });
   for (const name of ["knex", "@dlock/core"]) {
-    symlinkSync(realpathSync(join(here, "node_modules", name)), join(sql, "node_modules", name));
+    symlinkSync(realpathSync(join(here, "node_modules", name)), join(sql, "node_modules", name), "junction");
   }
   copyFileSync(join(here, "test", "child", "with-driver.mjs"), join(folder, "main.mjs"));
   const run = async (driver?: string, cwd: string = folder): Promise<string> => {
@@ -51,7 +51,7 @@ test("without a driver package, node:sqlite is used, or the error gives the inst
 
 test("a driver is found in the application's folder, from wherever it is started", async () => {
   const { folder, run } = application();
-  symlinkSync(libsql, join(folder, "node_modules", "libsql"));
+  symlinkSync(libsql, join(folder, "node_modules", "libsql"), "junction");
   expect(await run()).toBe("works");
   expect(await run(undefined, "/")).toBe("works");
   expect(await run("better-sqlite3")).toContain("npm install better-sqlite3");
@@ -61,13 +61,13 @@ test("a driver is found in the working directory", async () => {
   const { run } = application();
   const other = directory();
   mkdirSync(join(other, "node_modules"));
-  symlinkSync(libsql, join(other, "node_modules", "libsql"));
+  symlinkSync(libsql, join(other, "node_modules", "libsql"), "junction");
   expect(await run(undefined, other)).toBe("works");
 });
 
 test("better-sqlite3 is preferred if both are installed, unless libsql is requested", async () => {
   const { folder, run } = application();
-  symlinkSync(libsql, join(folder, "node_modules", "libsql"));
+  symlinkSync(libsql, join(folder, "node_modules", "libsql"), "junction");
   install(folder, "better-sqlite3", "12.11.1", works);
   expect(await run()).toBe("works by better-sqlite3");
   expect(await run("libsql")).toBe("works");
@@ -77,7 +77,7 @@ test.runIf(old)("a better-sqlite3 that would crash this Node version is not load
   const { folder, run } = application();
   install(folder, "better-sqlite3", "13.2.0", "process.exit(99)");
   expect(await run()).toMatch(/better-sqlite3 .* 13\.2\.0 needs Node 22, this is v20.*npm install libsql/);
-  symlinkSync(libsql, join(folder, "node_modules", "libsql"));
+  symlinkSync(libsql, join(folder, "node_modules", "libsql"), "junction");
   expect(await run()).toBe("works");
 });
 
@@ -92,7 +92,7 @@ test("an installed driver that fails to load is skipped, and named if there is n
   const expectedMessage =
     /\(better-sqlite3 is installed but does not load: Error: no native part\)\. Run: npm install libsql$/;
   expect(await run()).toMatch(hasNodeSqlite ? /^works$/ : expectedMessage);
-  symlinkSync(libsql, join(folder, "node_modules", "libsql"));
+  symlinkSync(libsql, join(folder, "node_modules", "libsql"), "junction");
   expect(await run()).toBe("works");
 });
 

@@ -1,7 +1,7 @@
 import { execFile, fork } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { createLocks, LockConfigError } from "@dlock/core";
 import { expect, onTestFinished, test } from "vitest";
@@ -28,17 +28,38 @@ test("a path that cannot be a database is rejected on first use, with advice", a
   }
 });
 
-test("a device is rejected, because SQLite would report it as locked forever", async () => {
-  await expect(open("/dev/null").connect()).rejects.toThrow(/filename: "\/dev\/null" is not accepted; expected a file/);
-});
+// Windows has no /dev/null.
+test.skipIf(process.platform === "win32")(
+  "a device is rejected, because SQLite would report it as locked forever",
+  async () => {
+    await expect(open("/dev/null").connect()).rejects.toThrow(
+      /filename: "\/dev\/null" is not accepted; expected a file/,
+    );
+  },
+);
 
 test("the error reaches the caller of the lock, and names the url", async () => {
   const locks = await createLocks("sqlite:/nowhere/locks.db");
   onTestFinished(() => locks.close());
   const calls = [locks.acquire("key"), locks.tryAcquire("key"), locks.inspect("key")];
-  const refusal = { code: "LOCK_CONFIG", field: "url", value: "/nowhere/locks.db" };
+  const refusal = { code: "LOCK_CONFIG", field: "url", value: resolve("/nowhere/locks.db") };
   await Promise.all(calls.map((call) => expect(call).rejects.toMatchObject(refusal)));
   await expect(createLocks("sqlite:/nowhere/locks.db", { connect: true })).rejects.toThrow(LockConfigError);
+});
+
+test.runIf(process.platform === "win32")("the slashes before a drive letter do not change the file", async () => {
+  const file = join(directory(), "locks.db");
+  await using holder = await createLocks(`sqlite:${file}`);
+  await holder.acquire("key");
+  for (const slashes of ["/", "//", "///"]) {
+    await using other = await createLocks(`sqlite:${slashes}${file.replaceAll("\\", "/")}`);
+    expect(await other.tryAcquire("key")).toBeUndefined();
+  }
+});
+
+test.skipIf(process.platform === "win32")("a drive letter is the name of a directory on other systems", async () => {
+  const opening = createLocks("sqlite:///C:/data/locks.db", { connect: true });
+  await expect(opening).rejects.toMatchObject({ value: "/C:/data/locks.db" });
 });
 
 test("a path that has been fixed works without a new provider", async () => {
@@ -49,19 +70,23 @@ test("a path that has been fixed works without a new provider", async () => {
   await provider.connect();
 });
 
-test("a briefly missing directory, as during a deployment, is retried", async () => {
-  const root = directory();
-  mkdirSync(join(root, "current"));
-  const locks = await createLocks(`sqlite:${join(root, "current", "locks.db")}`);
-  onTestFinished(() => locks.close());
-  await locks.withLock("key", () => {});
-  renameSync(join(root, "current"), join(root, "last"));
-  const failed = new Promise<void>((resolve) => void locks.on("backendFailed", () => resolve()));
-  const waiting = locks.withLock("key", () => "held");
-  await failed;
-  mkdirSync(join(root, "current"));
-  expect(await waiting).toBe("held");
-});
+// Windows cannot rename a directory that has an open file.
+test.skipIf(process.platform === "win32")(
+  "a briefly missing directory, as during a deployment, is retried",
+  async () => {
+    const root = directory();
+    mkdirSync(join(root, "current"));
+    const locks = await createLocks(`sqlite:${join(root, "current", "locks.db")}`);
+    onTestFinished(() => locks.close());
+    await locks.withLock("key", () => {});
+    renameSync(join(root, "current"), join(root, "last"));
+    const failed = new Promise<void>((done) => void locks.on("backendFailed", () => done()));
+    const waiting = locks.withLock("key", () => "held");
+    await failed;
+    mkdirSync(join(root, "current"));
+    expect(await waiting).toBe("held");
+  },
+);
 
 // Windows has no such limit for a process, and no shell that sets it.
 test.skipIf(process.platform === "win32")("a process without a free file descriptor waits for one", async () => {
@@ -82,6 +107,7 @@ test.skipIf(process.platform === "win32")("a process without a free file descrip
   expect(stdout).toBe("held\n");
 });
 
+// Windows has no POSIX permissions.
 test.skipIf(process.platform === "win32")("read-only files and directories are refused", async () => {
   const root = directory();
   chmodSync(root, 0o755);

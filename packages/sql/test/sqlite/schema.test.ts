@@ -128,75 +128,91 @@ test("a dropped table is recreated, and its holders learn of the loss", async ()
   expect(await tryAcquire(claim(provider, "key"))).toBeGreaterThan(token ?? 0n);
 });
 
-test("a file that was replaced while it was in use is noticed: its holds are lost, and the new file is used", async () => {
-  const filename = join(directory(), "locks.db");
-  const notices: ProviderNotice[] = [];
-  const provider = sqlProvider({ filename }, { strategy: "version", emit: (notice) => notices.push(notice) });
-  onTestFinished(() => provider.close());
-  const holder = claim(provider, "key");
-  await tryAcquire(holder);
-  for (const part of ["", "-wal", "-shm"]) rmSync(filename + part, { force: true });
-  const other = open(filename);
-  expect(await tryAcquire(claim(other, "key"))).toBeTypeOf("bigint");
-  const both = await Promise.all([
-    tryAcquire(claim(provider, "key")),
-    holder.renew(1_000),
-    tryAcquire(claim(provider, "key")),
-  ]);
-  expect(both).toEqual([undefined, false, undefined]);
-  expect(notices).toMatchObject([{ code: "DATABASE_REPLACED" }]);
-});
+// Windows cannot delete or replace an open file.
+test.skipIf(process.platform === "win32")(
+  "a file that was replaced while it was in use is noticed: its holds are lost, and the new file is used",
+  async () => {
+    const filename = join(directory(), "locks.db");
+    const notices: ProviderNotice[] = [];
+    const provider = sqlProvider({ filename }, { strategy: "version", emit: (notice) => notices.push(notice) });
+    onTestFinished(() => provider.close());
+    const holder = claim(provider, "key");
+    await tryAcquire(holder);
+    for (const part of ["", "-wal", "-shm"]) rmSync(filename + part, { force: true });
+    const other = open(filename);
+    expect(await tryAcquire(claim(other, "key"))).toBeTypeOf("bigint");
+    const both = await Promise.all([
+      tryAcquire(claim(provider, "key")),
+      holder.renew(1_000),
+      tryAcquire(claim(provider, "key")),
+    ]);
+    expect(both).toEqual([undefined, false, undefined]);
+    expect(notices).toMatchObject([{ code: "DATABASE_REPLACED" }]);
+  },
+);
 
-test("a removed file causes a process warning if there is no listener", async () => {
-  // A process warns only once, so this needs a new one.
-  const program = `import { rmSync } from "node:fs";
+// Windows cannot delete an open file.
+test.skipIf(process.platform === "win32")(
+  "a removed file causes a process warning if there is no listener",
+  async () => {
+    // A process warns only once, so this needs a new one.
+    const program = `import { rmSync } from "node:fs";
     import { sqlProvider } from ${JSON.stringify(import.meta.resolve("@dlock/sql"))};
     const provider = sqlProvider({ filename: "locks.db" });
     await provider.createSchema();
     for (const part of ["", "-wal", "-shm"]) rmSync("locks.db" + part, { force: true });
     await provider.inspect("key");
     await provider.close();`;
-  const args = ["--input-type=module", "--eval", program];
-  const { stderr } = await promisify(execFile)(process.execPath, args, { cwd: directory() });
-  expect(stderr).toContain("DLOCK_DATABASE_REPLACED");
-});
+    const args = ["--input-type=module", "--eval", program];
+    const { stderr } = await promisify(execFile)(process.execPath, args, { cwd: directory() });
+    expect(stderr).toContain("DLOCK_DATABASE_REPLACED");
+  },
+);
 
-test("a link in the path that leads to another folder, as after a deploy, is a file that was replaced", async () => {
-  const home = directory();
-  for (const release of ["1", "2"]) mkdirSync(join(home, release));
-  const link = join(home, "current");
-  symlinkSync("1", link);
-  const notices: ProviderNotice[] = [];
-  const filename = join(link, "locks.db");
-  const provider = sqlProvider({ filename }, { strategy: "version", emit: (notice) => notices.push(notice) });
-  onTestFinished(() => provider.close());
-  const holder = claim(provider, "key");
-  await tryAcquire(holder);
-  rmSync(link);
-  symlinkSync("2", link);
-  // No other process has created the new file yet.
-  const next = claim(provider, "next");
-  expect(await tryAcquire(next)).toBeTypeOf("bigint");
-  expect(await tryAcquire(claim(open(filename), "next"))).toBeUndefined();
-  expect(await tryAcquire(claim(open(filename), "key"))).toBeTypeOf("bigint");
-  expect(await holder.renew(1_000)).toBe(false);
-  expect(notices).toMatchObject([{ code: "DATABASE_REPLACED" }]);
-});
+// On Windows, a symbolic link needs a privilege.
+test.skipIf(process.platform === "win32")(
+  "a link in the path that leads to another folder, as after a deploy, is a file that was replaced",
+  async () => {
+    const home = directory();
+    for (const release of ["1", "2"]) mkdirSync(join(home, release));
+    const link = join(home, "current");
+    symlinkSync("1", link);
+    const notices: ProviderNotice[] = [];
+    const filename = join(link, "locks.db");
+    const provider = sqlProvider({ filename }, { strategy: "version", emit: (notice) => notices.push(notice) });
+    onTestFinished(() => provider.close());
+    const holder = claim(provider, "key");
+    await tryAcquire(holder);
+    rmSync(link);
+    symlinkSync("2", link);
+    // No other process has created the new file yet.
+    const next = claim(provider, "next");
+    expect(await tryAcquire(next)).toBeTypeOf("bigint");
+    expect(await tryAcquire(claim(open(filename), "next"))).toBeUndefined();
+    expect(await tryAcquire(claim(open(filename), "key"))).toBeTypeOf("bigint");
+    expect(await holder.renew(1_000)).toBe(false);
+    expect(notices).toMatchObject([{ code: "DATABASE_REPLACED" }]);
+  },
+);
 
-test("if a symlink in the path disappears, the open file stays in use", async () => {
-  const home = directory();
-  const link = join(home, "link.db");
-  const file = join(home, "locks.db");
-  const other = claim(open(file), "theirs");
-  await tryAcquire(other);
-  symlinkSync("locks.db", link);
-  const provider = open(link);
-  const holder = claim(provider, "mine");
-  await tryAcquire(holder);
-  rmSync(link);
-  expect(await tryAcquire(claim(provider, "theirs"))).toBeUndefined();
-  expect(await holder.renew(1_000)).toBe(true);
-});
+// On Windows, a symbolic link needs a privilege.
+test.skipIf(process.platform === "win32")(
+  "if a symlink in the path disappears, the open file stays in use",
+  async () => {
+    const home = directory();
+    const link = join(home, "link.db");
+    const file = join(home, "locks.db");
+    const other = claim(open(file), "theirs");
+    await tryAcquire(other);
+    symlinkSync("locks.db", link);
+    const provider = open(link);
+    const holder = claim(provider, "mine");
+    await tryAcquire(holder);
+    rmSync(link);
+    expect(await tryAcquire(claim(provider, "theirs"))).toBeUndefined();
+    expect(await holder.renew(1_000)).toBe(true);
+  },
+);
 
 test("an unrelated table with the same name is rejected and left alone", async () => {
   const file = join(directory(), "locks.db");

@@ -1,15 +1,11 @@
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { createLocks } from "@dlock/core";
 import { expect, onTestFinished, test } from "vitest";
+import { directory } from "../helpers/store.js";
 
 test("waiters learn of a worker thread that was terminated in its critical section, but not of one that is running", async () => {
-  const folder = await mkdtemp(join(tmpdir(), "dlock-threads-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  const url = `sqlite:${folder}/locks.db`;
+  const url = `sqlite:${directory()}/locks.db`;
   const received: string[] = [];
   const locks = await createLocks(url, { on: { warning: ({ message }) => void received.push(message) } });
   onTestFinished(() => locks.close());

@@ -1,12 +1,10 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { sqlProvider } from "@dlock/sql";
 import { sleep, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { application, keyColumn, newKey, openServers, provide } from "../helpers/server.js";
-import { claim, tryAcquire } from "../helpers/store.js";
+import { claim, directory, tryAcquire } from "../helpers/store.js";
 
 const servers = await openServers("postgres", "mariadb", "mysql");
 
@@ -73,9 +71,7 @@ describe.each(servers)("a forced release on $name", (server) => {
 });
 
 test("a forced release on SQLite ends the hold that it sees, and no other", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "dlock-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const provider = sqlProvider({ filename: join(folder, "locks.db") });
+  const provider = sqlProvider({ filename: join(directory(), "locks.db") });
   onTestFinished(() => provider.close());
   const [first, second] = [claim(provider, "k", 20_000), claim(provider, "k", 20_000)];
   await tryAcquire(first);

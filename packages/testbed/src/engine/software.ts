@@ -48,7 +48,13 @@ export function software(backend: Backend): Software {
     case "postgres":
       return {
         backend,
-        commands: (process.env["DLOCK_BIN_POSTGRES"] ?? "postgres,/usr/lib/postgresql/*/bin/postgres").split(","),
+        commands: process.env["DLOCK_BIN_POSTGRES"]?.split(",") ?? [
+          "postgres",
+          "/usr/lib/postgresql/*/bin/postgres",
+          // Homebrew does not put a formula with a version on the PATH. Its folder depends on the processor.
+          "/opt/homebrew/opt/*/bin/postgres",
+          "/usr/local/opt/*/bin/postgres",
+        ],
         users: ["postgres", "nobody"],
         image: process.env["DLOCK_IMAGE_POSTGRES"] ?? "postgres:18",
         imageUser: "nobody",
