@@ -1,19 +1,39 @@
-// Writes the tarballs of all published packages, and prints how to install them.
+//   npm run pack                       writes the tarballs of all published packages
+//   npm run pack FOLDER [PACKAGE...]   installs core and these packages in the project in FOLDER
 import { rmSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve, sep } from "node:path";
 import { root } from "../run.mjs";
-import { pack } from "./tarballs.mjs";
+import { pack, published } from "./tarballs.mjs";
+import { installInto } from "./vendor.mjs";
 
-const folder = join(root, "tarballs");
-// `tarballs/*.tgz` must not match a tarball of an earlier version.
-rmSync(folder, { recursive: true, force: true });
-const { core, redis } = await pack(folder);
+const example = "npm run pack ../shop redis cli";
+// pnpm passes on the `--` that npm drops.
+const [folder, ...packages] = process.argv.slice(2).filter((argument) => argument !== "--");
+try {
+  console.log(await (folder === undefined ? packAll() : packForProject()));
+} catch (error) {
+  console.error(`dlock: ${error.message}`);
+  process.exitCode = 1;
+}
 
-const quoteForShell = (path) => (/^[\w./@-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`);
-// npm records the path of a tarball, so one that is installed from here would be missing on every other machine.
-console.log(`
-Copy the tarballs that you need into your project, and commit them. For example, for Redis:
+async function packAll() {
+  const tarballs = join(root, "tarballs");
+  // `tarballs/*.tgz` must not match a tarball of an earlier version.
+  rmSync(tarballs, { recursive: true, force: true });
+  await pack(tarballs);
+  return `The tarballs are in ${tarballs}. To install packages in a project, name its folder and them: ${example}`;
+}
 
-mkdir -p vendor
-cp ${quoteForShell(core)} ${quoteForShell(redis)} vendor/
-npm install ./vendor/dlock-*.tgz ioredis`);
+function packForProject() {
+  // npm runs a script in the root of the clone, but the user means a path from where the command was typed.
+  const project = resolve(process.env.INIT_CWD ?? ".", folder);
+  if (`${project}${sep}`.startsWith(`${root}${sep}`)) {
+    throw new Error(`${project} is inside dlock's clone. Name your project's folder first, as in: ${example}`);
+  }
+  const names = packages.map((name) => name.replace(/^@dlock\//, ""));
+  const unknown = names.find((name) => !published.includes(name));
+  if (unknown !== undefined) {
+    throw new Error(`"${unknown}" is none of dlock's packages: ${published.join(", ")}. Install a driver afterwards.`);
+  }
+  return installInto(project, names, pack);
+}

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { onServer } from "./snippets/printed.mjs";
+import { onServer, snippetsIn } from "./snippets/printed.mjs";
 import { npx } from "../launch/prepare.mjs";
 import { root, run } from "../run.mjs";
 import { pack, published } from "../build/tarballs.mjs";
@@ -89,6 +89,26 @@ async function checkReadmePrograms(packages, nodes) {
   await Promise.all(programs.map(({ stop }) => stop()));
 }
 
+/** Follows the README as printed, except that npm is told where the clone is, so that the project is not beside it. */
+async function checkQuickStart() {
+  const snippets = snippetsIn("README.md");
+  const commands = snippets.find(({ code }) => code.startsWith("npm run pack"))?.code;
+  // Once the packages are on npm, the README installs them from there.
+  if (commands === undefined) return;
+  const program = snippets.find(({ runs }) => runs);
+  const cwd = emptyProject("clone");
+  const env = { npm_config_prefer_offline: "true", DLOCK_PREPARED: "true", root };
+  await step(
+    "the quick start installs",
+    cwd,
+    ["sh", "-ec", commands.replace("npm run", 'npm --prefix "$root" run')],
+    env,
+  );
+  writeFileSync(join(work, "shop/shop.mjs"), program.code);
+  const { output } = await run("node", ["shop.mjs"], { show: false, timeout: 600_000, cwd: join(work, "shop") });
+  verify("the quick start's program prints what the README shows", output === program.output, output);
+}
+
 /** Runs the CLI without installing it. Core is listed because npx would fetch that peer from the registry. */
 async function checkNpx({ core, redis, cli }) {
   const { code: url, stop } = await onServer("redis://localhost:6379");
@@ -151,6 +171,7 @@ try {
   const tarballs = await pack(work);
   await checkInstalledPackages(tarballs);
   await checkTypes(await checkImports(tarballs));
+  await checkQuickStart();
   await checkNpx(tarballs);
   await checkJest(tarballs);
 } catch (error) {

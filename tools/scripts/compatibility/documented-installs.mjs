@@ -1,4 +1,4 @@
-// Follows the README and the getting-started page as a new user would: with a fresh clone of the last commit and an
+// Follows the READMEs and the getting-started page as a new user would: with a fresh clone of the last commit and an
 // empty home folder, it runs each documented installation, then the page's first program, and compares the output.
 // It then does what a colleague would: `npm ci` in a copy of the project, with an empty cache and without the clone.
 import { execFile } from "node:child_process";
@@ -6,11 +6,12 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { published } from "../build/tarballs.mjs";
 import { root } from "../run.mjs";
 import { onServer, snippetsIn } from "../check/snippets/printed.mjs";
 
 /** With fewer, some installations were not found in the pages. */
-const minInstallations = 3;
+const minInstallations = 9;
 
 const work = mkdtempSync(join(tmpdir(), "dlock-commands-"));
 const [home, clone] = [join(work, "home"), join(work, "dlock")];
@@ -27,20 +28,21 @@ const emptyFolder = () => mkdtempSync(join(work, "project-"));
 
 /** Runs the commands and then the program in one shell, because the commands set variables and change the folder. */
 async function follow(commands, program, cwd) {
-  const { code: setup, stop } = await onServer(commands);
+  const { code, stop } = await onServer(program.code);
   try {
-    writeFileSync(join(work, "program.mjs"), program.code);
+    writeFileSync(join(work, "program.mjs"), code);
     const remember = `pwd >"${work}/project"\nexport -p >"${work}/variables"`;
-    const script = `{\n${setup}} >&2\n${remember}\ncp "${work}/program.mjs" .\nnode program.mjs`;
+    const script = `{\n${commands}} >&2\n${remember}\ncp "${work}/program.mjs" .\nnode program.mjs`;
     expectOutput(await shell(script, cwd), program);
-    if (commands.includes("vendor/")) expectOutput(await runAsColleague(), program);
+    if (commands.includes("npm run pack")) expectOutput(await runAsColleague(), program);
   } finally {
     await stop();
+    rmSync(join(work, "shop"), { recursive: true, force: true });
   }
 }
 
 function expectOutput({ stdout }, program) {
-  if (stdout !== program.output) throw new Error(`The program printed:\n${stdout}`);
+  if (stdout !== (program.output ?? stdout)) throw new Error(`The program printed:\n${stdout}`);
 }
 
 /** Installs and runs the files that the latest project would commit. */
@@ -72,7 +74,7 @@ async function explainsMissingBuild() {
 function installationsIn(page, programPage = page) {
   const program = snippetsIn(programPage).find(({ runs }) => runs);
   return snippetsIn(page)
-    .filter(({ language, code }) => language === "sh" && /^npm install /m.test(code))
+    .filter(({ language, code }) => language === "sh" && /^npm (?:install|run pack) /m.test(code))
     .map(({ code, place }) => {
       const cwd = code.includes("npm run pack") ? () => clone : emptyFolder;
       const commands = code
@@ -86,6 +88,10 @@ function installationsIn(page, programPage = page) {
 const installations = [
   ...installationsIn("README.md"),
   ...installationsIn("docs/getting-started.md"),
+  // The pages of the command and of NestJS have no program that runs by itself.
+  ...published
+    .filter((name) => name !== "cli" && name !== "nestjs")
+    .flatMap((name) => installationsIn(`packages/${name}/README.md`)),
   ...installationsIn("tools/git-install/README.md", "docs/getting-started.md"),
 ];
 const steps = [...installations, { name: "git with --ignore-scripts", step: explainsMissingBuild }];
@@ -93,7 +99,8 @@ let failed = installations.length < minInstallations ? 1 : 0;
 try {
   mkdirSync(home);
   await promisify(execFile)("git", ["clone", "--quiet", root, clone]);
-  await shell("npm run pack", clone);
+  // Published pages install from these tarballs.
+  if (!snippetsIn("README.md").some(({ code }) => code.includes("npm run pack"))) await shell("npm run pack", clone);
   for (const { name, step } of steps) {
     try {
       await step();

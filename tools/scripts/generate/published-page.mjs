@@ -1,13 +1,14 @@
 const passage = /^<!-- unpublished: begin -->$[^]*?^<!-- unpublished: end -->$/gm;
 const note = /The packages are not on npm yet.*?\.(?: |$)/gm;
-const packing = /^npm run pack\nclone="\$PWD"\ncd \.\.\n/gm;
-const vendoring = /^mkdir -p vendor\ncp (.+) vendor\/\nnpm install \.\/vendor\/dlock-\*\.tgz/gm;
+const packing = /^npm run pack \S+(.*)\ncd \S+\n(?:npm install(.*)\n)?/gm;
 
 /** Returns a page as it reads once the packages are on npm: without the notes that they are not, and without tarballs. */
 export function publishedPage(text) {
   return text
     .replaceAll(passage, "")
     .replaceAll(note, "")
-    .replaceAll(packing, "")
-    .replaceAll(vendoring, (_, paths) => `npm install ${paths.replaceAll(/\S+\/dlock-(\w+)-\S+/g, "@dlock/$1")}`);
+    .replaceAll(
+      packing,
+      (_, names, drivers = "") => `npm install @dlock/core${names.replaceAll(" ", " @dlock/")}${drivers}\n`,
+    );
 }

@@ -7,7 +7,7 @@ const published = (page: string): string => publishedPage(readFileSync(page, "ut
 
 test("no published page says that the packages are not on npm, or installs them from a clone", () => {
   const outdated =
-    /^.*(?:not (?:yet )?on npm|published yet|until .* on npm|\$clone|vendor\/|#commit-the-tarballs|#installing-from-git).*/gim;
+    /^.*(?:not (?:yet )?on npm|published yet|until .* on npm|\$clone|^npm run pack|cd \.\.\/shop|vendor\/|#commit-the-tarballs|#installing-from-git).*/gim;
   const found = writtenPages().flatMap(
     (page) =>
       published(page)
@@ -18,9 +18,11 @@ test("no published page says that the packages are not on npm, or installs them 
 });
 
 test("the published quick start installs the packages by name", () => {
-  expect(published("README.md")).toContain(
-    "```sh\nmkdir shop && cd shop && npm init --yes\nnpm install @dlock/core @dlock/sql libsql\n```",
-  );
+  expect(published("README.md")).toContain("```sh\nnpm install @dlock/core @dlock/sql libsql\n```");
+});
+
+test("a published page of a package without a driver installs only dlock's packages", () => {
+  expect(published("packages/zookeeper/README.md")).toContain("```sh\nnpm install @dlock/core @dlock/zookeeper\n```");
 });
 
 test("the sentences around a note stay", () => {
