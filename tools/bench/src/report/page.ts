@@ -194,7 +194,7 @@ With eight instances of eight callers, and holds of 1 to 9 ms:
 
 ${table("service-wide")}
 
-These figures come from ${machinesOf(results, "service")}. They are medians of three 2-second rounds, and a round fails if two holds overlap. Calls that still wait at the end of a round count with their whole wait, but no new calls compete with them, so the p99 latency of a library without a queue would be higher in a longer round.`;
+These figures come from ${machinesOf(results, "service")}. They are medians of three 2-second rounds. The callers start within the 200 ms before a round, and the round fails if two holds overlap. Calls that still wait at the end of a round count with their whole wait, but no new calls compete with them, so the p99 latency of a library without a queue would be higher in a longer round.`;
 }
 
 function overload(): string {

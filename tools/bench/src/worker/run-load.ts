@@ -13,7 +13,7 @@ export interface ConnectedLoad {
 
 /** Connects the clients of one process. A run rejects if it sees too many holders of its one key. */
 export async function connectLoad(open: OpenLocker, { url, key, work }: Job<Load>): Promise<ConnectedLoad> {
-  const { processes = 1, clients = 1, callers, keys, holdMs = 0, readers = false } = work;
+  const { processes = 1, clients = 1, callers, keys, holdMs = 0, spreadMs = 0, readers = false } = work;
   const lockers = await Promise.all(Array.from({ length: clients }, async () => open(url)));
   // Clients connect at their first lock, and some open another connection at their first wait. That can take longer
   // than the ramp-up, and would count as a wait.
@@ -31,6 +31,7 @@ export async function connectLoad(open: OpenLocker, { url, key, work }: Job<Load
   async function runCaller(locker: Locker, caller: number, window: MeasuringWindow): Promise<void> {
     const callerKey = keys === "one" ? key : `${key}-${caller}`;
     const isReader = readers && caller % 10 !== 0;
+    if (spreadMs > 0) await delay(randomInt(spreadMs));
     for (let section = 1; !window.isOver; section++) {
       const calledAt = performance.now();
       const release = await locker.acquire(keys === "new" ? `${callerKey}-${section}` : callerKey, isReader);

@@ -19,7 +19,7 @@ const steadyState = (task: SteadyState["task"], count: number, only?: "dlock"): 
 });
 
 const clients = { clients: 16, callers: 1, keys: "one" } as const;
-const service = { clients: 4, callers: 16, keys: "one" } as const;
+const service = { clients: 4, callers: 16, keys: "one", spreadMs: 200 } as const;
 const callers = { callers: 64, keys: "one" } as const;
 const cold = { fresh: true, once: true };
 const network = { roundTripMs: 1 };
