@@ -68,12 +68,11 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     expect(warnings).toEqual([]);
   });
 
-  test("releaseById does not deny the id's lock because another session has locked its row", async () => {
+  test("extendById does not deny the id's lock because another session has locked its row", async () => {
     const { table, locks, trx } = await setUp();
     await acquireById(locks, "k", "id", { ttl: 60_000 });
     await trx(table).where({ key: "k" }).forUpdate();
-    await expect(releaseById(locks, "k", "id", { backendTimeout: 2_500 })).rejects.toMatchObject({
-      code: "LOCK_BACKEND",
-    });
+    const extending = extendById(locks, "k", "id", { ttl: 60_000, backendTimeout: 2_500 });
+    await expect(extending).rejects.toMatchObject({ code: "LOCK_BACKEND" });
   });
 });
