@@ -16,14 +16,28 @@ export function refusal(code: number, why: string, number = 1): Buffer {
   return Buffer.concat([Buffer.from([body.length & 0xff, body.length >> 8, 0, number]), body]);
 }
 
+interface PoolerOptions {
+  /** Reads go to another server, except those of a client that has set something. */
+  readonly splits?: boolean;
+  /** Is asked for each statement whether to send it twice, as ProxySQL does if it loses the first reply. */
+  readonly repeats?: (sql: string) => boolean;
+  /** `LAST_INSERT_ID()` returns the value from before the request, as it does on Vitess and TiDB. */
+  readonly hasStaleInsertId?: boolean;
+}
+
+/** Builds the request that saves the insert ID. A client that sends query attributes needs an empty list of them. */
+function saveInsertId(hasAttributes: boolean): Buffer {
+  const body = Buffer.from(`\x03${hasAttributes ? "\0\x01" : ""}SET @previous_insert = LAST_INSERT_ID()`);
+  return Buffer.concat([Buffer.from([body.length, 0, 0, 0]), body]);
+}
+
 /**
- * Stands between MySQL or MariaDB and its clients and numbers their sessions itself, as ProxySQL and MaxScale do: hence nothing is
- * set in sessions. `splits`: reads go to another server, except those of a client that has set something. `repeats`: is asked
- * for each statement whether to send it twice, as ProxySQL does if it loses the first reply. Returns its URL.
+ * Stands between MySQL or MariaDB and its clients and numbers their sessions itself, as ProxySQL and MaxScale do: hence
+ * nothing is set in sessions. Returns its URL.
  */
 export async function startPooler(
   { url, host, port }: Pick<Database, "url" | "host" | "port">,
-  { splits = false, repeats }: { readonly splits?: boolean; readonly repeats?: () => boolean } = {},
+  { splits = false, repeats, hasStaleInsertId = false }: PoolerOptions = {},
 ): Promise<string> {
   const sockets = new Set<Socket>();
   const server = createServer((client) => {
@@ -40,6 +54,7 @@ export async function startPooler(
     });
     let unanswered: Buffer | undefined;
     let hasSet = false;
+    let hasAttributes = false;
     // By the numbers that the server gives them.
     const prepared = [""];
     client.on("data", (request: Buffer) => {
@@ -48,8 +63,17 @@ export async function startPooler(
       hasSet ||= splits && sql.startsWith("SET STATEMENT");
       if (hasSet && sql.startsWith("SELECT")) return void client.write(lockedToGroup);
       if (request[4] === prepares) prepared.push(text);
-      if ((request[4] === queries || request[4] === executes) && repeats?.()) unanswered = request;
-      behind.write(request);
+      if (request[4] === queries) hasAttributes = request[5] === 0;
+      const isStatement = request[3] === 0 && (request[4] === queries || request[4] === executes);
+      if (isStatement && repeats?.(sql)) unanswered = request;
+      if (!hasStaleInsertId) return void behind.write(request);
+      // The variable's name is as long as the call, so the packet keeps its size.
+      const stale = Buffer.from(
+        request.toString("latin1").replaceAll("LAST_INSERT_ID()", "@previous_insert"),
+        "latin1",
+      );
+      if (isStatement) unanswered = stale;
+      behind.write(isStatement ? saveInsertId(hasAttributes) : stale);
     });
     for (const [socket, other] of [
       [client, behind],

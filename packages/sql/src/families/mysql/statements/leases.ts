@@ -13,6 +13,13 @@ import { codeOf, hasCode, throwAsUnknown, wasCrowdedOut } from "../../transport/
 import { mysqlCodes } from "../failure-codes.js";
 import { assertWritable, ifWritable } from "../read-only.js";
 import { utc } from "../session.js";
+import { decideInInsertId, decideInRow, probeServer, type ServerBehavior } from "./grant-decision.js";
+
+/** The upserts that acquire one lease and a batch of leases. */
+interface Upserts {
+  readonly one: string;
+  readonly all: string;
+}
 
 const layout = 1;
 const nodeNotReady = 1047;
@@ -92,7 +99,7 @@ export function mysqlLeases(name: string): ServerLeaseStatements {
     `expires <= ${now} AND ${canIncrement("version")} AND (day >= 0 OR ${precedence} <> 0)`;
   const dayFor = (precedence: string): string => `${today} * IF(${precedence} < 0, -1, 1)`;
   const isFree = isFreeFor(precedenceBinding);
-  let isMariadb: boolean | undefined;
+  let server: (ServerBehavior & Upserts) | undefined;
   let hasTrigger = false;
   const readLease = `SELECT ${now} AS clock, (SELECT IF(expires > ${now}, claim, X'') FROM ${table} WHERE \`key\` = :key) AS holder,
   (SELECT expires <= ${now} FROM ${table} WHERE \`key\` = :key) AS free,
@@ -100,47 +107,52 @@ export function mysqlLeases(name: string): ServerLeaseStatements {
   (SELECT ${corruptColumn(now, 1_000)} FROM ${table} WHERE \`key\` = :key) AS odd`;
   const insert = `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
 SELECT :key, :claim, :owner, LAST_INSERT_ID(${now}), ${now} + ${ttl}, ${today} FROM DUAL WHERE ${beforeDeadline}`;
-  // One upsert serves new and known keys. Assignments are applied from left to right. The first one decides, and sets
-  // the insert ID to the token or to 0. The others must not test the lease again, because it could expire between two
-  // of them.
-  const ifGranted = (column: string, value: string): string =>
-    `${column} = IF(LAST_INSERT_ID() <> 0, ${value}, ${column})`;
-  const grantIfFree = (
-    claim: string,
-    owner: string,
-    duration: string,
-    precedence: string,
-  ): string => `ON DUPLICATE KEY UPDATE version = CASE
-    WHEN claim = ${claim} AND expires > ${now} THEN LAST_INSERT_ID(version)
-    WHEN ${isFreeFor(precedence)} AND ${beforeDeadline} THEN LAST_INSERT_ID(GREATEST(version + 1, ${now}))
-    ELSE IF(LAST_INSERT_ID(0) = 0, version, NULL) END,
-  ${ifGranted("claim", claim)}, ${ifGranted("owner", owner)},
-  ${ifGranted("expires", `GREATEST(expires, ${now} + ${duration})`)}, ${ifGranted("day", dayFor(precedence))}`;
-  const updateIfFree = grantIfFree(":claim", ":owner", ttl, precedenceBinding);
-  const mariadbUpsert = `SET STATEMENT innodb_lock_wait_timeout = 0 FOR ${insert} ${updateIfFree}`;
-  // MySQL cannot disable lock waits, so it writes only if it has locked the row or finds none. Above READ COMMITTED, as
-  // behind a pooler, that second lookup would wait for a locked row, so a new key is left to the separate insert.
-  const mysqlUpsert = `${insert} AND (
-  EXISTS (SELECT 1 FROM ${table} AS free WHERE \`key\` = :key AND (claim = :claim AND expires > ${now} OR ${isFree}) FOR UPDATE SKIP LOCKED)
-  OR @@transaction_isolation = 'READ-COMMITTED' AND NOT EXISTS (SELECT 1 FROM ${table} AS known WHERE \`key\` = :key)
-) ${updateIfFree}`;
-  // An insert ID is only one token, so a second statement of the same request reads the tokens of a batch.
-  const upsertAll = (condition: string): string => `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
+  /** Builds the statements that acquire one lease and a batch. One upsert serves new and known keys. */
+  const upsertsFor = ({ isMariadb, hasStaleInsertId }: ServerBehavior): Upserts => {
+    const grantIfFree = (claim: string, owner: string, duration: string, precedence: string): string =>
+      (hasStaleInsertId ? decideInRow : decideInInsertId)({
+        isOwn: `claim = ${claim} AND expires > ${now}`,
+        isFree: `${isFreeFor(precedence)} AND ${beforeDeadline}`,
+        nextToken: `GREATEST(version + 1, ${now})`,
+        columns: { claim, owner, expires: `GREATEST(expires, ${now} + ${duration})`, day: dayFor(precedence) },
+      });
+    const updateIfFree = grantIfFree(":claim", ":owner", ttl, precedenceBinding);
+    // An insert ID is only one token, so a second statement of the same request reads the tokens of a batch.
+    const upsertAll = (
+      condition: string,
+    ): string => `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
 SELECT UNHEX(hex_key), UNHEX(hex_claim), CONVERT(UNHEX(hex_owner) USING utf8mb4), ${now}, ${now} + ttl_ms * 1000, ${today}
 FROM JSON_TABLE(:leases, '$[*]' COLUMNS (${hexColumn("hex_key", "key")}, ${hexColumn("hex_claim", "claim")},
   ${hexColumn("hex_owner", "owner")}, ttl_ms BIGINT PATH '$.ttl', precedence INT PATH '$.precedence')) AS wanted
 WHERE ${beforeDeadline} AND (${condition})
 ${grantIfFree("UNHEX(hex_claim)", "CONVERT(UNHEX(hex_owner) USING utf8mb4)", "ttl_ms * 1000", "precedence")};
 SELECT \`key\`, claim, version AS token FROM ${table} WHERE \`key\` IN (:keys) AND claim IN (:claims) AND expires > ${now}`;
-  const mariadbUpsertAll = `SET STATEMENT innodb_lock_wait_timeout = 0 FOR ${upsertAll("TRUE")}`;
-  // This follows `mysqlUpsert`. A scalar subquery looks up each key separately, whereas EXISTS might lock the whole
-  // table. NOWAIT fails the batch at an uncommitted insert, for which all its keys would otherwise wait.
-  const findRow = `SELECT 1 FROM ${table} AS known FORCE INDEX (PRIMARY) WHERE known.\`key\` = UNHEX(hex_key)`;
-  const mysqlUpsertAll = upsertAll(`CASE
+    if (isMariadb) {
+      // A decision in the row gives two holders in the mode SIMULTANEOUS_ASSIGNMENT, which a pooled session may have.
+      const mode = hasStaleInsertId ? ", sql_mode = 'STRICT_ALL_TABLES'" : "";
+      const settings = `SET STATEMENT innodb_lock_wait_timeout = 0${mode} FOR`;
+      return { one: `${settings} ${insert} ${updateIfFree}`, all: `${settings} ${upsertAll("TRUE")}` };
+    }
+    // MySQL cannot disable lock waits, so it writes only if it has locked the row or finds none. Above READ COMMITTED,
+    // as behind a pooler, that second lookup would wait for a locked row, so a new key is left to the separate insert.
+    const one = `${insert} AND (
+  EXISTS (SELECT 1 FROM ${table} AS free WHERE \`key\` = :key AND (claim = :claim AND expires > ${now} OR ${isFree}) FOR UPDATE SKIP LOCKED)
+  OR @@transaction_isolation = 'READ-COMMITTED' AND NOT EXISTS (SELECT 1 FROM ${table} AS known WHERE \`key\` = :key)
+) ${updateIfFree}`;
+    // A batch follows the same rule. A scalar subquery looks up each key separately, whereas EXISTS might lock the
+    // whole table. NOWAIT fails the batch at an uncommitted insert, for which all its keys would otherwise wait.
+    const findRow = `SELECT 1 FROM ${table} AS known FORCE INDEX (PRIMARY) WHERE known.\`key\` = UNHEX(hex_key)`;
+    const all = upsertAll(`CASE
   WHEN (${findRow} AND ${isFreeFor("precedence")} LIMIT 1 FOR UPDATE SKIP LOCKED) = 1 THEN TRUE
   WHEN @@transaction_isolation <> 'READ-COMMITTED' THEN FALSE
   WHEN (${findRow} LIMIT 1) = 1 THEN FALSE
   ELSE (${findRow} LIMIT 1 FOR UPDATE NOWAIT) IS NULL END`);
+    return { one, all };
+  };
+  const examineServer = async (run: RunStatement): Promise<ServerBehavior & Upserts> => {
+    const behavior = await probeServer(run);
+    return { ...behavior, ...upsertsFor(behavior) };
+  };
   // This no-op write fails if another session has locked the whole table, which distinguishes that case from a locked
   // row.
   const touch = `UPDATE ${table} SET day = day WHERE FALSE`;
@@ -176,15 +188,18 @@ WHERE \`key\` = :key AND claim = :claim AND version > 0 AND ${canIncrement("vers
     readLayout: `SELECT version AS layout, ${now} AS clock, (SELECT MIN(day) FROM ${table}) < ${yesterday} AS has_old
 FROM ${table} WHERE \`key\` = ''`,
     async take(run, bindings) {
-      isMariadb ??= await detectMariadb(run);
-      const updated = await run(isMariadb ? mariadbUpsert : mysqlUpsert, bindings).catch(ignoreLockTimeout);
-      if (updated === undefined && !isMariadb) {
+      server ??= await examineServer(run);
+      const updated = await run(server.one, bindings).catch(ignoreLockTimeout);
+      if (updated === undefined && !server.isMariadb) {
         // MySQL has already waited, either for an uncommitted insert or for the whole table.
         await run(touch, {});
         return {};
       }
-      if (updated !== undefined && updated.affected > 0 && updated.insertId !== 0n) return { token: updated.insertId };
-      const token = updated?.affected === changedRow ? await readToken(run, bindings, isLive) : undefined;
+      const hasInsertId = updated !== undefined && updated.affected > 0 && updated.insertId !== 0n;
+      // On a server that has its own rules for insert IDs, only the row proves a grant.
+      if (hasInsertId && !server.hasStaleInsertId) return { token: updated.insertId };
+      const mayBeGranted = hasInsertId || updated?.affected === changedRow;
+      const token = mayBeGranted ? await readToken(run, bindings, isLive) : undefined;
       if (token !== undefined) return { token };
       if (bindings.precedence === precedences.early) return {};
       // Without an insert ID, the reply for a new row looks like a refusal.
@@ -219,7 +234,7 @@ FROM ${table} WHERE \`key\` = ''`,
     },
     batchesOnlyFirstTries: true,
     async takeAll(run, leases) {
-      isMariadb ??= await detectMariadb(run);
+      server ??= await examineServer(run);
       // The key order keeps the inserts of two batches from deadlocking.
       const wanted = leases
         .toSorted((a, b) => Number(a.key > b.key) - Number(a.key < b.key))
@@ -229,7 +244,7 @@ FROM ${table} WHERE \`key\` = ''`,
       const [keys, claims] = [leases.map(({ key }) => key), leases.map(({ claim }) => claim)];
       const bindings = { leases: JSON.stringify(wanted), keys, claims, deadline: leases[0]?.deadline ?? 0 };
       try {
-        const { rows } = await run(isMariadb ? mariadbUpsertAll : mysqlUpsertAll, bindings);
+        const { rows } = await run(server.all, bindings);
         return new Map(
           rows.map(({ key, claim, token }) => [textOf(claim), { token: parseToken(textOf(token), name, textOf(key)) }]),
         );
@@ -308,11 +323,6 @@ WHERE \`key\` = :key AND claim = :claim AND version = CAST(:version AS SIGNED) A
     },
     sweepTimeoutMs: 2_000,
   };
-}
-
-/** Only MariaDB executes the comment in this statement. */
-async function detectMariadb(run: RunStatement): Promise<boolean> {
-  return Number((await run("SELECT /*M! 1 + */ 0 AS mariadb", {})).rows[0]?.["mariadb"]) === 1;
 }
 
 /** A server's error normally proves that nothing took effect. In a batch, it may come from the read after the write. */
