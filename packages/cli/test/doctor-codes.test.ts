@@ -39,6 +39,7 @@ const notForDoctor = {
     "IGNORED_TTL",
     "OPTION_TWICE",
     "PREFIX_TWICE",
+    "RELATIVE_PATH",
     "ROUTE_SPELLING",
     "STRAY_TEXT",
   ],

@@ -1,3 +1,4 @@
+import { dirname } from "node:path";
 import { checkProvider } from "../combinators/combined-guarantees.js";
 import { migrate } from "../combinators/migrate/migrate.js";
 import { quorum } from "../combinators/quorum/quorum.js";
@@ -19,6 +20,7 @@ import { maskedValue } from "../errors/masked-text.js";
 import { masked } from "../errors/masked.js";
 import { loadAdapter, loadThirdPartyAdapter } from "./adapters.js";
 import { checkRequirements } from "./check-backend.js";
+import { warnOfRelativePath } from "./relative-path.js";
 import { warnOfStrayConfig } from "./stray-text.js";
 
 /** Creates the providers of one configuration. Each named backend is created once, however often it is referenced. */
@@ -32,17 +34,17 @@ export class ConfiguredBackends {
   readonly defaults: LoadedConfig["defaults"];
   readonly expansions: LoadedConfig["expansions"];
   readonly #isSingle: boolean;
-  readonly #folder: string;
+  readonly #file: string | undefined;
   readonly #context: ProviderContext;
   readonly #isStrict: boolean;
   readonly #namedProviders = new Map<string, Promise<LockProvider>>();
 
-  constructor({ content, defaults, expansions, folder }: LoadedConfig, context: ProviderContext, isStrict: boolean) {
+  constructor({ content, defaults, expansions, file }: LoadedConfig, context: ProviderContext, isStrict: boolean) {
     this.#isSingle = !("backends" in content);
     this.config = this.#isSingle ? { backends: { where: content as BackendConfig } } : (content as Config);
     this.defaults = defaults;
     this.expansions = expansions;
-    this.#folder = folder;
+    this.#file = file;
     this.#context = context;
     this.#isStrict = isStrict;
   }
@@ -101,13 +103,13 @@ export class ConfiguredBackends {
   }
 
   async #openBackend({ adapter, ...entry }: BackendEntry): Promise<LockProvider> {
-    const create = await (adapter === undefined
-      ? loadAdapter(entry.url)
-      : loadThirdPartyAdapter(adapter, this.#folder));
+    const folder = this.#file === undefined ? "." : dirname(this.#file);
+    const create = await (adapter === undefined ? loadAdapter(entry.url) : loadThirdPartyAdapter(adapter, folder));
     const provider = checkProvider("createProvider", await createMasked(create, entry as ProviderEntry, this.#context));
     this.opened.push({ name: nameOf(entry.url), provider });
     warnOfConflictingOptions(entry as ProviderEntry, this.#context);
     warnOfStrayConfig(entry, this.expansions, this.#context);
+    if (adapter === undefined && this.#file !== undefined) warnOfRelativePath(entry.url, this.#file, this.#context);
     return provider;
   }
 

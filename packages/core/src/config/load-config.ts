@@ -1,4 +1,3 @@
-import { dirname } from "node:path";
 import { explainUrl } from "../adapter-kit/client/url-options.js";
 import { absolutePath } from "../adapter-kit/client/working-directory.js";
 import type { ProviderContext } from "../contract/provider.js";
@@ -24,8 +23,8 @@ export interface LoadedConfig {
   readonly defaults: DefaultOptions;
   /** Absent if dlock expands nothing in this kind of source. */
   readonly expansions?: Expansions;
-  /** The directory from which third-party adapters are resolved. */
-  readonly folder: string;
+  /** The absolute path of the configuration file, if the configuration came from one. */
+  readonly file?: string;
   /** Precedes field names in error messages: the file name and a colon, or an empty string. */
   readonly errorPrefix: string;
 }
@@ -36,7 +35,7 @@ export interface LoadedConfig {
  */
 export async function loadConfig(where: unknown, context: ProviderContext): Promise<LoadedConfig> {
   const chosen = where ?? sourceFromEnv("DLOCK_URL") ?? sourceFromEnv("DLOCK_CONFIG") ?? search(context);
-  const inline = { folder: ".", errorPrefix: "" };
+  const inline = { errorPrefix: "" };
   if (typeof chosen === "string") {
     if (urlScheme.test(chosen)) return { ...parseEntry({ url: chosen }), ...inline };
     if (configFile.test(chosen)) return loadFile(absolutePath(chosen), context);
@@ -95,7 +94,7 @@ function loadFile(file: string, context: ProviderContext): Promise<LoadedConfig>
     return {
       ...(isObject(content) && isEntry(content) ? parseEntry(withoutField(content, "$schema")) : parseConfig(content)),
       expansions,
-      folder: dirname(file),
+      file,
       errorPrefix,
     };
   });
