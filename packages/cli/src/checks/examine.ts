@@ -13,10 +13,17 @@ const testWaitMs = 300;
 /** The wait also covers this many round trips, which matters for a distant server. */
 const testWaitRoundTrips = 6;
 
-/** Runs the provider's own diagnostics, and then tests a lock with a random key on its server. Never rejects. */
-export async function examine(provider: LockProvider): Promise<readonly Finding[]> {
-  // Core's warnings concern waits in this process, not the health of the backend, so they are discarded.
-  const open = (): Promise<Locks> => createLocks(provider, { owner: "dlock doctor", on: { warning: () => {} } });
+const twoHolders: Finding = {
+  check: "exclusion",
+  level: "fail",
+  message: "two clients got the same lock at the same time",
+};
+
+/**
+ * Runs the provider's own diagnostics, and then tests a lock with a random key on its server. `reopened` is an unused
+ * provider for the same backend, which takes over after `provider` has been closed. Never rejects.
+ */
+export async function examine(provider: LockProvider, reopened: LockProvider): Promise<readonly Finding[]> {
   try {
     await connect(provider);
   } catch (error) {
@@ -27,9 +34,7 @@ export async function examine(provider: LockProvider): Promise<readonly Finding[
   const found: readonly Finding[] = [{ check: "reachable", level: "ok", message: "the backend responds" }, ...server];
   // An unreachable or read-only server cannot grant a lock, so the test would only wait until it times out.
   if (server.some(({ check, level }) => ["replica", "reachable"].includes(check) && level === "fail")) return server;
-  const clients = [await open(), await open()] as const;
-  const trial = await testLock(provider, ...clients).catch((error: unknown) => [failure("rights", error)]);
-  await Promise.all(clients.map((locks) => locks.close()));
+  const trial = await runTrial(provider, reopened).catch((error: unknown) => [failure("rights", error)]);
   // Missing permissions fail both the diagnostics and the test lock. Report that cause only once.
   const isRefused = trial.some(({ level }) => level === "fail");
   return [...found.filter(({ check }) => !isRefused || check !== "server"), ...trial];
@@ -48,9 +53,44 @@ async function connect(provider: LockProvider): Promise<void> {
   }
 }
 
-/** Exercises a lock as an application would: acquires it, contends for it, renews it and releases it. */
-async function testLock(provider: LockProvider, locks: Locks, contender: Locks): Promise<readonly Finding[]> {
+/** Tests a new key, and then the same key on new connections, as the next process to start would find it. */
+async function runTrial(provider: LockProvider, reopened: LockProvider): Promise<readonly Finding[]> {
   const key = `dlock-doctor:${randomUUID()}`;
+  const findings = await withTwoClients(provider, (locks, contender) => testLock(provider, locks, contender, key));
+  if (findings.includes(twoHolders)) return findings;
+  // An account with a limit on its connections may not have enough for both providers.
+  await provider.close?.();
+  await connect(reopened);
+  const hasRival = await withTwoClients(reopened, async (locks, contender) => {
+    await locks.acquire(key);
+    // A try asks the server, whereas a waiter may know that its own provider holds the lock.
+    return (await contender.tryAcquire(key)) !== undefined;
+  });
+  return hasRival ? [twoHolders] : findings;
+}
+
+/** Releases whatever the clients still hold when `work` has ended. */
+async function withTwoClients<Result>(
+  provider: LockProvider,
+  work: (locks: Locks, contender: Locks) => Promise<Result>,
+): Promise<Result> {
+  // Core's warnings concern waits in this process, not the health of the backend, so they are discarded.
+  const open = (): Promise<Locks> => createLocks(provider, { owner: "dlock doctor", on: { warning: () => {} } });
+  const clients = [await open(), await open()] as const;
+  try {
+    return await work(...clients);
+  } finally {
+    await Promise.all(clients.map((locks) => locks.close()));
+  }
+}
+
+/** Exercises a lock as an application would: acquires it, contends for it, renews it and releases it. */
+async function testLock(
+  provider: LockProvider,
+  locks: Locks,
+  contender: Locks,
+  key: string,
+): Promise<readonly Finding[]> {
   if (locks.guarantees.modes.includes("shared")) await locks.withLock(key, { mode: "shared" }, (lock) => lock.extend());
   let releaseError: unknown;
   locks.on("releaseFailed", ({ error }) => {
@@ -61,7 +101,7 @@ async function testLock(provider: LockProvider, locks: Locks, contender: Locks):
   const grantTime = Date.now();
   const roundTripMs = await measureRoundTrip(lock);
   const second = await contend(contender, key, roundTripMs);
-  if (second) return [{ check: "exclusion", level: "fail", message: "two clients got the same lock at the same time" }];
+  if (second) return [twoHolders];
   const since = provider.inspect && (await locks.inspect(key)).holders[0]?.since;
   const findings = [checkRoundTrip(roundTripMs), checkClock(since, requestTime, grantTime)];
   findings.push(...checkTokenLead(lock.fencingToken, Math.max(since ?? 0, grantTime)));

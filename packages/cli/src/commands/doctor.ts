@@ -1,4 +1,11 @@
-import { type Finding, type LockProvider, missingFeatures, openProviders, type ProviderNotice } from "@dlock/core";
+import {
+  type Finding,
+  type LockProvider,
+  missingFeatures,
+  openProviders,
+  type OpenProviders,
+  type ProviderNotice,
+} from "@dlock/core";
 import { printable, warnOfUrlFlag } from "@dlock/core/adapter";
 import { withAdvice } from "../checks/advice.js";
 import { examine } from "../checks/examine.js";
@@ -31,15 +38,19 @@ export async function doctor({ url, config, prefix, json }: BackendOptions): Pro
   );
   if (opened === undefined) return status;
   if (url !== undefined) warnOfUrlFlag(url, { prefix }, context);
+  let reopened: OpenProviders | undefined;
   try {
+    // The first opening has already reported whatever this one would.
+    reopened = await openProviders(url ?? config, { emit: () => {} });
     await show(undefined, []);
     // Backends are checked sequentially, because a notice does not identify the backend that emitted it.
-    for (const { name, provider } of opened.providers) {
-      await show(name, [...(await examine(provider)), describeFeatures(provider)]);
+    for (const [index, { name, provider }] of opened.providers.entries()) {
+      const findings = await examine(provider, reopened.providers[index]?.provider ?? provider);
+      await show(name, [...findings, describeFeatures(provider)]);
     }
     for (const { name, provider, from } of opened.combined ?? []) await show(name, [describeFeatures(provider, from)]);
   } finally {
-    await opened.close();
+    await Promise.all([opened.close(), reopened?.close()]);
   }
   return status;
 }

@@ -63,7 +63,7 @@ async function diagnoseServer(server: ServerConnection, namespace: string): Prom
 async function versionFinding(server: ServerConnection, info: string, namespace: string): Promise<Finding> {
   const check = "version";
   const product = ["Valkey", "Kvrocks"].find((name) => fieldOf(info, `${name.toLowerCase()}_version`)) ?? "Redis";
-  const version = `${product} ${fieldOf(info, `${product.toLowerCase()}_version`)}`;
+  const version = `${product} ${fieldOf(info, `${product.toLowerCase()}_version`) ?? "of an unknown version"}`;
   const [major = 0, minor = 0] = (fieldOf(info, "redis_version") ?? "").split(".").map(Number);
   if (major * 100 + minor >= 602) return { check, level: "ok", message: version };
   try {
@@ -81,38 +81,59 @@ async function versionFinding(server: ServerConnection, info: string, namespace:
 }
 
 function findingsIn(info: string): readonly Finding[] {
-  const eviction = evictionRisk(info);
-  return [
-    { check: "eviction", level: eviction ? "fail" : "ok", message: eviction ?? "no key is evicted" },
-    persistenceFinding(info),
-    replicaFinding(fieldOf(info, "role"), Number(fieldOf(info, "connected_slaves") ?? 0)),
-  ];
+  return [evictionFinding(info), persistenceFinding(info), replicaFinding(info)];
+}
+
+function evictionFinding(info: string): Finding {
+  const check = "eviction";
+  const risk = evictionRisk(info);
+  if (risk !== undefined) return { check, level: "fail", message: risk };
+  // Kvrocks has no policy, because it never evicts.
+  const isKnown = fieldOf(info, "maxmemory_policy") !== undefined || fieldOf(info, "kvrocks_version") !== undefined;
+  if (isKnown) return { check, level: "ok", message: "no key is evicted" };
+  return unreported(check, "its eviction policy", "look up maxmemory-policy in its settings: locks need noeviction");
 }
 
 function persistenceFinding(info: string): Finding {
   const check = "persistence";
   if (fieldOf(info, "kvrocks_version")) return { check, level: "ok", message: "Kvrocks keeps its data on disk" };
-  if (fieldOf(info, "aof_enabled") === "1") return { check, level: "ok", message: "appendonly is on" };
+  const appendOnly = fieldOf(info, "aof_enabled");
+  if (appendOnly === "1") return { check, level: "ok", message: "appendonly is on" };
+  if (appendOnly === undefined) return unreported(check, "appendonly", "look up whether a restart keeps its data");
   const message = "a restart forgets the locks: set appendonly yes, or wait for the longest ttl before a start";
   return { check, level: "warn", message };
+}
+
+function replicaFinding(info: string): Finding {
+  const check = "replica";
+  const role = fieldOf(info, "role");
+  if (role === "slave") return { check, level: "fail", message: "the server is a replica: connect to its primary" };
+  if (role === "active-replica") {
+    const message =
+      "the server is an active replica of KeyDB, where each node grants the same lock: turn active-replica off, and connect to the primary";
+    return { check, level: "fail", message };
+  }
+  if (role !== "master") return unreported(check, "that it is a primary", "make sure that only one node takes writes");
+  const replicas = fieldOf(info, "connected_slaves");
+  if (replicas === "0") return { check, level: "ok", message: "a primary without replicas" };
+  const message = "a failover to a replica may forget a lock: check fencing tokens; the option replicas makes it rare";
+  if (replicas !== undefined) return { check, level: "warn", message };
+  return unreported(check, "its replicas", `look up whether it has any, because ${message}`);
+}
+
+/** Managed services leave fields out of `INFO`, which says nothing about their values. */
+function unreported(check: string, what: string, advice: string): Finding {
+  return { check, level: "warn", message: `the server does not report ${what}, so dlock could not check: ${advice}` };
 }
 
 function fieldOf(info: string, name: string): string | undefined {
   return new RegExp(`^${name}:(\\S+)`, "m").exec(info)?.[1];
 }
 
-function replicaFinding(role: string | undefined, replicas: number): Finding {
-  const check = "replica";
-  if (role === "slave") return { check, level: "fail", message: "the server is a replica: connect to its primary" };
-  if (replicas === 0) return { check, level: "ok", message: "a primary without replicas" };
-  const message = "a failover to a replica may forget a lock: check fencing tokens; the option replicas makes it rare";
-  return { check, level: "warn", message };
-}
-
-/** Returns a warning if the `INFO` reply shows that the server may evict locks. */
+/** Returns a warning if the `INFO` reply shows a policy that evicts locks. */
 function evictionRisk(info: string): string | undefined {
-  const limit = Number(/^maxmemory:(\d+)/m.exec(info)?.[1] ?? 0);
-  const policy = /^maxmemory_policy:(\S+)/m.exec(info)?.[1] ?? "noeviction";
-  if (limit === 0 || policy === "noeviction") return undefined;
+  const policy = fieldOf(info, "maxmemory_policy");
+  // Redis Enterprise has a memory limit but does not report it, so only a reported 0 makes the policy harmless.
+  if (policy === undefined || policy === "noeviction" || fieldOf(info, "maxmemory") === "0") return undefined;
   return `redis may forget locks when its memory is full: maxmemory-policy is ${policy}, locks need noeviction`;
 }

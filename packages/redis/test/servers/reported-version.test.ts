@@ -1,3 +1,4 @@
+import { createLocks } from "@dlock/core";
 import { redisProvider } from "@dlock/redis";
 import { openRedis, CorruptingLink } from "@dlock/testbed";
 import { afterAll, expect, onTestFinished, test } from "vitest";
@@ -6,7 +7,7 @@ const redis = await openRedis();
 afterAll(() => redis.stop());
 
 /** The fields of Kvrocks 2.14.0 that matter here. */
-const kvrocks = "kvrocks_version:2.14.0\r\nredis_version:4.0.0\r\nrole:master\r\n";
+const kvrocks = "kvrocks_version:2.14.0\r\nredis_version:4.0.0\r\nrole:master\r\nconnected_slaves:0\r\n";
 
 /** Resolves with the findings about a server that replies to INFO with `info`, and to SET with `setReply`. */
 async function findingsOf(info: string, setReply = "$-1\r\n"): Promise<string[]> {
@@ -38,4 +39,54 @@ test.each([
   ["redis_version:6.0.20\r\n", "fail: Redis 6.0.20 is too old: use 6.2 or later"],
 ])("a server without SET … GET fails the check: %j", async (info, finding) => {
   expect(await findingsOf(info, "-ERR syntax error\r\n")).toContain(finding);
+});
+
+const healthy = {
+  redis_version: "7.4.0",
+  maxmemory: "0",
+  maxmemory_policy: "noeviction",
+  aof_enabled: "1",
+  role: "master",
+  connected_slaves: "0",
+};
+const infoWith = (changes: object): string =>
+  Object.entries({ ...healthy, ...changes })
+    .map(([name, value]) => (value === undefined ? "" : `${name}:${value}\r\n`))
+    .join("");
+
+test.each([
+  [{}, undefined],
+  [{ maxmemory_policy: "volatile-lru" }, undefined],
+  [{ maxmemory: undefined }, undefined],
+  [{ maxmemory: undefined, maxmemory_policy: "volatile-lru" }, /^fail: .*volatile-lru/],
+  [{ maxmemory_policy: undefined }, /^warn: .*could not check.*maxmemory-policy/],
+  [{ aof_enabled: undefined }, /^warn: .*appendonly.*could not check/],
+  [{ role: "active-replica" }, /^fail: .*each node grants/],
+  [{ role: undefined }, /^warn: .*primary.*could not check/],
+  [{ connected_slaves: undefined }, /^warn: .*replicas.*could not check/],
+])("only what INFO shows counts as safe: %o", async (changes, problem) => {
+  const problems = (await findingsOf(infoWith(changes))).filter((finding) => !finding.startsWith("ok"));
+  expect(problems).toEqual(problem ? [expect.stringMatching(problem)] : []);
+});
+
+test.each([
+  [{ maxmemory: undefined, maxmemory_policy: "volatile-lru" }, ["EVICTION"]],
+  [{ maxmemory: undefined, maxmemory_policy: undefined }, []],
+])("an application is warned only of a policy that the server reports: %o", async (changes, expected) => {
+  const info = infoWith(changes);
+  let hasReplied = false;
+  const link = await CorruptingLink.start(redis.port, (chunk) => {
+    const text = String(chunk).replace(/\$\d+\r\n# Memory\r\n[^]*?\r\n\r\n/, () => `$${info.length}\r\n${info}\r\n`);
+    hasReplied ||= text.includes(info);
+    return { chunk: Buffer.from(text) };
+  });
+  onTestFinished(() => link.close());
+  const codes: string[] = [];
+  await using locks = await createLocks(`redis://127.0.0.1:${link.port}`, {
+    on: { warning: ({ code }) => codes.push(code) },
+  });
+  await locks.inspect("key");
+  await expect.poll(() => hasReplied).toBe(true);
+  await locks.inspect("key");
+  expect(codes).toEqual(expected);
 });

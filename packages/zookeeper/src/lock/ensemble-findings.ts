@@ -21,7 +21,7 @@ export async function diagnoseEnsemble(
     const [, mode] = /^Mode: ([\w-]+)/m.exec(reply) ?? [];
     const unknown = `${name} does not report its status. Start the server, or add srvr to its 4lw.commands.whitelist`;
     findings.push(
-      version === undefined
+      version === undefined || mode === undefined
         ? { check: "version", level: "warn", message: unknown }
         : { check: "version", level: "ok", message: `${name}: ZooKeeper ${version}, ${mode}` },
     );

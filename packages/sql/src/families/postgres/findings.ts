@@ -5,12 +5,14 @@ import { openTableWarning } from "./table-creation.js";
 const settings = `SELECT pg_catalog.current_setting('server_version') AS version, pg_catalog.current_setting('fsync') AS fsync,
   pg_catalog.current_setting('synchronous_commit') AS commits, CAST(pg_catalog.pg_is_in_recovery() AS text) AS standby,
   pg_catalog.current_setting('default_transaction_read_only') AS frozen`;
+/** The values of `fsync` and `synchronous_commit` with which a commit waits for the local disk. */
+const flushingValues = ["on", "local", "remote_write", "remote_apply"];
 
 /** Checks the PostgreSQL server settings that affect locks. */
 export async function diagnosePostgres(query: QueryRows, schema: string, table: string): Promise<readonly Finding[]> {
   const [{ version, fsync, commits, standby, frozen } = {}] = await query(settings, {});
   const disabledSetting = Object.entries({ fsync, synchronous_commit: commits }).find(
-    ([, value]) => value === "off",
+    ([, value]) => !flushingValues.includes(String(value)),
   )?.[0];
   let readOnly: string | undefined;
   if (standby === "true") readOnly = "the server is a standby";
