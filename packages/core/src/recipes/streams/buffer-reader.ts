@@ -1,9 +1,19 @@
 import type { Readable } from "node:stream";
+import { type Linked, LinkedList } from "../../collections/linked-list.js";
+import { LockConfigError } from "../../errors/config-error.js";
 import type { LockedSource } from "./locked-source.js";
 import { toIterator } from "./source.js";
 
 /** The stream's own `next` and `return`, or the iterator that a loop gets from it. */
 type IteratorKind = "stream" | "loop";
+
+interface MissedChunk extends Linked<MissedChunk> {
+  readonly chunk: unknown;
+}
+
+/** A reader that misses more than this has probably left the rest to another consumer, and that may not fit in memory. */
+const maxMissedBytes = 64 * 2 ** 20;
+const maxMissedChunks = 100_000;
 
 /**
  * Iterates over a locked Node stream. Like Node's iterator, it pauses the stream and reads from its buffer, so that
@@ -16,8 +26,16 @@ export class BufferReader {
   readonly #stream: Readable;
   readonly #source: LockedSource;
   /** The chunks that have flowed since the last read. */
-  readonly #missed: unknown[] = [];
-  readonly #keep = (chunk: unknown): number => this.#missed.push(chunk);
+  #missed = new LinkedList<MissedChunk>();
+  #missedBytes = 0;
+  #hasDropped = false;
+  readonly #keep = (chunk: unknown): void => {
+    if (this.#hasDropped) return;
+    this.#missed.push({ chunk, previous: undefined, next: undefined });
+    this.#missedBytes += sizeOf(chunk);
+    this.#hasDropped = this.#missedBytes > maxMissedBytes || this.#missed.size > maxMissedChunks;
+    if (this.#hasDropped) this.#missed = new LinkedList();
+  };
   #lastReader: IteratorKind | undefined;
   #isPausing = false;
   #pendingCount = 0;
@@ -67,6 +85,8 @@ export class BufferReader {
   }
 
   #enqueueRead(kind: IteratorKind, progress: { hasFailed: boolean }): Promise<IteratorResult<unknown>> {
+    // This read must not pause the stream, which belongs to the other consumer now.
+    if (this.#hasDropped && !this.#hasReturned) return Promise.reject(droppedError());
     this.#pendingCount += 1;
     if (!this.#isPausing && !this.#hasReturned) {
       this.#stream.off("data", this.#keep).on("readable", this.wake);
@@ -83,7 +103,7 @@ export class BufferReader {
     const stream = this.#stream;
     try {
       while (!this.#hasReturned) {
-        const value: unknown = this.#missed.length > 0 ? this.#missed.shift() : stream.read();
+        const value: unknown = this.#takeChunk();
         if (value !== null) return { done: false, value };
         if (stream.readableEnded) break;
         if (stream.destroyed) return await this.#reportFailure(progress);
@@ -95,6 +115,15 @@ export class BufferReader {
     } finally {
       this.#pendingCount -= 1;
     }
+  }
+
+  /** Returns the oldest missed chunk, or else what the stream has buffered. */
+  #takeChunk(): unknown {
+    const { first } = this.#missed;
+    if (first === undefined) return this.#stream.read();
+    this.#missed.remove(first);
+    this.#missedBytes -= sizeOf(first.chunk);
+    return first.chunk;
   }
 
   /** An iterator throws a loss at every read, and the source's own error once. */
@@ -121,6 +150,18 @@ export class BufferReader {
     if (isUnused && !stream.destroyed) stream.resume().push(null);
     return canceled;
   }
+}
+
+/** A stream in object mode can carry bytes and text too. The size of any other object is unknown. */
+function sizeOf(chunk: unknown): number {
+  if (typeof chunk === "string") return chunk.length;
+  return ArrayBuffer.isView(chunk) || chunk instanceof ArrayBuffer ? chunk.byteLength : 0;
+}
+
+function droppedError(): LockConfigError {
+  const problem = `Another consumer has taken over ${maxMissedBytes / 2 ** 20} MB or ${maxMissedChunks} chunks of the locked stream since the last read, so dlock has dropped them.`;
+  const message = `${problem} Add that consumer before the first read, or leave the rest of the stream to it.`;
+  return new LockConfigError({ field: "stream", accepted: "a reader that keeps up with the other consumer", message });
 }
 
 function destroyedError(): DOMException {

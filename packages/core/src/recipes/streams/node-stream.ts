@@ -49,6 +49,13 @@ export function toNodeStream(original: Readable, source: LockedSource): Readable
   Object.defineProperty(stream, "readableDidRead", {
     get: (): unknown => !reader.isOnlyConsumer && Reflect.get(Readable.prototype, "readableDidRead", stream),
   });
+  // The AWS SDK refuses a stream that has ever flowed or been paused, which `next` has to do.
+  Object.defineProperty(stream, "readableFlowing", {
+    get: (): unknown => (reader.isOnlyConsumer ? null : Reflect.get(Readable.prototype, "readableFlowing", stream)),
+    set: (value: unknown) => {
+      Reflect.set(Readable.prototype, "readableFlowing", value, stream);
+    },
+  });
   return Object.assign(stream, reader.iterate("stream"), {
     read(size?: number): unknown {
       // Node buffers a chunk that arrives during a pause, and returns it even from a destroyed stream.
