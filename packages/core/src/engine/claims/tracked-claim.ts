@@ -1,10 +1,11 @@
 import { minTtlMs } from "../../contract/check.js";
 import { type Claim, isLease, type MissingHold } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
+import type { Signal } from "../../contract/signal.js";
 import { hadNoEffect, isLockError, isRetryable } from "../../errors/classify.js";
 import { LockBackendError, LockLostError } from "../../errors/errors.js";
 import { masked } from "../../errors/masked.js";
-import { backoff, delay } from "../../time/delay.js";
+import { backoff, delay, settledWithin } from "../../time/delay.js";
 import { monotonicNow } from "../../time/clock.js";
 import type { TimerOptions } from "../../time/deadline-timer.js";
 import { Instant } from "../../time/instant.js";
@@ -70,6 +71,7 @@ export class TrackedClaim {
   readonly claim: Claim;
   #claimOptions: ClaimOptions;
   readonly #latency: LatencyEstimate;
+  readonly #stopWaiting: Signal | undefined;
   readonly #attempts = new UnansweredAttempts();
   #releaseFailure: unknown;
   /** Counts the attempts and releases that were never confirmed, however long ago their deadlines passed. */
@@ -81,11 +83,20 @@ export class TrackedClaim {
   #releaseCount = 0;
   #onReleased: (() => void) | undefined;
 
-  /** The round-trip time of each reply is recorded in `latency`. */
-  constructor(claim: Claim, claimOptions: ClaimOptions, latency: LatencyEstimate = new LatencyEstimate()) {
+  /**
+   * The round-trip time of each reply is recorded in `latency`. When `stopWaiting` aborts, the cleanup repeats its last
+   * step and reports that it is done, even if an attempt can still take effect.
+   */
+  constructor(
+    claim: Claim,
+    claimOptions: ClaimOptions,
+    latency: LatencyEstimate = new LatencyEstimate(),
+    stopWaiting?: Signal,
+  ) {
     this.claim = claim;
     this.#claimOptions = claimOptions;
     this.#latency = latency;
+    this.#stopWaiting = stopWaiting;
   }
 
   /** False as long as the backend cannot know of this claim. */
@@ -221,6 +232,7 @@ export class TrackedClaim {
    * otherwise with the error. Never rejects.
    *
    * Cleanup continues in the background until no attempt can take effect any more, and then `onDone` is called.
+   * After `stopWaiting` has aborted, `onDone` does not wait for that time.
    */
   release(until: number, options: TimerOptions, onDone: () => void): Promise<unknown> {
     return this.#finishRelease(this.#releaseWithRetries(until, options), onDone);
@@ -319,8 +331,14 @@ export class TrackedClaim {
     // An unanswered attempt may have taken effect after the release, so release again. That is unnecessary if all
     // attempts were answered, because a released claim undoes late grants itself. After `expire`, the claim is not
     // released, so the expiry is always set again.
-    const wereAllAnswered = await this.#attempts.waitUntilSettled();
-    if (!wereAllAnswered || end !== undefined) await releaseAgain();
+    const settled = this.#attempts.waitUntilSettled();
+    const lastStep = settled.then(async (wereAllAnswered) => {
+      if (!wereAllAnswered || end !== undefined) await releaseAgain();
+    });
+    const options = { background: true, signal: this.#stopWaiting };
+    // A shutdown cannot wait for the deadline. `lastStep` still follows then, in case the provider stays open.
+    const isSettled = await settledWithin(Number.POSITIVE_INFINITY, [settled], options);
+    await (isSettled ? lastStep : releaseAgain());
   }
 
   async #expireAt(end: number): Promise<void> {

@@ -4,6 +4,7 @@ import { TrackedClaim } from "../claims/tracked-claim.js";
 import { leaseRequiredError, newClaimId } from "../../contract/claim-request.js";
 import { type Claim, isLease } from "../../contract/claim.js";
 import type { LockProvider } from "../../contract/provider.js";
+import type { Signal } from "../../contract/signal.js";
 import { LockConfigError } from "../../errors/config-error.js";
 import { LatencyEstimate } from "../../time/latency-estimate.js";
 import { NoReplyWarning } from "../warnings/holds/no-reply-warning.js";
@@ -15,10 +16,12 @@ export class ClaimFactory {
   readonly noReplyWarning: NoReplyWarning;
   readonly #provider: LockProvider;
   readonly #emitter: Emitter;
+  readonly #stopWaiting: Signal;
 
-  constructor(provider: LockProvider, emitter: Emitter) {
+  constructor(provider: LockProvider, emitter: Emitter, stopWaiting: Signal) {
     this.#provider = provider;
     this.#emitter = emitter;
+    this.#stopWaiting = stopWaiting;
     this.noReplyWarning = new NoReplyWarning(emitter, this.latency, provider);
   }
 
@@ -38,7 +41,7 @@ export class ClaimFactory {
       const message = `Cannot use handoff for "${key}": this backend cannot reserve fencing tokens. Remove the handoff option.`;
       throw new LockConfigError({ field: "handoff", value: { local: localHandoffs }, accepted, key, message });
     }
-    return new TrackedClaim(claim, request, this.latency);
+    return new TrackedClaim(claim, request, this.latency, this.#stopWaiting);
   }
 
   /** Reports a failed attempt that will be retried. */

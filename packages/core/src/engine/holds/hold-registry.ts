@@ -43,7 +43,7 @@ export class HoldRegistry implements HoldContext {
     this.emitter = emitter;
     this.ignoredTtl = ignoredTtl;
     this.hasWaiters = hasWaiters;
-    this.claims = new ClaimFactory(provider, emitter);
+    this.claims = new ClaimFactory(provider, emitter, this.releases.stopWaiting);
     addHoldsOfProcess(this);
   }
 

@@ -163,7 +163,8 @@ async function expireAt(hold: Hold, end: number): Promise<boolean> {
   const onDone = hold.context.releases.begin();
   // Wait for renewals in flight, because one that took effect later would lengthen the lease again. One on a dead
   // connection may hang until the lease is over, so leave time for the request itself.
-  await settledWithin((until - monotonicNow()) * 0.75, hold.keepAlive.unanswered);
+  const signal = hold.context.releases.stopWaiting;
+  await settledWithin((until - monotonicNow()) * 0.75, hold.keepAlive.unanswered, { signal });
   const error = await hold.context.releases.runWithoutCaller(() =>
     hold.tracked.expire(end, until, hold.keepAlive.unanswered, onDone),
   );

@@ -180,7 +180,7 @@ function markClaim({ key, context, request }: Hold, owner: string, ttl: number):
     limit: 1,
     join: false,
   } as const;
-  return new TrackedClaim(context.provider.claim(claimRequest), options);
+  return new TrackedClaim(context.provider.claim(claimRequest), options, undefined, context.releases.stopWaiting);
 }
 
 async function acquire({ context }: Hold, claim: TrackedClaim, deadline: number): Promise<Grant | undefined> {
