@@ -11,14 +11,24 @@ const inProject = (script: string) =>
   shell(`unset DLOCK_URL NODE_NO_WARNINGS; URL=sqlite:./locks.db\n${script}`, project);
 
 test.each(["inspect k", "list", "release k --any --yes", "doctor"])(
-  "%s warns of the defaults that --url drops",
+  "%s warns of the prefix that --url drops, but not of the ttl, which it does not use",
   async (command) => {
     expect(await inProject(`$DLOCK ${command} --url $URL`)).toContain(
-      "--url is set, so dlock ignores dlock.config.json and its defaults (prefix, ttl)",
+      "--url is set, so dlock ignores dlock.config.json and its defaults (prefix)",
     );
-    expect(await inProject(`$DLOCK ${command} --url $URL --prefix shop:`)).toContain("its defaults (ttl)");
+    expect(await inProject(`$DLOCK ${command} --url $URL --prefix shop:`)).not.toContain("ignores");
   },
 );
+
+test("list does not warn of the ttl that DLOCK_URL drops", async () => {
+  expect(await inProject("DLOCK_URL=$URL $DLOCK list --prefix shop:")).toBe("");
+});
+
+test("once does not warn of the ttl, because a job has its own", async (context) => {
+  skipWithout(context, ["terminal"]);
+  const command = "$DLOCK once k --every 1h --url $URL -- true";
+  expect(await inProject(`script -qec "${command}" /dev/null <>keyboard`)).toContain("its defaults (prefix)");
+});
 
 test("--url also warns of the file that a variable names", async () => {
   for (const name of ["DLOCK_URL", "DLOCK_CONFIG"]) {

@@ -10,15 +10,30 @@ export interface BackendOptions {
   readonly json?: boolean | undefined;
 }
 
+/** The options of a subcommand that opens a `Locks`. */
+export interface LocksFlags extends BackendOptions {
+  readonly ttl?: number | undefined;
+  /** Set if the `ttl` of a configuration applies to the subcommand's lock. A job has its own. */
+  readonly usesDefaultTtl?: boolean | undefined;
+}
+
+/**
+ * Stands in for the defaults of a configuration that a subcommand does not use, so that `IGNORED_SETTING` does not
+ * report them. The limits for an application's tasks do not suit a deployment or a backup.
+ */
+export const unusedDefaults: Readonly<Record<"ttl" | "waitTimeout" | "maxHold", number>> = {
+  ttl: 30_000,
+  waitTimeout: Number.POSITIVE_INFINITY,
+  maxHold: Number.POSITIVE_INFINITY,
+};
+
 /** Creates a `Locks` instance from the options, passes it to `work`, and closes it afterwards. */
 export async function withLocks<Result>(
-  { url, config, prefix, ttl }: BackendOptions & { readonly ttl?: number | undefined },
+  { url, config, prefix, ttl, usesDefaultTtl }: LocksFlags,
   work: (locks: Locks) => Promise<Result>,
   onWarning?: (warning: ProviderNotice) => void,
 ): Promise<Result> {
-  // The limits that a configuration sets for an application's tasks do not suit a deployment or a backup.
-  const unlimited = { waitTimeout: Number.POSITIVE_INFINITY, maxHold: Number.POSITIVE_INFINITY };
-  const supplied = { prefix, ttl, ...unlimited };
+  const supplied = { ...unusedDefaults, prefix, ttl: usesDefaultTtl ? ttl : unusedDefaults.ttl };
   const locks = await createLocks(url ?? config, { ...supplied, on: onWarning && { warning: onWarning } });
   const emit = (notice: ProviderNotice): void =>
     (onWarning ?? warnProcess)({ ...notice, helpUrl: helpUrl(notice.code) });

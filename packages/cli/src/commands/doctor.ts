@@ -6,13 +6,13 @@ import {
   type OpenProviders,
   type ProviderNotice,
 } from "@dlock/core";
-import { printable, warnOfUrlFlag } from "@dlock/core/adapter";
+import { defaultBackendTimeout, printable, warnOfUrlFlag } from "@dlock/core/adapter";
 import { withAdvice } from "../checks/advice.js";
 import { examine } from "../checks/examine.js";
 import { failure, findingsOf } from "../checks/notices.js";
 import { exitStatus } from "../terminal/exit-status.js";
 import { colored, isForPerson, print, toJson } from "../terminal/output.js";
-import type { BackendOptions } from "./backend-options.js";
+import { type BackendOptions, unusedDefaults } from "./backend-options.js";
 
 const colors = { ok: "green", warn: "yellow", fail: "red" } as const;
 
@@ -37,7 +37,9 @@ export async function doctor({ url, config, prefix, json }: BackendOptions): Pro
     show(undefined, [failure("configuration", error)]),
   );
   if (opened === undefined) return status;
-  if (url !== undefined) warnOfUrlFlag(url, { prefix }, context);
+  // The trial has its own time limits, whatever the configuration says.
+  const supplied = { ...unusedDefaults, backendTimeout: defaultBackendTimeout, prefix };
+  if (url !== undefined) warnOfUrlFlag(url, supplied, context);
   let reopened: OpenProviders | undefined;
   try {
     // The first opening has already reported whatever this one would.

@@ -5,7 +5,7 @@ import { type Loss, runHeld } from "../processes/run-held.js";
 import { Watcher } from "../processes/watcher.js";
 import { type Exit, exitStatus } from "../terminal/exit-status.js";
 import { report } from "../terminal/output.js";
-import { type BackendOptions, withLocks } from "./backend-options.js";
+import { type BackendOptions, type LocksFlags, withLocks } from "./backend-options.js";
 
 /**
  * Acquires the lock and runs the task under it. The task resolves with the command's exit status, and this function
@@ -21,11 +21,7 @@ export type RunLocked = (
  * Runs a command under the lock that `runLocked` acquires. Resolves with the status or signal that dlock should exit
  * with.
  */
-export async function runCommand(
-  argv: readonly string[],
-  options: BackendOptions,
-  runLocked: RunLocked,
-): Promise<Exit> {
+export async function runCommand(argv: readonly string[], options: LocksFlags, runLocked: RunLocked): Promise<Exit> {
   if (process.platform === "win32") {
     throw new Error("running a command under a lock is supported on Linux and macOS, but not on Windows");
   }

@@ -21,7 +21,7 @@ export interface RunOptions extends BackendOptions {
 export function run(key: string, argv: readonly string[], options: RunOptions): Promise<Exit> {
   const { nonblock, wait, shared, limit, ttl, owner, conflictExitCode, json } = options;
   const waitTimeout = nonblock ? 0 : wait;
-  return runCommand(argv, options, async (locks, task, signal) => {
+  return runCommand(argv, { ...options, usesDefaultTtl: true }, async (locks, task, signal) => {
     warnOfDoublePrefix(locks, key);
     const waiting = new AbortController();
     if (process.stderr.isTTY && !json && waitTimeout !== 0) void announceWait(locks, key, waiting.signal);

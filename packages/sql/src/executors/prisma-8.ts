@@ -24,7 +24,9 @@ export const textExecutors: WeakSet<object> = new WeakSet();
 const textOrPlaceholder = /\$(\d+)|"[^"]*"|\bE'(?:[^'\\]|\\.|'')*'|'[^']*'|(\$\w*\$).*?\2|--[^\n]*|\/\*.*?\*\//gis;
 
 export function isPrisma8(value: unknown): value is Prisma8Like {
-  const { raw, toSql } = Object(value) as Partial<Prisma8Like> & { readonly toSql?: unknown };
+  const { raw, toSql, $queryRawUnsafe } = Object(value) as Partial<Prisma8Like> & Readonly<Record<string, unknown>>;
+  // A deep mock of an earlier client has every method, including those of Prisma 8.
+  if (typeof $queryRawUnsafe === "function") return false;
   return typeof toSql === "function" && typeof raw?.sql === "function";
 }
 

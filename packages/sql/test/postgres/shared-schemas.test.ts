@@ -32,7 +32,7 @@ describe.each(await openServers("postgres"))("two schemas of one database", (ser
       const live = await open(`${url}&schema=live`);
       expect(await live.locks.tryAcquire("k")).toBeUndefined();
       expect(staging.warnings).toEqual([]);
-      expect(live.warnings).toMatchObject(sharing(/same name in staging, .*another prefix or table/));
+      expect(live.warnings).toMatchObject(sharing(/same name in staging, .*set another table .*Another prefix/));
       expect(await live.locks.prefixed("live:").tryAcquire("k")).toBeDefined();
       const ownTable = await open(`${url}&schema=live&table=live_locks`);
       expect(await ownTable.locks.tryAcquire("k")).toBeDefined();
@@ -40,12 +40,33 @@ describe.each(await openServers("postgres"))("two schemas of one database", (ser
     },
   );
 
-  test("share numeric keys in any table, so the warning recommends only a prefix", async () => {
+  test.each([
+    ["strategy=advisory", false],
+    ["strategy=for-update", false],
+    ["strategy=advisory&keys=numeric", true],
+  ])("get separate locks and no warning with %s after its first advice", async (options, needsDatabase) => {
+    const { url, query } = await freshDatabase(server);
+    await query("CREATE SCHEMA staging; CREATE SCHEMA live");
+    const [staging, live] = [`${url}?${options}&schema=staging`, `${url}?${options}&schema=live`];
+    await (await open(staging)).locks.withLock("42", () => {});
+    const before = await open(live);
+    await before.locks.withLock("42", () => {});
+    await before.locks.close();
+    const [, oldTable] = /^(\S+) may share/.exec(before.warnings[0]?.message ?? "") ?? [];
+    await query(`DROP TABLE ${oldTable}`);
+    const moved = needsDatabase ? `${await withSchemas("live")}?${options}&schema=live` : `${live}&table=live_locks`;
+    for (const { locks, warnings } of [await open(moved), await open(staging)]) {
+      expect(await locks.tryAcquire("42")).toBeDefined();
+      expect(warnings).toEqual([]);
+    }
+  });
+
+  test("share numeric keys in any table, so the warning recommends a database or a prefix", async () => {
     const url = `${await withSchemas("staging", "live")}?strategy=advisory&keys=numeric`;
     await (await open(`${url}&schema=staging`)).locks.acquire("42");
     expect(await (await open(`${url}&schema=live&table=live_locks`)).locks.tryAcquire("42")).toBeUndefined();
     const live = await open(`${url}&schema=live`);
-    expect(live.warnings).toMatchObject(sharing(/each schema another prefix, such as "7,"\./));
+    expect(live.warnings).toMatchObject(sharing(/a database of its own, .*Another prefix, such as "7,"/));
     expect(await live.locks.tryAcquire("7,42")).toBeDefined();
   });
 

@@ -44,7 +44,7 @@ export async function locateInPostgres(search: TableSearch): Promise<LocatedTabl
     if (separator === undefined) {
       if (others.some(isSuspect)) emit(tableElsewhere(table, schema, others.filter(isSuspect)));
     } else if (others.length > 0) {
-      emit(schemasShareLocks(search, schema, others, separator));
+      emit(schemasShareLocks(search, schema, others));
     }
   };
   if (configuredSchema !== undefined) {
@@ -76,14 +76,18 @@ function separatorOf({ strategy, keys }: TableSearch): string | undefined {
 }
 
 function schemasShareLocks(
-  { table, strategy }: TableSearch,
+  { table, strategy, keys }: TableSearch,
   schema: string,
   others: readonly string[],
-  separator: string,
 ): ProviderNotice {
   const rest = others.length > maxNamedSchemas ? ` and ${others.length - maxNamedSchemas} more` : "";
   const names = others.toSorted().slice(0, maxNamedSchemas).join(", ") + rest;
-  const message = `${schema}.${table} may share its locks with the table of the same name in ${names}, because a schema does not separate the locks of the strategy ${strategy}. Their processes then block each other, and a migration between them blocks every key. For separate locks, give each schema ${separator}. For common locks, use one schema`;
+  // This function cannot see a prefix, so the remedy that ends the warning comes first.
+  const remedy =
+    keys === "numeric"
+      ? 'move this schema to a database of its own, and drop its old table. Another prefix, such as "7,", separates them too'
+      : "set another table for this schema, and drop its old one. Another prefix separates them too";
+  const message = `${schema}.${table} may share its locks with the table of the same name in ${names}, because a schema does not separate the locks of the strategy ${strategy}. Their processes then block each other, and a migration between them blocks every key. For separate locks, ${remedy}, but this warning then stays. Change all processes of the schema at once, because old and new ones do not exclude each other. For common locks, use one schema`;
   return { code: "SCHEMAS_SHARE_LOCKS", message };
 }
 
