@@ -10,8 +10,7 @@ test("the suite's own calls cause no warning on a correct provider with the defa
   onTestFinished(() => emitWarning.mockRestore());
   // The process emits a warning once for each kind of key, so the keys must differ from those of other tests.
   const harness = { ...memoryHarness(), name: "quiet", timing: { deadWaiter: 1_000 } };
-  // A release whose reply is lost is rightly reported as unconfirmed.
-  const tests = laws(harness).filter(({ id, skip }) => skip === undefined && id !== "faults/lost-release");
+  const tests = laws(harness).filter(({ skip }) => skip === undefined);
   for (const { run } of tests) await run();
   expect(emitWarning.mock.calls).toEqual([]);
 });

@@ -7,7 +7,7 @@ import {
   type Locks,
   type LocksOptions,
 } from "@dlock/core";
-import type { Claim, ClaimRequest } from "@dlock/core/adapter";
+import { type Claim, type ClaimRequest, warnProcess } from "@dlock/core/adapter";
 import type { Harness, LinkedPeer, Peer } from "../harness/harness.js";
 import { now, sleep } from "../time/clock.js";
 import { isSettledWithin, overtimeMs, settledWithin, until } from "../time/deadlines.js";
@@ -17,6 +17,9 @@ import { Bystander } from "./bystander.js";
 import { TimingError } from "../time/timing-error.js";
 import { Countdown } from "../time/countdown.js";
 import { assumeHoldLasted, withShortTtl } from "../time/short-holds.js";
+
+/** Core rightly warns of the outages, crashes and lease times that the tests cause, but those say nothing of the adapter. */
+const provokedWarnings = ["DEAD_HOLDER", "IGNORED_TTL", "NO_ANSWER", "NOT_RELEASED"];
 
 const runId = crypto.randomUUID().slice(0, 8);
 let keyCount = 0;
@@ -134,6 +137,9 @@ export class TestContext {
     // With core's default ttl, a leaked lease would end during the longer waits, and pass for a late release.
     const defaults = this.harness.guarantees.alive === "lease" ? { ttl: this.longTtlMs } : {};
     const locks = await createLocks(peer.provider, { ...defaults, ...options });
+    locks.on("warning", (warning) => {
+      if (!provokedWarnings.includes(warning.code)) warnProcess(warning);
+    });
     this.#locks.push(locks);
     return locks;
   }
