@@ -44,7 +44,7 @@ test.for(kinds)("a reader that missed too many %s fails alone", async ([, limit,
     count += 1;
     if (count === limit + 2) lateRead = stream.next().catch((error: unknown) => error);
   });
-  await finished(stream);
+  await until(() => stream.readableEnded);
   expect(count).toBe(limit + 10);
   expect(await lateRead).toMatchObject(dropped);
   await expect(stream.next()).rejects.toMatchObject(dropped);
