@@ -14,13 +14,8 @@ export async function diagnoseMysql(query: QueryRows): Promise<readonly Finding[
     Number(flushes) === 1
       ? { check: "persistence", level: "ok", message: "a commit waits for the disk" }
       : { check: "persistence", level: "warn", message: durabilityWarning },
-    replicaFinding(String(frozen)),
+    Number(frozen) === 1
+      ? { check: "replica", level: "fail", message: "the server is read-only: connect to a server that accepts writes" }
+      : { check: "replica", level: "ok", message: "the server accepts writes" },
   ];
-}
-
-function replicaFinding(frozen: string): Finding {
-  const check = "replica";
-  if (frozen === "0") return { check, level: "ok", message: "the server accepts writes" };
-  if (frozen !== "1") return { check, level: "warn", message: "the server does not report read_only: look it up" };
-  return { check, level: "fail", message: "the server is read-only: connect to a server that accepts writes" };
 }
