@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { run } from "../run.mjs";
 import { published } from "./tarballs.mjs";
 
@@ -15,13 +15,14 @@ const filesOfManagers = {
 };
 
 /**
- * Installs core and the named packages, and upgrades those that the project already has from `vendor`. `pack` works
+ * Installs core and the named packages, and upgrades those that the project already has from tarballs. `pack` works
  * like that of tarballs.mjs. Resolves with what the user has to do next.
  */
 export async function installInto(project, names, pack) {
   const { text, manifest } = readManifest(project);
   const manager = packageManagerOf(project);
-  const wanted = published.filter((name) => ["core", ...names].includes(name) || vendored(manifest, name).length > 0);
+  if (manager === "npm") checkWorkspace(project);
+  const wanted = published.filter((name) => ["core", ...names].includes(name) || hasTarball(manifest, name));
   const before = wanted.flatMap((name) => vendored(manifest, name));
   await addTarballs(project, manifest, wanted, pack);
   const after = wanted.flatMap((name) => vendored(manifest, name));
@@ -58,6 +59,28 @@ function packageManagerOf(project, folder = project) {
   const manager = declared ?? Object.keys(filesOfManagers).find((name) => filesOfManagers[name].some(has));
   if (manager !== undefined && (folder === project || workspaces || has("pnpm-workspace.yaml"))) return manager;
   return dirname(folder) === folder ? "npm" : packageManagerOf(project, dirname(folder));
+}
+
+/** npm takes two tarballs of one package in a workspace for a conflict, or silently keeps the older one. */
+function checkWorkspace(project, folder = project) {
+  const lockfile = join(folder, "package-lock.json");
+  if (!readManifest(folder).manifest.workspaces || !existsSync(lockfile)) {
+    if (dirname(folder) !== folder) checkWorkspace(project, dirname(folder));
+    return;
+  }
+  const paths = Object.keys(JSON.parse(readFileSync(lockfile, "utf8")).packages ?? {});
+  const members = paths.filter((path) => !path.includes("node_modules")).map((path) => resolve(folder, path));
+  const usesTarballs = (member) => published.some((name) => hasTarball(readManifest(member).manifest, name));
+  const others = members.filter((member) => member !== project && usesTarballs(member));
+  if (others.length === 0) return;
+  throw new Error(
+    `In an npm workspace, only one package.json can name dlock's tarballs, but so does that of ${others.join(" and ")}. ` +
+      `Remove the @dlock entries from the members, and name the workspace's root and all packages that they need: ${folder}`,
+  );
+}
+
+function hasTarball(manifest, name) {
+  return sectionsWith(manifest, name).some((section) => manifest[section][`@dlock/${name}`].endsWith(".tgz"));
 }
 
 function sectionsWith(manifest, name) {

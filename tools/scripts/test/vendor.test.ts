@@ -78,6 +78,28 @@ test("an upgrade of tarballs that were copied by hand keeps everything else", as
   expect(read(project, "package.json").replaceAll(/1\.1\.0-\w{8}/g, "1.0.0")).toBe(before);
 });
 
+test("a tarball from outside vendor is upgraded too, and stays where it is", async () => {
+  const { sql = "" } = await packer("first")(work, ["sql"]);
+  write(join(project, "package.json"), { dependencies: { "@dlock/sql": `file:${sql}` } });
+  await installInto(project, [], packer("second"));
+  expect([buildOf("sql"), existsSync(sql)]).toEqual(["second", true]);
+});
+
+test("an npm workspace in which another package has dlock's tarballs is refused before anything is written", async () => {
+  const [first, second] = [join(project, "apps/first"), join(project, "apps/second")];
+  write(join(project, "package.json"), { workspaces: ["apps/*"] });
+  write(join(first, "package.json"), { name: "first" });
+  write(join(second, "package.json"), { name: "second" });
+  await installInto(first, [], packer("first"));
+  for (const folder of [second, project]) {
+    await expect(installInto(folder, [], packer("second"))).rejects.toThrow(first);
+    expect(existsSync(join(folder, "vendor"))).toBe(false);
+  }
+  write(join(first, "package.json"), { name: "first" });
+  await installInto(project, [], packer("second"));
+  expect(buildOf("core")).toBe("second");
+});
+
 test("a failed installation leaves package.json and vendor as they were", async () => {
   await installInto(project, [], packer("first"));
   const state = () => [read(project, "package.json"), readdirSync(join(project, "vendor"))];
