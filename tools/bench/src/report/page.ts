@@ -48,18 +48,13 @@ export function writePage(): void {
 }
 
 function summary(results: readonly ComparisonResult[]): string {
-  const machine = machinesOf(results, "network-1");
-  const exceptions = results.flatMap((result) => {
-    const other = machinesOf([result], "network-contended");
-    return ["", machine].includes(other) ? [] : `. The hand-off on ${titleOf(result.comparison)} comes from ${other}`;
-  });
   return `# Performance
 
 This is dlock's latency and throughput with its default settings, for one process whose server is a 1 ms round trip away:
 
 ${markdown(summaryTable(results), 1)}
 
-The figures come from ${machine}${exceptions.join("")}.
+The figures come from ${machinesOf(results, "network-1")}.${otherContendedMachines(results)}
 
 - **For an occasional lock, choose by [guarantees](configuration.md#guarantees-by-backend), not by speed.** By default, a free key takes one or two round trips on every backend. In production, SQL and ZooKeeper also [wait for the disk](../tools/bench/RESULTS.md#disk-flushes), which only MongoDB does in this table.
 - **For many keys at once,** choose Redis or SQL. The concurrent calls of a process share requests there, as they do on MongoDB.
@@ -78,7 +73,7 @@ Importing \`@dlock/core\` takes ${importMs} ms. The time to the _first lock_ inc
 
 ${markdown(quietTable(rows), 1)}
 
-On MongoDB and [with \`version\`](sql-strategies.md#waiting), a waiter polls more often during its first minute. On a quorum, it does so during its first 20 seconds. These figures come from ${machinesOf([readResult("quiet")])}.`;
+On MongoDB and [with \`version\`](sql-strategies.md#waiting), a waiter polls more often during its first minute. On a quorum, it votes more often during its first 20 seconds. These figures come from ${machinesOf([readResult("quiet")])}.`;
 }
 
 function introduction(): string {
@@ -124,7 +119,7 @@ function contended(results: readonly ComparisonResult[]): string {
   ]);
   return `## Contended locks
 
-Sixteen clients contend for one key at a 1 ms round trip, and hold it for 1 to 9 ms. _Requests_ is what the servers received per lock. _Hand-off_ is the mean time from a call to release until a caller holds the lock again, in round trips. It is measured at a 10 ms round trip, with holds of 1 to 19 ms.
+Sixteen clients contend for one key at a 1 ms round trip, and hold it for 1 to 9 ms. _Requests_ is what the servers received per lock. _Hand-off_ is the mean time from a call to release until a caller holds the lock again, in round trips. It is measured at a 10 ms round trip, with holds of 1 to 19 ms.${otherContendedMachines(results)}
 
 ${markdown(table, 2)}
 
@@ -194,7 +189,7 @@ With eight instances of eight callers, and holds of 1 to 9 ms:
 
 ${table("service-wide")}
 
-These figures come from ${machinesOf(results, "service")}. They are medians of three 2-second rounds. The callers start within the 200 ms before a round, and the round fails if two holds overlap. Calls that still wait at the end of a round count with their whole wait, but no new calls compete with them, so the p99 latency of a library without a queue would be higher in a longer round.`;
+These figures come from ${machinesOf(results, "service")}. They are medians of three 2-second rounds. The callers start within the 200 ms before a round, and the round fails if two holds overlap. Calls that still wait at the end of a round count with their whole wait, but no new calls compete with them, so the p99 latency of a library without a queue depends on the length of the round.`;
 }
 
 function overload(): string {
@@ -298,6 +293,17 @@ function method(results: readonly ComparisonResult[]): string {
 function machinesOf(results: readonly ComparisonResult[], workload?: string): string {
   const isWanted = ({ workloads }: Run): boolean => workload === undefined || workloads.split(" ").includes(workload);
   return [...new Set(results.flatMap(({ runs }) => runs.filter(isWanted)).map(machineOf))].join(", and ");
+}
+
+/** Names each backend whose contended rows come from another machine than the uncontended ones, if there is any. */
+function otherContendedMachines(results: readonly ComparisonResult[]): string {
+  const usual = machinesOf(results, "network-1");
+  const sentences = results.flatMap((result) => {
+    const machine = machinesOf([result], "network-contended");
+    if (machine === "" || machine === usual) return [];
+    return ` The hot key on ${titleOf(result.comparison)} was measured on another machine, ${machine}, so it is not directly comparable with the other backends.`;
+  });
+  return sentences.join("");
 }
 
 function machineOf({ environment }: Run): string {
