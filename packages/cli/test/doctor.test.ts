@@ -11,11 +11,21 @@ test.each(["memory:", "memory:named"])("dlock doctor finds nothing wrong with %s
   expect(status).toBe(0);
 });
 
-test("dlock doctor fails a backend that grants twice only when a new connection takes a used key", async () => {
+/** Runs doctor on an adapter whose source can use `memoryProvider`. */
+function examineAdapter(source: string) {
   const project = folder();
   const memory = createRequire(import.meta.url).resolve("@dlock/core/memory");
-  const adapter = `const { memoryProvider } = require(${JSON.stringify(memory)});
-    const firstUsers = new Map();
+  writeFileSync(
+    join(project, "adapter.cjs"),
+    `const { memoryProvider } = require(${JSON.stringify(memory)});${source}`,
+  );
+  const config = join(project, "dlock.config.json");
+  writeFileSync(config, JSON.stringify({ url: "other:", adapter: "./adapter.cjs" }));
+  return dlock("", "doctor", "--config", config);
+}
+
+test("dlock doctor fails a backend that grants twice only when a new connection takes a used key", async () => {
+  const { status, stdout } = await examineAdapter(`const firstUsers = new Map();
     exports.createProvider = () => {
       const provider = memoryProvider();
       const claim = (request) => {
@@ -23,11 +33,20 @@ test("dlock doctor fails a backend that grants twice only when a new connection 
         return (firstUsers.get(request.key) === provider ? provider : memoryProvider()).claim(request);
       };
       return { guarantees: provider.guarantees, claim };
-    };`;
-  writeFileSync(join(project, "adapter.cjs"), adapter);
-  const config = join(project, "dlock.config.json");
-  writeFileSync(config, JSON.stringify({ url: "faulty:", adapter: "./adapter.cjs" }));
-  const { status, stdout } = await dlock("", "doctor", "--config", config);
+    };`);
   expect(stdout).toMatch(/^fail +exclusion +two clients/m);
   expect(status).toBe(1);
+});
+
+test("dlock doctor passes an adapter that returns the same provider every time", async () => {
+  const { status, stdout } = await examineAdapter(`const inner = memoryProvider();
+    let isClosed = false;
+    const claim = (request) => {
+      if (isClosed) throw new Error("the provider is closed");
+      return inner.claim(request);
+    };
+    const provider = { guarantees: inner.guarantees, claim, close: async () => void (isClosed = true) };
+    exports.createProvider = () => provider;`);
+  expect(stdout).not.toMatch(/^fail/m);
+  expect(status).toBe(0);
 });

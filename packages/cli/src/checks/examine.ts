@@ -58,8 +58,8 @@ async function runTrial(provider: LockProvider, reopened: LockProvider): Promise
   const key = `dlock-doctor:${randomUUID()}`;
   const findings = await withTwoClients(provider, (locks, contender) => testLock(provider, locks, contender, key));
   if (findings.includes(twoHolders)) return findings;
-  // An account with a limit on its connections may not have enough for both providers.
-  await provider.close?.();
+  // An account may not be allowed enough connections for both providers. An adapter may return one provider twice.
+  if (reopened !== provider) await provider.close?.();
   await connect(reopened);
   const hasRival = await withTwoClients(reopened, async (locks, contender) => {
     await locks.acquire(key);
