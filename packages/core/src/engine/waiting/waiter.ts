@@ -111,6 +111,8 @@ export class Waiter {
   reportContended(emitter: Emitter): void {
     if (this.#hasReportedContended) return;
     this.#hasReportedContended = true;
+    const { set } = this.request.internal;
+    if (set !== undefined) set.wasContended = true;
     if (this.isWaiting) this.onContended?.();
     if (emitter.hasListeners("contended")) emitter.emit("contended", callInfo(this.request));
   }

@@ -45,17 +45,29 @@ describe.for<[name: string, firstKey: string, call: (locks: Locks) => Promise<un
   });
 });
 
-test("a set that runs out of time in a backlog names its whole waitTimeout", async () => {
+/** Many sets get their first keys 80 ms before their deadline, and then crowd each other. Resolves with the errors. */
+async function crowdAtDeadline(limitMs: number): Promise<Error[]> {
   const inner = memoryProvider();
   const locks = await createLocks(faulty({ tryAcquire: (send) => sleep(50).then(send) }, inner));
   const firstKeys = Array.from({ length: 300 }, (_, index) => `a${index}`);
   const held = await (await createLocks(inner)).acquireAll(firstKeys);
-  const calls = Promise.allSettled(firstKeys.map((key) => locks.acquireAll([key, `then ${key}`], { waitTimeout })));
-  await sleep(waitTimeout - 80);
+  const takeSet = (key: string) => locks.acquireAll([key, `then ${key}`], { waitTimeout: limitMs });
+  const calls = Promise.allSettled(firstKeys.map(takeSet));
+  await sleep(limitMs - 80);
   await held.release();
-  const messages = (await calls).flatMap((call) => (call.status === "rejected" ? (call.reason as Error).message : []));
-  const limits = messages.filter((text) => text.includes("backlog")).map((text) => /within \d+ ms/.exec(text)?.[0]);
-  expect(new Set(limits)).toEqual(new Set(["within 10000 ms"]));
+  return (await calls).flatMap((call) => (call.status === "rejected" ? (call.reason as Error) : []));
+}
+
+test("a set that has waited nearly all its time for a holder does not blame a backlog", async () => {
+  const errors = await crowdAtDeadline(waitTimeout);
+  expect(errors.filter(({ message }) => message.startsWith('"then ')).length).toBeGreaterThan(0);
+  expect(new Set(errors.map(({ name }) => name))).toEqual(new Set(["LockTimeoutError"]));
+});
+
+test("a set that spends much of its time in a backlog names its whole waitTimeout", async () => {
+  const messages = (await crowdAtDeadline(250)).map(({ message }) => message);
+  const limits = messages.filter((text) => /"then .*backlog/.test(text)).map((text) => /within \d+ ms/.exec(text)?.[0]);
+  expect(new Set(limits)).toEqual(new Set(["within 250 ms"]));
 });
 
 describe("an error at the gate names the semaphore", () => {
