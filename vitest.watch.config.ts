@@ -1,21 +1,25 @@
-// Runs core's quick tests on its sources, so that an edit needs no build.
+// Runs the quick tests of core and the adapters on their sources, so that an edit needs no build. Child processes still
+// get the build.
 import { defineConfig } from "vitest/config";
 
-const sources = `${import.meta.dirname}/packages/core/src`;
+const packages = `${import.meta.dirname}/packages`;
+const names = ["core", "redis", "sql", "mongodb", "zookeeper"];
 
 export default defineConfig({
   resolve: {
-    alias: [
-      { find: /^@dlock\/core$/, replacement: `${sources}/index.ts` },
-      { find: /^@dlock\/core\/(\w+)$/, replacement: `${sources}/$1.ts` },
-    ],
+    alias: names.flatMap((name) => [
+      { find: new RegExp(`^@dlock/${name}$`), replacement: `${packages}/${name}/src/index.ts` },
+      { find: new RegExp(`^@dlock/${name}/([\\w-]+)$`), replacement: `${packages}/${name}/src/$1.ts` },
+    ]),
   },
   test: {
-    include: ["packages/core/test/**/*.test.ts"],
+    include: names.map((name) => `packages/${name}/test/**/*.test.ts`),
     exclude: ["**/*.slow.test.ts"],
     execArgv: ["--expose-gc", "--disable-warning=DlockWarning"],
     setupFiles: ["packages/testbed/src/vitest-finalizers.ts"],
     expect: { poll: { timeout: 20_000 } },
     testTimeout: 60_000,
+    // A hook may have to start a server.
+    hookTimeout: 60_000,
   },
 });
