@@ -20,8 +20,8 @@ const [{ url, adapter }, { quorum, memberTimeout }, { migrate }] = definitions.e
   ({ properties }) => properties,
 );
 
-/** The other options in a MongoDB URL belong to its driver, which does not list them. */
-const refusedByDriver = /^a MongoDB connection string/;
+/** `checkFields` of core attaches the names that it accepts to its error for any other name. */
+const knownFields = Symbol.for("@dlock/core/knownFields");
 
 /** Maps each description to the first section that has it. Later sections link there. */
 const sectionsByDescription = new Map();
@@ -45,9 +45,8 @@ async function optionsOf({ url: address, options }) {
   const properties = Object.assign({}, ...options.map((name) => definitions[name].properties));
   for (const where of [`${address}?unknown=x`, { url: address, unknown: "x" }]) {
     const refusal = await refusalOf(where);
-    if (refusedByDriver.test(refusal)) continue;
-    const [, names] = /^only (.+)/.exec(refusal);
-    for (const name of names.split(", ")) {
+    if (isFromDriver(where, refusal)) continue;
+    for (const name of refusal[knownFields]) {
       if (!(name in properties)) fail(`Core's config.schema.json lacks the option ${name} of ${address}`);
     }
   }
@@ -61,20 +60,25 @@ async function locationsOf(address, name) {
   const found = [];
   for (const [place, where] of Object.entries(locations)) {
     const refusal = await refusalOf(where);
-    if (!/^(?:only |no \w+ here)/.test(refusal) && !refusedByDriver.test(refusal)) found.push(place);
+    if (refusal?.[knownFields] === undefined && !isFromDriver(where, refusal)) found.push(place);
   }
   if (found.length === 0) fail(`${address} has no option ${name}, but core's config.schema.json does`);
   return found.join(", ");
 }
 
-/** Returns the `accepted` text of the provider's error, or an empty string if there is no error. */
+/** Returns the provider's error, or `undefined` if there is none. */
 async function refusalOf(where) {
   try {
     await (await createLocks(where)).close();
-    return "";
-  } catch ({ accepted }) {
-    return accepted;
+    return undefined;
+  } catch (error) {
+    return error;
   }
+}
+
+/** The other options in a MongoDB URL belong to its driver, which does not list them. */
+function isFromDriver(where, refusal) {
+  return typeof where === "string" && where.startsWith("mongodb:") && refusal?.field === "url";
 }
 
 function section(title, rows, more = []) {

@@ -11,7 +11,7 @@ import { withAdvice } from "../checks/advice.js";
 import { examine } from "../checks/examine.js";
 import { failure, findingsOf } from "../checks/notices.js";
 import { exitStatus } from "../terminal/exit-status.js";
-import { colored, isForPerson, print, toJson } from "../terminal/output.js";
+import { colored, print, toJson } from "../terminal/output.js";
 import { type BackendOptions, unusedDefaults } from "./backend-options.js";
 
 const colors = { ok: "green", warn: "yellow", fail: "red" } as const;
@@ -25,9 +25,7 @@ export async function doctor({ url, config, prefix, json }: BackendOptions): Pro
     if (!json && backend !== undefined) await print(printable(backend));
     for (const { check, level, message } of all) {
       if (level === "fail") status = exitStatus.no;
-      // A warning that is written for an application's log may recommend this very command.
-      const shown = isForPerson(process.stdout, json) ? message.replace(/, or run: dlock doctor$/, "") : message;
-      const text = `${colored(colors[level], level.padEnd(4))}  ${check.padEnd(13)} ${printable(shown)}`;
+      const text = `${colored(colors[level], level.padEnd(4))}  ${check.padEnd(13)} ${printable(message)}`;
       await print(json ? toJson({ backend, check, level, message }) : text);
     }
   };

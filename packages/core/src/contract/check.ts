@@ -106,6 +106,8 @@ export function checkFields(name: string, options: unknown, fields: readonly str
     if (fields.includes(field)) continue;
     // Hide a name that has no value: in a URL, it may be the tail of a password that contains `&`.
     const shown = value === "" ? "…" : maskedName(field);
-    throw new LockConfigError(name, shown, acceptedInstead(field, fields));
+    const error = new LockConfigError(name, shown, acceptedInstead(field, fields));
+    // The generator of the configuration reference compares this list with the schema.
+    throw Object.defineProperty(error, Symbol.for("@dlock/core/knownFields"), { value: fields });
   }
 }

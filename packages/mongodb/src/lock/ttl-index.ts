@@ -72,7 +72,7 @@ export class TtlIndex {
       return;
     }
     const message =
-      "The TTL index could not be created, so idle lock documents pile up unless it already exists. Grant the action createIndex, or run: dlock doctor";
+      "The TTL index could not be created, so idle lock documents pile up unless it already exists. Grant the action createIndex, or create the index yourself";
     this.#emit({ code: "NO_TTL_INDEX", message, error });
   }
 }
