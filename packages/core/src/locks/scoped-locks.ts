@@ -34,7 +34,7 @@ import { forceRelease } from "./force-release.js";
 import { parseSectionArguments, type SectionArguments } from "./section-arguments.js";
 import { holdersOfFullKey, doublePrefixNotice, fullKeyNotice } from "./full-key.js";
 import { checkCloseOptions, type CloseProvider, Shutdown } from "./shutdown.js";
-import { type KeyTarget, probeInstance, probeKey, reportInstance, reportKey } from "./wrapper-probe.js";
+import { type ProbedKey, probeInstance, probeKey, reportInstance, reportKey } from "./wrapper-probe.js";
 
 export interface Scope {
   readonly coordinator: LockCoordinator;
@@ -96,7 +96,7 @@ export class ScopedLocks implements Locks {
    * Returns the instance and the key that `locks.tryAcquire(key)` reaches, or `undefined` unless it immediately reaches
    * exactly one. A wrapper may rewrite keys, and a recipe that bypassed it would then take a different lock.
    */
-  static locate(locks: Locks, key: string): KeyTarget | undefined {
+  static locate(locks: Locks, key: string): ProbedKey | undefined {
     return scopes.has(locks) ? { locks, key } : probeKey(locks, key);
   }
 

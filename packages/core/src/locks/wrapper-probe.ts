@@ -5,13 +5,13 @@ import { sharedByCopies } from "../copies/shared.js";
 import { invoke } from "../time/with-deadline.js";
 
 /** An instance, and a key as that instance receives it. */
-export interface KeyTarget {
+export interface ProbedKey {
   readonly locks: Locks;
   readonly key: string;
 }
 
 /** Each of these is defined only while its probe runs. */
-const probes = sharedByCopies<{ instances?: Set<Locks> | undefined; keys?: KeyTarget[] | undefined }>("probes", {});
+const probes = sharedByCopies<{ instances?: Set<Locks> | undefined; keys?: ProbedKey[] | undefined }>("probes", {});
 
 /**
  * Returns the one instance to which a wrapper forwards `on`, which is synchronous and sends nothing. The result is not
@@ -30,8 +30,8 @@ export function probeInstance(wrapper: Locks): Locks | undefined {
 }
 
 /** Returns what `wrapper.tryAcquire(key)` reaches, or `undefined` unless it immediately reaches exactly one key. */
-export function probeKey(wrapper: Locks, key: string): KeyTarget | undefined {
-  const reached: KeyTarget[] = [];
+export function probeKey(wrapper: Locks, key: string): ProbedKey | undefined {
+  const reached: ProbedKey[] = [];
   probes.keys = reached;
   // If the wrapper forwards later, the signal rejects that call. If it also drops the signal, the lock is released.
   invoke(() => wrapper.tryAcquire(key, { signal: AbortSignal.abort() }))

@@ -1,8 +1,10 @@
-import { Stopwatch } from "@dlock/conformance";
-import { assertFasterThan, now, sleep } from "@dlock/testbed/kit";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
+import { sleep, until, useVirtualTime } from "../../../core/test/support.js";
 import { LeasePoller, type Poll } from "../../src/lock/leases/lease-poller.js";
 
+useVirtualTime();
+
+const now = () => performance.now();
 const pollInterval = { minMs: 10, maxMs: 40 };
 const never = () => new AbortController().signal;
 
@@ -46,7 +48,7 @@ test("a lease that is about to expire is polled when it does", async () => {
   setTimeout(() => remaining.delete("key"), 50);
   const since = now();
   expect(await watch.wait("key", never())).toBe(true);
-  assertFasterThan(now() - since, 1_000);
+  expect(now() - since).toBeLessThan(1_000);
 });
 
 test("a wake-up polls immediately, even if it arrives during a poll", async () => {
@@ -55,7 +57,7 @@ test("a wake-up polls immediately, even if it arrives during a poll", async () =
   const wait = watch.wait("key", never());
   const other = new AbortController();
   const others = watch.wait("other", other.signal);
-  await vi.waitUntil(() => polls.length > 0);
+  while (polls.length === 0) await sleep(0);
   remaining.delete("key");
   // The poll in flight will still report the lease as held.
   watch.wake("key");
@@ -95,7 +97,7 @@ test("notifications for keys without waiters cause no poll, and those for awaite
   watch.pollInterval = { minMs: 10_000, maxMs: 10_000 };
   const aborter = new AbortController();
   const waits = ["key", "other", "key"].map((key) => watch.wait(key, aborter.signal));
-  await vi.waitUntil(() => polls.length > 0);
+  await until(() => polls.length > 0);
   await sleep(20);
   const before = polls.length;
   for (let index = 0; index < 20_000; index++) watch.wake(`junk ${index}`);
@@ -112,10 +114,10 @@ test("notifications for keys without waiters cause no poll, and those for awaite
   expect(polls.slice(before).flat()).not.toContain("other");
   // A release is still detected quickly.
   remaining.delete("key");
-  const sinceNotification = new Stopwatch();
+  const sinceNotification = now();
   watch.wake("key");
   expect(await waits[0]).toBe(true);
-  assertFasterThan(await sinceNotification.elapsed(), 500);
+  expect(now() - sinceNotification).toBeLessThan(500);
   remaining.delete("other");
   watch.wake("other");
   expect(await Promise.race([waits[1], sleep(50)])).toBe(true);
@@ -134,7 +136,7 @@ test("genuine notifications are never delayed, however many there are", async ()
     watch.wake("key");
     expect(await wait).toBe(true);
   }
-  assertFasterThan(now() - since, 3_000);
+  expect(now() - since).toBeLessThan(3_000);
 });
 
 test("the tokens that useless polls have spent are refilled over time", async () => {

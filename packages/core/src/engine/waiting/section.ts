@@ -26,8 +26,8 @@ const enteredThrough = sharedByCopies("enteredThrough", new WeakMap<LockHandle, 
  */
 export class Section {
   readonly lock: LockHandle;
-  #outer: Section | undefined;
-  #parent: Section | undefined;
+  #outerOfAnyKey: Section | undefined;
+  #outerOfSameHold: Section | undefined;
   /** The reentrant calls that are waiting to enter. Created on first use. */
   #waiters: Set<Waiter> | undefined;
   /** The `onEnd` listener, which is registered on the hold while any call is waiting. */
@@ -37,8 +37,8 @@ export class Section {
 
   constructor(lock: LockHandle, outer: Section | undefined) {
     this.lock = lock;
-    this.#outer = outer;
-    this.#parent = enteredThrough.get(lock);
+    this.#outerOfAnyKey = outer;
+    this.#outerOfSameHold = enteredThrough.get(lock);
     lock.hold.isLent = false;
     // A task that never ends can be garbage-collected with its handle, but has not forgotten a release.
     lock.hold.unwatchHandle(lock);
@@ -47,14 +47,16 @@ export class Section {
   /** Returns the nearest enclosing section, for any key, that has not ended. */
   findOuter(): Section | undefined {
     // Unlink ended sections. Otherwise a chain of sections that each start the next would never be garbage-collected.
-    while (this.#outer?.lock.checkEnded()) this.#outer = this.#outer.#outer;
-    return this.#outer;
+    while (this.#outerOfAnyKey?.lock.checkEnded()) this.#outerOfAnyKey = this.#outerOfAnyKey.#outerOfAnyKey;
+    return this.#outerOfAnyKey;
   }
 
   /** Returns the nearest enclosing section on the same hold that is still running or still has waiters. */
-  #findActiveParent(): Section | undefined {
-    while (this.#parent?.lock.checkEnded() && !this.#parent.#waiters?.size) this.#parent = this.#parent.#parent;
-    return this.#parent;
+  #findActiveOfSameHold(): Section | undefined {
+    while (this.#outerOfSameHold?.lock.checkEnded() && !this.#outerOfSameHold.#waiters?.size) {
+      this.#outerOfSameHold = this.#outerOfSameHold.#outerOfSameHold;
+    }
+    return this.#outerOfSameHold;
   }
 
   get hold(): Hold {
@@ -132,16 +134,16 @@ export class Section {
 
   #enter(): void {
     this.#handleCount += 1;
-    const parent = this.#findActiveParent();
-    if (parent) parent.#enter();
+    const outer = this.#findActiveOfSameHold();
+    if (outer) outer.#enter();
   }
 
   /** Serves the waiters of this section before those of the enclosing sections. */
   #leave(): void {
     this.#handleCount -= 1;
     this.#serveNext();
-    const parent = this.#findActiveParent();
-    if (parent) parent.#leave();
+    const outer = this.#findActiveOfSameHold();
+    if (outer) outer.#leave();
   }
 
   #serveNext(): void {

@@ -17,7 +17,11 @@ import type { Waiter } from "./waiter.js";
 export const tryRoutine: unique symbol = Symbol.for(`@dlock/core/${version}/tryRoutine`);
 
 /** Prepares the attempts of a call that joins no queue, without sending anything. */
-export type TryRoutine = (holds: HoldRegistry, waiter: Waiter, admission: Admission) => PreparedTry;
+export interface TryRoutine {
+  (holds: HoldRegistry, waiter: Waiter, admission: Admission): PreparedTry;
+  /** Allows one more try if the call may have missed a free key. A recipe's routine decides that for itself. */
+  readonly mayTryAgain?: boolean;
+}
 
 export interface PreparedTry {
   /** The monotonic time until which the call may wait in the backlog. Default: no limit. */
