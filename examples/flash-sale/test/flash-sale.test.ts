@@ -28,7 +28,7 @@ test(
       "stale write": "rejected",
       "locks lost": "1",
     });
-    expect(demo.output.match(/LockLostError: the hold on "stock:round-3[ab]"/g)).toHaveLength(2);
+    expect(demo.output.match(/LockLostError: the lock "stock:round-3[ab]"/g)).toHaveLength(2);
     expect(demo.leftovers()).toEqual([]);
     expect(demo.sellers()).toEqual([]);
   },

@@ -20,7 +20,7 @@ test.each(backends.filter(([name]) => name === "sqlite" || isSelected(name)))(
     await using locks = await createLocks(url, { owner: "web:1" });
     await locks.acquire("named");
     const refused = await dlock(url, "run", "named", "-n", "--", "true");
-    expect(refused).toMatchObject({ status: 1, stderr: expect.stringContaining('"web:1" holds it\n') });
+    expect(refused).toMatchObject({ status: 1, stderr: expect.stringContaining('is held by "web:1"\n') });
   },
 );
 

@@ -43,7 +43,7 @@ describe.skipIf(isWindows)("dlock run", () => {
     await using rival = await createLocks(url);
     await rival.forceRelease("k", { any: true, grace: 0 });
     running.child.stdin.end();
-    const stderr = expect.stringMatching(/^dlock: the hold on "k" may have been lost.*already finished\n$/);
+    const stderr = expect.stringMatching(/^dlock: the lock "k" may have been lost.*already finished\n$/);
     expect(await running.ended).toMatchObject({ status, stderr });
   });
 

@@ -29,7 +29,7 @@ export async function runHeld(lock: Lock, command: Command, watcher: Watcher): P
   };
   let plan = planNow();
   if (plan.terminateAt <= machineNow()) {
-    return { reason: `the hold on "${lock.key}" was about to expire when it was granted` };
+    return { reason: `the lock "${lock.key}" was about to expire when it was granted` };
   }
   const updatePlan = (next: WatchPlan): void => {
     plan = next;
@@ -63,6 +63,6 @@ export async function runHeld(lock: Lock, command: Command, watcher: Watcher): P
   stopListening();
 
   if (lock.signal.aborted) return { reason: (lock.signal.reason as Error).message };
-  if (watched === "overdue") return { reason: `the hold on "${lock.key}" was not renewed in time` };
+  if (watched === "overdue") return { reason: `the lock "${lock.key}" was not renewed in time` };
   return watched === "died" ? { reason: "the process that watches the command has died" } : end;
 }

@@ -61,6 +61,8 @@ export function rejectLocksOptions(path: (field: string) => string, options: Ite
     if (!reservedNames.includes(field)) continue;
     const accepted =
       adviceByOption[field] ?? `this option in the second argument of createLocks: createLocks(…, { ${field} })`;
-    throw new LockConfigError(path(field), field, accepted);
+    // The generic message would repeat the name as its own value.
+    const message = path(field).endsWith(field) ? `${path(field)} is misplaced; expected ${accepted}` : undefined;
+    throw new LockConfigError({ field: path(field), value: field, accepted, message });
   }
 }

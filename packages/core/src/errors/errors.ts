@@ -16,8 +16,10 @@ export class LockTimeoutError extends LockError {
   readonly holder: string | undefined;
 
   constructor(key: string, waitTimeout: number, cause?: unknown, holder?: string) {
-    const held = holder === undefined ? "" : `: ${JSON.stringify(holder)} holds it`;
-    super("LOCK_TIMEOUT", `"${key}" was not free within ${waitTimeout} ms${held}`, key, cause);
+    const name = JSON.stringify(holder);
+    const [by, who] = holder === undefined ? ["", ""] : [` by ${name}`, `: ${name} holds it`];
+    const problem = waitTimeout === 0 ? `is held${by}` : `was not free within ${waitTimeout} ms${who}`;
+    super("LOCK_TIMEOUT", `"${key}" ${problem}`, key, cause);
     this.waitTimeout = waitTimeout;
     this.holder = holder;
   }
@@ -45,7 +47,7 @@ export class LockLostError extends LockError {
     why: string,
     options: { readonly cause?: unknown; readonly result?: unknown; readonly revoked?: boolean } = {},
   ) {
-    const subject = `the hold on "${key}"`;
+    const subject = `the lock "${key}"`;
     // Many logs show only the message, so it repeats the reason of the loss that caused this error.
     const earlier = options.cause instanceof LockLostError ? options.cause.message : "";
     const reason = earlier.startsWith(subject) ? `: it${earlier.slice(subject.length)}` : "";

@@ -145,7 +145,8 @@ function checkLeader(options: LeaderOptions): Settings {
   checkDuration("renewDeadline", renewDeadline, 1);
   checkDuration("retry", retry, 1);
   if (renewDeadline >= lease) {
-    throw new LockConfigError("renewDeadline", renewDeadline, `less than the lease (${lease})`);
+    const name = options.lease === undefined ? "ttl" : "lease";
+    throw new LockConfigError("renewDeadline", renewDeadline, `less than the ${name} (${lease})`);
   }
   if (retry * 1.2 >= renewDeadline) {
     throw new LockConfigError("retry", retry, `less than renewDeadline / 1.2 (${Math.floor(renewDeadline / 1.2)})`);

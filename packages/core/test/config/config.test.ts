@@ -148,17 +148,17 @@ const wrong: readonly [what: string, config: unknown, message: RegExp, schema?: 
   [
     "with a prefix in an entry",
     { backends: { a: { url: "memory:", prefix: "app:" } } },
-    /backends\.a\.prefix: "prefix" .* createLocks\(…, \{ prefix \}\)/,
+    /backends\.a\.prefix is misplaced; .* createLocks\(…, \{ prefix \}\)/,
   ],
   [
     "with a prefix in a quorum",
     { backends: { a: { quorum: ["memory:", "memory:", "memory:"], prefix: "app:" } } },
-    /backends\.a\.prefix: "prefix" .* createLocks\(…, \{ prefix \}\)/,
+    /backends\.a\.prefix is misplaced; .* createLocks\(…, \{ prefix \}\)/,
   ],
   [
     "with a ttl in an entry",
     { backends: { a: { url: "memory:", ttl: 5_000 } } },
-    /backends\.a\.ttl: "ttl" .* createLocks\(…, \{ ttl \}\)/,
+    /backends\.a\.ttl is misplaced; .* createLocks\(…, \{ ttl \}\)/,
   ],
   [
     "with a prefix in a URL",

@@ -143,7 +143,7 @@ export abstract class HoldValidity {
     this.stopTimers();
   }
 
-  /** Marks the hold as lost. `why` completes the error message `the hold on "key" …`. */
+  /** Marks the hold as lost. `why` completes the error message `the lock "key" …`. */
   lose(why: string, cause?: unknown): void {
     if (this.#endReason === undefined) this.#endAsLost(new LockLostError(this.key, why, { cause }));
   }
