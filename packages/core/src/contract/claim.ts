@@ -193,7 +193,7 @@ interface CombinatorSupport {
   readonly mayBlockWinner?: (() => Promise<boolean>) | undefined;
   /** For a claim that needs several backends: its claim on each of them, so that a ticket can be released on any. */
   readonly backendClaims?: readonly Claim[] | undefined;
-  /** True for a claim whose members each renew themselves at their own pace. Core then schedules no `renew`. */
+  /** True if the claim's members each renew themselves at their own pace. Core then schedules no `renew`. @internal */
   readonly hasSelfRenewingMembers?: boolean | undefined;
 }
 

@@ -13,6 +13,7 @@ const slowLookupMs = 1_000;
 /**
  * True on Deno and in Cloudflare Workers, where an adapter must neither resolve a host name nor pass a `lookup`. Deno
  * forbids that under a permission for one port, and a Worker would ask public DNS for a name that only its platform knows.
+ * @internal
  */
 export function isResolvedByPlatform(): boolean {
   const { navigator } = globalThis as { readonly navigator?: { readonly userAgent?: string } };
@@ -24,7 +25,7 @@ type Answer = Parameters<Parameters<LookupFunction>[2]>;
 /**
  * Shares slow DNS lookups among the connections of one client. While a name server is down, each lookup takes five
  * seconds, and one lock can need several connections in a row. An answer is reused for as long as it took, so a fast
- * resolver is asked for every connection, and a name that has moved is followed immediately.
+ * resolver is asked for every connection, and a name that has moved is followed immediately. @internal
  */
 export class HostLookups {
   readonly #lookups = new Map<string, { readonly answer: Promise<Answer>; reusableUntil: number }>();
@@ -70,7 +71,7 @@ interface LookupSettings {
 /**
  * Resolves a host name now, and returns a `lookup` option for `net.connect` that repeats the outcome at once. A
  * timeout for connecting then excludes the lookup, which takes five seconds while the first name server is down.
- * Never rejects, because the socket reports a failed lookup as usual.
+ * Never rejects, because the socket reports a failed lookup as usual. @internal
  */
 export async function lookUpAhead(host: string, settings: LookupSettings = {}): Promise<LookupFunction> {
   const { family = 0, lookup = dns.lookup } = settings;

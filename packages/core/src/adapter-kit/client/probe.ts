@@ -8,7 +8,7 @@ import type { Address } from "./address.js";
 /**
  * Waits for the first event on a socket, and then destroys the socket. Resolves with the received bytes for `data`,
  * with true for `secureConnect`, or with the socket's error. Resolves with `undefined` if the server closes the
- * connection or nothing happens for `timeout` ms. Never rejects.
+ * connection or nothing happens for `timeout` ms. Never rejects. @internal
  */
 export function probe(
   socket: Socket,
@@ -31,7 +31,7 @@ export function probe(
 /**
  * Opens a plaintext connection, sends `request`, and resolves with the first bytes of the response, or with
  * `undefined` if none arrive within `timeout` ms. An empty `request` sends nothing, for servers that speak first. With
- * `background`, the connection does not keep the process alive. Never rejects.
+ * `background`, the connection does not keep the process alive. Never rejects. @internal
  */
 export async function askInClear(
   { host, port }: Address,
@@ -65,7 +65,7 @@ export async function speaksTls(
 
 /**
  * Returns up to 40 printable ASCII characters from the start of a response. Returns `undefined` for a binary response,
- * such as one that starts with a length prefix.
+ * such as one that starts with a length prefix. @internal
  */
 export function leadingText(response: Buffer | undefined): string | undefined {
   return /^[ -~]{4,40}/.exec(response?.toString("latin1") ?? "")?.[0];
