@@ -3,7 +3,7 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { serve } from "@hono/node-server";
-import { createLocks, LockError, LockLostError } from "@dlock/core";
+import { createLocks, isLockError, LockLostError } from "@dlock/core";
 import express from "express";
 import fastify from "fastify";
 import { Hono } from "hono";
@@ -32,7 +32,10 @@ async function buy(disconnected: AbortSignal): Promise<Reply> {
     if (error instanceof LockLostError && "result" in error) return error.result as Reply;
     // The lock is contended or the backend is unavailable. In both cases, the client can retry later.
     // A busy lock is usually 409, but this shop uses that status for "sold out".
-    if (error instanceof LockError || disconnected.aborted) return { status: 503, text: "try again" };
+    const isTemporary = isLockError(error, "LOCK_TIMEOUT") || (isLockError(error, "LOCK_BACKEND") && error.retryable);
+    const isClientGone = disconnected.aborted && error === disconnected.reason;
+    if (isTemporary || isClientGone) return { status: 503, text: "try again" };
+    // The framework logs any other error, such as a wrong password, and responds with 500.
     throw error;
   }
 }
@@ -46,7 +49,7 @@ const app = express().post("/buy", async (_request, response) => {
 const expressServer = app.listen(0, "127.0.0.1");
 await once(expressServer, "listening");
 
-const fastifyServer = fastify();
+const fastifyServer = fastify({ logger: { level: "error", stream: process.stderr } });
 fastifyServer.post("/buy", async (_request, reply) => {
   const disconnected = new AbortController();
   reply.raw.on("close", () => disconnected.abort());

@@ -83,6 +83,22 @@ describe.concurrent("each example behaves as documented", () => {
     await shop.end();
   });
 
+  test.runIf(isSelected("redis"))("web: each framework logs a wrong password, and responds with 500", async () => {
+    const redis = await openRedis();
+    // Express logs nothing if NODE_ENV is "test".
+    const shop = start("web", {
+      NODE_ENV: "production",
+      DLOCK_URL: redis.url.replace(/\/\/(?:.*@)?/, "//nobody:wrong@"),
+    });
+    for (const line of await shop.lines(3)) {
+      const logged = once(shop.child.stderr, "data");
+      expect((await fetch(line.split(" ").at(-1) ?? "", { method: "POST" })).status).toBe(500);
+      await logged;
+    }
+    shop.child.kill("SIGTERM");
+    await shop.end();
+  });
+
   test.runIf(isSelected("redis"))("worker: no payment of a customer is lost", async () => {
     const redis = await openRedis();
     const balances = await start("worker", { REDIS_URL: redis.url }).end();
