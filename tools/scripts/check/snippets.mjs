@@ -81,7 +81,11 @@ try {
       encoding: "utf8",
     },
   );
-  if (stdout !== "") report(stdout);
+  // JavaScript has no way to declare the type of a parameter.
+  const isUntypedParameter = (line) =>
+    line.includes("TS7006") && programs.some(({ name }) => line.includes(`${name}.ts`));
+  const errors = stdout.split("\n").filter((line) => line !== "" && !isUntypedParameter(line));
+  if (errors.length > 0) report(errors.join("\n"));
   for (const program of programs) report(await problemOf(program));
 } finally {
   rmSync(generated, { recursive: true, force: true });

@@ -31,7 +31,7 @@ const variants = [
   { name: "redis with a Redisson layout", url: "redis://localhost?layout=redisson" },
   { name: "zookeeper with `order=none`", url: "zookeeper://localhost?order=none" },
   { name: "version with `queue=false`", url: "postgres://localhost/db?queue=false" },
-  { name: "a migration, at best", migrate: { from: "memory:old", to: "memory:new" } },
+  { name: "a migration (if both of its backends have the feature)", migrate: { from: "memory:old", to: "memory:new" } },
 ];
 
 async function examine({ name, ...entry }) {

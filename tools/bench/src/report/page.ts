@@ -56,7 +56,7 @@ ${markdown(summaryTable(results), 1)}
 
 The figures come from ${machinesOf(results, "network-1")}.${otherContendedMachines(results)}
 
-- **For an occasional lock, choose by [guarantees](configuration.md#guarantees-by-backend), not by speed.** By default, a free key takes one or two round trips on every backend. In production, SQL and ZooKeeper also [wait for the disk](../tools/bench/RESULTS.md#disk-flushes), which only MongoDB does in this table.
+- **For an occasional lock, choose by [guarantees](configuration.md#guarantees-by-backend), not by speed.** By default, a free key takes one or two round trips on every backend. SQL and ZooKeeper were measured without [disk flushes](../tools/bench/RESULTS.md#disk-flushes), so expect less from them in production. MongoDB was measured with flushes.
 - **For many keys at once,** choose Redis or SQL. The concurrent calls of a process share requests there, as they do on MongoDB.
 - **For a hot key with several callers in each process,** as in a web server, use [local hand-offs](#local-hand-offs) on any backend.
 - **For a hot key with very short holds and one caller in each process,** choose Redis, ZooKeeper or the \`advisory\` strategy of SQL. On MongoDB and with the default SQL strategy, waiters poll, which takes more requests and is slow for [short holds](../tools/bench/RESULTS.md#short-holds).
@@ -240,7 +240,7 @@ function advice(results: readonly ComparisonResult[]): string {
   return `## Improving throughput
 
 - Use more keys, because [each has one holder at a time](#hot-keys).
-- For many short critical sections on one key, use [local hand-offs](#local-hand-offs), which need no round trip. With 64 callers of one process and Redis on loopback, \`local: 32\` raised the throughput from ${remote} to ${local} locks per second.
+- For many short critical sections on one key, use [local hand-offs](#local-hand-offs), which need no round trip. With 64 callers of one process and Redis on loopback, the throughput is ${remote} locks per second without them, and ${local} with \`local: 32\`.
 - On MySQL and MariaDB, prefer the \`version\` strategy for many keys, because the others need a statement for each lock.
 - On SQL, acquiring a semaphore's permit counts the other holders, so its cost grows with their number. Concurrent calls share that count.
 

@@ -39,6 +39,11 @@ declare global {
     readonly fence?: FencingToken;
   }
   type Outcome = object;
+  const mongo: import("mongodb").MongoClient;
+  const logger: Record<"error" | "warn" | "debug", (fields: object, message: string) => void>;
+  function startWorker(): { close(): Promise<void> };
+  function withOldLock(id: number, task: () => Promise<void>): Promise<void>;
+  function Transactional(): MethodDecorator;
   const metrics: { add(call: object): void };
   function work(options?: Work): Promise<void>;
   function task(): Promise<void>;

@@ -5,11 +5,18 @@ import { startMariadb, startMongoDB, startPostgres, startRedis, startZooKeeper }
 /** The servers that printed programs connect to, and how to start one for the test. */
 const servers = [
   ["redis://localhost:6379", startRedis],
-  ["postgres://app:secret@localhost/app", startPostgres],
+  ["postgres://app:secret@localhost/app", startWithSchema],
   ["mysql://app:secret@localhost/app", startMariadb],
   ["zookeeper://localhost:2181", startZooKeeper],
   ["mongodb://localhost:27017/shop", startMongoDB],
 ];
+
+/** The manual has its readers create this schema first. */
+async function startWithSchema() {
+  const server = await startPostgres();
+  await server.query("CREATE SCHEMA dlock");
+  return server;
+}
 
 /** Returns the pages that are written by hand: the API reference comes from comments. */
 export function writtenPages() {
