@@ -23,10 +23,10 @@ async function openShop(recipe: string) {
     await mongoose.disconnect();
     await db.dropDatabase();
   });
-  const run = runInThisContext(`async (locks, db, mongoose) => {${recipe.replaceAll(/^(?:import|declare) .*/gm, "")}}`);
+  const run = runInThisContext(`async (locks, mongo, mongoose) => {${recipe.replaceAll(/^import .*/gm, "")}}`);
   const sell = (lock: Pick<Lock, "fencingToken">): Promise<void> => {
     mongoose.deleteModel(/Product/);
-    return run({ withLock: (_: string, task: (held: unknown) => unknown) => task(lock) }, db, mongoose);
+    return run({ withLock: (_: string, task: (held: unknown) => unknown) => task(lock) }, { db: () => db }, mongoose);
   };
   return { sell, read: () => db.collection("products").findOne() };
 }
