@@ -14,7 +14,8 @@ export default defineConfig({
   },
   test: {
     include: names.map((name) => `packages/${name}/test/**/*.test.ts`),
-    exclude: ["**/*.slow.test.ts"],
+    // A conformance suite takes minutes, and every edit of its adapter would start it again.
+    exclude: ["**/*.slow.test.ts", "**/*conformance.test.ts", "**/test/conformance/**"],
     execArgv: ["--expose-gc", "--disable-warning=DlockWarning"],
     setupFiles: ["packages/testbed/src/vitest-finalizers.ts"],
     expect: { poll: { timeout: 20_000 } },
