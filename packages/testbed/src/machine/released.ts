@@ -25,6 +25,7 @@ export const releases = [
   "0.8.0",
   "0.9.0",
   "0.10.0",
+  "0.11.0",
 ] as const;
 export type Release = (typeof releases)[number];
 
@@ -40,6 +41,7 @@ const commits: Readonly<Record<Release, string>> = {
   "0.8.0": "37960234",
   "0.9.0": "9cafa45e",
   "0.10.0": "8dcb590b",
+  "0.11.0": "9a1b30ac",
 };
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
