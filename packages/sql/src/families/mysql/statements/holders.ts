@@ -14,17 +14,7 @@ import { storedKeyLength } from "../../tables/stored-key.js";
 import { assertWritable, ifWritable } from "../read-only.js";
 import { joinStatements, pendingGroup } from "./holder-join.js";
 import { type HolderTables, holderTables, lockLeaseThenHolders } from "./holder-tables.js";
-import {
-  beforeDeadline,
-  dayAgo,
-  encodeForJson,
-  isClockRunning,
-  mayRenew,
-  now,
-  tableExists,
-  today,
-  ttl,
-} from "./leases.js";
+import { beforeDeadline, dayAgo, encodeForJson, isClockRunning, mayRenew, now, today, ttl } from "./leases.js";
 
 const maxWriterTtlUs = maxWriterTtlMs * 1_000;
 const waiterGroups = `('${writerGroup}', '${pendingGroup}')`;
@@ -56,12 +46,9 @@ export function mysqlHolders(name: string): HolderStatements {
   PRIMARY KEY (\`key\`, claim)
 ) ENGINE=InnoDB`,
     ],
-    exists: tableExists(
-      holderTable(name),
-      `(SELECT COUNT(*) FROM information_schema.columns AS found
-  WHERE found.table_schema = :schema AND found.table_name = '${holderTable(name)}'
-    AND found.column_name = '${legacyGroupColumn}') AS old`,
-    ),
+    // `withHolders` nests this in two more queries, and Vitess cannot plan a subquery that lies still deeper.
+    exists: `SELECT COUNT(CASE WHEN column_name = '${legacyGroupColumn}' THEN 1 END) AS old
+FROM information_schema.columns WHERE table_schema = :schema AND table_name = '${holderTable(name)}' GROUP BY table_name`,
     unitsPerMs: 1_000n,
     encodeForJson,
 

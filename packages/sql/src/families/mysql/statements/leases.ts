@@ -62,10 +62,6 @@ export const mayRenew = (expires = "expires", ends = `${now} + ${ttl}`): string 
   OR CAST(:shorten AS SIGNED) = 1 AND ${expires} > ${now} + ${ttl}
     AND (${isClockRunning} OR ${expires} = CAST(:until AS SIGNED)))`;
 
-/** Builds a statement that returns one row with the given columns if the table exists. */
-export const tableExists = (name: string, columns = "1"): string =>
-  `SELECT ${columns} FROM information_schema.tables WHERE table_schema = :schema AND table_name = '${name}'`;
-
 /** The values of a row that only issues tokens and is not a lease. */
 export const tokenRow: string = `:key, :claim, :owner, LAST_INSERT_ID(${now}), ${ifWritable("0")}, ${today}`;
 
@@ -184,7 +180,7 @@ WHERE \`key\` = :key AND claim = :claim AND version > 0 AND ${canIncrement("vers
       insertLayout(String(layout)),
     ],
     insertLayout: insertLayout(ifWritable(String(layout))),
-    exists: tableExists(name),
+    exists: `SELECT 1 FROM information_schema.tables WHERE table_schema = :schema AND table_name = '${name}'`,
     readLayout: `SELECT version AS layout, ${now} AS clock, (SELECT MIN(day) FROM ${table}) < ${yesterday} AS has_old
 FROM ${table} WHERE \`key\` = ''`,
     async take(run, bindings) {
