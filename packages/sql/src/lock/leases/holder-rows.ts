@@ -1,5 +1,5 @@
 import type { FencingToken, HolderStatus, LockMode } from "@dlock/core";
-import { type ClaimRequest, monotonicNow, ServerClock, tokenTime } from "@dlock/core/adapter";
+import { backoff, type ClaimRequest, delay, monotonicNow, ServerClock, tokenTime } from "@dlock/core/adapter";
 import type { Bindings, CallLimits, Reply, Row } from "../../families/contract/database.js";
 import {
   type JoiningClaim,
@@ -28,6 +28,7 @@ const minAbandonedRows = 32;
 const tryInsertWaitMs = 200;
 /** A waiter tries again, and would keep a connection from other calls for as long as it waits for the row. */
 const waiterInsertWaitMs = 1;
+const maxRereadDelayMs = 100;
 
 export type ClaimKey = Pick<ClaimRequest, "key" | "id">;
 
@@ -77,7 +78,7 @@ export class HolderRows {
    */
   async read(claims: readonly ClaimRequest[], limits: CallLimits): Promise<Occupancy | undefined> {
     const { key, claims: ids } = this.#bindingsOf(claims);
-    for (;;) {
+    for (let inserts = 0; ; inserts++) {
       const sentAt = monotonicNow();
       const [row] = await this.#readRows([key], ids, limits);
       if (row !== undefined) {
@@ -86,6 +87,8 @@ export class HolderRows {
         if (Number(row["abandoned"]) >= minAbandonedRows) void this.#deleteAbandoned(key);
         return snapshot;
       }
+      // A proxy may send the read to a replica that does not have the row yet.
+      if (inserts > 0) await delay(backoff(inserts, maxRereadDelayMs), { signal: limits.signal, background: false });
       const waitMs = claims.every(({ join }) => join) ? waiterInsertWaitMs : tryInsertWaitMs;
       if (!(await this.#insertLease(key, waitMs, limits))) return undefined;
     }
