@@ -58,8 +58,9 @@ export function prismaExecutor(client: PrismaLike | Prisma8Like, dialect: SqlExe
     ...(isTransaction && client.$transaction !== undefined && { savepoint }),
     async run(sql, values) {
       try {
-        // `$queryRawUnsafe` returns only rows, and `$executeRawUnsafe` returns only the row count.
-        if (!/^(?:SELECT|SHOW)\b/i.test(sql)) {
+        // `$queryRawUnsafe` returns only rows, and `$executeRawUnsafe` returns only the row count. A wait for
+        // a row begins with a comment for MariaDB.
+        if (!/^(?:\/\*M!.*?\*\/\s*)?(?:SELECT|SHOW)\b/i.test(sql)) {
           return { rows: [], affected: await client.$executeRawUnsafe(sql, ...values) };
         }
         const rows = (await client.$queryRawUnsafe(sql, ...values)) as readonly unknown[];

@@ -195,6 +195,19 @@ describe.each(all)("$title", (library) => {
     assertFasterThan(now() - since, 1_000);
   });
 
+  test.runIf(library.dialect === "mysql")("gets a for-update lock for which it waits in the server", async () => {
+    const { locks } = await locksOf(library, "for-update");
+    const lock = await locks.acquire(newName("key"));
+    await library.transaction(async (trx) => {
+      const run: SqlExecutor["run"] = async (sql, values) => {
+        if (sql.includes("MAX_EXECUTION_TIME")) await lock.release();
+        return trx.run(sql, values);
+      };
+      await lockInTransaction({ ...trx, run }, lock.key, { locks, waitTimeout: 3_000 });
+      expect(await locks.tryAcquire(lock.key)).toBeUndefined();
+    });
+  });
+
   test("a transaction that loses its connection while waiting gets no lock, even if the library reconnects", async () => {
     const { provider, locks } = await locksOf(library, "version");
     const key = newName("key");
