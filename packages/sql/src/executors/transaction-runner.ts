@@ -158,7 +158,12 @@ export class TransactionRunner {
    * is not available, and locks acquired after that would be released immediately.
    */
   async checkOpen(key: string): Promise<void> {
-    if (await this.isOpen()) return;
+    const isOpen = await this.isOpen().catch((error: unknown) => {
+      // Some libraries notice the rollback during this check, and the error would then blame a missing BEGIN.
+      if (this.#executor.transaction === this.outermost) throw error;
+      return false;
+    });
+    if (isOpen) return;
     throw new LockBackendError(`the server has rolled the transaction back, because "${key}" was not free`, { key });
   }
 

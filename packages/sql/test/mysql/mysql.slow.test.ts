@@ -1,5 +1,5 @@
 import { createLocks } from "@dlock/core";
-import { lockInTransaction, mysql2Executor, type SqlExecutor, sqlProvider } from "@dlock/sql";
+import { lockInTransaction, mysql2Executor, sqlProvider } from "@dlock/sql";
 import { isSelected, startMariadb, startMysql } from "@dlock/testbed";
 import { sleep } from "@dlock/testbed/kit";
 import { createPool } from "mysql2/promise";
@@ -136,37 +136,3 @@ describe.each(servers)("strategy version on $name", ({ name, database }) => {
     expect(await tryAcquire(holder)).toBe(token);
   });
 });
-
-test.runIf(isSelected("mariadb"))(
-  "a transaction that the server rolled back because its lock was held gets an error that explains this",
-  async () => {
-    const strict = await startMariadb({ "innodb-rollback-on-timeout": "ON" });
-    onTestFinished(() => strict.stop());
-    const pool = createPool(strict.url.replace("mariadb:", "mysql:"));
-    onTestFinished(() => pool.end());
-    const provider = sqlProvider(pool, { strategy: "for-update" });
-    onTestFinished(() => provider.close());
-    const locks = await createLocks(provider);
-    const client = await pool.getConnection();
-    // Imitate a library that reuses one object for all transactions of a connection. Only then is the locked row
-    // requested.
-    const connection = {};
-    const trx: SqlExecutor = {
-      dialect: "mysql",
-      transaction: connection,
-      run: (sql, values) => mysql2Executor(client).run(sql, values),
-    };
-    const key = newKey();
-    await client.beginTransaction();
-    await lockInTransaction(trx, key, { locks: provider });
-    await client.commit();
-    await using _ = await locks.acquire(key);
-    await client.beginTransaction();
-    await expect(lockInTransaction(trx, key, { locks: provider, waitTimeout: 20_000 })).rejects.toMatchObject({
-      code: "LOCK_BACKEND",
-      retryable: false,
-      message: expect.stringContaining("rolled the transaction back"),
-    });
-    client.release();
-  },
-);

@@ -91,15 +91,16 @@ interface ClusterStatements {
   readonly name: string;
 }
 
-/** The statements to run around a statement that may block on a row lock. */
+/** The statements with which a transaction blocks on a row lock. */
 interface RowWaitStatements {
-  /** Returns a row if a lock wait timeout leaves the transaction intact. */
+  /** Returns a row if a wait that times out leaves the transaction intact. */
   readonly isHarmless: string;
-  /** Limits the session's lock waits to two seconds. */
-  readonly begin: string;
-  /** Restores the session's previous lock wait timeout. */
-  readonly end: string;
-  /** The codes of a lock wait timeout. */
+  /**
+   * Locks the row of a lease, and fails after `timeoutMs`. `table` must be quoted, and the only placeholder is the key.
+   * It sets nothing in the session: after a user variable, ProxySQL refuses the connection's reads from a replica.
+   */
+  lock(table: string, timeoutMs: number): string;
+  /** The codes of a wait that has timed out. */
   readonly timeoutCodes: Codes;
   /** An SQL condition that is true for an expired lease. */
   readonly isExpired: string;

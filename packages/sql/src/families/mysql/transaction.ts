@@ -9,6 +9,7 @@ import { checkMysqlSchema, quoteWithBackticks } from "./names.js";
 import { assertWritable, logsStatements, runUnlessReplica, withoutGuard } from "./read-only.js";
 import { isInTransaction } from "./transaction-check.js";
 import { now } from "./statements/leases.js";
+import { rowStaysLocked, selectWithin } from "./statements/lock-rows.js";
 
 /** The protocol's SERVER_STATUS_IN_TRANS flag, which is set while the session is in a transaction. */
 export const inTransactionFlag = 1;
@@ -67,10 +68,9 @@ export const mysqlTransactions: TransactionFamily = {
   },
   findLockDomain,
   rowWait: {
-    isHarmless: "SELECT 1 AS harmless FROM DUAL WHERE @@GLOBAL.innodb_rollback_on_timeout = 0",
-    begin: "SET @dlock_wait = @@SESSION.innodb_lock_wait_timeout, SESSION innodb_lock_wait_timeout = 2",
-    end: "SET SESSION innodb_lock_wait_timeout = @dlock_wait",
-    timeoutCodes: [1205],
+    isHarmless: "SELECT 1 AS harmless FROM DUAL WHERE @@GLOBAL.innodb_rollback_on_timeout = 0 /*M! OR TRUE */",
+    lock: (table, timeoutMs) => `${selectWithin(timeoutMs)} 1 AS locked FROM ${table} WHERE \`key\` = ? FOR UPDATE`,
+    timeoutCodes: rowStaysLocked,
     isExpired: `expires <= ${now}`,
   },
   deadlock: [1213],

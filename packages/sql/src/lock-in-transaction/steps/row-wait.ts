@@ -39,21 +39,17 @@ export class RowWait {
     );
   }
 
-  /**
-   * Runs a statement that locks a row. Resolves with its row count, or with `undefined` if the wait timed out or would
-   * not be safe.
-   */
-  async run(sql: string, bindings: readonly unknown[]): Promise<number | undefined> {
-    const { rowWait } = this.#trx.family;
-    if (rowWait === undefined || !(await mayBlock(this.#trx))) return undefined;
-    await this.#trx.count(rowWait.begin);
+  /** Locks the key's row in the quoted `table`. Resolves with false if the wait timed out or would not be safe. */
+  async lock(table: string): Promise<boolean> {
+    const { family } = this.#trx;
+    const { rowWait } = family;
+    if (rowWait === undefined || !(await mayBlock(this.#trx)) || !this.isDue) return false;
     try {
-      return await this.#trx.count(sql, bindings);
+      await this.#trx.count(rowWait.lock(table, maxBlockMs), [family.stored(this.#wait.key)]);
+      return true;
     } catch (error) {
       if (!hasCode(error, rowWait.timeoutCodes)) throw error;
-      return undefined;
-    } finally {
-      await this.#trx.count(rowWait.end).catch(() => {});
+      return false;
     }
   }
 }

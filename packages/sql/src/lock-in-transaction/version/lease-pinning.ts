@@ -128,7 +128,7 @@ export class LeasePinning {
     if (!this.#rowWait.isDue) return false;
     const isStillLocked = await this.#probeRowLock(deadline);
     if (!isStillLocked) return false;
-    return this.#waitForRow(schema);
+    return this.#waitForRow(schema, deadline);
   }
 
   /**
@@ -210,20 +210,26 @@ export class LeasePinning {
     return previousVersion !== undefined && this.#lockedVersion === previousVersion && !mustStop(this.#wait, deadline);
   }
 
-  async #waitForRow(schema: string): Promise<boolean> {
+  async #waitForRow(schema: string, deadline: number): Promise<boolean> {
     const { family } = this.#trx;
-    const { key, table } = this.#wait;
+    const { key } = this.#wait;
+    const table = this.#trx.tableIn(schema, this.#wait.table);
     this.#pin.recordClaim(rowWaitPrefix + this.#id);
+    // MySQL can limit the wait of a single statement only for a SELECT, so the UPDATE follows when the row is locked.
+    const isLocked = await this.#rowWait.lock(table);
+    if (!isLocked || mustStop(this.#wait, deadline)) {
+      this.#pin.forgetClaim();
+      return false;
+    }
     const isFreeLease = `${family.quote("key")} = ? AND ${family.rowWait?.isExpired}`;
-    const sql = `UPDATE ${this.#trx.tableIn(schema, table)} SET claim = ${family.empty}, owner = ?, expires = 0
+    const sql = `UPDATE ${table} SET claim = ${family.empty}, owner = ?, expires = 0
 WHERE ${this.#trx.onlyOnPrimary(isFreeLease)}`;
-    const count = await this.#rowWait.run(sql, [rowWaitPrefix + this.#id, family.stored(key)]);
+    const count = await this.#trx.count(sql, [rowWaitPrefix + this.#id, family.stored(key)]);
     if (count === 1) return true;
     this.#pin.forgetClaim();
     // Another claim got the lease first. InnoDB keeps the row locked anyway, so that holder cannot renew until this
     // transaction rolls back.
-    if (count === 0) throw overtakenError(key);
-    return false;
+    throw overtakenError(key);
   }
 }
 
