@@ -43,11 +43,11 @@ export class LockLostError extends LockError {
   declare readonly revoked?: true;
 
   constructor(
-    key: string,
+    key: string | undefined,
     why: string,
     options: { readonly cause?: unknown; readonly result?: unknown; readonly revoked?: boolean } = {},
   ) {
-    const subject = `the lock "${key}"`;
+    const subject = key === undefined ? "the lock" : `the lock "${key}"`;
     // Many logs show only the message, so it repeats the reason of the loss that caused this error.
     const earlier = options.cause instanceof LockLostError ? options.cause.message : "";
     const reason = earlier.startsWith(subject) ? `: it${earlier.slice(subject.length)}` : "";

@@ -19,6 +19,8 @@ export interface FencedRow extends RowPlace {
  * tokens, so a process pause cannot separate the check from the write. Rejects with `StaleTokenError` (a
  * `LockLostError`) if the token is stale, and with `RowMissingError` if the row does not exist.
  *
+ * `lock` may also be a leader's term or the result of `acquireById`. They have no key, so the error has none either.
+ *
  * @example
  * ```ts
  * import { fencedUpdate, pgExecutor } from "@dlock/sql";
@@ -33,7 +35,7 @@ export interface FencedRow extends RowPlace {
 export async function fencedUpdate(
   knex: ApplicationKnex | SqlExecutor,
   place: FencedRow,
-  lock: Pick<Lock, "key" | "fencingToken">,
+  lock: Pick<Lock, "fencingToken"> & { readonly key?: string | undefined },
   changes: object,
 ): Promise<void> {
   checkFields("place", place, ["table", "key", "fence"]);

@@ -68,7 +68,7 @@ export class StaleTokenError extends LockLostError {
   /** The token that is stored in the row. */
   readonly newerToken: FencingToken;
 
-  constructor(key: string, fencingToken: FencingToken, newerToken: FencingToken) {
+  constructor(key: string | undefined, fencingToken: FencingToken, newerToken: FencingToken) {
     super(key, `is over: its token is ${fencingToken}, and the row was written under ${newerToken} since`);
     this.fencingToken = fencingToken;
     this.newerToken = newerToken;

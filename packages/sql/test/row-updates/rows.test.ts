@@ -1,4 +1,5 @@
-import { LockConfigError, LockLostError } from "@dlock/core";
+import { createLocks, LockConfigError, LockLostError } from "@dlock/core";
+import { acquireById, leader, releaseById } from "@dlock/core/recipes";
 import {
   conditionalUpdate,
   fencedUpdate,
@@ -179,6 +180,21 @@ describe.each(all)("on $name", (application) => {
     expect(error).toBeInstanceOf(LockLostError);
     expect(error).toMatchObject({ code: "LOCK_LOST", key: "product:1", fencingToken: 7n, newerToken: 12n });
     expect(await row()).toMatchObject({ stock: 7 });
+  });
+
+  test("a leader's term and the result of acquireById are fenced like a lock", async () => {
+    const { knex, fenced, row } = await shop(application);
+    await using locks = await createLocks("memory:");
+    const byId = await acquireById(locks, "k", "cart", { ttl: 60_000 });
+    await fencedUpdate(knex, fenced, byId, { stock: 9 });
+    await releaseById(locks, "k", "cart");
+    for await (const term of leader(locks, "k").terms()) {
+      await fencedUpdate(knex, fenced, term, { stock: 8 });
+      break;
+    }
+    const stale = { code: "LOCK_LOST", key: undefined, message: expect.stringMatching(/^the lock is over: its token/) };
+    await expect(fencedUpdate(knex, fenced, byId, { stock: 0 })).rejects.toMatchObject(stale);
+    expect(await row()).toMatchObject({ stock: 8 });
   });
 
   test("tokens beyond 2^53 are told apart", async () => {
