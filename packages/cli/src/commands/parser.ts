@@ -138,7 +138,7 @@ export function createParser(
     .option("--token <token>", "end the hold with this fencing token, as inspect shows it", parseToken)
     .addOption(new Option("--any", "end all current holds on the lock").conflicts("token"))
     .addOption(
-      new Option("--grace <time>", "how long the holder has to release the lock before it is evicted")
+      new Option("--grace <time>", "how long to wait before evicting the holder, whose task gets at most half its ttl")
         .argParser(durationWithin(0))
         .default(30_000, "30s, or at the prompt the remaining lease, up to 10m"),
     )

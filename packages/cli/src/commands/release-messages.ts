@@ -9,9 +9,7 @@ export function planForPerson(holders: readonly ShownHolder[], grace: number): s
     return "This job has finished. You can rerun it without a release: dlock once KEY --now -- COMMAND";
   }
   if (grace === 0) return "The lock is freed immediately, even if its holder is still working.";
-  const lines = [
-    `The holder is told to stop at its next renewal, and has ${formatDuration(grace)} to release the lock.`,
-  ];
+  const lines = [`The holder is told to stop at its next renewal. ${timeToStop(grace)}`];
   const leaseMs = remainingLeaseMs(holders);
   if (leaseMs > maxAdvisedGraceMs && leaseMs > grace) {
     lines.push("Its lease lasts longer, so it may not find out in time.");
@@ -22,6 +20,10 @@ export function planForPerson(holders: readonly ShownHolder[], grace: number): s
     );
   }
   return [...lines, "If its process is dead, --grace 0 frees the lock immediately."].join("\n");
+}
+
+function timeToStop(grace: number): string {
+  return `Its task then has at most half its ttl, and this command waits up to ${formatDuration(grace)}.`;
 }
 
 export function waitForPerson(holders: readonly HolderStatus[], grace: number): string {
@@ -38,7 +40,7 @@ export function outcomeForPerson(key: string, { ended, certain }: ForceReleaseRe
 }
 
 export function planForScript(holders: readonly HolderStatus[], grace: number): string {
-  const notice = `The holder is notified at its next renewal, and has ${formatDuration(grace)} to release the lock.`;
+  const notice = `The holder is notified at its next renewal. ${timeToStop(grace)}`;
   const maxExpiresInMs = Math.max(...holders.map(({ expiresIn = 0 }) => expiresIn));
   if (maxExpiresInMs <= grace || !Number.isFinite(maxExpiresInMs)) return notice;
   const safe = maxExpiresInMs <= maxAdvisedGraceMs ? `: --grace ${Math.ceil(maxExpiresInMs / 1_000)}s is safe` : "";

@@ -20,8 +20,8 @@ export type ForceReleaseOptions = (
     }
 ) & {
   /**
-   * How long a holder has to release the lock before it is evicted, in milliseconds. The holder learns of the request
-   * at its next renewal. Default: 30,000.
+   * How long the call waits for a holder before it evicts it, in milliseconds. Default: 30,000. The holder learns of
+   * the request at its next renewal. Its task then has half its `ttl` to stop, which a longer `grace` does not extend.
    *
    * Pass 0 for a ticket, which has no process that could acknowledge the release.
    */
