@@ -155,3 +155,24 @@ test("a method that returns an Observable causes a warning", async () => {
     [{ code: "LAZY_RESULT", message: expect.stringContaining("firstValueFrom") }],
   ]);
 });
+
+test("after a loss, a reentrant method rejects until its caller has released the lock", async () => {
+  @Injectable()
+  class Account {
+    @WithLock("account", { reentrant: true })
+    async save(): Promise<string> {
+      return "saved";
+    }
+
+    @WithLock("account")
+    async deposit(locks: Locks): Promise<unknown[]> {
+      await locks.forceRelease("account", { any: true, grace: 0 });
+      const before = await this.save().catch((error) => error.code);
+      await currentLock().release();
+      return [before, await this.save()];
+    }
+  }
+  const app = await start({ providers: [Account] });
+  const expected = { code: "LOCK_LOST", result: ["LOCK_LOST", "saved"] };
+  await expect(app.get(Account).deposit(app.get(Locks))).rejects.toMatchObject(expected);
+});

@@ -43,7 +43,8 @@ export interface TryOptions {
   readonly limit?: number | undefined;
   /**
    * Set to true to let a call share the lock of an enclosing `withLock` for the same key in the same async context.
-   * Concurrent nested calls still wait for each other. Use it only for a call that the enclosing task awaits.
+   * Concurrent nested calls still wait for each other. Use it only for a call that the enclosing task awaits. If that
+   * task has lost the lock and has not released it, the call rejects with `LockLostError`.
    *
    * Default: false, so a nested call that would deadlock rejects with `LockReentryError`.
    */

@@ -14,6 +14,7 @@ import { LockConfigError } from "../errors/config-error.js";
 import { LockLostError } from "../errors/errors.js";
 import { LockHandle } from "../engine/holds/lock-handle.js";
 import { monotonicNow } from "../time/clock.js";
+import { DeadlineTimer } from "../time/deadline-timer.js";
 import { delay } from "../time/delay.js";
 import { onAbort } from "../time/on-abort.js";
 
@@ -31,8 +32,8 @@ export interface LeaderOptions {
    */
   readonly ttl?: number | undefined;
   /**
-   * How long a leader keeps leading without a successful renewal. Default: 10,000. A quorum or migration that includes
-   * ZooKeeper renews its own locks, so there the leader continues for as long as the lock is certain.
+   * How long a leader keeps leading without a successful renewal. Default: 10,000. That holds on every backend, also on
+   * a quorum or migration that includes ZooKeeper. The loop body then has the rest of the `ttl` to stop.
    */
   readonly renewDeadline?: number | undefined;
   /** The interval between a leader's renewals, and between an observer's polls. Default: 2,000. */
@@ -49,7 +50,8 @@ export interface Term {
   readonly fencingToken: FencingToken;
   /**
    * Aborts if the term ends before `resign` is called. Unless this process is stalled, that happens before another
-   * process can become the leader.
+   * process can become the leader. The lock then keeps others out until `resign`, for at most `ttl` minus
+   * `renewDeadline`, unless it has expired or was evicted.
    */
   readonly signal: Signal;
   /** Throws `LockLostError` unless the term is certain to last for another `marginMs`. */
@@ -174,7 +176,10 @@ async function* campaign(
       await delay(retry, { background: false, signal });
       continue;
     }
-    if (lock instanceof LockHandle) lock.hold.isLongLived = true;
+    if (lock instanceof LockHandle) {
+      lock.hold.isLongLived = true;
+      lock.hold.isSupervised = true;
+    }
     const term = new LeaderTerm(lock, settings);
     try {
       yield term;
@@ -192,6 +197,13 @@ class LeaderTerm implements LockTerm {
   /** Aborts however the term ends, including `resign`, and stops the renewal loop. */
   readonly #ended = new AbortController();
   readonly #stopListening: () => void = () => {};
+  /** Releases the lock of a term that has ended, if its loop body takes too long to stop. */
+  readonly #releaseTimer = new DeadlineTimer(
+    () => {
+      void this.#lock.release();
+    },
+    { background: true },
+  );
   /**
    * When the last successful renewal was sent. The term tracks this itself, because a session can outlive
    * `renewDeadline` without a renewal.
@@ -233,6 +245,7 @@ class LeaderTerm implements LockTerm {
   async resign(): Promise<void> {
     this.#stopListening();
     this.#ended.abort();
+    this.#releaseTimer.clear();
     await awaitConfirmation(this.#lock.release());
   }
 
@@ -269,11 +282,13 @@ class LeaderTerm implements LockTerm {
     this.#isRenewing = false;
   }
 
+  /** Steps down, but keeps the lock, because the next leader must not start while this one is still stopping. */
   #end(reason: unknown): void {
     this.#stopListening();
     this.#ended.abort();
+    // A body that hangs gets the time that its lease would leave it in an outage. A listener may resign at once.
+    this.#releaseTimer.set(monotonicNow() + this.#settings.lease - this.#settings.renewDeadline);
     this.#lost.abort(reason);
-    void this.#lock.release();
   }
 }
 

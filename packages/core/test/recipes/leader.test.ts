@@ -73,7 +73,8 @@ describe("leader", () => {
     expect(performance.now() - start).toBeLessThan(205);
     expect(term.signal.reason).toBeInstanceOf(LockLostError);
     expect(() => term.throwIfOver()).toThrow(LockLostError);
-    // Nobody has to wait for the lease.
+    // Once the leader has stopped, nobody has to wait for the lease.
+    await term.resign();
     await until(async () => (await locks.inspect("boss")).holders.length === 0);
     expect(performance.now() - start).toBeLessThan(250);
   });

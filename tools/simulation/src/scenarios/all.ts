@@ -22,6 +22,7 @@ import { resentRenewals } from "./resent-renewals.js";
 import { ids, ticketRetries } from "./reused-ids.js";
 import { sets } from "./sets.js";
 import { slowLink } from "./slow-link.js";
+import { stoppingLeaders, stoppingTasks } from "./stopping.js";
 import { tickets } from "./tickets.js";
 
 /** Each seed runs every scenario once. The run depends on the name, but not on the other scenarios. */
@@ -41,6 +42,8 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   forceRelease,
   jobs,
   election,
+  stoppingTasks,
+  stoppingLeaders,
   tickets,
   ticketRetries,
   ids,

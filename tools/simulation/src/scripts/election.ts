@@ -60,10 +60,17 @@ const succession = scripted(
     script.expect("resigning does not abort the signal", !successor.term.signal.aborted);
 
     // Only the first renewal succeeds, and its reply is slow. The deadline falls between two later renewals.
-    await campaign(second, { lease, renewDeadline, retry: 1_400 });
+    const hanging = await campaign(second, { lease, renewDeadline, retry: 1_400 });
     await script.disturb(second, 1_450, { replyDelayMs: 300 }, "renew");
     const unrenewed = script.disturb(second, lease, refused, "renew");
-    await script.expectHeldFor("renewDeadline counts from the request, and frees the lock", key, renewDeadline - 50);
+    await script.expectAfter(
+      "renewDeadline counts from the request",
+      script.aborted(hanging.term.signal),
+      renewDeadline - 50,
+    );
+    // Core ends a lease that it cannot renew 1 % early.
+    const stopMs = lease - renewDeadline;
+    await script.expectHeldFor("a body that hangs gets the rest of the lease", key, stopMs - lease / 100, stopMs);
     await unrenewed;
     const evicted = await campaign(second);
     script.evict(script.holds(key));

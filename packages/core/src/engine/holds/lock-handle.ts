@@ -64,6 +64,10 @@ export class LockHandle implements Lock {
     return this.hold.keepAlive.signal;
   }
 
+  get isReleased(): boolean {
+    return this.#releaseResult !== undefined;
+  }
+
   /** Ends the hold if its lease has run out. Returns true if the hold is lost or this handle has been released. */
   checkEnded(): boolean {
     return this.#releaseResult !== undefined || this.hold.keepAlive.checkEnded();

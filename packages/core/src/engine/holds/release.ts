@@ -20,7 +20,9 @@ import { addLeftLease } from "../warnings/holds/left-leases.js";
  */
 export function releaseHandle(hold: Hold, end?: number): Promise<boolean> {
   const wasLastHandle = hold.removeHandle(end);
-  if (hold.keepAlive.checkLoss() !== undefined) return Promise.resolve(false);
+  if (hold.keepAlive.checkLoss() !== undefined) {
+    return Promise.resolve(wasLastHandle ? hold.releaseIfUncertain() : undefined).then(() => false);
+  }
   if (!wasLastHandle) return Promise.resolve(true);
   const { keepUntil, handoff, context } = hold;
   if (keepUntil !== undefined && keepUntil > monotonicNow()) return expireAt(hold, keepUntil);

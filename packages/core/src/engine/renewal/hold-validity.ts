@@ -63,6 +63,15 @@ export abstract class HoldValidity {
     return Math.min(end, this.requested.end);
   }
 
+  /**
+   * The monotonic time until which a hold that is no longer certain may still keep others out. A session can outlast its
+   * certainty and recover, up to the end that the caller has asked for. A lease ends right after its certainty.
+   */
+  get mayLastUntil(): number {
+    const isOver = this.leased || this.claim.lost?.aborted === true || this.requested.isOverMaxHold;
+    return isOver ? Number.NEGATIVE_INFINITY : this.requested.end;
+  }
+
   /** True if the hold is a lease, which expires at a set time whether or not its process is still running. */
   get leased(): boolean {
     return isLease(this.claim);

@@ -9,6 +9,7 @@ import type { Hold } from "../holds/hold.js";
 import { LockHandle } from "../holds/lock-handle.js";
 import { monotonicNow } from "../../time/clock.js";
 import { DeadlineTimer } from "../../time/deadline-timer.js";
+import { onAbort } from "../../time/on-abort.js";
 import { IdleCheck } from "../warnings/idle-check.js";
 import { selfDeadlockWarning } from "../warnings/self-deadlock.js";
 import type { Waiter } from "./waiter.js";
@@ -30,8 +31,8 @@ export class Section {
   #outerOfSameHold: Section | undefined;
   /** The reentrant calls that are waiting to enter. Created on first use. */
   #waiters: Set<Waiter> | undefined;
-  /** The `onEnd` listener, which is registered on the hold while any call is waiting. */
-  #onHoldEnd: (() => void) | undefined;
+  /** Removes the listener on the lock's signal, which is registered while any call is waiting. */
+  #stopListening: (() => void) | undefined;
   /** The number of unreleased reentrant handles in this section and in the sections nested inside it. */
   #handleCount = 0;
 
@@ -40,14 +41,15 @@ export class Section {
     this.#outerOfAnyKey = outer;
     this.#outerOfSameHold = enteredThrough.get(lock);
     lock.hold.isLent = false;
+    lock.hold.isSupervised = true;
     // A task that never ends can be garbage-collected with its handle, but has not forgotten a release.
     lock.hold.unwatchHandle(lock);
   }
 
-  /** Returns the nearest enclosing section, for any key, that has not ended. */
+  /** Returns the nearest enclosing section, for any key, that has not been released. Its lock may be lost. */
   findOuter(): Section | undefined {
-    // Unlink ended sections. Otherwise a chain of sections that each start the next would never be garbage-collected.
-    while (this.#outerOfAnyKey?.lock.checkEnded()) this.#outerOfAnyKey = this.#outerOfAnyKey.#outerOfAnyKey;
+    // Unlink released sections. Otherwise a chain of sections that each start the next would never be collected.
+    while (this.#outerOfAnyKey?.lock.isReleased) this.#outerOfAnyKey = this.#outerOfAnyKey.#outerOfAnyKey;
     return this.#outerOfAnyKey;
   }
 
@@ -106,12 +108,11 @@ export class Section {
       void downgradeForReaders(this.hold);
       warning.clear();
       waiters.delete(waiter);
-      if (waiters.size === 0 && this.#onHoldEnd) this.hold.offEnd(this.#onHoldEnd);
+      if (waiters.size === 0) this.#stopListening?.();
     };
     if (waiters.size > 1) return;
-    this.#onHoldEnd = () => this.#failAll();
-    // Register last, because the listener runs immediately if the hold has just ended.
-    this.hold.onEnd(this.#onHoldEnd);
+    // Register last, because the listener runs immediately if the hold has just been lost.
+    this.#stopListening = onAbort(this.lock.signal, () => this.#failAll());
   }
 
   get #hasRoom(): boolean {
@@ -166,14 +167,14 @@ const SharedSection = sharedByCopies("Section", Section);
 /** Runs the task in an async context that lets nested calls find the section of `lock`. */
 export function runInSection<Result>(lock: LockHandle, task: () => Result): Result {
   const outer = inheritedSection(lock);
-  return sections.run(new SharedSection(lock, outer?.lock.checkEnded() ? outer.findOuter() : outer), task);
+  return sections.run(new SharedSection(lock, outer?.lock.isReleased ? outer.findOuter() : outer), task);
 }
 
 /** Like `runInSection` for several locks. It does not recurse, because a set can be larger than the call stack. */
 export function runInSections<Result>(locks: readonly LockHandle[], task: () => Result): Result {
   let section = inheritedSection(locks[0]);
   for (const lock of locks) {
-    section = new SharedSection(lock, section?.lock.checkEnded() ? section.findOuter() : section);
+    section = new SharedSection(lock, section?.lock.isReleased ? section.findOuter() : section);
   }
   return sections.run(section, task);
 }
@@ -207,13 +208,14 @@ export function enclosingHolds(context: HoldContext): readonly Hold[] {
 
 /**
  * Returns the enclosing section that holds `key`. Async work that outlives its section no longer holds the lock, so it
- * gets `undefined`.
+ * gets `undefined`. With `mayBeLost`, a section whose task still runs counts even if it has lost its lock.
  */
-export function enclosingSection(context: HoldContext, key: string): Section | undefined {
+export function enclosingSection(context: HoldContext, key: string, mayBeLost = false): Section | undefined {
   for (let section = sections.getStore(); section !== undefined; section = section.findOuter()) {
     // Check the sections of other keys too, because this call may be about to use the signal of one that is lost.
     const hasEnded = section.lock.checkEnded();
-    if (!hasEnded && section.hold.context === context && section.hold.key === key) return section;
+    const counts = mayBeLost ? !section.lock.isReleased : !hasEnded;
+    if (counts && section.hold.context === context && section.hold.key === key) return section;
   }
   return undefined;
 }

@@ -155,3 +155,11 @@ test("an aborted withTicket does not keep it alive until it can return the ticke
   await sleep(1_500);
   expect(keepsAlive).toBe(false);
 });
+
+test("a leader that has stepped down does not keep it alive", async () => {
+  const locks = await locksWith({ renew: () => Promise.reject(new LockBackendError("down", { retryable: true })) });
+  const { value: term } = await recipes.leader(locks, "k").terms().next();
+  await sleep(10_500);
+  expect([term.signal.aborted, keepsAlive]).toEqual([true, false]);
+  await term.resign();
+});
