@@ -100,10 +100,12 @@ test("a server without a journal gives one clear error", async () => {
   });
 });
 
-test("a server that lacks a feature gives one clear error", async () => {
+test.each([
+  ["CommandNotSupported", 115],
+  ["NotImplemented, as from FerretDB 1", 238],
+])("a server that lacks a feature gives one clear error (%s)", async (_, errorCode) => {
   const locks = await locksFor(url);
-  const commandNotSupported = 115;
-  await failWrites({ errorCode: commandNotSupported });
+  await failWrites({ errorCode });
   await expect(locks.acquire(name())).rejects.toMatchObject({
     message: expect.stringMatching(/^This server is not supported/),
     retryable: false,

@@ -16,8 +16,11 @@ const authenticationFailed = 18;
 export const unauthorized = 13;
 /** Atlas reports both a failed login and a missing privilege with this code. */
 const atlasError = 8000;
-/** `CommandNotFound`, `CommandNotSupported`, `InvalidPipelineOperator`, and "not supported" or "unknown stage". */
-const unsupported = new Set([59, 115, 168, 303, 40_324]);
+/**
+ * `CommandNotFound`, `CommandNotSupported`, `InvalidPipelineOperator`, FerretDB's `NotImplemented`, and "not supported"
+ * or "unknown stage".
+ */
+const unsupported = new Set([59, 115, 168, 238, 303, 40_324]);
 /** `InvalidNamespace`, `DocumentValidationFailure`, `CommandNotSupportedOnView` and `OptionNotSupportedOnView`. */
 const unusableCollection = new Set([73, 121, 166, 167]);
 export const maxTimeExpired = 50;
