@@ -2,6 +2,8 @@ import { monotonicNow } from "@dlock/core/adapter";
 
 const windowMs = 1_000;
 const minUsesPerWindow = 16;
+/** Each attempt to prepare costs a round trip, and a server that has refused one is likely to refuse the next. */
+const pauseAfterRefusalMs = 60_000;
 
 /**
  * Decides which statements a connection prepares. Preparing saves the server parsing but costs a round trip, which a
@@ -9,6 +11,7 @@ const minUsesPerWindow = 16;
  */
 export class FrequentStatements {
   readonly #usesByText = new Map<string, { count: number; readonly since: number }>();
+  #pausedUntil = Number.NEGATIVE_INFINITY;
 
   /** Once a statement is frequent, it stays so, because it is prepared by then. */
   isFrequent(text: string): boolean {
@@ -19,8 +22,15 @@ export class FrequentStatements {
   recordUse(text: string): void {
     if (this.isFrequent(text)) return;
     const now = monotonicNow();
+    if (now < this.#pausedUntil) return;
     const uses = this.#usesByText.get(text);
     if (uses !== undefined && now - uses.since <= windowMs) uses.count += 1;
     else this.#usesByText.set(text, { count: 1, since: now });
+  }
+
+  /** Call this if the server refused to prepare the statement. Those that are prepared already stay frequent. */
+  recordRefusal(text: string): void {
+    this.#usesByText.delete(text);
+    this.#pausedUntil = monotonicNow() + pauseAfterRefusalMs;
   }
 }
