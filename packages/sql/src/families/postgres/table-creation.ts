@@ -1,4 +1,5 @@
 import { LockConfigError } from "@dlock/core";
+import { messageOf } from "@dlock/core/adapter";
 import type { QueryRows, TableSearch } from "../contract/table-search.js";
 import { codeOf } from "../transport/error-code.js";
 import { advisoryLockId } from "./statements/advisory-locks.js";
@@ -7,8 +8,9 @@ import { locateInPostgres } from "./table-location.js";
 const insufficientPrivilege = "42501";
 // The advisory lock lets one process at a time create the tables, and READ COMMITTED lets it see the tables that the
 // previous process created. READ WRITE is left to the session's default, because a standby would reject it as
-// unsupported, which is not a retryable error.
-const begin = (table: string) => `BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = '1s';
+// unsupported, which is not a retryable error. PgDog refuses a SET among other statements.
+const begin = (table: string) => `BEGIN ISOLATION LEVEL READ COMMITTED;
+SELECT pg_catalog.set_config('lock_timeout', '1s', true);
 SELECT pg_catalog.pg_advisory_xact_lock(${advisoryLockId("create", table)})`;
 
 const writers = `SELECT DISTINCT CASE granted.grantee WHEN 0 THEN 'PUBLIC' ELSE pg_catalog.pg_get_userbyid(granted.grantee) END AS name
@@ -24,15 +26,15 @@ export async function createInPostgres(
   search: TableSearch,
   statementsIn: (schema: string) => readonly string[],
 ): Promise<string> {
-  const { table, configuredSchema, knownSchema, emit, query, run } = search;
-  let schema = configuredSchema ?? knownSchema ?? "";
-  let alreadyExisted = false;
+  const { table, emit, query, run } = search;
+  await run(begin(table));
+  const { schema, exists: alreadyExisted } = await locateInPostgres(search);
   try {
-    await run(begin(table));
-    ({ schema, exists: alreadyExisted } = await locateInPostgres(search));
     await run([...statementsIn(schema), "COMMIT"].join(";\n"));
   } catch (error) {
-    throw codeOf(error) === insufficientPrivilege ? createDeniedError(schema, error) : error;
+    // A denied function has the same code, and its error names the right GRANT already.
+    const isDenied = codeOf(error) === insufficientPrivilege && !messageOf(error).includes("denied for function");
+    throw isDenied ? createDeniedError(schema, error) : error;
   }
   // Warn only about a new table, because privileges on an existing table may have been granted deliberately.
   const message = alreadyExisted ? undefined : await openTableWarning(schema, table, query);
