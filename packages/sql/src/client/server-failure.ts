@@ -2,12 +2,17 @@ import { LockBackendError, LockConfigError, LockError } from "@dlock/core";
 import { isError } from "@dlock/core/adapter";
 import type { FailureCodes } from "../families/contract/failure-codes.js";
 import { rowPrivileges } from "../families/tables/table-name.js";
-import { codeOf, ProtocolError, truncatedMessage } from "../families/transport/error-code.js";
+import { codeOf, hasCode, ProtocolError, truncatedMessage } from "../families/transport/error-code.js";
 import { loginFailure } from "../families/transport/tls-error.js";
 import { families } from "./families.js";
 
 /** MySQL's ER_OPTION_PREVENTS_STATEMENT. */
 const forbiddenByOption = 1290;
+/** The codes with which Vitess reports a failure between its own parts. It uses them for permanent errors too. */
+const vitessCodes = [1105, 1815, 2002, 2003];
+/** Matches if a primary of Vitess is down or being replaced. It stops at a quote, after which a key may follow. */
+const vitessOutage =
+  /^[^'"]*(?:no (?:healthy|available) tablet|is not serving|being resharded|in state (?:NOT_SERVING|SHUTTING_DOWN)|code = (?:Unavailable|Canceled)|Connection Closed|wrong tablet type|buffer (?:is )?full|VT1400[23])/;
 
 interface DriverErrorFields {
   readonly code?: unknown;
@@ -41,12 +46,18 @@ export function toServerError(error: unknown, server: string, isConnecting = fal
       cause: error,
     });
   }
+  const isVitessOutage = hasCode(error, vitessCodes) && vitessOutage.test(serverMessage);
+  const isTransient = isVitessOutage || isServerErrorOfKind("transient", error);
+  // Vitess repeats a statement whose reply it has lost, and reports only the last failure. So even "no healthy tablet"
+  // may follow a write.
+  const mayFollowWrite =
+    isVitessOutage || (hasCode(error, vitessCodes) && /^(?:target|vttablet): /.test(serverMessage));
   return new LockBackendError(
     `${server} ${isReadOnly(error) ? "does not accept writes" : "failed"}: ${serverMessage}`,
     {
       cause: error,
-      retryable: !isProtocolViolation(error) && (!isServerReply(error) || isServerErrorOfKind("transient", error)),
-      noEffect: isConnecting || (isServerReply(error) && !endedSession(error)),
+      retryable: !isProtocolViolation(error) && (!isServerReply(error) || isTransient),
+      noEffect: isConnecting || (isServerReply(error) && !endedSession(error) && !mayFollowWrite),
     },
   );
 }

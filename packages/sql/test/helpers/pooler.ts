@@ -23,6 +23,8 @@ interface PoolerOptions {
   readonly repeats?: (sql: string) => boolean;
   /** `LAST_INSERT_ID()` returns the value from before the request, as it does on Vitess and TiDB. */
   readonly hasStaleInsertId?: boolean;
+  /** Is asked for each statement, which the server still runs, whether to answer it with a `refusal`. */
+  readonly replacesReply?: (sql: string) => Buffer | undefined;
 }
 
 /** Builds the request that saves the insert ID. A client that sends query attributes needs an empty list of them. */
@@ -37,7 +39,7 @@ function saveInsertId(hasAttributes: boolean): Buffer {
  */
 export async function startPooler(
   { url, host, port }: Pick<Database, "url" | "host" | "port">,
-  { splits = false, repeats, hasStaleInsertId = false }: PoolerOptions = {},
+  { splits = false, repeats, hasStaleInsertId = false, replacesReply }: PoolerOptions = {},
 ): Promise<string> {
   const sockets = new Set<Socket>();
   const server = createServer((client) => {
@@ -47,12 +49,14 @@ export async function startPooler(
       greeting.writeUInt32LE(4_000_000_000, greeting.indexOf(0, greetingHeader) + 1);
       client.write(greeting);
       behind.on("data", (reply: Buffer) => {
-        if (unanswered === undefined) client.write(reply);
+        if (unanswered === undefined) client.write(replacement ?? reply);
         else behind.write(unanswered);
+        replacement = undefined;
         unanswered = undefined;
       });
     });
     let unanswered: Buffer | undefined;
+    let replacement: Buffer | undefined;
     let hasSet = false;
     let hasAttributes = false;
     // By the numbers that the server gives them.
@@ -66,6 +70,7 @@ export async function startPooler(
       if (request[4] === queries) hasAttributes = request[5] === 0;
       const isStatement = request[3] === 0 && (request[4] === queries || request[4] === executes);
       if (isStatement && repeats?.(sql)) unanswered = request;
+      if (isStatement) replacement = replacesReply?.(sql);
       if (!hasStaleInsertId) return void behind.write(request);
       // The variable's name is as long as the call, so the packet keeps its size.
       const stale = Buffer.from(

@@ -209,6 +209,12 @@ describe.each(await openServers("postgres"))("on $name", (server) => {
 test.each([
   ["permission denied for table dlock_leases", "GRANT SELECT, INSERT, UPDATE, DELETE ON dlock_leases TO …"],
   ['permission denied for table An "odd" name', 'GRANT SELECT, INSERT, UPDATE, DELETE ON "An ""odd"" name" TO …'],
+  ["permission denied for table pg_leases", "GRANT SELECT, INSERT, UPDATE, DELETE ON pg_leases TO …"],
+  ["keine Berechtigung für Tabelle pg_database", "GRANT SELECT ON pg_database TO …"],
+  [
+    "SELECT command denied to user 'app'@'%' for table 'processlist'",
+    "GRANT SELECT ON performance_schema.processlist TO …",
+  ],
   ["permission denied for schema Locks", 'GRANT USAGE ON SCHEMA "Locks" TO …'],
   [
     "keine Berechtigung für Tabelle dlock_leases",

@@ -113,6 +113,7 @@ describe.each(servers)("on $name", ({ database, freezes, url }) => {
       const reported: ProviderNotice[] = [];
       await open(url, strategy, reported);
       expect(reported.map(({ code }) => code)).toEqual(["READ_ONLY"]);
+      expect(reported[0]?.message).toContain("a proxy that splits reads from writes");
       await run(allow);
       if (endsSessions) await endSessions();
       await (await locks.acquire(newKey())).release();

@@ -54,6 +54,8 @@ export interface SessionIdentity extends ServerVersion {
   readonly client?: string | undefined;
   /** Whether all of the server's clients share a single session, as they do on PGlite. */
   readonly isShared?: boolean | undefined;
+  /** Whether the server names itself as a pooler, as Vitess does. Its session IDs can match by chance. */
+  readonly isPooler?: boolean | undefined;
   /** TiDB runs `FOR UPDATE SKIP LOCKED` as a plain read, which locks nothing. */
   readonly isTidb?: boolean | undefined;
 }
@@ -102,13 +104,15 @@ export interface SessionStatements {
   readonly processListUnavailable: Codes;
   /** The codes with which `terminate` fails when the session no longer exists. */
   readonly unknownSession: Codes;
-  /** Returns a single SQL string that applies all the settings. */
+  /** Returns a single SQL string that applies the settings. It returns a row if `enableWrites` has to follow. */
   set(settings: SessionSettings, server: ServerVersion): string;
+  /** Overrides a role's read-only default. It reads catalogs that other roles do not need. PostgreSQL only. */
+  readonly enableWrites?: string | undefined;
   /** Returns further setup statements, which the server may reject without harm. */
   optionalSettings(server: ServerVersion): readonly string[];
   /**
-   * Returns one SQL string with the effect of `set` and `optionalSettings`. If it returns a row, that is the row of
-   * `heartbeat`.
+   * Returns one SQL string with the effect of `set`, `enableWrites` and `optionalSettings`. If it returns a row, that
+   * is the row of `heartbeat`.
    */
   setAll(settings: SessionSettings, server: ServerVersion): string;
   /**

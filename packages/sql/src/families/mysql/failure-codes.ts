@@ -5,10 +5,10 @@ export const mysqlCodes: FailureCodes = {
   // These cover: connection and prepared statement limits; exhausted memory, disk space or threads; shutdown and
   // offline mode; killed and idle sessions; lock wait, NOWAIT and statement timeouts; deadlocks, including those of
   // GET_LOCK; read-only mode; a missing table; a Galera node that is not ready; and a member leaving its replication
-  // group. Proxies report 2003, 9001 and 9002 when they cannot reach their server.
+  // group. Proxies report 2002, 2003, 9001 and 9002 when they cannot reach their server.
   transient: [
     1021, 1037, 1038, 1040, 1041, 1047, 1053, 1114, 1129, 1135, 1146, 1203, 1205, 1213, 1226, 1290, 1317, 1461, 1792,
-    1836, 1927, 1969, 2003, 2006, 2013, 3024, 3032, 3058, 3100, 3101, 3168, 3169, 3572, 3989, 4031, 9001, 9002,
+    1836, 1927, 1969, 2002, 2003, 2006, 2013, 3024, 3032, 3058, 3100, 3101, 3168, 3169, 3572, 3989, 4031, 9001, 9002,
   ],
   // 1862 and above mean an expired password or a locked account. The server may have locked the account itself.
   misconfigured: [1045, 1049, 1698, 1862, 3118, 3955, 4150, 4151],

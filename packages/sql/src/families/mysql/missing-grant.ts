@@ -10,6 +10,7 @@ export function mysqlGrant(message: string): string | undefined {
   const [, command, table] =
     /([A-Z]+(?:, [A-Z]+)*) command denied to user .* for (?:table|column .* in table) (\S+)/.exec(message) ?? [];
   if (command === "CREATE") return `GRANT CREATE, ${rowPrivileges} ON ${table} TO …; ${migrationAdvice}`;
+  if (/\bprocesslist\b/i.test(table ?? "")) return "GRANT SELECT ON performance_schema.processlist TO …";
   if (table !== undefined) return `GRANT ${rowPrivileges} ON ${table.replace(/^'(.*)'$/, "`$1`")} TO …`;
   const [, database] = /Access denied for user .* to database '(.*)'/.exec(message) ?? [];
   return database === undefined

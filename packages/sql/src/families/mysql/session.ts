@@ -29,7 +29,9 @@ export const beganOnPrimary: string = `CONCAT(${initialRole}) IN ('0', 'OFF')`;
 export const findPrimaryAtStart: string = `SELECT 1 AS wrote FROM DUAL WHERE ${beganOnPrimary}`;
 /** True if the server is read-only. The readers of Amazon Aurora set only `innodb_read_only`. */
 export const isServerReadOnly: string = `(${hasReadOnlySet} OR @@GLOBAL.innodb_read_only)`;
-const identity = "SELECT CONNECTION_ID() AS backend, VERSION() AS version, @@GLOBAL.performance_schema AS instrumented";
+/** Vitess answers `@@version` itself, whereas `VERSION()` is that of the MySQL behind it. */
+const identity = `SELECT CONNECTION_ID() AS backend, VERSION() AS version, @@version AS front,
+  @@GLOBAL.performance_schema AS instrumented`;
 
 /**
  * Session handling for MySQL and MariaDB. dlock overrides the server's defaults, because sql_mode changes the meaning
@@ -45,7 +47,8 @@ export const mysqlSession: SessionStatements = {
     };
     const backend = String(row["backend"]);
     const lists = processListsOf(server, Number(row["instrumented"]) === 1);
-    return { ...server, isTidb: /TiDB/i.test(banner), id: { backend, ...(await findInProcessList(lists, query)) } };
+    const id = { backend, ...(await findInProcessList(lists, query)) };
+    return { ...server, isTidb: /TiDB/i.test(banner), isPooler: /Vitess/i.test(String(row["front"])), id };
   },
   // Match the client address too, because a restarted server reuses connection IDs.
   terminate: ({ backend, fingerprint, processList }) => [

@@ -3,13 +3,18 @@ import type { LocatedTable, TableSearch } from "../contract/table-search.js";
 import { checkMysqlSchema } from "./names.js";
 import { assertWritable } from "./read-only.js";
 
+const wantedName = "COALESCE(NULLIF(:named, ''), DATABASE())";
 /**
  * Compares names case-insensitively, because some servers fold case. It returns the name that the database was created
- * with.
+ * with. It finds nothing on Vitess, where that name differs from the keyspace's, and statements cannot use it.
  */
-const databases = `SELECT schema_name AS name, @@lower_case_table_names AS folds, COALESCE(NULLIF(:named, ''), DATABASE()) AS wanted,
-  EXISTS (SELECT 1 FROM information_schema.tables AS found WHERE found.table_schema = schema_name AND found.table_name = :table) AS has
-FROM information_schema.schemata WHERE LOWER(schema_name) = LOWER(COALESCE(NULLIF(:named, ''), DATABASE()))`;
+const databases = `SELECT schema_name AS name, @@lower_case_table_names AS folds, ${wantedName} AS wanted,
+  schema_name IN (SELECT table_schema FROM information_schema.tables WHERE table_name = :table) AS has
+FROM information_schema.schemata WHERE LOWER(schema_name) = LOWER(${wantedName}) AND @@version NOT LIKE '%Vitess%'`;
+/** Vitess translates a keyspace's name only in a plain comparison, and `DATABASE()` only in a query without a table. */
+const keyspace = `SELECT ${wantedName} AS name, ${wantedName} AS wanted,
+  (SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name = ${wantedName}) AS known,
+  (SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = ${wantedName} AND table_name = :table) AS has`;
 
 /**
  * Resolves with the database named by the `schema` option, or else the connection's database. Rejects with
@@ -21,7 +26,9 @@ export async function locateInMysql({
   knownSchema,
   query,
 }: TableSearch): Promise<LocatedTable> {
-  const rows = await query(databases, { named: configuredSchema ?? knownSchema ?? "", table });
+  const bindings = { named: configuredSchema ?? knownSchema ?? "", table };
+  let rows = await query(databases, bindings);
+  if (rows.length === 0) rows = (await query(keyspace, bindings)).filter(({ known }) => Number(known) > 0);
   const row = rows.find(({ name, wanted }) => name === wanted) ?? rows.find(({ folds }) => Number(folds) > 0);
   if (row !== undefined) return { schema: checkMysqlSchema(row["name"]), exists: Number(row["has"]) > 0 };
   if (configuredSchema === undefined) {

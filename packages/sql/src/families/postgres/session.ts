@@ -19,12 +19,15 @@ const identity = `SELECT pg_catalog.pg_backend_pid() AS backend, pg_catalog.curr
   pg_catalog.host(pg_catalog.inet_client_addr()) || ':' || pg_catalog.inet_client_port() AS client,
   (SELECT extract(epoch FROM session.backend_start) FROM ${sessionOf("pg_catalog.pg_backend_pid()")}) AS fingerprint`;
 
+/** The FROM and WHERE parts of a query that has a row if the role or its connection is read-only by default. */
+const readOnlyDefault = `FROM pg_catalog.pg_settings
+WHERE name = 'default_transaction_read_only' AND setting = 'on' AND source IN ('user', 'database user', 'client', 'session')`;
+
 /**
  * Enables writes for a role that is read-only by default. It leaves the setting alone if an administrator has made the
  * whole database or server read-only, for example before migrating to another server.
  */
-const enableWrites = `SELECT pg_catalog.set_config('default_transaction_read_only', 'off', false) FROM pg_catalog.pg_settings
-WHERE name = 'default_transaction_read_only' AND source IN ('user', 'database user', 'client', 'session') AND NOT COALESCE((
+const enableWrites = `SELECT pg_catalog.set_config('default_transaction_read_only', 'off', false) ${readOnlyDefault} AND NOT COALESCE((
   SELECT CAST(pg_catalog.split_part(said, '=', 2) AS boolean) FROM pg_catalog.pg_db_role_setting, pg_catalog.unnest(setconfig) AS said
   WHERE setrole = 0 AND setdatabase IN (0, (SELECT oid FROM pg_catalog.pg_database WHERE datname = pg_catalog.current_database()))
     AND pg_catalog.split_part(said, '=', 1) = 'default_transaction_read_only' ORDER BY setdatabase DESC LIMIT 1), false)`;
@@ -84,12 +87,13 @@ export const postgresSession: SessionStatements = {
       ...(version >= 170_000 ? { transaction_timeout: 0 } : {}),
     };
     const assignments = Object.entries(settings).map(([name, value]) => `SET ${name} = '${value}'`);
-    return [...assignments, enableWrites].join("; ");
+    return [...assignments, `SELECT 1 ${readOnlyDefault}`].join("; ");
   },
+  enableWrites,
   // Without this, the server does not notice that a client has died while its statement is waiting for a lock.
   optionalSettings: ({ version }) => (version >= 140_000 ? ["SET client_connection_check_interval = '500ms'"] : []),
   setAll(settings, server) {
-    return [this.set(settings, server), ...this.optionalSettings(server), this.heartbeat].join("; ");
+    return [this.set(settings, server), enableWrites, ...this.optionalSettings(server), this.heartbeat].join("; ");
   },
   // `wrote` is constant because a demoted primary closes its sessions. A server that is set to read-only keeps them
   // open, so `writes` must be checked.
