@@ -51,7 +51,6 @@ export async function startPooler(
       behind.on("data", (reply: Buffer) => {
         if (unanswered === undefined) client.write(replacement ?? reply);
         else behind.write(unanswered);
-        replacement = undefined;
         unanswered = undefined;
       });
     });
@@ -70,7 +69,7 @@ export async function startPooler(
       if (request[4] === queries) hasAttributes = request[5] === 0;
       const isStatement = request[3] === 0 && (request[4] === queries || request[4] === executes);
       if (isStatement && repeats?.(sql)) unanswered = request;
-      if (isStatement) replacement = replacesReply?.(sql);
+      replacement = isStatement ? replacesReply?.(sql) : undefined;
       if (!hasStaleInsertId) return void behind.write(request);
       // The variable's name is as long as the call, so the packet keeps its size.
       const stale = Buffer.from(
