@@ -35,7 +35,8 @@ async function roleWith(server: Server, tables: readonly string[], permissions: 
   if (permissions !== "") {
     for (const table of tables) await database.query(`GRANT ${permissions} ON ${table} TO ${account}`);
   }
-  return database.url.replace(/\/\/[^@]*@/, `//${role}:x@`);
+  // MySQL has not cached the new account's password, so the first login without TLS needs the server's public key.
+  return as(role, database.url) + (server.name === "mysql" ? "?allowPublicKeyRetrieval=true" : "");
 }
 
 const all = "SELECT, INSERT, UPDATE, DELETE";
