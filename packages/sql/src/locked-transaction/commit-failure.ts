@@ -10,9 +10,14 @@ import { withOutcome } from "./transaction-outcome.js";
 /**
  * Chooses the error for a failed COMMIT. If the driver's error proves that nothing was committed, as with a constraint
  * violation, it is returned as is. If the outcome is unknown, or a hook failed after the COMMIT, the result is a
- * `LockBackendError`.
+ * `LockBackendError`. `onNoReply` is called if the COMMIT may still take effect.
  */
-export function commitFailure(reason: unknown, key: string, state?: ReturnType<CommitProgress["state"]>): unknown {
+export function commitFailure(
+  reason: unknown,
+  key: string,
+  state: ReturnType<CommitProgress["state"]> | undefined,
+  onNoReply: () => void,
+): unknown {
   if (state === "unsent") return reason;
   if (state === "committed") {
     const message = `the transaction under "${key}" was committed, but a hook failed after that: ${messageOf(reason)}`;
@@ -25,6 +30,7 @@ export function commitFailure(reason: unknown, key: string, state?: ReturnType<C
   // The mariadb driver also sets a SQLSTATE when the connection breaks, so that error looks like a rejected COMMIT.
   // Only `fatal` distinguishes the two cases.
   if ((noEffect && fatal !== true) || String(code).startsWith("SQLITE_")) return error;
+  onNoReply();
   const message = `the COMMIT under "${key}" got no reply: whether it took effect is not known`;
   return new LockBackendError(message, { key, cause: error });
 }

@@ -11,7 +11,7 @@ import { refusePromise } from "@dlock/core/adapter";
 import { withLocks } from "@dlock/core/recipes";
 import { ReplyTimeout } from "./reply-timeout.js";
 import { checkCommittable, hasEndedEarly } from "./commit-check.js";
-import type { Transaction as KnownTransaction } from "./libraries/library.js";
+import type { Begin, Transaction as KnownTransaction } from "./libraries/library.js";
 import { recognizeDatabase } from "./libraries/recognize.js";
 import type { TransactionLibrary, TransactionOf } from "./libraries/transaction-of.js";
 import { isNestingAllowed, nestedTransactionError } from "./nesting.js";
@@ -54,6 +54,9 @@ export type LockedSetTask<Transaction, Result> = (trx: Transaction, set: LockSet
 type NotAny<Keys> = 0 extends 1 & Keys ? never : Keys;
 
 type AnyTask<Result> = (trx: never, held: never) => Result | PromiseLike<Result>;
+
+/** How long a lock outlasts a COMMIT without a reply, unless its ttl is shorter. */
+const maxCommitWaitMs = 10_000;
 
 // The overloads for several keys come first, because `Parameters<typeof lockedTransaction>` describes the last one.
 /**
@@ -172,15 +175,20 @@ export async function lockedTransaction<Result>(
   const key = isKeyList(keys) ? (keys[0] ?? "") : keys;
   const [allOptions, task] = rest.length === 1 ? [{}, rest[0]] : [rest[0] ?? {}, rest[1]];
   const { margin, transaction, ...options } = allOptions;
-  const { mayNest, begin } = recognizeDatabase(database, transaction ?? undefined, key);
+  const recognized = recognizeDatabase(database, transaction ?? undefined, key);
   if (margin !== undefined && !(margin >= 0)) throw new LockConfigError("margin", margin, "milliseconds, 0 or more");
-  const age = mayNest && !isNestingAllowed() ? new TransactionAge() : undefined;
+  const age = recognized.mayNest && !isNestingAllowed() ? new TransactionAge() : undefined;
   const outcome = new TransactionOutcome();
   const runLocked = async (held: Lock | LockSet, members: readonly Lock[]): Promise<Result> => {
     let isEndReported = false;
+    let isCommitUnanswered = false;
+    const onNoReply = () => {
+      isCommitUnanswered = true;
+    };
+    const begin: Begin = (scope) => recognized.begin(scope, held.signal);
     const replyTimeout = new ReplyTimeout(held.signal);
     const lostKey = () => (isKeyList(keys) ? (held.signal.reason as LockLostError).key : undefined) ?? key;
-    const lostError = (detail: string) => () => new LockLostError(lostKey(), `was lost ${detail}`);
+    const lostError = (detail: string) => new LockLostError(lostKey(), `was lost ${detail}`);
     const work = async (trx: unknown, known: KnownTransaction, onTaskDone: () => void) => {
       isEndReported = known.isOpen !== undefined;
       // Some transaction functions retry the work, so the previous run may have left the timeout armed.
@@ -192,7 +200,7 @@ export async function lockedTransaction<Result>(
       try {
         result = await task(trx as never, held as never);
         outcome.recordTaskReturn();
-        replyTimeout.start(lostError("before its COMMIT: nothing was committed"));
+        replyTimeout.start(() => lostError("before its COMMIT: nothing was committed"));
         await known.flush?.();
       } catch (error) {
         if (known.isOpen?.() === false) outcome.recordPossibleCommit();
@@ -207,17 +215,24 @@ export async function lockedTransaction<Result>(
       if (known.hasCommittedEarly?.()) outcome.recordPossibleCommit();
       for (const lock of members) lock.throwIfLost(margin ?? Math.min(1_000, lock.ttl / 4));
       outcome.recordPossibleCommit();
-      replyTimeout.start(lostError("during a COMMIT that got no reply: whether it took effect is not known"));
+      replyTimeout.start(() => {
+        // The other locks of a set may still be held.
+        onNoReply();
+        return lostError("during a COMMIT that got no reply: whether it took effect is not known");
+      });
       return result;
     };
     await age?.waitBeforeBegin();
     try {
-      const result = await replyTimeout.race(workInScope(begin, work, key));
+      const result = await replyTimeout.race(workInScope(begin, work, key, onNoReply));
       outcome.recordCommit();
       if (!age?.isUndecided || isEndReported) return result;
       // After a timeout, `withLock` reports the lost lock together with the result.
       if (await replyTimeout.race(isStillOpen(begin, age)).catch(() => false)) throw nestedTransactionError();
       return result;
+    } catch (error) {
+      if (isCommitUnanswered) for (const lock of members) void keepDuringCommit(lock);
+      throw error;
     } finally {
       replyTimeout.stop();
     }
@@ -227,6 +242,15 @@ export async function lockedTransaction<Result>(
     return await locks.withLock(key, options, (lock) => runLocked(lock, [lock]));
   } catch (error) {
     throw outcome.label(error);
+  }
+}
+
+/** The server may still be committing, and the next holder would read the old rows if it got the lock now. */
+async function keepDuringCommit(lock: Lock): Promise<void> {
+  try {
+    await lock.expireIn(Math.min(maxCommitWaitMs, lock.ttl));
+  } catch {
+    // The backend cannot keep a lock, so the usual release follows. The caller needs the error of the COMMIT.
   }
 }
 

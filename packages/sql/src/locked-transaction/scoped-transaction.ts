@@ -13,12 +13,13 @@ import { withOutcome } from "./transaction-outcome.js";
 /**
  * Runs `work` in a transaction and resolves with its result after the COMMIT. If `work` fails, it rejects with that
  * error after the rollback. If the transaction cannot begin, it rejects with the library's error. `work` must call
- * `onTaskDone` when the application's statements have finished.
+ * `onTaskDone` when the application's statements have finished. `onNoReply` is called if the COMMIT got no reply.
  */
 export async function workInScope<Result>(
   library: Begin,
   work: (trx: unknown, transaction: Transaction, onTaskDone: () => void) => Promise<Result>,
   key: string,
+  onNoReply: () => void,
 ): Promise<Result> {
   /** The outcome of the last run. Some transaction functions run the work again after a rejected COMMIT. */
   let outcome: { readonly result: Result } | { readonly error: unknown } | undefined;
@@ -50,7 +51,7 @@ export async function workInScope<Result>(
     // Prisma 8 reports a timeout without waiting for the work.
     if (outcome === undefined) throw working && isPrismaTimeout(error) ? rolledBackError(key, error) : error;
     // Prefer the work's own error, because the library may have wrapped it.
-    throw "error" in outcome ? outcome.error : commitFailure(error, key, commit?.state());
+    throw "error" in outcome ? outcome.error : commitFailure(error, key, commit?.state(), onNoReply);
   } finally {
     commit?.stop();
     // Some libraries reject as soon as the connection breaks, but the lock must be held until the work has finished.

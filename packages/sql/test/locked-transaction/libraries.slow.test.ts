@@ -177,9 +177,21 @@ describe.each(servers)("on $name", (server) => {
     test.runIf(server.postgres)("rejects when the server refuses the COMMIT", async () => {
       const { table, balance, withdraw } = await account(server);
       await server.database.query(`ALTER TABLE ${table} ADD parent int REFERENCES ${table} INITIALLY DEFERRED`);
-      const orphan = library.locked(await memory(), {}, async (run) => run(`${withdraw}, parent = 2`));
+      const locks = await memory();
+      const orphan = library.locked(locks, {}, async (run) => run(`${withdraw}, parent = 2`));
       await expect(orphan).rejects.toThrow(/foreign.?key/i);
-      expect(await balance()).toBe(100);
+      expect([await balance(), (await locks.inspect(key)).holders]).toEqual([100, []]);
+    });
+
+    test.runIf(server.postgres)("frees the key after a serialization failure in the COMMIT", async () => {
+      const [locks, { table, balance, withdraw }] = [await memory(), await account(server)];
+      await server.database.query(`CREATE FUNCTION ${table}() RETURNS trigger LANGUAGE plpgsql
+        AS 'BEGIN RAISE serialization_failure; END'`);
+      await server.database.query(`CREATE CONSTRAINT TRIGGER refuse AFTER UPDATE ON ${table} INITIALLY DEFERRED
+        FOR EACH ROW EXECUTE FUNCTION ${table}()`);
+      const refused = library.locked(locks, {}, async (run) => run(withdraw));
+      await expect(refused).rejects.not.toMatchObject({ transactionOutcome: "unknown" });
+      expect([await balance(), (await locks.inspect(key)).holders]).toEqual([100, []]);
     });
   });
 
@@ -344,9 +356,10 @@ describe.each(servers)("on $name", (server) => {
         const source = await new DataSource({ type: server.name, url: server.database.url }).initialize();
         onTestFinished(() => source.destroy());
         source.subscribers.push({ [event]: fail });
-        const hooked = lockedTransaction(await memory(), source, key, (manager) => manager.query(withdraw));
+        const locks = await memory();
+        const hooked = lockedTransaction(locks, source, key, (manager) => manager.query(withdraw));
         await expect(hooked).rejects.toMatchObject(error);
-        expect(await balance()).toBe(left);
+        expect([await balance(), (await locks.inspect(key)).holders]).toEqual([left, []]);
       });
 
       test("of MikroORM reports whether the transaction was committed", async () => {

@@ -179,7 +179,7 @@ describe.each(servers)("on $name", (application) => {
     expect(String(error)).toMatch(isAsked ? /was rolled back/ : /the COMMIT .* got no reply: .* not known/);
     expect(error).toMatchObject({ key: "key", noEffect: isAsked, cause: expect.any(Error) as Error });
     expect(await read()).toEqual([]);
-    expect((await locks.inspect("key")).holders).toEqual([]);
+    expect((await locks.inspect("key")).holders).toHaveLength(isAsked ? 0 : 1);
   });
 
   test("losing the lock while COMMIT is in flight is a LockLostError that carries the result", async () => {

@@ -1,6 +1,10 @@
+import type { EventEmitter } from "node:events";
 import { LockConfigError } from "@dlock/core";
+import { inTransactionFlag } from "../../families/mysql/transaction.js";
+import { rolledBackError } from "../commit-check.js";
 import { isNestingAllowed, nestingRemedy } from "../nesting.js";
-import { type Begin, hasMethods, type Library } from "./library.js";
+import { type Database, hasMethods, type Library } from "./library.js";
+import { transact, type Undone } from "./pooled-transaction.js";
 import { beginSavepoint } from "./savepoint.js";
 import { transactionMode } from "./transaction-mode.js";
 
@@ -10,25 +14,32 @@ interface PooledConnection {
 
 /** The members of a `pg` pool that dlock uses. */
 interface PgTransactionPool {
-  connect(): Promise<
-    PooledConnection & {
-      on(event: "error", listener: () => void): unknown;
-      off(event: "error", listener: () => void): unknown;
-      release(destroy: boolean): void;
-    }
-  >;
+  connect(): Promise<PgPoolClient>;
+}
+
+interface PgPoolClient extends PooledConnection, Pick<EventEmitter, "on" | "off"> {
+  readonly connection?: EventEmitter;
+  release(destroy: boolean): void;
 }
 
 /** The members of a `mysql2/promise` or `mariadb` pool that dlock uses. */
 interface MysqlTransactionPool {
-  getConnection(): Promise<PooledConnection & { release(): unknown; destroy(): void }>;
+  getConnection(): Promise<MysqlPoolConnection>;
+}
+
+interface MysqlPoolConnection extends PooledConnection {
+  /** Only mariadb has this member. */
+  readonly info?: { readonly status: number; readonly serverVersion?: { readonly mariaDb: boolean } };
+  ping(): Promise<unknown>;
+  release(): unknown;
+  destroy(): void;
 }
 
 /** The plain drivers: pg, mysql2 and mariadb. */
 export const drivers: Library = {
-  asDatabase(db, options) {
+  asDatabase(db, options, key) {
     if ("totalCount" in db && hasMethods<PgTransactionPool>(db, "connect")) {
-      return { begin: beginOnPg(db, transactionMode(options)) };
+      return { begin: beginOnPg(db, transactionMode(options), key) };
     }
     // Exclude callback pools: in mysql2 they have `promise`, and in mariadb their `getConnection` takes a parameter.
     if ("promise" in db) return undefined;
@@ -53,45 +64,56 @@ function isConnection(value: object): value is PooledConnection {
 const ignoreError = (): void => {};
 
 /** Runs transactions on a `pg` pool. `mode` comes from `transactionMode`. */
-function beginOnPg(pool: PgTransactionPool, mode: string): Begin {
-  return async (scope) => {
+function beginOnPg(pool: PgTransactionPool, mode: string, key: string): Database["begin"] {
+  return async (scope, lost) => {
     const client = await pool.connect();
     client.on("error", ignoreError);
-    await transact(client, [`BEGIN ${mode}`], scope, (isClean) => {
+    const run = async () => {
+      await client.query(`BEGIN ${mode}`);
+      await scope(client);
+      // A statement that the task did not await can fail after dlock's check. PostgreSQL then reports no error.
+      const reply = (await client.query("COMMIT")) as { readonly command?: unknown } | undefined;
+      if (reply?.command === "ROLLBACK") throw rolledBackError(key);
+    };
+    const release = (isClean: boolean) => {
       if (isClean) client.off("error", ignoreError);
       client.release(!isClean);
-    });
+    };
+    await transact({ connection: client, run, rollBack: () => rollBackOnPg(client), release }, lost);
   };
+}
+
+async function rollBackOnPg(client: PgPoolClient): Promise<Undone> {
+  let isOpen = false;
+  // Only recent versions of pg have `getTransactionStatus`.
+  const recordStatus = ({ status }: { readonly status: string }) => {
+    isOpen = status !== "I";
+  };
+  client.connection?.on("readyForQuery", recordStatus);
+  await client.query("ROLLBACK").finally(() => client.connection?.off("readyForQuery", recordStatus));
+  return isOpen ? "savepoint" : "transaction";
 }
 
 /** Runs transactions on a `mysql2/promise` or `mariadb` pool. `mode` comes from `transactionMode`. */
-function beginOnMysql(pool: MysqlTransactionPool, mode: string): Begin {
-  const begin = mode === "" ? ["START TRANSACTION"] : [`SET TRANSACTION ${mode}`, "START TRANSACTION"];
-  return async (scope) => {
+function beginOnMysql(pool: MysqlTransactionPool, mode: string): Database["begin"] {
+  return async (scope, lost) => {
     const connection = await pool.getConnection();
-    await transact(connection, begin, scope, (isClean) => (isClean ? connection.release() : connection.destroy()));
+    const run = async () => {
+      if (mode !== "") await connection.query(`SET TRANSACTION ${mode}`);
+      await connection.query("START TRANSACTION");
+      await scope(connection);
+      await connection.query("COMMIT");
+    };
+    const release = (isClean: boolean) => (isClean ? connection.release() : connection.destroy());
+    await transact({ connection, run, rollBack: () => rollBackOnMysql(connection), release }, lost);
   };
 }
 
-/** `release` receives false if the connection may still be in the transaction, and so must not return to the pool. */
-async function transact(
-  connection: PooledConnection,
-  begin: readonly string[],
-  scope: (trx: unknown) => Promise<void>,
-  release: (isClean: boolean) => unknown,
-): Promise<void> {
-  let isClean = true;
-  try {
-    for (const sql of begin) await connection.query(sql);
-    await scope(connection);
-    await connection.query("COMMIT");
-  } catch (error) {
-    isClean = await connection.query("ROLLBACK").then(
-      () => true,
-      () => false,
-    );
-    throw error;
-  } finally {
-    await release(isClean);
-  }
+async function rollBackOnMysql(connection: MysqlPoolConnection): Promise<Undone> {
+  const query = connection.query.bind(connection);
+  // On MySQL, mariadb's `execute` takes two round trips, and the second must not come after the ROLLBACK.
+  if (connection.info?.serverVersion?.mariaDb === false) await connection.ping();
+  const reply = (await query("ROLLBACK")) as readonly { readonly serverStatus?: number }[] | undefined;
+  const status = connection.info?.status ?? reply?.[0]?.serverStatus ?? 0;
+  return (status & inTransactionFlag) === 0 ? "transaction" : "savepoint";
 }

@@ -1,3 +1,4 @@
+import type { Signal } from "@dlock/core";
 import type { UncertainTransaction } from "../../families/contract/transaction-family.js";
 import type { CommitProgress } from "./commit-hooks.js";
 
@@ -20,7 +21,8 @@ export interface Library {
 
 /** Describes how to begin a transaction on the `database` argument of `lockedTransaction`. */
 export interface Database {
-  readonly begin: Begin;
+  /** `lost` aborts when the lock is lost. */
+  readonly begin: (scope: Scope, lost: Signal) => Promise<void>;
   /** True if `begin` might join an open transaction or create a savepoint without a sign, as a wrapper can. */
   readonly mayNest?: boolean;
 }

@@ -12,6 +12,7 @@ import { postgresJs } from "./postgres-js.js";
 import { prisma, prisma8 } from "./prisma.js";
 import { sequelize } from "./sequelize.js";
 import { slonik } from "./slonik.js";
+import { asStrapiTransaction } from "./strapi.js";
 import { typeorm } from "./typeorm.js";
 import { type TransactionWrapper, wrapper } from "./wrapper.js";
 
@@ -68,7 +69,8 @@ export function recognizeTransaction(value: unknown): Transaction {
     const transaction = library.asTransaction?.(trx);
     if (transaction !== undefined) return { statements: plainStatements(trx), ...transaction };
   }
-  return { statements: plainStatements(trx) };
+  const statements = plainStatements(trx);
+  return statements === undefined ? (asStrapiTransaction(trx) ?? {}) : { statements };
 }
 
 /** Most libraries take SQL text in a method with one of these names, so dlock assumes that of unknown ones too. */

@@ -1,0 +1,54 @@
+import { Readable } from "node:stream";
+
+type Method = (...args: unknown[]) => unknown;
+
+/** The methods with which a task starts a statement on a connection of pg, mysql2 or mariadb. */
+const statementMethods = ["query", "execute", "batch", "importFile", "queryStream"];
+
+/**
+ * Holds back every new statement on the connection. A proxy would be simpler, but applications rely on the connection's
+ * identity. The returned function restores the methods, and returns true if a statement has arrived. Those statements
+ * start in a later microtask, so that the caller can close the connection first.
+ */
+export function holdBackStatements(connection: object): () => boolean {
+  const methods = connection as Record<string, Method>;
+  const onStop: (() => void)[] = [];
+  const stopped = new Promise<void>((resolve) => {
+    onStop.push(resolve);
+  });
+  let hasArrived = false;
+  for (const name of statementMethods) {
+    const [original, isOwn] = [methods[name], Object.hasOwn(connection, name)];
+    if (original === undefined) continue;
+    const holdBack: Method = (...args) => {
+      hasArrived = true;
+      if (name === "queryStream") return streamOf(stopped.then(() => methods["query"]?.(...args)));
+      const reply = stopped.then(() => original.apply(connection, args));
+      // pg returns a cursor, a stream or a COPY as it is, and reports errors through that object.
+      return "submit" in Object(args[0]) ? args[0] : reply;
+    };
+    Reflect.set(connection, name, holdBack);
+    onStop.push(() => {
+      // A branch may have removed its own wrapper meanwhile, which must not come back.
+      if (methods[name] !== holdBack) return;
+      if (isOwn) methods[name] = original;
+      else delete methods[name];
+    });
+  }
+  return () => {
+    for (const step of onStop) step();
+    return hasArrived;
+  };
+}
+
+/** mariadb creates its stream only as it sends the statement, and on a closed connection ends it without an error. */
+function streamOf(rows: Promise<unknown>): Readable {
+  const stream = new Readable({ objectMode: true, read() {} });
+  rows.then(
+    (all) => {
+      for (const row of [all, null].flat()) stream.push(row);
+    },
+    (error: Error) => stream.destroy(error),
+  );
+  return Object.assign(stream, { close() {} });
+}

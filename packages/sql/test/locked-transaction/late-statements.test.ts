@@ -1,0 +1,262 @@
+import { execFile } from "node:child_process";
+import { once } from "node:events";
+import { createRequire } from "node:module";
+import { Readable } from "node:stream";
+import { pipeline } from "node:stream/promises";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { createLocks, type Lock } from "@dlock/core";
+import { lockedTransaction, type LockedTransactionOptions } from "@dlock/sql";
+import { fuzzSeed } from "@dlock/testbed";
+import { Random } from "@dlock/testbed/random";
+import { createPool as createMariadbPool, type PoolConnection as MariadbConnection } from "mariadb";
+import mysql from "mysql2/promise";
+import pg from "pg";
+import { from as copyFrom, to as copyTo } from "pg-copy-streams";
+import Cursor from "pg-cursor";
+import QueryStream from "pg-query-stream";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { newTable, openServers, type Server } from "../helpers/server.js";
+
+interface Connection {
+  query(sql: string): Promise<unknown>;
+  execute?(sql: string): Promise<unknown>;
+}
+
+interface Pool {
+  query(sql: string): Promise<unknown>;
+  end(): Promise<void>;
+}
+
+const require = createRequire(import.meta.url);
+const soldOut = new Error("sold out");
+const closed = /closed/;
+
+/** Each pool has one connection, so that a second session shows that the first was closed. */
+const openPool = {
+  pg: (url: string): Pool => new pg.Pool({ connectionString: url, max: 1 }),
+  "pg-oldest": (url: string): Pool => new (require("pg-oldest") as typeof pg).Pool({ connectionString: url, max: 1 }),
+  mysql2: (url: string): Pool => mysql.createPool({ uri: url.replace(/^mariadb:/, "mysql:"), connectionLimit: 1 }),
+  mariadb: (url: string): Pool =>
+    createMariadbPool(`${url.replace(/^mysql:/, "mariadb:")}?connectionLimit=1&allowPublicKeyRetrieval=true`),
+};
+type Driver = keyof typeof openPool;
+
+const cases = (await openServers("postgres", "mariadb", "mysql")).flatMap((server) => {
+  const drivers: Driver[] = server.postgres ? ["pg", "pg-oldest"] : ["mysql2", "mariadb"];
+  return drivers.map((driver) => ({ ...server, driver }));
+});
+
+async function setUp<Client = Connection>({ database, postgres, driver }: Server & { readonly driver: Driver }) {
+  const [pool, table, locks] = [openPool[driver](database.url), newTable(), await createLocks("memory:")];
+  onTestFinished(async () => void (await Promise.all([pool.end(), locks.close()])));
+  await database.query(`CREATE TABLE ${table} (id int)`);
+  const run = <Result>(task: (client: Client, lock: Lock) => Result, options: LockedTransactionOptions = {}) =>
+    lockedTransaction(locks, pool as pg.Pool, table, options, (client, lock) => task(client as Client, lock));
+
+  /** Fails a task while its other branch waits for a reply. Resolves with what that branch did next, or its error. */
+  async function failBeside(next: (client: Client) => unknown): Promise<unknown> {
+    let branch: Promise<unknown> | undefined;
+    const failing = run((client) => {
+      branch = (client as Connection).query(insert(1)).then(() => next(client));
+      return Promise.all([branch, Promise.reject(soldOut)]);
+    });
+    await expect(failing).rejects.toBe(soldOut);
+    return branch?.catch((error: unknown) => error);
+  }
+
+  const insert = (id: number) => `INSERT INTO ${table} VALUES (${id})`;
+  const ids = async () => (await database.query(`SELECT id FROM ${table} ORDER BY id`)).map(({ id }) => id);
+  const session = async () => {
+    const reply = await pool.query(`SELECT concat('session ', ${postgres ? "pg_backend_pid()" : "connection_id()"})`);
+    return /session \d+/.exec(JSON.stringify(postgres ? (reply as pg.QueryResult).rows : reply))![0];
+  };
+  return { pool, table, locks, run, failBeside, insert, ids, session };
+}
+
+describe.each(cases)("a pool of $driver on $name", (server) => {
+  const { driver, postgres, database } = server;
+  const methods = postgres ? (["query"] as const) : (["query", "execute"] as const);
+
+  test.each(methods)("a branch's next %s fails instead of writing after the ROLLBACK", async (method) => {
+    const { run, failBeside, insert, ids, session } = await setUp(server);
+    const before = await session();
+    expect(String(await failBeside((client) => client[method]?.(insert(2))))).toMatch(closed);
+    await run((client) => client.query(insert(3)));
+    expect(await ids()).toEqual([3]);
+    expect(await session()).not.toBe(before);
+  });
+
+  test("the connection is closed after a lost lock, whatever the task throws", async () => {
+    const { run, insert, ids } = await setUp(server);
+    let kept: Connection | undefined;
+    const task = async (client: Connection, lock: Lock) => {
+      kept = client;
+      await once(lock.signal as AbortSignal, "abort");
+      throw soldOut;
+    };
+    await expect(run(task, { ttl: 500, autoRenew: false })).rejects.toBe(soldOut);
+    await expect(kept?.query(insert(1))).rejects.toThrow(closed);
+    expect(await ids()).toEqual([]);
+  });
+
+  test("a task that fails alone leaves its connection in the pool, unchanged", async () => {
+    const { run, failBeside, insert, ids, session } = await setUp(server);
+    const before = await session();
+    for (const hasOwnQuery of [false, true]) {
+      let [kept, members]: [object?, object?] = [];
+      const failing = run(async (client) => {
+        if (hasOwnQuery) client.query = client.query.bind(client);
+        await client.query(insert(1));
+        [kept, members] = [client, Object.entries(client).filter(([, value]) => typeof value === "function")];
+        throw soldOut;
+      });
+      await expect(failing).rejects.toBe(soldOut);
+      expect(Object.entries(kept ?? {}).filter(([, value]) => typeof value === "function")).toEqual(members);
+    }
+    await expect(run((client) => client.query("SELECT * FROM no_such_table"))).rejects.toThrow("no_such_table");
+    expect(await failBeside(() => "no further statement")).toBe("no further statement");
+    expect([await session(), await ids()]).toEqual([before, []]);
+  });
+
+  // The other pools create a new object for each checkout.
+  test.runIf(postgres)("a wrapper that a branch takes off during the ROLLBACK stays off", async () => {
+    const { run, insert } = await setUp(server);
+    const logged = vi.fn();
+    const failing = run((client) => {
+      const query = client.query.bind(client);
+      client.query = (sql) => query(sql).finally(logged);
+      const branch = client.query(insert(1)).finally(() => Object.assign(client, { query }));
+      return Promise.all([branch, Promise.reject(soldOut)]);
+    });
+    await expect(failing).rejects.toBe(soldOut);
+    logged.mockClear();
+    await run((client) => client.query(insert(2)));
+    expect(logged).not.toHaveBeenCalled();
+  });
+
+  test("a task fails while fake timers stand still", async () => {
+    const { failBeside, insert, session } = await setUp(server);
+    await session();
+    vi.useFakeTimers({ toFake: ["setImmediate"] });
+    onTestFinished(() => void vi.useRealTimers());
+    expect(String(await failBeside((client) => client.query(insert(2))))).toMatch(closed);
+  });
+
+  test(`random transactions leave no row of a failed task (seed ${fuzzSeed})`, { timeout: 120_000 }, async () => {
+    const { run, table, insert, ids } = await setUp(server);
+    const random = new Random(fuzzSeed);
+    const [expected, branches]: [number[], Promise<unknown>[]] = [[], []];
+    for (let id = 0; id < 300; id++) {
+      const steps = [insert(id), insert(id), `SELECT count(*) FROM ${table}`];
+      const plans = Array.from({ length: 1 + random.below(4) }, () =>
+        Array.from({ length: 1 + random.below(4) }, () => ({
+          method: random.pick(methods),
+          sql: random.chance(0.1) ? random.pick(["throw", "SELECT * FROM no_such_table"]) : random.pick(steps),
+        })),
+      );
+      const follow = async (client: Connection, plan: (typeof plans)[number]) => {
+        for (const { method, sql } of plan) {
+          if (sql === "throw") throw soldOut;
+          await client[method]?.(sql);
+        }
+      };
+      const call = run((client) => {
+        const started = plans.map((plan) => follow(client, plan));
+        branches.push(...started);
+        return Promise.all(started);
+      });
+      const [{ status }] = await Promise.allSettled([call]);
+      const planned = plans.flat().map(({ sql }) => sql);
+      const succeeds = planned.every((sql) => steps.includes(sql));
+      expect(status).toBe(succeeds ? "fulfilled" : "rejected");
+      if (succeeds) expected.push(...planned.filter((sql) => sql === insert(id)).map(() => id));
+    }
+    await Promise.allSettled(branches);
+    expect(await ids()).toEqual(expected);
+  });
+
+  describe.runIf(driver === "pg")("a late statement of another kind gets the driver's error", () => {
+    const consume = (stream: Readable) => stream.toArray();
+    const itself = <Query extends pg.Submittable>(client: pg.PoolClient, query: Query): Query => {
+      expect(client.query(query)).toBe(query);
+      return query;
+    };
+    const kinds: Record<string, (client: pg.PoolClient, table: string) => Promise<unknown>> = {
+      cursor: (client, table) => itself(client, new Cursor(`INSERT INTO ${table} VALUES (2) RETURNING id`)).read(1),
+      stream: (client, table) => consume(itself(client, new QueryStream(`SELECT * FROM ${table}`))),
+      "COPY FROM": (client, table) => pipeline(["2\n"], itself(client, copyFrom(`COPY ${table} FROM STDIN`))),
+      "COPY TO": (client, table) => consume(itself(client, copyTo(`COPY ${table} TO STDOUT`))),
+      callback: (client, table) => new Promise((resolve) => client.query(`INSERT INTO ${table} VALUES (2)`, resolve)),
+    };
+
+    test.each(Object.entries(kinds))("%s", async (_, start) => {
+      const { table, failBeside, ids } = await setUp<pg.PoolClient>(server);
+      const late = await failBeside((client) => start(client, table));
+      expect(late).toMatchObject({ message: "Client was closed and is not queryable" });
+      expect(await ids()).toEqual([]);
+    });
+  });
+
+  test.runIf(driver === "mariadb")("a late batch or stream gets the driver's error", async () => {
+    const { table, failBeside, insert, ids } = await setUp<MariadbConnection>(server);
+    const batch = await failBeside((client) => client.batch(`INSERT INTO ${table} VALUES (?)`, [[2], [3]]));
+    const stream = await failBeside((client) => {
+      const rows = client.queryStream(insert(4));
+      return rows.toArray().finally(() => (rows as Readable & { close(): void }).close());
+    });
+    expect([batch, stream]).toMatchObject([{ code: "ER_CMD_CONNECTION_CLOSED" }, { code: "ER_CMD_CONNECTION_CLOSED" }]);
+    expect(await ids()).toEqual([]);
+  });
+
+  test.runIf(postgres)("a suite with pg-transactional-tests keeps its connection and its fixtures", async () => {
+    const file = fileURLToPath(new URL("../child/failed-tasks.mjs", import.meta.url));
+    const child = promisify(execFile)(process.execPath, [file, database.url, newTable(), driver], { timeout: 25_000 });
+    expect((await child).stdout).toBe("passed");
+  });
+
+  test.runIf(!postgres)("a suite that turns transactions into savepoints keeps its connection", async () => {
+    const { pool, table, locks, insert } = await setUp(server);
+    const connection = await (pool as mysql.Pool).getConnection();
+    const query = connection.query.bind(connection) as Connection["query"];
+    const savepoints: Record<string, string> = { "START TRANSACTION": "SAVEPOINT a", ROLLBACK: "ROLLBACK TO a" };
+    const destroy = connection.destroy.bind(connection);
+    Object.assign(connection, { query: (sql: string) => query(savepoints[sql] ?? sql), release() {} });
+    await query("START TRANSACTION");
+    await query(insert(7));
+    const select = `SELECT id FROM ${table}`;
+    let branch: Promise<unknown> | undefined;
+    const suitePool = { query, getConnection: async () => connection };
+    const failing = lockedTransaction(locks, suitePool, table, (client) => {
+      const read = (): Promise<unknown> =>
+        driver === "mariadb"
+          ? (client as unknown as MariadbConnection).queryStream(select).toArray()
+          : client.query(select).then(([rows]) => rows);
+      branch = client.query(insert(1)).then(read);
+      return Promise.all([branch, Promise.reject(soldOut)]);
+    });
+    await expect(failing).rejects.toBe(soldOut);
+    expect(await branch?.finally(destroy)).toEqual([{ id: 7 }]);
+  });
+
+  test.runIf(postgres)("a COMMIT that PostgreSQL answers with ROLLBACK rejects, and frees the key", async () => {
+    const { run, locks, table, insert, ids } = await setUp(server);
+    const paying = run(async (client) => {
+      await client.query(insert(1));
+      // The second statement arrives after dlock's check, and before its COMMIT.
+      void client
+        .query("SELECT 1")
+        .then(() => client.query("SELECT 1 / 0"))
+        .catch(() => {});
+    });
+    await expect(paying).rejects.toMatchObject({ code: "LOCK_BACKEND", transactionOutcome: "rolled-back" });
+    expect([await ids(), (await locks.inspect(table)).holders]).toEqual([[], []]);
+  });
+});
+
+test.each([undefined, {}, { command: "RELEASE" }])("a COMMIT whose reply is %j is a success", async (reply) => {
+  await using locks = await createLocks("memory:");
+  const client = { query: async (sql: string) => (sql === "COMMIT" ? reply : {}), on() {}, off() {}, release() {} };
+  const pool = { totalCount: 0, connect: async () => client };
+  expect(await lockedTransaction(locks, pool, "key", () => "done")).toBe("done");
+});
