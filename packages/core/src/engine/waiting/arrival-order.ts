@@ -1,3 +1,4 @@
+import { insertInOrder } from "../../collections/insert-in-order.js";
 import type { Waiter } from "./waiter.js";
 import type { WaiterGroup } from "./waiter-group.js";
 
@@ -11,20 +12,16 @@ export class ArrivalOrder {
    * The waiters that had no claim when last checked, in arrival order. Some may have got a claim or left since.
    * `undefined` after a claim was lost, which forces a rebuild from all groups.
    */
-  #unserved: { readonly waiter: Waiter; readonly group: WaiterGroup }[] | undefined = [];
+  #unserved: { readonly waiter: Waiter; readonly group: WaiterGroup; readonly order: number }[] | undefined = [];
   #departureCount = 0;
 
   constructor(groups: ReadonlyMap<string, WaiterGroup>) {
     this.#groups = groups;
   }
 
-  /** Call this after `joined` has joined its group. */
-  add(joined: Waiter, group: WaiterGroup): void {
-    // The key of a set can go before waiters that have a claim. The last of them then needs a new one.
-    const waiter = group.lacksClaimFor(joined) ? joined : group.waiters[group.claims.length];
-    if (waiter === undefined || this.#unserved === undefined) return;
-    const index = this.#unserved.findLastIndex((other) => other.waiter.order < waiter.order) + 1;
-    this.#unserved.splice(index, 0, { waiter, group });
+  add(waiter: Waiter, group: WaiterGroup): void {
+    // The entry has a copy of the order, which changes if the waiter inherits a claim.
+    if (this.#unserved !== undefined) insertInOrder(this.#unserved, { waiter, group, order: waiter.order });
   }
 
   /** Drops the waiters that have left once they may be half of the list, which keeps a mass timeout linear. */
@@ -52,8 +49,8 @@ export class ArrivalOrder {
   /** Returns the group of the first waiter without a claim. */
   nextGroup(): WaiterGroup | undefined {
     this.#unserved ??= [...this.#groups.values()]
-      .flatMap((group) => group.waiters.map((waiter) => ({ waiter, group })))
-      .toSorted((a, b) => a.waiter.order - b.waiter.order);
+      .flatMap((group) => group.waiters.map((waiter) => ({ waiter, group, order: waiter.order })))
+      .toSorted((a, b) => a.order - b.order);
     for (let first = this.#unserved[0]; first !== undefined; first = this.#unserved[0]) {
       if (first.group.lacksClaimFor(first.waiter)) return first.group;
       this.#unserved.shift();

@@ -121,7 +121,7 @@ export class WaitQueue {
 
   #startClaim(group: WaiterGroup, claim: QueuedClaim, pendingReply?: Promise<Grant | undefined>): void {
     if (group.claims.length === 0) this.#activeGroups += 1;
-    group.claims.push(claim);
+    group.addClaim(claim);
     if (group.maxClaims === 1) this.#registerSuccessor(group, claim);
     const { lost } = claim.tracked.claim;
     if (lost) {

@@ -1,5 +1,6 @@
 import type { Emitter } from "../../api/emitter.js";
 import type { LockRequest } from "../../api/lock-request.js";
+import { insertInOrder } from "../../collections/insert-in-order.js";
 import { removeItem } from "../../collections/remove-item.js";
 import { backoff } from "../../time/delay.js";
 import { monotonicNow } from "../../time/clock.js";
@@ -69,7 +70,7 @@ export class WaiterGroup {
   }
 
   join(waiter: Waiter, emitter: Emitter): void {
-    this.waiters.splice(this.waiters.findLastIndex(({ order }) => order < waiter.order) + 1, 0, waiter);
+    insertInOrder(this.waiters, waiter);
     this.waitersByAge.push(waiter);
     this.#lastDeadline = Math.max(this.#lastDeadline, waiter.deadline);
     if (this.#wasRefused) waiter.reportContended(emitter);
@@ -79,6 +80,13 @@ export class WaiterGroup {
     removeItem(this.waiters, waiter);
     removeItem(this.waitersByAge, waiter);
     if (this.waiters.length === 0) this.#backoffTimer?.clear();
+    // The next waiter may have inherited a claim.
+    this.waiters[this.claims.length - 1]?.keepPlace();
+  }
+
+  addClaim(claim: QueuedClaim): void {
+    this.waiters[this.claims.length]?.keepPlace();
+    this.claims.push(claim);
   }
 
   removeClaim(claim: QueuedClaim): void {

@@ -19,8 +19,7 @@ export class Waiter {
   static #nextNumber = 0;
   /** A sequence number. Earlier waiters have smaller numbers. */
   readonly id: number = Waiter.takeNumber();
-  /** The place in the key's queue. It is the `id`, except that all keys of a set have the number of the whole call. */
-  readonly order: number;
+  #order: number;
   readonly request: LockRequest;
   /** The monotonic time at which the call began. */
   readonly since: number = monotonicNow();
@@ -54,7 +53,7 @@ export class Waiter {
   readonly #unsubscribe: (() => void) | undefined;
 
   constructor(request: LockRequest, createTimeoutError: () => LockError) {
-    this.order = request.internal.order ?? this.id;
+    this.#order = request.internal.order ?? this.id;
     this.request = request;
     this.#createTimeoutError = createTimeoutError;
     this.deadline = request.waitTimeout === 0 ? Number.POSITIVE_INFINITY : this.since + request.waitTimeout;
@@ -72,6 +71,22 @@ export class Waiter {
   static takeNumber(): number {
     Waiter.#nextNumber += 1;
     return Waiter.#nextNumber;
+  }
+
+  /**
+   * The place in the key's queue. At first it is the `id`, except that all keys of a set have the number of the whole
+   * call. It is negative after `keepPlace`.
+   */
+  get order(): number {
+    return this.#order;
+  }
+
+  /**
+   * Call this when the waiter gets a claim. It then sorts before all waiters that have had none, because a waiter whose
+   * claim went to an older set would go behind every call that has reached the backend since.
+   */
+  keepPlace(): void {
+    if (this.#order > 0) this.#order = Number.MIN_SAFE_INTEGER + Waiter.takeNumber();
   }
 
   /** True until the waiter settles. */

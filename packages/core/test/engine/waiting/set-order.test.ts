@@ -30,11 +30,82 @@ test("the later key of a set goes before newer calls, and stays behind older one
   expect(await serve(calls)).toEqual(["older", "set", "newer", "newest"]);
 });
 
-test("a reader whose claim goes to an older set gets a new claim", async () => {
-  const calls = { set: ["a", "b"], first: ["b"], second: ["b"] };
-  const served = await serve(calls, { mode: "shared", waitTimeout: 1_000 });
-  expect(served.toSorted()).toEqual(["first", "second", "set"]);
+test("a newer call keeps the place that it has in the backend's queue", async () => {
+  const calls = { set: ["a", "b"], queued: ["b"], newer: ["b"] };
+  expect(await serve(calls)).toEqual(["queued", "set", "newer"]);
 });
+
+test("readers keep their places, and an older set gets one too", async () => {
+  const calls = { set: ["a", "b"], first: ["b"], second: ["b"] };
+  expect(await serve(calls, { mode: "shared", waitTimeout: 1_000 })).toEqual(["first", "second", "set"]);
+});
+
+test("a call keeps the place that it has inherited", async () => {
+  await using locks = await createLocks("memory:");
+  const [a, b] = [await locks.acquire("a"), await locks.acquire("b")];
+  const served: string[] = [];
+  const running = [
+    withLocks(locks, ["a", "b"], () => served.push("set")),
+    locks.acquire("b", { waitTimeout: 5 }).catch(() => {}),
+    locks.withLock("b", { waitTimeout: 1_000 }, () => served.push("heir")),
+  ];
+  for (const lock of [a, b]) await sleep(10).then(() => lock.release());
+  await Promise.all(running);
+  expect(served).toEqual(["heir", "set"]);
+});
+
+test("an older set passes a newer set that has no place yet", async () => {
+  await using locks = await createLocks("memory:");
+  const held = [await locks.acquire("b"), await locks.acquire("a"), await locks.acquire("z")];
+  const served: string[] = [];
+  const running = [
+    withLocks(locks, ["a", "z"], () => served.push("older")),
+    withLocks(locks, ["b", "z"], () => served.push("newer")),
+    locks.withLock("z", () => served.push("queued")),
+  ];
+  for (const lock of held) await sleep(10).then(() => lock.release());
+  await Promise.all(running);
+  expect(served).toEqual(["queued", "older", "newer"]);
+});
+
+test.each([1, 2, 3, 4, 5])(
+  "no plain call is served before an earlier one, whatever sets run (seed %i)",
+  async (seed) => {
+    let state = seed;
+    const below = (count: number): number => (state = (state * 48_271) % 2_147_483_647) % count;
+    const pick = <Item>(items: readonly Item[]): Item => items[below(items.length)]!;
+    const keys = ["a", "b", "c"];
+    for (let round = 0; round < 20; round++) {
+      const provider = memoryProvider();
+      await using locks = await createLocks(provider);
+      await using rival = await createLocks(provider);
+      const waiting = new Map(keys.map((key) => [key, [] as { call: number; mode: string }[]]));
+      const passed: string[] = [];
+      const running: Promise<unknown>[] = [];
+      for (let call = 0; call < 40; call++) {
+        const [key, mode, holdMs] = [pick(keys), pick(["exclusive", "shared"] as const), below(10)];
+        const kind = pick(["plain", "plain", "set", "set", "rival"]);
+        const queue = waiting.get(key)!;
+        const entry = { call, mode };
+        const task = () => {
+          // Readers that hold the lock together are served at the same time.
+          const earlier = queue.slice(0, queue.indexOf(entry));
+          if (earlier.some((other) => mode === "exclusive" || other.mode === "exclusive"))
+            passed.push(`${round}/${call}`);
+          queue.splice(queue.indexOf(entry), 1);
+          return sleep(holdMs);
+        };
+        if (kind === "plain") queue.push(entry);
+        if (kind === "plain") running.push(locks.withLock(key, { mode }, task));
+        else if (kind === "set") running.push(withLocks(locks, [key, pick(keys)], { mode }, () => sleep(holdMs)));
+        else running.push(rival.withLock(key, { mode }, () => sleep(holdMs)));
+        if (below(3) === 0) await sleep(below(10));
+      }
+      await Promise.all(running);
+      expect(passed).toEqual([]);
+    }
+  },
+);
 
 test("an older set that still needs a claim gets it before a newer call with other options", async () => {
   await using locks = await createLocks("memory:");
