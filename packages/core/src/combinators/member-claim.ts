@@ -57,6 +57,9 @@ export class MemberClaim {
    */
   #isClean = true;
   #lastRenewal: Promise<boolean> | undefined;
+  /** The request of `renewNow` that was sent last, and the one that waits for its reply. */
+  #sentRenewal: Promise<boolean> | undefined;
+  #queuedRenewal: Promise<boolean> | undefined;
   #releasing: Promise<unknown> | undefined;
   readonly #stopListening: () => void = () => {};
 
@@ -171,7 +174,18 @@ export class MemberClaim {
    * Brings the next background renewal forward, with its usual ttl. Resolves with false if the hold is gone, and rejects
    * if the outcome is unknown.
    */
-  async renewNow(): Promise<boolean> {
+  renewNow(): Promise<boolean> {
+    // A quorum does not wait for its slowest member, so the calls that would pile up there share the next request. The
+    // one in flight cannot answer them, because it was sent before they began.
+    this.#queuedRenewal ??= Promise.allSettled([this.#sentRenewal]).then(() => {
+      this.#queuedRenewal = undefined;
+      this.#sentRenewal = this.#sendRenewal();
+      return this.#sentRenewal;
+    });
+    return this.#queuedRenewal;
+  }
+
+  async #sendRenewal(): Promise<boolean> {
     if (this.#keepAlive === undefined) return false;
     await this.#keepAlive.extend().catch((error: unknown) => {
       if (this.checkCertain()) throw error;

@@ -1,6 +1,7 @@
 import { createLocks, type LockProvider } from "@dlock/core";
 import { type LeaseClaim, monotonicNow } from "@dlock/core/adapter";
 import { migrate, quorum } from "@dlock/core/combinators";
+import { leader } from "@dlock/core/recipes";
 import { describe, expect, test } from "vitest";
 import { sleep, useVirtualTime } from "../support.js";
 import { holdersOf, type Member, member } from "./member.js";
@@ -69,6 +70,40 @@ test("extend() in a quorum needs only a majority", async () => {
   a.state = "silent";
   await lock.extend();
   lock.throwIfLost();
+});
+
+test("calls of extend() do not pile up on a quorum's slowest member", async () => {
+  const { a, c, lock } = await hold("quorum");
+  a.delay = 100;
+  for (let call = 0; call < 400; call++) await lock.extend();
+  c.state = "silent";
+  const startedAt = performance.now();
+  await lock.extend();
+  // The majority takes two round trips, and the silent member gets as long again.
+  expect(performance.now() - startedAt).toBeLessThan(410);
+});
+
+test("extend() is not answered by a request that was sent before the call", async () => {
+  const [a, b, c] = [member("a"), member("b"), member("c")];
+  const replyLate: LockProvider["claim"] = (request) => {
+    const claim = a.claim(request) as LeaseClaim;
+    return { ...claim, renew: (ttl) => claim.renew(ttl).then((isHeld) => sleep(100).then(() => isHeld)) };
+  };
+  await using locks = await createLocks(quorum([{ ...a, claim: replyLate }, withSessions(b), c]));
+  const lock = await locks.acquire("k");
+  await lock.extend();
+  for (const gone of [a, c]) await gone.inner.forceRelease!("k");
+  await expect(lock.extend()).rejects.toMatchObject({ code: "LOCK_LOST" });
+});
+
+test.each(["migration", "quorum"] as const)("a leader on a %s steps down at its renewDeadline", async (combination) => {
+  const { a, b, locks } = await hold(combination, 60_000);
+  const { value: term } = await leader(locks, "boss").terms().next();
+  for (const failing of [a, b]) failing.state = "silent";
+  await sleep(9_900);
+  expect(term.signal.aborted).toBe(false);
+  await sleep(200);
+  expect(term.signal.aborted).toBe(true);
 });
 
 test("extend() asks the other side of a migration if a session has no heartbeat", async () => {
