@@ -45,6 +45,14 @@ test.each([
   expect([abandoned, failedSpans(), warnings]).toEqual([[], [], ["ONCE_IN_PROCESS"]]);
 });
 
+test("after close, a job rejects without a warning", async () => {
+  const { locks, warnings } = await open(sessionProvider());
+  await locks.close();
+  await expect(once(locks, "report", { every }, () => {})).rejects.toMatchObject({ code: "LOCK_CLOSED" });
+  await expect(runNow(locks, "report", {}, () => {})).rejects.toMatchObject({ code: "LOCK_CLOSED" });
+  expect(warnings).toEqual([]);
+});
+
 test("a try that fails in an outage is still reported", async () => {
   const error = new LockBackendError("down", { retryable: false });
   const provider = sessionProvider();
