@@ -12,6 +12,8 @@ export interface Member extends LockProvider {
   delay: number;
   /** The calls, as `name.tryAcquire`. */
   readonly log: string[];
+  /** The number of calls of `waitTurn` that have not returned. */
+  waiting: number;
   /** The requests of all claims that were made. */
   readonly requests: ClaimRequest[];
   /** The memory provider behind it, for a look from the side. */
@@ -40,6 +42,7 @@ export function member(
     delay: 0,
     raise: "yes",
     log,
+    waiting: 0,
     requests: [],
     inner,
     guarantees: inner.guarantees,
@@ -50,7 +53,10 @@ export function member(
       const claim = inner.claim(request) as Claim & LeaseClaim;
       return {
         tryAcquire: (deadline) => reach("tryAcquire", () => claim.tryAcquire(deadline)),
-        waitTurn: (signal) => claim.waitTurn!(signal),
+        waitTurn: (signal) => {
+          made.waiting += 1;
+          return claim.waitTurn!(signal).finally(() => (made.waiting -= 1));
+        },
         renew: (ttl) => reach("renew", () => claim.renew(ttl)),
         release: () => reach("release", () => claim.release()),
         ...(made.raise !== "left out" && {

@@ -77,6 +77,27 @@ describe("a standby on a quorum", () => {
     host.stuck = false;
   });
 
+  test.each([0, 900, 1_800])("leaves no wait running on a host that has gone silent (%i)", async (ms) => {
+    const { host, held, takeover } = await standBy();
+    await sleep(ms);
+    host.state = "silent";
+    await held.release();
+    await takeover;
+    expect(host.waiting).toBe(0);
+    host.state = "up";
+  });
+
+  test.each([0, 900, 1_800])("stops watching the lock when its turn has passed on (%i)", async (ms) => {
+    const { host, held, takeover } = await standBy();
+    await sleep(ms);
+    await host.inner.forceRelease!(queueKey);
+    const turn = claimOf(host.inner, { key: queueKey, ttl: 60_000 });
+    expect(await turn.tryAcquire(deadlineIn())).toBeDefined();
+    await sleep(600);
+    expect((await host.inner.inspect!("k")).waiters).toEqual([]);
+    await Promise.all([turn.release(), held.release(), takeover]);
+  });
+
   test("notices within about a second that the host is silent", async () => {
     const { host, held, takeover } = await standBy();
     host.state = "silent";

@@ -2,7 +2,7 @@ import { createLocks, LockBackendError, type LockProvider } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { once } from "@dlock/core/recipes";
 import { expect, test } from "vitest";
-import { type Faults, faulty, sleep, useVirtualTime } from "../support.js";
+import { type Faults, faulty, never, sleep, useVirtualTime } from "../support.js";
 
 useVirtualTime();
 
@@ -94,6 +94,18 @@ test.each([
   await sleep(100);
   expect(await timeClose()).toBe(1_000);
   expect(await holders()).toHaveLength(1);
+});
+
+test("close waits only one second for a renewal that a cooldown is waiting for", async () => {
+  let renewals = 0;
+  const renew: Faults["renew"] = (inner) => ((renewals += 1) === 1 ? never() : inner());
+  const { locks, holders, timeClose } = await setUp({ lateKey: /^$/, faults: { renew } });
+  const lock = await locks.acquire("k");
+  lock.extend().catch(() => {});
+  await sleep(10);
+  void lock.expireIn(600_000);
+  expect(await timeClose()).toBe(1_000);
+  expect((await holders())[0]?.expiresIn).toBeGreaterThan(590_000);
 });
 
 test("close keeps trying for ten seconds if the backend is down again", async () => {

@@ -18,6 +18,15 @@ describe("leader", () => {
     expect(inspect.mock.calls).toEqual([["boss", { holdersOnly: true, keepTokens: true }]]);
   });
 
+  test.each(["ttl", "lease"])(
+    "a renewDeadline that is too long is compared with the %s that was given",
+    async (name) => {
+      await using locks = await createLocks("memory:");
+      const options = { [name]: 3_000, renewDeadline: 5_000 };
+      expect(() => leader(locks, "boss", options)).toThrow(`expected less than the ${name} (3000)`);
+    },
+  );
+
   test("each term has a larger token, and others can see the leader", async () => {
     const [a, b, watcher] = await fleet(3);
     const seen: (string | undefined)[] = [];

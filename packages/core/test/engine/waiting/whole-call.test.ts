@@ -1,7 +1,7 @@
 // A call of several steps gives each only the time that is left. Its errors must describe the call, not the step.
 import { createLocks, type Locks } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
-import { acquirePermits, withLocks, withPermits } from "@dlock/core/recipes";
+import { acquirePermits, nextStripe, striped, withLocks, withPermits } from "@dlock/core/recipes";
 import { describe, expect, test } from "vitest";
 import { faulty, never, sleep, stall, useVirtualTime } from "../../support.js";
 
@@ -68,6 +68,28 @@ test("a set that spends much of its time in a backlog names its whole waitTimeou
   const messages = (await crowdAtDeadline(250)).map(({ message }) => message);
   const limits = messages.filter((text) => /"then .*backlog/.test(text)).map((text) => /within \d+ ms/.exec(text)?.[0]);
   expect(new Set(limits)).toEqual(new Set(["within 250 ms"]));
+});
+
+test("a set that has lost its time without meeting a holder does blame a backlog", async () => {
+  const provider = faulty({ tryAcquire: (send, _, { key }) => sleep(key === "a" ? 9_900 : 300).then(send) });
+  const locks = await createLocks({ ...provider, maxInFlightFor: () => 4 }, { on: { warning() {} } });
+  const set = failure(locks.acquireAll(["a", "b"], { waitTimeout }));
+  await sleep(9_850);
+  const crowd = Array.from({ length: 20 }, (_, index) => locks.withLock(`other ${index}`, () => {}));
+  expect(await set).toMatchObject({ code: "LOCK_BACKEND", key: "b", message: expect.stringContaining("backlog") });
+  await Promise.all(crowd);
+});
+
+test("withAnyStripe does not blame the backend for a reply that is a little late after a long wait", async () => {
+  const inner = memoryProvider();
+  let isSilent = false;
+  const locks = await createLocks(faulty({ tryAcquire: (send) => (isSilent ? never() : send()) }, inner));
+  const stripes = striped(locks, "s", 2);
+  const held = await (await createLocks(inner)).acquireAll([stripes.keyOf(0), stripes.keyOf(1)]);
+  setTimeout(() => void held.locks[0]!.release(), waitTimeout - 400);
+  const call = stripes.withAnyStripe({ waitTimeout }, () => ((isSilent = true), nextStripe));
+  expect(await failure(call)).toMatchObject({ code: "LOCK_TIMEOUT", waitTimeout });
+  expect(isSilent).toBe(true);
 });
 
 describe("an error at the gate names the semaphore", () => {
