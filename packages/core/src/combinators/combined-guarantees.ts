@@ -74,7 +74,8 @@ export function canRaise(provider: LockProvider): boolean {
   if (members !== undefined) return members.every(canRaise);
   const [mode = "exclusive"] = provider.guarantees.modes.filter((offered) => offered !== "semaphore");
   try {
-    const claim = provider.claim({ key: "-", id: "-", owner: "-", ttl: 30_000, mode, limit: 1, join: false });
+    // Some backends accept only numbers as keys.
+    const claim = provider.claim({ key: "0", id: "-", owner: "-", ttl: 30_000, mode, limit: 1, join: false });
     return claim.raise !== undefined;
   } catch {
     // The provider may reject the probe's key.

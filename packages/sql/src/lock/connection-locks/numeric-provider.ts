@@ -1,13 +1,5 @@
 import { type FencingToken, type HolderStatus, LockBackendError, type LockStatus } from "@dlock/core";
-import {
-  checkKey,
-  type ClaimRequest,
-  type InspectOptions,
-  keepProcessAlive,
-  listLocks,
-  type SessionClaim,
-  tokenTime,
-} from "@dlock/core/adapter";
+import { checkKey, type InspectOptions, keepProcessAlive, listLocks, tokenTime } from "@dlock/core/adapter";
 import type { Row } from "../../families/contract/database.js";
 import { advisoryLockId } from "../../families/postgres/statements/advisory-locks.js";
 import { heldIds, holdersQuery } from "../../families/postgres/statements/numeric-locks.js";
@@ -40,12 +32,6 @@ class NumericProvider extends ConnectionProvider {
     super(parts, tokens, lock);
     this.#table = parts.table;
     this.#tokens = tokens;
-  }
-
-  override claim(request: ClaimRequest): SessionClaim {
-    // Core looks at this claim, which it never sends, to find out whether a quorum or a migration can raise tokens.
-    const isProbe = request.id === "-" && request.key === "-";
-    return super.claim(isProbe ? { ...request, key: "0" } : request);
   }
 
   override async inspect(key: string, options?: InspectOptions): Promise<LockStatus> {
