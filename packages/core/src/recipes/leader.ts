@@ -2,7 +2,7 @@ import { definedOptions, internalOptions } from "../api/internal-options.js";
 import type { Lock } from "../api/lock.js";
 import type { Locks } from "../api/locks.js";
 import { awaitConfirmation } from "../engine/claims/background-releases.js";
-import { ScopedLocks } from "../locks/scoped-locks.js";
+import { scopes } from "../locks/scope.js";
 import { refusePromise } from "../locks/section-arguments.js";
 import { checkDuration, checkFields, checkTtl } from "../contract/check.js";
 import type { FencingToken } from "../contract/fencing-token.js";
@@ -118,7 +118,7 @@ export function leader(locks: Locks, name: string, options: LeaderOptions = {}):
   refusePromise(locks);
   checkKey(name, "name");
   const settings = checkLeader(options);
-  const current = async () => (await ScopedLocks.inspectHolders(locks, name)).holders[0];
+  const current = async () => (await (scopes.get(locks)?.inspectHolders(name) ?? locks.inspect(name))).holders[0];
   return {
     terms: ({ signal } = {}) => campaign(locks, name, settings, signal),
     current,
