@@ -21,7 +21,7 @@ export type ForceReleaseOptions = (
 ) & {
   /**
    * How long the call waits for a holder before it evicts it, in milliseconds. Default: 30,000. The holder learns of
-   * the request at its next renewal. Its task then has half its `ttl` to stop, which a longer `grace` does not extend.
+   * the request at its next renewal. Its task then has at most half its `ttl` to stop, which a longer `grace` does not extend.
    *
    * Pass 0 for a ticket, which has no process that could acknowledge the release.
    */

@@ -197,11 +197,11 @@ export function isInAnySection(): boolean {
   return (sections.getStore()?.hold.handleCount ?? 0) > 0;
 }
 
-/** Returns the holds of all enclosing sections that belong to `context`. */
-export function enclosingHolds(context: HoldContext): readonly Hold[] {
+/** Returns the holds of all enclosing sections that belong to `context`. See `enclosingSection` for `mayBeLost`. */
+export function enclosingHolds(context: HoldContext, mayBeLost = false): readonly Hold[] {
   const holds: Hold[] = [];
   for (let section = sections.getStore(); section !== undefined; section = section.findOuter()) {
-    if (section.hold.context === context && !section.lock.checkEnded()) holds.push(section.hold);
+    if (section.hold.context === context && counts(section, mayBeLost)) holds.push(section.hold);
   }
   return holds;
 }
@@ -213,9 +213,13 @@ export function enclosingHolds(context: HoldContext): readonly Hold[] {
 export function enclosingSection(context: HoldContext, key: string, mayBeLost = false): Section | undefined {
   for (let section = sections.getStore(); section !== undefined; section = section.findOuter()) {
     // Check the sections of other keys too, because this call may be about to use the signal of one that is lost.
-    const hasEnded = section.lock.checkEnded();
-    const counts = mayBeLost ? !section.lock.isReleased : !hasEnded;
-    if (counts && section.hold.context === context && section.hold.key === key) return section;
+    if (counts(section, mayBeLost) && section.hold.context === context && section.hold.key === key) return section;
   }
   return undefined;
+}
+
+/** It reads the clock, and so ends a hold whose lease has run out. */
+function counts({ lock }: Section, mayBeLost: boolean): boolean {
+  const hasEnded = lock.checkEnded();
+  return mayBeLost ? !lock.isReleased : !hasEnded;
 }

@@ -1,7 +1,7 @@
 import { type AcquireOptions, createLocks, type Lock, type LockProvider, type Locks } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
 import { memoryProvider } from "@dlock/core/memory";
-import { acquirePermits, leader, withLocks } from "@dlock/core/recipes";
+import { acquirePermits, leader, withLocks, withPermits } from "@dlock/core/recipes";
 import { expect, onTestFinished, test } from "vitest";
 import { faulty, never, sleep, until, useVirtualTime } from "../../support.js";
 
@@ -14,12 +14,13 @@ const sessionTimeout = 30_000;
  * A holder on a session that the server keeps, and a rival. `doubt` makes the current holds uncertain, and `expire` ends
  * their session. A release takes longer than an attempt, so a try that does not wait for one finds the key held.
  */
-async function onSession() {
+async function onSession(members: Partial<LockProvider> = {}) {
   const server = memoryProvider();
   const slow = faulty({ release: (send) => sleep(20).then(send) }, server);
   let session = { lost: new AbortController(), isCertain: true };
   const provider: LockProvider = {
     ...server,
+    ...members,
     guarantees: { ...server.guarantees, alive: "session" },
     claim(request) {
       const own = session;
@@ -130,6 +131,26 @@ test("a call for permits frees the lost permit before it waits at the gate", asy
     return (await acquirePermits(locks, "k", { permits: 2, limit: 2, waitTimeout: 500 })).release();
   });
   await expect(call).rejects.toMatchObject({ ...lost, result: true });
+});
+
+test.each([0, 500])("a task with several permits takes them all again (waitTimeout: %i)", async (waitTimeout) => {
+  const { locks, doubt } = await onSession();
+  const call = withPermits(locks, "k", { permits: 3, limit: 3 }, async () => {
+    doubt();
+    await sleep(1_000);
+    return withPermits(locks, "k", { permits: 3, limit: 3, waitTimeout }, () => "again");
+  });
+  await expect(call).rejects.toMatchObject({ ...lost, result: "again" });
+});
+
+test("a lock that takes one of a few connections is released at once", async () => {
+  const capacity = { most: 1 };
+  const { locks, doubt, isHeld } = await onSession({ capacityFor: () => capacity });
+  const lock = await hang(locks);
+  doubt();
+  await until(() => lock.signal.aborted);
+  await sleep(50);
+  expect(await isHeld()).toBe(false);
 });
 
 test("a reentrant call, a detached call and a call for another key leave the lock where it is", async () => {

@@ -94,6 +94,17 @@ test("a nested task cannot take the key again by releasing only its own lock", a
   expect(outcome).toBe("LOCK_LOST");
 });
 
+test("the error is the call's own, unless the call has the lock's signal", async () => {
+  await using locks = await createLocks("memory:");
+  const [own, shared, reason] = await afterLoss(locks, async ({ signal }) => [
+    await locks.acquire(key, reentrant).catch((error) => error),
+    await locks.acquire(key, { ...reentrant, signal }).catch((error) => error),
+    signal.reason,
+  ]);
+  expect(own.cause).toBe(reason);
+  expect(shared).toBe(reason);
+});
+
 test("after close, the error is LOCK_CLOSED", async () => {
   const locks = await createLocks("memory:");
   const outcomes = await afterLoss(locks, async () => {
