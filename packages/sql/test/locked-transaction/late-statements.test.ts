@@ -135,6 +135,41 @@ describe.each(cases)("a pool of $driver on $name", (server) => {
     expect(logged).not.toHaveBeenCalled();
   });
 
+  test.runIf(postgres).each(["at once", "later"])("a proxy that forwards statements %s keeps working", async (when) => {
+    const { pool, table, locks, insert, ids } = await setUp(server);
+    let calls = 0;
+    const forwardTo = (client: pg.PoolClient) => async (sql: string) => {
+      if (++calls > 100) throw new Error("The proxy calls itself.");
+      if (when === "later") await Promise.resolve();
+      return client.query(sql);
+    };
+    const get = (client: pg.PoolClient, name: string): unknown =>
+      name === "query" ? forwardTo(client) : Reflect.get(client, name);
+    const proxied = { totalCount: 0, connect: async () => new Proxy(await (pool as pg.Pool).connect(), { get }) };
+    const run = (task: (client: Connection) => unknown) => lockedTransaction(locks, proxied as pg.Pool, table, task);
+    await expect(run(() => Promise.reject(soldOut))).rejects.toBe(soldOut);
+    await run((client) => client.query(insert(1)));
+    const branch = (client: Connection) => client.query(insert(2)).then(() => client.query(insert(3)));
+    await expect(run((client) => Promise.all([branch(client), Promise.reject(soldOut)]))).rejects.toBe(soldOut);
+    await run((client) => client.query(insert(4)));
+    expect(await ids()).toEqual([1, 4]);
+  });
+
+  test.runIf(driver === "mariadb")("a running execute is rolled back if the pool does not pipeline", async () => {
+    const { table, locks, insert, ids } = await setUp(server);
+    const url = database.url.replace(/^mysql:/, "mariadb:");
+    const pool = createMariadbPool(`${url}?connectionLimit=1&allowPublicKeyRetrieval=true&permitLocalInfile=true`);
+    onTestFinished(() => pool.end());
+    let branch: Promise<unknown> | undefined;
+    const failing = lockedTransaction(locks, pool, table, (client) => {
+      branch = client.execute(insert(1));
+      throw soldOut;
+    });
+    await expect(failing).rejects.toBe(soldOut);
+    await branch;
+    expect(await ids()).toEqual([]);
+  });
+
   test("a task fails while fake timers stand still", async () => {
     const { failBeside, insert, session } = await setUp(server);
     await session();
@@ -259,4 +294,24 @@ test.each([undefined, {}, { command: "RELEASE" }])("a COMMIT whose reply is %j i
   const client = { query: async (sql: string) => (sql === "COMMIT" ? reply : {}), on() {}, off() {}, release() {} };
   const pool = { totalCount: 0, connect: async () => client };
   expect(await lockedTransaction(locks, pool, "key", () => "done")).toBe("done");
+});
+
+test("a mock of pg whose every member is a function is rolled back and returned", async () => {
+  await using locks = await createLocks("memory:");
+  const client = { query: vi.fn(async () => ({})), on() {}, off() {}, release: vi.fn(), connection() {} };
+  const pool = { totalCount: 0, connect: async () => client };
+  await expect(lockedTransaction(locks, pool, "key", () => Promise.reject(soldOut))).rejects.toBe(soldOut);
+  expect(client.query).toHaveBeenLastCalledWith("ROLLBACK");
+  expect(client.release).toHaveBeenCalledExactlyOnceWith(false);
+});
+
+test("a test double whose query waits and then calls its execute is rolled back", { timeout: 10_000 }, async () => {
+  await using locks = await createLocks("memory:");
+  const execute = vi.fn(async (_sql: string) => [[]]);
+  const query = (sql: string): Promise<unknown> => Promise.resolve().then(() => connection.execute(sql));
+  const connection = { query, execute, release: vi.fn(), destroy() {} };
+  const pool = { query, getConnection: async () => connection };
+  await expect(lockedTransaction(locks, pool, "key", () => Promise.reject(soldOut))).rejects.toBe(soldOut);
+  expect(execute).toHaveBeenLastCalledWith("ROLLBACK");
+  expect(connection.release).toHaveBeenCalledOnce();
 });

@@ -18,7 +18,8 @@ interface PgTransactionPool {
 }
 
 interface PgPoolClient extends PooledConnection, Pick<EventEmitter, "on" | "off"> {
-  readonly connection?: EventEmitter;
+  /** pg-native lacks this member, and a generated mock has a function in its place. */
+  readonly connection?: Partial<EventEmitter>;
   release(destroy: boolean): void;
 }
 
@@ -29,7 +30,7 @@ interface MysqlTransactionPool {
 
 interface MysqlPoolConnection extends PooledConnection {
   /** Only mariadb has this member. */
-  readonly info?: { readonly status: number; readonly serverVersion?: { readonly mariaDb: boolean } };
+  readonly info?: { readonly status: number; readonly serverVersion?: object };
   ping(): Promise<unknown>;
   release(): unknown;
   destroy(): void;
@@ -89,8 +90,8 @@ async function rollBackOnPg(client: PgPoolClient): Promise<Undone> {
   const recordStatus = ({ status }: { readonly status: string }) => {
     isOpen = status !== "I";
   };
-  client.connection?.on("readyForQuery", recordStatus);
-  await client.query("ROLLBACK").finally(() => client.connection?.off("readyForQuery", recordStatus));
+  client.connection?.on?.("readyForQuery", recordStatus);
+  await client.query("ROLLBACK").finally(() => client.connection?.off?.("readyForQuery", recordStatus));
   return isOpen ? "savepoint" : "transaction";
 }
 
@@ -110,10 +111,9 @@ function beginOnMysql(pool: MysqlTransactionPool, mode: string): Database["begin
 }
 
 async function rollBackOnMysql(connection: MysqlPoolConnection): Promise<Undone> {
-  const query = connection.query.bind(connection);
-  // On MySQL, mariadb's `execute` takes two round trips, and the second must not come after the ROLLBACK.
-  if (connection.info?.serverVersion?.mariaDb === false) await connection.ping();
-  const reply = (await query("ROLLBACK")) as readonly { readonly serverStatus?: number }[] | undefined;
+  // mariadb's `execute` takes two round trips on MySQL or without pipelining. The second must precede the ROLLBACK.
+  if (connection.info?.serverVersion !== undefined) await connection.ping();
+  const reply = (await connection.query("ROLLBACK")) as readonly { readonly serverStatus?: number }[] | undefined;
   const status = connection.info?.status ?? reply?.[0]?.serverStatus ?? 0;
   return (status & inTransactionFlag) === 0 ? "transaction" : "savepoint";
 }

@@ -18,27 +18,36 @@ export function holdBackStatements(connection: object): () => boolean {
   });
   let hasArrived = false;
   for (const name of statementMethods) {
-    const [original, isOwn] = [methods[name], Object.hasOwn(connection, name)];
-    if (original === undefined) continue;
-    const holdBack: Method = (...args) => {
+    // The connection may be an application's proxy, whose `get` returns a wrapper that would call `holdBack` again.
+    const own = ownValue(connection, name);
+    const original = own ?? (Reflect.get(Object(Object.getPrototypeOf(connection)), name, connection) as unknown);
+    if (typeof original !== "function") continue;
+    const holdBack = function (this: unknown, ...args: unknown[]): unknown {
+      const send = (): unknown => original.apply(this, args);
+      // A wrapper may pass dlock's ROLLBACK on only now, and it would wait for itself.
+      if (args[0] === "ROLLBACK") return send();
       hasArrived = true;
       if (name === "queryStream") return streamOf(stopped.then(() => methods["query"]?.(...args)));
-      const reply = stopped.then(() => original.apply(connection, args));
+      const reply = stopped.then(send);
       // pg returns a cursor, a stream or a COPY as it is, and reports errors through that object.
       return "submit" in Object(args[0]) ? args[0] : reply;
     };
     Reflect.set(connection, name, holdBack);
     onStop.push(() => {
       // A branch may have removed its own wrapper meanwhile, which must not come back.
-      if (methods[name] !== holdBack) return;
-      if (isOwn) methods[name] = original;
-      else delete methods[name];
+      if (ownValue(connection, name) !== holdBack) return;
+      if (own === undefined) delete methods[name];
+      else Reflect.set(connection, name, own);
     });
   }
   return () => {
     for (const step of onStop) step();
     return hasArrived;
   };
+}
+
+function ownValue(object: object, name: string): unknown {
+  return Object.getOwnPropertyDescriptor(object, name)?.value;
 }
 
 /** mariadb creates its stream only as it sends the statement, and on a closed connection ends it without an error. */
