@@ -11,6 +11,7 @@ import { toServerError } from "../client/server-failure.js";
 import { sqliteTransactions } from "../families/sqlite/transaction.js";
 import { numberPlaceholders } from "../families/tables/schema-prefix.js";
 import { hasCode } from "../families/transport/error-code.js";
+import { firstRow } from "../families/transport/first-row.js";
 import { type ApplicationTransaction, knexExecutor, noOpenTransactionError } from "./knex.js";
 import { executorConnections } from "./connections.js";
 
@@ -146,7 +147,7 @@ export class TransactionRunner {
    * libraries do not report that.
    */
   async isOpen(): Promise<boolean> {
-    if (this.#markerSet !== undefined) return (await this.count(this.family.marker?.find ?? "")) > 0;
+    if (this.#markerSet !== undefined) return this.#isOpen || (await this.count(this.family.marker?.find ?? "")) > 0;
     if (this.family.isOpen === undefined) return true;
     // Drivers hide the transaction status after a result set, so run a statement that returns no rows.
     if (this.#isOpen === undefined) await this.#run("DO 0", []);
@@ -176,7 +177,7 @@ export class TransactionRunner {
         await this.#markerSet;
       }
       const reply = await this.#sendGuarded(sql, bindings);
-      this.#isOpen = reply.isOpen;
+      this.#isOpen = marker === undefined ? reply.isOpen : (firstRow(reply) as Row | undefined)?.["marker"] === "yes";
       return reply;
     } catch (error) {
       this.#isOpen = undefined;

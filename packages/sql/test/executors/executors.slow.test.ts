@@ -208,6 +208,27 @@ describe.each(all)("$title", (library) => {
     });
   });
 
+  test.runIf(library.dialect === "postgres").each(strategies.postgres)(
+    "asks nothing after the statement that takes a lock of the strategy %s",
+    async (strategy) => {
+      const { locks } = await locksOf(library, strategy);
+      const key = newName("key");
+      // A new key and a known one take different statements.
+      for (let round = 0; round < 2; round++) {
+        const sent: string[] = [];
+        await library.transaction((trx) => {
+          const run: SqlExecutor["run"] = (sql, values) => {
+            sent.push(sql);
+            return trx.run(sql, values);
+          };
+          return lockInTransaction({ ...trx, run }, key, { locks });
+        });
+        expect(sent.at(-1)).toMatch(/FOR UPDATE|advisory_xact_lock/);
+        await locks.withLock(key, () => {});
+      }
+    },
+  );
+
   test("a transaction that loses its connection while waiting gets no lock, even if the library reconnects", async () => {
     const { provider, locks } = await locksOf(library, "version");
     const key = newName("key");

@@ -7,7 +7,7 @@ import type { SqlAnswer, SqlExecutor } from "./sql-executor.js";
 export interface InTransactionLock {
   /**
    * Acquires the lock if it is free or the transaction already holds it, and returns a row on success. A standby would
-   * grant an advisory lock, so there it acquires nothing, and returns a row whose only value is the text `true`.
+   * grant an advisory lock, so there it acquires nothing, and returns a row with the value `true`, as text.
    */
   readonly take: string;
   /** The values for the placeholders of `take`: the lock's key, its advisory lock ID, or both. */
@@ -146,7 +146,8 @@ export interface TransactionFamily {
   /**
    * Detects that a transaction has ended. Some libraries then silently continue on another connection, outside any
    * transaction. `set` marks the transaction without taking a snapshot, and `find` returns a row only within the marked
-   * transaction. Omitted if the family has `isOpen`.
+   * transaction. A statement saves that request if it returns the column `marker`, which is `yes` only there. Omitted
+   * if the family has `isOpen`.
    */
   readonly marker?: { readonly set: string; readonly find: string };
   /** Resolves with false if the server has ended the transaction. Omitted if only the client can end a transaction. */

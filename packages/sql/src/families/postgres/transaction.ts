@@ -9,6 +9,7 @@ import { checkPostgresSchema, quoteWithDoubleQuotes } from "./names.js";
 import {
   leaseLockInTransaction,
   advisoryLockInTransaction,
+  markerColumn,
   rowLockInTransaction,
 } from "./statements/in-transaction-locks.js";
 
@@ -64,7 +65,7 @@ export const postgresTransactions: TransactionFamily = {
     return hasCode(error, ["40001"]) && !isConflict;
   },
   // Call the function in FROM, because Prisma cannot read a column of type void.
-  notify: "SELECT 1 FROM pg_catalog.pg_notify(?, ?)",
+  notify: `SELECT ${markerColumn} FROM pg_catalog.pg_notify(?, ?)`,
   async checkPrivileges(run, schema, table, key) {
     const sql = `SELECT CAST(current_user AS pg_catalog.text) AS role, pg_catalog.current_setting('transaction_read_only') AS reads,
   pg_catalog.has_schema_privilege(space.oid, 'USAGE') AND pg_catalog.has_table_privilege(class.oid, 'SELECT')

@@ -38,6 +38,9 @@ EXCEPTION WHEN lock_not_available THEN
   PERFORM pg_catalog.set_config('dlock.context', dlock_context, true);
 END`.replaceAll("'", "''")}'`;
 
+/** Lets a statement show that it ran in the marked transaction. See `TransactionFamily.marker`. */
+export const markerColumn = "pg_catalog.current_setting('dlock.open', true) AS marker";
+
 const noHolderColumns = "NULL AS holder, NULL AS odd";
 
 /**
@@ -54,7 +57,7 @@ const tryTurnstile = tryAdvisoryLock((name) => `pg_catalog.${name}(CAST(? AS big
 /** Returns the in-transaction lock for the `advisory` strategy. */
 export function advisoryLockInTransaction(id: string): InTransactionLock {
   return {
-    take: `SELECT standby FROM (SELECT CAST(? AS text) AS id, CAST(pg_catalog.pg_is_in_recovery() AS text) AS standby) AS wanted
+    take: `SELECT standby, ${markerColumn} FROM (SELECT CAST(? AS text) AS id, CAST(pg_catalog.pg_is_in_recovery() AS text) AS standby) AS wanted
 WHERE CASE standby WHEN 'true' THEN true ELSE ${tryAdvisoryLock((name) => advisoryCall(name, "id"))} END`,
     values: [id],
     prepare: prepare(noHolderColumns, ""),
@@ -70,8 +73,8 @@ WHERE CASE standby WHEN 'true' THEN true ELSE ${tryAdvisoryLock((name) => adviso
  */
 export function rowLockInTransaction(table: string, key: string, turnstile: string): InTransactionLock {
   return {
-    take: `SELECT 1 AS taken FROM (SELECT key FROM ${table} WHERE key = ? AND ${tryTurnstile} FOR UPDATE SKIP LOCKED) AS locked
-UNION ALL SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = ?) AND ${tryTurnstile}`,
+    take: `SELECT ${markerColumn} FROM (SELECT key FROM ${table} WHERE key = ? AND ${tryTurnstile} FOR UPDATE SKIP LOCKED) AS locked
+UNION ALL SELECT ${markerColumn} WHERE NOT EXISTS (SELECT 1 FROM ${table} WHERE key = ?) AND ${tryTurnstile}`,
     values: [key, turnstile, turnstile, key, turnstile, turnstile],
     sweepChecks: [
       "SELECT 1 AS swept WHERE pg_catalog.pg_try_advisory_xact_lock(CAST(pg_catalog.current_setting('dlock.turnstile') AS bigint))",
@@ -93,7 +96,7 @@ export function leaseLockInTransaction(table: string, key: string): InTransactio
   const findOld = `SELECT 1 AS swept FROM ${table} AS lease WHERE key = pg_catalog.current_setting('dlock.wanted') AND ${isOld}`;
   const tableLiteral = `'${table.replaceAll("'", "''")}'`;
   return {
-    take: `SELECT 1 AS taken ${free("?")} SKIP LOCKED`,
+    take: `SELECT ${markerColumn} ${free("?")} SKIP LOCKED`,
     values: [key],
     // Reading `pg_locks` without the privilege would abort the transaction.
     sweepChecks: [
@@ -116,7 +119,7 @@ export function leaseLockInTransaction(table: string, key: string): InTransactio
     ON CONFLICT DO NOTHING;
   END;
   IF FOUND THEN PERFORM pg_catalog.set_config('dlock.taken', dlock_wanted, true); END IF;`),
-    confirm: `SELECT 1 AS taken ${free("? AND key = pg_catalog.current_setting('dlock.taken', true)")} SKIP LOCKED`,
+    confirm: `SELECT ${markerColumn} ${free("? AND key = pg_catalog.current_setting('dlock.taken', true)")} SKIP LOCKED`,
     // A holder's uncommitted row is invisible. Only the context of the timeout shows it: in any language, it names the
     // position of that row, such as "(0,1)".
     stallCheck: `SELECT 1 AS stalled WHERE pg_catalog.current_setting('dlock.context', true) !~ '[0-9], *[0-9]'
