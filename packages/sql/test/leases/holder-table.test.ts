@@ -88,6 +88,21 @@ test("the last permit is not granted twice when another claim takes it between t
   expect((await holders.acquire(permit("slow"), limitsWithin())).token).toBeUndefined();
 });
 
+test.each(["shared", "exclusive"] as const)(
+  "a claim (%s) does not join a new key that a writer takes right after the insert of its row",
+  async (mode) => {
+    const filename = join(directory(), "locks.db");
+    const writer = request("writer", { mode: "exclusive" });
+    const other = tables(undefined, filename).leases;
+    const takes = async () => expect((await other.acquire(writer, limitsWithin())).token).toBeDefined();
+    const { holders } = tables({ before: "SET claim = :group, owner = :owner, version", does: takes }, filename);
+    const joining = holders.acquire(request("late", { mode, limit: mode === "shared" ? 1 : 2 }), limitsWithin());
+    if (mode === "shared") expect((await joining).token).toBeUndefined();
+    else await expect(joining).rejects.toMatchObject({ code: "LOCK_CONFIG" });
+    expect(await other.renew(writer, renewal(60_000), limitsWithin())).toBe(true);
+  },
+);
+
 test("no permit operation scans all holders, and operations on known claims read only their rows", async () => {
   const filename = join(directory(), "locks.db");
   await tables(undefined, filename).holders.acquire(request("first", { mode: "exclusive", limit: 2 }), limitsWithin());

@@ -41,6 +41,6 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("the sweep on $
       await tryAcquire(holder);
       counts.push(await countRoundTrips(url, () => holder.release(), { skipsPrepare: true }));
     }
-    expect([...new Set(counts)]).toEqual([mode === "exclusive" ? 1 : 2]);
+    expect([...new Set(counts)]).toEqual([mode === "exclusive" || postgres ? 1 : 2]);
   });
 });

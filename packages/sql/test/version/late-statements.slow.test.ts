@@ -97,6 +97,25 @@ describe.each(backends)("on $name", ({ name, url, isFrozen = false }) => {
     expect(await tryAcquire(permit(), minute)).toBeUndefined();
   });
 
+  test.runIf(url)("the join that follows the insert of a new key has no effect after its deadline", async () => {
+    const { provider, key, intercept, takeSent, remainingMs } = await setUp();
+    intercept(isJoin, timeOut);
+    takeSent();
+    await expect(tryAcquire(claim(provider, key, minute, { mode: "shared" }), 1_000)).rejects.toThrow("no reply");
+    await sleep(1_100);
+    await deliverAll(takeSent().filter(isJoin));
+    expect(await remainingMs()).toBeUndefined();
+  });
+
+  test("permits that repeat their attempts together keep their tokens", async () => {
+    const { provider, key } = await setUp();
+    const permits = [1, 2, 3].map(() => claim(provider, key, minute, { limit: 3 }));
+    const tryAll = () => Promise.all(permits.map((permit) => tryAcquire(permit)));
+    const tokens = await tryAll();
+    expect(tokens).not.toContain(undefined);
+    expect(await tryAll()).toEqual(tokens);
+  });
+
   test("the late row of a waiting writer spares the hold that it has downgraded since", async () => {
     const { provider, other, key, takeSent } = await setUp();
     const [reader, writer] = [claim(other, key, minute, { mode: "shared" }), claim(provider, key)];

@@ -1,5 +1,6 @@
 import { createLocks, type Lock } from "@dlock/core";
 import { lockedTransaction } from "@dlock/sql";
+import { until } from "@dlock/testbed/kit";
 import { describe, expect, test, vi } from "vitest";
 import { startPooler } from "../helpers/pooler.js";
 import { application, newKey, newTable, openServers, provide } from "../helpers/server.js";
@@ -35,6 +36,43 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("a release on $
     await locks.forceRelease(lock.key, { any: true, grace: 0 });
     expect(await lock.release()).toBe(false);
   });
+
+  test.each([false, true])("reports a lost permit beside one that is released with it, notify: %s", async (notify) => {
+    const provider = provide(database.url, { notify: notify && postgres });
+    await using locks = await createLocks(provider);
+    const key = newKey();
+    const [lost, kept] = [await locks.acquire(key, { limit: 2 }), await locks.acquire(key, { limit: 2 })];
+    await provider.evict(key, lost.fencingToken);
+    expect(await Promise.all([lost.release(), kept.release()])).toEqual([false, true]);
+  });
+
+  test.each([{ mode: "shared" }, { limit: 2 }] as const)(
+    "waits for the key's row, and frees the key only for the last holder with %o",
+    async (options) => {
+      const table = newTable();
+      await using locks = await createLocks(provide(database.url, { table }));
+      const [first, last] = [await locks.acquire("k", options), await locks.acquire("k", options)];
+      const heldLeases = () => database.query(`SELECT 1 FROM ${table} WHERE claim <> '' AND expires > 1`);
+      expect(await first.release()).toBe(true);
+      expect(await heldLeases()).toHaveLength(1);
+      const trx = await application(database.url).transaction();
+      await trx(table).where({ key: "k" }).forUpdate();
+      const releasing = last.release();
+      const sessions = postgres
+        ? "pg_stat_activity WHERE wait_event_type = 'Lock' AND query"
+        : "information_schema.processlist WHERE info";
+      await until(
+        async () =>
+          (
+            await database.query(
+              `SELECT 1 FROM ${sessions} LIKE '%${table}%FOR UPDATE%' AND ${postgres ? "true" : "id <> CONNECTION_ID()"}`,
+            )
+          ).length > 0,
+      ).finally(() => trx.commit());
+      expect(await releasing).toBe(true);
+      expect(await heldLeases()).toEqual([]);
+    },
+  );
 
   test.runIf(!postgres).each([{}, { mode: "shared" }, { limit: 2 }] as const)(
     "that a proxy sends twice is no loss with %o",

@@ -29,6 +29,8 @@ const tryInsertWaitMs = 200;
 /** A waiter tries again, and would keep a connection from other calls for as long as it waits for the row. */
 const waiterInsertWaitMs = 1;
 const maxRereadDelayMs = 100;
+/** The row that `insertLease` writes. */
+const newLease = { claim: "", version: "0", expires: "0", others: 0, present: 0 };
 
 export type ClaimKey = Pick<ClaimRequest, "key" | "id">;
 
@@ -90,7 +92,15 @@ export class HolderRows {
       // A proxy may send the read to a replica that does not have the row yet.
       if (inserts > 0) await delay(backoff(inserts, maxRereadDelayMs), { signal: limits.signal, background: false });
       const waitMs = claims.every(({ join }) => join) ? waiterInsertWaitMs : tryInsertWaitMs;
-      if (!(await this.#insertLease(key, waitMs, limits))) return undefined;
+      const insertedAt = monotonicNow();
+      const reply = await this.#insertLease(key, waitMs, limits);
+      if (reply === undefined) return undefined;
+      const clock = Number(reply.rows[0]?.["clock"] ?? reply.insertId ?? 0);
+      if (clock > 0) {
+        // The new row needs no read, because a join compares it with this snapshot. Its deadline needs the clock.
+        this.#clock.learn(clock, insertedAt);
+        return occupancyOf({ ...newLease, clock });
+      }
     }
   }
 
@@ -131,6 +141,7 @@ export class HolderRows {
       entering: JSON.stringify(entering),
       count: entering.length,
       room,
+      expected: Math.min(entering.length, room - snapshot.memberCount),
       hadRoom: Number(snapshot.expiredCount !== undefined && snapshot.memberCount + snapshot.expiredCount < room),
       group,
       owner,
@@ -183,9 +194,17 @@ export class HolderRows {
     await this.#query(this.#statements.addWaitingWriter, { ...this.#bindings(claim), ttl }, limits);
   }
 
-  /** Deletes the claims' rows without changing the lease. Resolves with the number of deleted rows. */
-  async leave(claims: readonly ClaimKey[], limits: CallLimits): Promise<number> {
-    return (await this.#query(this.#statements.leave, this.#bindingsOf(claims), limits)).affected;
+  /** Deletes the claims' rows without changing the lease. */
+  async leave(claims: readonly ClaimKey[], limits: CallLimits): Promise<void> {
+    await this.#query(this.#statements.leave, this.#bindingsOf(claims), limits);
+  }
+
+  /** Like `leave` and `syncLeaseExpiry`. Resolves with the number of deleted rows. */
+  async release(claims: readonly ClaimKey[], limits: CallLimits): Promise<number> {
+    const { leaveAndSync, leave } = this.#statements;
+    const { affected } = await this.#query(leaveAndSync ?? leave, this.#bindingsOf(claims), limits);
+    if (leaveAndSync === undefined) await this.syncLeaseExpiry(claims[0]?.key ?? "", limits);
+    return affected;
   }
 
   /** Like `leave` and `syncLeaseExpiry`, for claims whose leases have run out. */
@@ -247,14 +266,13 @@ export class HolderRows {
     await this.syncLeaseExpiry(claim.key, limits);
   }
 
-  /** Resolves with false if another session's uncommitted row is in the way. */
-  #insertLease(key: string, waitMs: number, limits: CallLimits): Promise<boolean> {
+  /** Resolves with `undefined` if another session's uncommitted row is in the way. */
+  #insertLease(key: string, waitMs: number, limits: CallLimits): Promise<Reply | undefined> {
     return this.#withTable(limits, async (run) => {
       try {
-        await run(this.#statements.insertLease, { key, wait: String(waitMs) });
-        return true;
+        return await run(this.#statements.insertLease, { key, wait: String(waitMs) });
       } catch (error) {
-        if (await this.#leases.table.statements.isRowLocked?.(run, error)) return false;
+        if (await this.#leases.table.statements.isRowLocked?.(run, error)) return undefined;
         throw error;
       }
     });

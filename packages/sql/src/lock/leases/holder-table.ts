@@ -7,7 +7,7 @@ import { decideSharing } from "./sharing.js";
 import { newGroupName } from "./holder-group.js";
 import { type ClaimKey, HolderRows } from "./holder-rows.js";
 import { KeyBatch } from "./key-batch.js";
-import { LeaseBatch } from "./lease-batch.js";
+import { afterPendingCallbacks, LeaseBatch } from "./lease-batch.js";
 import type { LeaseTable } from "./lease-table.js";
 import { type AcquireResult, type HoldTable, revokedId } from "./hold-table.js";
 import type { Occupancy } from "./occupancy.js";
@@ -29,7 +29,12 @@ interface HolderRenewal extends ClaimKey {
 export class HolderTable implements HoldTable {
   readonly rows: HolderRows;
   readonly #leases: LeaseTable;
-  readonly #joins = new KeyBatch<ClaimRequest, AcquireResult>((requests, limits) => this.#joinAll(requests, limits));
+  /** The permits of one call arrive in the same turn of the event loop, and would otherwise take two batches. */
+  readonly #joins = new KeyBatch<ClaimRequest, AcquireResult>(
+    (requests, limits) => this.#joinAll(requests, limits),
+    afterPendingCallbacks,
+  );
+  /** The first release goes alone, because a batch cannot tell which of its claims was lost. */
   readonly #releases = new KeyBatch<ClaimKey, boolean>((claims, limits) => this.#releaseAll(claims, limits));
   readonly #lateReleases = new KeyBatch<ClaimKey, void>(async (claims, limits) => {
     await this.rows.leaveExpired(withRevoked(claims), limits);
@@ -161,13 +166,14 @@ export class HolderTable implements HoldTable {
     const members = claims.filter(({ id }) => tokens.has(id));
     if (members.length === 0) return new Map();
     const isLengthened = await this.rows.lengthen(members, ttl, snapshot, limits);
-    return isLengthened ? tokens : new Map();
+    if (isLengthened) return tokens;
+    // On MySQL, an UPDATE of two tables changes only one holder of a key. The caller comes back for the others.
+    return members.length > 1 ? this.#recoverHolds(members.slice(0, 1), ttl, snapshot, limits) : new Map();
   }
 
   /** Removes claims for one key from their group. The lease then expires with the last remaining member. */
   async #releaseAll(claims: readonly ClaimKey[], limits: CallLimits): Promise<readonly boolean[]> {
-    const deletedCount = await this.rows.leave(withRevoked(claims), limits);
-    await this.rows.syncLeaseExpiry(claims[0]?.key ?? "", limits);
+    const deletedCount = await this.rows.release(withRevoked(claims), limits);
     if (deletedCount < claims.length) await this.#leases.table.checkForReset();
     this.#recordRelease();
     // Any other count does not tell which of the claims were missing.

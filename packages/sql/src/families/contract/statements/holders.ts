@@ -16,13 +16,14 @@ import type { LeaseStatements, RunStatement } from "./leases.js";
  *
  * 1. Read the lease and count its live members (`readOccupancy`). `decideSharing` chooses to wait, to join the current
  *    group, or to start a group if the lease is free. It rejects a limit other than the one in the group's name. This
- *    read locks nothing, so it may be out of date at once.
+ *    read locks nothing, so it may be out of date at once. A new key's row is inserted, and not read again.
  * 2. Lock the lease row. Go on only if it still names the group, or is exactly as step 1 saw it.
  * 3. Count the live members again, under that lock. The limit minus this count is the number of free permits.
  * 4. Grant the lock to at most that many claims, and write their rows and the lease. Steps 2 to 4 are one transaction
  *    (`join`).
  * 5. To renew, lock the lease row, and extend both it and the member's row, if that is still live (`renew`).
  * 6. To release, delete the member's row (`leave`), and then shorten the lease to the remaining members (`syncLease`).
+ *    PostgreSQL does both in one transaction (`leaveAndSync`).
  *
  * A semaphore therefore never exceeds its limit:
  * - Only step 4 adds a permit holder. The row lock makes joins run one at a time, so each counts all earlier ones.
@@ -55,7 +56,8 @@ export interface HolderStatements {
   readonly encodeForJson?: (text: string) => string;
   /**
    * Inserts a free lease row unless the key already has a row. On PostgreSQL, it waits at most `:wait` milliseconds for
-   * a row that another session has inserted and not committed.
+   * a row that another session has inserted and not committed. If it has inserted the row, it returns the database's
+   * time, as the column `clock` or as the insert ID.
    */
   readonly insertLease: string;
   /**
@@ -99,6 +101,8 @@ export interface HolderStatements {
   readonly deletePending?: string;
   /** Sets a group's lease to expire with its last remaining holder, or frees the lease if no holders remain. */
   readonly syncLease: string;
+  /** Does the work of both in one request, and replies like `leave`. Omitted if two requests cost the server less. */
+  readonly leaveAndSync?: string;
   /**
    * Records the claim as a waiting writer for `:ttl` ms. It overwrites only the row of a waiter, because the claim may
    * have acquired and downgraded the lock by the time it arrives.
@@ -135,6 +139,8 @@ interface JoinBindings extends Bindings {
   readonly count: number;
   /** The limit: the most members that the group may have. */
   readonly room: number;
+  /** How many of the claims the group had room for in step 1. */
+  readonly expected: number;
   /** The lease's `claim` in step 1. */
   readonly seen: string;
   /** The lease's `version` in step 1. */

@@ -33,6 +33,10 @@ export function joinStatements(
       if (affected === 0) return [];
       // An UPDATE can return only one value, as its insert ID, and a trigger clears that.
       if (claims.length === 1 && insertId !== 0n) return [{ claim: claims[0], token: insertId }];
+      // MySQL takes the rows of one key for duplicates, and changes only one. Each repeat is a join of its own.
+      for (let granted = affected - 1; granted < bindings.expected; granted++) {
+        if ((await run(joinGroup, bindings)).affected === 0) break;
+      }
       return (await run(tokens, { key, claims })).rows;
     },
     tokens,

@@ -14,7 +14,7 @@ import { storedKeyLength } from "../../tables/stored-key.js";
 import { assertWritable, ifWritable } from "../read-only.js";
 import { joinStatements, pendingGroup } from "./holder-join.js";
 import { type HolderTables, holderTables, lockLeaseThenHolders } from "./holder-tables.js";
-import { beforeDeadline, dayAgo, encodeForJson, isClockRunning, mayRenew, now, today, ttl } from "./leases.js";
+import { beforeDeadline, dayAgo, encodeForJson, isClockRunning, mayRenew, now, ttl } from "./leases.js";
 
 const maxWriterTtlUs = maxWriterTtlMs * 1_000;
 const waiterGroups = `('${writerGroup}', '${pendingGroup}')`;
@@ -52,9 +52,10 @@ FROM information_schema.columns WHERE table_schema = :schema AND table_name = '$
     unitsPerMs: 1_000n,
     encodeForJson,
 
-    // Step 1.
+    // Step 1. A known row can count as affected too, so its update clears the insert ID.
     insertLease: `INSERT INTO ${leases} (\`key\`, claim, owner, version, expires, day)
-VALUES (:key, '', '', 0, ${ifWritable("0")}, ${today}) ON DUPLICATE KEY UPDATE version = version`,
+VALUES (:key, '', '', 0, ${ifWritable("0")}, LAST_INSERT_ID(${now}) DIV 86400000000)
+ON DUPLICATE KEY UPDATE version = IF(LAST_INSERT_ID(0) = 0, version, NULL)`,
     readOccupancy: readOccupancy(tables),
     addWaitingWriter: addWaitingWriter(tables),
 

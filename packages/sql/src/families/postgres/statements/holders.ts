@@ -63,6 +63,19 @@ SELECT key, :claim, :group, owner, version, expires FROM lease ${upsert}`)}`;
   RETURNING lease.key, lease.claim, moment.ends
 )
 UPDATE ${holders} AS mine SET expires = ${expires} FROM lease WHERE ${isLiveHolder(":claims")} AND ${guard("lease.ends")}`;
+  const leave = `WITH ${setLocal("synchronous_commit", "off")}${withNotify(`
+DELETE FROM ${holders} AS mine USING setting WHERE key = :key AND claim IN (:claims)`)}`;
+  // If the first statement did not lock the lease, another session may have changed it. The update then does nothing,
+  // and that session syncs the lease instead.
+  const syncLease = (remains: string) =>
+    `${lockLeaseIf(leases, isGroupClaim("claim"))}WITH ${setLocal("synchronous_commit", "off")}, seen AS (
+  SELECT claim, version, expires, (SELECT pg_catalog.max(other.expires) FROM ${holders} AS other
+    WHERE other.key = lease.key AND other.${group} = lease.claim AND ${remains} HAVING pg_catalog.max(other.expires) > ${now}) AS last
+  FROM ${leases} AS lease WHERE key = :key AND ${isGroupClaim("claim")}
+)${withNotify(`
+UPDATE ${leases} AS lease SET claim = CASE WHEN seen.last IS NULL THEN '' ELSE seen.claim END, expires = coalesce(seen.last, ${emptyGroupExpiry})
+FROM setting, seen WHERE lease.key = :key AND lease.claim = seen.claim AND lease.version = seen.version
+  AND lease.expires = seen.expires AND lease.expires <> coalesce(seen.last, ${emptyGroupExpiry})`)}`;
   return {
     schema: [
       `CREATE TABLE IF NOT EXISTS ${holders} (
@@ -85,7 +98,7 @@ UPDATE ${holders} AS mine SET expires = ${expires} FROM lease WHERE ${isLiveHold
     insertLease: `WITH setting AS (SELECT pg_catalog.set_config('lock_timeout', CAST(:wait AS text), true),
   pg_catalog.set_config('synchronous_commit', 'off', true))
 INSERT INTO ${leases} (key, claim, owner, version, expires, day) SELECT :key, '', '', 0, 0, ${today} FROM setting
-ON CONFLICT DO NOTHING`,
+ON CONFLICT DO NOTHING RETURNING ${now} AS clock`,
     readOccupancy: `SELECT lease.key, lease.claim, CAST(lease.version AS text) AS version, CAST(lease.expires AS text) AS expires,
   CAST(lease.clock AS text) AS clock, pg_catalog.count(CASE WHEN ${isAlive} THEN 1 END) AS others,
   CAST(pg_catalog.min(CASE WHEN ${isAlive} THEN holder.expires END) AS text) AS first,
@@ -115,18 +128,10 @@ FROM ${holders} AS mine WHERE lease.key = :key AND ${isLiveHolder(":claim")}`,
     async downgrade(run, bindings) {
       return (await run(downgrade, bindings)).affected > 0;
     },
-    leave: `WITH ${setLocal("synchronous_commit", "off")}${withNotify(`
-DELETE FROM ${holders} AS mine USING setting WHERE key = :key AND claim IN (:claims)`)}`,
-    // If the first statement did not lock the lease, another session may have changed it. The update then does nothing,
-    // and that session syncs the lease instead.
-    syncLease: `${lockLeaseIf(leases, isGroupClaim("claim"))}WITH ${setLocal("synchronous_commit", "off")}, seen AS (
-  SELECT claim, version, expires, (SELECT pg_catalog.max(other.expires) FROM ${holders} AS other
-    WHERE other.key = lease.key AND other.${group} = lease.claim HAVING pg_catalog.max(other.expires) > ${now}) AS last
-  FROM ${leases} AS lease WHERE key = :key AND ${isGroupClaim("claim")}
-)${withNotify(`
-UPDATE ${leases} AS lease SET claim = CASE WHEN seen.last IS NULL THEN '' ELSE seen.claim END, expires = coalesce(seen.last, ${emptyGroupExpiry})
-FROM setting, seen WHERE lease.key = :key AND lease.claim = seen.claim AND lease.version = seen.version
-  AND lease.expires = seen.expires AND lease.expires <> coalesce(seen.last, ${emptyGroupExpiry})`)}`,
+    leave,
+    syncLease: syncLease("true"),
+    // The lease is locked before the holders' rows, because the other order could deadlock with a renewal.
+    leaveAndSync: `${syncLease("other.claim NOT IN (:claims)")};\n${leave}`,
     addWaitingWriter: `INSERT INTO ${holders} AS mine (key, claim, ${group}, owner, token, expires)
 VALUES (:key, :claim, '${writerGroup}', '', 0, ${now} + ${ttl}) ${upsert}
 WHERE mine.${group} IN ('${writerGroup}', '${queueGroup}')`,

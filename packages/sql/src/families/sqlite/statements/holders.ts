@@ -85,7 +85,8 @@ WHERE lease.key = :key AND ${isLiveMember} AND mine.claim IN ${boundClaims} AND 
     ),
     index: `CREATE INDEX IF NOT EXISTS ${inSchema}"${holderTable(name)}_expires" ON "${holderTable(name)}" (key, ${group}, expires)`,
     unitsPerMs: 1n,
-    insertLease: `INSERT INTO ${leases} (key, claim, owner, version, expires) VALUES (:key, '', '', 0, 0) ON CONFLICT DO NOTHING`,
+    insertLease: `INSERT INTO ${leases} (key, claim, owner, version, expires) VALUES (:key, '', '', 0, 0)
+ON CONFLICT DO NOTHING RETURNING ${now} AS clock`,
     readOccupancy: `SELECT key, claim, CAST(version AS TEXT) AS version, CAST(expires AS TEXT) AS expires, CAST(clock AS TEXT) AS clock,
   ${ofMembers("count(*)")} AS others, CAST(${ofMembers("min(expires)")} AS TEXT) AS first, CAST(${ofMembers("max(expires)")} AS TEXT) AS last,
   CAST(${ofWriters("max(expires)", "<=")} AS TEXT) AS writers, ${ofWriters("count(*)", ">")} AS stale,
