@@ -1,4 +1,5 @@
 import { backoff, delay, monotonicNow } from "@dlock/core/adapter";
+import { revokedId } from "../../lock/leases/hold-table.js";
 import type { CompanionLeases } from "./companion-leases.js";
 
 const maxDelayMs = 100;
@@ -25,7 +26,7 @@ export async function isRolledBack(
       await delay(backoff(polls, maxDelayMs), { background: true, signal: watch.signal });
       if (watch.signal.aborted) return false;
       const last = await provider.lastAcquisition(key, deadline, nodeCondition).catch(() => undefined);
-      if (last !== undefined) return last.claim === claim;
+      if (last !== undefined) return last.claim === claim || last.claim === revokedId(claim);
     }
     return false;
   } finally {

@@ -45,6 +45,8 @@ export interface HoldTable {
 export interface AcquireResult {
   /** Undefined if the lease is not available. */
   readonly token: FencingToken | undefined;
+  /** True if the granted key is known to have had a row before. */
+  readonly isKnownKey?: boolean | undefined;
   /** The claim or holder group that holds the lease, if known. */
   readonly holder?: string | undefined;
   /** True if the lease is free and so old that a sweep may have locked its row. */

@@ -43,7 +43,7 @@ export function acquireOperation(table: PreparedTable): BatchOperation<Attempt, 
 
   async function take(run: RunStatement, attempt: Attempt, localDeadline: number): Promise<AcquireResult> {
     const [sentAt, deadline] = [monotonicNow(), table.clock.at(localDeadline)];
-    const { token, clock, holder, corrupt, isOld, isInsertedSeparately } = await statements.take(
+    const { token, clock, holder, corrupt, isOld, isKnownKey, isInsertedSeparately } = await statements.take(
       run,
       bindingsOf(attempt, deadline),
     );
@@ -51,7 +51,7 @@ export function acquireOperation(table: PreparedTable): BatchOperation<Attempt, 
     if (token !== undefined) {
       if (!isInsertedSeparately) emptyBatches = 0;
       isSuspended = emptyBatches > maxEmptyBatches;
-      return { token };
+      return { token, isKnownKey };
     }
     // The deadline had passed on the server's clock, which either jumped forward or was poorly estimated. Resend until
     // the deadline has passed on the local clock too.

@@ -1,6 +1,7 @@
 import type { CallLimits } from "../../families/contract/database.js";
 import type { RenewalBindings } from "../../families/contract/statements/leases.js";
 import { textOf } from "../../families/tables/stored-key.js";
+import { revokedId } from "./hold-table.js";
 import type { BatchOperation } from "./lease-batch.js";
 import type { PreparedTable } from "./prepared-table.js";
 import { mergeRenewals, renewalGroup } from "./renewal-batch.js";
@@ -42,7 +43,7 @@ export function updateOperation(
 
   return {
     runOne: async ({ key, claim, renewal }, limits) =>
-      (await table.query(singleSql, { key, claim, ...renewal }, limits)).affected === 1,
+      (await table.query(singleSql, { key, claim, revoked: revokedId(claim), ...renewal }, limits)).affected === 1,
     runAll: batchSql === undefined ? undefined : (leases, limits) => updateAll(batchSql, leases, limits),
     groupKey: ({ renewal }) => (renewal === undefined ? "" : renewalGroup(renewal)),
   };

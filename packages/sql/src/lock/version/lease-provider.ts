@@ -119,16 +119,16 @@ export class LeaseProvider implements VersionProvider {
   claimBehindQueue(request: ClaimRequest): LeaseClaim {
     checkRequest(this.guarantees, request);
     return new VersionClaim(
-      { ...this.#context, localHolds: undefined, readsQueueFirst: true, failsOverCapacity: true },
+      { ...this.#context, localHolds: undefined, readsQueueFirst: true, isForTransaction: true },
       request,
     );
   }
 
-  /** Like `claim`, but bypasses the queue. */
+  /** Like `claim`, for a transaction that bypasses the queue. */
   claimOutsideQueue(request: ClaimRequest): LeaseClaim {
     checkRequest(this.guarantees, request);
     return new VersionClaim(
-      { ...this.#context, localHolds: undefined, queues: undefined, failsOverCapacity: true },
+      { ...this.#context, localHolds: undefined, queues: undefined, isForTransaction: true },
       request,
     );
   }

@@ -35,8 +35,8 @@ export interface LeaseContext {
   readonly localHolds: LocalHolds | undefined;
   /** Whether a claim looks for waiters itself, instead of relying on the flag of the lease. */
   readonly readsQueueFirst?: boolean;
-  /** Whether the claim's caller takes every refusal for a held key, so that a crowded pool must be an error. */
-  readonly failsOverCapacity?: boolean;
+  /** Whether the claim gets a lease for a transaction, whose commit then ends it. */
+  readonly isForTransaction?: boolean;
 }
 
 /** The timeout for a call that has no deadline of its own. Core retries after it. */
@@ -78,6 +78,10 @@ export class TurnWait {
     const { groupPoller, leasePoller } = this.#context;
     const queuePoller = this.#entry?.isInQueue ? this.#queues?.poller : undefined;
     return (queuePoller ?? (this.#isShared ? groupPoller : leasePoller)).inFlightSince;
+  }
+
+  get usesQueue(): boolean {
+    return this.#queues !== undefined;
   }
 
   /** The priority with which the claim may acquire the lease now. */

@@ -71,6 +71,7 @@ export class VersionClaim implements LeaseClaim {
   #renewalsInFlight = 0;
   #lastTtl: number;
   #isLeftToExpire = false;
+  #isKnownKey = false;
   /** True once a release or a move to a ticket has been sent. */
   #mayHaveEndedHold = false;
   /** The token of the most recent hold. */
@@ -221,8 +222,9 @@ export class VersionClaim implements LeaseClaim {
       // unresponsive server.
       this.#mayHold ||= !isRetryable(error);
       if (this.#steps.released.aborted) return undefined;
-      // Core would count the error as an outage. A refusal is only true if the claim cannot hold the lease.
-      const waitsForCapacity = this.#request.join && !this.#context.failsOverCapacity;
+      // Core would count the error as an outage. A refusal is only true if the claim cannot hold the lease, and a
+      // transaction would take it for a held key.
+      const waitsForCapacity = this.#request.join && !this.#context.isForTransaction;
       this.isOverCapacity = waitsForCapacity && wasCrowdedOut(error) && !this.#mayHold && !this.#isOutcomeUnknown;
       if (this.isOverCapacity) return undefined;
       throw error;
@@ -243,6 +245,7 @@ export class VersionClaim implements LeaseClaim {
       this.#turnWait.recordTry(result);
       if (result.token === undefined) continue;
       this.#locations = [location];
+      this.#isKnownKey = result.isKnownKey === true;
       if (location.table === this.#context.leases) this.#context.localHolds?.recordGrant(this.#storedRequest, askedAt);
       return result.token;
     }
@@ -271,6 +274,7 @@ export class VersionClaim implements LeaseClaim {
   async #releaseLease(limits: CallLimits): Promise<void> {
     const { holders } = this.#context;
     if (this.#isLeftToExpire && this.#isIn(holders)) return holders.releaseExpired(this.#request, limits);
+    if (this.#context.isForTransaction) return this.#releaseAfterTransaction(limits);
     // With two locations, a late downgrade can move the hold between the two statements.
     const canProveLoss = !this.#mayHaveEndedHold && this.#locations.length === 1;
     this.#mayHaveEndedHold = true;
@@ -279,6 +283,16 @@ export class VersionClaim implements LeaseClaim {
     this.#mayHold = false;
     this.#context.queues?.onLocalRelease(this.#storedRequest.key);
     if (wasMissing && canProveLoss) this.missingAtRelease = await this.#explainMiss(limits);
+  }
+
+  /** A commit leaves no lease to release, so a miss needs no explanation. */
+  async #releaseAfterTransaction(limits: CallLimits): Promise<void> {
+    const { leases, queues } = this.#context;
+    await leases.releaseIfHeld(this.#request, limits);
+    this.#mayHold = false;
+    queues?.onLocalRelease(this.#storedRequest.key);
+    // A new key may be the sign of an emptied table. A claim that has read the queue has checked that already.
+    if (!this.#isKnownKey && !this.#turnWait.usesQueue) await leases.table.checkForReset();
   }
 
   /** Every grant leaves its token in the key's row for at least a day, so a missing or older row shows no other holder. */

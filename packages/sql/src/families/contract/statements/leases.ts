@@ -55,7 +55,7 @@ export interface LeaseStatements {
    * stall moves the lease only if `:version` and `:until` match the `token` and `expires` that its `holder` selects.
    */
   readonly transfer: string;
-  /** Releases the lease if it belongs to the claim. */
+  /** Releases the lease if it belongs to `:claim` or `:revoked`. */
   readonly release: string;
   /**
    * Releases the leases of the `:keys` that belong to one of the `:claims`, skipping locked rows like `renewAll`. If
@@ -193,6 +193,8 @@ export interface TakeResult {
   readonly isOld?: boolean | undefined;
   /** The fencing token, or `undefined` if the lease was not acquired. */
   readonly token?: bigint | undefined;
+  /** True if the granted key is known to have had a row before. */
+  readonly isKnownKey?: boolean | undefined;
   /** True if the key was new and needed a separate insert, which `takeAll` does not make. */
   readonly isInsertedSeparately?: boolean | undefined;
   /** The claim that holds the lease instead, if known. */

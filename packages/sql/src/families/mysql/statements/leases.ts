@@ -193,10 +193,11 @@ FROM ${table} WHERE \`key\` = ''`,
       }
       const hasInsertId = updated !== undefined && updated.affected > 0 && updated.insertId !== 0n;
       // On a server that has its own rules for insert IDs, only the row proves a grant.
-      if (hasInsertId && !server.hasStaleInsertId) return { token: updated.insertId };
-      const mayBeGranted = hasInsertId || updated?.affected === changedRow;
+      const isKnownKey = updated?.affected === changedRow;
+      if (hasInsertId && !server.hasStaleInsertId) return { token: updated.insertId, isKnownKey };
+      const mayBeGranted = hasInsertId || isKnownKey;
       const token = mayBeGranted ? await readToken(run, bindings, isLive) : undefined;
-      if (token !== undefined) return { token };
+      if (token !== undefined) return { token, isKnownKey };
       if (bindings.precedence === precedences.early) return {};
       // Without an insert ID, the reply for a new row looks like a refusal.
       const mayBeInserted = updated?.affected === 1;
@@ -290,7 +291,7 @@ WHERE \`key\` = :key AND claim = :claim AND expires > ${now} AND ${assertWritabl
 WHERE \`key\` = :key AND expires > ${now} AND ${beforeDeadline}
   AND (claim = :claim OR claim = :source AND ${canIncrement("version")}
     AND (${isClockRunning} OR version = CAST(:version AS SIGNED) AND expires = CAST(:until AS SIGNED)))`,
-    release: `UPDATE ${table} SET claim = '', expires = 0 WHERE \`key\` = :key AND claim = :claim AND ${assertWritable}`,
+    release: `UPDATE ${table} SET claim = '', expires = 0 WHERE \`key\` = :key AND claim IN (:claim, :revoked) AND ${assertWritable}`,
     releaseAll: `UPDATE (
   SELECT \`key\` FROM ${table} FORCE INDEX (PRIMARY) WHERE \`key\` IN (:keys) AND claim IN (:claims) LIMIT 1000 FOR UPDATE SKIP LOCKED
 ) AS own ${joined} ON lease.\`key\` = own.\`key\` SET lease.claim = '', lease.expires = 0 WHERE ${assertWritable}`,

@@ -272,7 +272,7 @@ FROM setting WHERE key = :key AND expires > ${now} AND ${beforeDeadline}
   AND (claim = :claim OR claim = :source AND ${canIncrement("version")})`,
     // A release does not wait for the disk. If a server crash undoes it, the lease simply expires.
     release: `WITH ${setLocal("synchronous_commit", "off")}${withNotify(`
-UPDATE ${table} AS lease SET claim = '', expires = 0 FROM setting WHERE key = :key AND claim = :claim`)}`,
+UPDATE ${table} AS lease SET claim = '', expires = 0 FROM setting WHERE key = :key AND claim IN (:claim, :revoked)`)}`,
     releaseAll: `WITH ${setLocal("synchronous_commit", "off")}, own AS (
   SELECT key AS ended, claim AS released FROM ${table} WHERE key IN (:keys) AND claim IN (:claims) FOR UPDATE SKIP LOCKED
 )

@@ -88,7 +88,7 @@ WHERE key = :key AND claim = :claim AND expires > ${now}`,
   owner = CASE WHEN claim = :claim THEN owner ELSE :owner END,
   claim = :claim
 WHERE key = :key AND expires > ${now} AND (claim = :claim OR claim = :source AND ${canIncrement("version")})`,
-    release: `UPDATE ${table} SET claim = '', expires = 0 WHERE key = :key AND claim = :claim`,
+    release: `UPDATE ${table} SET claim = '', expires = 0 WHERE key = :key AND claim IN (:claim, :revoked)`,
     last: `SELECT claim, owner, CAST(version AS TEXT) AS token FROM ${table} WHERE key = :key`,
     remaining: `SELECT key, expires - ${now} AS remaining FROM ${table}
 WHERE key IN (SELECT value FROM json_each(:keys))`,
