@@ -37,11 +37,12 @@ export class ArrivalOrder {
     this.#unserved = undefined;
   }
 
-  /** True if no waiter in another group has waited longer than this group's first waiter. */
-  isFirst({ waiters: [first] }: WaiterGroup): boolean {
+  /** True if no other group is led by a call that began before this group's first waiter joined the queue. */
+  isFirst(group: WaiterGroup): boolean {
+    const [first] = group.waiters;
     if (first === undefined) return false;
-    for (const { waiters } of this.#groups.values()) {
-      if ((waiters[0]?.order ?? first.order) < first.order) return false;
+    for (const other of this.#groups.values()) {
+      if (other !== group && (other.waiters[0]?.callNumber ?? first.id) < first.id) return false;
     }
     return true;
   }

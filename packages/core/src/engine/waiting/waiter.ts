@@ -53,8 +53,8 @@ export class Waiter {
   readonly #unsubscribe: (() => void) | undefined;
 
   constructor(request: LockRequest, createTimeoutError: () => LockError) {
-    this.#order = request.internal.order ?? this.id;
     this.request = request;
+    this.#order = this.callNumber;
     this.#createTimeoutError = createTimeoutError;
     this.deadline = request.waitTimeout === 0 ? Number.POSITIVE_INFINITY : this.since + request.waitTimeout;
     this.outcome = new Promise((resolve, reject) => {
@@ -73,10 +73,12 @@ export class Waiter {
     return Waiter.#nextNumber;
   }
 
-  /**
-   * The place in the key's queue. At first it is the `id`, except that all keys of a set have the number of the whole
-   * call. It is negative after `keepPlace`.
-   */
+  /** The `id`, except that all keys of a set have the number of the whole call. */
+  get callNumber(): number {
+    return this.request.internal.order ?? this.id;
+  }
+
+  /** The place in the key's queue. It is the `callNumber` at first, and negative after `keepPlace`. */
   get order(): number {
     return this.#order;
   }

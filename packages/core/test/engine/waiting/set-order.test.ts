@@ -54,6 +54,23 @@ test("a call keeps the place that it has inherited", async () => {
   expect(served).toEqual(["heir", "set"]);
 });
 
+test("a call that inherits a place does not stop the local hand-off to an earlier call", async () => {
+  await using locks = await createLocks("memory:");
+  const held = await locks.acquire("k");
+  const served: string[] = [];
+  const handoff = { local: 4 };
+  const running = [
+    locks.withLock("k", { handoff }, () => sleep(served.push("first"))),
+    locks.acquire("k", { waitTimeout: 5 }).catch(() => {}),
+    locks.withLock("k", { handoff }, () => served.push("second")),
+    locks.withLock("k", () => served.push("heir")),
+  ];
+  await sleep(10);
+  await held.release();
+  await Promise.all(running);
+  expect(served).toEqual(["first", "second", "heir"]);
+});
+
 test("an older set passes a newer set that has no place yet", async () => {
   await using locks = await createLocks("memory:");
   const held = [await locks.acquire("b"), await locks.acquire("a"), await locks.acquire("z")];
