@@ -8,8 +8,11 @@ import { families } from "./families.js";
 
 /** MySQL's ER_OPTION_PREVENTS_STATEMENT. */
 const forbiddenByOption = 1290;
-/** The codes with which Vitess reports a failure between its own parts. It uses them for permanent errors too. */
-const vitessCodes = [1105, 1815, 2002, 2003];
+/**
+ * The codes with which Vitess reports a failure between its own parts. It uses them for permanent errors too. 3024 is
+ * its query timeout, which it also reports for a statement that was already committing.
+ */
+const vitessCodes = [1105, 1815, 2002, 2003, 3024];
 /** Matches if a primary of Vitess is down or being replaced. It stops at a quote, after which a key may follow. */
 const vitessOutage =
   /^[^'"]*(?:no (?:healthy|available) tablet|is not serving|being resharded|in state (?:NOT_SERVING|SHUTTING_DOWN)|code = (?:Unavailable|Canceled)|Connection Closed|wrong tablet type|buffer (?:is )?full|VT1400[23])/;

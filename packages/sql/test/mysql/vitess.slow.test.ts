@@ -26,6 +26,10 @@ const outages = [
   [1105, `${target} vttablet: Connection Closed`],
   [2002, `${target} vttablet: rpc error: code = Unavailable desc = net.Dial(mysql.sock) to local server failed`],
 ] as const;
+const interruptions = [
+  [1815, `${target} vttablet: rpc error: code = Internal desc = stream terminated`],
+  [3024, `${target} vttablet: rpc error: code = Canceled desc = (errno 3024): Query execution was interrupted`],
+] as const;
 
 const isAcquisition = (sql: string): boolean => /INSERT INTO .*\nSELECT /.test(sql);
 
@@ -79,7 +83,7 @@ describe.each(servers)("a server that calls itself Vitess", (server) => {
     expect(failures).toBe(0);
   });
 
-  test.each([...outages, [1815, `${target} vttablet: rpc error: code = Internal desc = stream terminated`] as const])(
+  test.each([...outages, ...interruptions])(
     "may have granted the lease before it answers %i, %s",
     async (code, message) => {
       const [table, key] = [newTable(), newKey()];
