@@ -42,7 +42,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("a release on $
     await using locks = await createLocks(provider);
     const key = newKey();
     const [lost, kept] = [await locks.acquire(key, { limit: 2 }), await locks.acquire(key, { limit: 2 })];
-    await provider.evict(key, lost.fencingToken);
+    await provider.evict?.(key, lost.fencingToken);
     expect(await Promise.all([lost.release(), kept.release()])).toEqual([false, true]);
   });
 
@@ -58,17 +58,15 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("a release on $
       const trx = await application(database.url).transaction();
       await trx(table).where({ key: "k" }).forUpdate();
       const releasing = last.release();
-      const sessions = postgres
+      const waitingSessions = postgres
         ? "pg_stat_activity WHERE wait_event_type = 'Lock' AND query"
-        : "information_schema.processlist WHERE info";
-      await until(
-        async () =>
-          (
-            await database.query(
-              `SELECT 1 FROM ${sessions} LIKE '%${table}%FOR UPDATE%' AND ${postgres ? "true" : "id <> CONNECTION_ID()"}`,
-            )
-          ).length > 0,
-      ).finally(() => trx.commit());
+        : "information_schema.processlist WHERE id <> CONNECTION_ID() AND info";
+      const findRelease = `SELECT 1 FROM ${waitingSessions} LIKE '%${table}%FOR UPDATE%'`;
+      try {
+        await until(async () => (await database.query(findRelease)).length > 0);
+      } finally {
+        await trx.commit();
+      }
       expect(await releasing).toBe(true);
       expect(await heldLeases()).toEqual([]);
     },
