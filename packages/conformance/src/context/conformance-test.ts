@@ -31,6 +31,8 @@ export interface ConformanceTest {
    * True if the test needs a hold to expire. For holds without a lease, that requires a link that the test can freeze.
    */
   readonly needsExpiry?: boolean | undefined;
+  /** True if the test pauses a process with a POSIX signal. Windows skips it. */
+  readonly needsSignals?: boolean | undefined;
   /** Returns the guarantee that exempts a provider from this test, or `undefined` if the test applies. */
   readonly exempt?: ((guarantees: Guarantees) => string | undefined) | undefined;
   /** True if the test would disturb concurrent tests, or they would disturb its measurements. */
@@ -44,7 +46,7 @@ export interface ConformanceTest {
 
 /** Returns why the test does not apply to the backend, or `undefined` if it applies. */
 export function skipReason(test: ConformanceTest, harness: Harness): string | undefined {
-  if (test.id === "processes/stopped-holder" && process.platform === "win32") return "Windows has no SIGSTOP";
+  if (test.needsSignals && process.platform === "win32") return "Windows has no SIGSTOP";
   const exemption = test.exempt?.(harness.guarantees);
   if (exemption !== undefined) return `guarantees ${exemption}`;
   const lacking = [test.offer ?? []].flat().find((offer) => !offers(harness, offer));

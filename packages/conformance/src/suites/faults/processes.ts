@@ -73,6 +73,7 @@ export const processes: readonly ConformanceTest[] = [
     title:
       "a process that is paused beyond its ttl does no work after the next holder's grant, and its late release does not affect that holder",
     needs: ["spawn"],
+    needsSignals: true,
     async run(context) {
       const [holder, peer] = [await spawn(context), await context.peer()];
       const key = context.key();
