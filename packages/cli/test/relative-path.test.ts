@@ -27,13 +27,20 @@ async function output(cwd: string, args: readonly string[], variables = {}): Pro
 const warning = "is relative to the working directory";
 const succeed = ["--", process.execPath, "--version"];
 
-test.for([["doctor"], ["run", "k", ...succeed], ["once", "k", "--every", "1h", ...succeed]])(
-  "in a subfolder, dlock %s names the SQLite file that a relative path opens",
-  async (args, { skip }) => {
-    skip(process.platform === "win32" && args[0] !== "doctor", "dlock runs no commands on Windows");
-    const { src } = setUp();
-    expect(await output(src, args)).toContain(`${warning}, so this process uses ${join(src, "locks.db")}.`);
-  },
+async function expectFileNamedInSubfolder(args: string[]): Promise<void> {
+  const { src } = setUp();
+  expect(await output(src, args)).toContain(`${warning}, so this process uses ${join(src, "locks.db")}.`);
+}
+
+test("in a subfolder, dlock doctor names the SQLite file that a relative path opens", () =>
+  expectFileNamedInSubfolder(["doctor"]));
+
+// On Windows, `dlock run` and `dlock once` refuse to run.
+test.skipIf(process.platform === "win32").for([
+  ["run", "k", ...succeed],
+  ["once", "k", "--every", "1h", ...succeed],
+])("in a subfolder, dlock %s names the SQLite file that a relative path opens", (args) =>
+  expectFileNamedInSubfolder(args),
 );
 
 test("a variable that the file expands counts as part of it, also in a named backend behind a link", async () => {

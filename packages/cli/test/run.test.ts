@@ -6,10 +6,8 @@ import { shell } from "./shell.js";
 
 const sh = (script: string) => ["--", "sh", "-c", script];
 
-// On Windows, `dlock run` and `dlock once` refuse to run, and there is no sh.
-const isWindows = process.platform === "win32";
-
-describe.skipIf(isWindows)("dlock run", () => {
+// On Windows, `dlock run` refuses to run.
+describe.skipIf(process.platform === "win32")("dlock run", () => {
   test("the command gets stdin, its arguments, the key and the token, and dlock exits with its status", async () => {
     const url = sqlite();
     const script = 'echo "$DLOCK_KEY $DLOCK_FENCING_TOKEN $1"; cat; echo said >&2; exit 7';
@@ -114,21 +112,29 @@ describe.skipIf(isWindows)("dlock run", () => {
   });
 });
 
-test.skipIf(isWindows)("an error with its own message keeps it, after the name of the configuration file", async () => {
-  const files = { "locks.json": JSON.stringify({ backends: { a: { migrate: { from: "a", to: "memory:" } } } }) };
-  expect(await shell("$DLOCK list --config locks.json", files)).toBe(
-    "dlock: locks.json: backends.a contains a circular reference (a → a). Remove one of these references.",
-  );
-});
+// Windows has no sh.
+test.skipIf(process.platform === "win32")(
+  "an error with its own message keeps it, after the name of the configuration file",
+  async () => {
+    const files = { "locks.json": JSON.stringify({ backends: { a: { migrate: { from: "a", to: "memory:" } } } }) };
+    expect(await shell("$DLOCK list --config locks.json", files)).toBe(
+      "dlock: locks.json: backends.a contains a circular reference (a → a). Remove one of these references.",
+    );
+  },
+);
 
-test.skipIf(isWindows)("dlock once runs the command in the first process of a tick only", async () => {
-  const url = sqlite();
-  const tick = () => dlock(url, "once", "k", "--every", "1h", ...sh("echo ran; exit 3"));
-  expect(await tick()).toEqual({ status: 3, stdout: "ran\n", stderr: "" });
-  expect(await tick()).toEqual({ status: 0, stdout: "", stderr: "" });
-});
+// On Windows, `dlock once` refuses to run.
+test.skipIf(process.platform === "win32")(
+  "dlock once runs the command in the first process of a tick only",
+  async () => {
+    const url = sqlite();
+    const tick = () => dlock(url, "once", "k", "--every", "1h", ...sh("echo ran; exit 3"));
+    expect(await tick()).toEqual({ status: 3, stdout: "ran\n", stderr: "" });
+    expect(await tick()).toEqual({ status: 0, stdout: "", stderr: "" });
+  },
+);
 
-test.runIf(isWindows)("dlock run and dlock once refuse Windows", async () => {
+test.runIf(process.platform === "win32")("dlock run and dlock once refuse Windows", async () => {
   const refusal = { status: 125, stderr: expect.stringContaining("not on Windows") };
   expect(await dlock(sqlite(), "run", "k", "--", "node", "-v")).toMatchObject(refusal);
   expect(await dlock(sqlite(), "once", "k", "--every", "1h", "--", "node", "-v")).toMatchObject(refusal);

@@ -7,9 +7,6 @@ import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 
-/** Windows has no POSIX permissions, so dlock loads no file above the project there. Symbolic links need a privilege. */
-const posixTest = test.skipIf(process.platform === "win32");
-
 let root: string;
 beforeEach(async () => {
   root = await realpath(await mkdtemp(join(tmpdir(), "dlock-search-")));
@@ -116,7 +113,8 @@ test("a file below the package.json, nearer to the program, comes first", async 
   });
 });
 
-posixTest.each(Object.entries(modules))(
+// Windows has no POSIX permissions, so dlock loads no file above the project there.
+test.skipIf(process.platform === "win32").each(Object.entries(modules))(
   "a .%s file above the nearest package.json is used if no other user could have put it there, and named with the fix",
   async (kind, content) => {
     // A workspace: the package has a package.json of its own, the configuration lies in the root.
@@ -163,7 +161,8 @@ async function changed(name: string, change: (path: string) => Promise<void>): P
   return join(root, name);
 }
 
-posixTest.each(Object.entries(unsafe))(
+// Windows has no POSIX permissions, so dlock loads no file above the project there.
+test.skipIf(process.platform === "win32").each(Object.entries(unsafe))(
   "%s: what is above the nearest package.json is not run, but named with the remedy",
   async (_, makeUntrusted) => {
     await writeFiles({ "dlock.config.mjs": modules.mjs, "packages/x/package.json": "{}" });
@@ -188,20 +187,30 @@ test("a system without POSIX permissions skips a file above the project, and doe
   expect(refused).toContain(why);
 });
 
-posixTest("two files in one folder are an error, unless another user may have put them there", async () => {
-  await writeFiles({ "dlock.config.json": config, "dlock.config.mjs": modules.mjs, "app/package.json": "{}" });
-  for (const folder of ["", "app"]) {
-    expect((await runIn(folder)).refused).toMatch(/dlock\.config\.json and dlock\.config\.mjs.*Keep only one of them/);
-  }
-  await chmod(root, 0o777);
-  expect((await runIn("app")).received).toMatchObject([["CONFIG_BEYOND", expect.any(String)]]);
-});
+// Windows has no POSIX permissions, so dlock loads no file above the project there.
+test.skipIf(process.platform === "win32")(
+  "two files in one folder are an error, unless another user may have put them there",
+  async () => {
+    await writeFiles({ "dlock.config.json": config, "dlock.config.mjs": modules.mjs, "app/package.json": "{}" });
+    for (const folder of ["", "app"]) {
+      expect((await runIn(folder)).refused).toMatch(
+        /dlock\.config\.json and dlock\.config\.mjs.*Keep only one of them/,
+      );
+    }
+    await chmod(root, 0o777);
+    expect((await runIn("app")).received).toMatchObject([["CONFIG_BEYOND", expect.any(String)]]);
+  },
+);
 
-posixTest("without a package.json, the search stops at the working directory", async () => {
-  await writeFiles({ "dlock.config.json": config, "deep/x.js": "" });
-  expect((await runIn("")).received).toMatchObject([["CONFIG_FOUND", expect.not.stringContaining("above")]]);
-  expect((await runIn("deep")).received).toMatchObject([["CONFIG_FOUND", expect.stringContaining("above")]]);
-});
+// Windows has no POSIX permissions, so dlock loads no file above the project there.
+test.skipIf(process.platform === "win32")(
+  "without a package.json, the search stops at the working directory",
+  async () => {
+    await writeFiles({ "dlock.config.json": config, "deep/x.js": "" });
+    expect((await runIn("")).received).toMatchObject([["CONFIG_FOUND", expect.not.stringContaining("above")]]);
+    expect((await runIn("deep")).received).toMatchObject([["CONFIG_FOUND", expect.stringContaining("above")]]);
+  },
+);
 
 test("a missing configuration is reported without a guess, and an explicit one skips the search", async () => {
   await writeFiles({ "app/package.json": "{}" });
@@ -213,7 +222,8 @@ test("a missing configuration is reported without a guess, and an explicit one s
   expect(await runIn("app", { DLOCK_URL: "memory:" })).toEqual({ received: [] });
 });
 
-posixTest("a symlinked working directory is searched at its target", async () => {
+// On Windows, a symbolic link needs a privilege.
+test.skipIf(process.platform === "win32")("a symlinked working directory is searched at its target", async () => {
   await writeFiles({ "real/package.json": "{}", "real/dlock.config.json": config, "other/package.json": "{}" });
   await symlink(join(root, "real"), join(root, "other/link"));
   expect((await runIn("other/link")).received).toMatchObject([
@@ -221,19 +231,24 @@ posixTest("a symlinked working directory is searched at its target", async () =>
   ]);
 });
 
-posixTest("a nearer file that is a broken link is rejected instead of falling back to a parent", async () => {
-  await writeFiles({ "package.json": "{}", "dlock.config.json": config, "app/x.js": "", "job/x.js": "" });
-  await symlink(join(root, "missing.json"), join(root, "app/dlock.config.json"));
-  await symlink("dlock.config.json", join(root, "job/dlock.config.json"));
-  for (const folder of ["app", "job"]) {
-    const { refused } = await runIn(folder);
-    expect(refused).toMatch(
-      /configuration file: "dlock\.config\.json" is not accepted; expected a file that can be read/,
-    );
-  }
-});
+// On Windows, a symbolic link needs a privilege.
+test.skipIf(process.platform === "win32")(
+  "a nearer file that is a broken link is rejected instead of falling back to a parent",
+  async () => {
+    await writeFiles({ "package.json": "{}", "dlock.config.json": config, "app/x.js": "", "job/x.js": "" });
+    await symlink(join(root, "missing.json"), join(root, "app/dlock.config.json"));
+    await symlink("dlock.config.json", join(root, "job/dlock.config.json"));
+    for (const folder of ["app", "job"]) {
+      const { refused } = await runIn(folder);
+      expect(refused).toMatch(
+        /configuration file: "dlock\.config\.json" is not accepted; expected a file that can be read/,
+      );
+    }
+  },
+);
 
-posixTest("a package.json that is a broken link still ends the search", async () => {
+// On Windows, a symbolic link needs a privilege.
+test.skipIf(process.platform === "win32")("a package.json that is a broken link still ends the search", async () => {
   await writeFiles({ "package.json": "{}", "dlock.config.json": config, "app/x.js": "" });
   await symlink(join(root, "missing.json"), join(root, "app/package.json"));
   expect((await runIn("app")).received).toMatchObject([["CONFIG_FOUND", expect.stringContaining("above")]]);
