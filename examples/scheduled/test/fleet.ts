@@ -16,9 +16,9 @@ export async function fleet({ onTestFinished }: TestContext) {
   onTestFinished(() => locks.close().finally(() => rmSync(folder, { recursive: true, force: true })));
 
   /** Resolves when the instance has printed its first line. */
-  async function start(program: string, env: Record<string, string> = {}) {
+  async function start(program: string) {
     const path = fileURLToPath(new URL(program, import.meta.url));
-    const child = spawn(process.execPath, [path], { env: { ...process.env, ...env, DLOCK_URL: url } });
+    const child = spawn(process.execPath, [path], { env: { ...process.env, DLOCK_URL: url } });
     onTestFinished(() => void child.kill("SIGKILL"));
     let errors = "";
     child.stderr.on("data", (chunk) => (errors += chunk));

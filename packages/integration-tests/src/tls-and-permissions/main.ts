@@ -1,4 +1,4 @@
-// Writes what each backend prints into tools/tls-and-permissions/outputs: all rows, or those named.
+// Writes what each backend prints into test/tls-and-permissions/outputs: all rows, or those named.
 import { StallMonitor } from "@dlock/conformance";
 import { writeOutputs } from "./outputs.js";
 import { rows, runRow } from "./rows.js";

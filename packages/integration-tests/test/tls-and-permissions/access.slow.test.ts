@@ -1,15 +1,15 @@
 import { startRedis } from "@dlock/testbed";
 import { describe, expect, test } from "vitest";
-import { Client } from "../src/client.js";
-import { measure } from "../src/measure.js";
-import { outputsOf, readOutputs } from "../src/outputs.js";
-import { rows, runRow } from "../src/rows.js";
+import { Client } from "../../src/tls-and-permissions/client.js";
+import { measure } from "../../src/tls-and-permissions/measure.js";
+import { outputsOf, readOutputs } from "../../src/tls-and-permissions/outputs.js";
+import { rows, runRow } from "../../src/tls-and-permissions/rows.js";
 
 /** The time limit for an error. It grows to twenty times the slowest successful connection of the run. */
 const soon = 2_500;
 
 describe.each(rows)("$name", (row) => {
-  test("prints the expected output promptly and leaks no secret (update it with pnpm --filter tls-and-permissions start)", async () => {
+  test("prints the expected output promptly and leaks no secret (update it with pnpm --filter integration-tests update-outputs)", async () => {
     for (const { backend, outcomes } of await runRow(row)) {
       const those = (odd: (outcome: (typeof outcomes)[number]) => boolean) =>
         outcomes.filter(odd).map(({ column, what, ms, leaks }) => ({ backend, column, what, ms, leaks }));

@@ -42,7 +42,9 @@ export async function startPostgresRow(certificates: Certificates): Promise<Serv
   const all = [secure, mutualTls, outdated, plain];
   return {
     backends: [backendsOf("version"), backendsOf("advisory")],
-    stop: async () => void (await Promise.all(all.map(({ database }) => database.stop()))),
+    async stop() {
+      await Promise.all(all.map(({ database }) => database.stop()));
+    },
   };
 }
 

@@ -19,5 +19,5 @@ export function writeOutputs(backend: string, outcomes: readonly Outcome[]): Pro
 }
 
 function fileOf(backend: string): URL {
-  return new URL(`../outputs/${backend.replaceAll(/\W/g, "-")}.txt`, import.meta.url);
+  return new URL(`../../test/tls-and-permissions/outputs/${backend.replaceAll(/\W/g, "-")}.txt`, import.meta.url);
 }

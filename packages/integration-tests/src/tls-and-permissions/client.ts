@@ -20,9 +20,9 @@ export class Client {
   /** `trusted`: the path of a PEM file with an authority that Node trusts besides its own. */
   constructor(trusted?: string) {
     const env = { ...process.env, ...(trusted && { NODE_EXTRA_CA_CERTS: trusted }) };
-    const program = fileURLToPath(new URL("../dist/client-program.js", import.meta.url));
+    const program = fileURLToPath(new URL("../../dist/tls-and-permissions/client-program.js", import.meta.url));
     this.#child = fork(program, { env, execArgv: [], stdio: ["ignore", "ignore", "pipe", "ipc"] });
-    this.#child.stderr?.on("data", (data: Buffer) => void this.#stderr.push(String(data)));
+    this.#child.stderr?.on("data", (data: Buffer) => this.#stderr.push(String(data)));
   }
 
   /** Rejects if the process exits instead of replying. */

@@ -47,6 +47,8 @@ export async function startMysqlRow(family: "mariadb" | "mysql", certificates: C
   };
   return {
     backends: [backendOf("version"), backendOf("advisory")],
-    stop: async () => void (await Promise.all([secure.stop(), outdated.stop(), plain.stop()])),
+    async stop() {
+      await Promise.all([secure.stop(), outdated.stop(), plain.stop()]);
+    },
   };
 }

@@ -20,7 +20,7 @@ export class Relay {
     const sockets = new Set<Socket>();
     const server = createServer((client) => {
       const upstream = connect(target, "127.0.0.1");
-      client.on("data", (data: Buffer) => void recorded.push(data));
+      client.on("data", (data: Buffer) => recorded.push(data));
       for (const [one, other] of [
         [client, upstream],
         [upstream, client],

@@ -6,7 +6,9 @@ import { createLocks } from "@dlock/core";
 import type { Entry } from "./case.js";
 import type { Reply } from "./client.js";
 
-process.on("message", (entry: Entry) => void tryOnce(entry).then((reply) => process.send?.(reply)));
+process.on("message", (entry: Entry) => {
+  void tryOnce(entry).then((reply) => process.send?.(reply));
+});
 
 /** On a busy machine, several handshakes can exceed the one-second default timeout of a quorum member. */
 const quorumOptions = { memberTimeout: 20_000 };

@@ -12,8 +12,8 @@ export class Instance {
   #onBegan = (): void => {};
 
   constructor(url: string) {
-    const options = { env: { ...process.env, DLOCK_URL: url }, execArgv: ["--expose-gc"] };
-    this.#child = fork(new URL("child/instance.mjs", import.meta.url), options);
+    const env = { ...process.env, DLOCK_URL: url, DLOCK_FAIL_ON_WARNING: "true" };
+    this.#child = fork(new URL("child/instance.mjs", import.meta.url), { env, execArgv: ["--expose-gc"] });
     this.#child.on("message", ({ id, outcome, began }: { id: number; outcome: unknown; began?: true }) => {
       if (began) this.#onBegan();
       else this.#pending.get(id)?.(outcome);

@@ -1,16 +1,45 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { createLocks } from "@dlock/core";
 import { describe, test, type TestContext } from "vitest";
-import { fleet } from "./fleet.js";
 
+const program = fileURLToPath(new URL("child/ticking.mjs", import.meta.url));
 const hour = 3_600_000;
 
-async function service(context: TestContext) {
-  const { locks, start } = await fleet(context);
-  async function startInstance(env: Record<string, string> = {}) {
-    const started = await start("child/ticking.mjs", env);
-    const send = (line: string) => (started.child.stdin.write(`${line}\n`), started.line());
-    const tick = (options: { period: number; ttl?: number; stops?: boolean }) => send(JSON.stringify(options));
-    return { ...started, tick, finish: () => send("finish") };
+/** Creates a backend for one test, and a function that starts instances on it. Both are cleaned up after the test. */
+async function service({ onTestFinished }: TestContext) {
+  const folder = mkdtempSync(join(tmpdir(), "dlock-jobs-"));
+  const url = `sqlite:${join(folder, "locks.db")}`;
+  const locks = await createLocks(url, { connect: true });
+  onTestFinished(() => locks.close().finally(() => rmSync(folder, { recursive: true, force: true })));
+
+  /** Resolves when the instance is ready. */
+  async function startInstance(variables: Record<string, string> = {}) {
+    const env = { ...process.env, ...variables, DLOCK_URL: url, DLOCK_FAIL_ON_WARNING: "true" };
+    const child = spawn(process.execPath, [program], { env });
+    onTestFinished(() => void child.kill("SIGKILL"));
+    let errors = "";
+    child.stderr.on("data", (chunk) => (errors += chunk));
+    const closed = once(child, "close");
+    const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
+    const nextLine = async () => ((await lines.next()).value as string | undefined) ?? `ended: ${errors}`;
+    function send(line: string): Promise<string> {
+      child.stdin.write(`${line}\n`);
+      return nextLine();
+    }
+    await nextLine();
+    return {
+      child,
+      tick: (options: { period: number; ttl?: number; stops?: boolean }) => send(JSON.stringify(options)),
+      finish: () => send("finish"),
+      errors: () => closed.then(() => errors),
+    };
   }
   return { locks, startInstance };
 }

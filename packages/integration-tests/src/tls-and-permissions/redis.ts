@@ -79,7 +79,9 @@ export async function startRedisRow(name: string, certificates: Certificates): P
     },
     certificates,
   );
-  const stop = async (): Promise<void> => void (await Promise.all([secure.stop(), mutualTls.stop(), outdated.stop()]));
+  async function stop(): Promise<void> {
+    await Promise.all([secure.stop(), mutualTls.stop(), outdated.stop()]);
+  }
   return { backends: [{ name, cases }], stop };
 }
 
