@@ -10,6 +10,7 @@ const filesIn = (folder, ending) =>
 
 /** Titles of tests that would cost too much for each mutant. Some start a process, in which no mutant is active. */
 const slow = [
+  "node-cron ",
   "a process that",
   "a holder that dies",
   "1,000 local waiters",
