@@ -107,8 +107,9 @@ test.each([1, 2, 3, 4, 5])(
         const task = () => {
           // Readers that hold the lock together are served at the same time.
           const earlier = queue.slice(0, queue.indexOf(entry));
-          if (earlier.some((other) => mode === "exclusive" || other.mode === "exclusive"))
+          if (earlier.some((other) => mode === "exclusive" || other.mode === "exclusive")) {
             passed.push(`${round}/${call}`);
+          }
           queue.splice(queue.indexOf(entry), 1);
           return sleep(holdMs);
         };
