@@ -85,8 +85,9 @@ export class PreparedTable {
   }
 
   /**
-   * Warns if the table was emptied. Only holders and waiters that miss their lease call this, so that a test suite can
-   * truncate the table between tests without extra statements or warnings. Never rejects.
+   * Warns if the table was emptied. Only holders and waiters that miss their lease call this, and transactions whose
+   * key may be new, so that a test suite can truncate the table between other tests without extra statements or
+   * warnings. Never rejects.
    */
   checkForReset(): Promise<void> {
     this.#resetCheck ??= this.#ensureLayout({ deadline: monotonicNow() + resetCheckTimeoutMs })
