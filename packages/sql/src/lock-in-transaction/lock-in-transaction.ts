@@ -1,7 +1,8 @@
-import { LockBackendError, type Locks, type LockStatus, type Signal } from "@dlock/core";
+import { LockBackendError, LockConfigError, type Locks, type LockStatus, type Signal } from "@dlock/core";
 import { checkDuration, checkFields, checkKey, checkOneOf, monotonicNow } from "@dlock/core/adapter";
 import { checkKeysOption, defaultTable, type SqlOptions } from "../config/options.js";
-import { type Strategy } from "../families/contract/database.js";
+import { type Strategy, strategyNames } from "../families/contract/database.js";
+import type { ServerFamily } from "../families/contract/server-family.js";
 import { isExecutor, type SqlExecutor } from "../families/contract/sql-executor.js";
 import type { SqlProvider } from "../lock/strategy/sql-provider.js";
 import { checkTable } from "../families/tables/table-name.js";
@@ -10,9 +11,9 @@ import { type ApplicationTransaction, noOpenTransactionError } from "../executor
 import { shareLeases } from "./version/companion-leases.js";
 import { checkSameDatabase } from "./same-database.js";
 import { whileWaiting } from "./waiting-transactions.js";
-import { lockAdvisory } from "./steps/direct-lock.js";
-import { lockLease } from "./version/transaction-lease.js";
-import { lockRow } from "./for-update/transaction-row-lock.js";
+import { lockPostgresAdvisory, lockPostgresLease, lockPostgresRow } from "./postgres-locks.js";
+import { lockMysqlLease, lockSqliteLease } from "./version/transaction-lease.js";
+import { lockMysqlRow } from "./for-update/mysql-row.js";
 import { TransactionRunner } from "../executors/transaction-runner.js";
 import { guardPgPool } from "../executors/pg-errors.js";
 import { checkSameFile, resolveLocksOption } from "./locks-option.js";
@@ -50,10 +51,9 @@ export interface TransactionLockOptions {
 }
 
 type Acquire = (trx: TransactionRunner, wait: TransactionWait) => Promise<void>;
-const acquireByStrategy: Readonly<Record<Strategy, Acquire>> = {
-  version: lockLease,
-  "for-update": lockRow,
-  advisory: lockAdvisory,
+const acquireOnServer: Readonly<Record<ServerFamily["name"], Readonly<Record<Strategy, Acquire>>>> = {
+  postgres: { version: lockPostgresLease, "for-update": lockPostgresRow, advisory: lockPostgresAdvisory },
+  mysql: { version: lockMysqlLease, "for-update": lockMysqlRow, advisory: refuseMysqlAdvisory },
 };
 
 /**
@@ -90,7 +90,7 @@ export async function lockInTransaction(
   if (isExecutor(trx) && trx.transaction === undefined) await trx.checkTransaction?.();
   const runner = new TransactionRunner(trx, parts);
   if (fileProvider !== undefined) await checkSameFile(runner, fileProvider);
-  checkOneOf("strategy", strategy, runner.family.strategies);
+  checkOneOf("strategy", strategy, runner.server === undefined ? ["version"] : strategyNames);
   const keys = parts?.settings.keys ?? checkKeysOption(tableOptions.keys, strategy);
   if (schema !== undefined) runner.family.checkSchema(schema);
   checkDuration("waitTimeout", waitTimeout, 0, checkKey(fullKey));
@@ -102,7 +102,8 @@ export async function lockInTransaction(
   const { lockedKeys } = transactionState(runner);
   const isAbortable = signal !== undefined;
   const wait = { key: fullKey, table: checkTable(table), schema, keys, waitTimeout, deadline, signal, isAbortable };
-  const take = (until: Signal | undefined) => acquireByStrategy[strategy](runner, { ...wait, signal: until });
+  const acquire = runner.server === undefined ? lockSqliteLease : acquireOnServer[runner.server.name][strategy];
+  const take = (until: Signal | undefined) => acquire(runner, { ...wait, signal: until });
   try {
     if (pool === undefined || waitTimeout === 0) await take(signal);
     else await whileWaiting(pool, { key: fullKey, inspect: () => holdersOf(runner, wait, strategy) }, signal, take);
@@ -112,6 +113,12 @@ export async function lockInTransaction(
   lockedKeys.add(fullKey);
   // If the transaction has ended in the meantime, the lock is already free again.
   if (!(await runner.isOpen())) throw noOpenTransactionError();
+}
+
+async function refuseMysqlAdvisory(_trx: TransactionRunner, { key }: TransactionWait): Promise<void> {
+  const accepted =
+    "another strategy: MySQL and MariaDB release a GET_LOCK lock when the connection ends, not when the transaction ends";
+  throw new LockConfigError("strategy", "advisory", accepted, key);
 }
 
 /** Resolves with the lock's holders, or with `undefined` if there is no provider that could report them. */

@@ -1,9 +1,12 @@
-import type { Strategy } from "./database.js";
 import type { Codes } from "./failure-codes.js";
 import type { QuerySession } from "./session.js";
 import type { SqlAnswer, SqlExecutor } from "./sql-executor.js";
 
-/** A lock that an application transaction acquires on its own connection and holds until the transaction ends. */
+/**
+ * A lock that an application transaction acquires on its own connection and holds until the transaction ends. MySQL
+ * cannot have one: a transaction keeps every row lock until it ends, even on a lease that turns out to be held, and
+ * reading the row first would pin its snapshot.
+ */
 export interface InTransactionLock {
   /**
    * Acquires the lock if it is free or the transaction already holds it, and returns a row on success. A standby would
@@ -56,54 +59,12 @@ export interface LockDomain {
   readonly database: string | undefined;
 }
 
-/** Support for databases that allow only one writing transaction at a time. */
-interface SingleWriter {
-  /**
-   * Acquires the database's write lock for a transaction. `table` must be quoted. Rejects if other connections keep the
-   * write lock until the monotonic `deadline`. Rejects with `LockConfigError` if the transaction has read an outdated
-   * snapshot and can therefore no longer write.
-   */
-  takeWriteLock(connection: unknown, table: string, deadline: number): Promise<void>;
-  /** Returns a statement that selects the holder of a lease. Its only placeholder is the key. */
-  findHolder(table: string): string;
-}
-
-/**
- * Builds locks that a transaction acquires on its own connection, so that no second connection is needed. In each
- * method, `table` is a quoted, schema-qualified name.
- */
-interface InTransactionLocks {
-  /** Selects the `name` of each schema that contains a given table. Its only placeholder is the table name. */
-  readonly tables: string;
-  /** Returns the lock for the `version` strategy: a row lock on a free lease. */
-  lease(table: string, key: string): InTransactionLock;
-  /** Returns the lock for the `for-update` strategy. `turnstile` is the ID of the advisory lock that guards the row. */
-  row(table: string, key: string, turnstile: string): InTransactionLock;
-  /** Returns the lock for the `advisory` strategy. */
-  advisory(advisory: string): InTransactionLock;
-}
-
 /** Support for multi-primary clusters, in which each node knows only the row locks of its own transactions. */
 interface ClusterStatements {
   /** Detection queries. The server is a cluster node if any of them returns a `Value` other than 0 or ON. */
   readonly find: readonly string[];
   /** An SQL expression for the node's name. */
   readonly name: string;
-}
-
-/** The statements with which a transaction blocks on a row lock. */
-interface RowWaitStatements {
-  /** Returns a row if a wait that times out leaves the transaction intact. */
-  readonly isHarmless: string;
-  /**
-   * Locks the row of a lease, and fails after `timeoutMs`. `table` must be quoted, and the only placeholder is the key.
-   * It sets nothing in the session: after a user variable, ProxySQL refuses the connection's reads from a replica.
-   */
-  lock(table: string, timeoutMs: number): string;
-  /** The codes of a wait that has timed out. */
-  readonly timeoutCodes: Codes;
-  /** An SQL condition that is true for an expired lease. */
-  readonly isExpired: string;
 }
 
 /** Support for servers that let some accounts write on a replica. */
@@ -120,8 +81,6 @@ interface WriteGuard {
 
 /** Everything that dlock needs to know about a database family to acquire a lock in an application transaction. */
 export interface TransactionFamily {
-  /** The strategies that support locking in a transaction. */
-  readonly strategies: readonly Strategy[];
   /** Validates and returns a schema name. Throws `LockConfigError` if that schema could not hold dlock's tables. */
   checkSchema(schema: unknown): string;
   /** Converts a key to the form in which the tables store it. */
@@ -139,7 +98,12 @@ export interface TransactionFamily {
    * no error, and the statement simply does not find the row.
    */
   isBehindSnapshot(error: unknown): boolean;
-  readonly singleWriter?: SingleWriter;
+  /**
+   * Acquires the write lock of a database that allows only one writing transaction at a time. `table` must be quoted.
+   * Rejects if other connections keep the write lock until the monotonic `deadline`. Rejects with `LockConfigError` if
+   * the transaction has read an outdated snapshot and can therefore no longer write.
+   */
+  takeWriteLock?(connection: unknown, table: string, deadline: number): Promise<void>;
   readonly writeGuard?: WriteGuard;
   /** A statement that notifies waiters when the transaction commits. Its placeholders are the table and the key. */
   readonly notify?: string;
@@ -158,16 +122,9 @@ export interface TransactionFamily {
    * the whole transaction need this check. `run` uses `?` placeholders.
    */
   checkPrivileges?(run: SqlExecutor["run"], schema: string, table: string, key: string): Promise<void>;
-  /**
-   * Omitted if the database cannot support these locks. That is the case if a transaction keeps every row lock until it
-   * ends, even on a lease that turns out to be held, and if reading the row first would pin its snapshot.
-   */
-  readonly inTransactionLocks?: InTransactionLocks;
   /** Finds out where a session's locks are, with statements that need no privilege. Omitted for a file. */
   findLockDomain?(query: QuerySession): Promise<LockDomain>;
   readonly nodes?: ClusterStatements;
-  /** Omitted if the family waits through `inTransactionLocks` instead. */
-  readonly rowWait?: RowWaitStatements;
   /**
    * Selects the isolation level without taking a snapshot. Omitted if a transaction that waited for a lock always sees
    * what the previous holder committed.

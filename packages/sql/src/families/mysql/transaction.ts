@@ -1,4 +1,3 @@
-import { strategyNames } from "../contract/database.js";
 import type { TransactionFamily } from "../contract/transaction-family.js";
 import { storedKey } from "../tables/stored-key.js";
 import { hasCode } from "../transport/error-code.js";
@@ -8,8 +7,6 @@ import { findLockDomain } from "./lock-domain.js";
 import { checkMysqlSchema, quoteWithBackticks } from "./names.js";
 import { assertWritable, logsStatements, runUnlessReplica, withoutGuard } from "./read-only.js";
 import { isInTransaction } from "./transaction-check.js";
-import { now } from "./statements/leases.js";
-import { rowStaysLocked, selectWithin } from "./statements/lock-rows.js";
 
 /** The protocol's SERVER_STATUS_IN_TRANS flag, which is set while the session is in a transaction. */
 export const inTransactionFlag = 1;
@@ -31,7 +28,6 @@ interface OkPacket {
  * fails the read of a row that the previous holder has changed.
  */
 export const mysqlTransactions: TransactionFamily = {
-  strategies: strategyNames,
   checkSchema: checkMysqlSchema,
   // Send bytes, so that the key does not depend on the connection's character set.
   stored: (key) => Buffer.from(storedKey(key)),
@@ -67,11 +63,5 @@ export const mysqlTransactions: TransactionFamily = {
     name: "CONCAT(@@hostname, ':', @@port)",
   },
   findLockDomain,
-  rowWait: {
-    isHarmless: "SELECT 1 AS harmless FROM DUAL WHERE @@GLOBAL.innodb_rollback_on_timeout = 0 /*M! OR TRUE */",
-    lock: (table, timeoutMs) => `${selectWithin(timeoutMs)} 1 AS locked FROM ${table} WHERE \`key\` = ? FOR UPDATE`,
-    timeoutCodes: rowStaysLocked,
-    isExpired: `expires <= ${now}`,
-  },
   deadlock: [1213],
 };

@@ -1,17 +1,11 @@
 import { LockBackendError, LockConfigError } from "@dlock/core";
-import { strategyNames } from "../contract/database.js";
 import type { TransactionFamily } from "../contract/transaction-family.js";
 import { storedKey } from "../tables/stored-key.js";
 import { hasCode } from "../transport/error-code.js";
 import { findLockDomain } from "./lock-domain.js";
 import { policyFor } from "./missing-grant.js";
 import { checkPostgresSchema, quoteWithDoubleQuotes } from "./names.js";
-import {
-  leaseLockInTransaction,
-  advisoryLockInTransaction,
-  markerColumn,
-  rowLockInTransaction,
-} from "./statements/in-transaction-locks.js";
+import { markerColumn } from "./statements/in-transaction-locks.js";
 
 /** The transaction's role and its privileges on the table. The property names are column aliases. */
 interface Privileges {
@@ -46,7 +40,6 @@ function unusableTransaction(value: string, problem: string, accepted: string): 
 
 /** Transaction support for PostgreSQL. */
 export const postgresTransactions: TransactionFamily = {
-  strategies: strategyNames,
   checkSchema: checkPostgresSchema,
   stored: storedKey,
   empty: "''",
@@ -104,14 +97,6 @@ WHERE space.nspname = ? AND class.relname = ?`;
       `runs as role ${privileges.role}, which lacks privileges on the lock table`,
       accepted,
     );
-  },
-  inTransactionLocks: {
-    tables: `SELECT space.nspname AS name FROM pg_catalog.pg_class AS class
-JOIN pg_catalog.pg_namespace AS space ON space.oid = class.relnamespace
-WHERE class.relname = ? AND class.relkind IN ('r', 'p') AND pg_catalog.left(space.nspname, 3) <> 'pg_'`,
-    lease: leaseLockInTransaction,
-    row: rowLockInTransaction,
-    advisory: advisoryLockInTransaction,
   },
   findLockDomain,
   marker: {

@@ -1,13 +1,15 @@
 import type { TransactionFamily } from "../contract/transaction-family.js";
 import { putSchema } from "../tables/schema-prefix.js";
-import type { Connection } from "./file-source.js";
 import { checkSqliteSchema, sqliteSchema } from "./schema-name.js";
 import { sqliteLeases } from "./statements/leases.js";
 import { takeWriteLock } from "./write-lock.js";
 
+/** Returns a statement that selects the holder of a lease. Its only placeholder is the key. */
+export const findHolder = (table: string): string =>
+  putSchema(sqliteLeases(table).holder, sqliteSchema).replace(":key", "?");
+
 /** Transaction support for SQLite. */
 export const sqliteTransactions: TransactionFamily = {
-  strategies: ["version"],
   checkSchema: checkSqliteSchema,
   stored: (key) => key,
   empty: "''",
@@ -18,8 +20,5 @@ export const sqliteTransactions: TransactionFamily = {
   },
   isBehindSnapshot: () => false,
   deadlock: [],
-  singleWriter: {
-    takeWriteLock: (connection, table, end) => takeWriteLock(connection as Connection, table, end),
-    findHolder: (table) => putSchema(sqliteLeases(table).holder, sqliteSchema).replace(":key", "?"),
-  },
+  takeWriteLock,
 };

@@ -1,14 +1,14 @@
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
-import { type FencingToken, LockBackendError, type Signal } from "@dlock/core";
+import type { FencingToken, Signal } from "@dlock/core";
 import { delay, type LeaseClaim } from "@dlock/core/adapter";
 import { transactionOwnerSuffix } from "../../families/contract/statements/queue.js";
 import { clusterNodeCondition } from "./cluster-node.js";
 import type { CompanionLeases } from "./companion-leases.js";
 import { mustStop, createBackoff, type TransactionWait } from "../steps/lock-attempts.js";
-import { type TransactionPin, pinTtlMs, staleSnapshotError, rowWaitPrefix } from "./transaction-pin.js";
+import { TransactionPin, pinTtlMs, staleSnapshotError } from "./transaction-pin.js";
 import { isRolledBack } from "./rollback-watch.js";
-import { RowWait } from "../steps/row-wait.js";
+import { MysqlRowWait } from "./mysql-row-wait.js";
 import type { TransactionRunner } from "../../executors/transaction-runner.js";
 
 /**
@@ -16,6 +16,9 @@ import type { TransactionRunner } from "../../executors/transaction-runner.js";
  * tells them that the lock is held.
  */
 const clusterTtlMs = 10_000;
+
+/** How a transaction waits while another claim has the lease. Only MySQL and MariaDB also wait for the row. */
+export type LeaseWaiting = "outside the queue" | "in the queue" | "in the queue and for the row";
 
 /**
  * Acquires a lock for a transaction in two steps. First a companion connection acquires an ordinary lease. Then the
@@ -32,7 +35,7 @@ export class LeasePinning {
   readonly #pin: TransactionPin;
   readonly #id: string = randomUUID();
   readonly #claim: LeaseClaim;
-  readonly #rowWait: RowWait;
+  readonly #rowWait: MysqlRowWait | undefined;
   readonly #backoff = createBackoff();
   /**
    * The latest attempt. Its result tells whether the transaction got the lock by pinning this claim's lease or in
@@ -43,14 +46,12 @@ export class LeasePinning {
   #hasPermissions = false;
   /** In a multi-primary cluster, an SQL condition that is true only on the transaction's node. */
   #nodeCondition: string | undefined;
-  /** The row's version at the last check, if another transaction had the row locked then. */
-  #lockedVersion: string | undefined;
 
-  constructor(trx: TransactionRunner, wait: TransactionWait, leases: CompanionLeases, pin: TransactionPin) {
+  constructor(trx: TransactionRunner, wait: TransactionWait, leases: CompanionLeases, waiting: LeaseWaiting) {
     this.#trx = trx;
     this.#wait = wait;
     this.#leases = leases;
-    this.#pin = pin;
+    this.#pin = new TransactionPin(trx, wait, leases);
     const owner = `${hostname()}:${process.pid} ${transactionOwnerSuffix}`;
     const request = {
       key: wait.key,
@@ -61,10 +62,9 @@ export class LeasePinning {
       join: true,
       mode: "exclusive",
     } as const;
-    // On PostgreSQL, most transactions wait inside the server, and would overtake those in the queue.
-    const joinsQueue = wait.waitTimeout > 0 && trx.family.inTransactionLocks === undefined;
+    const joinsQueue = wait.waitTimeout > 0 && waiting !== "outside the queue";
     this.#claim = joinsQueue ? leases.provider.claimBehindQueue(request) : leases.provider.claimOutsideQueue(request);
-    this.#rowWait = new RowWait(trx, wait);
+    if (waiting === "in the queue and for the row") this.#rowWait = new MysqlRowWait(trx, wait, leases, this.#pin);
   }
 
   /** Resolves with true if the transaction now holds the lock. */
@@ -125,10 +125,7 @@ export class LeasePinning {
   /** Uses the pin of a concurrent call in this transaction, or waits for the row behind another transaction. */
   async #tryWithoutLease(schema: string, deadline: number): Promise<boolean> {
     if (this.#isPinnedByOther) return this.#pin.repinIfHeld(deadline);
-    if (!this.#rowWait.isDue) return false;
-    const isStillLocked = await this.#probeRowLock(deadline);
-    if (!isStillLocked) return false;
-    return this.#waitForRow(schema, deadline);
+    return this.#rowWait !== undefined && this.#rowWait.tryAcquire(this.#id, schema, deadline);
   }
 
   /**
@@ -151,7 +148,7 @@ export class LeasePinning {
   async #pinLease(token: FencingToken, schema: string, deadline: number): Promise<boolean> {
     if (mustStop(this.#wait, deadline)) return false;
     const pinning = this.#pinOnce(schema, deadline);
-    const isPinned = await (this.#trx.family.singleWriter === undefined
+    const isPinned = await (this.#trx.family.takeWriteLock === undefined
       ? this.#renewWhilePinning(pinning, deadline)
       : pinning);
     if (isPinned) return true;
@@ -193,47 +190,4 @@ export class LeasePinning {
     void renew();
     return pinning.finally(() => done.abort());
   }
-
-  /**
-   * Whether the same transaction held the lock at this check and at the previous one. The sign of that is a free lease
-   * whose row is locked.
-   */
-  async #probeRowLock(deadline: number): Promise<boolean> {
-    const { provider } = this.#leases;
-    const { key } = this.#wait;
-    const previousVersion = this.#lockedVersion;
-    this.#lockedVersion = undefined;
-    if ((await provider.inspect(key, { holdersOnly: true })).holders.length > 0) return false;
-    if ((await provider.lastAcquisition(key, deadline, "1 = 1")) === undefined) {
-      this.#lockedVersion = (await provider.lastAcquisition(key, deadline))?.version;
-    }
-    return previousVersion !== undefined && this.#lockedVersion === previousVersion && !mustStop(this.#wait, deadline);
-  }
-
-  async #waitForRow(schema: string, deadline: number): Promise<boolean> {
-    const { family } = this.#trx;
-    const { key } = this.#wait;
-    const table = this.#trx.tableIn(schema, this.#wait.table);
-    this.#pin.recordClaim(rowWaitPrefix + this.#id);
-    // MySQL can limit the wait of a single statement only for a SELECT, so the UPDATE follows when the row is locked.
-    const isLocked = await this.#rowWait.lock(table);
-    if (!isLocked || mustStop(this.#wait, deadline)) {
-      this.#pin.forgetClaim();
-      return false;
-    }
-    const isFreeLease = `${family.quote("key")} = ? AND ${family.rowWait?.isExpired}`;
-    const sql = `UPDATE ${table} SET claim = ${family.empty}, owner = ?, expires = 0
-WHERE ${this.#trx.onlyOnPrimary(isFreeLease)}`;
-    const count = await this.#trx.count(sql, [rowWaitPrefix + this.#id, family.stored(key)]);
-    if (count === 1) return true;
-    this.#pin.forgetClaim();
-    // Another claim got the lease first. InnoDB keeps the row locked anyway, so that holder cannot renew until this
-    // transaction rolls back.
-    throw overtakenError(key);
-  }
-}
-
-function overtakenError(key: string): LockBackendError {
-  const message = `another client acquired "${key}" while this transaction waited for its row. Roll the transaction back and retry it`;
-  return new LockBackendError(message, { key });
 }

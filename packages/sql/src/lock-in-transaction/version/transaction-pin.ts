@@ -42,11 +42,6 @@ export class TransactionPin {
     this.#pinned = transactionState(trx).pinnedClaims;
   }
 
-  /** Whether the transaction has pinned a lease for any key. */
-  get hasPinnedAnyKey(): boolean {
-    return !this.#pinned.isEmpty;
-  }
-
   /** The claim that pinned this lease last, or is about to. */
   get claim(): string | undefined {
     return this.#pinned.get(this.#leaseId);
@@ -100,11 +95,7 @@ export class TransactionPin {
   async pin(schema: string, claim: string): Promise<boolean> {
     const trx = this.#trx;
     const table = trx.tableIn(schema, this.#wait.table);
-    await trx.family.singleWriter?.takeWriteLock(
-      await trx.client.acquireConnection(),
-      table,
-      monotonicNow() + pinTtlMs / 2,
-    );
+    await trx.family.takeWriteLock?.(await trx.client.acquireConnection(), table, monotonicNow() + pinTtlMs / 2);
     const sql = `UPDATE ${table} SET claim = ${trx.family.empty}, owner = ?, expires = 0
 WHERE ${this.#pinCondition}`;
     const isPinned = await this.#runOnLease(sql, [claim, trx.family.stored(this.#wait.key), claim, claim]);
@@ -114,7 +105,7 @@ WHERE ${this.#pinCondition}`;
 
   /** SQLite has one write lock for the whole file instead. */
   get #hasRowLocks(): boolean {
-    return this.#trx.family.singleWriter === undefined;
+    return this.#trx.family.takeWriteLock === undefined;
   }
 
   /**

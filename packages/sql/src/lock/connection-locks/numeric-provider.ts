@@ -8,7 +8,6 @@ import type { SqlProvider, StrategyParts } from "../strategy/sql-provider.js";
 import { ConnectionProvider } from "./connection-provider.js";
 import { numericLockId } from "./numeric-key.js";
 import { NumericLock } from "./numeric-lock.js";
-import { ReaderTable } from "./reader-table.js";
 import { defaultDeadline, TokenTable } from "./token-table.js";
 import { markRaisedTokens } from "../strategy/raised-tokens.js";
 
@@ -18,9 +17,8 @@ const noToken = 0n;
 /** Creates the provider for the `advisory` strategy on PostgreSQL with `keys: "numeric"`. */
 export function openNumeric(parts: StrategyParts): SqlProvider {
   const { connector, location, table } = parts;
-  const readers = connector.source.family.readers(table);
-  const tokens = new TokenTable(connector, location, [readers]);
-  return new NumericProvider(parts, tokens, new NumericLock(table, tokens, new ReaderTable(tokens, readers)));
+  const tokens = new TokenTable(connector, location, [connector.source.family.readers(table)]);
+  return new NumericProvider(parts, tokens, new NumericLock(table, tokens));
 }
 
 /** Shares its locks with code that leaves no trace in dlock's tables, so it finds the holders in `pg_locks`. */

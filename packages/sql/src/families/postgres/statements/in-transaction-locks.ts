@@ -41,6 +41,11 @@ END`.replaceAll("'", "''")}'`;
 /** Lets a statement show that it ran in the marked transaction. See `TransactionFamily.marker`. */
 export const markerColumn = "pg_catalog.current_setting('dlock.open', true) AS marker";
 
+/** Selects the `name` of each schema that contains a given table. Its only placeholder is the table name. */
+export const schemasWithTable = `SELECT space.nspname AS name FROM pg_catalog.pg_class AS class
+JOIN pg_catalog.pg_namespace AS space ON space.oid = class.relnamespace
+WHERE class.relname = ? AND class.relkind IN ('r', 'p') AND pg_catalog.left(space.nspname, 3) <> 'pg_'`;
+
 const noHolderColumns = "NULL AS holder, NULL AS odd";
 
 /**

@@ -1,17 +1,19 @@
 import type { Signal } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
-import type { TransactionRowStatements } from "../../families/contract/statements/lock-rows.js";
+import {
+  isWaitHarmless,
+  mysqlLockRows,
+  rowStaysLocked,
+  type MysqlLockRows,
+} from "../../families/mysql/statements/lock-rows.js";
 import { putSchema } from "../../families/tables/schema-prefix.js";
 import { hasCode } from "../../families/transport/error-code.js";
 import { noOpenTransactionError } from "../../executors/knex.js";
 import { Heartbeat } from "../steps/heartbeat.js";
 import { mustStop, createBackoff, type TransactionWait, retryUntilAcquired } from "../steps/lock-attempts.js";
-import { lockDirectly } from "../steps/direct-lock.js";
-import { mayBlock } from "../steps/row-wait.js";
-import { resourceName, type SharedResource, shareResource } from "../steps/shared-resource.js";
-import { findSchema } from "../steps/table-schema.js";
+import { resourceName } from "../steps/shared-resource.js";
 import type { TransactionRunner } from "../../executors/transaction-runner.js";
-import { CompanionRows, type Probe } from "./companion-rows.js";
+import { type CompanionRows, type Probe, shareRows } from "./companion-rows.js";
 import { transactionState } from "../steps/state.js";
 
 /**
@@ -24,33 +26,11 @@ const blockStepMs = 50;
 /** Replaces NOWAIT where that is not safe. It is long enough that a busy server does not make a free row look held. */
 const briefBlockMs = 200;
 
-/** Implements the `for-update` strategy in a transaction. It locks the same row as the provider, in the same way. */
-export async function lockRow(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
-  const { source, family } = trx;
-  const { inTransactionLocks } = family;
-  const sql = source.family.lockRows(wait.table);
-  const share = () =>
-    shareResource(trx, resourceName("for-update", wait), (rest) => new CompanionRows(trx, wait, sql, rest));
-  if (sql.inTransaction !== undefined) return lockWithCompanion(trx, wait, sql.inTransaction, share());
-  if (inTransactionLocks === undefined) throw new Error("unreachable: every server can lock a row in a transaction");
-  await lockDirectly(trx, wait, async (deadline) => {
-    const schema = await findSchema(trx, wait, sql.name, share, deadline);
-    return inTransactionLocks.row(
-      trx.tableIn(schema, sql.name),
-      String(family.stored(wait.key)),
-      sql.turnstileOf?.(wait.key) ?? "",
-    );
-  });
-}
-
-async function lockWithCompanion(
-  trx: TransactionRunner,
-  wait: TransactionWait,
-  sql: TransactionRowStatements,
-  { value: rows, release }: SharedResource<CompanionRows>,
-): Promise<void> {
+/** Implements `for-update` in a transaction on MySQL and MariaDB. It locks the same row as the provider. */
+export async function lockMysqlRow(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
+  const { value: rows, release } = shareRows(trx, wait);
   try {
-    await new RowAcquisition(trx, wait, sql, rows).run();
+    await new RowAcquisition(trx, wait, rows).run();
   } finally {
     release();
   }
@@ -63,7 +43,7 @@ async function lockWithCompanion(
 class RowAcquisition {
   readonly #trx: TransactionRunner;
   readonly #wait: TransactionWait;
-  readonly #sql: TransactionRowStatements;
+  readonly #sql: MysqlLockRows;
   readonly #rows: CompanionRows;
   readonly #name: string;
   readonly #lockedByTransaction: Set<string>;
@@ -72,10 +52,10 @@ class RowAcquisition {
   #hasBlocked = false;
   #lastProbe: Probe | undefined;
 
-  constructor(trx: TransactionRunner, wait: TransactionWait, sql: TransactionRowStatements, rows: CompanionRows) {
+  constructor(trx: TransactionRunner, wait: TransactionWait, rows: CompanionRows) {
     this.#trx = trx;
     this.#wait = wait;
-    this.#sql = sql;
+    this.#sql = mysqlLockRows(wait.table);
     this.#rows = rows;
     this.#name = resourceName("for-update", wait) + wait.key;
     this.#lockedByTransaction = transactionState(trx).lockedRows;
@@ -101,10 +81,10 @@ class RowAcquisition {
     if (this.#hasBlocked && !this.#wait.isAbortable) this.#maxBlockMs *= 2;
     if (state === "held" && !this.#hasBlocked) return false;
     if (mustStop(this.#wait, deadline)) return false;
-    if (this.#hasBlocked) return (await this.#lock(this.#sql.wait(blockMs))) === "taken";
-    const result = await this.#lock(this.#sql.take);
+    if (this.#hasBlocked) return (await this.#lock(this.#sql.waitInTransaction(blockMs))) === "taken";
+    const result = await this.#lock(this.#sql.takeInTransaction);
     if (result !== "no row" || mustStop(this.#wait, deadline)) return result === "taken";
-    return (await this.#lock(this.#sql.wait(briefBlockMs))) === "taken";
+    return (await this.#lock(this.#sql.waitInTransaction(briefBlockMs))) === "taken";
   }
 
   async #probe(deadline: number): Promise<Probe> {
@@ -124,7 +104,7 @@ class RowAcquisition {
       return isTaken ? "taken" : "no row";
     } catch (error) {
       // Another transaction locked the row first.
-      if (!hasCode(error, this.#sql.locked)) throw error;
+      if (!hasCode(error, rowStaysLocked)) throw error;
       if (!signal?.aborted) await trx.checkOpen(key);
       return "held";
     }
@@ -142,7 +122,7 @@ class RowAcquisition {
 
 /** Resolves with how long the next statement may wait for the row, or with 0 if it must not wait. */
 async function allowedBlockMs(trx: TransactionRunner, wait: TransactionWait, deadline: number): Promise<number> {
-  if (wait.waitTimeout === 0 || mustStop(wait, deadline) || !(await mayBlock(trx))) return 0;
+  if (wait.waitTimeout === 0 || mustStop(wait, deadline) || (await trx.count(isWaitHarmless)) === 0) return 0;
   const remainingMs = Math.max(0, deadline - monotonicNow());
   return Math.floor(remainingMs / blockStepMs) * blockStepMs;
 }

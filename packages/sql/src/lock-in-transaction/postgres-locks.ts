@@ -1,0 +1,46 @@
+// On PostgreSQL, a transaction takes each strategy's lock on its own connection, and waits for it there.
+import type { TransactionRunner } from "../executors/transaction-runner.js";
+import { advisoryLockId } from "../families/postgres/statements/advisory-locks.js";
+import * as locks from "../families/postgres/statements/in-transaction-locks.js";
+import { postgresLockRows } from "../families/postgres/statements/lock-rows.js";
+import { storedKey } from "../families/tables/stored-key.js";
+import { numericLockId } from "../lock/connection-locks/numeric-key.js";
+import { shareRows } from "./for-update/companion-rows.js";
+import { lockDirectly, tryLockDirectly } from "./steps/direct-lock.js";
+import type { TransactionWait } from "./steps/lock-attempts.js";
+import { findSchema } from "./steps/table-schema.js";
+import { recordDirectLock, shareLeases } from "./version/companion-leases.js";
+import { pinLease } from "./version/transaction-lease.js";
+import { notifyOnCommit } from "./version/transaction-pin.js";
+
+/**
+ * Locks the row of the free lease, which excludes all other claims until the transaction ends. If it cannot lock the
+ * row, or would then not see the previous holder's commits, it pins a lease instead.
+ */
+export async function lockPostgresLease(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
+  const isLocked = await tryLockDirectly(trx, wait, async (deadline) => {
+    if ((await trx.strictIsolation()) !== undefined) return undefined;
+    const schema = await findSchema(trx, wait, wait.table, () => shareLeases(trx, wait), deadline);
+    return locks.leaseLockInTransaction(trx.tableIn(schema, wait.table), storedKey(wait.key));
+  });
+  // Most transactions wait inside the server, and would overtake this one if it joined the queue.
+  if (!isLocked) return pinLease(trx, wait, "outside the queue");
+  recordDirectLock(trx, wait);
+  await notifyOnCommit(trx, wait);
+}
+
+/** Locks the same turnstile and row as the provider. */
+export function lockPostgresRow(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
+  const rows = postgresLockRows(wait.table);
+  return lockDirectly(trx, wait, async (deadline) => {
+    const schema = await findSchema(trx, wait, rows.name, () => shareRows(trx, wait), deadline);
+    return locks.rowLockInTransaction(trx.tableIn(schema, rows.name), storedKey(wait.key), rows.turnstileOf(wait.key));
+  });
+}
+
+/** Takes the same advisory lock as the provider, but with transaction scope. */
+export async function lockPostgresAdvisory(trx: TransactionRunner, wait: TransactionWait): Promise<void> {
+  const { keys, table, key } = wait;
+  const id = keys === "numeric" ? numericLockId(table, key) : advisoryLockId(table, key);
+  await lockDirectly(trx, wait, async () => locks.advisoryLockInTransaction(id));
+}
