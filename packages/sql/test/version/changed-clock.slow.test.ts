@@ -3,7 +3,7 @@ import { lockInTransaction, sqlProvider, type Strategy } from "@dlock/sql";
 import { isSelected, type MysqlConfig } from "@dlock/testbed";
 import { sleep, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { now as clock } from "../../src/families/mysql/statements/leases.js";
+import { now as clock } from "../../src/families/mysql/statements/clock.js";
 import {
   acrossChange,
   type Change,

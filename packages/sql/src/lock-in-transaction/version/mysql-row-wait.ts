@@ -1,7 +1,7 @@
 import { LockBackendError } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
 import type { TransactionRunner } from "../../executors/transaction-runner.js";
-import { now } from "../../families/mysql/statements/leases.js";
+import { now } from "../../families/mysql/statements/clock.js";
 import { isWaitHarmless, rowStaysLocked, selectWithin } from "../../families/mysql/statements/lock-rows.js";
 import { hasCode } from "../../families/transport/error-code.js";
 import { mustStop, type TransactionWait } from "../steps/lock-attempts.js";

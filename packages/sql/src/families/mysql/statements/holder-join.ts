@@ -2,7 +2,8 @@ import { groupColumn as group, type HolderStatements } from "../../contract/stat
 import { queueGroup } from "../../contract/statements/queue.js";
 import { assertWritable, ifWritable } from "../read-only.js";
 import { type HolderTables, lockLeaseThenHolders } from "./holder-tables.js";
-import { beforeDeadline, hexColumn, now, today, ttl } from "./leases.js";
+import { beforeDeadline, now, today, ttl } from "./clock.js";
+import { hexColumn } from "./json-table.js";
 
 /**
  * The group name in the row of a claim that has not joined a group yet. It never equals a lease's `claim`, not even the

@@ -14,7 +14,8 @@ import { storedKeyLength } from "../../tables/stored-key.js";
 import { assertWritable, ifWritable } from "../read-only.js";
 import { joinStatements, pendingGroup } from "./holder-join.js";
 import { type HolderTables, holderTables, lockLeaseThenHolders } from "./holder-tables.js";
-import { beforeDeadline, dayAgo, encodeForJson, isClockRunning, mayRenew, now, ttl } from "./leases.js";
+import { beforeDeadline, dayAgo, isClockRunning, mayRenew, now, ttl } from "./clock.js";
+import { encodeForJson } from "./json-table.js";
 
 const maxWriterTtlUs = maxWriterTtlMs * 1_000;
 const waiterGroups = `('${writerGroup}', '${pendingGroup}')`;

@@ -8,7 +8,8 @@ import {
 } from "../../contract/statements/queue.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { assertWritable } from "../read-only.js";
-import { encodeForJson, hexColumn, now } from "./leases.js";
+import { now } from "./clock.js";
+import { encodeForJson, hexColumn } from "./json-table.js";
 
 /** The queue statements for MySQL and MariaDB. */
 export function mysqlQueue(name: string): QueueStatements {

@@ -2,7 +2,7 @@ import type { ReaderStatements } from "../../contract/statements/readers.js";
 import { inSchema } from "../../tables/schema-prefix.js";
 import { storedKeyLength } from "../../tables/stored-key.js";
 import { assertWritable } from "../read-only.js";
-import { dayAgo } from "./leases.js";
+import { dayAgo } from "./clock.js";
 
 /** The statements for the readers table on MySQL and MariaDB. */
 export function mysqlReaders(table: string): ReaderStatements {
