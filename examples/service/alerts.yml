@@ -1,5 +1,4 @@
 # Prometheus alert rules for the metrics of @dlock/core/telemetry. Add this file to rule_files, and adjust the thresholds.
-# A counter can appear with the value 1, which increase() misses, so the first half of its query finds new series.
 # A duration that arrives through OTLP has the suffix _seconds, so the queries read both names.
 groups:
   - name: dlock
@@ -12,11 +11,22 @@ groups:
           summary: "{{ $labels.instance }} has held a lock {{ $labels.dlock_pattern }} for more than 15 minutes."
           description: "Find it with: dlock list --older-than 15m (leaders are listed too). Free it with: dlock release KEY --token TOKEN"
 
+      # A counter can appear with the value 1, which increase() misses. The second part therefore finds a count that differs
+      # from the last one seen, also across a gap in the scrapes. The third finds a restarted process that has reached
+      # the old count: one of its scrapes lacked the counter, but had a metric that every process exports.
       - alert: DlockLockLost
         expr: >
           sum by (job, dlock_pattern) (
-            (last_over_time(dlock_lost_total[5m]) unless last_over_time(dlock_lost_total[5m] offset 5m))
-            or increase(dlock_lost_total[5m])
+            increase(dlock_lost_total[5m]) > 0
+            or (
+              last_over_time(dlock_lost_total[5m])
+              != (last_over_time(dlock_lost_total[1d] offset 5m) or 0 * last_over_time(dlock_lost_total[5m]))
+            )
+            or (
+              dlock_lost_total
+              and count_over_time(dlock_lost_total[5m])
+                < on (job, instance) group_left max by (job, instance) (count_over_time(dlock_backend_failures_total[5m]))
+            )
           ) > 0
         labels:
           severity: warning
@@ -36,14 +46,20 @@ groups:
           summary: "Requests to the lock backend have been failing for five minutes."
           description: "Run: dlock doctor"
 
+      # The parts are those of DlockLockLost.
       - alert: DlockCriticalWarning
         expr: >
           sum by (job, dlock_code) (
-            (
+            increase(dlock_warnings_total{dlock_severity="critical"}[15m]) > 0
+            or (
               last_over_time(dlock_warnings_total{dlock_severity="critical"}[15m])
-              unless last_over_time(dlock_warnings_total{dlock_severity="critical"}[15m] offset 15m)
+              != (last_over_time(dlock_warnings_total{dlock_severity="critical"}[1d] offset 15m) or 0 * last_over_time(dlock_warnings_total{dlock_severity="critical"}[15m]))
             )
-            or increase(dlock_warnings_total{dlock_severity="critical"}[15m])
+            or (
+              dlock_warnings_total{dlock_severity="critical"}
+              and count_over_time(dlock_warnings_total{dlock_severity="critical"}[15m])
+                < on (job, instance) group_left max by (job, instance) (count_over_time(dlock_backend_failures_total[15m]))
+            )
           ) > 0
         labels:
           severity: critical
@@ -53,17 +69,17 @@ groups:
 
       # The first half finds a job that is 30 minutes overdue, also if its process has died or restarted since. The
       # second finds one that fails and has no success to be measured against. The label "unit" keeps the series
-      # from before a move to OTLP from hiding the new one.
+      # from before a move to OTLP from hiding the new one. Prometheus needs a retention of 32 days for a monthly job.
       - alert: DlockJobDidNotRun
         expr: >
           time() - max by (job, dlock_pattern) (
-            max_over_time(dlock_job_next_due[35d])
-            or label_replace(max_over_time(dlock_job_next_due_seconds[35d]), "unit", "seconds", "", "")
+            max_over_time(dlock_job_next_due[32d])
+            or label_replace(max_over_time(dlock_job_next_due_seconds[32d]), "unit", "seconds", "", "")
           ) > 30 * 60
           or (
             max by (job, dlock_pattern) (max_over_time(dlock_job_ticks_total{dlock_outcome="failed"}[1d])) > 0
             unless max by (job, dlock_pattern) (
-              max_over_time(dlock_job_last_success[35d]) or max_over_time(dlock_job_last_success_seconds[35d])
+              max_over_time(dlock_job_last_success[32d]) or max_over_time(dlock_job_last_success_seconds[32d])
             )
           )
         labels:

@@ -10,7 +10,7 @@ import { telemetry } from "@dlock/core/telemetry";
 import { ensureInstalled } from "@dlock/testbed";
 import { PrometheusExporter, PrometheusSerializer } from "@opentelemetry/exporter-prometheus";
 import { MeterProvider } from "@opentelemetry/sdk-metrics";
-import { beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 
 const promtool = "/usr/bin/promtool";
 beforeAll(() => ensureInstalled({ name: "promtool", files: [promtool], apt: ["prometheus"] }));
@@ -224,6 +224,34 @@ test.for<[string, Minute[], Record<string, string[]>]>([
   ["a job that has never succeeded", ["idle", fails("report"), "idle"], { "0m": [], "2m": ["DlockJobDidNotRun"] }],
 ])("%s fires its alert, and no other", async ([, minutes, firing]) => {
   expectAlerts(await scrapedInTime(minutes), firing);
+});
+
+const losesLock = (locks: Locks) => locks.acquire("stock:1", { autoRenew: false });
+const gap = idle(20).fill("down");
+
+describe.for([
+  ["DlockLockLost", losesLock],
+  ["DlockCriticalWarning", warns],
+] as const)("%s", ([alert, event]) => {
+  /** Expects whether the alert fires again in the minutes that follow a first event, whose alert has long ended. */
+  async function expectFires(later: Minute[], fires: boolean): Promise<void> {
+    const series = await scrapedInTime([event, ...idle(39), ...later, ...idle(39 - later.length), ...idle(30)]);
+    const query = `count(count_over_time(ALERTS{alertname="${alert}"}[68m]))`;
+    expectQueries(series, [["108m", query, fires ? { "{}": 1 } : {}]]);
+  }
+
+  test("does not fire for an old count after twenty minutes without a scrape", () => expectFires(gap, false));
+  test("does not fire for a restart after such a gap", () => expectFires([...gap, "restart"], false));
+  test("fires for an event right after such a gap", () => expectFires([...gap, event], true));
+  test("fires for the first event of a process that began in the gap", () =>
+    expectFires([...gap, "restart", event], true));
+  test("fires for the first event of a restarted process", () => expectFires(["restart", event], true));
+  test("fires for the first event long after a restart", () => expectFires(["restart", ...idle(25), event], true));
+});
+
+test("no rule looks back further than the 32 days that hosted Prometheus allows", () => {
+  const days = Array.from(readFileSync(alerts, "utf8").matchAll(/\[(\d+)d]/g), ([, count]) => Number(count));
+  expect(Math.max(...days)).toBe(32);
 });
 
 test("a job that has failed once and then succeeded fires no alert", async () => {
