@@ -29,3 +29,16 @@ test.each([
   }
   expect(task).not.toHaveBeenCalled();
 });
+
+test.each([
+  ["withLock", [5_000, task], "write withLock(key, { ttl: 5000 }, task)."],
+  ["tryWithLock", [5_000, task], "write tryWithLock(key, { ttl: 5000 }, task)."],
+  ["acquire", [5_000], "write acquire(key, { ttl: 5000 })."],
+  ["acquire", [task], "Write withLock(key, task)."],
+  ["tryAcquire", [task], "Write tryWithLock(key, task)."],
+] as const)("%s with the arguments of another library answers with the right form", async (method, rest, advice) => {
+  await using locks = await createLocks("memory:");
+  const expected = { code: "LOCK_CONFIG", field: "options", message: expect.stringContaining(advice) };
+  await expect(Reflect.apply(locks[method].bind(locks), undefined, ["k", ...rest])).rejects.toMatchObject(expected);
+  expect(task).not.toHaveBeenCalled();
+});
