@@ -27,12 +27,7 @@ async function buildGitDependency() {
     await runScript(source, "tools/scripts/build/bundle.mjs");
     await runScript(source, "tools/scripts/build/pack-hooks.mjs", "prepack");
     const manifest = JSON.parse(readFileSync(join(source, "package.json"), "utf8"));
-    const entries = manifest.files
-      .filter((pattern) => !pattern.startsWith("!"))
-      .map((pattern) => pattern.split("/")[0]);
-    for (const entry of new Set([...entries, "README.md"])) {
-      cpSync(join(source, entry), join(target, entry), { recursive: true, filter: (path) => !path.endsWith(".map") });
-    }
+    cpSync(join(source, manifest.publishConfig.directory), target, { recursive: true });
     // The root package links the command: npm reads these manifests too late for the first installation.
     for (const field of ["scripts", "devDependencies", "bin"]) delete manifest[field];
     writeFileSync(join(target, "package.json"), JSON.stringify(manifest, null, 2).replaceAll('"workspace:', '"'));

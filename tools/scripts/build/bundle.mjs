@@ -42,6 +42,13 @@ await bundle.close();
 removeHelpers();
 if (output.length === 0) throw new Error(`nothing was built for ${name}`);
 checkImports();
+listFiles();
+
+/** Tells pack-hooks.mjs which of the files in `dist` belong to this build. */
+function listFiles() {
+  const files = readdirSync("dist", { recursive: true }).filter((file) => /\.(?:js|ts)$|package\.json$/.test(file));
+  writeFileSync("dist/files.json", JSON.stringify(files));
+}
 
 /** A source file that was taken for another package is missing from the build, which would fail only when it is used. */
 function checkImports() {

@@ -1,13 +1,15 @@
 // `prepack` and `postpack` of the package in the working directory.
-import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { basename, join, posix } from "node:path";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { root, run } from "../run.mjs";
 
-const { files } = JSON.parse(readFileSync("package.json", "utf8"));
+const { files, publishConfig } = JSON.parse(readFileSync("package.json", "utf8"));
 if (process.argv[2] === "prepack") {
   await buildIfMissing();
-  if (files.includes("errors.md")) copyErrorReference();
+  // `helpUrl` names this file.
+  if (files.includes("errors.md")) writeFileSync("errors.md", withoutDeadLinks(join(root, "docs/errors.md"), []));
   linkSourceMaps(false);
+  copyTo(publishConfig.directory);
 } else {
   linkSourceMaps(true);
 }
@@ -19,12 +21,32 @@ async function buildIfMissing() {
   if (status !== 0) process.exit(status);
 }
 
-/** `helpUrl` names this file. The other pages of the manual are not in the package, so links to them become text. */
-function copyErrorReference() {
-  const page = readFileSync(join(root, "docs/errors.md"), "utf8");
-  const linkToOtherPage = /\[([^\]]+)\]\((?!#|\w+:)([^)]+)\)/g;
-  const copy = page.replaceAll(linkToOtherPage, (_, text, path) => `${text} (${posix.join("docs", path)})`);
-  writeFileSync("errors.md", copy);
+/** Returns a page whose links name their file in the repository as text, unless that file is among the `packed` ones. */
+function withoutDeadLinks(page, packed) {
+  const relativeLink = /\[([^\]]+)\]\((?!#|\w+:)([^)]+)\)/g;
+  return readFileSync(page, "utf8").replaceAll(relativeLink, (link, text, target) => {
+    if (packed.includes(target.split("#")[0])) return link;
+    const path = relative(root, resolve(dirname(page), target)).replaceAll(sep, "/");
+    // A reader would take that name for the package's own README.
+    return path === "README.md" ? text : `${text} (${path})`;
+  });
+}
+
+/** pnpm packs this copy of the package, so that the pages in the tarball can differ from those in the repository. */
+function copyTo(folder) {
+  const listed = files.filter((pattern) => !/^(?:!|dist\b)/.test(pattern));
+  // turbo restores a cached build without emptying `dist`, which may thus have the bundles of another commit.
+  const built = JSON.parse(readFileSync("dist/files.json", "utf8")).map((file) => join("dist", file));
+  const packed = ["package.json", "README.md", "LICENSE", ...listed, ...built];
+  mkdirSync(folder, { recursive: true });
+  // Another process may be packing the same folder, so it is never emptied.
+  for (const old of readdirSync(folder, { recursive: true }).filter((file) => !packed.includes(file))) {
+    if (statSync(join(folder, old), { throwIfNoEntry: false })?.isFile()) rmSync(join(folder, old), { force: true });
+  }
+  for (const file of packed) {
+    const content = file.endsWith(".md") ? withoutDeadLinks(file, packed) : readFileSync(file);
+    replace(join(folder, file), content, statSync(file).mode);
+  }
 }
 
 /** Tests and editors follow source maps to `src`. Users have no `src`, and some bundlers warn about a missing map. */
@@ -32,8 +54,14 @@ function linkSourceMaps(isLinked) {
   const built = readdirSync("dist", { recursive: true }).map((file) => join("dist", file));
   for (const file of built.filter((each) => existsSync(`${each}.map`))) {
     const code = readFileSync(file, "utf8").replace(/\n\/\/# sourceMappingURL=.*\s*$/, "\n");
-    // A running test may read the file meanwhile, so it is replaced in one step.
-    writeFileSync(`${file}.new`, isLinked ? `${code}//# sourceMappingURL=${basename(file)}.map\n` : code);
-    renameSync(`${file}.new`, file);
+    replace(file, isLinked ? `${code}//# sourceMappingURL=${basename(file)}.map\n` : code);
   }
+}
+
+/** A running test or another `pnpm pack` may read the file meanwhile, so it is replaced in one step. */
+function replace(file, content, mode) {
+  const temporary = join("dist", `${process.pid}.new`);
+  writeFileSync(temporary, content, { mode });
+  mkdirSync(dirname(file), { recursive: true });
+  renameSync(temporary, file);
 }

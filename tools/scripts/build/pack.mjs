@@ -7,6 +7,12 @@ import { pack, published } from "./tarballs.mjs";
 import { installInto } from "./vendor.mjs";
 
 const example = "npm run pack ../shop redis cli";
+/** The adapter for each name of a server or a driver that users try instead. */
+const adapters = [
+  [/^(?:postgres|pg|mysql|maria|sqlite|libsql)/i, "sql"],
+  [/^(?:valkey|ioredis|iovalkey)/i, "redis"],
+  [/^mongo/i, "mongodb"],
+];
 // pnpm passes on the `--` that npm drops.
 const [folder, ...packages] = process.argv.slice(2).filter((argument) => argument !== "--");
 try {
@@ -33,6 +39,8 @@ function packForProject() {
   const names = packages.map((name) => name.replace(/^@dlock\//, ""));
   const unknown = names.find((name) => !published.includes(name));
   if (unknown !== undefined) {
+    const [, adapter] = adapters.find(([pattern]) => pattern.test(unknown)) ?? [];
+    if (adapter !== undefined) throw new Error(`The adapter for "${unknown}" is "${adapter}". Name that instead.`);
     throw new Error(`"${unknown}" is none of dlock's packages: ${published.join(", ")}. Install a driver afterwards.`);
   }
   return installInto(project, names, pack);

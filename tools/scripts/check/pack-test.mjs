@@ -45,6 +45,8 @@ async function checkInstalledPackages({ core, sql, nestjs }) {
   verify("core installs one package, itself", alone.length === 1, alone);
   const reference = readFileSync(join(folder, "node_modules/@dlock/core/errors.md"), "utf8");
   verify("core has the error reference that helpUrl names", reference.includes("\n### LOCK_TIMEOUT\n"), reference);
+  const readme = readFileSync(join(folder, "node_modules/@dlock/core/README.md"), "utf8");
+  verify("core's README has no link that leads out of the package", !readme.includes("](../"), readme);
   const forNest = (await project("nestjs", [core, nestjs])).installed;
   verify("nestjs installs nothing but core", forNest.length === 2, forNest);
   const { installed } = await project("sql", [core, sql]);

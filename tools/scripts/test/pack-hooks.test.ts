@@ -1,0 +1,48 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { root } from "../run.mjs";
+
+const script = (name: string) => join(root, "tools/scripts/build", name);
+const readme = "See [the layout](LAYOUT.md#keys), [the guide](../guide.md) and [below](#below).";
+
+/** Builds a small package. `prepack` runs the hook, and returns the folder that pnpm would pack. */
+function build() {
+  const cwd = mkdtempSync(join(tmpdir(), "dlock-pack-"));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  mkdirSync(join(cwd, "src"));
+  const manifest = { name: "small", files: ["dist", "LAYOUT.md"], publishConfig: { directory: "packed" } };
+  const files = { "package.json": JSON.stringify(manifest), "README.md": readme, "LAYOUT.md": "", LICENSE: "" };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
+  writeFileSync(join(cwd, "src/index.ts"), "export const one = 1;");
+  execFileSync(process.execPath, [script("bundle.mjs")], { cwd });
+  const prepack = () => {
+    execFileSync(process.execPath, [script("pack-hooks.mjs"), "prepack"], { cwd });
+    return join(cwd, "packed");
+  };
+  return { cwd, prepack };
+}
+
+test("a packed README links only to packed files, and the repository's stays as it is", () => {
+  const { cwd, prepack } = build();
+  expect(readFileSync(join(prepack(), "README.md"), "utf8")).toMatch(
+    /^See \[the layout]\(LAYOUT\.md#keys\), the guide \(\S*guide\.md\) and \[below]\(#below\)\.$/,
+  );
+  expect(readFileSync(join(cwd, "README.md"), "utf8")).toBe(readme);
+});
+
+test("the bundles that another build or an earlier tarball has left behind are not packed", () => {
+  const { cwd, prepack } = build();
+  for (const folder of [cwd, prepack()]) writeFileSync(join(folder, "dist/shared-old.js"), "");
+  expect(readdirSync(join(prepack(), "dist"))).toEqual(["index.js"]);
+});
+
+test("pack names the adapter of a server", () => {
+  const args = [script("pack.mjs"), join(tmpdir(), "dlock-shop"), "postgres"];
+  expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('The adapter for "postgres" is "sql".'),
+  });
+});
