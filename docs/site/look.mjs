@@ -17,6 +17,8 @@ const searches = {
   segment: /^\/docs\/performance#striped-locks/,
   release: /^\/docs\/locks#releas/,
   express: /^\/docs\/recipes\/web-servers/,
+  reservation: /^\/docs\/recipes\/reservation/,
+  debounce: /^\/docs\/recipes\/run-again/,
   lambda: /^\/docs\/bundlers#serverless/,
   serverless: /^\/docs\/bundlers#serverless/,
   pm2: /^\/docs\/production#/,

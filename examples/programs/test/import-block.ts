@@ -5,7 +5,7 @@ import { expect, onTestFinished, vi } from "vitest";
 
 export type Work = () => Promise<void>;
 
-/** Returns the TypeScript blocks in a section of a page of the manual. */
+/** Returns the TypeScript blocks in a section of a page of the manual. The first section's heading begins with "# ". */
 export function blocksOf(page: string, heading: string): string[] {
   const text = readFileSync(join(import.meta.dirname, "../../../docs", page), "utf8");
   const section = text.split(/^## /m).find((part) => part.startsWith(heading)) ?? expect.unreachable(heading);

@@ -1,5 +1,7 @@
 import { createLocks } from "@dlock/core";
-import { expect, test, vi } from "vitest";
+import { isSelected, startRedis } from "@dlock/testbed";
+import { Worker } from "bullmq";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { blocksOf, importCode } from "./import-block.js";
 
 interface Candidate {
@@ -37,4 +39,51 @@ test("the guide's isLeader is false after a pause of the process, before any tim
   stop.abort();
   await campaign;
   expect(answer).toBe(false);
+});
+
+/** Runs the guide's worker loop in two candidates. Resolves with the workers, in the order in which they were created. */
+async function campaignWith<Created>(create: () => Created): Promise<{ candidate: number; worker: Created }[]> {
+  const [code = ""] = blocksOf("leader.md", "A worker that runs only");
+  const [imports, loop] = code.split(/^(?=for await)/m);
+  const locks = await createLocks("memory:");
+  const stop = new AbortController();
+  const created: { candidate: number; worker: Created }[] = [];
+  const loops: Promise<void>[] = [];
+  for (const candidate of [0, 1]) {
+    const createWorker = () => created[created.push({ candidate, worker: create() }) - 1]!.worker;
+    const scope = { locks, signal: stop.signal, createWorker, console: { error() {} } };
+    const { run } = await importCode<{ run: () => Promise<void> }>(
+      `${imports}export async function run() {${loop}}`,
+      scope,
+    );
+    loops.push(run());
+  }
+  onTestFinished(async () => {
+    stop.abort();
+    await Promise.all(loops);
+    await locks.close();
+  });
+  return created;
+}
+
+test("the guide's leader hands over when its worker fails, and closes that worker", async () => {
+  const failures: ((error: Error) => void)[] = [];
+  const run = () => new Promise((_, reject) => failures.push(reject));
+  const created = await campaignWith(() => ({ run, close: vi.fn<() => void>() }));
+  await expect.poll(() => created.length).toBe(1);
+  failures[0]!(new Error("409 Conflict"));
+  await expect.poll(() => created.map(({ candidate }) => candidate)).toEqual([0, 1]);
+  expect(created[0]!.worker.close).toHaveBeenCalledOnce();
+});
+
+test.runIf(isSelected("redis"))("the guide's leader hands over when its BullMQ worker stops", async () => {
+  const redis = await startRedis();
+  onTestFinished(() => redis.stop());
+  const options = { autorun: false, connection: { host: "127.0.0.1", port: redis.port } };
+  const created = await campaignWith(() => new Worker("mail", async () => {}, options));
+  await expect.poll(() => created[0]?.worker.isRunning()).toBe(true);
+  await created[0]!.worker.waitUntilReady();
+  await created[0]!.worker.close();
+  await expect.poll(() => created.map(({ candidate }) => candidate)).toEqual([0, 1]);
+  await created[1]!.worker.waitUntilReady();
 });

@@ -41,7 +41,7 @@ declare global {
   type Outcome = object;
   const mongo: import("mongodb").MongoClient;
   const logger: Record<"error" | "warn" | "debug", (fields: object, message: string) => void>;
-  function startWorker(): { close(): Promise<void> };
+  function createWorker(): { run(): Promise<void>; close(): Promise<void> };
   function withOldLock(id: number, task: () => Promise<void>): Promise<void>;
   function Transactional(): MethodDecorator;
   const metrics: { add(call: object): void };
