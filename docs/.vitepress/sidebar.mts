@@ -47,7 +47,7 @@ const packages = readdirSync(inRepository("packages"))
 
 export const sidebar: DefaultTheme.SidebarMulti = {
   "/": [
-    { items: ["README.md", manual, api].map(item) },
+    { items: [{ ...item("README.md"), text: "Overview" }, item(manual), item(api)] },
     ...sections,
     { text: "Packages", collapsed: true, items: [...packages, "CHANGELOG.md"].map(item) },
   ],

@@ -30,7 +30,7 @@ const variants = [
   { name: "redis with `order=none`", url: "redis://localhost?order=none" },
   { name: "redis with a Redisson layout", url: "redis://localhost?layout=redisson" },
   { name: "zookeeper with `order=none`", url: "zookeeper://localhost?order=none" },
-  { name: "version with `queue=false`", url: "postgres://localhost/db?queue=false" },
+  { name: "SQL (`version`) with `queue=false`", url: "postgres://localhost/db?queue=false" },
   { name: "a migration (if both of its backends have the feature)", migrate: { from: "memory:old", to: "memory:new" } },
 ];
 
@@ -50,17 +50,25 @@ function tableOf(backends, headers, cellOf) {
     alike.set(cells, [...(alike.get(cells) ?? []), row.name]);
   }
   return [
-    `| Backend | ${headers.map((header) => `\`${header}\``).join(" | ")} |`,
+    `| Backend | ${headers.map((header) => (/^[a-z]/.test(header) ? `\`${header}\`` : header)).join(" | ")} |`,
     `|${" --- |".repeat(headers.length + 1)}`,
     ...[...alike].map(([cells, group]) => `| ${group.join(", ")} | ${cells} |`),
   ];
 }
 
 const rows = await Promise.all(known.map(examine));
+const features = ["readers", "semaphores", "cooldowns", "tickets", "downgrade", "wantedSignal"];
+// A column for each feature would not fit the site's page.
 const featureTable = tableOf(
-  [...rows, ...(await Promise.all(variants.map(examine)))],
-  ["readers", "semaphores", "cooldowns", "tickets", "downgrade", "wantedSignal"],
-  ({ lacks }, feature) => (lacks.includes(feature) ? "**no**" : "yes"),
+  [...rows, ...(await Promise.all(variants.map(examine)))].map((row) => ({
+    ...row,
+    name: row.name.replace(/ (advisory|for-update|version)$/, " (`$1`)"),
+  })),
+  ["Has", "Lacks"],
+  ({ lacks }, header) => {
+    const listed = features.filter((feature) => lacks.includes(feature) === (header === "Lacks"));
+    return listed.map((feature) => `\`${feature}\``).join(", ") || "none";
+  },
 );
 
 const textOf = ({ guarantees }, name) => [guarantees[name]].flat().join(", ");

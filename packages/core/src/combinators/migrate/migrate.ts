@@ -88,7 +88,8 @@ export interface Migration {
 }
 
 /**
- * Returns a provider that holds every lock on both backends, so that a fleet can switch backends without downtime.
+ * Returns a provider that holds every lock on both backends, so that a fleet can switch backends while it runs. It
+ * creates no tickets and no locks under an id.
  * First move all processes from `from` to this provider, and then from this provider to `to`.
  *
  * Closing the returned provider closes neither backend. Throws `LockConfigError`.
