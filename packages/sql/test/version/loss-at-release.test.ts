@@ -46,6 +46,16 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("a release on $
     expect(await Promise.all([lost.release(), kept.release()])).toEqual([false, true]);
   });
 
+  test.runIf(postgres).each([false, true])("names the lost permit of a batch, with notify: %s", async (notify) => {
+    const provider = provide(database.url, { notify });
+    await using locks = await createLocks(provider);
+    const key = newKey();
+    const permits = await Promise.all([1, 2, 3, 4].map(() => locks.acquire(key, { limit: 4 })));
+    await provider.evict?.(key, permits[2]!.fencingToken);
+    await provider.revoke?.(key, permits[3]!.fencingToken);
+    expect(await Promise.all(permits.map((permit) => permit.release()))).toEqual([true, true, false, true]);
+  });
+
   test.each([{ mode: "shared" }, { limit: 2 }] as const)(
     "waits for the key's row, and frees the key only for the last holder with %o",
     async (options) => {

@@ -199,12 +199,12 @@ export class HolderRows {
     await this.#query(this.#statements.leave, this.#bindingsOf(claims), limits);
   }
 
-  /** Like `leave` and `syncLeaseExpiry`. Resolves with the number of deleted rows. */
-  async release(claims: readonly ClaimKey[], limits: CallLimits): Promise<number> {
+  /** Like `leave` and `syncLeaseExpiry`. Resolves with the reply to `leave`. */
+  async release(claims: readonly ClaimKey[], limits: CallLimits): Promise<Reply> {
     const { leaveAndSync, leave } = this.#statements;
-    const { affected } = await this.#query(leaveAndSync ?? leave, this.#bindingsOf(claims), limits);
+    const reply = await this.#query(leaveAndSync ?? leave, this.#bindingsOf(claims), limits);
     if (leaveAndSync === undefined) await this.syncLeaseExpiry(claims[0]?.key ?? "", limits);
-    return affected;
+    return reply;
   }
 
   /** Like `leave` and `syncLeaseExpiry`, for claims whose leases have run out. */

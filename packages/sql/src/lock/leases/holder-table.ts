@@ -3,6 +3,7 @@ import { type ClaimRequest, delay, monotonicNow } from "@dlock/core/adapter";
 import type { CallLimits, Row } from "../../families/contract/database.js";
 import type { HolderStatements } from "../../families/contract/statements/holders.js";
 import type { RenewalBindings } from "../../families/contract/statements/leases.js";
+import { textOf } from "../../families/tables/stored-key.js";
 import { decideSharing } from "./sharing.js";
 import { newGroupName } from "./holder-group.js";
 import { type ClaimKey, HolderRows } from "./holder-rows.js";
@@ -173,11 +174,12 @@ export class HolderTable implements HoldTable {
 
   /** Removes claims for one key from their group. The lease then expires with the last remaining member. */
   async #releaseAll(claims: readonly ClaimKey[], limits: CallLimits): Promise<readonly boolean[]> {
-    const deletedCount = await this.rows.release(withRevoked(claims), limits);
+    const { affected: deletedCount, rows } = await this.rows.release(withRevoked(claims), limits);
     if (deletedCount < claims.length) await this.#leases.table.checkForReset();
     this.#recordRelease();
-    // Any other count does not tell which of the claims were missing.
-    return claims.map(() => deletedCount === 0);
+    // A reply without rows tells which claims were missing only if all of them were.
+    const deleted = new Set(rows.map((row) => textOf(row["claim"])));
+    return claims.map(({ id }) => deleted.size === deletedCount && !deleted.has(id) && !deleted.has(revokedId(id)));
   }
 
   #recordRelease(): void {

@@ -92,7 +92,7 @@ export interface HolderStatements {
   readonly raise: string;
   /** Transfers the claim's exclusive lease to a holder group that contains the claim. */
   downgrade(run: RunStatement, bindings: Bindings): Promise<boolean>;
-  /** Deletes the rows of the `:claims`, whether they are holders or waiting writers. */
+  /** Deletes the rows of the `:claims`, whether they are holders or waiting writers. It may return each `claim`. */
   readonly leave: string;
   /**
    * Deletes the inert rows that a failed join or downgrade of the `:claims` has left. It spares holds, because a claim

@@ -63,8 +63,9 @@ SELECT key, :claim, :group, owner, version, expires FROM lease ${upsert}`)}`;
   RETURNING lease.key, lease.claim, moment.ends
 )
 UPDATE ${holders} AS mine SET expires = ${expires} FROM lease WHERE ${isLiveHolder(":claims")} AND ${guard("lease.ends")}`;
-  const leave = `WITH ${setLocal("synchronous_commit", "off")}${withNotify(`
-DELETE FROM ${holders} AS mine USING setting WHERE key = :key AND claim IN (:claims)`)}`;
+  const leave = `WITH ${setLocal("synchronous_commit", "off")}, ended AS (
+  DELETE FROM ${holders} AS mine USING setting WHERE key = :key AND claim IN (:claims) RETURNING key, claim
+) SELECT claim${notify ? `, pg_catalog.pg_notify('${name}', key)` : ""} FROM ended`;
   // If the first statement did not lock the lease, another session may have changed it. The update then does nothing,
   // and that session syncs the lease instead.
   const syncLease = (remains: string) =>
