@@ -41,6 +41,17 @@ describe("withTicket", () => {
     expect(await withTicket(locks, ticket, retry, fail)).toBeUndefined();
   });
 
+  test.each([
+    [10_000, retry.retryTtl],
+    [200_000, 200_000],
+  ])("returns the lock to the ticket although a nested call has kept it for %i ms", async (keptMs, expectedMs) => {
+    const { locks, ticket, holders } = await setUp();
+    const task = () => locks.withLock("k", { reentrant: true }, (nested) => nested.expireIn(keptMs).then(fail));
+    await expect(withTicket(locks, ticket, retry, task)).rejects.toBe(failure);
+    expect((await holders())[0]?.expiresIn).toBeCloseTo(expectedMs, -2);
+    expect(await withTicket(locks, ticket, retry, () => "retried")).toEqual({ result: "retried" });
+  });
+
   test("returns the lock to the ticket for retryTtl after a failure, ahead of a waiter", async () => {
     const { locks, ticket, holders } = await setUp();
     const waiting = locks.acquire("k");

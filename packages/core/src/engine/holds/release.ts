@@ -25,7 +25,8 @@ export function releaseHandle(hold: Hold, end?: number): Promise<boolean> {
   }
   if (!wasLastHandle) return Promise.resolve(true);
   const { keepUntil, handoff, context } = hold;
-  if (keepUntil !== undefined && keepUntil > monotonicNow()) return expireAt(hold, keepUntil);
+  const isKept = keepUntil !== undefined && keepUntil > monotonicNow();
+  if (isKept && !hold.returnsToTicket) return expireAt(hold, keepUntil);
   warnIfInTransaction(hold.request, context.emitter);
   const shouldHandOff = handoff?.canHandOff === true && context.successors.get(hold.key) !== undefined;
   return shouldHandOff ? handOffLocally(hold, handoff).finally(context.releases.begin()) : release(hold);
