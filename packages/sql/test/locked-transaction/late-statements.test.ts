@@ -135,24 +135,39 @@ describe.each(cases)("a pool of $driver on $name", (server) => {
     expect(logged).not.toHaveBeenCalled();
   });
 
-  test.runIf(postgres).each(["at once", "later"])("a proxy that forwards statements %s keeps working", async (when) => {
-    const { pool, table, locks, insert, ids } = await setUp(server);
-    let calls = 0;
-    const forwardTo = (client: pg.PoolClient) => async (sql: string) => {
-      if (++calls > 100) throw new Error("The proxy calls itself.");
-      if (when === "later") await Promise.resolve();
-      return client.query(sql);
-    };
-    const get = (client: pg.PoolClient, name: string): unknown =>
-      name === "query" ? forwardTo(client) : Reflect.get(client, name);
-    const proxied = { totalCount: 0, connect: async () => new Proxy(await (pool as pg.Pool).connect(), { get }) };
-    const run = (task: (client: Connection) => unknown) => lockedTransaction(locks, proxied as pg.Pool, table, task);
-    await expect(run(() => Promise.reject(soldOut))).rejects.toBe(soldOut);
-    await run((client) => client.query(insert(1)));
-    const branch = (client: Connection) => client.query(insert(2)).then(() => client.query(insert(3)));
-    await expect(run((client) => Promise.all([branch(client), Promise.reject(soldOut)]))).rejects.toBe(soldOut);
-    await run((client) => client.query(insert(4)));
-    expect(await ids()).toEqual([1, 4]);
+  test.runIf(postgres).each(["at once", "later", "rewritten"])(
+    "a proxy that forwards statements %s keeps working",
+    async (when) => {
+      const { pool, table, locks, insert, ids } = await setUp(server);
+      let calls = 0;
+      const forwardTo = (client: pg.PoolClient) => async (sql: string) => {
+        if (++calls > 100) throw new Error("The proxy calls itself.");
+        if (when !== "at once") await Promise.resolve();
+        if (when === "rewritten") await client.query("SELECT 1");
+        return client.query(when === "rewritten" ? `${sql} /* traced */` : sql);
+      };
+      const get = (client: pg.PoolClient, name: string): unknown =>
+        name === "query" ? forwardTo(client) : Reflect.get(client, name);
+      const proxied = { totalCount: 0, connect: async () => new Proxy(await (pool as pg.Pool).connect(), { get }) };
+      const run = (task: (client: Connection) => unknown) => lockedTransaction(locks, proxied as pg.Pool, table, task);
+      await expect(run(() => Promise.reject(soldOut))).rejects.toBe(soldOut);
+      await run((client) => client.query(insert(1)));
+      const branch = (client: Connection) => client.query(insert(2)).then(() => client.query(insert(3)));
+      await expect(run((client) => Promise.all([branch(client), Promise.reject(soldOut)]))).rejects.toBe(soldOut);
+      await run((client) => client.query(insert(4)));
+      expect(await ids()).toEqual([1, 4]);
+    },
+  );
+
+  test.runIf(postgres)("a mock that serves several failing tasks at once is unchanged afterwards", async () => {
+    const { table, locks } = await setUp(server);
+    const query = vi.fn<() => Promise<object>>().mockResolvedValue({ rows: [] });
+    const client = { query, on() {}, off() {}, release() {} };
+    const pool = { totalCount: 0, connect: async () => client } as unknown as pg.Pool;
+    const fail = (key: string) => lockedTransaction(locks, pool, table + key, () => Promise.reject(soldOut));
+    const errors = await Promise.all(["a", "b"].map((key) => fail(key).catch((error: unknown) => error)));
+    expect(errors).toEqual([soldOut, soldOut]);
+    expect(client.query).toBe(query);
   });
 
   test.runIf(driver === "mariadb")("a running execute is rolled back if the pool does not pipeline", async () => {

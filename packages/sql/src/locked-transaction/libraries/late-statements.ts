@@ -4,13 +4,17 @@ type Method = (...args: unknown[]) => unknown;
 
 /** The methods with which a task starts a statement on a connection of pg, mysql2 or mariadb. */
 const statementMethods = ["query", "execute", "batch", "importFile", "queryStream"];
+const patched = new WeakSet<object>();
 
 /**
- * Holds back every new statement on the connection. A proxy would be simpler, but applications rely on the connection's
- * identity. The returned function restores the methods, and returns true if a statement has arrived. Those statements
- * start in a later microtask, so that the caller can close the connection first.
+ * Holds back every new statement on the connection, unless it is sent for dlock's ROLLBACK. A proxy would be simpler, but
+ * applications rely on the connection's identity. The returned function restores the methods, and returns true if a
+ * statement has arrived. Those statements start in a later microtask, so that the caller can close the connection first.
  */
-export function holdBackStatements(connection: object): () => boolean {
+export function holdBackStatements(connection: object, isRollback: () => boolean): () => boolean {
+  // A mock of a pool may give one client to several transactions, and a second patch would restore the first.
+  if (patched.has(connection)) return () => false;
+  patched.add(connection);
   const methods = connection as Record<string, Method>;
   const onStop: (() => void)[] = [];
   const stopped = new Promise<void>((resolve) => {
@@ -24,8 +28,8 @@ export function holdBackStatements(connection: object): () => boolean {
     if (typeof original !== "function") continue;
     const holdBack = function (this: unknown, ...args: unknown[]): unknown {
       const send = (): unknown => original.apply(this, args);
-      // A wrapper may pass dlock's ROLLBACK on only now, and it would wait for itself.
-      if (args[0] === "ROLLBACK") return send();
+      // A wrapper may pass dlock's ROLLBACK on only now, rewritten or from a queue, and it would wait for itself.
+      if (isRollback() || args[0] === "ROLLBACK") return send();
       hasArrived = true;
       if (name === "queryStream") return streamOf(stopped.then(() => methods["query"]?.(...args)));
       const reply = stopped.then(send);
@@ -41,6 +45,7 @@ export function holdBackStatements(connection: object): () => boolean {
     });
   }
   return () => {
+    patched.delete(connection);
     for (const step of onStop) step();
     return hasArrived;
   };

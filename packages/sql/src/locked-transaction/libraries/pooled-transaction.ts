@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 // Avoid the global function, which an application's tests may have replaced with a fake timer.
 import { setImmediate } from "node:timers";
 import type { Signal } from "@dlock/core";
@@ -28,9 +29,12 @@ export async function transact(trx: PooledTransaction, lost: Signal): Promise<vo
   try {
     await trx.run();
   } catch (error) {
-    const rollingBack = trx.rollBack().catch(() => "failed" as const);
-    const stopHoldingBack = holdBackStatements(trx.connection);
+    const inRollback = new AsyncLocalStorage<boolean>();
+    const rollingBack = inRollback.run(true, () => trx.rollBack()).catch(() => "failed" as const);
+    const stopHoldingBack = holdBackStatements(trx.connection, () => inRollback.getStore() === true);
     const undone = await rollingBack;
+    // Before Node 24, each enabled storage slows down every promise of the process.
+    inRollback.disable();
     // A branch's reply can arrive together with that of the ROLLBACK, so give it time to send its next statement.
     await new Promise((resolve) => realSetImmediate(resolve));
     const isInUse = stopHoldingBack();
