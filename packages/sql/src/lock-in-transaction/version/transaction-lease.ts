@@ -5,7 +5,9 @@ import { createBackoff, type TransactionWait, retryUntilAcquired } from "../step
 import { transactionState } from "../steps/state.js";
 import { TransactionPin } from "./transaction-pin.js";
 import type { TransactionRunner } from "../../executors/transaction-runner.js";
+import type { Connection } from "../../families/sqlite/file-source.js";
 import { findHolder } from "../../families/sqlite/transaction.js";
+import { takeWriteLock } from "../../families/sqlite/write-lock.js";
 
 /** Implements `version` in a transaction: a companion connection acquires the lease, and the transaction pins it. */
 export async function pinLease(trx: TransactionRunner, wait: TransactionWait, waiting: LeaseWaiting): Promise<void> {
@@ -38,7 +40,7 @@ export async function lockSqliteLease(trx: TransactionRunner, wait: TransactionW
     const isHeld = await pin.repinIfHeld(deadline);
     if (isHeld) return true;
     const schema = await leases.locate(deadline);
-    await trx.family.takeWriteLock?.(await trx.client.acquireConnection(), trx.tableIn(schema, table), deadline);
+    await takeWriteLock((await trx.client.acquireConnection()) as Connection, trx.tableIn(schema, table), deadline);
     return (await trx.count(findHolder(table), [key])) === 0;
   };
   await retryUntilAcquired(wait, tryAcquire, createBackoff()).finally(release);

@@ -1,7 +1,46 @@
-import type { InTransactionLock } from "../../contract/transaction-family.js";
 import { corruptColumn, canIncrement } from "../../tables/corrupt-row.js";
 import { advisoryCall } from "./advisory-locks.js";
 import { isLockedByWriter, isOld, now, today } from "./leases.js";
+
+/**
+ * A lock that an application transaction acquires on its own connection and holds until the transaction ends. MySQL
+ * cannot have one: a transaction keeps every row lock until it ends, even on a lease that turns out to be held, and
+ * reading the row first would pin its snapshot.
+ */
+export interface InTransactionLock {
+  /**
+   * Acquires the lock if it is free or the transaction already holds it, and returns a row on success. A standby would
+   * grant an advisory lock, so there it acquires nothing, and returns a row with the value `true`, as text.
+   */
+  readonly take: string;
+  /** The values for the placeholders of `take`: the lock's key, its advisory lock ID, or both. */
+  readonly values: readonly string[];
+  /**
+   * Stores the parameters of `wait` in the transaction. Its placeholders are the first two `values`, the milliseconds
+   * left until the deadline, and the preferred length of this wait in milliseconds.
+   *
+   * It returns no row if the transaction cannot wait on the server. Otherwise, it returns `holder` (the claim that
+   * holds the lease) and `odd` (the name of a corrupt column).
+   */
+  readonly prepare: string;
+  /** Statements to run in order after `prepare`. If each returns a row, a sweep has locked the row, and not a holder. */
+  readonly sweepChecks?: readonly string[];
+  /**
+   * Waits for the lock and may acquire it, but does not wait for a held lease. On a deadlock, the server aborts the
+   * statement and the transaction.
+   */
+  readonly wait: string;
+  /**
+   * Returns a row if `wait` has acquired the lock, and has the placeholders of `take`. Present if `take` is only a last
+   * resort: when it loses a race, it keeps a row lock that blocks the winner's renewals until the transaction ends.
+   */
+  readonly confirm?: string;
+  /**
+   * Runs after a `wait` that failed, and returns a row if it shows no sign of a holder. The timeout of `wait` also limits
+   * the server's internal waits, such as that for another session that is adding a page to the table.
+   */
+  readonly stallCheck?: string;
+}
 
 /** Returns an SQL expression for the value of a duration setting, in milliseconds. */
 const settingMs = (name: string) =>
