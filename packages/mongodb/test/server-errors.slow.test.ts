@@ -47,6 +47,15 @@ test("a write that exceeds its time limit blames replication only while that is 
   await expect(tryAcquire()).rejects.toMatchObject({ message, retryable: true, noEffect: false });
 });
 
+test("a time limit that the server reports a little early does not end an attempt before its deadline", async () => {
+  const provider = providerFor({ url });
+  await provider.claim(requestFor(name())).tryAcquire(deadlineIn());
+  await failWrites({ errorCode: 50 });
+  const deadline = deadlineIn(45);
+  await expect(provider.claim(requestFor(name())).tryAcquire(deadline)).rejects.toMatchObject({ retryable: true });
+  expect(deadlineIn(0)).toBeGreaterThanOrEqual(deadline);
+});
+
 test("a batch of renewals that a later renewal overtakes does not shorten the lease", async () => {
   const provider = providerFor({ url });
   const admin = mongodb.client.db("admin");

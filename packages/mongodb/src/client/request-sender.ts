@@ -38,6 +38,8 @@ export type Request<Reply> = (database: Db, limits: RequestLimits) => Promise<Re
 
 /** Aborting a request closes its connection, so a reply that is only a little late gets this long to arrive. */
 const abortDelayMs = 2_000;
+/** The server measures `maxTimeMS` on a coarse clock, and so may report its end some milliseconds early. */
+const maxEarlyExpiryMs = 50;
 
 /** Hands requests to the driver. Each settles by its deadline, in monotonic ms, and rejects with a `LockError`. */
 export class RequestSender {
@@ -122,6 +124,10 @@ export class RequestSender {
         // Drivers before 6.13 ignore the signal, and their dead connections would use up the limit.
         reservation?.free();
       });
+      // Before its deadline, a waiter would take this for a failure of the server, although its lock is merely held.
+      const remainingMs = deadline.at - monotonicNow();
+      const isEarlyExpiry = serverCode(error) === maxTimeExpired && remainingMs > 0 && remainingMs < maxEarlyExpiryMs;
+      if (isEarlyExpiry) await delay(remainingMs, { background: false });
       throw this.#explain(error, namespace, wasSent);
     }
   }
