@@ -40,8 +40,9 @@ function packForProject() {
   const unknown = names.find((name) => !published.includes(name));
   if (unknown !== undefined) {
     const [, adapter] = adapters.find(([pattern]) => pattern.test(unknown)) ?? [];
-    if (adapter !== undefined) throw new Error(`The adapter for "${unknown}" is "${adapter}". Name that instead.`);
-    throw new Error(`"${unknown}" is none of dlock's packages: ${published.join(", ")}. Install a driver afterwards.`);
+    const advice = adapter === undefined ? "" : ` The adapter for it is "${adapter}".`;
+    const packageList = published.join(", ");
+    throw new Error(`"${unknown}" is none of dlock's packages: ${packageList}.${advice} Install a driver afterwards.`);
   }
   return installInto(project, names, pack);
 }

@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -37,12 +37,4 @@ test("the bundles that another build or an earlier tarball has left behind are n
   const { cwd, prepack } = build();
   for (const folder of [cwd, prepack()]) writeFileSync(join(folder, "dist/shared-old.js"), "");
   expect(readdirSync(join(prepack(), "dist"))).toEqual(["index.js"]);
-});
-
-test("pack names the adapter of a server", () => {
-  const args = [script("pack.mjs"), join(tmpdir(), "dlock-shop"), "postgres"];
-  expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({
-    status: 1,
-    stderr: expect.stringContaining('The adapter for "postgres" is "sql".'),
-  });
 });

@@ -130,6 +130,7 @@ test("a stray lockfile above the project does not keep npm from running", async 
 
 test.each([
   ["an unknown package", () => [project, "sql", "postgres"], '"postgres" is none of dlock\'s packages: core,'],
+  ["a server in place of its adapter", () => [project, "postgres"], 'The adapter for it is "sql".'],
   ["a package in place of the folder", () => ["sql"], "Name your project's folder first"],
 ])("%s is refused before anything is written", (_, args, message) => {
   const options = { encoding: "utf8", env: { ...process.env, INIT_CWD: root } } as const;
