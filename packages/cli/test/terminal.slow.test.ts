@@ -47,7 +47,7 @@ test("release waits for the lease that remains after the prompt, and says that t
   await using locks = await createLocks(url, { owner: "web:1" });
   const lock = await locks.acquire("k", { ttl: 230_000, autoRenew: false });
   const release = onTerminal(url, "release k --any");
-  await release.shows(/has 3m to release[^]*\[y\/N\]/);
+  await release.shows(/at most half its ttl, and this command waits up to 3m[^]*\[y\/N\]/);
   await lock.extend(350_000);
   release.type("y");
   await release.shows("Waiting up to 5m for web:1");
@@ -65,7 +65,7 @@ test.each([
   const url = sqlite();
   await using locks = await createLocks(url);
   await locks.acquire("k", { ttl: 3_600_000 });
-  await onTerminal(url, `release k --any ${args}`).shows(`has ${grace} to release`);
+  await onTerminal(url, `release k --any ${args}`).shows(`waits up to ${grace}.`);
 });
 
 test("release says when it is declined or not certain, and suggests a rerun only for a job", async () => {
