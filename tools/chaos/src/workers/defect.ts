@@ -33,7 +33,8 @@ export type DefectName = (typeof defectNames)[number];
 let fakeToken = 1n;
 let attemptsInFlight = 0;
 const maxAttemptsInFlight = 32;
-const ttlFactor = 60;
+/** Such a lease has to outlast the campaign and the workers' exit, or the `afterwards` checker finds it only by luck. */
+const ttlFactor = 600;
 function listen(): void {}
 
 /** Deliberate bugs that the checkers must catch. A control run adds one of them to a correct provider. */
