@@ -11,11 +11,12 @@ async function openShop() {
   onTestFinished(async () => void (await Promise.all([postgres.stop(), redis.stop()])));
   await postgres.query("CREATE TABLE seat (id int PRIMARY KEY, buyer text, fence bigint)");
   await postgres.query("INSERT INTO seat SELECT generate_series(1, 12)");
+  const link = await postgres.link();
   const prelude = `
     import { createLocks } from "@dlock/core";
     import pg from "pg";
     const locks = await createLocks(${JSON.stringify(redis.url)});
-    const pool = new pg.Pool({ connectionString: ${JSON.stringify(postgres.url)} });`;
+    const pool = new pg.Pool({ connectionString: ${JSON.stringify(link.url)} });`;
   const [a, b, c] = [startInstance(prelude, code), startInstance(prelude, code), startInstance(prelude, code)];
   const locks = await createLocks(redis.url);
   onTestFinished(() => locks.close());
@@ -25,7 +26,7 @@ async function openShop() {
     for await (const { key } of locks.list()) keys.push(key);
     return keys.toSorted();
   };
-  return { a, b, c, locks, buyers, heldKeys };
+  return { a, b, c, link, locks, buyers, heldKeys };
 }
 
 describe.runIf(isSelected("postgres") && isSelected("redis"))("the reservation recipe of the manual", () => {
@@ -55,6 +56,17 @@ describe.runIf(isSelected("postgres") && isSelected("redis"))("the reservation r
     const seatCounts = orders.map((_, index) => sold.filter((buyer) => buyer === String(index)).length);
     expect(seatCounts).toEqual(booked.map((isBooked) => (isBooked ? 2 : 0)));
     expect(booked).toContain(true);
+  });
+
+  test.for(["BEGIN", "COMMIT"])("can repeat a booking whose connection broke at its %s", async (statement) => {
+    const { a, link, buyers, heldKeys } = await openShop();
+    await a('reserve("ada", [1, 2])');
+    const cut = link.cutAnswer(new RegExp(statement));
+    await expect(a('book("ada", [1, 2])')).rejects.toThrow(/Connection terminated|ECONNRESET/);
+    await cut;
+    expect(await a('book("ada", [1, 2])')).toBe(true);
+    expect((await buyers()).slice(0, 2)).toEqual(["ada", "ada"]);
+    expect(await heldKeys()).toEqual([]);
   });
 
   test("books nothing if a seat goes to another buyer just before the write", async () => {
