@@ -13,7 +13,8 @@ groups:
 
       # A counter can appear with the value 1, which increase() misses. The second part therefore finds a count that differs
       # from the last one seen, also across a gap in the scrapes. The third finds a restarted process that has reached
-      # the old count: one of its scrapes lacked the counter, but had a metric that every process exports.
+      # the old count: one of its scrapes lacked the counter, but had a metric that every process exports. Its offset
+      # waits for both metrics, which remote write can deliver at different times.
       - alert: DlockLockLost
         expr: >
           sum by (job, dlock_pattern) (
@@ -24,8 +25,8 @@ groups:
             )
             or (
               dlock_lost_total
-              and count_over_time(dlock_lost_total[5m])
-                < on (job, instance) group_left max by (job, instance) (count_over_time(dlock_backend_failures_total[5m]))
+              and count_over_time(dlock_lost_total[5m] offset 1m)
+                < on (job, instance) group_left max by (job, instance) (count_over_time(dlock_backend_failures_total[5m] offset 1m))
             )
           ) > 0
         labels:
@@ -57,8 +58,8 @@ groups:
             )
             or (
               dlock_warnings_total{dlock_severity="critical"}
-              and count_over_time(dlock_warnings_total{dlock_severity="critical"}[15m])
-                < on (job, instance) group_left max by (job, instance) (count_over_time(dlock_backend_failures_total[15m]))
+              and count_over_time(dlock_warnings_total{dlock_severity="critical"}[15m] offset 1m)
+                < on (job, instance) group_left max by (job, instance) (count_over_time(dlock_backend_failures_total[15m] offset 1m))
             )
           ) > 0
         labels:

@@ -226,7 +226,11 @@ test.for<[string, Minute[], Record<string, string[]>]>([
   expectAlerts(await scrapedInTime(minutes), firing);
 });
 
-const losesLock = (locks: Locks) => locks.acquire("stock:1", { autoRenew: false });
+/** The lock is lost before the next scrape, so that the counter's first sample is 1. */
+async function losesLock(locks: Locks): Promise<void> {
+  await locks.acquire("stock:1", { autoRenew: false, ttl: 1_000 });
+  await vi.advanceTimersByTimeAsync(1_000);
+}
 const gap = idle(20).fill("down");
 
 describe.for([
@@ -247,6 +251,13 @@ describe.for([
     expectFires([...gap, "restart", event], true));
   test("fires for the first event of a restarted process", () => expectFires(["restart", event], true));
   test("fires for the first event long after a restart", () => expectFires(["restart", ...idle(25), event], true));
+
+  test("does not fire for an old count whose latest sample has not arrived yet", async () => {
+    const series = await scrapedInTime([event, ...idle(30)]);
+    const isLate = ({ series: name }: Series) => /^dlock_(?:lost|warnings)_total/.test(name);
+    const arrived = series.map((each) => (isLate(each) ? { ...each, values: each.values.replace(/ \S+$/, "") } : each));
+    expectAlerts(arrived, { "30m": [] });
+  });
 });
 
 test("no rule looks back further than the 32 days that hosted Prometheus allows", () => {
