@@ -1,5 +1,5 @@
 import { createLocks, LockConfigError } from "@dlock/core";
-import { striped } from "@dlock/core/recipes";
+import { striped, withPermits } from "@dlock/core/recipes";
 import { expect, test, vi } from "vitest";
 
 const task = vi.fn<() => void>();
@@ -34,6 +34,8 @@ test.each([
   ["withLock", [5_000, task], "write withLock(key, { ttl: 5000 }, task)."],
   ["tryWithLock", [5_000, task], "write tryWithLock(key, { ttl: 5000 }, task)."],
   ["acquire", [5_000], "write acquire(key, { ttl: 5000 })."],
+  ["acquire", [5_000, task], "write withLock(key, { ttl: 5000 }, task)."],
+  ["tryAcquire", [5_000, task], "write tryWithLock(key, { ttl: 5000 }, task)."],
   ["acquire", [task], "Write withLock(key, task)."],
   ["tryAcquire", [task], "Write tryWithLock(key, task)."],
 ] as const)("%s with the arguments of another library answers with the right form", async (method, rest, advice) => {
@@ -41,4 +43,10 @@ test.each([
   const expected = { code: "LOCK_CONFIG", field: "options", message: expect.stringContaining(advice) };
   await expect(Reflect.apply(locks[method].bind(locks), undefined, ["k", ...rest])).rejects.toMatchObject(expected);
   expect(task).not.toHaveBeenCalled();
+});
+
+test("a number in place of the options of withPermits is taken for the permits", async () => {
+  await using locks = await createLocks("memory:");
+  const advice = "Write withPermits(locks, key, { permits: 3, limit }, task).";
+  await expect(withPermits(locks, "gpu", 3 as never, task)).rejects.toThrow(advice);
 });
