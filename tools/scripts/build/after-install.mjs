@@ -25,7 +25,7 @@ async function buildGitDependency() {
     const [source, target] = [join(root, "packages", name), join(root, "tools/git-install", name)];
     await runScript(source, "node_modules/typescript/bin/tsc", "-p", "tsconfig.build.json", "--noCheck");
     await runScript(source, "tools/scripts/build/bundle.mjs");
-    await runScript(source, "tools/scripts/build/pack-hooks.mjs", "prepack");
+    await runScript(source, "tools/scripts/build/pack-hooks.mjs");
     const manifest = JSON.parse(readFileSync(join(source, "package.json"), "utf8"));
     cpSync(join(source, manifest.publishConfig.directory), target, { recursive: true });
     // The root package links the command: npm reads these manifests too late for the first installation.

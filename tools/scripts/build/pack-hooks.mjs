@@ -1,18 +1,13 @@
-// `prepack` and `postpack` of the package in the working directory.
+// The `prepack` script of the package in the working directory.
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { basename, dirname, join, relative, resolve, sep } from "node:path";
+import { dirname, join, relative, resolve, sep } from "node:path";
 import { root, run } from "../run.mjs";
 
-const { files, publishConfig } = JSON.parse(readFileSync("package.json", "utf8"));
-if (process.argv[2] === "prepack") {
-  await buildIfMissing();
-  // `helpUrl` names this file.
-  if (files.includes("errors.md")) writeFileSync("errors.md", withoutDeadLinks(join(root, "docs/errors.md"), []));
-  linkSourceMaps(false);
-  copyTo(publishConfig.directory);
-} else {
-  linkSourceMaps(true);
-}
+const { files, publishConfig, repository } = JSON.parse(readFileSync("package.json", "utf8"));
+await buildIfMissing();
+// `helpUrl` names this file.
+if (files.includes("errors.md")) writeFileSync("errors.md", withoutDeadLinks(join(root, "docs/errors.md"), []));
+copyTo(publishConfig.directory);
 
 /** pnpm packs a fresh clone when an application installs the package from git. */
 async function buildIfMissing() {
@@ -21,18 +16,22 @@ async function buildIfMissing() {
   if (status !== 0) process.exit(status);
 }
 
-/** Returns a page whose links name their file in the repository as text, unless that file is among the `packed` ones. */
+/**
+ * Returns a page whose links to files that are not `packed` lead to the public repository. Until the package has that
+ * address, they name their file as text.
+ */
 function withoutDeadLinks(page, packed) {
   const relativeLink = /\[([^\]]+)\]\((?!#|\w+:)([^)]+)\)/g;
   return readFileSync(page, "utf8").replaceAll(relativeLink, (link, text, target) => {
     if (packed.includes(target.split("#")[0])) return link;
     const path = relative(root, resolve(dirname(page), target)).replaceAll(sep, "/");
+    if (repository !== undefined) return `[${text}](${repository.url.replace(/^git\+|\.git$/g, "")}/blob/main/${path})`;
     // A reader would take that name for the package's own README.
     return path === "README.md" ? text : `${text} (${path})`;
   });
 }
 
-/** pnpm packs this copy of the package, so that the pages in the tarball can differ from those in the repository. */
+/** pnpm packs this copy of the package, so that the files in the tarball can differ from those in the repository. */
 function copyTo(folder) {
   const listed = files.filter((pattern) => !/^(?:!|dist\b)/.test(pattern));
   // turbo restores a cached build without emptying `dist`, which may thus have the bundles of another commit.
@@ -43,22 +42,17 @@ function copyTo(folder) {
   for (const old of readdirSync(folder, { recursive: true }).filter((file) => !packed.includes(file))) {
     if (statSync(join(folder, old), { throwIfNoEntry: false })?.isFile()) rmSync(join(folder, old), { force: true });
   }
-  for (const file of packed) {
-    const content = file.endsWith(".md") ? withoutDeadLinks(file, packed) : readFileSync(file);
-    replace(join(folder, file), content, statSync(file).mode);
-  }
+  for (const file of packed) replace(join(folder, file), packedContent(file, packed), statSync(file).mode);
 }
 
-/** Tests and editors follow source maps to `src`. Users have no `src`, and some bundlers warn about a missing map. */
-function linkSourceMaps(isLinked) {
-  const built = readdirSync("dist", { recursive: true }).map((file) => join("dist", file));
-  for (const file of built.filter((each) => existsSync(`${each}.map`))) {
-    const code = readFileSync(file, "utf8").replace(/\n\/\/# sourceMappingURL=.*\s*$/, "\n");
-    replace(file, isLinked ? `${code}//# sourceMappingURL=${basename(file)}.map\n` : code);
-  }
+function packedContent(file, packed) {
+  if (file.endsWith(".md")) return withoutDeadLinks(file, packed);
+  // Tests and editors follow source maps to `src`. Users have no `src`, and some bundlers warn about a missing map.
+  if (existsSync(`${file}.map`)) return readFileSync(file, "utf8").replace(/\n\/\/# sourceMappingURL=.*\s*$/, "\n");
+  return readFileSync(file);
 }
 
-/** A running test or another `pnpm pack` may read the file meanwhile, so it is replaced in one step. */
+/** Another `pnpm pack` may read the file meanwhile, so it is replaced in one step. */
 function replace(file, content, mode) {
   const temporary = join("dist", `${process.pid}.new`);
   writeFileSync(temporary, content, { mode });
