@@ -63,6 +63,17 @@ export default defineConfig({
   // The pages lie outside of this package, which alone has Vue.
   vite: {
     resolve: { dedupe: ["vue"], alias: { vue: fileURLToPath(new URL("../node_modules/vue", import.meta.url)) } },
+    plugins: [
+      {
+        // Vite looks for these from the root of the repository, where pnpm does not link VitePress, and warns of each.
+        name: "without-unresolvable-prebundling",
+        enforce: "post",
+        config({ optimizeDeps }) {
+          if (optimizeDeps?.include === undefined) return;
+          optimizeDeps.include = optimizeDeps.include.filter((id) => !id.startsWith("vitepress > "));
+        },
+      },
+    ],
   },
   transformPageData: ({ filePath, frontmatter }) => {
     if (frontmatter["layout"] === "home") return {};
