@@ -24,7 +24,7 @@ groups:
               != (last_over_time(dlock_lost_total[1d] offset 5m) or 0 * last_over_time(dlock_lost_total[5m]))
             )
             or (
-              dlock_lost_total
+              dlock_lost_total offset 1m
               and count_over_time(dlock_lost_total[5m] offset 1m)
                 < on (job, instance) group_left max by (job, instance) (count_over_time(dlock_backend_failures_total[5m] offset 1m))
             )
@@ -57,7 +57,7 @@ groups:
               != (last_over_time(dlock_warnings_total{dlock_severity="critical"}[1d] offset 15m) or 0 * last_over_time(dlock_warnings_total{dlock_severity="critical"}[15m]))
             )
             or (
-              dlock_warnings_total{dlock_severity="critical"}
+              dlock_warnings_total{dlock_severity="critical"} offset 1m
               and count_over_time(dlock_warnings_total{dlock_severity="critical"}[15m] offset 1m)
                 < on (job, instance) group_left max by (job, instance) (count_over_time(dlock_backend_failures_total[15m] offset 1m))
             )

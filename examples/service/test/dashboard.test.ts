@@ -249,6 +249,8 @@ describe.for([
   test("fires for an event right after such a gap", () => expectFires([...gap, event], true));
   test("fires for the first event of a process that began in the gap", () =>
     expectFires([...gap, "restart", event], true));
+  test("fires for the first event of such a process that dies after one more scrape", () =>
+    expectFires([...gap, "restart", event, "down", "restart"], true));
   test("fires for the first event of a restarted process", () => expectFires(["restart", event], true));
   test("fires for the first event long after a restart", () => expectFires(["restart", ...idle(25), event], true));
 
