@@ -2,7 +2,7 @@ import { acquireById, createTicket, once, wantedSignal, withLocks, withPermits }
 import { released } from "@dlock/testbed";
 import { expect, test } from "vitest";
 
-const versions = ["0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"].filter((version) => released(version));
+const versions = ["0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"].filter((version) => released(version));
 
 test.each(versions)("recipes warn once on the locks of %s, and either work or name the cause", async (version) => {
   const { createLocks } = released(version)!("@dlock/core") as typeof import("@dlock/core");

@@ -1,2 +1,2 @@
 /** The version of this package. `release:next` writes this line. */
-export const version: string = "0.12.0";
+export const version: string = "0.13.0";

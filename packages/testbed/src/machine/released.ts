@@ -26,6 +26,7 @@ export const releases = [
   "0.9.0",
   "0.10.0",
   "0.11.0",
+  "0.12.0",
 ] as const;
 export type Release = (typeof releases)[number];
 
@@ -42,6 +43,7 @@ const commits: Readonly<Record<Release, string>> = {
   "0.9.0": "9cafa45e",
   "0.10.0": "8dcb590b",
   "0.11.0": "9a1b30ac",
+  "0.12.0": "72ad0b59",
 };
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
