@@ -18,9 +18,9 @@ const adviceByMessage: readonly (readonly [reason: RegExp, accepted: string, adv
     "a login that the server accepts. It may require TLS (sslmode=verify-full)",
     "If the server requires TLS, set sslmode=verify-full",
   ],
-  // PgBouncer uses this message for every rule that rejects a client.
+  // PgBouncer does not say why it rejects a client. Version 1.24 uses the second message if no rule matches the login.
   [
-    /^login rejected/i,
+    /^login rejected|^no authentication method is found/i,
     "a login that the server accepts. It may require TLS (sslmode=verify-full) or a different user",
     "Check the user. If the server requires TLS, set sslmode=verify-full",
   ],
