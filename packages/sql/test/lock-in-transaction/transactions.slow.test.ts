@@ -9,6 +9,7 @@ import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { type Application, applications, knexFor } from "../helpers/application.js";
 import { newKey, newTable } from "../helpers/server.js";
 import type { ServerName } from "../helpers/shared-database.js";
+import { setSnapshotIsolation, snapshotSettings } from "../helpers/snapshot-isolation.js";
 
 const all = await applications();
 const postgres = all.find(({ name }) => name === "postgres")?.database;
@@ -615,15 +616,51 @@ describe.each(servers.filter(({ name, strategy }) => name !== "postgres" && stra
       });
     });
 
-    test("a transaction that has already read gets its lock and keeps its snapshot", async () => {
-      const { knex, table, value, lock, key } = await setUp(variant);
-      await knex.transaction(async (trx) => {
-        await value(trx);
-        await knex(table).update({ value: 5 });
-        await lock(trx, key, { waitTimeout: 20_000 });
-        expect(await value(trx)).toBe(0);
-      });
-    });
+    test.each(snapshotSettings(variant.name))(
+      "a transaction that has already read gets its lock and keeps its snapshot, or is told what to do (snapshot isolation: %s)",
+      async (setting) => {
+        const { knex, table, value, lock, locks, key } = await setUp(variant);
+        let isIsolated = false;
+        const outcome = await knex
+          .transaction(async (trx) => {
+            isIsolated = await setSnapshotIsolation(trx, variant.name, setting);
+            await value(trx);
+            await knex(table).update({ value: 5 });
+            await lock(trx, key, { waitTimeout: 20_000 });
+            return value(trx);
+          })
+          .catch((error: unknown) => error);
+        const refusal =
+          variant.strategy === "version"
+            ? { code: "LOCK_CONFIG" }
+            : { code: "LOCK_BACKEND", retryable: false, cause: expect.objectContaining({ errno: 1020 }) };
+        const message = expect.stringMatching(/before the (?:transaction's )?first read, or use READ COMMITTED/);
+        expect(outcome).toEqual(isIsolated ? expect.objectContaining({ ...refusal, message }) : 0);
+        await (await locks.acquire(key, { waitTimeout: 20_000 })).release();
+      },
+    );
+
+    test.runIf(variant.name === "mariadb").each([
+      { isolationLevel: "repeatable read", readsFirst: false },
+      { isolationLevel: "read committed", readsFirst: true },
+    ] as const)(
+      "with snapshot isolation, the advice works at $isolationLevel",
+      async ({ isolationLevel, readsFirst }) => {
+        const { knex, table, value, lock, locks, key } = await setUp(variant);
+        await knex.transaction(
+          async (trx) => {
+            await setSnapshotIsolation(trx, variant.name, "ON");
+            if (readsFirst) await value(trx);
+            await knex(table).update({ value: 5 });
+            await lock(trx, key, { waitTimeout: 20_000 });
+            await lock(trx, newKey(), { waitTimeout: 20_000 });
+            expect(await locks.tryAcquire(key)).toBeUndefined();
+            expect(await value(trx)).toBe(5);
+          },
+          { isolationLevel },
+        );
+      },
+    );
   },
 );
 

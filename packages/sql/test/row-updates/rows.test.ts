@@ -14,6 +14,7 @@ import { sleep } from "@dlock/testbed/kit";
 import type { Knex } from "knex";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { type Application, applications } from "../helpers/application.js";
+import { setSnapshotIsolation, snapshotSettings } from "../helpers/snapshot-isolation.js";
 
 interface Product {
   id: number;
@@ -302,19 +303,25 @@ describe.each(servers)("in stricter transactions on $name", (application) => {
     await expect(behind).rejects.toBeInstanceOf(RowConflictError);
   });
 
-  test("a stale holder is detected from the committed row, not from the transaction's snapshot", async () => {
-    const { knex, table, fenced } = await shop(application);
-    const behind = knex.transaction(
-      async (trx) => {
-        await trx(table).select();
-        await fencedUpdate(knex, fenced, lock(9n), { stock: 9 });
-        await fencedUpdate(trx, fenced, lock(8n), { stock: 0 });
-      },
-      { isolationLevel: "repeatable read" },
-    );
-    const expected = application.name === "postgres" ? RowConflictError : StaleTokenError;
-    await expect(behind).rejects.toBeInstanceOf(expected);
-  });
+  test.each(snapshotSettings(application.name))(
+    "a stale holder is detected from the committed row, not from the transaction's snapshot (snapshot isolation: %s)",
+    async (setting) => {
+      const { knex, table, fenced, row } = await shop(application);
+      let isIsolated = false;
+      const behind = knex.transaction(
+        async (trx) => {
+          isIsolated = await setSnapshotIsolation(trx, application.name, setting);
+          await trx(table).select();
+          await fencedUpdate(knex, fenced, lock(9n), { stock: 9 });
+          await fencedUpdate(trx, fenced, lock(8n), { stock: 0 });
+        },
+        { isolationLevel: "repeatable read" },
+      );
+      const error = await behind.catch((failure: unknown) => failure);
+      expect(error).toBeInstanceOf(application.name === "postgres" || isIsolated ? RowConflictError : StaleTokenError);
+      expect(await row()).toMatchObject({ stock: 9 });
+    },
+  );
 
   test("deadlocked transactions end in a conflict for one of them", async () => {
     const { knex, table, place } = await shop(application);

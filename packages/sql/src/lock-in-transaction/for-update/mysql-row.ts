@@ -1,4 +1,4 @@
-import type { Signal } from "@dlock/core";
+import { LockBackendError, type Signal } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
 import {
   isWaitHarmless,
@@ -103,6 +103,7 @@ class RowAcquisition {
       if (isTaken) this.#lockedByTransaction.add(this.#name);
       return isTaken ? "taken" : "no row";
     } catch (error) {
+      if (trx.family.isBehindSnapshot(error)) throw withSnapshotAdvice(error as LockBackendError);
       // Another transaction locked the row first.
       if (!hasCode(error, rowStaysLocked)) throw error;
       if (!signal?.aborted) await trx.checkOpen(key);
@@ -118,6 +119,13 @@ class RowAcquisition {
     await this.#trx.count("SELECT 1");
     if (!(await this.#trx.isOpen())) throw noOpenTransactionError();
   }
+}
+
+/** With `innodb_snapshot_isolation`, MariaDB refuses to lock a row that was inserted after the snapshot was taken. */
+function withSnapshotAdvice({ message, cause, noEffect }: LockBackendError): LockBackendError {
+  const advice =
+    "With innodb_snapshot_isolation on, take every lock before the transaction's first read, or use READ COMMITTED. At SERIALIZABLE, an earlier write or lock counts as a read";
+  return new LockBackendError(`${message}. ${advice}`, { cause, noEffect });
 }
 
 /** Resolves with how long the next statement may wait for the row, or with 0 if it must not wait. */
