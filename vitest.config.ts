@@ -26,6 +26,9 @@ const { planRun, Progress, Verdict } = (await import(
 
 const { excluded, runsOnlyQuickTests } = await planRun(process.argv.slice(2));
 
+// Debian 13 and Ubuntu give ordinary users the mask 002, and dlock distrusts a configuration file that a group may write.
+process.umask(0o022);
+
 const shared = {
   pool: "forks",
   // A process for each file would cost as much CPU time as a tenth of the tests, so a test undoes what it does to its

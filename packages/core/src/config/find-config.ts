@@ -5,19 +5,24 @@ import { LockConfigError } from "../errors/config-error.js";
 
 /** The write permission bits for group and others. */
 const othersWrite = 0o022;
+const stickyBit = 0o1000;
 
 /**
- * Returns the first path that a user other than the current user or root could have written or could still write, or
- * `undefined` if all paths are safe. Symbolic links count as unsafe, and so does every path on a system without POSIX
- * permissions, such as Windows.
+ * Returns true if a user other than the current user or root could have written the path or could still write it. That
+ * includes symbolic links, and every path on a system without POSIX permissions, such as Windows.
  */
-function firstWritableByOthers(paths: readonly string[]): string | undefined {
+function isWritableByOthers(path: string): boolean {
   const user = process.geteuid?.();
-  return paths.find((path) => {
-    // A missing path counts as safe: creating it requires write access to its parent directory.
-    const { uid = 0, mode = 0 } = lstatSync(path, { throwIfNoEntry: false }) ?? {};
-    return user === undefined || (uid !== user && uid !== 0) || (mode & othersWrite) !== 0;
-  });
+  // A missing path counts as safe: creating it requires write access to its parent directory.
+  const { uid = 0, mode = 0 } = lstatSync(path, { throwIfNoEntry: false }) ?? {};
+  return user === undefined || (uid !== user && uid !== 0) || (mode & othersWrite) !== 0;
+}
+
+/** Returns true if `chmod go-w` is the right cure. A folder with the sticky bit, such as /tmp, is meant to be shared. */
+export function canMakePrivate(path: string): boolean {
+  const stats = lstatSync(path, { throwIfNoEntry: false });
+  if (stats === undefined || stats.isSymbolicLink()) return false;
+  return stats.uid === process.geteuid?.() && (stats.mode & stickyBit) === 0;
 }
 
 const usualNames = ["json", "jsonc", "js", "mjs", "ts"].map((extension) => `dlock.config.${extension}`);
@@ -32,10 +37,10 @@ export interface FoundConfig {
   /** The project root, if the file was found above it. */
   readonly above?: string | undefined;
   /**
-   * A path that other users can modify, or whose permissions cannot be checked: the file itself, or a directory between
-   * it and the working directory. If this is set, the file must not be used.
+   * The paths that other users can modify, or whose permissions cannot be checked: the file itself, or directories
+   * between it and the working directory. If there is one, the file must not be used.
    */
-  readonly unsafe?: string | undefined;
+  readonly unsafe: readonly string[];
 }
 
 /**
@@ -52,7 +57,7 @@ export function findConfig(): FoundConfig {
   if (found !== undefined) return found;
   const other = otherFormats.find((name) => exists(join(start, name)));
   if (other !== undefined) throw new LockConfigError("configuration file", other, useJsonInstead);
-  return {};
+  return { unsafe: [] };
 }
 
 function findNearest(start: string, names: readonly string[]): FoundConfig | undefined {
@@ -64,8 +69,8 @@ function findNearest(start: string, names: readonly string[]): FoundConfig | und
     if (found[0] === undefined) continue;
     const file = join(folder, found[0]);
     const above = index > last ? projectRoot : undefined;
-    const unsafe = above && firstWritableByOthers([file, ...folders.slice(0, index + 1)]);
-    if (found.length > 1 && unsafe === undefined) {
+    const unsafe = above === undefined ? [] : [file, ...folders.slice(0, index + 1)].filter(isWritableByOthers);
+    if (found.length > 1 && unsafe.length === 0) {
       const files = found.join(" and ");
       const message = `Found more than one configuration file in ${folder}: ${files}. Keep only one of them.`;
       throw new LockConfigError({ field: "configuration file", value: files, accepted: "one of them", message });

@@ -8,7 +8,7 @@ import { type DefaultOptions, parseDefaults } from "./config-defaults.js";
 import { withPath } from "./config-path.js";
 import type { BackendConfig, Config } from "./config.js";
 import { type Expansions, interpolate, readEnv, unquote } from "./interpolate.js";
-import { findConfig, useJsonInstead } from "./find-config.js";
+import { canMakePrivate, findConfig, useJsonInstead } from "./find-config.js";
 import { configFile, readConfig, displayPath } from "./read-config.js";
 import { refuseClient } from "./refuse-client.js";
 
@@ -73,18 +73,23 @@ function search(context: ProviderContext): string {
   const { file, above, unsafe } = findConfig();
   if (file === undefined) throw unsetError(acceptedIfUnset);
   const remedy = `Set DLOCK_CONFIG=${file} to use it`;
-  if (unsafe !== undefined) {
-    const risk =
-      process.geteuid === undefined
-        ? "dlock cannot check on this system who may modify it"
-        : `other users can modify ${unsafe}`;
-    const why = `${file} was skipped, because it is above the project root ${above} and ${risk}`;
+  if (unsafe.length > 0) {
+    const why = `${file} was skipped, because it is above the project root ${above} and ${describeRisk(unsafe)}`;
     context.emit({ code: "CONFIG_BEYOND", message: `${why}. ${remedy} anyway.` });
     throw unsetError(`${acceptedIfUnset}. ${why}. ${remedy} anyway.`);
   }
   const advice = above === undefined ? "" : `, which is above the project root ${above}. ${remedy} from any directory.`;
   context.emit({ code: "CONFIG_FOUND", message: `the configuration is ${file}${advice}` });
   return file;
+}
+
+function describeRisk(unsafe: readonly string[]): string {
+  if (process.geteuid === undefined) return "dlock cannot check on this system who may modify it";
+  const shared = unsafe.find((path) => !canMakePrivate(path));
+  if (shared !== undefined) return `other users can modify ${shared}`;
+  // A umask of 002 leaves the file and every folder writable by the group, so one command names them all.
+  const words = unsafe.map((path) => (/^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`));
+  return `other users can modify ${unsafe[0]}. Prevent that with \`chmod go-w ${words.join(" ")}\``;
 }
 
 function loadFile(file: string, context: ProviderContext): Promise<LoadedConfig> {

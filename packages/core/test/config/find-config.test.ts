@@ -142,7 +142,7 @@ test.skipIf(process.platform === "win32").each(Object.entries(modules))(
 const unsafe: Readonly<Record<string, () => Promise<string>>> = {
   "a file that others may write": () => changed("dlock.config.mjs", (path) => chmod(path, 0o666)),
   "a file that the group may write": () => changed("dlock.config.mjs", (path) => chmod(path, 0o664)),
-  "a folder that others may write": () => changed("", (path) => chmod(path, 0o1777)),
+  "a folder that everybody shares": () => changed("", (path) => chmod(path, 0o1777)),
   "a folder on the way that others may write": () => changed("packages", (path) => chmod(path, 0o777)),
   "a link": async () => {
     await writeFiles({ "elsewhere.mjs": modules.mjs });
@@ -156,6 +156,8 @@ const unsafe: Readonly<Record<string, () => Promise<string>>> = {
   }),
 };
 
+const curedByChmod = /may write$/;
+
 async function changed(name: string, change: (path: string) => Promise<void>): Promise<string> {
   await change(join(root, name));
   return join(root, name);
@@ -164,7 +166,7 @@ async function changed(name: string, change: (path: string) => Promise<void>): P
 // Windows has no POSIX permissions, so dlock loads no file above the project there.
 test.skipIf(process.platform === "win32").each(Object.entries(unsafe))(
   "%s: what is above the nearest package.json is not run, but named with the remedy",
-  async (_, makeUntrusted) => {
+  async (what, makeUntrusted) => {
     await writeFiles({ "dlock.config.mjs": modules.mjs, "packages/x/package.json": "{}" });
     const path = await makeUntrusted();
     const { received, refused, ran } = await runIn("packages/x");
@@ -172,11 +174,34 @@ test.skipIf(process.platform === "win32").each(Object.entries(unsafe))(
     expect(received).toEqual([["CONFIG_BEYOND", expect.any(String)]]);
     expect(refused).toMatch(/^DLOCK_URL is not set; expected a URL/);
     for (const shownText of [received[0]?.[1], refused]) {
-      expect(shownText).toContain(`other users can modify ${path}. Set`);
+      const cure = curedByChmod.test(what) ? ` Prevent that with \`chmod go-w ${path}\`.` : "";
+      expect(shownText).toContain(`other users can modify ${path}.${cure} Set`);
       expect(shownText).toContain(`DLOCK_CONFIG=${join(root, "dlock.config.mjs")}`);
     }
   },
 );
+
+// Windows has no POSIX permissions.
+test.skipIf(process.platform === "win32")(
+  "the advised chmod cures a workspace that was made with umask 002",
+  async () => {
+    const member = "packages/it's $(one) member";
+    await writeFiles({ "dlock.config.mjs": modules.mjs, [`${member}/package.json`]: "{}" });
+    spawnSync("chmod", ["-R", "g+w", root]);
+    const { refused = "" } = await runIn(member);
+    const [, command = "false"] = /`(chmod go-w .*)`/.exec(refused) ?? [];
+    await promisify(execFile)("sh", ["-c", command]);
+    expect(await runIn(member)).toEqual({ received: [["CONFIG_FOUND", expect.any(String)]], ran: "mjs" });
+  },
+);
+
+// Windows has no POSIX permissions.
+test.skipIf(process.platform === "win32")("chmod is not advised for the user's file in a shared folder", async () => {
+  await writeFiles({ "dlock.config.mjs": modules.mjs, "app/package.json": "{}" });
+  await chmod(join(root, "dlock.config.mjs"), 0o664);
+  await chmod(root, 0o1777);
+  expect((await runIn("app")).refused).toContain(`other users can modify ${root}. Set`);
+});
 
 test("a system without POSIX permissions skips a file above the project, and does not blame other users", async () => {
   await writeFiles({ "dlock.config.mjs": modules.mjs, "app/package.json": "{}" });
