@@ -78,17 +78,20 @@ export function software(backend: Backend): Software {
         imageUser: "nobody",
         packages: { apt: ["mariadb-server-core", "mariadb-client-core"], brew: ["mariadb"] },
       };
-    case "mysql":
+    case "mysql": {
+      const chosen = process.env["DLOCK_BIN_MYSQL"]?.split(",");
       return {
         backend,
-        commands: (process.env["DLOCK_BIN_MYSQL"] ?? "mysqld").split(","),
+        commands: chosen ?? ["mysqld", condaProgram("mysql-server", "mysqld")],
         // Debian installs MariaDB's server as `mysqld` too.
         impostor: "mariadbd",
         users: ["mysql", "nobody"],
         image: process.env["DLOCK_IMAGE_MYSQL"] ?? "mysql:9",
         imageUser: "nobody",
-        packages: { apt: [], brew: ["mysql"] },
+        // Installing the package would not provide the program that the variable names.
+        packages: { apt: [], brew: ["mysql"], conda: chosen ? undefined : "mysql-server" },
       };
+    }
     case "mongodb": {
       const chosen = process.env["DLOCK_BIN_MONGODB"]?.split(",");
       return {

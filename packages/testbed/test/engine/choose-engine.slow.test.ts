@@ -47,7 +47,8 @@ describe("the choice of an engine", () => {
   it.skipIf(process.platform === "darwin")("suggests no package if none exists", async () => {
     vi.stubEnv("DLOCK_TEST_ENGINE", "local");
     const { commands, image } = nothing;
-    await expect(chooseEngine({ ...software("mysql"), commands, image })).rejects.toThrow(
+    vi.stubEnv("DLOCK_BIN_MYSQL", commands.join());
+    await expect(chooseEngine({ ...software("mysql"), image })).rejects.toThrow(
       /; install dlock-no-such-server, or start Docker$/,
     );
   });
