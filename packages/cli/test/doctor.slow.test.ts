@@ -78,8 +78,8 @@ const onRedis: readonly Row[] = [
     /^warn +clock .*m ahead/,
     async () => {
       const { server, url } = await servers.ownRedis({}, { clock: true });
-      server.clock!.move(600_000);
-      return url;
+      server.clock?.move(600_000);
+      return server.clock && url;
     },
   ],
   ...costly(
@@ -408,7 +408,7 @@ afterAll(servers.stopShared);
 for (const [backend, rows] of Object.entries(table)) {
   if (backend !== "sqlite" && !isSelected(backend as Backend)) continue;
   test.for(rows)(`on ${backend}, dlock doctor reports the problem: $1`, async ([, , line, open], { skip }) => {
-    const where = (await open()) ?? skip();
+    const where = (await open()) ?? skip("this machine cannot run such a server");
     const named =
       typeof where === "string" ? ["--url", where] : ["--config", servers.file("dlock.json", JSON.stringify(where))];
     const { status, stdout, stderr } = await dlock("", "doctor", ...named);

@@ -1,5 +1,6 @@
 export { acquireClaim, allowBackendError, assertNoOverlap, name, requestFor } from "./kit/claims.js";
 export { shareOf } from "./kit/conformance-share.js";
+export { clockOrSkip } from "./kit/movable-clock.js";
 export { slowDns } from "./kit/slow-dns.js";
 export { RolloutTraffic } from "./kit/rollout-traffic.js";
 export {

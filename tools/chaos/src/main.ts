@@ -98,6 +98,11 @@ function runSurges(names: readonly string[], args: readonly string[]): Promise<r
   return runInParallel(chosen, 1, [...args, "--nemesis", surge.name]);
 }
 
+/** Returns true if the cell names a clock fault, and this machine cannot move the clock of the setup's server. */
+function lacksClock({ faults }: Environment, cell: Cell): boolean {
+  return /\b(?:clock|summer-time)\b/.test(cell.nemesis) && !faults.some((fault) => fault.movesClock);
+}
+
 async function runOn(name: string): Promise<void> {
   const setup = environmentNamed(name);
   const open = values.release === undefined ? setup : onRelease(setup, values.release);
@@ -115,7 +120,10 @@ async function runOn(name: string): Promise<void> {
     if (!nemeses.some((cellName) => cellName === "each" || movesClock(cellName) === hasClock)) continue;
     const environment = forThisRun(await open(Number(values.workers), hasClock));
     try {
-      const cells = cellsOn(environment).filter((cell) => movesClock(cell.nemesis) === hasClock);
+      const chosen = cellsOn(environment).filter((cell) => movesClock(cell.nemesis) === hasClock);
+      const skipped = values.short ? chosen.filter((cell) => lacksClock(environment, cell)) : [];
+      for (const cell of skipped) console.log(`SKIPPED ${name} × ${cell.nemesis} (the server has no movable clock)`);
+      const cells = chosen.filter((cell) => !skipped.includes(cell));
       // Reject an unknown fault name before any cell has run.
       for (const cell of cells) faultsOf(environment, cell.nemesis);
       for (const cell of cells) {

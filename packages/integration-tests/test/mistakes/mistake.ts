@@ -62,9 +62,20 @@ async function outcomeOf(
   return { code, retryable, message: plain(String(message)), isSoon };
 }
 
+/** The snapshots quote Redis 7.0, and later versions word their refusals differently. */
+function inWordsOfRedis7(message: string): string {
+  return message
+    .replace(/NOPERM User \S+ has/, "NOPERM this user has")
+    .replace(
+      "No permissions to access a key",
+      "this user has no permissions to access one of the keys used as arguments",
+    )
+    .replace(/ACL failure in script: [^;]*/, "The user executing the script can't run this command or subcommand");
+}
+
 /** Masks the parts that vary: ports, folders, ids, OpenSSL's wording of a failed handshake, and Node's advice on it. */
 function plain(message: string): string {
-  return message
+  return inWordsOfRedis7(message)
     .replaceAll(/127\.0\.0\.1:\d+/g, "host:port")
     .replaceAll(/\/\S*dlock-\w{6}/g, "/folder")
     .replaceAll(/[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g, "id")

@@ -1,6 +1,6 @@
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { CorruptingLink, startRedis } from "@dlock/testbed";
-import { acquireClaim, deadlineIn, name, staysPending, until } from "@dlock/testbed/kit";
+import { acquireClaim, clockOrSkip, deadlineIn, name, staysPending, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { lockKeysOf } from "../../src/client/keys/lock-keys.js";
 import { flagBits } from "../../src/lock/scripts/try-reply.js";
@@ -115,22 +115,24 @@ test("a hold is gone when its key has another type, and its release explains why
   await expect(holder.release()).rejects.toMatchObject(refusal);
 });
 
-test("the reply to a proposed token corrects the estimate of the server's clock", async () => {
+test("the reply to a proposed token corrects the estimate of the server's clock", async (context) => {
   const server = await start({}, { clock: true });
+  const clock = clockOrSkip(server.server, context);
   const { claim } = open(server.url);
   const proposed = await acquireClaim(claim("key"));
-  server.server.clock?.move(-60_000);
+  clock.move(-60_000);
   const other = claim("other");
   await other.tryAcquire(deadlineIn(), proposed);
   expect(other.tokenClock).toBeLessThan(Number(proposed) - 30_000_000);
 });
 
 describe("a request that the server finds late", () => {
-  test("is resent immediately if the server's clock was set ahead", async () => {
+  test("is resent immediately if the server's clock was set ahead", async (context) => {
     const server = await start({}, { clock: true });
+    const clock = clockOrSkip(server.server, context);
     const { claim, provider } = open(server.url);
     await provider.connect();
-    server.server.clock?.move(60_000);
+    clock.move(60_000);
     expect(await claim(name()).tryAcquire(deadlineIn())).toBeTypeOf("bigint");
   });
 
@@ -264,11 +266,12 @@ describe("a hold that no replica acknowledges", () => {
     expect([before.length, await queue(key)]).toEqual([1, before]);
   });
 
-  test("is not mistaken for a request that came late", async () => {
+  test("is not mistaken for a request that came late", async (context) => {
     const server = await start({ hz: "100" }, { clock: true });
+    const clock = clockOrSkip(server.server, context);
     const { claim, provider } = open(server.url, replication);
     await provider.connect();
-    server.server.clock?.move(60_000);
+    clock.move(60_000);
     await expect(claim(name(), { join: false }).tryAcquire(deadlineIn())).rejects.toMatchObject(tooFew);
   });
 

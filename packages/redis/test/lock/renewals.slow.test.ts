@@ -1,6 +1,16 @@
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { startRedis } from "@dlock/testbed";
-import { acquireClaim, assertFasterThan, deadlineIn, name, now, staysPending, took, until } from "@dlock/testbed/kit";
+import {
+  acquireClaim,
+  assertFasterThan,
+  clockOrSkip,
+  deadlineIn,
+  name,
+  now,
+  staysPending,
+  took,
+  until,
+} from "@dlock/testbed/kit";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { scriptsIn, start, timeSkipper } from "../own-server.js";
 import { opener } from "../side.js";
@@ -54,26 +64,28 @@ test("a batched renewal never shortens a lease", async () => {
   expect(await Promise.all(claims.map((claim) => claim.renew(60_000)))).toEqual([true, true]);
 });
 
-test("a lease can be made shorter although the server's clock was set ahead", async () => {
+test("a lease can be made shorter although the server's clock was set ahead", async (context) => {
   const server = await start({}, { clock: true });
+  const clock = clockOrSkip(server.server, context);
   const { claim } = open(server.url);
   const held = claim(name(), { ttl: 20_000 }) as LeaseClaim;
   await acquireClaim(held);
-  server.server.clock?.move(5_000);
+  clock.move(5_000);
   expect(await held.renew(2_000)).toBe(true);
 });
 
-test.each(["exclusive", "shared"] as const)(
+test.for(["exclusive", "shared"] as const)(
   "a renewal makes a lease short again after the server's clock was set back, but not one that was made longer: %s",
-  async (mode) => {
+  async (mode, context) => {
     const server = await start({}, { clock: true });
+    const clock = clockOrSkip(server.server, context);
     const { claim } = open(server.url);
     const [key, other] = [name(), name()];
     const [held, longer] = [key, other].map((each) => claim(each, { mode, ttl: 2_000 })) as [LeaseClaim, LeaseClaim];
     await acquireClaim(held);
     await acquireClaim(longer);
     expect(await longer.renew(60_000)).toBe(true);
-    server.server.clock?.move(-50_000);
+    clock.move(-50_000);
     expect(await held.renew(2_000)).toBe(true);
     expect(await server.client.pttl(`dlock:${key}`)).toBeLessThanOrEqual(2_000);
     expect(await longer.renew(60_000)).toBe(true);
@@ -152,11 +164,12 @@ test("a renewal waits for a connection for a third of its ttl", async () => {
   expect(now() - since).toBeGreaterThanOrEqual(200);
 });
 
-test.each([
+test.for([
   { ttl: 10_000, late: 5_500 },
   { ttl: 60_000, late: 10_500 },
-])("a shortening renewal of $ttl ms has no effect if it is delayed by $late ms", async ({ ttl, late }) => {
+])("a shortening renewal of $ttl ms has no effect if it is delayed by $late ms", async ({ ttl, late }, context) => {
   const server = await start({}, { clock: true });
+  const clock = clockOrSkip(server.server, context);
   const [skip, link] = [timeSkipper(), await server.link()];
   const held = open(link.url).claim("key", { ttl: 600_000 }) as LeaseClaim;
   await acquireClaim(held);
@@ -164,7 +177,7 @@ test.each([
   const renewal = held.renew(ttl);
   await until(() => link.touched > 0);
   skip(late);
-  server.server.clock?.move(late);
+  clock.move(late);
   link.heal();
   await expect(renewal).rejects.toMatchObject({ retryable: true, noEffect: true });
   expect(await server.client.pttl("dlock:key")).toBeGreaterThan(ttl);

@@ -1,10 +1,10 @@
 import { execFile, fork } from "node:child_process";
-import { once } from "node:events";
 import { chmodSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { createLocks, LockConfigError } from "@dlock/core";
 import { expect, onTestFinished, test } from "vitest";
+import { nextMessage, skipIfStuckAsRoot } from "../helpers/other-users.js";
 import { connect, directory, open } from "../helpers/store.js";
 
 test("a path that cannot be a database is rejected on first use, with advice", async () => {
@@ -108,7 +108,8 @@ test.skipIf(process.platform === "win32")("a process without a free file descrip
 });
 
 // Windows has no POSIX permissions.
-test.skipIf(process.platform === "win32")("read-only files and directories are refused", async () => {
+test.skipIf(process.platform === "win32")("read-only files and directories are refused", async (context) => {
+  skipIfStuckAsRoot(context);
   const root = directory();
   chmodSync(root, 0o755);
   const at = (name: string, mode: number): string => {
@@ -134,7 +135,7 @@ test.skipIf(process.platform === "win32")("read-only files and directories are r
     join(root, "open", "locks.db"),
   ];
   const child = fork(new URL("../child/as-nobody.mjs", import.meta.url), files, { execArgv: [] });
-  const [answers] = (await once(child, "message")) as [unknown[]];
+  const answers = await nextMessage(child);
   const refused = (file: string, accepted: string, cause = false) => ({
     code: "LOCK_CONFIG",
     field: "filename",

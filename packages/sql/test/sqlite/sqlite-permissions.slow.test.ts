@@ -13,7 +13,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isOpenToAll, SmallDisk } from "@dlock/testbed";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { nextMessage, skipIfStuckAsRoot } from "../helpers/other-users.js";
 import { connect } from "../helpers/store.js";
 
 /**
@@ -36,14 +37,13 @@ class User {
     const args = uid === undefined ? [] : [uid, ...groups].map(String);
     const child = fork(new URL("../child/as-user.mjs", import.meta.url), args, { execArgv: [] });
     onTestFinished(() => void child.kill("SIGKILL"));
-    await once(child, "message");
+    await nextMessage(child);
     return new User(child);
   }
 
   async do(call: Call, file = "", usesKnex = false): Promise<unknown> {
     this.#child.send({ call, file, usesKnex });
-    const [answer] = (await once(this.#child, "message")) as [unknown];
-    return answer;
+    return nextMessage(this.#child);
   }
 
   async leave(): Promise<void> {
@@ -93,6 +93,8 @@ const calls = ["take", "connect", "inspect", "forceRelease", "createSchema"] as 
 const canRun = !isRoot || isOpenToAll(import.meta.dirname, process.execPath);
 
 describe.skipIf(process.platform === "win32" || !canRun)("a user who may not write", () => {
+  beforeEach(skipIfStuckAsRoot);
+
   test.each(["whose owner left", "whose owner died", "whose owner holds a lock in it"])(
     "a file %s is refused, and its owner goes on",
     async (state) => {

@@ -6,8 +6,15 @@ import { recordServer } from "./run-record.js";
 const timeoutMs = 90_000;
 
 /** The verdict recognizes this error by its name, and reruns the tests that needed the server. */
-class ServerStartError extends Error {
+export class ServerStartError extends Error {
   override readonly name = "ServerStartError";
+  /** False if the server was still running, but did not become ready in time. */
+  readonly hasExited: boolean;
+
+  constructor(message: string, hasExited: boolean, cause: unknown) {
+    super(message, { cause });
+    this.hasExited = hasExited;
+  }
 }
 
 /** A server that the testbed started, with methods for injecting process faults. */
@@ -40,7 +47,7 @@ export class Server {
 
   /**
    * The server's movable wall clock. It is `undefined` unless the server was started with `clock: true` on Linux with
-   * libfaketime, outside a container.
+   * libfaketime, outside a container. Tests that need it use `clockOrSkip` from the kit.
    */
   get clock(): Clock | undefined {
     return this.#instance.clock;
@@ -96,9 +103,8 @@ export class Server {
     try {
       await until(checkReady, timeoutMs, () => `${this.#name} did not become ready`);
     } catch (error) {
-      throw new ServerStartError(`${(error as Error).message}; the end of its log:\n${await this.#instance.log()}`, {
-        cause: error,
-      });
+      const message = `${(error as Error).message}; the end of its log:\n${await this.#instance.log()}`;
+      throw new ServerStartError(message, !(await this.#instance.isRunning()), error);
     }
   }
 }

@@ -13,7 +13,7 @@ const excerptLines = 12;
  * A Vitest reporter that decides whether the run passed. A failure is final unless it says that something took too
  * long. Such a test is rerun in isolation at the end. Vitest's own `retry` would repeat it under the same load, accept
  * a single success, and not cover a server that fails to start in a file's setup. The last lines of output list the
- * failures, the reruns and the totals.
+ * tests that could not run here, the failures, the reruns and the totals.
  */
 export class Verdict implements Reporter {
   readonly #leftOut: string | undefined;
@@ -61,6 +61,7 @@ export class Verdict implements Reporter {
     }
     // Print on exit, after the teardown has stopped the servers and reported uncaught errors of child processes.
     process.once("exit", (status) => {
+      for (const line of modules.flatMap(skipsWithReason)) console.log(line);
       for (const { title, errors } of defects) console.log(`FAILED ${title}\n${excerpt(errors)}`);
       for (const suspect of suspects) {
         const outcome = flaky.includes(suspect) ? `passed ${repeats} times alone` : "failed again";
@@ -70,6 +71,14 @@ export class Verdict implements Reporter {
       console.log(`${passed + flaky.length} passed, ${failed} failed${this.#leftOut ? `; ${this.#leftOut}` : ""}`);
     });
   }
+}
+
+/** A test that gives a reason for its skip lacks something on this machine. Other skips are the run's own selection. */
+function skipsWithReason({ children }: TestModule): readonly string[] {
+  return [...children.allTests("skipped")].flatMap((test) => {
+    const result = test.result();
+    return result.state === "skipped" && result.note ? [`SKIPPED ${test.fullName} (${result.note})`] : [];
+  });
 }
 
 function firstLine([error]: readonly SerializedError[]): string {

@@ -1,7 +1,9 @@
 import { engineFor } from "../../engine/choose-engine.js";
-import type { ServerOptions } from "../../engine/engine.js";
-import { Server } from "../../engine/server.js";
-import { software } from "../../engine/software.js";
+import type { Engine, ServerOptions } from "../../engine/engine.js";
+import { findLocalEngine } from "../../engine/local-engine.js";
+import { Server, ServerStartError } from "../../engine/server.js";
+import { type Software, software } from "../../engine/software.js";
+import { condaProgram, hasConda, installWithConda } from "../../machine/conda.js";
 import { loopback } from "../../network/free-port.js";
 
 /** Directives as in redis.conf. Use an array for a directive with several values. */
@@ -36,5 +38,25 @@ export async function startRedisServer(
       ? { software: redis, args, clock, files }
       : // A sentinel needs a configuration file in which to store its state.
         { software: redis, args: ["sentinel.conf", "--sentinel", ...args], files: { ...files, "sentinel.conf": "" } };
-  return Server.start(await engineFor(redis), program, () => isRedisReady(port));
+  const isReady = (): Promise<boolean> => isRedisReady(port);
+  const engine = await engineFor(redis);
+  try {
+    return await Server.start(engine, program, isReady);
+  } catch (error) {
+    // The allocator of Debian 13's Redis clashes with libfaketime. That of conda-forge's build does not.
+    if (clock !== true || !(error instanceof ServerStartError && error.hasExited)) throw error;
+    const other = await findCondaRedis(redis);
+    if (other !== undefined) return Server.start(other, program, isReady);
+    const server = await Server.start(engine, { ...program, clock: false }, isReady);
+    process.stderr.write(`dlock testbed: ${engine.title} crashes with a movable clock, so it runs without one\n`);
+    return server;
+  }
+}
+
+/** Resolves with the engine of conda-forge's Redis, which it installs if micromamba is at hand. */
+async function findCondaRedis(redis: Software): Promise<Engine | undefined> {
+  const find = (): Engine | undefined =>
+    findLocalEngine({ ...redis, commands: [condaProgram("redis-server", "redis-server")] });
+  if (find() === undefined && hasConda()) await installWithConda("redis-server");
+  return find();
 }

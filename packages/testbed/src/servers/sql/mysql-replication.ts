@@ -15,7 +15,8 @@ const replicationPassword = randomBytes(12).toString("hex");
 const dialects = {
   mariadb: {
     position: "SHOW MASTER STATUS",
-    follow: "CHANGE MASTER TO",
+    // Since 11.4 a replica expects TLS, which the testbed's primary does not offer.
+    follow: "CHANGE MASTER TO MASTER_SSL = 0,",
     source: "MASTER",
   },
   mysql: {

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { isSelected, openRedis, startRedis, startRedisQuorum } from "@dlock/testbed";
 import type { Redis } from "@dlock/testbed";
-import { staysPending } from "@dlock/testbed/kit";
+import { clockOrSkip, staysPending } from "@dlock/testbed/kit";
 import { afterEach, describe, expect, it } from "vitest";
 
 const started: Redis[] = [];
@@ -75,8 +75,7 @@ describe.runIf(isSelected("redis"))("a Redis server", () => {
   it("has an adjustable wall clock whose offset survives a kill and is cleaned up at the end", async (context) => {
     const one = await startRedis({}, { clock: true });
     started.push(one);
-    const { clock } = one.server;
-    if (!clock) return context.skip("there is no libfaketime here, and only root on Debian gets it installed");
+    const clock = clockOrSkip(one.server, context);
     const pid = async () => (await one.info("server"))["process_id"];
     const ahead = async () => Math.round((Number((await one.client.time())[0]) - Date.now() / 1_000) / 10);
     const pids = [await pid()];
