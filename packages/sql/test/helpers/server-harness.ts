@@ -45,7 +45,8 @@ export function serverHarness(
         },
       };
     },
-    spawn: () => spawnHolder(new URL("../child/server-peer.mjs", import.meta.url), behind.url, JSON.stringify(options)),
+    spawn: () =>
+      spawnHolder(new URL("../child/server-peer.mjs", import.meta.url), loginUrl(behind.url), JSON.stringify(options)),
     server: server && {
       restart: async ({ keepData }) => {
         // A crash loses the most recent releases, and those locks then expire after their ttl. Another test covers
@@ -61,7 +62,16 @@ export function serverHarness(
   };
 }
 
-function peerOf(url: string, { options, applicationPool }: Terms): Peer {
+/** A restart empties MySQL's cache of passwords, and the next login without TLS then needs the server's public key. */
+function loginUrl(address: string): string {
+  if (!address.startsWith("mysql:")) return address;
+  const url = new URL(address);
+  url.searchParams.set("allowPublicKeyRetrieval", "true");
+  return url.href;
+}
+
+function peerOf(address: string, { options, applicationPool }: Terms): Peer {
+  const url = loginUrl(address);
   if (applicationPool === undefined) {
     const provider = sqlProvider({ url }, options);
     return { provider, close: () => provider.close() };
