@@ -159,6 +159,92 @@ describe.each(cases)("a pool of $driver on $name", (server) => {
     },
   );
 
+  describe("behind a wrapper that sends one statement at a time", () => {
+    type Send = (...args: unknown[]) => Promise<unknown>;
+    type Methods = Record<string, Send>;
+
+    function newQueue(): (send: Send) => Send {
+      let tail: Promise<unknown> = Promise.resolve();
+      return (send) =>
+        (...args) => {
+          const reply = tail.then(() => send(...args));
+          tail = reply.catch(() => {});
+          return reply;
+        };
+    }
+
+    function queueingProxy(client: Methods, names: readonly string[]): Methods {
+      const queued = newQueue();
+      const get = (_: Methods, name: string): unknown => {
+        if (names.includes(name)) return queued((...args) => client[name]!(...args));
+        return typeof client[name] === "function" ? client[name].bind(client) : client[name];
+      };
+      return new Proxy(client, { get });
+    }
+
+    /** Fails a task with three statements in the queue, and resolves with what became of them and of a later one. */
+    async function failBehind(wrap: (client: Methods) => object): Promise<string[]> {
+      const { pool, table, locks, insert, ids } = await setUp(server);
+      const checkOut = async () => wrap(await (pool as unknown as Record<string, () => Promise<Methods>>)[opens]!());
+      const wrapped = postgres ? { totalCount: 0, connect: checkOut } : { query() {}, getConnection: checkOut };
+      let statements: Promise<unknown>[] = [];
+      const failing = lockedTransaction(locks, wrapped as unknown as pg.Pool, table, (client) => {
+        statements = [1, 2, 3].map((id) => client.query(insert(id)));
+        statements.push(statements[2]!.then(() => client.query(insert(4))));
+        return Promise.all([...statements, Promise.reject(soldOut)]);
+      });
+      await expect(failing).rejects.toBe(soldOut);
+      const results = await Promise.allSettled(statements);
+      expect([await ids(), (await locks.inspect(table)).holders]).toEqual([[], []]);
+      return results.map(({ status }) => status);
+    }
+
+    const opens = postgres ? "connect" : "getConnection";
+    const wrappers: Record<string, (client: Methods) => object> = {
+      "a proxy": (client) => queueingProxy(client, ["query"]),
+      "a proxy that also queues pings": (client) => queueingProxy(client, ["query", "ping"]),
+      "a replaced method": (client) => Object.assign(client, { query: newQueue()(client["query"]!.bind(client)) }),
+    };
+
+    test.each(Object.entries(wrappers))("as %s, the queued statements run and are undone", async (_, wrap) => {
+      expect((await failBehind(wrap)).slice(0, 3)).toEqual(["fulfilled", "fulfilled", "fulfilled"]);
+    });
+
+    test.runIf(driver === "mysql2")("a queue that calls another method does not block the call", async () => {
+      const query = (client: Methods) =>
+        newQueue()((sql) => client[String(sql).startsWith("INSERT") ? "execute" : "raw"]!(sql));
+      const results = await failBehind((client) =>
+        Object.assign(client, { raw: client["query"], query: query(client) }),
+      );
+      expect(results.at(-1)).toBe("rejected");
+    });
+
+    test.runIf(postgres)("a ROLLBACK that waits for a later statement does not block the call", async () => {
+      const results = await failBehind((client) => {
+        const proxy = queueingProxy(client, ["query"]);
+        const query: Send = (sql) => {
+          const reply = proxy["query"]!(sql);
+          return sql === "ROLLBACK" ? reply.then(() => proxy["query"]!("RESET ALL")) : reply;
+        };
+        return new Proxy(proxy, { get: (_, name: string) => (name === "query" ? query : proxy[name]) });
+      });
+      expect(results).toEqual(["fulfilled", "fulfilled", "fulfilled", "rejected"]);
+    });
+  });
+
+  test("a slow statement ends before its plain connection is closed", async () => {
+    const { run, insert, ids } = await setUp(server);
+    let slow: Promise<unknown> | undefined;
+    const failing = run((client) => {
+      const branch = client.query(insert(1)).then(() => client.query(insert(2)));
+      slow = client.query(`SELECT ${postgres ? "pg_sleep" : "sleep"}(1.5)`);
+      return Promise.all([branch, slow, Promise.reject(soldOut)]);
+    });
+    await expect(failing).rejects.toBe(soldOut);
+    await expect(slow).resolves.toBeDefined();
+    expect(await ids()).toEqual([]);
+  });
+
   test.runIf(postgres)("a mock that serves several failing tasks at once is unchanged afterwards", async () => {
     const { table, locks } = await setUp(server);
     const query = vi.fn<() => Promise<object>>().mockResolvedValue({ rows: [] });
@@ -309,6 +395,12 @@ test.each([undefined, {}, { command: "RELEASE" }])("a COMMIT whose reply is %j i
   const client = { query: async (sql: string) => (sql === "COMMIT" ? reply : {}), on() {}, off() {}, release() {} };
   const pool = { totalCount: 0, connect: async () => client };
   expect(await lockedTransaction(locks, pool, "key", () => "done")).toBe("done");
+});
+
+test.each(["reset", "running"])("a task fails if dlock was loaded under fake timers that are %s", async (timers) => {
+  const file = fileURLToPath(new URL("../child/loaded-under-fake-timers.mjs", import.meta.url));
+  const { stdout } = await promisify(execFile)(process.execPath, [file, timers], { timeout: 25_000 });
+  expect(JSON.parse(stdout)).toEqual({ message: "sold out", isClosed: true });
 });
 
 test("a mock of pg whose every member is a function is rolled back and returned", async () => {

@@ -183,10 +183,11 @@ describe.each(servers)("on $name", (server) => {
       expect([await balance(), (await locks.inspect(key)).holders]).toEqual([100, []]);
     });
 
-    test.runIf(server.postgres)("frees the key after a serialization failure in the COMMIT", async () => {
+    const refusals = ["serialization_failure", "insufficient_privilege"];
+    test.runIf(server.postgres).each(refusals)("frees the key after %s in the COMMIT", async (condition) => {
       const [locks, { table, balance, withdraw }] = [await memory(), await account(server)];
       await server.database.query(`CREATE FUNCTION ${table}() RETURNS trigger LANGUAGE plpgsql
-        AS 'BEGIN RAISE serialization_failure; END'`);
+        AS 'BEGIN RAISE ${condition}; END'`);
       await server.database.query(`CREATE CONSTRAINT TRIGGER refuse AFTER UPDATE ON ${table} INITIALLY DEFERRED
         FOR EACH ROW EXECUTE FUNCTION ${table}()`);
       const refused = library.locked(locks, {}, async (run) => run(withdraw));

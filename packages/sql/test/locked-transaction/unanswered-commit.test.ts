@@ -45,6 +45,23 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     }
   });
 
+  test.runIf(postgres)(
+    "a COMMIT that lacks a privilege frees the key, and rejects with the driver's error",
+    async () => {
+      await using locks = await createLocks("memory:");
+      const [pool, table] = [new pg.Pool({ connectionString: database.url }), newTable()];
+      onTestFinished(() => pool.end());
+      await pool.query(`CREATE TABLE ${table} (id int);
+      CREATE FUNCTION ${table}() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE insufficient_privilege; END';
+      CREATE CONSTRAINT TRIGGER refuse AFTER INSERT ON ${table} INITIALLY DEFERRED
+        FOR EACH ROW EXECUTE FUNCTION ${table}()`);
+      const call = lockedTransaction(locks, pool, "key", (client) => client.query(`INSERT INTO ${table} VALUES (1)`));
+      await expect(call).rejects.toBeInstanceOf(pg.DatabaseError);
+      await expect(call).rejects.toMatchObject({ code: "42501" });
+      expect(await blockedFor(locks, "key")).toBe(0);
+    },
+  );
+
   test("a lock that cannot outlive its holder is released, and the error is the same", async () => {
     await using locks = await createLocks({ url: database.url, table: newTable(), strategy: "advisory" });
     const key = newKey();
@@ -59,6 +76,18 @@ test("the key stays blocked only for the ttl if that is shorter", async () => {
   await expect(lockedTransaction(locks, broken, "key", () => {})).rejects.toMatchObject({ ...unknown, cause: reset });
   expect(await blockedFor(locks, "key")).toBeGreaterThan(0);
   expect(await blockedFor(locks, "key")).toBeLessThanOrEqual(4_000);
+});
+
+test.each([
+  ["a missing privilege that ends the session", { code: "42501", severity: "FATAL" }],
+  ["a missing privilege on a broken connection", { errno: 1142, sqlState: "42000", fatal: true }],
+  ["that code without a reply of the server", { code: "42501" }],
+  ["a refused login", { code: "28P01", severity: "ERROR" }],
+])("the key stays blocked after %s", async (_, fields) => {
+  await using locks = await createLocks("memory:");
+  const refusing = endingWith(() => Promise.reject(Object.assign(new Error("denied"), fields)));
+  await expect(lockedTransaction(locks, refusing, "key", () => {})).rejects.toMatchObject(unknown);
+  expect(await blockedFor(locks, "key")).toBeGreaterThan(0);
 });
 
 test("the other keys of a set stay blocked if one is lost while the COMMIT has no reply", async () => {

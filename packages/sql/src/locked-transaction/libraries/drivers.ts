@@ -3,14 +3,10 @@ import { LockConfigError } from "@dlock/core";
 import { inTransactionFlag } from "../../families/mysql/transaction.js";
 import { rolledBackError } from "../commit-check.js";
 import { isNestingAllowed, nestingRemedy } from "../nesting.js";
-import { type Database, hasMethods, type Library } from "./library.js";
+import { type Database, hasMethods, isConnection, type Library, type PooledConnection } from "./library.js";
 import { transact, type Undone } from "./pooled-transaction.js";
 import { beginSavepoint } from "./savepoint.js";
 import { transactionMode } from "./transaction-mode.js";
-
-interface PooledConnection {
-  query(sql: string): Promise<unknown>;
-}
 
 /** The members of a `pg` pool that dlock uses. */
 interface PgTransactionPool {
@@ -53,10 +49,6 @@ export const drivers: Library = {
     throw new LockConfigError({ field: "database", value: "a connection", accepted: "a pool", message });
   },
 };
-
-function isConnection(value: object): value is PooledConnection {
-  return hasMethods(value, "query", "escapeIdentifier") || hasMethods(value, "query", "rollback");
-}
 
 /**
  * Without an error listener, losing an idle connection would be an uncaught exception. The next statement reports the

@@ -11,7 +11,7 @@ const patched = new WeakSet<object>();
  * applications rely on the connection's identity. The returned function restores the methods, and returns true if a
  * statement has arrived. Those statements start in a later microtask, so that the caller can close the connection first.
  */
-export function holdBackStatements(connection: object, isRollback: () => boolean): () => boolean {
+export function holdBackStatements(connection: object, isRollback: () => boolean, onHeld: () => void): () => boolean {
   // A mock of a pool may give one client to several transactions, and a second patch would restore the first.
   if (patched.has(connection)) return () => false;
   patched.add(connection);
@@ -21,6 +21,7 @@ export function holdBackStatements(connection: object, isRollback: () => boolean
     onStop.push(resolve);
   });
   let hasArrived = false;
+  let hasRollbackArrived = false;
   for (const name of statementMethods) {
     // The connection may be an application's proxy, whose `get` returns a wrapper that would call `holdBack` again.
     const own = ownValue(connection, name);
@@ -29,8 +30,13 @@ export function holdBackStatements(connection: object, isRollback: () => boolean
     const holdBack = function (this: unknown, ...args: unknown[]): unknown {
       const send = (): unknown => original.apply(this, args);
       // A wrapper may pass dlock's ROLLBACK on only now, rewritten or from a queue, and it would wait for itself.
-      if (isRollback() || args[0] === "ROLLBACK") return send();
+      const isOwn = isRollback() || args[0] === "ROLLBACK";
+      hasRollbackArrived ||= isOwn;
+      // A proxy may queue statements in front of this method. The ROLLBACK then waits for the earlier ones, and undoes them.
+      const isAheadOfRollback = !hasRollbackArrived && methods[name] !== holdBack;
+      if (isOwn || isAheadOfRollback) return send();
       hasArrived = true;
+      onHeld();
       if (name === "queryStream") return streamOf(stopped.then(() => methods["query"]?.(...args)));
       const reply = stopped.then(send);
       // pg returns a cursor, a stream or a COPY as it is, and reports errors through that object.

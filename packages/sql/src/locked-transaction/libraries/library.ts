@@ -49,3 +49,12 @@ export interface Transaction {
 export function hasMethods<Shape extends object>(value: object, ...names: readonly string[]): value is Shape {
   return names.every((name) => typeof Reflect.get(value, name) === "function");
 }
+
+/** The part of a connection that pg, mysql2 and mariadb have in common. */
+export interface PooledConnection {
+  query(sql: string): Promise<unknown>;
+}
+
+export function isConnection(value: object): value is PooledConnection {
+  return hasMethods(value, "query", "escapeIdentifier") || hasMethods(value, "query", "rollback");
+}

@@ -1,11 +1,12 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-// Avoid the global function, which an application's tests may have replaced with a fake timer.
-import { setImmediate } from "node:timers";
+// Fake timers replace every `setImmediate`, perhaps before this module is loaded, but not `scheduler.yield`.
+import { scheduler } from "node:timers/promises";
 import type { Signal } from "@dlock/core";
 import { holdBackStatements } from "./late-statements.js";
+import { isConnection } from "./library.js";
 
-/** Some fake timers replace the export of `node:timers` too. */
-const realSetImmediate = setImmediate;
+/** How long a statement is held back behind a wrapper, whose ROLLBACK may be waiting for that very statement. */
+const maxWrapperWaitMs = 1_000;
 
 /** What a ROLLBACK has undone. A test suite that turns transactions into savepoints must keep its connection. */
 export type Undone = "transaction" | "savepoint";
@@ -29,14 +30,24 @@ export async function transact(trx: PooledTransaction, lost: Signal): Promise<vo
   try {
     await trx.run();
   } catch (error) {
+    const { connection } = trx;
+    const isPlain = isConnection(connection) && connection.query === Object.getPrototypeOf(connection)?.query;
     const inRollback = new AsyncLocalStorage<boolean>();
-    const rollingBack = inRollback.run(true, () => trx.rollBack()).catch(() => "failed" as const);
-    const stopHoldingBack = holdBackStatements(trx.connection, () => inRollback.getStore() === true);
-    const undone = await rollingBack;
+    let stopHoldingBack = (): boolean => false;
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    // Giving up on the ROLLBACK closes the connection, which also undoes the transaction.
+    const undone = await new Promise<Undone | "failed">((resolve) => {
+      const onHeld = (): void => {
+        if (!isPlain) timer ??= setTimeout(resolve, maxWrapperWaitMs, "failed");
+      };
+      stopHoldingBack = holdBackStatements(connection, () => inRollback.getStore() === true, onHeld);
+      inRollback.run(true, () => trx.rollBack()).then(resolve, () => resolve("failed"));
+    });
     // Before Node 24, each enabled storage slows down every promise of the process.
     inRollback.disable();
     // A branch's reply can arrive together with that of the ROLLBACK, so give it time to send its next statement.
-    await new Promise((resolve) => realSetImmediate(resolve));
+    await scheduler.yield();
+    clearTimeout(timer);
     const isInUse = stopHoldingBack();
     await trx.release(undone === "savepoint" || (undone === "transaction" && !isInUse && !lost.aborted));
     throw error;
