@@ -1,12 +1,13 @@
 import { join } from "node:path";
-import { LockBackendError } from "@dlock/core";
+import { createLocks, LockBackendError } from "@dlock/core";
+import type { Claim } from "@dlock/core/adapter";
 import { isSelected, startMariadb, startMysql } from "@dlock/testbed";
-import { deadlineIn, sleep } from "@dlock/testbed/kit";
+import { deadlineIn, sleep, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { ServerDatabase } from "../../src/client/database/server-database.js";
 import type { Bindings, Database, Reply } from "../../src/families/contract/database.js";
 import { SqliteDatabase } from "../../src/families/sqlite/database.js";
-import { sqlProvider } from "../../src/index.js";
+import { sqlProvider, type VersionProvider } from "../../src/index.js";
 import { newKey, openServers } from "../helpers/server.js";
 import { claim, directory, tryAcquire } from "../helpers/store.js";
 
@@ -31,6 +32,9 @@ interface Statement {
 }
 
 const isJoin = ({ sql }: Statement) => sql.includes(":room");
+const isAttempt = ({ bindings }: Statement) => "ttl" in bindings;
+const isDowngrade = ({ sql }: Statement) => /SET (lease\.)?claim = :group/.test(sql);
+const isRelease = ({ sql, bindings }: Statement) => /DELETE|claim = ''/.test(sql) && "key" in bindings;
 const timeOut = () => Promise.reject(new LockBackendError("no reply", { retryable: true }));
 
 async function deliverAll(statements: readonly Statement[]): Promise<void> {
@@ -74,9 +78,18 @@ describe.each(backends)("on $name", ({ name, url, isFrozen = false }) => {
     ) => {
       trap = { matches, handle };
     };
+    /** Lets the next statement that matches time out. The test can deliver it later. */
+    const holdBack = (matches: (statement: Statement) => boolean): Statement[] => {
+      const late: Statement[] = [];
+      intercept(matches, (statement) => {
+        late.push(statement);
+        return timeOut();
+      });
+      return late;
+    };
     const takeSent = () => sent.splice(0);
     const remainingMs = async (of = key) => (await other.inspect(of)).holders[0]?.expiresIn;
-    return { provider, other, key, intercept, takeSent, remainingMs };
+    return { provider, other, key, intercept, holdBack, takeSent, remainingMs };
   }
 
   test("the late clean-up after a lost join spares the permit that the claim has won since", async () => {
@@ -105,6 +118,115 @@ describe.each(backends)("on $name", ({ name, url, isFrozen = false }) => {
     await sleep(1_100);
     await deliverAll(takeSent().filter(isJoin));
     expect(await remainingMs()).toBeUndefined();
+  });
+
+  // On MySQL and MariaDB, the first release deletes the pending row that a late join would need.
+  test.runIf(url).each(name === "postgres" ? modes : [{}])(
+    "a call with %o that is aborted while its attempt stalls ends the hold that the attempt takes later",
+    async (options) => {
+      const { provider, key, intercept, remainingMs } = await setUp();
+      await using locks = await createLocks(provider, { ttl: 10 * minute, backendTimeout: 2_000 });
+      const caller = new AbortController();
+      let wasTaken = false;
+      intercept(isAttempt, (attempt) => {
+        caller.abort();
+        intercept(isRelease, async (release) => {
+          const reply = await release.deliver();
+          // The attempt is in time however slow the machine is.
+          Object.assign(attempt.bindings, { deadline: Number.MAX_SAFE_INTEGER });
+          await attempt.deliver();
+          wasTaken = (await remainingMs()) !== undefined;
+          return reply;
+        });
+        return sleep(10).then(timeOut);
+      });
+      await expect(locks.acquire(key, { ...options, signal: caller.signal })).rejects.toThrow("aborted");
+      await until(() => wasTaken);
+      await expect.poll(remainingMs, { timeout: 10_000 }).toBeUndefined();
+    },
+  );
+
+  test("a late downgrade cannot slip between the statements of a release", async () => {
+    const { provider, key, intercept, holdBack, remainingMs } = await setUp();
+    const holder = claim(provider, key);
+    await tryAcquire(holder, minute);
+    const late = holdBack(isDowngrade);
+    await expect(holder.downgrade?.()).rejects.toThrow("no reply");
+    intercept(isRelease, async (release) => {
+      const reply = await release.deliver();
+      await deliverAll(late.splice(0));
+      return reply;
+    });
+    await holder.release();
+    expect(late).toEqual([]);
+    expect(await remainingMs()).toBeUndefined();
+  });
+
+  describe.runIf(url)("after a downgrade", () => {
+    const lease = { owner: "test", ttl: minute };
+
+    /** Gives the lock to the ticket `id`, and returns a function with which `holder` resumes it. */
+    async function issueTicket(provider: VersionProvider, key: string, holder: Claim) {
+      const issuer = claim(provider, key);
+      await tryAcquire(issuer, minute);
+      await issuer.transfer?.({ ...lease, toTicket: "id" }, deadlineIn(minute));
+      return () => holder.transfer?.({ ...lease, fromTicket: "id" }, deadlineIn(minute));
+    }
+
+    test("a repeated release ends the hold of a late attempt", async () => {
+      const { provider, key, holdBack, remainingMs } = await setUp();
+      const holder = claim(provider, key);
+      const late = holdBack(isAttempt);
+      await expect(tryAcquire(holder, minute)).rejects.toThrow("no reply");
+      await tryAcquire(holder, minute);
+      expect(await holder.downgrade?.()).toBe(true);
+      await holder.release();
+      await deliverAll(late);
+      expect(await remainingMs()).toBeGreaterThan(0);
+      await holder.release();
+      expect(await remainingMs()).toBeUndefined();
+    });
+
+    test("a repeated release ends the hold of a late resumption", async () => {
+      const { provider, key, holdBack, remainingMs } = await setUp();
+      const holder = claim(provider, key);
+      const resume = await issueTicket(provider, key, holder);
+      const late = holdBack(isAttempt);
+      await expect(resume()).rejects.toThrow("no reply");
+      await resume();
+      expect(await holder.downgrade?.()).toBe(true);
+      await holder.release();
+      await issueTicket(provider, key, holder);
+      await deliverAll(late);
+      await holder.release();
+      // With a frozen clock, the late statement takes nothing, because it names the state that it has read.
+      expect((await remainingMs()) !== undefined).toBe(isFrozen);
+    });
+
+    test.each([
+      ["an acquisition", 0],
+      ["a resumed ticket", 0],
+      ["a failed attempt", 1],
+    ])("of %s, renewals look only among the readers, and a release proves a loss", async (start, extraCount) => {
+      const { provider, other, key, holdBack, takeSent } = await setUp();
+      const holder = claim(provider, key);
+      if (start === "a failed attempt") {
+        holdBack(isAttempt);
+        await expect(tryAcquire(holder, minute)).rejects.toThrow("no reply");
+      }
+      const resume = start === "a resumed ticket" ? await issueTicket(provider, key, holder) : undefined;
+      const token = await (resume?.() ?? tryAcquire(holder, minute));
+      await holder.downgrade?.();
+      await other.evict?.(key, token!);
+      const countLeaseStatements = () =>
+        takeSent().filter(({ sql, bindings }) => "claim" in bindings && !sql.includes("_holders")).length;
+      takeSent();
+      expect(await holder.renew(minute)).toBe(false);
+      expect(countLeaseStatements()).toBe(0);
+      await holder.release();
+      expect(countLeaseStatements()).toBe(extraCount);
+      expect(holder.missingAtRelease).toBe("lost");
+    });
   });
 
   test("permits that repeat their attempts together keep their tokens", async () => {
@@ -239,13 +361,10 @@ describe.each(backends)("on $name", ({ name, url, isFrozen = false }) => {
           if (url !== undefined) Object.assign(statement.bindings, { deadline: Number.MAX_SAFE_INTEGER });
           const reply = await statement.deliver();
           await sleep(1_100);
-          intercept(
-            ({ sql, bindings }) => /DELETE|claim = ''/.test(sql) && "key" in bindings,
-            (undo) => {
-              late.push(undo);
-              return timeOut();
-            },
-          );
+          intercept(isRelease, (undo) => {
+            late.push(undo);
+            return timeOut();
+          });
           return reply;
         },
       );

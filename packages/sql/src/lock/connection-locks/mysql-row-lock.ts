@@ -19,7 +19,7 @@ export class MysqlRowLock extends RowLock<MysqlLockRows> implements LockPrimitiv
   }
 
   async tryAcquire(step: LockStep): Promise<AcquiredLock | undefined> {
-    const { explain, free } = this.rows;
+    const { explain, free, take } = this.rows;
     const { mode } = step.target;
     let sweepWait: SweepWait | undefined;
     for (;;) {
@@ -32,8 +32,13 @@ export class MysqlRowLock extends RowLock<MysqlLockRows> implements LockPrimitiv
         await this.insertMissingRow(step);
         continue;
       }
-      await this.tokens.runAllOn(step, free);
       const mayBeSwept = Number(row["may_be_swept"]) === 1;
+      if (mode === "shared" && !mayBeSwept) {
+        // Another reader may have inserted the row since the try missed it. Only a second miss shows a writer.
+        const granted = (await this.tokens.runAllOn(step, [...free, take.shared])).at(-1)?.rows[0];
+        if (granted !== undefined) return grantOf(granted);
+      }
+      await this.tokens.runAllOn(step, free);
       if (isLastTry || !mayBeSwept) return undefined;
       sweepWait ??= new SweepWait(step);
       await sweepWait.pause();

@@ -44,6 +44,10 @@ function releaseLimits(): CallLimits {
   return { deadline: monotonicNow() + callTimeoutMs, stepTimeoutMs: callTimeoutMs };
 }
 
+function isShared({ mode, limit }: ClaimRequest): boolean {
+  return mode === "shared" || limit > 1;
+}
+
 /**
  * A claim for the `version` strategy. The lease is a row, and one statement both checks it and increments its version.
  */
@@ -57,8 +61,10 @@ export class VersionClaim implements LeaseClaim {
   /** The request with its key in the stored form, by which waiters know it. */
   readonly #storedRequest: ClaimRequest;
   readonly #turnWait: TurnWait;
-  /** This has more than one element only while the outcome of a downgrade is unknown. */
+  /** The newest location comes first. There is more than one only while the outcome of a downgrade is unknown. */
   #locations: readonly HoldLocation[];
+  /** True once an attempt or a resumption has failed in such a way that it can still take the lease later. */
+  #mayAcquireLate = false;
   /** Serializes the claim's operations. Renewals bypass it, because they must not wait. */
   readonly #steps = new ClaimSteps("the database");
   #hasTried = false;
@@ -83,9 +89,8 @@ export class VersionClaim implements LeaseClaim {
     this.#request = request;
     this.#lastTtl = request.ttl;
     this.#storedRequest = { ...request, key: context.leases.storedKey(request.key) };
-    const isShared = request.mode === "shared" || request.limit > 1;
-    this.#locations = [{ table: isShared ? context.holders : context.leases, request }];
-    this.#turnWait = new TurnWait(context, request, isShared, this.#steps);
+    this.#locations = [{ table: isShared(request) ? context.holders : context.leases, request }];
+    this.#turnWait = new TurnWait(context, request, isShared(request), this.#steps);
   }
 
   get silentSince(): number | undefined {
@@ -188,7 +193,12 @@ export class VersionClaim implements LeaseClaim {
       this.#mayHaveEndedHold ||= !isResuming;
       this.#hasTried = true;
       const askedAt = monotonicNow();
-      const token = await transferLease(this.#context.leases.table, this.#request, transfer, limits);
+      const token = await transferLease(this.#context.leases.table, this.#request, transfer, limits).catch(
+        (error: unknown) => {
+          this.#mayAcquireLate ||= isResuming && !hadNoEffect(error);
+          throw error;
+        },
+      );
       // The lease belongs to the ticket now, so a release would only cost statements.
       if (!isResuming && token !== undefined) this.#mayHold = false;
       if (isResuming && token !== undefined) this.#context.localHolds?.recordGrant(this.#storedRequest, askedAt);
@@ -217,11 +227,13 @@ export class VersionClaim implements LeaseClaim {
       this.#mayHold = token !== undefined;
       return this.#tokenOf(token);
     } catch (error) {
+      this.#mayAcquireLate ||= !hadNoEffect(error);
       this.#isOutcomeUnknown ||= !hadNoEffect(error) || this.#context.holders.mayHaveRow(this.#request);
       // A retryable error alone leaves nothing to undo. Trying to undo it would keep sending releases to an
       // unresponsive server.
       this.#mayHold ||= !isRetryable(error);
-      if (this.#steps.released.aborted) return undefined;
+      // Core takes a refusal for a known outcome, and would not release again at the deadline of a stalled attempt.
+      if (this.#steps.released.aborted && hadNoEffect(error)) return undefined;
       // Core would count the error as an outage. A refusal is only true if the claim cannot hold the lease, and a
       // transaction would take it for a held key.
       const waitsForCapacity = this.#request.join && !this.#context.isForTransaction;
@@ -272,14 +284,18 @@ export class VersionClaim implements LeaseClaim {
   }
 
   async #releaseLease(limits: CallLimits): Promise<void> {
-    const { holders } = this.#context;
+    const { holders, leases } = this.#context;
+    // Once the readers have left, an attempt from before the downgrade can take the free lease.
+    const isDowngraded = !isShared(this.#request) && this.#isIn(holders);
+    if (isDowngraded && this.#mayAcquireLate) await leases.releaseIfHeld(this.#request, limits);
     if (this.#isLeftToExpire && this.#isIn(holders)) return holders.releaseExpired(this.#request, limits);
     if (this.#context.isForTransaction) return this.#releaseAfterTransaction(limits);
-    // With two locations, a late downgrade can move the hold between the two statements.
+    // With two locations, one of the statements misses even if the lock was held.
     const canProveLoss = !this.#mayHaveEndedHold && this.#locations.length === 1;
     this.#mayHaveEndedHold = true;
     let wasMissing = false;
-    for (const { table, request } of this.#locations) wasMissing = await table.release(request, limits);
+    // A downgrade moves the hold from the lease to the group, so it cannot slip past a release in that order.
+    for (const { table, request } of this.#locations.toReversed()) wasMissing = await table.release(request, limits);
     this.#mayHold = false;
     this.#context.queues?.onLocalRelease(this.#storedRequest.key);
     if (wasMissing && canProveLoss) this.missingAtRelease = await this.#explainMiss(limits);
