@@ -1,7 +1,7 @@
-import { createLocks, type Locks } from "@dlock/core";
+import { createLocks, LockBackendError, type Locks } from "@dlock/core";
 import { once } from "@dlock/core/recipes";
-import { expect, test, vi } from "vitest";
-import { sessionProvider, sleep, until, useVirtualTime } from "../support.js";
+import { describe, expect, test, vi } from "vitest";
+import { faulty, type Faults, never, sessionProvider, sleep, until, useVirtualTime } from "../support.js";
 
 useVirtualTime();
 
@@ -62,4 +62,70 @@ test.each([
   const since = performance.now();
   await locks.close({ grace: 20_000 });
   expect(performance.now() - since).toBeCloseTo(expectedMs, -2);
+});
+
+describe("close reports", () => {
+  const daily = { every: 86_400_000 };
+
+  /** Records how locks end, and the warnings. `release` replaces the release of the key `job`. */
+  async function observed(release: NonNullable<Faults["release"]> = (inner) => inner()) {
+    const sessions = sessionProvider();
+    const claim: Faults["claim"] = (request, make) => {
+      const made = make();
+      const inner = made.release.bind(made);
+      return request.key === "job" ? Object.assign(made, { release: () => release(inner, request) }) : made;
+    };
+    const provider = faulty({ claim }, sessions);
+    const events: string[] = [];
+    const locks = await createLocks(provider, { on: { warning: ({ code }) => events.push(code) } });
+    for (const name of ["lost", "released", "releaseFailed"] as const) locks.on(name, () => events.push(name));
+    return { locks, events, provider };
+  }
+
+  test.each([0, 1_000])("a finished job as released once the backend confirms, with a grace of %i", async (grace) => {
+    const { locks, events, provider } = await observed(async (inner) => {
+      await sleep(100);
+      events.push("confirmed");
+      await inner();
+    });
+    const ran = await once(locks, "job", daily, ({ signal }) => signal);
+    await locks.close({ grace });
+    expect(events).toEqual(["ONCE_IN_PROCESS", "confirmed", "released"]);
+    expect(ran?.result.aborted).toBe(true);
+    expect((await provider.inspect?.("job"))?.holders).toEqual([]);
+  });
+
+  test.each([
+    ["is refused", () => Promise.reject(new LockBackendError("refused")), {}],
+    ["gets no reply", never<void>, {}],
+    ["outlasts the timeout", never<void>, { timeout: 100 }],
+  ])("releaseFailed, once and before it resolves, if the release of a finished job %s", async (_, release, options) => {
+    const { locks, events } = await observed(release);
+    await once(locks, "job", daily, () => {});
+    await locks.close(options);
+    const expected = ["NOT_RELEASED", "ONCE_IN_PROCESS", "releaseFailed"];
+    expect(events.toSorted()).toEqual(expected);
+    await sleep(60_000);
+    expect(events.toSorted()).toEqual(expected);
+  });
+
+  test("a running job as lost", async () => {
+    const { locks, events } = await observed();
+    const ran = once(locks, "job", daily, () => locks.close());
+    await expect(ran).rejects.toMatchObject({ code: "LOCK_LOST" });
+    expect(events).toEqual(["ONCE_IN_PROCESS", "lost"]);
+  });
+
+  test.each([
+    ["within", 100],
+    ["after", 5_000],
+  ])("a section that a finished job has left running as lost, %s the tick", async (_, ageMs) => {
+    const { locks, events } = await observed();
+    await once(locks, "job", { every: 5_000 }, () => {
+      void locks.withLock("job", { reentrant: true }, never);
+    });
+    await sleep(ageMs);
+    await locks.close();
+    expect(events).toEqual(["ONCE_IN_PROCESS", "lost"]);
+  });
 });

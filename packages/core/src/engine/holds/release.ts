@@ -8,6 +8,8 @@ import { LockLostError } from "../../errors/errors.js";
 import { monotonicNow } from "../../time/clock.js";
 import { settledWithin } from "../../time/delay.js";
 import { keepProcessAlive } from "../../time/keep-process-alive.js";
+import { onAbort } from "../../time/on-abort.js";
+import { noReplyError } from "../../time/with-deadline.js";
 import type { Hold } from "./hold.js";
 import { sendTransfer, ticketCleanup, type TicketTarget } from "./ticket-transfer.js";
 import { warnIfInTransaction } from "../warnings/holds/transaction-warning.js";
@@ -44,6 +46,20 @@ export function releaseToTicket(hold: Hold, target: TicketTarget): Promise<Fenci
     },
     () => Promise.reject(lostBeforeTicketError(hold.key)),
   );
+}
+
+/** Releases the lock of a finished job for `Locks.close`. The signal aborts only because that ends the job's timer. */
+export function releaseOnClose(hold: Hold): void {
+  const { key, context } = hold;
+  const sentAt = monotonicNow();
+  const until = hold.stopRenewing();
+  hold.keepAlive.loseAtRelease(new LockLostError(key, "was ended by close()"));
+  const outcome = new Promise<unknown>((resolve) => {
+    // The process may exit as soon as `close` stops waiting, so a later event would never be seen.
+    onAbort(context.releases.drained, () => resolve(noReplyError(key, sentAt)));
+    void hold.tracked.release(until, { background: true }, context.releases.begin()).then(resolve);
+  });
+  void outcome.then((error) => reportRelease(hold, until, error)).finally(context.releases.begin());
 }
 
 function lostBeforeTicketError(key: string): LockLostError {
@@ -141,9 +157,7 @@ function sendRelease(hold: Hold, until: number, admission: Admission, slot: Slot
   const finish = (error: unknown): boolean => {
     if (slot !== undefined && error === undefined) admission.answered(slot);
     else if (slot !== undefined) admission.failed(slot, error);
-    const missing = error === undefined ? hold.tracked.missingAtRelease : undefined;
-    if (missing === undefined) return hold.finishRelease(error);
-    return mayHaveExpired(hold, until) ? hold.finishRelease(undefined) : hold.finishMissing(missing);
+    return reportRelease(hold, until, error);
   };
   const successor = hold.mode === "exclusive" ? hold.context.successors.get(hold.key) : undefined;
   if (!successor?.tracked.hasAttempted || hold.tracked.claim.handOver === undefined) {
@@ -152,6 +166,13 @@ function sendRelease(hold: Hold, until: number, admission: Admission, slot: Slot
   const { confirmed, reply } = hold.tracked.handOver(successor.tracked, until, onDone);
   successor.receiveReply(reply);
   return confirmed.then(finish);
+}
+
+/** Ends the hold with the outcome of its release. `error` is set if the backend did not confirm. */
+function reportRelease(hold: Hold, until: number, error: unknown): boolean {
+  const missing = error === undefined ? hold.tracked.missingAtRelease : undefined;
+  if (missing === undefined) return hold.finishRelease(error);
+  return mayHaveExpired(hold, until) ? hold.finishRelease(undefined) : hold.finishMissing(missing);
 }
 
 /** A lease that ran out while its last request was on its way has still protected the work. */

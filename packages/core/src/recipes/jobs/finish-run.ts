@@ -57,7 +57,7 @@ function hasLeaseMarks({ context: { provider } }: Hold): boolean {
  * another caller revokes the mark. It is absent if the lock can be released now. Neither promise rejects.
  */
 export function keepFinished(lock: Lock, span: RunSpan): { marked: Promise<void>; over?: Promise<void> } {
-  if (lock instanceof LockHandle) lock.hold.cooldown = span;
+  if (lock instanceof LockHandle) lock.hold.cooldown = { ...span, lock };
   if (lock instanceof LockHandle && isKeptForTick(lock.hold)) {
     return { marked: markOverdueRun(lock.hold, span) };
   }
