@@ -48,7 +48,7 @@ export function releaseToTicket(hold: Hold, target: TicketTarget): Promise<Fenci
   );
 }
 
-/** Releases the lock of a finished job for `Locks.close`. The signal aborts only because that ends the job's timer. */
+/** Releases a lock in its cooldown for `Locks.close`. The signal aborts only because that ends the cooldown's timer. */
 export function releaseOnClose(hold: Hold): void {
   const { key, context } = hold;
   const sentAt = monotonicNow();
