@@ -14,14 +14,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isOpenToAll, SmallDisk } from "@dlock/testbed";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { nextMessage, skipIfStuckAsRoot } from "../helpers/other-users.js";
+import { canSwitchUser, nextMessage, skipIfStuckAsRoot } from "../helpers/other-users.js";
 import { connect } from "../helpers/store.js";
 
 /**
  * Root bypasses permissions, so it runs the test as two other users. Otherwise, one user revokes its own permissions.
  */
-const isRoot = process.getuid?.() === 0;
-const [owner, stranger] = isRoot ? [65_533, 65_534] : [undefined, undefined];
+const switchesUsers = canSwitchUser();
+const [owner, stranger] = switchesUsers ? [65_533, 65_534] : [undefined, undefined];
 
 type Call = "take" | "hold" | "connect" | "inspect" | "forceRelease" | "createSchema" | "close";
 
@@ -90,7 +90,7 @@ const refusal = (file: string, said: RegExp | string) => ({
 const calls = ["take", "connect", "inspect", "forceRelease", "createSchema"] as const;
 
 /** False if the repository or Node is in a directory private to root, where the other two users could not run it. */
-const canRun = !isRoot || isOpenToAll(import.meta.dirname, process.execPath);
+const canRun = !switchesUsers || isOpenToAll(import.meta.dirname, process.execPath);
 
 describe.skipIf(process.platform === "win32" || !canRun)("a user who may not write", () => {
   beforeEach(skipIfStuckAsRoot);
@@ -104,7 +104,7 @@ describe.skipIf(process.platform === "win32" || !canRun)("a user who may not wri
       const holds = state.includes("holds");
       if (holds) expect(await one.do("hold", file)).toBe("held");
       else await (state.includes("died") ? one.die() : one.leave());
-      if (!isRoot) chmodSync(file, 0o444);
+      if (!switchesUsers) chmodSync(file, 0o444);
       const before = contents(folder);
       for (const call of calls) {
         for (const usesKnex of [false, true]) {
@@ -118,7 +118,7 @@ describe.skipIf(process.platform === "win32" || !canRun)("a user who may not wri
       expect(contents(folder)).toEqual(before);
       await two.do("close");
       expect(contents(folder)).toEqual(before);
-      if (!isRoot) chmodSync(file, 0o644);
+      if (!switchesUsers) chmodSync(file, 0o644);
       const three = await User.start(owner);
       // Only the hold, if there is one, keeps them out. The file permissions do not.
       expect(await three.do("take", file)).toBe(holds ? "not free" : "taken");
@@ -135,7 +135,7 @@ describe.skipIf(process.platform === "win32" || !canRun)("a user who may not wri
       other.close();
       belongs(file);
       const before = readFileSync(file);
-      chmodSync(file, isRoot ? mode : mode & 0o444);
+      chmodSync(file, switchesUsers ? mode : mode & 0o444);
       const two = await User.start(stranger);
       for (const call of calls) expect(await two.do(call, file)).toMatchObject(refusal(file, file));
       await two.do("close");
@@ -152,9 +152,9 @@ describe.skipIf(process.platform === "win32" || !canRun)("a user who may not wri
     const one = await User.start(owner);
     expect(await one.do("take", file)).toBe("taken");
     await one.leave();
-    if (isRoot) chmodSync(file, 0o666);
+    if (switchesUsers) chmodSync(file, 0o666);
     belongs(folder);
-    chmodSync(folder, isRoot ? 0o755 : 0o555);
+    chmodSync(folder, switchesUsers ? 0o755 : 0o555);
     const before = contents(folder);
     const two = await User.start(stranger);
     for (const path of [file, join(folder, "missing.db")]) {
@@ -171,7 +171,7 @@ describe.skipIf(process.platform === "win32" || !canRun)("a user who may not wri
   });
 
   // This needs two users, and only root can switch users.
-  test.runIf(isRoot)("a world-writable file in a directory with the sticky bit", async () => {
+  test.runIf(switchesUsers)("a world-writable file in a directory with the sticky bit", async () => {
     const { folder, file } = folderOf(0o1777);
     const [one, two] = await Promise.all([User.start(owner), User.start(stranger)]);
     expect(await one.do("take", file)).toBe("taken");
@@ -190,7 +190,9 @@ describe.skipIf(process.platform === "win32" || !canRun)("a user who may not wri
 });
 
 // This needs two users, and only root can switch users.
-describe.runIf(isRoot)("the WAL files of a shared database", () => {
+describe.runIf(process.getuid?.() === 0)("the WAL files of a shared database", () => {
+  beforeEach(skipIfStuckAsRoot);
+
   const [team, everybody] = [65_532, 0o666];
   const [one, two] = [owner ?? 0, stranger ?? 0];
 
