@@ -1,9 +1,9 @@
-import { LockBackendError, type Signal } from "@dlock/core";
+import { LockBackendError, type LockError, type Signal } from "@dlock/core";
 import { monotonicNow, onAbort, withDeadline } from "@dlock/core/adapter";
 import type { BoundStatement, Reply, Row } from "../families/contract/database.js";
 import type { DriverConnection } from "../families/contract/driver/driver-connection.js";
 import { markRefusedByFormerPrimary } from "./former-primary.js";
-import { endsConnection, isReadOnly, toStatementError } from "./server-failure.js";
+import { endsConnection, isReadOnly } from "./server-failure.js";
 
 /** A group of statements that the caller submitted together. */
 interface Call {
@@ -32,18 +32,25 @@ export class Connection {
   /** Resolves when the server has been notified that the connection is destroyed. */
   #destroyed: Promise<void> | undefined;
   readonly #onReadOnly: () => void;
+  readonly #toLockError: (error: unknown) => LockError;
   #isRetired = false;
   #lastConfirmedSendAt = Number.NEGATIVE_INFINITY;
   #lastReplyAt = Number.NEGATIVE_INFINITY;
 
   /**
    * `server` names the server in errors. `onReadOnly` is called when the server rejects a write because it is
-   * read-only.
+   * read-only. `toLockError` converts the error of a statement.
    */
-  constructor(driver: DriverConnection, server: string, onReadOnly: () => void) {
+  constructor(
+    driver: DriverConnection,
+    server: string,
+    onReadOnly: () => void,
+    toLockError: (error: unknown) => LockError,
+  ) {
     this.#driver = driver;
     this.#server = server;
     this.#onReadOnly = onReadOnly;
+    this.#toLockError = toLockError;
     driver.onEnd((reason) => {
       this.#end(reason);
       // The server may have announced the end over a network link that never closes the socket.
@@ -195,7 +202,7 @@ export class Connection {
     // Mark the connection as lost before the caller sees the error.
     const isReadOnlyError = isReadOnly(error);
     if (isReadOnlyError) this.#onReadOnly();
-    const failure = toStatementError(error, this.#server);
+    const failure = this.#toLockError(error);
     if (isReadOnlyError && this.#isRetired) markRefusedByFormerPrimary(failure);
     if (endsConnection(error)) void this.destroy(error);
     call.reject(failure);

@@ -1,6 +1,7 @@
 import { LockBackendError, LockConfigError, LockError } from "@dlock/core";
 import { isError } from "@dlock/core/adapter";
 import type { FailureCodes } from "../families/contract/failure-codes.js";
+import type { StrategyTables } from "../families/contract/table-search.js";
 import { rowPrivileges } from "../families/tables/table-name.js";
 import { codeOf, hasCode, ProtocolError, truncatedMessage } from "../families/transport/error-code.js";
 import { loginFailure } from "../families/transport/tls-error.js";
@@ -25,9 +26,14 @@ interface DriverErrorFields {
 
 /**
  * Converts a driver error to a dlock error. `server` names the server, and `isConnecting` means that no statement was
- * sent.
+ * sent. A permission error suggests a GRANT on the `tables`.
  */
-export function toServerError(error: unknown, server: string, isConnecting = false): LockError {
+export function toServerError(
+  error: unknown,
+  server: string,
+  isConnecting = false,
+  tables?: StrategyTables,
+): LockError {
   if (error instanceof LockError) return error;
   const serverMessage = isError(error)
     ? truncatedMessage(error) || String((error as DriverErrorFields).code)
@@ -45,7 +51,7 @@ export function toServerError(error: unknown, server: string, isConnecting = fal
     return new LockConfigError({
       field: "database",
       value: server,
-      accepted: missingPermissionAdvice(serverMessage),
+      accepted: missingPermissionAdvice(serverMessage, tables),
       cause: error,
     });
   }
@@ -69,8 +75,8 @@ export function toServerError(error: unknown, server: string, isConnecting = fal
  * Like `toServerError`, for a statement on dlock's own tables. The server does not report what a lock timeout was
  * waiting for, so the message lists the usual causes.
  */
-export function toStatementError(error: unknown, server: string): LockError {
-  const failure = toServerError(error, server);
+export function toStatementError(error: unknown, server: string, tables?: StrategyTables): LockError {
+  const failure = toServerError(error, server, false, tables);
   if (!isServerErrorOfKind("lockTimeout", error)) return failure;
   const cause =
     "Another session has locked dlock's table or a row of it: a backup (give mysqldump --single-transaction), a restore, a migration, VACUUM FULL, OPTIMIZE TABLE, LOCK TABLES, or a commit that waits for a synchronous standby";
@@ -132,8 +138,8 @@ function hasCodeOfKind(kind: keyof FailureCodes, error: unknown): boolean {
  * Describes the `GRANT` that would fix a permission error, based on the server's message. If the message is not in
  * English, the advice is generic, but the quoted message still names the table.
  */
-export function missingPermissionAdvice(serverMessage: string): string {
-  const [grant] = Object.values(families).flatMap((family) => family.missingGrant(serverMessage) ?? []);
+export function missingPermissionAdvice(serverMessage: string, tables?: StrategyTables): string {
+  const [grant] = Object.values(families).flatMap((family) => family.missingGrant(serverMessage, tables) ?? []);
   return `a role that has the required permissions (${grant ?? `GRANT ${rowPrivileges} ON each table of these locks TO …`}): ${serverMessage}`;
 }
 

@@ -156,7 +156,7 @@ export function openServer(source: ServerSource, options: SqlOptions): SqlProvid
     throw new LockConfigError("waiting", options.waiting, "no value: the option needs PostgreSQL");
   }
   const location = new TableLocation(source, settings);
-  const connector = new Connector(source, settings.emit, settings.strategy);
+  const connector = new Connector(source, settings.emit, settings.strategy, location);
   const parts = { ...settings, connector, location };
   const diagnose = () => keepProcessAlive(diagnoseServer(parts));
   const open = settings.keys === "numeric" ? openNumeric : strategies[settings.strategy];

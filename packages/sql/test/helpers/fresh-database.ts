@@ -53,6 +53,11 @@ export function as(role: string, url: string): string {
   return url.replace(/\/\/[^@]*@/, `//${role}:x@`);
 }
 
+/** Returns the GRANT statements that an error suggests, with the role in place of the ellipsis. */
+export function grantsIn(error: unknown, role: string): readonly string[] {
+  return (String(error).match(/GRANT .*? TO (?=…)/g) ?? []).map((grant) => grant + role);
+}
+
 const roles: string[] = [];
 
 /** Creates a login role, which is dropped with the test database in which it has permissions. */

@@ -1,7 +1,7 @@
 import type { Locks } from "@dlock/core";
 import { lockInTransaction, type Strategy } from "@dlock/sql";
 import { describe, expect, test } from "vitest";
-import { as, freshDatabase, locksOf, newRole, openProvider } from "../helpers/fresh-database.js";
+import { as, freshDatabase, grantsIn, locksOf, newRole, openProvider } from "../helpers/fresh-database.js";
 import { application, openServers } from "../helpers/server.js";
 
 describe.each(await openServers("postgres"))("on $name", (server) => {
@@ -52,10 +52,11 @@ describe.each(await openServers("postgres"))("on $name", (server) => {
     ["EXECUTE ON FUNCTION pg_advisory_xact_lock(bigint)", "version"],
     ["EXECUTE ON FUNCTION clock_timestamp", "version"],
   ] as const)("without %s, the error of %s advises that privilege", async (privilege, strategy) => {
-    const locks = await (await hide(privilege, strategy)).open();
-    await expect(locks.withLock("key", () => locks.inspect("key"))).rejects.toMatchObject({
-      code: "LOCK_CONFIG",
-      message: expect.stringContaining(`(GRANT ${privilege.replace("(bigint)", "")} TO …)`),
-    });
+    const { fresh, role, open } = await hide(privilege, strategy);
+    const use = (locks: Locks) => locks.withLock("key", () => locks.inspect("key"));
+    const error = await use(await open()).catch((failure: unknown) => failure);
+    expect(error).toMatchObject({ code: "LOCK_CONFIG", message: expect.stringContaining(`(GRANT ${privilege}`) });
+    await fresh.query(...grantsIn(error, role));
+    await use(await open());
   });
 });

@@ -1,6 +1,6 @@
 import type { ProviderContext } from "@dlock/core/adapter";
 import type { Bindings, BoundStatement } from "../../families/contract/database.js";
-import type { QueryRows, TableSearch } from "../../families/contract/table-search.js";
+import type { QueryRows, StrategyTables, TableSearch } from "../../families/contract/table-search.js";
 import type { OpenConnection } from "../connector.js";
 import type { ServerSource } from "../server-source.js";
 import { bindStatement } from "./bound-statement.js";
@@ -24,6 +24,7 @@ export class TableLocation {
   /** Caches the bound text of the provider's few dozen statements. `names` lists the binding for each placeholder. */
   readonly #templates = new Map<string, { readonly text: string; readonly names: readonly string[] }>();
   #knownSchema: string | undefined;
+  #tables: StrategyTables | undefined;
   #hasWarnedOfSharing = false;
 
   constructor(source: ServerSource, { table, schema, strategy, keys, emit }: TableName) {
@@ -49,6 +50,11 @@ export class TableLocation {
       throw new Error("unreachable: the schema was read before the tables were located");
     }
     return this.#knownSchema;
+  }
+
+  /** What the last search found. */
+  get tables(): StrategyTables | undefined {
+    return this.#tables;
   }
 
   /** Whether the tables are known to exist. */
@@ -79,7 +85,8 @@ export class TableLocation {
    */
   async find(opened: OpenConnection, deadline: number): Promise<string> {
     if (this.#knownSchema !== undefined) return this.#knownSchema;
-    const { schema, exists } = await this.#source.family.locate(this.#search(opened, deadline));
+    const { schema, exists, tables } = await this.#source.family.locate(this.#search(opened, deadline));
+    this.#tables = tables;
     if (!exists) return schema;
     this.#knownSchema ??= schema;
     return this.#knownSchema;

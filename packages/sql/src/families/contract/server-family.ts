@@ -10,7 +10,7 @@ import type { ServerLeaseStatements } from "./statements/leases.js";
 import type { LockRowStatements } from "./statements/lock-rows.js";
 import type { QueueStatements } from "./statements/queue.js";
 import type { ReaderStatements } from "./statements/readers.js";
-import type { QueryRows, LocatedTable, TableSearch } from "./table-search.js";
+import type { QueryRows, LocatedTable, StrategyTables, TableSearch } from "./table-search.js";
 import type { TransactionFamily } from "./transaction-family.js";
 
 interface NotifyOption {
@@ -34,7 +34,7 @@ export interface ServerFamily {
    * Suggests the GRANT that would fix a server's permission error. Returns `undefined` if it does not recognize the
    * error message.
    */
-  missingGrant(message: string): string | undefined;
+  missingGrant(message: string, tables?: StrategyTables): string | undefined;
 
   /** Quotes an identifier. */
   quote(name: string): string;

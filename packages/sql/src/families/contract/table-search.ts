@@ -6,6 +6,17 @@ export interface LocatedTable {
   readonly schema: string;
   /** Whether the table exists. If it does not, `schema` is where it should be created. */
   readonly exists: boolean;
+  /** PostgreSQL only, because its permission errors do not name the schema of a table. */
+  readonly tables?: StrategyTables;
+}
+
+/** The tables of a strategy, for the GRANT that a permission error suggests. */
+export interface StrategyTables {
+  /** Their schema, quoted if it has to be. */
+  readonly quotedSchema: string;
+  readonly needed: readonly string[];
+  /** Those that existed at the time of the search. dlock creates some tables only when it first needs them. */
+  readonly existing: readonly string[];
 }
 
 /** The inputs for finding a table's schema. */

@@ -28,13 +28,13 @@ export async function createInPostgres(
 ): Promise<string> {
   const { table, emit, query, run } = search;
   await run(begin(table));
-  const { schema, exists: alreadyExisted } = await locateInPostgres(search);
+  const { schema, exists: alreadyExisted, tables } = await locateInPostgres(search);
   try {
     await run([...statementsIn(schema), "COMMIT"].join(";\n"));
   } catch (error) {
     // A denied function has the same code, and its error names the right GRANT already.
     const isDenied = codeOf(error) === insufficientPrivilege && !messageOf(error).includes("denied for function");
-    throw isDenied ? createDeniedError(schema, error) : error;
+    throw isDenied ? createDeniedError(schema, tables.quotedSchema, error) : error;
   }
   // Warn only about a new table, because privileges on an existing table may have been granted deliberately.
   const message = alreadyExisted ? undefined : await openTableWarning(schema, table, query);
@@ -50,8 +50,8 @@ export async function openTableWarning(schema: string, table: string, query: Que
   return `the privileges of the schema or the table let ${roles} change ${schema}.${table}: any client with such a role, including your hosting provider's API, can break locks. Choose another schema with ?schema=, or run REVOKE ALL ON the lock tables FROM ${roles}`;
 }
 
-function createDeniedError(schema: string, cause: unknown): LockConfigError {
+function createDeniedError(schema: string, quotedSchema: string, cause: unknown): LockConfigError {
   const serverMessage = ((cause as Error).cause as Error | undefined)?.message;
-  const accepted = `a schema in which this role may create tables (GRANT USAGE, CREATE ON SCHEMA), or in which an administrator has run the SQL from schema("postgres", …): ${serverMessage}`;
+  const accepted = `a schema in which this role may create tables (GRANT USAGE, CREATE ON SCHEMA ${quotedSchema} TO …), or in which an administrator has run the SQL from schema("postgres", …): ${serverMessage}`;
   return new LockConfigError({ field: "schema", value: schema, accepted, cause });
 }

@@ -1,5 +1,5 @@
 import { LockConfigError, type ProviderNotice } from "@dlock/core";
-import type { LocatedTable, TableSearch } from "../contract/table-search.js";
+import type { LocatedTable, StrategyTables, TableSearch } from "../contract/table-search.js";
 import { checkPostgresSchema } from "./names.js";
 import { chooseSchema, isOnPath, isSystem, parseSearchPath } from "./search-path.js";
 
@@ -8,24 +8,33 @@ const sessionQuery = `SELECT pg_catalog.current_setting('search_path') AS path,
   (SELECT reset_val FROM pg_catalog.pg_settings WHERE name = 'search_path') AS start,
   CAST(current_user AS pg_catalog.text) AS role, CAST(session_user AS pg_catalog.text) AS login`;
 // The catalog also lists tables on which this role has no privileges.
-const schemasQuery = `SELECT space.nspname AS name, CASE WHEN class.oid IS NULL THEN 'no' ELSE 'yes' END AS has
+const schemasQuery = `SELECT space.nspname AS name, CASE WHEN class.oid IS NULL THEN 'no' ELSE 'yes' END AS has,
+  pg_catalog.quote_ident(space.nspname) AS quoted,
+  (SELECT pg_catalog.string_agg(relname, ',') FROM pg_catalog.pg_class WHERE relnamespace = space.oid AND relname IN (:needed)) AS existing
 FROM pg_catalog.pg_namespace AS space LEFT JOIN pg_catalog.pg_class AS class
   ON class.relnamespace = space.oid AND class.relname = :table AND class.relkind IN ('r', 'p', 'v', 'm', 'f')
 WHERE space.nspname IN (:names) OR class.oid IS NOT NULL`;
 const combinedQuery = `SELECT * FROM (${sessionQuery}) AS session LEFT JOIN (${schemasQuery}) AS schemas ON true`;
 /** A database can have a schema for each of thousands of tenants. */
 const maxNamedSchemas = 3;
+/** What each strategy appends to the option `table` to name its tables. */
+const tableSuffixes = {
+  version: ["", "_holders"],
+  "for-update": ["", "_rows", "_readers"],
+  advisory: ["", "_readers"],
+};
 
 /**
  * Finds the table's schema. Emits `TABLE_ELSEWHERE` or `SCHEMAS_SHARE_LOCKS` if another schema has a table with the
  * same name, and `TABLE_OF_ROLE` if other roles must set the schema explicitly to find it. Rejects with
  * `LockConfigError` if another process could resolve a different schema.
  */
-export async function locateInPostgres(search: TableSearch): Promise<LocatedTable> {
+export async function locateInPostgres(search: TableSearch): Promise<Required<LocatedTable>> {
   const { table, configuredSchema, knownSchema, searchPath, hasOwnPath, isBorrowed, emit, query } = search;
   // The schemas to look up depend on the session's search path. Assuming the default path usually saves a round trip.
   const assumed = configuredSchema === undefined ? [...(searchPath ?? []), "$user", "public"] : [configuredSchema];
-  const assumedRows = await query(combinedQuery, { names: assumed, table });
+  const needed = tableSuffixes[search.strategy].map((suffix) => table + suffix);
+  const assumedRows = await query(combinedQuery, { names: assumed, table, needed });
   const [session = {}] = assumedRows;
   const path = hasOwnPath ? session["path"] : session["start"];
   const defaultPath = searchPath ?? parseSearchPath(String(path));
@@ -34,7 +43,15 @@ export async function locateInPostgres(search: TableSearch): Promise<LocatedTabl
   const names = configuredSchema === undefined ? candidates : [configuredSchema];
   const rows = names.every((name) => assumed.includes(name))
     ? assumedRows.filter(({ name }) => name !== null)
-    : await query(schemasQuery, { names, table });
+    : await query(schemasQuery, { names, table, needed });
+  const tablesIn = (schema: string): StrategyTables => {
+    const row = rows.find(({ name }) => name === schema);
+    return {
+      quotedSchema: String(row?.["quoted"]),
+      needed,
+      existing: (row?.["existing"] as string | null)?.split(",") ?? [],
+    };
+  };
   const found = new Map(rows.map(({ name, has }) => [String(name), { hasTable: has === "yes" }]));
   const otherSchemasWithTable = (schema: string) =>
     [...found].filter(([name, { hasTable }]) => hasTable && name !== schema && !isSystem(name)).map(([name]) => name);
@@ -58,7 +75,7 @@ export async function locateInPostgres(search: TableSearch): Promise<LocatedTabl
     }
     // Tables outside the search path, such as one table per tenant, are meant to be separate.
     warnOfOtherTables(configuredSchema, (name) => isOnPath(name, defaultPath, roles));
-    return { schema: configuredSchema, exists: entry.hasTable };
+    return { schema: configuredSchema, exists: entry.hasTable, tables: tablesIn(configuredSchema) };
   }
   const { schema, exists, isRoleSchema } = chooseSchema({ table, path: candidates, roles, found, separator });
   if (isRoleSchema) {
@@ -66,7 +83,7 @@ export async function locateInPostgres(search: TableSearch): Promise<LocatedTabl
     emit({ code: "TABLE_OF_ROLE", message });
   }
   warnOfOtherTables(schema, () => true);
-  return { schema: checkPostgresSchema(schema), exists };
+  return { schema: checkPostgresSchema(schema), exists, tables: tablesIn(schema) };
 }
 
 /** Says what separates locks if a schema does not. The ID of an advisory lock, which `for-update` takes too, has none. */

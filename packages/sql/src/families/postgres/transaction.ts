@@ -3,7 +3,7 @@ import type { TransactionFamily } from "../contract/transaction-family.js";
 import { storedKey } from "../tables/stored-key.js";
 import { hasCode } from "../transport/error-code.js";
 import { findLockDomain } from "./lock-domain.js";
-import { policyFor } from "./missing-grant.js";
+import { policyFor, qualify } from "./missing-grant.js";
 import { checkPostgresSchema, quoteWithDoubleQuotes } from "./names.js";
 import { markerColumn } from "./statements/in-transaction-locks.js";
 
@@ -17,6 +17,8 @@ interface Privileges {
   /** Whether row-level security hides every row from the role. */
   readonly hidden: unknown;
   readonly encoding: string;
+  /** The table's schema, quoted if it has to be. */
+  readonly home: string;
 }
 
 /** A result from `pg` or PGlite. PGlite's `affectedRows` counts only written rows. */
@@ -65,7 +67,8 @@ export const postgresTransactions: TransactionFamily = {
     AND pg_catalog.has_table_privilege(class.oid, 'UPDATE') AS may,
   pg_catalog.row_security_active(class.oid) AND NOT EXISTS (SELECT 1 FROM pg_catalog.pg_policy, pg_catalog.unnest(polroles) AS member
     WHERE polrelid = class.oid AND (member = 0 OR pg_catalog.pg_has_role(member, 'USAGE'))) AS hidden,
-  CAST(pg_catalog.pg_encoding_to_char(pg_catalog.pg_char_to_encoding(pg_catalog.current_setting('client_encoding'))) AS pg_catalog.text) AS encoding
+  CAST(pg_catalog.pg_encoding_to_char(pg_catalog.pg_char_to_encoding(pg_catalog.current_setting('client_encoding'))) AS pg_catalog.text) AS encoding,
+  pg_catalog.quote_ident(space.nspname) AS home
 FROM pg_catalog.pg_class AS class JOIN pg_catalog.pg_namespace AS space ON space.oid = class.relnamespace
 WHERE space.nspname = ? AND class.relname = ?`;
     const [privileges] = (await run(sql, [schema, table])).rows as readonly Privileges[];
@@ -83,15 +86,16 @@ WHERE space.nspname = ? AND class.relname = ?`;
         "a session with client_encoding UTF8",
       );
     }
+    const quotedName = qualify(privileges.home, table);
     if (isTrue(privileges.may) && isTrue(privileges.hidden)) {
       throw unusableTransaction(
         `role ${privileges.role}`,
         `runs as role ${privileges.role}, from which row-level security hides the locks`,
-        `a role that sees the rows of ${qualifiedName}: ${policyFor(qualifiedName)}`,
+        `a role that sees the rows of ${qualifiedName}: ${policyFor(quotedName)}`,
       );
     }
     if (isTrue(privileges.may)) return;
-    const accepted = `a role that has access: GRANT USAGE ON SCHEMA, and SELECT, UPDATE ON ${qualifiedName}, or take the lock before SET ROLE`;
+    const accepted = `a role that has access (GRANT SELECT, UPDATE ON ${quotedName} TO …; GRANT USAGE ON SCHEMA ${privileges.home} TO …), or take the lock before SET ROLE`;
     throw unusableTransaction(
       `role ${privileges.role}`,
       `runs as role ${privileges.role}, which lacks privileges on the lock table`,

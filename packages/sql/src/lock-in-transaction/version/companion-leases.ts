@@ -57,7 +57,9 @@ function openLeases(trx: TransactionRunner, { table, schema }: TransactionWait, 
   const settings = resolveSettings({ table, schema });
   const location = locks?.location ?? new TableLocation(source, settings);
   const callerProvider = locks?.provider instanceof LeaseProvider ? locks.provider : undefined;
-  const provider = callerProvider ?? openVersion({ ...settings, connector: new Connector(source), location });
+  const provider =
+    callerProvider ??
+    openVersion({ ...settings, connector: new Connector(source, undefined, undefined, location), location });
   if (callerProvider === undefined) provider.sweep.rest = rest;
   const locate = async (deadline: number, key?: string) => {
     await provider.prepare(deadline);
