@@ -110,6 +110,9 @@ export interface Locks {
   /**
    * Tries to acquire the lock without waiting or joining the queue. Resolves with `undefined` if the lock is not free.
    *
+   * A refusal does not prove that anybody holds the lock, or will: another try, or a waiter that has just given up, can
+   * cause it too. If the work must be done, wait for the lock instead of leaving the work to a presumed holder.
+   *
    * @example
    * ```ts
    * const lock = await locks.tryAcquire("report");

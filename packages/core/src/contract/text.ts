@@ -2,6 +2,7 @@ import { LockConfigError } from "../errors/config-error.js";
 
 /** The UTF-8 length that every backend can store. For a key, it includes all prefixes. */
 const maxTextBytes = 1_024;
+const hashAdvice = "Replace the long part of the key with its SHA-256 hash";
 
 /**
  * Validates a string that backends store or compare, such as a key, prefix, owner or name. Throws `LockConfigError`
@@ -30,6 +31,10 @@ function isValidText(value: string): boolean {
 /** Validates a key by the rules of `checkText`. Throws `LockConfigError`. */
 export function checkKey(key: unknown, field = "key"): string {
   if (Array.isArray(key)) throw new LockConfigError(field, key, "one key; acquireAll takes several");
+  if (typeof key === "string" && !fits(key, maxTextBytes)) {
+    const accepted = `a non-empty, well-formed string without NUL of at most ${maxTextBytes} bytes in UTF-8. ${hashAdvice}`;
+    throw new LockConfigError(field, key, accepted, key);
+  }
   return checkText(field, key, typeof key === "string" ? key : undefined);
 }
 
@@ -41,7 +46,7 @@ export function prefixedKey(prefix: string, key: unknown, field = "key"): string
   const fullKey = prefix + checkKey(key, field);
   if (fits(fullKey, maxTextBytes)) return fullKey;
   const remainingBytes = Math.max(0, maxTextBytes - Buffer.byteLength(prefix));
-  const accepted = `a string of at most ${remainingBytes} bytes in UTF-8, because it follows the prefix ${JSON.stringify(prefix)} and the limit is at most ${maxTextBytes} bytes together`;
+  const accepted = `a string of at most ${remainingBytes} bytes in UTF-8, because it follows the prefix ${JSON.stringify(prefix)} and the limit is at most ${maxTextBytes} bytes together. ${hashAdvice}`;
   throw new LockConfigError(field, key, accepted, fullKey);
 }
 

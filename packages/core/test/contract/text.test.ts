@@ -127,6 +127,17 @@ test("text of exactly 1 024 bytes works everywhere, in whatever characters", asy
   }
 });
 
+test("the error advises a hash only for a key that is too long, with or without a prefix", async () => {
+  await using locks = await createLocks("memory:");
+  const messages = [
+    await refusal(() => locks.acquire("é".repeat(513))),
+    await refusal(() => locks.prefixed("p:").acquire("k".repeat(1_023))),
+    await refusal(() => locks.acquire("")),
+    await refusal(() => locks.acquire("key", { owner: "o".repeat(1_025) })),
+  ].map(({ message }) => message);
+  expect(messages.map((message) => message.includes("SHA-256 hash"))).toEqual([true, true, false, false]);
+});
+
 describe("a key behind a prefix", () => {
   test("is limited to 1,024 bytes including the prefix, however that was set", async () => {
     const [provider, half] = [memoryProvider(), "🔑".repeat(128)];
