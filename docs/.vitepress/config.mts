@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitepress";
+import { replaceLinks } from "../../tools/scripts/replace-links.mjs";
 import { highlightOnce, highlightToTheEnd } from "./code-blocks.mts";
 import { labelCells } from "./label-cells.mts";
 import { packageManagerTabs } from "./package-manager-tabs.mts";
@@ -13,9 +14,8 @@ function firstParagraph(text: string): string {
   const prose = text.replaceAll(/^```[^]*?^```$/gm, "");
   const paragraph = prose.split(/\n{2,}/).find((block) => /^[\w`[*]/.test(block)) ?? "";
   // VitePress does not escape the description, so a double quote would end its attribute.
-  return paragraph
+  return replaceLinks(paragraph, (label) => label)
     .replaceAll('"', "'")
-    .replaceAll(/\[([^\]]*)\]\([^)]*\)/g, "$1")
     .replaceAll(/[`*_]|\s+/g, (mark) => (mark.trim() === "" ? " " : ""));
 }
 

@@ -1,6 +1,7 @@
 // The `prepack` script of the package in the working directory.
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
+import { replaceLinks } from "../replace-links.mjs";
 import { root, run } from "../run.mjs";
 
 const { files, publishConfig, repository } = JSON.parse(readFileSync("package.json", "utf8"));
@@ -21,9 +22,8 @@ async function buildIfMissing() {
  * address, they name their file as text.
  */
 function withoutDeadLinks(page, packed) {
-  const relativeLink = /\[([^\]]+)\]\((?!#|\w+:)([^)]+)\)/g;
-  return readFileSync(page, "utf8").replaceAll(relativeLink, (link, text, target) => {
-    if (packed.includes(target.split("#")[0])) return link;
+  return replaceLinks(readFileSync(page, "utf8"), (text, target) => {
+    if (/^(?:#|\w+:)/.test(target) || packed.includes(target.split("#")[0])) return undefined;
     const path = relative(root, resolve(dirname(page), target)).replaceAll(sep, "/");
     if (repository !== undefined) return `[${text}](${repository.url.replace(/^git\+|\.git$/g, "")}/blob/main/${path})`;
     // A reader would take that name for the package's own README.

@@ -33,6 +33,13 @@ test("a packed README links only to packed files, and the repository's stays as 
   expect(readFileSync(join(cwd, "README.md"), "utf8")).toBe(readme);
 });
 
+test("code that looks like a link is packed as it is", () => {
+  const { cwd, prepack } = build();
+  const page = "Call `stream[Symbol.asyncIterator]()` or `on[name](event)`.\n\n```js\non[name](event);\n```\n";
+  writeFileSync(join(cwd, "LAYOUT.md"), page);
+  expect(readFileSync(join(prepack(), "LAYOUT.md"), "utf8")).toBe(page);
+});
+
 test("a package with a public repository links to it instead", () => {
   const { prepack } = build({ repository: { url: "git+https://github.com/OWNER/NAME.git" } });
   expect(readFileSync(join(prepack(), "README.md"), "utf8")).toMatch(
