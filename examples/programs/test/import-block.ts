@@ -5,11 +5,22 @@ import { expect, onTestFinished, vi } from "vitest";
 
 export type Work = () => Promise<void>;
 
-/** Returns the TypeScript blocks in a section of a page of the manual. The first section's heading begins with "# ". */
-export function blocksOf(page: string, heading: string): string[] {
+/** Returns a section of a page of the manual. The first section's heading begins with "# ". */
+export function sectionOf(page: string, heading: string): string {
   const text = readFileSync(join(import.meta.dirname, "../../../docs", page), "utf8");
-  const section = text.split(/^## /m).find((part) => part.startsWith(heading)) ?? expect.unreachable(heading);
-  return Array.from(section.matchAll(/^```ts\n(.*?)^```/gms), ([, code = ""]) => code);
+  return text.split(/^## /m).find((part) => part.startsWith(heading)) ?? expect.unreachable(heading);
+}
+
+/** Returns the blocks of one kind in a section of a page of the manual. */
+export function blocksOf(page: string, heading: string, kind = "ts"): string[] {
+  const blocks = sectionOf(page, heading).matchAll(new RegExp(`^\`\`\`${kind}\n(.*?)^\`\`\``, "gms"));
+  return Array.from(blocks, ([, code = ""]) => code);
+}
+
+/** Replaces a part of a recipe. A page that no longer has that part fails the test, instead of running unchanged. */
+export function edited(code: string, part: string | RegExp, replacement: string): string {
+  expect(code).toMatch(part);
+  return code.replace(part, () => replacement);
 }
 
 /** Imports a code block of a recipe, and provides the two names that it expects. A warning fails the test. */

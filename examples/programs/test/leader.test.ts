@@ -1,11 +1,13 @@
 import { createLocks } from "@dlock/core";
+import { StaleTokenError } from "@dlock/sql";
 import { isSelected, startRedis } from "@dlock/testbed";
-import { Worker } from "bullmq";
+import { Queue, Worker } from "bullmq";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { blocksOf, importCode } from "./import-block.js";
 
 interface Candidate {
   isLeader(): boolean;
+  stepDown(): void;
   campaign(stop: AbortSignal): Promise<void>;
 }
 
@@ -23,6 +25,23 @@ test("the guide's isLeader is true in one process, and in the other after that h
   stops[1]!.abort();
   await Promise.all(campaigns);
   expect(answers()).toEqual([false, false]);
+});
+
+test("the guide's stepDown hands over, and the process stays a candidate", async () => {
+  const [code = ""] = blocksOf("leader.md", "Is this process the leader?");
+  await using locks = await createLocks("memory:");
+  const candidates = [await importCode<Candidate>(code, { locks }), await importCode<Candidate>(code, { locks })];
+  const answers = () => candidates.map((candidate) => candidate.isLeader());
+  const stop = new AbortController();
+  const campaigns = candidates.map((candidate) => candidate.campaign(stop.signal));
+
+  await expect.poll(answers).toEqual([true, false]);
+  candidates[0]!.stepDown();
+  await expect.poll(answers).toEqual([false, true]);
+  candidates[1]!.stepDown();
+  await expect.poll(answers).toEqual([true, false]);
+  stop.abort();
+  await Promise.all(campaigns);
 });
 
 test("the guide's isLeader is false after a pause of the process, before any timer has fired", async () => {
@@ -84,6 +103,26 @@ test.runIf(isSelected("redis"))("the guide's leader hands over when its BullMQ w
   await expect.poll(() => created[0]?.worker.isRunning()).toBe(true);
   await created[0]!.worker.waitUntilReady();
   await created[0]!.worker.close();
+  await expect.poll(() => created.map(({ candidate }) => candidate)).toEqual([0, 1]);
+  await created[1]!.worker.waitUntilReady();
+});
+
+test.runIf(isSelected("redis"))("the guide's leader hands over when a fence refuses the write of a job", async () => {
+  const redis = await startRedis();
+  onTestFinished(() => redis.stop());
+  const connection = { host: "127.0.0.1", port: redis.port };
+  const [listener = ""] = blocksOf("leader.md", "A worker that runs only", "js");
+  type Listen = { listen: (worker: Worker) => void };
+  const { listen } = await importCode<Listen>(`export function listen(worker) {${listener}}`, {});
+  const created = await campaignWith(() => {
+    const write = (): Promise<void> => Promise.reject(new StaleTokenError(undefined, 1n, 2n));
+    const worker = new Worker("mail", write, { autorun: false, connection });
+    listen(worker);
+    return worker;
+  });
+  const queue = new Queue("mail", { connection });
+  onTestFinished(() => queue.close());
+  await queue.add("send", {});
   await expect.poll(() => created.map(({ candidate }) => candidate)).toEqual([0, 1]);
   await created[1]!.worker.waitUntilReady();
 });
