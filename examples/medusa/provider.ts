@@ -99,7 +99,7 @@ async function acquireAnonymously(
 }
 
 async function openLocks({ container, options }: ProviderLoaderOptions): Promise<void> {
-  const locks = await createLocks(options?.["url"] as string, { prefix: "medusa:" });
+  const locks = await createLocks(options?.["url"] as string, { prefix: "medusa:", uses: ["tickets"] });
   container.register({ locks: asValue(locks) });
 }
 

@@ -6,7 +6,7 @@ import { type Job, Queue, QueueEvents, Worker } from "bullmq";
 const url = process.env["REDIS_URL"] ?? "redis://127.0.0.1:6379";
 const connection = { url, maxRetriesPerRequest: null };
 const name = `shipping-${process.pid}`;
-const locks = await createLocks(url, { prefix: `${name}:` });
+const locks = await createLocks(url, { prefix: `${name}:`, uses: ["tickets"] });
 
 interface Shipment {
   readonly order: string;

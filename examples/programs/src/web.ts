@@ -34,7 +34,8 @@ async function buy(disconnected: AbortSignal): Promise<Reply> {
     // A busy lock is usually 409, but this shop uses that status for "sold out".
     const isTemporary = isLockError(error, "LOCK_TIMEOUT") || (isLockError(error, "LOCK_BACKEND") && error.retryable);
     const isClientGone = disconnected.aborted && error === disconnected.reason;
-    if (isTemporary || isClientGone) return { status: 503, text: "try again" };
+    const isShuttingDown = isLockError(error, "LOCK_CLOSED");
+    if (isTemporary || isClientGone || isShuttingDown) return { status: 503, text: "try again" };
     // The framework logs any other error, such as a wrong password, and responds with 500.
     throw error;
   }

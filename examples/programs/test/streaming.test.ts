@@ -8,40 +8,12 @@ import { serve } from "@hono/node-server";
 import type { LanguageModel, UIMessage } from "ai";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { blocksOf, importBlock } from "./import-block.js";
+import { createModel } from "./language-model.js";
 
 const [code = ""] = blocksOf("recipes/streaming.md", "With the AI SDK");
 
 type Save = (message: UIMessage) => Promise<void>;
 type Recipe = { reply: (request: Request, chatId: string, model: LanguageModel, save: Save) => Promise<Response> };
-
-/** A model that says one word, and then waits until the test finishes its turn or its request is aborted. */
-function createModel() {
-  const turns: { signal: AbortSignal; finish(): void }[] = [];
-  const model: LanguageModel = {
-    specificationVersion: "v2",
-    provider: "test",
-    modelId: "test",
-    supportedUrls: {},
-    doGenerate: () => expect.unreachable(),
-    async doStream({ abortSignal }) {
-      const signal = abortSignal!;
-      const stream = new ReadableStream({
-        start(controller) {
-          controller.enqueue({ type: "text-start", id: "1" });
-          controller.enqueue({ type: "text-delta", id: "1", delta: "Hello" });
-          signal.addEventListener("abort", () => controller.error(signal.reason));
-          const finish = () => {
-            controller.enqueue({ type: "text-delta", id: "1", delta: " world" });
-            controller.close();
-          };
-          turns.push({ signal, finish });
-        },
-      });
-      return { stream };
-    },
-  };
-  return { model, turns };
-}
 
 async function startChat(recipe = code) {
   const redis = await startRedis();

@@ -36,6 +36,12 @@ test.runIf(isSelected("redis"))("a wrong password reaches Express", async () => 
   expect(errors).toMatchObject([{ code: "LOCK_CONFIG" }]);
 });
 
+test("a request during a shutdown gives 503", async () => {
+  const { locks, errors, buy } = await serve("memory:");
+  await locks.close();
+  expect([await buy(), errors]).toEqual([503, []]);
+});
+
 test("a free lock gives 200, a busy one 409, and a backend that is down 503", async () => {
   const [up, down] = [await serve("memory:"), await serve(`redis://127.0.0.1:${await freePort()}`)];
   expect(await up.buy()).toBe(200);

@@ -46,6 +46,7 @@ declare global {
   function Transactional(): MethodDecorator;
   const metrics: { add(call: object): void };
   function work(options?: Work): Promise<void>;
+  function trigger(): Promise<void>;
   function task(): Promise<void>;
   function section(): Promise<void>;
   function readStock(options?: Work): Promise<number>;
