@@ -1,4 +1,4 @@
-import { createLocks, type Locks } from "@dlock/core";
+import { createLocks } from "@dlock/core";
 import { telemetry } from "@dlock/core/telemetry";
 import { PrometheusExporter } from "@opentelemetry/exporter-prometheus";
 import { MeterProvider } from "@opentelemetry/sdk-metrics";
@@ -12,7 +12,7 @@ await exporter.startServer(); // Unlike the automatic start, this can throw.
 const meter = new MeterProvider({ readers: [exporter] }).getMeter("dlock");
 const patterns = ["shop:stock:*", "shop:report", "shop:mailer"];
 
-export const locks: Locks = await createLocks(undefined, {
+export const locks = await createLocks(undefined, {
   connect: true, // A wrong address fails now, instead of at the first lock.
   owner: process.env["POD_NAME"], // The default is host:pid.
   on: {
@@ -22,4 +22,6 @@ export const locks: Locks = await createLocks(undefined, {
     },
   },
 });
-locks.on("lost", ({ reason }) => console.error(reason.message));
+locks.on("lost", ({ reason }) => {
+  console.error(reason.message);
+});

@@ -14,7 +14,8 @@ export async function runMailer(stop: AbortSignal): Promise<void> {
         await sleep(1_000);
       }
     } catch (error) {
-      // The term ends, and this instance becomes a candidate again.
+      // The term ends, and this instance becomes a candidate again. After a
+      // write that a fence has refused, that gives it a new token.
       console.error("The mailer failed:", error);
       await sleep(1_000);
     }

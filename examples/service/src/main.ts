@@ -9,12 +9,12 @@ import { sendReport } from "./shop.js";
 const host = process.env["HOST"] ?? "127.0.0.1";
 const port = Number(process.env["PORT"] ?? 8080);
 server.listen(port, host, () => {
-  console.log(`Try: curl -X POST http://${host}:${port}/buy/42`);
+  console.log(`Try: curl -X POST http://${host}:${String(port)}/buy/42`);
 });
 
 const report = new Cron("*/10 * * * * *", async (job) => {
   const next = job.nextRun();
-  await once(locks, "report", { next }, sendReport).catch((error) => {
+  await once(locks, "report", { next }, sendReport).catch((error: unknown) => {
     console.error("The report failed or was missed:", error);
   });
 });

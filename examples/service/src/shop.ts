@@ -4,13 +4,15 @@ import type { Term } from "@dlock/core/recipes";
 
 export async function sell(item: string, lock: Lock): Promise<string> {
   await sleep(50, undefined, { signal: lock.signal });
-  return `Sold item ${item} with token ${lock.fencingToken}`;
+  return `Sold item ${item} with token ${String(lock.fencingToken)}`;
 }
 
 export async function sendReport(lock: Lock): Promise<void> {
-  console.log(`Sent the report with token ${lock.fencingToken}`);
+  await sleep(50, undefined, { signal: lock.signal });
+  console.log(`Sent the report with token ${String(lock.fencingToken)}`);
 }
 
 export async function sendMails(term: Term): Promise<void> {
-  console.log(`Sent the mails with token ${term.fencingToken}`);
+  await sleep(50, undefined, { signal: term.signal });
+  console.log(`Sent the mails with token ${String(term.fencingToken)}`);
 }
