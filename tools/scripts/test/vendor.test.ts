@@ -62,11 +62,13 @@ test("a repeat upgrades every package from vendor although the version is the sa
 test("an upgrade of tarballs that were copied by hand keeps everything else", async () => {
   write(join(project, "vendor/dlock-redis-0.1.0.tgz"), "not installed");
   await packer("first")(join(project, "vendor"), ["core", "sql"]);
+  // Debian's npm 9 rejects a tarball in `overrides`, so the project has Yarn's field for that purpose there.
+  const isOldNpm = Number.parseInt(execFileSync("npm", ["--version"], { encoding: "utf8" }), 10) < 10;
   const manifest = {
     scripts: { start: "node ." },
     dependencies: { "@dlock/core": "file:vendor/dlock-core-1.0.0.tgz" },
     devDependencies: { "@dlock/sql": "file:vendor/dlock-sql-1.0.0.tgz" },
-    overrides: { "@dlock/core": "file:vendor/dlock-core-1.0.0.tgz" },
+    [isOldNpm ? "resolutions" : "overrides"]: { "@dlock/core": "file:vendor/dlock-core-1.0.0.tgz" },
   };
   const before = `${JSON.stringify(manifest, null, "\t")}\n`.replaceAll("\n", "\r\n");
   write(join(project, "package.json"), before);

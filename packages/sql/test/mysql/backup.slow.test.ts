@@ -21,7 +21,7 @@ describe.each(await openServers("mariadb"))("during a dump of $name", (server) =
     await locks.withLock("readers", { mode: "shared" }, () => {});
     const held = await locks.acquire("leader", { ttl: 6_000 });
     const { hostname, port, username, password } = new URL(url);
-    const login = ["--no-defaults", "--protocol=tcp", "-h", hostname, "-P", port, "-u", username];
+    const login = ["--no-defaults", "--skip-ssl", "--protocol=tcp", "-h", hostname, "-P", port, "-u", username];
     const dump = spawn(command, [...login, ...options(name), name], { env: { MYSQL_PWD: password } });
     onTestFinished(() => void dump.kill("SIGKILL"));
     await once(dump.stdout, "readable");

@@ -124,7 +124,7 @@ async function copyPostgres(former: Database, next: Database) {
 
 async function copyMariadb(former: Database, next: Database) {
   const login = ({ url, host, port }: Database) =>
-    `--no-defaults --protocol=tcp -h ${host} -P ${port} -u dlock -p${new URL(url).password}`;
+    `--no-defaults --skip-ssl --protocol=tcp -h ${host} -P ${port} -u dlock -p${new URL(url).password}`;
   await ensureInstalled({ name: "mariadb-dump", files: ["/usr/bin/mariadb-dump"], apt: ["mariadb-client"] });
   await former.query("SET GLOBAL read_only = 1");
   const dump = `mariadb-dump ${login(former)} --single-transaction dlock | mariadb ${login(next)} dlock`;
