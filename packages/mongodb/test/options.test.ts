@@ -37,6 +37,34 @@ test.each([
   expect(inspect(error, { depth: null })).not.toContain("hunter2");
 });
 
+test.each([
+  "?appName=shop?tls=true",
+  "?appName=shop?collection=jobs",
+  "?appName=shop;collection=jobs",
+  "?appName=shop;tls=true",
+  "?appName=shop#main&tls=true",
+  "?appName=shop#a@b&&tls=true",
+  "&tls=true",
+  "&collection=jobs",
+])("a URL that ends in %s is refused, with the right form and a warning about older processes", async (end) => {
+  const error = await createLocks(`mongodb://app:hunter2@127.0.0.1/shop${end}`).catch((thrown: unknown) => thrown);
+  const message = expect.stringMatching(/\?appName=shop&tls=true.*stop all older processes/);
+  expect(error).toMatchObject({ code: "LOCK_CONFIG", message });
+  expect(inspect(error, { depth: null })).not.toContain("hunter2");
+});
+
+test.each([
+  "app:a&tls=b;c=d@127.0.0.1/shop",
+  "127.0.0.1/shop?appName=why?",
+  "127.0.0.1/shop?appName=why?not&collection=jobs",
+  "127.0.0.1/shop?appName=shop%3Ftls%3Dtrue",
+  "127.0.0.1/shop?appName=100%",
+  "app:secret@127.0.0.1/shop?appName=@shop@&ssl=true&compressors=zlib,none",
+  "127.0.0.1/shop?readPreference=nearest&readPreferenceTags=dc:a,rack:1&readPreferenceTags=dc:b&readPreferenceTags=",
+])("mongodb://%s is accepted", async (rest) => {
+  await expect(createLocks(`mongodb://${rest}`).then((locks) => locks.close())).resolves.toBeUndefined();
+});
+
 test("a pool size in the URL replaces dlock's default", () => {
   expect(() => mongodbProvider({ url: "mongodb://127.0.0.1/shop?maxPoolSize=1" })).not.toThrow();
 });

@@ -5,6 +5,7 @@ import {
   mergeOptions,
   type ProviderContext,
   type ProviderEntry,
+  withoutIgnored,
 } from "@dlock/core/adapter";
 import { renameDeprecated } from "./config/deprecated-options.js";
 import { openProvider } from "./lock/open-provider.js";
@@ -60,9 +61,7 @@ function optionsOf(
   fields: readonly string[],
   emit: ProviderContext["emit"],
 ): object {
-  const parameters = Object.fromEntries(
-    Object.entries(renameDeprecated(query, emit)).filter(([field]) => !ignoredParameters.includes(field)),
-  );
+  const parameters: Record<string, unknown> = withoutIgnored(renameDeprecated(query, emit), ignoredParameters);
   // `tls` and `driver` were consumed when the URL was parsed, and are listed only for the error message.
   checkFields("url", parameters, [...fields, "tls", "driver"]);
   // Text that is no number stays as it is, so that its error shows what was written.

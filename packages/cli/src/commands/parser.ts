@@ -1,3 +1,4 @@
+import { maskedValue } from "@dlock/core/adapter";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { durationWithin } from "../terminal/duration.js";
 import type { Exit } from "../terminal/exit-status.js";
@@ -35,7 +36,7 @@ export function createParser(
     .description("Runs a command under a distributed lock, shows who holds a lock, and frees it.")
     .version(version)
     .exitOverride()
-    .configureOutput({ outputError: (text, write) => write(text.replace(/^error:/, "dlock:")) })
+    .configureOutput({ outputError: (text, write) => write(usageError(text)) })
     .option("--url <url>", "the backend, such as redis://localhost or sqlite:./locks.db")
     .addOption(new Option("--config <file>", "a configuration file").conflicts("url"))
     .option("--prefix <text>", "the prefix of the application's keys (default: that of the configuration)")
@@ -158,6 +159,17 @@ export function createParser(
   );
 
   return program;
+}
+
+/** Rewrites an error of commander, which quotes the mistaken argument with any password in it. */
+function usageError(text: string): string {
+  return (
+    text
+      .replace(/^error:/, "dlock:")
+      // An unknown option may be another tool's option for a password, such as --auth=… or mysql's -p….
+      .replace(/(?<=unknown option '(?:-[\w-]+=|-[ap])).+(?=')/s, "…")
+      .replace(/(?<=(?:unknown \w+|>' argument) ').*(?=')/s, (argument) => maskedValue(argument, "argument"))
+  );
 }
 
 interface ShellOption {

@@ -3,6 +3,7 @@ import { absolutePath } from "../adapter-kit/client/working-directory.js";
 import type { ProviderContext } from "../contract/provider.js";
 import { checkPlain } from "../contract/check.js";
 import { LockConfigError } from "../errors/config-error.js";
+import { withoutClientArguments } from "../errors/masked-text.js";
 import { checkConfig, checkEntry, entryKinds, isObject, suggestUrl, urlScheme } from "./check-config.js";
 import { type DefaultOptions, parseDefaults } from "./config-defaults.js";
 import { withPath } from "./config-path.js";
@@ -42,7 +43,7 @@ export async function loadConfig(where: unknown, context: ProviderContext): Prom
     if (/\.(?:ya?ml|toml|ini)$/i.test(chosen)) throw new LockConfigError("where", chosen, useJsonInstead);
     const suggestedUrl = suggestUrl(chosen) ?? explainUrl(chosen);
     // The string may be a malformed URL, so hide anything that could be a password.
-    throw new LockConfigError("where", chosen.replace(/.*@/s, "…@"), suggestedUrl ?? accepted);
+    throw new LockConfigError("where", withoutClientArguments(chosen).replace(/.*@/s, "…@"), suggestedUrl ?? accepted);
   }
   refuseClient(chosen);
   if (isObject(chosen)) {

@@ -104,8 +104,9 @@ export function checkFields(name: string, options: unknown, fields: readonly str
   checkPlain(name, options, fields);
   for (const [field, value] of Object.entries(options)) {
     if (fields.includes(field)) continue;
-    // Hide a name that has no value: in a URL, it may be the tail of a password that contains `&`.
-    const shown = value === "" ? "…" : maskedName(field);
+    // In a URL, a name may be part of a password that contains `&` or `?`, if it has no value or an `@` follows.
+    const mayBePassword = value === "" || (name === "url" && Object.entries(options).join().includes("@"));
+    const shown = mayBePassword ? "…" : maskedName(field);
     const error = new LockConfigError(name, shown, acceptedInstead(field, fields));
     // The generator of the configuration reference compares this list with the schema.
     throw Object.defineProperty(error, Symbol.for("@dlock/core/knownFields"), { value: fields });

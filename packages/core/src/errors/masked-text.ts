@@ -30,6 +30,8 @@ const encodedAt = /%(?:25)*40/;
 const unknownHost = /(?<=\b(?:ENOTFOUND|EAI_AGAIN) )\S*(?:@|%(?:25)*40)/g;
 /** Redis quotes the arguments of an unknown command, and one of them may be the password. */
 const argumentsOfCommand = /(?<=, with args beginning with: )[^\n]*/g;
+/** The arguments of a pasted command line of a database's client. Any of them may be a password, as after `-a`. */
+const clientArguments = /(?<=\b(?:\w+-cli|redli|mysql|mariadb|mongo(?:sh)?)(?:\.exe)?\s)\s*-.*/s;
 const wordStart = "(?<![\\w.-])";
 const word = "[\\w.-]*(?:pass(?:word|wd|phrase)?|secret|pwd|pw|credentials?|authorization|api[_-]?key)";
 const secretName = `${wordStart}(?:${word}|[\\w.-]*(?:token|key|auth|pfx))\\\\*["'\`]?`;
@@ -81,6 +83,10 @@ export function withoutTickets(text: string): string {
   return text.replace(ticketId, `$1${hidden}`);
 }
 
+export function withoutClientArguments(text: string): string {
+  return text.replace(clientArguments, hidden);
+}
+
 function withoutJson(text: string): string {
   const end = text.lastIndexOf(notJson);
   const head = text.slice(0, Math.max(0, end));
@@ -105,12 +111,13 @@ function withoutCustomNames(path: string): string {
 
 /**
  * Masks the credentials in a field's value. A URL, even a malformed one, keeps only its scheme, hosts, path and
- * parameter names.
+ * parameter names. @internal
  */
 export function maskedValue(value: string, path: string, lock = ""): string {
   if (isSecret(path)) return hidden;
   if (lockFields.test(withoutCustomNames(path)) || (lock !== "" && lock.endsWith(value))) return withoutTickets(value);
   if (/^\s*[[{]/.test(value)) return hidden;
+  if (clientArguments.test(value)) return maskedValue(withoutClientArguments(value), path);
   const [, scheme = "", slashes = "", rest = ""] = /^([a-z][a-z\d+.-]+:)?(\/*)(.*)$/is.exec(value) ?? [];
   const isPath = (scheme === "" && slashes.length === 1) || /^(?:\.{1,2}[\\/]|[a-z]:[\\/])/i.test(value);
   const isUrl = scheme !== "" || slashes.length > 1 || /[:?]|%(?:25)*(?:3a|40)/i.test(rest);
@@ -134,6 +141,8 @@ export function maskedName(name: string): string {
  */
 function maskedUrl(rest: string): string {
   const [, address = "", query = ""] = /^([^?#]*)(.*)$/s.exec(rest) ?? [];
+  // The password may contain a `?` or `#` and extend to this `@`, so that even the hosts are part of it.
+  if (query.includes("@")) return hidden;
   const at = address.lastIndexOf("@");
   const [, hosts = "", path = ""] = /^([^/]*)(.*)$/s.exec(address.slice(at + 1)) ?? [];
   const user = at < 0 ? "" : `${hidden}@`;

@@ -99,6 +99,19 @@ describe("a configuration error shows no secret", () => {
     expect(everyView(await failureOf(() => createLocks(unknown)))).not.toContain(forbidden);
   });
 
+  test.each([
+    "redis-cli -a hunter2",
+    "redis-cli -h cache -p 6379 -a 'pa@ss hunter2' --tls",
+    "$ /usr/bin/valkey-cli --user me --pass pa:hunter2",
+    "mysql -u me -phunter2 shop",
+    "redsi://me:pa@hunter2?x@host",
+    "redsi://me:pa@hunter2/hunter2#x@host",
+  ])("in %j", async (text) => {
+    for (const configure of configurations) {
+      expect(everyView(await failureOf(() => createLocks(configure(text) as string)))).not.toContain("hunter2");
+    }
+  });
+
   test("in DLOCK_URL, in DLOCK_CONFIG and in a file", async () => {
     for (const [secret, forbidden] of secrets) {
       for (const url of urls) {

@@ -1,5 +1,12 @@
 import { LockConfigError } from "@dlock/core";
-import { type Password, queryOf, type ReadSecret, refuseUrl, takePassword } from "@dlock/core/adapter";
+import {
+  hasMisplacedOption,
+  type Password,
+  queryOf,
+  type ReadSecret,
+  refuseUrl,
+  takePassword,
+} from "@dlock/core/adapter";
 
 /** A server or a cluster that dlock opens its own client for. */
 export interface MongoDBServer extends Password {
@@ -14,6 +21,9 @@ interface ParsedUrl {
   readonly readPassword: ReadSecret | undefined;
 }
 
+const wellFormed =
+  "options after a single ?, separated by &, as in /shop?appName=shop&tls=true. The corrected URL can name another database or collection, so stop all older processes before you use it. Write a literal ?, #, & or ; as %3F, %23, %26 or %3B";
+
 /** Separates what dlock reads from what the driver parses. Throws `LockConfigError`. */
 export function parseUrl(server: MongoDBServer): ParsedUrl {
   const { url, password: readPassword } = takePassword(server.url, server);
@@ -26,11 +36,17 @@ export function parseUrl(server: MongoDBServer): ParsedUrl {
     throw new LockConfigError("url", url, "a user for the password, as in mongodb://user@host");
   }
   const [address = ""] = url.split("?", 1);
-  const options = url.slice(address.length + 1).split("&");
+  const query = url.slice(address.length + 1);
+  const options = query.split("&");
   const own = options.filter((option) => option.startsWith("collection="));
   const driverQuery = options.filter((option) => !own.includes(option)).join("&");
+  const driverUrl = driverQuery === "" ? address : `${address}?${driverQuery}`;
+  // The driver discards everything after a `#`. It has an error of its own for one in the password.
+  const [, discarded = ""] = /#(.*)/s.exec(driverUrl.replace(/\/\/[^/?]*@/, "")) ?? [];
+  const hasLostOption = /[;#,\s]collection=/.test(query) || /[?&][\w-]+=/.test(discarded);
+  if (hasMisplacedOption(address, query) || hasLostOption) refuseUrl(url, wellFormed);
   return {
-    driverUrl: driverQuery === "" ? address : `${address}?${driverQuery}`,
+    driverUrl,
     collection: queryOf(own.join("&"))["collection"],
     readPassword,
   };

@@ -1,5 +1,5 @@
 import { LockConfigError } from "@dlock/core";
-import { checkFields, refuseUrl, splitUrl } from "@dlock/core/adapter";
+import { checkFields, refuseUrl, splitUrl, withoutIgnored } from "@dlock/core/adapter";
 import type { UrlRules } from "../families/contract/driver/server-driver.js";
 import { urlOptionNames } from "./options.js";
 import { families } from "../client/families.js";
@@ -103,8 +103,9 @@ export function parseUrl(url: string): ParsedUrl {
   return parseServerUrl(url, family.urls);
 }
 
-function parseServerUrl(url: string, { parameters, normalize }: UrlRules): ParsedUrl {
-  const { address: rawAddress, query } = splitUrl(url);
+function parseServerUrl(url: string, { parameters, ignored = [], normalize }: UrlRules): ParsedUrl {
+  const { address: rawAddress, query: all } = splitUrl(url);
+  const query = withoutIgnored(all, [...ignoredParameters, ...ignored]);
   // Tools omit the host when the query names a Unix socket. `URL` needs one, so add a placeholder.
   const namesHostOrSocket = Boolean(query["host"] || query["socketPath"] || query["socket"]);
   const address = namesHostOrSocket ? rawAddress.replace(/^([^:]*:\/\/(?:[^/]*@)?)(?=\/)/, "$1localhost") : rawAddress;
@@ -120,11 +121,10 @@ function parseServerUrl(url: string, { parameters, normalize }: UrlRules): Parse
   if (!/^\/[^/@]+$/.test(new URL(address).pathname)) {
     return refuseUrl(url, "the name of a database at its end: …//host/database");
   }
-  for (const name of ignoredParameters) delete query[name];
   for (const [name, advice] of Object.entries(rejectedParameters)) {
     if (name in query) throw new LockConfigError("url", name, advice);
   }
-  normalize(query);
+  normalize(query, new URL(address).hostname);
   checkFields("url", query, [...urlOptionNames, ...parameters]);
   const driverParameters = new URLSearchParams(Object.entries(query).filter(([name]) => parameters.includes(name)));
   const options = Object.entries(query).filter(([name]) => !parameters.includes(name));

@@ -16,7 +16,7 @@ import {
   startPostgres,
 } from "@dlock/testbed";
 import pg from "pg";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { newKey, newTable } from "../helpers/server.js";
 
 const folder = mkdtempSync(join(tmpdir(), "dlock-sql-"));
@@ -77,6 +77,37 @@ describe.runIf(isSelected("postgres"))("PostgreSQL, with URLs from hosting provi
       await works({ url: `${url}?${query}`, tls: { ca: authority.ca } });
     }
     await expect(createLocks({ url: `${url}?sslmode=verify-full`, tls: { ca: authority.ca } })).rejects.toThrow("tls");
+  });
+
+  describe("with sslaccept=strict", () => {
+    function setMode(mode: string | undefined): void {
+      vi.stubEnv("PGSSLMODE", mode);
+      onTestFinished(() => void vi.unstubAllEnvs());
+    }
+
+    test.each([undefined, "", "disable"])("verifies the server if PGSSLMODE is %j", async (mode) => {
+      setMode(mode);
+      expect((await refusalOf(`${url}?sslaccept=strict`)).message).toContain("a certificate of an unknown authority");
+    });
+
+    test("leaves the choice to any other TLS setting", async () => {
+      setMode(undefined);
+      for (const query of ["sslmode=no-verify", ca]) await works(`${url}?sslaccept=strict&${query}`);
+      await works({ url: `${url}?sslaccept=strict`, tls: { ca: authority.ca } });
+      for (const query of ["sslmode=disable", "ssl=false"]) {
+        expect((await refusalOf(`${url}?sslaccept=strict&${query}`)).message).toContain("no encryption");
+      }
+      setMode("no-verify");
+      await works(`${url}?sslaccept=strict`);
+    });
+
+    test("uses no TLS on a Unix socket", async () => {
+      setMode(undefined);
+      const { username, password, pathname, port } = new URL(url);
+      const [login, socket] = [`postgres://${username}:${password}@`, encodeURIComponent(folder)];
+      await works(`${login}localhost:${port}${pathname}?sslaccept=strict&host=${socket}`);
+      await works(`${login}${socket}:${port}${pathname}?sslaccept=strict`);
+    });
   });
 
   test("accepts libpq's keyword for the system's certificate authorities", async () => {

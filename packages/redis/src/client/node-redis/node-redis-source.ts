@@ -13,13 +13,15 @@ import { loadNodeRedis, newClient } from "./new-client.js";
 import type { ClientOptions, NodeRedisClient } from "./node-redis-client.js";
 import { nodeRedisOpener } from "./node-redis-connection.js";
 
+type NodeOptions = ClientOptions & { readonly url?: string };
+
 /** The options that we read from a cluster or Sentinel client. */
 interface GroupOptions {
   readonly keyPrefix?: string;
   readonly nodeAddressMap?: AddressMap;
   /** Cluster clients only. */
-  readonly rootNodes?: readonly (ClientOptions & { readonly url?: string })[];
-  readonly defaults?: ClientOptions;
+  readonly rootNodes?: readonly NodeOptions[];
+  readonly defaults?: NodeOptions;
   /** This option and the following ones are for Sentinel clients only. */
   readonly name?: string;
   readonly sentinelRootNodes?: readonly Address[];
@@ -50,6 +52,10 @@ export function nodeRedisSource(client: object): ConnectionSource {
       nodeRedisOpener(newClient, () => ({ ...nodeOptions, socket: { ...nodeOptions.socket, host, port } }), observer);
   const info = { driver: "node-redis", keyPrefix } as const;
   if (rootNodes) {
+    // Every connection uses `defaults.socket`, and would send the password in clear.
+    if (!defaults.socket?.tls && [defaults, ...rootNodes].some(asksForTls)) {
+      throw unsupportedClientError("with TLS for all nodes, not only for rootNodes: set defaults.socket.tls to true");
+    }
     const hosts = rootNodes.map(hostOf);
     const address = hosts.map(nameOf).join();
     return clusterSource(
@@ -86,7 +92,11 @@ function sourceFromServerClient(client: NodeRedisClient): ConnectionSource {
   );
 }
 
-function hostOf({ url, socket }: NonNullable<GroupOptions["rootNodes"]>[number]): Address {
+function asksForTls({ url = "", socket }: NodeOptions): boolean {
+  return Boolean(socket?.tls) || /^\s*rediss:/i.test(url);
+}
+
+function hostOf({ url, socket }: NodeOptions): Address {
   if (url === undefined) return { host: socket?.host ?? "localhost", port: socket?.port ?? 6_379 };
   const { hostname, port } = new URL(url);
   return { host: hostname.replaceAll(/[[\]]/g, ""), port: Number(port || 6_379) };

@@ -5,9 +5,9 @@ import { conflictError, normalizeSslMode, parseTlsParameters } from "./driver/ur
 export const mysqlUrls: UrlRules = {
   schemes: ["mysql", "mariadb"],
   parameters: ["ssl", "ssl-mode", "sslaccept", "allowPublicKeyRetrieval", "socketPath"],
+  // Prisma's parameter is not needed, because each call has its own deadline, which includes connecting.
+  ignored: ["connect_timeout"],
   normalize(query) {
-    // Prisma's parameter is not needed, because each call has its own deadline, which includes connecting.
-    delete query["connect_timeout"];
     const { socket } = query;
     if (socket !== undefined) {
       if ("socketPath" in query) throw conflictError("socket", "socketPath");

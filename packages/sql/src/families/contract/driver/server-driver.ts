@@ -14,11 +14,13 @@ export interface UrlRules {
    * setting that is only available through the application's own knex instance.
    */
   readonly parameters: readonly string[];
+  /** Parameters that dlock ignores on this family only. */
+  readonly ignored?: readonly string[];
   /**
    * Rewrites other tools' query parameters, in place, to the form that dlock reads. Throws `LockConfigError` if they
    * contradict each other.
    */
-  readonly normalize: (query: Record<string, string>) => void;
+  readonly normalize: (query: Record<string, string>, hostname: string) => void;
 }
 
 /** A server's URL, with the TLS options and credentials that were configured separately. */

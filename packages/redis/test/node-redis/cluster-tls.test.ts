@@ -1,0 +1,26 @@
+import { type RedisClient, redisProvider } from "@dlock/redis";
+import { createCluster } from "redis";
+import { createCluster as createCluster5 } from "redis-client-5";
+import { describe, expect, test } from "vitest";
+
+// No test here connects: a provider does that on first use.
+
+const plain = { url: "redis://127.0.0.1:1" };
+const secure = [{ url: "rediss://127.0.0.1:2" }, { socket: { host: "127.0.0.1", port: 2, tls: true } }];
+
+describe.each([
+  ["6", createCluster],
+  ["5", createCluster5],
+])("a cluster of node-redis %s", (_, create) => {
+  const open = (options: object) => redisProvider((create as (options: object) => unknown)(options) as RedisClient);
+
+  test.each(secure)("is refused if only its root node %j has TLS", (node) => {
+    const options = { rootNodes: [plain, node], defaults: { password: "hunter2" } };
+    const message = expect.stringContaining("set defaults.socket.tls to true");
+    expect(() => open(options)).toThrow(expect.objectContaining({ code: "LOCK_CONFIG", message }));
+  });
+
+  test.each(secure)("is accepted with the root node %j if its defaults have TLS too", async (node) => {
+    await expect(open({ rootNodes: [node], defaults: { socket: { tls: true } } }).close()).resolves.toBeUndefined();
+  });
+});
