@@ -34,7 +34,7 @@ export function joinStatements(
       if (affected === 0) return [];
       // An UPDATE can return only one value, as its insert ID, and a trigger clears that.
       if (claims.length === 1 && insertId !== 0n) return [{ claim: claims[0], token: insertId }];
-      // MySQL takes the rows of one key for duplicates, and changes only one. Each repeat is a join of its own.
+      // With another plan, MySQL may change only one of the claims' rows. Each repeat is then a join of its own.
       for (let granted = affected - 1; granted < bindings.expected; granted++) {
         if ((await run(joinGroup, bindings)).affected === 0) break;
       }
@@ -84,6 +84,7 @@ function grantPendingRows(tables: HolderTables, lockClause: string): string {
   //    is not used: a late insert from an earlier batch can overwrite it, and two claims would then share one permit
   //    and token.
   const indexInBatch = "(FIELD(mine.claim, :claims) - 1)";
+  // `vacancy` locks the lease first. If `lease` were also joined before `mine`, MySQL would grant only one claim.
   return `UPDATE (
   SELECT \`key\`,
     GREATEST(version + 1, ${now}) AS first_token,
@@ -91,9 +92,10 @@ function grantPendingRows(tables: HolderTables, lockClause: string): string {
     CAST(:room AS SIGNED) - ${memberCount} AS free_permits
   ${fromLockedLease}
 ) AS vacancy
-${lockLeaseThenHolders(tables, "vacancy.`key`", ":claims")}
+STRAIGHT_JOIN ${tables.holders} AS mine FORCE INDEX (PRIMARY) ON mine.\`key\` = vacancy.\`key\` AND mine.claim IN (:claims)
   AND mine.${group} = '${pendingGroup}'
   AND ${indexInBatch} < vacancy.free_permits
+STRAIGHT_JOIN ${tables.leases} AS lease FORCE INDEX (PRIMARY) ON lease.\`key\` = vacancy.\`key\`
 SET lease.version = vacancy.first_token + CAST(:count AS SIGNED) - 1,
   lease.claim = :group,
   lease.owner = :owner,
