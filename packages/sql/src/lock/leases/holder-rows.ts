@@ -10,7 +10,7 @@ import {
 } from "../../families/contract/statements/holders.js";
 import { emptyRenewal, type RenewalBindings, type RunStatement } from "../../families/contract/statements/leases.js";
 import { parseToken } from "../../families/tables/corrupt-row.js";
-import { textOf } from "../../families/tables/stored-key.js";
+import { rowsByKey, textOf } from "../../families/tables/stored-key.js";
 import { isReaderGroup } from "./holder-group.js";
 import type { LeaseTable } from "./lease-table.js";
 import { expectedBindings, checkOccupancy, type Occupancy, occupancyOf } from "./occupancy.js";
@@ -228,7 +228,25 @@ export class HolderRows {
   /** Lists the members of a holder group. */
   async holders(key: string, group: string, limits: CallLimits): Promise<readonly HolderStatus[]> {
     const bindings = { key: this.#leases.storedKey(key), group };
-    const { rows } = await this.#query(this.#statements.holders, bindings, limits);
+    return this.#membersIn((await this.#query(this.#statements.holders, bindings, limits)).rows, key, group);
+  }
+
+  /** Like `holders` for the group of each key, with one statement. */
+  async holdersOfEach(
+    groups: ReadonlyMap<string, string>,
+    limits: CallLimits,
+  ): Promise<ReadonlyMap<string, readonly HolderStatus[]>> {
+    const keys = [...groups.keys()].map((key) => this.#leases.storedKey(key));
+    const found = rowsByKey((await this.#query(this.#statements.holdersOfEach, { keys }, limits)).rows);
+    const members = new Map<string, readonly HolderStatus[]>();
+    for (const [key, group] of groups) {
+      const rows = found.get(this.#leases.storedKey(key))?.filter((row) => textOf(row["holder_group"]) === group);
+      members.set(key, this.#membersIn(rows ?? [], key, group));
+    }
+    return members;
+  }
+
+  #membersIn(rows: readonly Row[], key: string, group: string): readonly HolderStatus[] {
     const mode: LockMode = isReaderGroup(group) ? "shared" : "exclusive";
     return rows.map((row) => ({
       owner: textOf(row["owner"]),

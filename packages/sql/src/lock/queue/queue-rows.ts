@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { LockBackendError, type WaiterStatus } from "@dlock/core";
-import type { Bindings, CallLimits, Reply } from "../../families/contract/database.js";
+import type { Bindings, CallLimits, Reply, Row } from "../../families/contract/database.js";
 import { groupColumnOf, putGroupColumn } from "../../families/contract/statements/holders.js";
 import type { NewQueueEntry, QueueStatements } from "../../families/contract/statements/queue.js";
 import { remainingOf } from "../../families/tables/corrupt-row.js";
-import { textOf } from "../../families/tables/stored-key.js";
+import { rowsByKey, textOf } from "../../families/tables/stored-key.js";
 import { LeaseBatch } from "../leases/lease-batch.js";
 import type { PreparedTable } from "../leases/prepared-table.js";
 import type { Sweep } from "../leases/sweep.js";
@@ -92,8 +92,13 @@ export class QueueRows {
 
   /** Lists the waiters that have a row. The row of a writer that waits for readers has no owner. */
   async waiters(key: string, limits: CallLimits): Promise<readonly WaiterStatus[]> {
-    const { rows } = await this.#query(this.#statements.waiters, { key }, limits);
-    return rows.map((row) => ({ owner: textOf(row["owner"]) || "(a writer)", mode: "exclusive" }));
+    return (await this.#query(this.#statements.waiters, { key }, limits)).rows.map(waiterIn);
+  }
+
+  /** Like `waiters` for each of the keys, with one statement. */
+  async waitersOfEach(keys: readonly string[], limits: CallLimits): Promise<readonly (readonly WaiterStatus[])[]> {
+    const found = rowsByKey((await this.#query(this.#statements.waitersOfEach, { keys }, limits)).rows);
+    return keys.map((key) => found.get(key)?.map(waiterIn) ?? []);
   }
 
   /** Flags the leases as having a queue, so that newcomers cannot acquire them. */
@@ -135,4 +140,8 @@ export class QueueRows {
       rejectMissingTable,
     );
   }
+}
+
+function waiterIn(row: Row): WaiterStatus {
+  return { owner: textOf(row["owner"]) || "(a writer)", mode: "exclusive" };
 }

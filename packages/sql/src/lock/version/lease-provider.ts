@@ -17,6 +17,7 @@ import type { CallLimits } from "../../families/contract/database.js";
 import type { VersionProvider } from "../strategy/sql-provider.js";
 import { nameOfTruncated } from "../../families/tables/stored-key.js";
 import type { HolderTable } from "../leases/holder-table.js";
+import { LeaseBatch } from "../leases/lease-batch.js";
 import { LeasePoller, type PollInterval } from "../leases/lease-poller.js";
 import type { LastAcquisition, LeaseTable } from "../leases/lease-table.js";
 import type { Sweep } from "../leases/sweep.js";
@@ -176,17 +177,43 @@ export class LeaseProvider implements VersionProvider {
     try {
       return await this.#queueRows.waiters(this.#context.leases.storedKey(key), defaultLimits());
     } catch (error) {
-      if (requireWaiters || isRetryable(error)) throw error;
-      // Exclusive locks work without the holders table or permissions on it, so `inspect` must still show their holder.
-      return [];
+      if (requireWaiters) throw error;
+      return withoutWaiters(error);
     }
+  }
+
+  /** Like `#inspect` for each of the keys, with at most three statements. */
+  async #inspectAll(keys: readonly string[]): Promise<readonly LockStatus[]> {
+    const { leases, holders } = this.#context;
+    const groups = new Map<string, string>();
+    const found = new Map<string, LockStatus["holders"]>();
+    for (const [key, holder] of await leases.holderOfEach(keys, defaultLimits())) {
+      if (holder === undefined) continue;
+      if ("group" in holder) groups.set(key, holder.group);
+      else found.set(key, [holder]);
+    }
+    // Reading the groups would create a missing holders table.
+    const members = groups.size > 0 ? await holders.rows.holdersOfEach(groups, defaultLimits()) : undefined;
+    const storedKeys = keys.map((key) => leases.storedKey(key));
+    const waiters = await this.#queueRows?.waitersOfEach(storedKeys, defaultLimits()).catch(withoutWaiters);
+    return keys.map((key, index) => ({
+      key,
+      holders: found.get(key) ?? members?.get(key) ?? [],
+      waiters: waiters?.[index] ?? [],
+    }));
   }
 
   list(pattern: string): AsyncIterable<LockStatus> {
     const { leases } = this.#context;
+    const batch = new LeaseBatch<string, LockStatus>({
+      runOne: (key) => this.#inspect(key),
+      runAll: (keys) => keepProcessAlive(this.#inspectAll(keys)),
+    });
+    // Each statement has its own deadline, and calls with different ones would not share a batch.
+    const inspect = (key: string) => batch.add(key, { deadline: Number.POSITIVE_INFINITY });
     return listLocks(leases.keys(defaultLimits), pattern, async (key) => {
       const cut = leases.storedKey(key) === key ? undefined : nameOfTruncated(key);
-      return cut === undefined ? this.#inspect(key) : { ...(await this.#inspect(cut)), key, keyIsCut: true };
+      return cut === undefined ? inspect(key) : { ...(await inspect(cut)), key, keyIsCut: true };
     });
   }
 
@@ -243,6 +270,12 @@ export class LeaseProvider implements VersionProvider {
     const { leasePoller, groupPoller, queues } = this.#context;
     this.#listener.isPaused = queues?.isFast === true && !leasePoller.hasWaits && !groupPoller.hasWaits;
   }
+}
+
+/** Exclusive locks work without the holders table or permissions on it, so their holders must still be shown. */
+function withoutWaiters(error: unknown): readonly never[] {
+  if (isRetryable(error)) throw error;
+  return [];
 }
 
 /** The deadline matches core's default backend timeout. */

@@ -110,6 +110,8 @@ export interface HolderStatements {
   readonly addWaitingWriter: string;
   /** Selects `claim`, `owner`, `token` and `remaining` for every holder in the group. */
   readonly holders: string;
+  /** Like `holders`, with `key` and `holder_group`, for every group of the `:keys`. */
+  readonly holdersOfEach: string;
   /** Changes the row's claim from `:claim` to `:revoked`, provided that its token is still `:token`. */
   readonly revoke: string;
   /** Deletes the row of `:claim`, provided that its token is still `:token`. */

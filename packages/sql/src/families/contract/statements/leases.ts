@@ -69,6 +69,8 @@ export interface LeaseStatements {
   readonly remaining: string;
   /** Selects the lease's `claim`, `owner`, `token` (as a string) and `remaining`, if the lease is held. */
   readonly holder: string;
+  /** Like `holder`, with the `key`, for each of the `:keys`. */
+  readonly holderOfEach: string;
   /**
    * Selects one page of the stored keys after `:after` that have a live lease. With `:all` = 1, it includes keys that
    * had a lease recently. If the dialect stores keys as bytes, `:after` is taken from the `position` column, because

@@ -25,6 +25,8 @@ export interface QueueStatements {
   readonly read: string;
   /** Selects the `owner` of each queue entry of `:key` in order, and of each writer that waits for its readers. */
   readonly waiters: string;
+  /** Like `waiters`, with the `key`, for each of the `:keys`. */
+  readonly waitersOfEach: string;
   /** Flags the leases of the `:keys` that `read` reported as `unflagged`. It skips locked rows. */
   readonly flag: string;
   /** Deletes the entries of the `:claims` from the queues of the `:keys`. */
@@ -93,13 +95,18 @@ export function commonQueueStatements({
   ) AS lease LEFT JOIN ${holders} AS waiter ON waiter.${key} = lease.${key} AND waiter.${group} = '${queueGroup}'
     AND waiter.expires BETWEEN lease.clock AND lease.clock + ${maxQueueEntryTtlUs} AND waiter.claim <> lease.claim
 ) AS queue WHERE mine OR nth = 1`;
-  return {
-    read,
-    waiters: `SELECT waiter.owner FROM ${holders} AS waiter JOIN ${leases} AS lease ON lease.${key} = waiter.${key}
-WHERE waiter.${key} = :key AND waiter.${group} IN ('${queueGroup}', '${writerGroup}') AND waiter.claim <> lease.claim
+  const selectWaiters = (
+    columns: string,
+    keys: string,
+  ): string => `SELECT ${columns} FROM ${holders} AS waiter JOIN ${leases} AS lease ON lease.${key} = waiter.${key}
+WHERE waiter.${key} ${keys} AND waiter.${group} IN ('${queueGroup}', '${writerGroup}') AND waiter.claim <> lease.claim
   AND waiter.expires BETWEEN ${now} AND ${now} +
     CASE WHEN waiter.${group} = '${queueGroup}' THEN ${maxQueueEntryTtlUs} ELSE ${1_000 * maxWriterTtlMs} END
-ORDER BY ${arrivalOfWaiter}, waiter.claim`,
+ORDER BY ${arrivalOfWaiter}, waiter.claim`;
+  return {
+    read,
+    waiters: selectWaiters("waiter.owner", "= :key"),
+    waitersOfEach: selectWaiters(`lease.${key}, waiter.owner`, "IN (:keys)"),
     dequeue: `DELETE FROM ${holders} WHERE ${key} IN (:keys) AND claim IN (:claims) AND ${group} = '${queueGroup}'`,
     deleteAhead: `DELETE FROM ${holders} WHERE ${key} = :key AND ${group} = '${queueGroup}' AND ${arrivalColumn} < :arrival`,
   };

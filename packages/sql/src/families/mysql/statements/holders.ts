@@ -87,6 +87,8 @@ WHERE ${isLiveMember} AND ${assertWritable}`,
     // Inspection, forced release and housekeeping.
     holders: `SELECT claim, owner, CAST(token AS CHAR) AS token, (expires - ${now}) / 1000 AS remaining FROM ${holders}
 WHERE \`key\` = :key AND ${group} = :group AND expires > ${now} ORDER BY ${holders}.token`,
+    holdersOfEach: `SELECT \`key\`, ${group} AS holder_group, owner, CAST(token AS CHAR) AS token, (expires - ${now}) / 1000 AS remaining
+FROM ${holders} WHERE \`key\` IN (:keys) AND expires > ${now} ORDER BY ${holders}.token`,
     revoke: `UPDATE ${holders} SET claim = :revoked WHERE ${isHoldWithToken} AND ${assertWritable}`,
     evict: `DELETE FROM ${holders} WHERE ${isHoldWithToken} AND ${assertWritable}`,
     deleteStale: `DELETE FROM ${holders} WHERE \`key\` IN (:keys) AND ${isStaleWaiter} AND ${assertWritable}`,

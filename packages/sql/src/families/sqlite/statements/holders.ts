@@ -116,6 +116,8 @@ VALUES (:key, :claim, '${writerGroup}', '', 0, ${newExpiry}) ${upsert} WHERE ${g
     revoke: `UPDATE ${holders} SET claim = :revoked WHERE key = :key AND claim = :claim AND token = CAST(:token AS INTEGER)`,
     holders: `SELECT claim, owner, CAST(token AS TEXT) AS token, expires - ${now} AS remaining FROM ${holders}
 WHERE key = :key AND ${group} = :group AND expires > ${now} ORDER BY ${holders}.token`,
+    holdersOfEach: `SELECT key, ${group} AS holder_group, owner, CAST(token AS TEXT) AS token, expires - ${now} AS remaining
+FROM ${holders} WHERE key IN (SELECT value FROM json_each(:keys)) AND expires > ${now} ORDER BY ${holders}.token`,
     evict: `DELETE FROM ${holders} WHERE key = :key AND claim = :claim AND token = CAST(:token AS INTEGER)`,
     deleteStale: `DELETE FROM ${holders} WHERE key IN (SELECT value FROM json_each(:keys)) AND ${isStaleWaiter}`,
     deleteAbandoned: `DELETE FROM ${holders} WHERE key = :key
