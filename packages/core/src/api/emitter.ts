@@ -15,8 +15,9 @@ import { severityOf } from "./severity.js";
 import { withJson } from "./with-json.js";
 
 /**
- * The key of a listener that sees every warning without receiving it, so that the warning is still printed. As a
- * symbol, it also cannot replace the application's own listener in `{ warning, ...telemetry(options) }`.
+ * The key of a listener that observes warnings but does not count as handling them, so a warning without another
+ * listener is still printed. As a symbol, it also cannot replace the application's own listener in
+ * `{ warning, ...telemetry(options) }`.
  */
 export const observeWarning: unique symbol = Symbol.for("dlock.observeWarning");
 export type ObservingListeners = LockListeners & { readonly [observeWarning]?: LockListener<"warning"> | undefined };

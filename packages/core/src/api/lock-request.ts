@@ -129,8 +129,8 @@ function checkBackendTimeout(value: unknown, key?: string): number {
 }
 
 /**
- * Tokens follow the clock in microseconds and must not run ahead of it. Each hand-off adds 1 to the token, so this
- * limit allows 100 µs, which is less than two requests to a backend take.
+ * The largest `handoff.local`. Tokens follow the clock in microseconds and must not run ahead of it. Each hand-off adds
+ * 1 to the token, so 100 hand-offs use up 100 µs, which is less than two requests to a backend take.
  */
 const maxHandoffs = 100;
 

@@ -3,8 +3,12 @@ import type { Signal } from "./signal.js";
 
 /**
  * One client's request for one lock, from the first attempt to the release. A claim is waiting, holding or finished,
- * and is never reused. This interface has the common members; `LeaseClaim` and `SessionClaim` add the way the hold
- * stays alive.
+ * and is never reused. Every backend implements `tryAcquire` and `release`. Beyond those, backends differ in two ways:
+ *
+ * - How a hold stays alive. A `LeaseClaim` expires unless it is renewed, and a `SessionClaim` lasts as long as its
+ *   session or connection.
+ * - Which optional members they have. Without some, such as `waitTurn` and `handOver`, a lock is only slower. Without
+ *   others, such as `downgrade` and `transfer`, core refuses the features that need them.
  *
  * Core chooses the deadlines, retries a failed release, and releases again after an attempt that got no reply. The
  * claim must settle each attempt by its deadline, leave no hold behind after a late attempt, and never let a release
@@ -12,8 +16,9 @@ import type { Signal } from "./signal.js";
  *
  * **A request may arrive at any later time, or twice, and must then be harmless.** A timeout, a closed connection or a
  * cancellation does not stop it. Every write therefore needs one of three guards: the server checks a deadline, the
- * write names the token or the state that it meant, or it only lengthens a lease or increases a counter. The claim's id
- * is enough only for a release, because until then the same claim can acquire, extend or downgrade the lock.
+ * write names the token or the state that it expects to find, or it only lengthens a lease or increases a counter.
+ * Naming the claim's id guards only a release. Any other late write could find a newer state under the same id, because
+ * the claim can acquire, extend or downgrade the lock until it is released.
  *
  * Deadlines and other points in time are values of `monotonicNow()`.
  */
@@ -119,9 +124,10 @@ interface HoldFeatures {
    */
   readonly revoked?: boolean | undefined;
   /**
-   * Set before `release` or `handOver` resolves, if the claim's only release request found no hold. Count the requests
-   * when the reply arrives, because a repeat can overtake the first. Leave it unset if the reply does not single out
-   * this claim, or if the hold was revoked but still existed.
+   * Reports that the hold was already gone when the release reached the backend. Set it before `release` or `handOver`
+   * resolves, and only if the claim has sent exactly one release request when the reply arrives: a second request can
+   * overtake the first and remove the hold. Leave it unset if the reply covers several claims and does not say which
+   * hold was missing, or if the hold was revoked but still existed.
    *
    * Core ignores it if the claim was never granted, may have expired, or has moved its lock to a ticket.
    */
@@ -187,8 +193,9 @@ interface CombinatorSupport {
    */
   readonly tokenClock?: number | undefined;
   /**
-   * For a claim that acquires several backends one after the other: set once a failed attempt may have left it holding
-   * only some of them. Resolves with true if that may cause every claim to be refused, although none holds the lock.
+   * For a claim that acquires several backends one after the other, as in a migration. It is set once a failed attempt
+   * may have left the claim holding only some of them, which makes those backends refuse other claims. Resolves with
+   * true if, as a result, every claim may have been refused although none holds the lock.
    */
   readonly mayBlockWinner?: (() => Promise<boolean>) | undefined;
   /** For a claim that needs several backends: its claim on each of them, so that a ticket can be released on any. */

@@ -12,7 +12,7 @@ export class LatencyEstimate {
     return this.#typicalMs !== undefined;
   }
 
-  /** Each of the last two replies took at least this long, so a single handshake does not explain it. */
+  /** The latency that both of the last two replies reached. One slow reply, as after a handshake, does not raise it. */
   get sustainedMs(): number {
     return Math.min(this.#previousMs, this.#typicalMs ?? 0);
   }

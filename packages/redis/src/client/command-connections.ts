@@ -187,8 +187,8 @@ export class CommandConnections implements Connectable {
   translateError(error: unknown): unknown {
     // CLUSTERDOWN can come from a partitioned primary that the other nodes have already replaced.
     if (!isErrorReply(error) || errorCodeOf(error) === "CLUSTERDOWN") this.refreshThrottled();
-    // This connection has worked before, so a malformed reply means corruption in transit rather than the wrong kind of
-    // server.
+    // Only an error reply can show that this is the wrong kind of server. This connection has worked before, so a
+    // malformed reply means corruption in transit.
     return this.#client.isCluster || !isErrorReply(error) ? error : (wrongServerError(error) ?? error);
   }
 
@@ -290,7 +290,8 @@ export class CommandConnections implements Connectable {
       // The setup ignores some errors, so it can succeed although the connection was closed meanwhile.
       if (this.#wasDemoted) throw notConnectedError();
     } catch (error) {
-      // We closed the connection ourselves. The next attempt waits for the new primary, so the callers need not fail.
+      // A failover began during this attempt, so we closed the connection ourselves. The next attempt waits for the new
+      // primary, so the callers need not fail.
       if (this.#wasDemoted && !this.#isClosed) return this.connect();
       await this.#client.disconnect();
       const reason = await this.#diagnosis.explain(error, this.#history);

@@ -109,7 +109,10 @@ export class Acquisition {
     this.#queueEntry?.leave(this.identities);
   }
 
-  /** Unlike `leave`, this does not let a late notification release the lock. */
+  /**
+   * Stops listening for notifications, for a lease that is left to expire. After `leave`, a late notification would
+   * make the channel release the lock.
+   */
   forget(): void {
     for (const identity of this.identities) this.#queueEntry?.discard(identity);
   }
@@ -170,7 +173,8 @@ export class Acquisition {
       async (error: unknown) => {
         // The request was never sent, for example because its cluster node is down, so there is nothing to release.
         if (error instanceof LockBackendError && error.noEffect) this.requestCount -= 1;
-        // Core repeats a request whose outcome is unknown, but would take a refusal by a demoted primary as final.
+        // A demoted primary has refused the request, so send it once more, to the new primary. Core repeats a request
+        // whose outcome is unknown, but would take this refusal as final.
         const isRefusedByFormerPrimary = deployment.connections.missedPrimary(error) && hadNoEffect(toLockError(error));
         if (isRefusedByFormerPrimary && resends === 0) return this.attempt(deadline, 1);
         if (!(await deployment.fallBackToLegacy(error, layout, keys.lock))) throw error;
@@ -187,8 +191,8 @@ export class Acquisition {
     const { keys, layout } = this.identity;
     if ("token" in reply) {
       const token = this.parseToken(reply.token);
-      // Enough replicas acknowledged this hold after an earlier request. They may only lack its new expiry, as after
-      // any renewal.
+      // The caller already has this token, so enough replicas acknowledged the hold after an earlier request. Do not
+      // roll it back: they may only lack its new expiry, as after any renewal.
       if (reply.token === this.#grantedToken) return token;
       return this.#rollBack(reply.token, "waitError" in reply ? reply.waitError : undefined);
     }

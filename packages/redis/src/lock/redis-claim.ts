@@ -134,7 +134,10 @@ export class RedisClaim implements LeaseClaim {
     }
   }
 
-  /** Takes one reply for each layout. A later release can overtake the first, as when a cluster redirects it. */
+  /**
+   * Sets `missingAtRelease` if the release found no hold in any layout. `replies` has one reply for each. That proves
+   * nothing if another release was sent, which can overtake the first, as when a cluster redirects it.
+   */
   #recordIfMissing(replies: readonly (string | number)[]): void {
     const { missing, erased } = releaseReply;
     if (!replies.every((reply) => reply === missing || reply === erased)) return;

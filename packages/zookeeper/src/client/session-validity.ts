@@ -11,7 +11,10 @@ export interface SendTime {
   readonly suspendedSince: boolean;
 }
 
-/** A fifth of the time between two heartbeats, as a part of the session timeout. */
+/**
+ * For this fraction of the session timeout, a request through the leader counts as fresh. It is a fifth of the time
+ * between two heartbeats.
+ */
 const freshFraction = 1 / 60;
 
 interface CompletedRequest {

@@ -1,3 +1,22 @@
+// ZooKeeper's lock recipe, for one claim:
+//
+// 1. Create an ephemeral sequential node below the key's node, and list the key's children in the same round trip. The
+//    servers delete the node when its session ends, so a crashed holder frees its lock.
+// 2. The claim holds the lock if no earlier node blocks it. Any earlier node blocks a writer, an earlier writer blocks
+//    a reader, and `limit` earlier nodes block a claim on a semaphore.
+// 3. Otherwise, watch the nearest earlier node that blocks it, so that a release wakes only the claims right behind it.
+//    When the watch fires, list the children again and repeat step 2, because that node may have been only a waiter.
+//    The first waiter of a semaphore watches all children, and a claim that will not wait deletes its node.
+// 4. Return the fencing token: the id of the transaction that created the node (its czxid), plus a stored offset that
+//    keeps tokens increasing if the servers lose data. From then on, each heartbeat checks that the node exists.
+// 5. To release, delete the node.
+//
+// The node's name contains a random id, so that the claim finds its node again if the reply to step 1 is lost. A second
+// node would wait behind the first for as long as the session lives.
+//
+// `#tryOnce` runs one pass: `QueueEntry.poll` has steps 1 to 3, and `TokenOffset` step 4. The rest of this file repeats
+// that pass across lost connections and sessions.
+
 import { type FencingToken, type LockBackendError, LockError } from "@dlock/core";
 import { type ClaimRequest, monotonicNow } from "@dlock/core/adapter";
 import type { Deployment } from "./namespace/deployment.js";
@@ -94,7 +113,8 @@ export class Acquisition {
         const outcome = await this.#tryOnce(session);
         if (outcome !== readAgain) return outcome;
       } catch (error) {
-        // A `LockError` here is permanent. Remove the node, so that it does not block other claims.
+        // A `LockError`, such as a conflict of limits, ends the attempt. Remove the node, so that it blocks no other
+        // claim.
         if (error instanceof LockError) await this.#leaveQueue();
         if (failedWith(error, "NO_NODE")) state.lose(error);
         if (state.canChangeSession && state.session?.lost.aborted) {
@@ -102,8 +122,8 @@ export class Acquisition {
           continue;
         }
         if (!failedWith(error, "CONNECTION_LOSS") || state.session === undefined) throw error;
-        // The configuration has worked before, so treat a mismatch as an outage. An earlier request may have arrived,
-        // so the outcome is unknown.
+        // This session has connected before, so treat an error that suggests a wrong configuration as an outage. An
+        // earlier request may have arrived, so the outcome is unknown.
         if (isSetupMismatch(error)) throw claimError(key, "cannot be reached", { cause: error });
         if (monotonicNow() >= reportDeadline(deadline)) throw this.timeoutError();
       }

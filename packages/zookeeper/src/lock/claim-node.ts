@@ -134,7 +134,8 @@ export class ClaimNode implements RememberedNode {
       } catch (error) {
         if (!failedWith(error, "NO_NODE")) {
           wasMissing = false;
-          // If the claim tries again instead, it must not take the next holder's sole node for its own.
+          // The delete may have taken effect. If the claim then makes another attempt, it must look its node up first,
+          // or it would take the next holder's sole node for its own.
           this.#isUncertain = this.isSole;
           throw error;
         }

@@ -156,7 +156,10 @@ export class QueueEntry {
     return readAgain;
   }
 
-  /** The sole node has no sequence number, and an ACL check or an offset that is not cached needs a read anyway. */
+  /**
+   * True if `#createBothNodes`, which skips reading the queue, is worth trying. It cannot create the sole node, which
+   * has no sequence number, and it saves nothing if an ACL check or an uncached offset needs a read anyway.
+   */
   #mayCreateBothNodes(session: Session): boolean {
     const { newKeys, aclChecker, tokenOffset } = this.#namespace;
     const needsRead = aclChecker !== undefined || tokenOffset.node.cached(session) === undefined;
@@ -196,9 +199,9 @@ export class QueueEntry {
    * Rereads the queue and verifies the claim's node. The server that answers the reads may lag behind the leader and
    * still show the node of an expired session, so a check through the leader follows them.
    *
-   * That check costs as much as a write. It is left out right after a reply from the leader, as on a busy key. A
-   * waiter's heartbeats do not reach the leader, so after a longer wait, the hold would begin with too little time to
-   * survive an outage.
+   * That check costs as much as a write, so it is left out if the leader has only just replied, as on a busy key. After
+   * a longer wait it is needed to extend `certainUntil`, which a waiter's heartbeats do not, because they do not go
+   * through the leader. Without it, the hold would begin with too little time to survive an outage.
    */
   async #read(session: Session): Promise<QueueSnapshot> {
     const [acl, snapshot] = await Promise.all([

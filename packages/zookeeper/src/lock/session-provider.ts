@@ -24,7 +24,10 @@ import { removeOrphanedNodes } from "./orphaned-nodes.js";
 import { ZooKeeperClaim } from "./zookeeper-claim.js";
 
 const maxInFlight = 256;
-/** A heartbeat may wait a quarter of the session timeout, and a slow ensemble needs 8 ms for each request before it. */
+/**
+ * One request may be in flight for each 32 ms of the session timeout. A slow ensemble needs 8 ms for each request, so a
+ * heartbeat behind all of them waits a quarter of the timeout.
+ */
 const sessionMsPerRequest = 32;
 
 /**

@@ -99,7 +99,7 @@ export class ZooKeeperClaim implements SessionClaim {
   }
 
   release(): Promise<void> {
-    // This is false for a repeated release, which cannot prove a loss.
+    // Only the first release can prove a loss by finding the node gone. For a repeated one, `wasHolding` is false.
     const wasHolding = this.#state.isHolding;
     const released = this.#steps.release(() => this.#leave(wasHolding));
     this.#node.stopChecking();

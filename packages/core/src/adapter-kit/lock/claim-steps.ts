@@ -66,8 +66,8 @@ export class ClaimSteps {
   /**
    * Runs `take` as the next step and resolves with its result, or with `undefined` if the claim has been released.
    * Rejects with `LockBackendError` at `deadline`, a time on the monotonic clock. If `take` returns a new token after
-   * the deadline, `undo` ends that hold before the next step starts. It may arrive late itself, so it must end only
-   * the hold with that token.
+   * the deadline, `undo` ends that hold before the next step starts. The request of `undo` may arrive late too, so it
+   * must end only the hold with that token.
    */
   tryAcquire(
     deadline: number,
@@ -93,8 +93,9 @@ export class ClaimSteps {
   }
 
   /**
-   * Implements `LeaseClaim.renew` for a server that checks the guards that `sender` receives. Renewals overlap each
-   * other and all steps, except that a longer one waits while an unanswered shorter one can still take effect.
+   * Implements `LeaseClaim.renew`. The server must reject a late renewal by the guards that `sender` receives. A
+   * renewal does not wait for other renewals or steps, with one exception: it waits while an unanswered renewal with a
+   * shorter ttl can still take effect, which would cut its lease short.
    */
   renew(ttl: number, sender: RenewalSender): Promise<boolean> {
     this.#renewals ??= new RenewalOrder(this.#attemptedAt, this.#grantedAt ?? monotonicNow(), sender.firstTtl);
@@ -134,7 +135,8 @@ export class ClaimSteps {
     take: () => Promise<FencingToken | undefined>,
     undo: (token: FencingToken) => Promise<void>,
   ): Promise<FencingToken | undefined> {
-    // Otherwise this attempt would find the late grant and return it, and the delayed undo could still end that hold.
+    // If the undo of an earlier, late grant is unconfirmed, repeat it first. Otherwise this attempt would find that
+    // grant and return it, and the delayed undo could still end the hold.
     if (this.#tokenToUndo !== undefined) await this.#undoGrant(this.#tokenToUndo, undo);
     const token = await take();
     // Never undo a hold that the claim already had before this attempt.

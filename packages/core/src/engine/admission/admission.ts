@@ -11,7 +11,9 @@ import { RequestWindow } from "./request-window.js";
 import type { Slot } from "./slot.js";
 import { SilenceWatch } from "./silence-watch.js";
 
-/** Covers a pause of the process or the server, which the latency of a fast backend does not show. */
+/**
+ * Part of `#spareMs`. It covers a pause of this process or the server, which a fast backend's latency does not show.
+ */
 const minSpareMs = 250;
 
 /** The waiter or the claim for which a request was sent. */
@@ -41,7 +43,9 @@ export class Admission {
     this.#window = new RequestWindow(readMaxInFlight, () => this.#sendNext());
   }
 
-  /** True if the number of calls explains why one of them has had no reply. */
+  /**
+   * True if requests are queueing, in the backlog or at the backend, so that our own load can explain a missing reply.
+   */
   get isOverloaded(): boolean {
     return this.#backlog.size > 0 || this.#window.isCongested;
   }
@@ -61,7 +65,7 @@ export class Admission {
     this.#window.setSessionTimeout(timeoutMs);
   }
 
-  /** True if a new call would be dropped from the backlog anyway. */
+  /** True if a new call should be refused at once, because it would probably run out of time in the backlog. */
   isHopeless({ waitTimeout }: LockRequest): boolean {
     // During an outage, the speed of the backlog says nothing about a backend that may return at any moment.
     if (this.#lastFailure !== undefined) return false;
@@ -76,7 +80,7 @@ export class Admission {
     return this.#refusals.refuse(timeoutError(request, { backlog: { calls: this.callCount, noEffect: true } }));
   }
 
-  /** Returns a slot if an attempt may be sent now. Return it with `track`, `answered`, `failed` or `free`. */
+  /** Returns a slot if an attempt may be sent now. Free it with `track`, `answered`, `failed` or `free`. */
   tryAdmit(request: LockRequest, now: number = monotonicNow()): Slot | undefined {
     const hasRoom = this.#backlog.size === 0 && this.#window.tryReserve("attempt");
     return hasRoom ? this.#window.take(request, "attempt", now) : undefined;
@@ -110,8 +114,8 @@ export class Admission {
   }
 
   /**
-   * Fails the sender once the backend has answered no call for `backendTimeout`. That continues after the request is
-   * sent, or a call that gets its slot during an outage would wait twice.
+   * Fails the entry's sender once the backend has answered no call for `backendTimeout`. The watch continues after the
+   * request is sent. Otherwise a call that gets its slot during an outage would wait for `backendTimeout` twice.
    */
   watch(entry: BacklogEntry): void {
     this.#silence.add(entry);
@@ -142,8 +146,8 @@ export class Admission {
   }
 
   /**
-   * Returns the slot when the reply settles. An adapter may end the attempt of a requester that has left without a
-   * request, so such a result does not show that the backend is alive.
+   * Frees the slot when the reply settles. If the requester has stopped waiting, the result does not show that the
+   * backend is alive, because the adapter may have ended that attempt without sending a request.
    */
   track<Reply>(slot: Slot, reply: Promise<Reply>, requester?: Requester, onSettled?: (value?: Reply) => void): void {
     reply.then(
@@ -159,7 +163,7 @@ export class Admission {
     );
   }
 
-  /** Returns a slot that was not used. Does nothing if it has already been returned. */
+  /** Frees a slot without recording a result. Does nothing if the slot is already free. */
   free(slot: Slot): void {
     this.#window.free(slot);
     if (this.#backlog.size > 0) this.#sendNext();
@@ -177,20 +181,24 @@ export class Admission {
     return timeoutError(request, { silence, backlog: { calls: this.callCount, noEffect: true } });
   }
 
-  /** Returns an error if requests have only failed for the `backendTimeout` of a call that waits elsewhere. */
+  /**
+   * For a call that waits outside the backlog: returns an error if a request has failed since the backend's last reply,
+   * and the call has waited for its `backendTimeout` without any reply.
+   */
   outageFor({ request, since }: Pick<BacklogEntry, "request" | "since">): LockBackendError | undefined {
     const outageMs = monotonicNow() - this.silentSince(since);
     if (this.#lastFailure === undefined || outageMs < request.backendTimeout) return undefined;
     return outageError(request.key, outageMs, this.#lastFailure, true);
   }
 
-  /** How much longer than expected a reply may well take. */
+  /** The safety margin for a reply: how much longer than expected it can take without a fault. */
   get #spareMs(): number {
     return 2 * this.#window.link.lastLatencyMs + minSpareMs;
   }
 
   #sendNext(): void {
-    // A sender may return its slot immediately, and a long backlog of those would overflow the stack.
+    // Do not recurse. A sender may free its slot immediately, which calls this method again, and a long backlog of such
+    // senders would overflow the stack.
     if (this.#isSending) return;
     this.#isSending = true;
     try {
@@ -211,8 +219,11 @@ export class Admission {
   }
 
   /**
-   * Under a lasting overload, the oldest call is always about to time out. It therefore needs time to spare, but only to
-   * the extent that a newer call would make better use of the slot.
+   * True if the reply would probably come after the call's deadline, so that sending the request would waste a slot.
+   *
+   * Under a lasting overload, the oldest call is always about to time out, so a call must also have a safety margin
+   * left. Dropping it helps only if a newer call has more time, so the margin is at most half of `leadMs`, the time by
+   * which the newest call arrived later.
    */
   #isDoomed(entry: BacklogEntry, now: number): boolean {
     const refusedLeadMs = entry.priority === "new" ? this.#lastRefusalAt - entry.since : 0;

@@ -35,7 +35,10 @@ export class BacklogEntry implements Linked<BacklogEntry> {
   }
 }
 
-/** A batch that runs under a lock consists of holders only, and must not starve the rest of the process. */
+/**
+ * After this many attempts by callers that already hold a lock, a new call goes first. A batch of calls inside one
+ * `withLock` would otherwise starve the rest of the process.
+ */
 const maxHolderStreak = 3;
 
 let sizeInProcess = 0;
@@ -65,8 +68,9 @@ export class Backlog {
   }
 
   /**
-   * The backlog of a dead backend may use up the limit, but that does not concern a backend that keeps up. The calls in
-   * flight count too, because they keep as much in memory.
+   * True if memory is too short for another call. The limit applies to all backlogs of the process together, and the
+   * calls in flight count too, because they keep as much in memory. An empty backlog is never full, so that the backlog
+   * of a dead backend does not cause refusals on a backend that keeps up.
    */
   isFull(inFlight: number): boolean {
     return this.#size > 0 && isHeapShort(sizeInProcess + inFlight);
@@ -80,7 +84,10 @@ export class Backlog {
     return this.#lists.new.size;
   }
 
-  /** Due attempts get every second slot. With more, the polls for many held keys would starve the free keys. */
+  /**
+   * The request to send next. Releases go first. Attempts with the priority `due` alternate with all others, because
+   * with a larger share, the polls for many held keys would starve the calls for free keys.
+   */
   get next(): BacklogEntry | undefined {
     const { release, started, holder, due, new: fresh } = this.#lists;
     const [preferred, fallback] = this.#holderStreak < maxHolderStreak ? [holder, fresh] : [fresh, holder];

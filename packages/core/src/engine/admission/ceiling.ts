@@ -2,19 +2,27 @@ import { isHarmlessDelay, type Slot } from "./slot.js";
 
 /** The size for a backend that declares none. It fits a burst of a thousand calls on top of a busy, long link. */
 const defaultSize = 2_048;
-/** A latency below this multiple of that under a light load shows that the backend has capacity to spare. */
+/** The backend has capacity to spare while its latency is less than this many times the latency under a light load. */
 const maxSlowdown = 1.25;
-/** A full window that cannot grow measures the latency under a light load this often. That costs half a round trip. */
+/**
+ * If the window is full but does not grow, the latency under a light load is measured again this often. Each
+ * measurement holds attempts back for half a round trip.
+ */
 const lightLoadIntervalMs = 5_000;
 
-/** The window's size without congestion: the declared one, or more if that does not slow down a long link. */
+/**
+ * The most requests that may be in flight without congestion. It starts at the size that the backend declares. On a
+ * link with a long round trip, it grows for as long as more requests do not raise the latency.
+ */
 export class Ceiling {
   #declaredSize = defaultSize;
   /** This is infinite until a lock is granted on a session that is shorter than the requested ttl. */
   #sessionTimeoutMs = Number.POSITIVE_INFINITY;
   /** What a long link has added to the declared size. */
   #extraSize = 0;
-  /** The requests that were sent under another declared size say nothing about this one. */
+  /**
+   * How many requests had been sent when the declared size last changed. Their replies say nothing about the new size.
+   */
   #sentBeforeResize = 0;
   /** The latency of the last request that was sent under a light load, which is half of the declared size. */
   #lightLatencyMs = 0;
@@ -53,7 +61,10 @@ export class Ceiling {
     this.#needsLightLoad = false;
   }
 
-  /** Moves the full size by one request, between the declared size and the default. Returns true if it has grown. */
+  /**
+   * Adjusts the full size after a reply, and returns true if it has grown. It grows by one, up to `defaultSize`, if the
+   * window was nearly full and the reply was still fast. Otherwise it shrinks by one, down to the declared size.
+   */
   fit(slot: Slot, latencyMs: number, windowSize: number): boolean {
     if (slot.sequence <= this.#sentBeforeResize) return false;
     if (slot.load <= this.#lightLoad) this.#lightLatencyMs = latencyMs;

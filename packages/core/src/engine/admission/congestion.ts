@@ -4,9 +4,9 @@ import type { Ceiling } from "./ceiling.js";
 import { type LinkEstimate, minSize } from "./link-estimate.js";
 import { type Slot, timeLimitOf } from "./slot.js";
 
-/** A link can become this long at any moment. A steady latency below this is no sign of a queue. */
+/** The network's round trip can rise to this at any moment, so a steady latency below it is no sign of a queue. */
 const maxDistanceMs = 750;
-/** How many of the newest requests are compared with a late one. Comparing all would slow down a surge. */
+/** How many of the newest requests `#isImpatient` looks at. Looking at all of them would slow down a surge. */
 const sampleSize = 128;
 
 /** An overload is over once it has shown no sign for this long. */
@@ -49,7 +49,8 @@ export class Congestion {
       // By Little's law, the latency is proportional to the load.
       this.#shrink(slot, latencyMs, (slot.load * (this.#link.distanceMs + allowedMs)) / latencyMs);
     } else if (this.windowSize * queueShare < slot.load) {
-      // The attempt will be followed by a release, so this doubles the window with each round trip.
+      // Each attempt is followed by a release, so half of the window is attempts. Adding 2 for each of their replies
+      // doubles the window with each round trip.
       this.#shrunkSize += 2;
     }
     this.#newestAnswered = Math.max(this.#newestAnswered, slot.sequence);
@@ -58,22 +59,25 @@ export class Congestion {
   recordFailure(slot: Slot, now: number): void {
     const limitMs = timeLimitOf(slot.request);
     const waitedMs = now - slot.sentAt;
-    // A call that has less time than other requests take says nothing new. Their replies show whether there is a queue.
+    // If a call's time limit is below the current latency, it was bound to fail, so its failure does not shrink the
+    // window. The replies to other requests show whether there is a queue.
     const hasRunOutOfTime = waitedMs > limitMs / 2 && limitMs > this.#link.lastLatencyMs;
     if (hasRunOutOfTime && !this.#isOvertaken(slot)) this.#shrink(slot, waitedMs, minSize);
   }
 
   /**
-   * A request that a whole window has overtaken is stuck for a reason of its own, such as a dead shard or connection.
-   * Such requests would otherwise fill the window and block the keys that work.
+   * True if a request that was sent a whole window later has been answered. This request is then stuck for a reason of
+   * its own, such as a dead shard or connection. If such requests kept their slots, they would fill the window and
+   * block the keys that work.
    */
   isStuck({ sequence }: Slot): boolean {
     return sequence < this.#newestAnswered - this.windowSize;
   }
 
   /**
-   * Waiting for the first timeout would be too late, because all requests sent until then would time out too. A stall
-   * or a longer link raises the latency at most twice, once for each direction, whereas a queue keeps raising it.
+   * Decides whether a late reply was caused by a queue of our own requests. Waiting for the first timeout would be too
+   * late, because all requests sent until then would time out too. A stall or a longer link raises the latency in at
+   * most two round trips, once for each direction, whereas a queue keeps raising it.
    */
   #isQueueToBlame(slot: Slot, allowedMs: number): boolean {
     const isLimiting = this.windowSize < this.#ceiling.fullSize || this.#slots.size >= this.windowSize;
@@ -83,21 +87,28 @@ export class Congestion {
     return isLimiting || isQueueGrowing || (isLateAgain && !this.#isOvertaken(slot));
   }
 
-  /** Such a request may be slow for a reason of its own. If there is a queue, the newest reply shows it too. */
+  /**
+   * True if a later request has been answered first. This request may then be slow for a reason of its own, and can be
+   * ignored: if there is a queue, the newest reply shows it too.
+   */
   #isOvertaken({ sequence }: Slot): boolean {
     return sequence < this.#newestAnswered;
   }
 
   #shrink(slot: Slot, delayMs: number, fittingSize: number): void {
-    // The window is not to blame for a request that had few others ahead of it, or that just as many have overtaken.
+    // Our own queue did not delay a request that had only a few others ahead of it. Nor did it delay one that has been
+    // overtaken by more requests than were ahead of it.
     if (slot.load <= minSize || slot.sequence + slot.load < this.#newestAnswered) return;
-    // The delay may be mere distance. A smaller window would not help this call, and would make more patient ones fail.
+    // A delay this short may be the network's round trip alone. A smaller window would then not help this call, and
+    // would make the calls with longer time limits fail.
     if (delayMs <= maxDistanceMs && this.#isImpatient(slot)) return;
     this.#shrunkSize = Math.min(this.#shrunkSize, Math.max(minSize, Math.floor(fittingSize)));
     this.#lastFullAt = monotonicNow();
   }
 
-  /** True if most of the newest attempts have more time. The window serves the majority. */
+  /**
+   * True if most of the newest attempts have a longer time limit than this one. The window is sized for the majority.
+   */
   #isImpatient({ request }: Slot): boolean {
     const limitMs = timeLimitOf(request);
     let patientLead = 0;

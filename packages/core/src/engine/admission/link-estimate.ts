@@ -1,6 +1,9 @@
 import { isHarmlessDelay, type Slot, timeLimitOf } from "./slot.js";
 
-/** This few requests do not queue behind each other, so their latency is the distance to the backend. */
+/**
+ * The smallest size to which congestion shrinks the window. So few requests do not queue behind each other, so their
+ * latency is the "distance" to the backend: the round trip without a queue.
+ */
 export const minSize = 4;
 
 /** What the replies have shown about the link to the backend. */
@@ -33,7 +36,8 @@ export class LinkEstimate {
     this.#lastLatencyMs = latencyMs;
     // One stall delays all requests in flight and says nothing about the next, so only a repeated delay counts.
     this.#expectedLatencyMs = Math.min(latencyMs, slot.earlierLatencyMs);
-    // The first requests have no earlier reply to confirm their delay. Any faster reply corrects the distance.
+    // The first requests have no earlier reply to confirm their latency, so it is trusted if it is harmlessly short. If
+    // it was too high, any faster reply corrects the distance.
     const isTrusted = slot.earlierLatencyMs === 0 && isHarmlessDelay(slot.request, latencyMs);
     const confirmedMs = isTrusted ? latencyMs : this.#expectedLatencyMs;
     this.#distanceMs = slot.load <= minSize ? confirmedMs : Math.min(this.#distanceMs, latencyMs);
@@ -42,8 +46,9 @@ export class LinkEstimate {
   }
 
   allowedQueueMs(slot: Slot): number {
-    // A request may spend a quarter of the time that the distance leaves it behind other requests. If it leaves none,
-    // mere jitter must not look like a queue, or the window would never grow again.
+    // A request's spare time is its time limit minus the distance, and it may spend a quarter of that behind other
+    // requests. The lower bounds are for a request without spare time: mere jitter must not look like a queue, or the
+    // window would never grow again.
     return Math.max(1, this.#distanceMs / 2, timeLimitOf(slot.request) - this.#distanceMs) / 4;
   }
 }

@@ -1,11 +1,17 @@
 import { monotonicNow } from "../../time/clock.js";
 import { DeadlineTimer } from "../../time/deadline-timer.js";
 
-/** A full batch on SQL. */
+/** The usual size of a portion. It fills one batch of the SQL adapter. */
 const requestsPerTurn = 128;
-/** No process keeps up with more than this, so a link needs at most this many in flight for each ms of its latency. */
+/**
+ * No process handles more requests per millisecond, so a link needs at most this many in flight for each millisecond of
+ * its latency.
+ */
 const maxRequestsPerMs = 32;
-/** Any process keeps up with this many, so a larger portion does not make the next turn as long again. */
+/**
+ * After a late turn, the portion has this many requests for each millisecond of the delay. Any process handles them in
+ * less time than that delay, so the larger portion does not make the next turn just as late.
+ */
 const minRequestsPerMs = 2;
 
 /**
@@ -45,7 +51,8 @@ export class Pacer {
       this.#allowance -= 1;
       return true;
     }
-    // A backend that is late may have stalled or moved farther away, so the portions slow down but do not stop.
+    // If more requests are in flight than the latency explains, the backend may have stalled or moved farther away. The
+    // next portion then waits longer, but it does leave.
     this.#nextTurnAt ??= monotonicNow() + Math.max(1, inFlight / maxRequestsPerMs - latencyMs);
     this.#timer.set(this.#nextTurnAt);
     return false;

@@ -19,7 +19,7 @@ import { type RequestKind, Slot } from "./slot.js";
 
 /** With their releases, this many attempts keep a short link busy. */
 const maxUnpacedAttempts = 64;
-/** The releases of one turn's attempts need not wait. */
+/** Large enough that the releases of all attempts of one turn, unpaced or in its portion, can leave without waiting. */
 const maxUnpacedReleases = 192;
 
 /** Counts the requests in flight, and limits them to the size that `Ceiling` and `Congestion` allow. */
@@ -33,7 +33,9 @@ export class RequestWindow {
   #sentCount = 0;
   #releaseCount = 0;
 
-  /** `onRoom` is called when time alone has made room. */
+  /**
+   * `onRoom` is called when a pacer lets further requests leave, which happens on a timer rather than after a reply.
+   */
   constructor(readDeclaredSize: () => number | undefined, onRoom: () => void) {
     this.#readDeclaredSize = readDeclaredSize;
     this.#pacers = { attempt: new Pacer(maxUnpacedAttempts, onRoom), release: new Pacer(maxUnpacedReleases, onRoom) };
@@ -97,7 +99,10 @@ export class RequestWindow {
     if (this.#isEvidence(slot)) this.#congestion.recordFailure(slot, now);
   }
 
-  /** Releases add to the load, but they may take a faster way than attempts. */
+  /**
+   * True if the request's outcome may adjust the window. A release counts as load, but its latency is ignored, because
+   * the backend may serve releases faster than attempts.
+   */
   #isEvidence(slot: Slot): boolean {
     return slot.kind === "attempt" && this.#slots.has(slot);
   }

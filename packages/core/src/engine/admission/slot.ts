@@ -34,7 +34,10 @@ export function timeLimitOf({ waitTimeout, backendTimeout, ttl, internal: { roun
   return Math.min(waitTimeout === 0 ? Number.POSITIVE_INFINITY : waitTimeout / roundTrips, backendTimeout, ttl);
 }
 
-/** True if renewals, which wait behind the same requests, would still be in time after several such delays. */
+/**
+ * True if the delay is under an eighth of every timeout that applies to a hold. Renewals wait behind the same requests
+ * as attempts, and must still be in time after several such delays.
+ */
 export function isHarmlessDelay(
   { backendTimeout, ttl }: LockRequest,
   delayMs: number,

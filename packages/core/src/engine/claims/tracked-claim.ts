@@ -109,7 +109,10 @@ export class TrackedClaim {
     return this.#releaseFailure;
   }
 
-  /** A repeated release or `expire` proves no loss, because the first request may have ended the hold. */
+  /**
+   * True if exactly one request has tried to end the hold. Only then does a missing hold prove a loss, because a
+   * repeated release or `expire` may find that the first request has ended the hold.
+   */
   get hasReleasedOnce(): boolean {
     return this.#releaseCount === 1;
   }
@@ -129,7 +132,7 @@ export class TrackedClaim {
     return invoke(claim.forget.bind(claim)).catch(() => false);
   }
 
-  /** Drops the rest of the caller's options. Their signal would keep a whole HTTP request in memory. */
+  /** Keeps only the options that this class needs. The caller's `signal` could keep a whole HTTP request in memory. */
   detachFromCaller(): void {
     const { key, ttl, backendTimeout, waitTimeout } = this.#claimOptions;
     this.#claimOptions = { key, ttl, backendTimeout, waitTimeout };
@@ -197,8 +200,9 @@ export class TrackedClaim {
   }
 
   /**
-   * A session can stay valid however slow the reply was. But without `autoRenew`, core ends a hold one ttl after it
-   * begins, so a late one has to begin now.
+   * For a session's lock whose grant took more than half a ttl, counts the hold from now instead of from the request.
+   * The session can still be valid, but with `autoRenew: false`, core ends a hold one ttl after it begins, which would
+   * leave the caller little or no time.
    */
   #beginNowIfLate(grant: Grant): Grant {
     const isLate = !isLease(this.claim) && monotonicNow() - grant.asked.at > this.#claimOptions.ttl / 2;
@@ -213,7 +217,8 @@ export class TrackedClaim {
     } catch (error) {
       const failedAt = monotonicNow();
       const remainingMs = certainUntil(this.claim, first.asked, this.#claimOptions.ttl) - failedAt;
-      // The first renewal is unlikely to be faster than this attempt or the recent replies, so the lock would be lost.
+      // Fall back to the first grant only if its lease leaves time for a renewal. That renewal is unlikely to be faster
+      // than the failed attempt or the recent replies.
       if (remainingMs <= Math.max(failedAt - now, this.#latency.sustainedMs)) throw error;
       return { ...first, doubtfulUntil: this.#attempts.uncertainUntil };
     }
@@ -336,7 +341,8 @@ export class TrackedClaim {
       if (!wereAllAnswered || end !== undefined) await releaseAgain();
     });
     const options = { background: true, signal: this.#stopWaiting };
-    // A shutdown cannot wait for the deadline. `lastStep` still follows then, in case the provider stays open.
+    // `close` cannot wait for the deadlines of the unanswered attempts, so it makes the claim release again at once.
+    // `lastStep` still runs at those deadlines, in case the provider stays open.
     const isSettled = await settledWithin(Number.POSITIVE_INFINITY, [settled], options);
     await (isSettled ? lastStep : releaseAgain());
   }

@@ -106,12 +106,12 @@ export class LockHandle implements Lock {
     return this.#releaseResult;
   }
 
-  /** Resolves with the ticket's token. Every check comes before the lock is given up. */
+  /** Resolves with the ticket's token. All checks run first, so the caller keeps its lock if one of them fails. */
   async transferToTicket(target: TicketTarget): Promise<FencingToken> {
     const { hold, key } = this;
     checkTicketSupport(hold.tracked.claim, key);
     this.throwIfLost();
-    // A ticket could end before the time that a nested call passed to `expireIn`.
+    // Refuse if a nested call has asked with `expireIn` to keep others out, because the ticket could end before then.
     const isKept = hold.keepUntil !== undefined && hold.keepUntil > monotonicNow();
     const isReentered = hold.handleCount > 1 || this.#onRelease !== undefined || isKept;
     if (hold.mode !== "exclusive" || hold.request.limit !== 1 || isReentered) {

@@ -48,7 +48,10 @@ export function releaseToTicket(hold: Hold, target: TicketTarget): Promise<Fenci
   );
 }
 
-/** Releases a lock in its cooldown for `Locks.close`. The signal aborts only because that ends the cooldown's timer. */
+/**
+ * Releases a lock in its cooldown for `Locks.close`. No work is lost, but the lock's signal is aborted anyway, because
+ * that stops the cooldown's timer.
+ */
 export function releaseOnClose(hold: Hold): void {
   const { key, context } = hold;
   const sentAt = monotonicNow();
@@ -88,7 +91,8 @@ async function sendToTicket(hold: Hold, target: TicketTarget, deadline: number):
 }
 
 /**
- * `close` waits for the first attempt only. The others continue because a ticket can last much longer than an outage.
+ * Removes a ticket that a failed transfer may have created. `close` waits only for the first attempt. The retries
+ * continue in the background, because the ticket could block its key for much longer than the outage lasts.
  */
 async function discardTicket({ context, request }: Hold, ticketId: string, expiresAt: number): Promise<void> {
   const cleanUp = ticketCleanup(context.provider, request, ticketId);
@@ -175,7 +179,10 @@ function reportRelease(hold: Hold, until: number, error: unknown): boolean {
   return mayHaveExpired(hold, until) ? hold.finishRelease(undefined) : hold.finishMissing(missing);
 }
 
-/** A lease that ran out while its last request was on its way has still protected the work. */
+/**
+ * True if the lease may have run out while its release was on the way. A missing hold is then no loss, because the work
+ * had ended before.
+ */
 function mayHaveExpired(hold: Hold, until: number): boolean {
   return monotonicNow() >= until || hold.keepAlive.wasSuspended;
 }
@@ -185,8 +192,8 @@ async function expireAt(hold: Hold, end: number): Promise<boolean> {
   addLeftLease(hold.key, end);
   const until = hold.stopRenewing();
   const onDone = hold.context.releases.begin();
-  // Wait for renewals in flight, because one that took effect later would lengthen the lease again. One on a dead
-  // connection may hang until the lease is over, so leave time for the request itself.
+  // Wait for renewals in flight, because one that took effect later would lengthen the lease again. A renewal on a dead
+  // connection may hang until the lease is over, so keep a quarter of the time for the request that sets the expiry.
   const signal = hold.context.releases.stopWaiting;
   await settledWithin((until - monotonicNow()) * 0.75, hold.keepAlive.unanswered, { signal });
   const error = await hold.context.releases.runWithoutCaller(() =>

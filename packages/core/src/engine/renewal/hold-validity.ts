@@ -64,8 +64,9 @@ export abstract class HoldValidity {
   }
 
   /**
-   * The monotonic time until which a hold that is no longer certain may still keep others out. A session can outlast its
-   * certainty and recover, up to the end that the caller has asked for. A lease ends right after its certainty.
+   * The monotonic time until which a hold that is no longer certain may still keep others out. A session may be alive
+   * although we cannot prove it, and may recover, so its hold can last until the end that the caller asked for. For a
+   * lease this is `-Infinity`, because the server lets it expire right after `deadline`.
    */
   get mayLastUntil(): number {
     const isOver = this.leased || this.claim.lost?.aborted === true || this.requested.isOverMaxHold;

@@ -3,8 +3,9 @@ import { driftMargin, monotonicNow } from "../../time/clock.js";
 import { Instant } from "../../time/instant.js";
 
 /**
- * How long a request without a reply limits what later renewals prove. The request can arrive later still, even on a
- * closed connection, so safety rests on the rule of `LeaseClaim.renew`. This is only a second line of defence, for
+ * After a renewal without a reply, later renewals are assumed to give no longer a lease than it asked for, in case it
+ * takes effect after them. This is the least time for which that is assumed. The request can arrive later still, even
+ * on a closed connection, so safety rests on the rule of `LeaseClaim.renew`. This is only a second line of defence, for
  * adapters that do not follow that rule.
  */
 const minCautionMs = 10_000;

@@ -59,8 +59,9 @@ export class RequestedLease {
     if (this.#set === undefined || this.#set.completedAt !== undefined) {
       return Math.max(this.renewUntil, this.#renewedAt) + this.#renewedTtlMs;
     }
-    // In `acquireAll`, `maxHold` also limits how long one key stays blocked by the wait for another. Locks on one key
-    // have no such limit, but need a finite end so that their expiry timers check again.
+    // The set is still incomplete. In `acquireAll`, `maxHold` also limits how long this key stays locked while the call
+    // waits for a later key. A set whose locks all have the same key has no such limit. Its end moves with the clock
+    // instead of being infinite, so that the expiry timer fires and checks again.
     const since = this.#set.keys === undefined ? monotonicNow() : this.#acquiredAt;
     return since + this.maxHoldMs + this.#renewedTtlMs;
   }

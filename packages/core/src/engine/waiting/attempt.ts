@@ -2,7 +2,7 @@
 // refusal or a failure, but they all take these steps:
 //
 // 1. `whenAdmitted` gets a slot in the backend's window, immediately or after a wait in the backlog.
-// 2. `sendAttempt` sends the request, and returns the slot with a report of how it went.
+// 2. `sendAttempt` sends the request, and frees the slot with a report of how it went.
 // 3. `serve` checks that the grant is still certain, and turns it into the hold of a waiter.
 import type { Admission, Requester } from "../admission/admission.js";
 import type { Sender, BacklogEntry } from "../admission/backlog.js";
@@ -41,8 +41,9 @@ export function whenAdmitted(
 }
 
 /**
- * Resolves with a grant, or with `undefined` if the lock is not free. Whatever happens, it returns the slot, of which a
- * retry may have none. `onSettled` is called after that, with the grant if there is one. It saves the fast path a promise.
+ * Resolves with a grant, or with `undefined` if the lock is not free. If there is a slot (a retry may have none), it is
+ * freed whatever the outcome, and then `onSettled` is called with the grant, if any. That callback saves the fast path
+ * a promise.
  */
 export function sendAttempt(
   tracked: TrackedClaim,

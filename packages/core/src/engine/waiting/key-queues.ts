@@ -42,7 +42,8 @@ export class KeyQueues {
   startWait(waiter: Waiter, held: readonly LockHandle[]): void {
     const { key } = waiter.request;
     if (!this.isInUse(key)) return this.#startUncontended(waiter, held);
-    // Adopting a call can fail it, which ends the new queue.
+    // The first call may create a queue that adopts the attempt on the fast path. If that fails the attempt's waiter,
+    // the new queue ends at once, and the second call creates another.
     this.#queueOf(key);
     const queue = this.#queueOf(key);
     queue.join(waiter, priorityOf(waiter.request, held) !== "new");

@@ -42,7 +42,8 @@ export class Section {
     this.#outerOfSameHold = enteredThrough.get(lock);
     lock.hold.isLent = false;
     lock.hold.isSupervised = true;
-    // A task that never ends can be garbage-collected with its handle, but has not forgotten a release.
+    // Do not warn with `DROPPED_LOCK` here. A task that never ends can be garbage-collected together with its handle,
+    // but its author has not forgotten a release.
     lock.hold.unwatchHandle(lock);
   }
 
@@ -218,7 +219,10 @@ export function enclosingSection(context: HoldContext, key: string, mayBeLost = 
   return undefined;
 }
 
-/** It reads the clock, and so ends a hold whose lease has run out. */
+/**
+ * True if the section still holds its lock or, with `mayBeLost`, has not released it. In both cases it reads the clock,
+ * and so ends a hold whose lease has run out.
+ */
 function counts({ lock }: Section, mayBeLost: boolean): boolean {
   const hasEnded = lock.checkEnded();
   return mayBeLost ? !lock.isReleased : !hasEnded;

@@ -84,8 +84,9 @@ export class Waiter {
   }
 
   /**
-   * Call this when the waiter gets a claim. It then sorts before all waiters that have had none, because a waiter whose
-   * claim went to an older set would go behind every call that has reached the backend since.
+   * Call this when the waiter gets a claim. From then on it sorts before all waiters that have had none. Otherwise the
+   * later key of an older set could take over its claim, and this waiter would have to join the backend's queue again,
+   * behind every call that has arrived since.
    */
   keepPlace(): void {
     if (this.#order > 0) this.#order = Number.MIN_SAFE_INTEGER + Waiter.takeNumber();

@@ -3,12 +3,18 @@ import { monotonicNow } from "../../time/clock.js";
 /** Renewals and polls take less than this share of one CPU. */
 const maxIdleCpuShare = 0.1;
 
-/** The long waits for locks of other processes. A holder in such a wait looks idle, but will continue. */
+/**
+ * The calls that have waited long for a lock that another process holds. While there is one, this process does not
+ * count as idle: a holder that makes such a call looks idle, but will continue.
+ */
 export const foreignWaits: Set<object> = new Set();
 
 let callCount = 0;
 
-/** Records a call for a lock. A holder that works through other locks uses no timer or socket that Node would list. */
+/**
+ * Records a call for a lock as activity. A holder whose work consists of taking other locks would otherwise look idle,
+ * because Node does not list dlock's timers and sockets as active.
+ */
 export function countLockCall(): void {
   callCount += 1;
 }

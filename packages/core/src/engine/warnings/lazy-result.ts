@@ -8,7 +8,9 @@ export function warnIfLazy(result: unknown, { key, context }: Hold): void {
   context.emitter.warn({ code: "LAZY_RESULT", message, key });
 }
 
-/** It tests members, so that it also matches a transpiled generator, and calls none of the result's getters. */
+/**
+ * Recognizes a lazy result by the names of its members. That matches a transpiled generator too, and calls no getter.
+ */
 function describeLazy(result: object): { readonly kind: string; readonly remedy: string } | undefined {
   try {
     if ("throw" in result && "next" in result) {

@@ -1,4 +1,8 @@
-/** False for a connecting client of ioredis 5 or iovalkey, which throws synchronously. Its state has no `protocol`. */
+/**
+ * True if the client may rethrow the error for an unexpected reply in `process.nextTick`, as ioredis 6 does. ioredis 5
+ * and iovalkey throw synchronously. They are recognized by their `condition`, which exists once they are connecting and
+ * has no `protocol`.
+ */
 export function rethrowsInTicks(client: object): boolean {
   const { condition } = client as { readonly condition?: object | null };
   return !condition || "protocol" in condition;

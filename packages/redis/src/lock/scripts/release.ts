@@ -17,7 +17,7 @@ interface Successor {
   readonly deadline: string;
 }
 
-/** The replies other than a token. `erased` is a miss on a server that shows no sign of another holder. */
+/** The replies other than a token. `erased` means that the hold is missing, but nothing shows another holder since. */
 export const releaseReply = { released: 1, missing: 0, erased: -1 } as const;
 
 /**

@@ -35,7 +35,10 @@ const flags = { persistent: 0, ephemeral: 1, sequential: 2, "ephemeral-sequentia
 /** The result type that marks an error in the reply to a transaction. */
 const errorResultType = -1;
 const noData = new Uint8Array();
-/** A delete that names this version spares a node that another client has since created at the same path. */
+/**
+ * The version that `createWithContainer` gives its container. A delete that names this version spares a node that
+ * another client has since created at the same path, because a new node has version 0.
+ */
 export const markedVersion = 1;
 
 /** Builds an operation that goes through the leader. */

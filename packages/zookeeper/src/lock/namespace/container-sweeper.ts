@@ -16,7 +16,7 @@ const closeTimeoutMs = 500;
 const minBatchSize = 100;
 /** Batches grow with the backlog, so that the sweeper keeps up with any number of callers. */
 const maxBatches = 10;
-/** One container in use fails a whole transaction, and a path can have 3 KB. */
+/** Keeps a batched delete small: one container that is in use fails the whole transaction, and a path can have 3 KB. */
 const maxDeletesPerRequest = 32;
 
 interface Container {

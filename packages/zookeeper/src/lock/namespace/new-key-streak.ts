@@ -11,7 +11,11 @@ export class NewKeyStreak {
     return this.#length > 0;
   }
 
-  /** True if saving requests is worth the risk of a round trip. It never is for a lone call, which would gain no time. */
+  /**
+   * True if the streak is long enough to create the lock node and the claim's node in one request. That saves requests,
+   * but costs a round trip if the lock node exists. A lone call would gain no time, so another creation must be in
+   * flight.
+   */
   get isReliable(): boolean {
     return this.#creationsInFlight > 0 && this.#length >= this.#minReliableLength;
   }
@@ -22,7 +26,8 @@ export class NewKeyStreak {
     this.#creationsInFlight += 1;
     try {
       isNew = await creation;
-      // With this exponential backoff, a process that keeps meeting the keys of others stops taking the risk.
+      // A long streak has ended at a key that exists, so require twice as long a streak next time. A process that keeps
+      // meeting the keys of others thus stops risking the extra round trip.
       if (!isNew && this.#length >= this.#minReliableLength) this.#minReliableLength *= 2;
       return isNew;
     } finally {

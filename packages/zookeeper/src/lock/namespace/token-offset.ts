@@ -11,7 +11,10 @@ import type { AclChecker } from "./acl-checker.js";
 /** A time in 2001, in Unix microseconds. Tokens start at the current time, so a valid token is never smaller. */
 const minToken = 10n ** 15n;
 
-/** An offset without a stamp counts as just set by an operator for this long after its last change. */
+/**
+ * dlock stamps the last digits of each offset that it writes (see offset-stamp.ts). An offset without a stamp was set
+ * by an operator, and is not advanced by the elapsed time for this long after that change.
+ */
 const manualChangeGraceMs = 60_000;
 
 /** The node of a claim that is about to be granted its lock. */

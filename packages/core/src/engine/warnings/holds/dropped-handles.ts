@@ -27,10 +27,11 @@ export class DroppedHandles {
   }
 
   watch(listener: DropListener): void {
-    // Some runtimes that imitate Node lack it.
+    // Some runtimes that imitate Node have no `FinalizationRegistry`.
     if (typeof FinalizationRegistry === "undefined") return;
     registry ??= new FinalizationRegistry(report);
-    // The registry must not keep a hold that has ended, whose `Locks` may in turn refer to the handle.
+    // Refer to the hold weakly. A hold that has ended still refers to its `Locks`, which may refer to the handle, so
+    // the registry would keep all three in memory.
     for (const handle of this.#unwatched.splice(0)) registry.register(handle, new WeakRef(listener), handle);
   }
 }

@@ -4,8 +4,8 @@ import { withoutIds } from "../../../api/process-warning.js";
 import { type AmbientLibrary, findAmbientLibraries } from "./ambient-transactions.js";
 
 /**
- * Bounds the warnings of one `Locks`. Keys that contain names have any number of patterns, and must not use up the
- * process's limit for critical warnings of all kinds.
+ * The most warnings that one `Locks` emits. There is one for each key pattern, and keys that contain names instead of
+ * ids have any number of patterns. Those must not use up the process's limit for critical warnings of all kinds.
  */
 const maxWarnings = 10;
 
