@@ -1,3 +1,22 @@
+// The `version` strategy: a lock is a lease in the key's row of `dlock_leases`, which has a holder (`claim`), an expiry
+// on the database's clock and a `version`. No transaction stays open while the lock is held.
+//
+// 1. In one conditional write, insert the key's row, or update it if its lease has expired. Store this claim's id, an
+//    expiry one ttl from now, and a new version: the old one plus one, or the clock in µs if that is larger. The write
+//    tests the expiry, so it needs no earlier read of the version. After its deadline, it changes nothing.
+// 2. Return the version as the fencing token. If the row already has an unexpired lease of this claim, step 1 keeps
+//    its version, so a retry after a lost reply is harmless.
+// 3. If another claim has the lease, poll the row until it is free, and repeat step 1. By default, the waiters on a
+//    server form a queue, and flag the row so that step 1 fails for a new waiter that would overtake them.
+// 4. To renew, move the expiry, but only if the row still names this claim and has not expired. A crashed holder stops
+//    renewing, so its lease expires.
+// 5. To release, clear the holder and the expiry, but only if the row still names this claim. The row keeps its
+//    version. It is deleted after a day without use, and the clock in step 1 then keeps the tokens increasing.
+//
+// Readers and permits share one such lease, and each of them also has a row in `dlock_leases_holders`.
+//
+// `#take` runs steps 1 and 2, and `TurnWait` the wait of step 3. The SQL is in families/*/statements/leases.ts.
+
 import type { FencingToken, Signal } from "@dlock/core";
 import {
   checkFloor,
@@ -34,12 +53,16 @@ const slowRenewalMs = 2_000;
  */
 const changeTimeoutMs = 5_000;
 /**
- * A late release keeps its claim in memory, so the permits of a daily quota would fill the heap. The rows of longer
- * leases are deleted like those of a process that has exited.
+ * A reader or permit whose lease is left to expire deletes its row when that lease ends, if its ttl is at most this
+ * long. Its claim stays in memory until then, so without a limit the permits of a daily quota would fill the heap. The
+ * rows of longer leases are cleaned up like those of a process that has exited.
  */
 const maxLateReleaseMs = 60_000;
 
-/** A release that timed out in the queue for a connection would rejoin it at the back, and might never get its turn. */
+/**
+ * With `stepTimeoutMs`, the time in the queue for a connection does not count against the timeout. A release that timed
+ * out in that queue would rejoin it at the back, and might never get its turn.
+ */
 function releaseLimits(): CallLimits {
   return { deadline: monotonicNow() + callTimeoutMs, stepTimeoutMs: callTimeoutMs };
 }
@@ -48,9 +71,7 @@ function isShared({ mode, limit }: ClaimRequest): boolean {
   return mode === "shared" || limit > 1;
 }
 
-/**
- * A claim for the `version` strategy. The lease is a row, and one statement both checks it and increments its version.
- */
+/** One request for a lock, from its first attempt to its release. */
 export class VersionClaim implements LeaseClaim {
   revoked = false;
   missingAtRelease: MissingHold | undefined;
@@ -58,20 +79,20 @@ export class VersionClaim implements LeaseClaim {
   isOverCapacity = false;
   readonly #context: LeaseContext;
   readonly #request: ClaimRequest;
-  /** The request with its key in the stored form, by which waiters know it. */
+  /** The request with its key as the table stores it. The pollers and `LocalHolds` use that form of the key. */
   readonly #storedRequest: ClaimRequest;
   readonly #turnWait: TurnWait;
   /** The newest location comes first. There is more than one only while the outcome of a downgrade is unknown. */
   #locations: readonly HoldLocation[];
-  /** True once an attempt or a resumption has failed in such a way that it can still take the lease later. */
+  /** True once an attempt, or a transfer from a ticket, has failed in such a way that it can still take the lease. */
   #mayAcquireLate = false;
   /** Serializes the claim's operations. Renewals bypass it, because they must not wait. */
   readonly #steps = new ClaimSteps("the database");
   #hasTried = false;
   #mayHold = false;
   /**
-   * Whether an attempt had an unknown outcome or stopped halfway. A later failed attempt does not clear this. Core
-   * calls `release` once more when such an attempt can no longer take effect.
+   * Whether an attempt had an unknown outcome, or may have written a reader's or permit's row before it failed. A later
+   * failed attempt does not clear this. Core calls `release` once more when such an attempt can no longer take effect.
    */
   #isOutcomeUnknown = false;
   #renewalsInFlight = 0;
@@ -106,7 +127,7 @@ export class VersionClaim implements LeaseClaim {
   }
 
   waitTurn(signal: Signal): Promise<void> {
-    // The key may be free, and a poll would need a connection too.
+    // If the attempt only lacked a connection, retry at once: the key may be free, and a poll needs a connection too.
     return this.isOverCapacity ? Promise.resolve() : this.#turnWait.wait(signal);
   }
 
@@ -118,8 +139,8 @@ export class VersionClaim implements LeaseClaim {
     const timeoutMs = Math.min(ttl, maxRenewalTimeoutMs);
     const deadline = now + timeoutMs;
     const slowAt = now + Math.min(Math.max(ttl / 3, 5), slowRenewalMs);
-    // Do not queue for a connection behind an earlier renewal. The ttl counts from now, so a fresh renewal later gains
-    // more time.
+    // While an earlier renewal is unanswered, fail instead of queueing for a connection (`failFast`). Core counts the
+    // new ttl from this call, so a renewal that it starts later gains more time than one that has queued.
     const limits = { deadline, slowAt, failFast: this.#renewalsInFlight > 0, signal: this.#steps.released };
     const { clock } = this.#context.leases.table;
     let until = "0";
@@ -156,7 +177,8 @@ export class VersionClaim implements LeaseClaim {
     this.#endLocalHold();
     this.#isLeftToExpire = true;
     await this.#turnWait.withdraw(releaseLimits());
-    // A reader or a permit has a row of its own, which every later attempt would read until a release deletes it.
+    // A reader or a permit has a row of its own, which every later attempt would read. Ask core for a release at the
+    // end of the lease, which deletes that row.
     if (!this.#isIn(this.#context.leases) && this.#lastTtl <= maxLateReleaseMs) return false;
     return !this.#isOutcomeUnknown;
   }
@@ -209,7 +231,8 @@ export class VersionClaim implements LeaseClaim {
 
   release(): Promise<void> {
     return this.#steps.release(async () => {
-      // The waiters wake after the statement, because an earlier attempt would still find the lease held.
+      // Unlike `#endLocalHold`, this wakes no waiter. `#releaseLease` does that after its statement, because a waiter
+      // that tried sooner would still find the lease held.
       this.#context.localHolds?.end(this.#storedRequest);
       const limits = releaseLimits();
       if (this.#mayHold || this.#isOutcomeUnknown) await this.#releaseLease(limits);
@@ -229,13 +252,15 @@ export class VersionClaim implements LeaseClaim {
     } catch (error) {
       this.#mayAcquireLate ||= !hadNoEffect(error);
       this.#isOutcomeUnknown ||= !hadNoEffect(error) || this.#context.holders.mayHaveRow(this.#request);
-      // A retryable error alone leaves nothing to undo. Trying to undo it would keep sending releases to an
-      // unresponsive server.
+      // After a retryable error, a release is needed only if the outcome is unknown. A release after every such error
+      // would keep sending statements to an unresponsive server.
       this.#mayHold ||= !isRetryable(error);
-      // Core takes a refusal for a known outcome, and would not release again at the deadline of a stalled attempt.
+      // If the claim was released during this attempt, report a refusal, but only if the attempt had no effect. Core
+      // takes a refusal for a known outcome, and would not release again at the deadline of a stalled attempt.
       if (this.#steps.released.aborted && hadNoEffect(error)) return undefined;
-      // Core would count the error as an outage. A refusal is only true if the claim cannot hold the lease, and a
-      // transaction would take it for a held key.
+      // If other calls kept all connections busy, a waiter reports a refusal, because core would count the error as an
+      // outage. That needs a claim that cannot hold the lease. A transaction's claim keeps the error, because the
+      // transaction would take a refusal for a held key.
       const waitsForCapacity = this.#request.join && !this.#context.isForTransaction;
       this.isOverCapacity = waitsForCapacity && wasCrowdedOut(error) && !this.#mayHold && !this.#isOutcomeUnknown;
       if (this.isOverCapacity) return undefined;
@@ -285,33 +310,40 @@ export class VersionClaim implements LeaseClaim {
 
   async #releaseLease(limits: CallLimits): Promise<void> {
     const { holders, leases } = this.#context;
-    // Once the readers have left, an attempt from before the downgrade can take the free lease.
+    // An unanswered exclusive attempt from before the downgrade can take the lease again once the readers have left, so
+    // release the exclusive lease too.
     const isDowngraded = !isShared(this.#request) && this.#isIn(holders);
     if (isDowngraded && this.#mayAcquireLate) await leases.releaseIfHeld(this.#request, limits);
     if (this.#isLeftToExpire && this.#isIn(holders)) return holders.releaseExpired(this.#request, limits);
     if (this.#context.isForTransaction) return this.#releaseAfterTransaction(limits);
-    // With two locations, one of the statements misses even if the lock was held.
+    // A release that finds no hold proves a loss only if nothing sent earlier can have ended the hold. With two
+    // locations, one of the statements finds no hold even if the lock was held.
     const canProveLoss = !this.#mayHaveEndedHold && this.#locations.length === 1;
     this.#mayHaveEndedHold = true;
     let wasMissing = false;
-    // A downgrade moves the hold from the lease to the group, so it cannot slip past a release in that order.
+    // Release the exclusive lease before the reader's row. A late downgrade moves the hold from the first to the
+    // second, so in the other order both statements could miss it.
     for (const { table, request } of this.#locations.toReversed()) wasMissing = await table.release(request, limits);
     this.#mayHold = false;
     this.#context.queues?.onLocalRelease(this.#storedRequest.key);
     if (wasMissing && canProveLoss) this.missingAtRelease = await this.#explainMiss(limits);
   }
 
-  /** A commit leaves no lease to release, so a miss needs no explanation. */
+  /** The transaction's commit has usually ended the lease, so a release that finds none does not indicate a loss. */
   async #releaseAfterTransaction(limits: CallLimits): Promise<void> {
     const { leases, queues } = this.#context;
     await leases.releaseIfHeld(this.#request, limits);
     this.#mayHold = false;
     queues?.onLocalRelease(this.#storedRequest.key);
-    // A new key may be the sign of an emptied table. A claim that has read the queue has checked that already.
+    // If the key had no row before the grant, someone may have emptied the table. A claim that uses the queue has
+    // checked for that when it read the queue.
     if (!this.#isKnownKey && !this.#turnWait.usesQueue) await leases.table.checkForReset();
   }
 
-  /** Every grant leaves its token in the key's row for at least a day, so a missing or older row shows no other holder. */
+  /**
+   * Finds out why a release found no hold. Every grant leaves its token in the key's row for at least a day. A missing
+   * row or an older token therefore means that the data was erased, and is no evidence of another holder.
+   */
   async #explainMiss(limits: CallLimits): Promise<MissingHold | undefined> {
     if (this.#token === undefined) return undefined;
     const { key, id } = this.#request;
@@ -321,7 +353,8 @@ export class VersionClaim implements LeaseClaim {
     // The release may have reached a node of a cluster that had not applied the grant yet.
     if (last?.claim === id) return undefined;
     if (last === undefined || Number(last.version) < Number(this.#token)) return "erased";
-    // A proxy may have sent the release twice. Only a newer token behind an exclusive hold then points to a rival.
+    // Behind a proxy, the statement that found no hold may be a second copy of this claim's own release. The lock then
+    // counts as lost only if it was exclusive, and the row has a newer token that this claim has not set with `raise`.
     const version = BigInt(last.version);
     const showsRival = this.#isIn(leases) && version !== this.#token && !this.#floors.has(version);
     return showsRival || !leases.table.mayRepeatStatements ? "lost" : undefined;
