@@ -2,7 +2,9 @@ import { monotonicNow } from "@dlock/core/adapter";
 import type { HostLookups } from "@dlock/core/tls";
 import type { LookUp } from "../families/contract/driver/server-driver.js";
 
-/** A resolver has given up on all its name servers by then, so dlock no longer waits for such a lookup. */
+/**
+ * A lookup extends the attempt's deadline by at most this long. By then, a resolver has given up on all its servers.
+ */
 const maxLookupMs = 30_000;
 
 /** The arguments with which `dns.lookup` called back. */
@@ -19,7 +21,10 @@ export class AttemptLookup {
     this.#lookups = lookups;
   }
 
-  /** Keeps its answer, because a request to cancel a statement must reach the server of the connection. */
+  /**
+   * Resolves the host once and reuses the answer, because a later request to cancel a statement must reach the same
+   * server as the connection.
+   */
   readonly lookUp: LookUp = (host, options, callback) => {
     if (this.#known?.host !== host) this.#known = { host, answer: this.#resolve(host, options) };
     this.#known.answer.then((answer) => callback(...answer), callback);

@@ -21,7 +21,10 @@ interface Call {
  * cancellation that arrives late could hit the next statement.
  */
 export class Connection {
-  /** True once a lock session has seen that the server accepts writes. A connection can outlive its session. */
+  /**
+   * True once a `LockSession` has seen that the server accepts writes. It is stored here, because the connection can
+   * outlive that `LockSession`.
+   */
   hasSeenPrimary = false;
   readonly #driver: DriverConnection;
   readonly #server: string;
@@ -68,7 +71,6 @@ export class Connection {
     return this.#lastConfirmedSendAt;
   }
 
-  /** When the last reply arrived. */
   get lastReplyAt(): number {
     return this.#lastReplyAt;
   }

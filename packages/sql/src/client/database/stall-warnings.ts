@@ -4,7 +4,10 @@ import type { CallLimits } from "../../families/contract/database.js";
 import { hasCode } from "../../families/transport/error-code.js";
 import type { Connector, OpenConnection } from "../connector.js";
 
-/** This is longer than a statement waits for a row lock, so a locked row is not mistaken for a full pooler. */
+/**
+ * A statement behind a pooler that takes this long causes a warning. It is longer than a statement waits for a row
+ * lock, so a locked row is not mistaken for a full pooler.
+ */
 const maxPoolerWaitMs = 1_500;
 /** A slow renewal of a short lease is reported before `maxPoolerWaitMs`, but never sooner than this. */
 const minPoolerWaitMs = 250;
@@ -27,9 +30,7 @@ export class StallWarnings {
     this.#connector = connector;
   }
 
-  /**
-   * Passes on the outcome of the statement, and warns if it stalls. Only renewals set a slow threshold in their limits.
-   */
+  /** Passes on the outcome of the statement, and warns if it stalls. Only a renewal has `slowAt`. */
   watch<Value>(statement: Promise<Value>, { isDirect }: OpenConnection, { slowAt }: CallLimits): Promise<Value> {
     if (slowAt !== undefined) statement.catch((error: unknown) => this.onRenewalError(error));
     if (isDirect) return statement;
@@ -43,7 +44,7 @@ export class StallWarnings {
     void this.#warnIfLocked(error, "locks cannot be renewed, so held ones are lost at their ttl");
   }
 
-  /** For the strategies whose locks have no renewals that could notice a locked table. */
+  /** `for-update` and `advisory` write nothing to renew a lock, so their attempts have to report a locked table. */
   onAttemptError(error: unknown): void {
     void this.#warnIfLocked(error, "locks cannot be acquired");
   }
@@ -62,7 +63,10 @@ export class StallWarnings {
     }
   }
 
-  /** A lock timeout does not say what it waited for. The check has its own connection, because the pool is stalled. */
+  /**
+   * Checks whether commits are waiting for a synchronous standby, because a lock timeout does not say what it waited
+   * for. The check has its own connection, because the pool is stalled.
+   */
   async #isStandbyAway(): Promise<boolean> {
     const { findStalledCommit } = this.#connector.source.family.session;
     const deadline = monotonicNow() + diagnosisTimeoutMs;
@@ -74,7 +78,7 @@ export class StallWarnings {
         void connection.close();
       }
     } catch {
-      // The general warning lists the standby among the possible causes.
+      // If the check fails, the caller gives the general warning, which lists the standby among the possible causes.
       return false;
     }
   }

@@ -56,7 +56,8 @@ export class ConnectionOpener {
 
   /** Starts the connection's warm-up unless it has had one. The result resolves when that is over. */
   warmUp(opened: OpenConnection): Promise<unknown> | undefined {
-    // A direct session prepares a statement only while round trips are short.
+    // A direct session needs no warm-up. It prepares only a statement that it runs many times a second, so the extra
+    // round trip is then a short one.
     if (opened.isDirect) return undefined;
     if (this.warmUpStatements !== undefined && !this.#warmUps.has(opened)) {
       const deadline = monotonicNow() + openTimeoutMs;

@@ -11,14 +11,14 @@ import type { Connector, OpenConnection } from "../connector.js";
 import { type IdleConnection, IdleConnections } from "./idle-connections.js";
 
 /**
- * A connection that is lost after this long without a reply suggests that the idle ones are dead too. A shorter time
- * would force a server that is merely busy to accept new connections.
+ * If a connection is lost after it has waited this long for a reply, the pool suspects that the idle ones are dead too,
+ * and closes them. With a shorter time, a server that is merely busy would have to accept new connections.
  */
 const suspectAfterMs = 2_500;
 /** How long a call waits for the probe of an idle connection before it opens another one. */
 const maxProbeWaitMs = 500;
 const probeTimeoutMs = 5_000;
-/** An older reply does not show that the server is still reachable. */
+/** A reply counts as proof that the server is reachable for this long. */
 export const recentReplyMs = 1_000;
 
 /**
@@ -110,7 +110,8 @@ export class ConnectionPool {
     const isSurplus = this.#responsiveCount > this.#sizeWithReserve && !this.#idle.isEmpty && this.#queue.isEmpty;
     if (opened.connection.lost.aborted) {
       // If the server's host has vanished, the idle connections are dead too, and each would make another call time
-      // out. Only a recent reply speaks against that, because an early one may have been sent before the host vanished.
+      // out. Keep them only if one of them had a reply recently. A reply from the start of the lost connection's wait
+      // is not enough, because it may have been sent before the host vanished.
       const suspectSince = now - suspectAfterMs;
       const isHostGone = usedAt < suspectSince && !this.#idle.hasReplySince(suspectSince);
       if (isHostGone) this.#idle.closeAll();
@@ -120,7 +121,7 @@ export class ConnectionPool {
       void this.#opener.warmUp(opened);
       this.#idle.add({ opened, idleSince: idleSince ?? now, usedAt });
     }
-    // Wake only a call that can use the connection.
+    // If only the reserved connection is left, wake only a renewal, because no other call may use it.
     this.#queue.wakeNext({ onlyUrgent: this.#isOnlyReserveLeft });
   }
 
@@ -168,7 +169,8 @@ export class ConnectionPool {
 
   #fullPoolError({ since }: ConnectionRequest): Error {
     const cause = this.#openFailure;
-    // In an outage, the attempts to connect occupy the pool, and more connections would not help.
+    // If no connection is open, the pool is full of attempts to connect. Report why those fail, because an error about
+    // a full pool would suggest that more connections help.
     if (cause !== undefined && this.#opener.openCount === 0) {
       return new LockBackendError(messageOf(cause), { cause, retryable: true, noEffect: true });
     }
@@ -199,12 +201,16 @@ export class ConnectionPool {
     return overdueAt;
   }
 
-  /** An overdue connection stays open, because the server may be merely slow, and may accept no replacement. */
+  /**
+   * A connection whose probe is overdue is not closed yet, because the server may be merely slow, and may accept no
+   * replacement.
+   */
   async #probe({ opened, idleSince }: IdleConnection, overdueAt: number): Promise<void> {
     this.#busy.add(opened, overdueAt);
     // A connection that times out destroys itself, and `release` then discards it.
     await opened.connection.queryRows("SELECT 1", monotonicNow() + probeTimeoutMs).catch(() => {});
-    // The probe does not count as a use, or one call every 25 seconds would keep all connections open.
+    // Keep the old `idleSince`. If a probe counted as a use, one call every 25 seconds would probe all connections, and
+    // none would ever reach its idle timeout.
     this.release(opened, idleSince);
   }
 

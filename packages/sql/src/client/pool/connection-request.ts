@@ -48,7 +48,10 @@ export class ConnectionRequest {
     return monotonicNow() >= this.#giveUpAt;
   }
 
-  /** Reads the clock once, so that the decision to wait and the length of the wait agree. */
+  /**
+   * Decides whether the call may open the reserved connection by now. The result is stored, so that the decision to
+   * wait and the length of that wait rest on the same reading of the clock.
+   */
   updateReserveAccess(): void {
     this.#mayUseReserve = monotonicNow() >= this.#reserveAt;
   }
@@ -80,8 +83,9 @@ export class ConnectionRequest {
   }
 
   /**
-   * Under overload, the first call in the queue is always about to leave it. Without time for a reply, every statement
-   * would time out and destroy its connection. Renewals need no such margin, because they go first.
+   * When the call leaves the queue: somewhat before its deadline, to leave time for a reply. Under overload, a
+   * connection always goes to the call that is closest to giving up. Without that margin, every statement would time
+   * out and destroy its connection. Renewals need no margin, because they go first.
    */
   get #giveUpAt(): number {
     const { deadline, stepTimeoutMs } = this.#limits;

@@ -9,7 +9,10 @@ const probeAfterIdleMs = 20_000;
 export interface IdleConnection {
   readonly opened: OpenConnection;
   readonly idleSince: number;
-  /** When its last use began. The end says less, because a frozen process reads a reply long after it arrived. */
+  /**
+   * When its last use began. The end of that use would not show when the connection last worked, because a frozen
+   * process reads a reply long after it arrived.
+   */
   readonly usedAt: number;
 }
 

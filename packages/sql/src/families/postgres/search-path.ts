@@ -3,7 +3,6 @@ import { LockConfigError } from "@dlock/core";
 /** The search path entry that refers to the schema named after the current role. */
 const userEntry = "$user";
 
-/** The inputs for choosing a table's schema. */
 export interface SchemaChoice {
   readonly table: string;
   /** The entries of the search path, in order, including `$user`. */
@@ -12,7 +11,7 @@ export interface SchemaChoice {
   readonly roles: readonly string[];
   /** Every existing schema on the path, plus every schema in the database that contains the table. */
   readonly found: ReadonlyMap<string, { readonly hasTable: boolean }>;
-  /** What separate locks need, if another schema is not enough. */
+  /** For errors: what else must differ to get separate locks, if another schema is not enough. */
   readonly separator?: string | undefined;
 }
 

@@ -32,7 +32,7 @@ export async function createInPostgres(
   try {
     await run([...statementsIn(schema), "COMMIT"].join(";\n"));
   } catch (error) {
-    // A denied function has the same code, and its error names the right GRANT already.
+    // The server uses the same code if the role may not call a function. That error already names the right GRANT.
     const isDenied = codeOf(error) === insufficientPrivilege && !messageOf(error).includes("denied for function");
     throw isDenied ? createDeniedError(schema, tables.quotedSchema, error) : error;
   }

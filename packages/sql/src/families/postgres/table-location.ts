@@ -86,7 +86,10 @@ export async function locateInPostgres(search: TableSearch): Promise<Required<Lo
   return { schema: checkPostgresSchema(schema), exists, tables: tablesIn(schema) };
 }
 
-/** Says what separates locks if a schema does not. The ID of an advisory lock, which `for-update` takes too, has none. */
+/**
+ * Names what must differ to separate two sets of locks, or returns `undefined` if another schema is enough. It is not
+ * enough for `advisory` and `for-update`, which both take an advisory lock, whose ID does not include the schema.
+ */
 function separatorOf({ strategy, keys }: TableSearch): string | undefined {
   if (strategy === "version") return undefined;
   return keys === "numeric" ? 'another prefix, such as "7,"' : "another prefix or table";
@@ -99,7 +102,8 @@ function schemasShareLocks(
 ): ProviderNotice {
   const rest = others.length > maxNamedSchemas ? ` and ${others.length - maxNamedSchemas} more` : "";
   const names = others.toSorted().slice(0, maxNamedSchemas).join(", ") + rest;
-  // This function cannot see a prefix, so the remedy that ends the warning comes first.
+  // Another prefix separates the locks too, but this function cannot see prefixes and would go on warning. The remedy
+  // that ends the warning therefore comes first.
   const remedy =
     keys === "numeric"
       ? 'move this schema to a database of its own, and drop its old table. Another prefix, such as "7,", separates them too'

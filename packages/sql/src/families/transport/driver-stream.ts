@@ -36,7 +36,6 @@ export class DriverStream<Guard extends StreamGuard> extends Duplex {
     this.#onReceive?.();
   }
 
-  /** Aborts when this stream is destroyed. */
   protected get destroySignal(): AbortSignal {
     return this.#destroyController.signal;
   }

@@ -58,7 +58,10 @@ export function driverErrorOf(error: unknown): unknown {
   return isError(inner) ? inner : error;
 }
 
-/** With `noEffect`, the claim would not release a lease that an earlier statement has granted. */
+/**
+ * Rethrows an error without `noEffect`, for a statement that follows one that may have granted a lease. With that flag,
+ * the claim would not release the lease.
+ */
 export function throwAsUnknown(error: unknown): never {
   if (!(error instanceof LockBackendError && error.noEffect)) throw error;
   throw new LockBackendError(error.message, { cause: error.cause, retryable: error.retryable });

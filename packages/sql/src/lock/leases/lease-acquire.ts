@@ -10,7 +10,10 @@ import type { PreparedTable } from "./prepared-table.js";
 
 /** The delay before a holder retries when its own row is locked. */
 const lockedRowDelayMs = 20;
-/** One batch that takes no key may only be the first use of keys that will be reused. */
+/**
+ * Batching can be suspended once more than this many batches in a row have taken no key. A single one is too few to
+ * tell: its keys may be new now, but be used again, and later batches can then take them.
+ */
 const maxEmptyBatches = 1;
 
 /** One attempt to acquire an exclusive lease. */
@@ -25,8 +28,8 @@ export function acquireOperation(table: PreparedTable): BatchOperation<Attempt, 
   const { statements } = table;
   /** The attempts that a batch may have granted without reporting it. */
   const mayBeGranted = new WeakSet<Attempt>();
-  // Behind a proxy, a batch on MySQL takes only known keys. Batching is therefore suspended in a stream of new keys,
-  // until an attempt gets a known one.
+  // Behind a proxy, a batch on MySQL takes only keys that already have a row, so it is wasted if all keys are new.
+  // Batching is then suspended until a single attempt gets a key without a separate insert.
   let emptyBatches = 0;
   let isSuspended = false;
   const bindingsOf = (
@@ -77,7 +80,8 @@ export function acquireOperation(table: PreparedTable): BatchOperation<Attempt, 
     emptyBatches = results?.size === 0 ? emptyBatches + 1 : 0;
     return leases.map(({ claim }): AcquireResult | undefined => {
       const { token, holder } = results?.get(claim) ?? {};
-      // A group may have another limit, which must fail only this attempt.
+      // If readers or permits hold the lease, leave the attempt to `take`. Their limit may differ from the attempt's,
+      // and that error must not fail the whole batch.
       const isRefused = holder !== undefined && !isGroup(holder);
       return token !== undefined || isRefused ? { token, holder } : undefined;
     });

@@ -7,8 +7,8 @@ import { nextTick } from "node:process";
 const realNextTick = nextTick;
 
 /**
- * Resolves when the pending promise callbacks have run, so callers that got their replies together have sent their next
- * requests.
+ * Resolves when the pending promise callbacks have run. By then, all callers that got their replies together have sent
+ * their next requests.
  */
 export function afterPendingCallbacks(): Promise<void> {
   return new Promise((resolve) => realNextTick(resolve));

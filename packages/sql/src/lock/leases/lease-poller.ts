@@ -189,7 +189,8 @@ export class LeasePoller<State = number> {
     for (const wait of this.#waits) {
       if (wait.nextPollAt > cutoffAt) continue;
       if (cutoffAt < wait.skipUntil && this.#localHolds?.get(wait.key) !== undefined) {
-        // The wait keeps its rhythm. If the release woke it, it would always beat the waiters of other processes.
+        // A claim of this provider holds the lease, so skip the poll, but schedule the next one as usual. If that
+        // claim's release woke the wait instead, it would always beat the waiters of other processes.
         wait.nextPollAt = Math.min(wait.skipUntil, monotonicNow() + this.#takeDelay(wait));
       } else if (keys.size < maxKeysPerPoll) {
         keys.add(wait.key);

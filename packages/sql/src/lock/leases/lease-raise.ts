@@ -11,8 +11,9 @@ export interface TokenFloor {
 }
 
 /**
- * Creates the operation that raises versions. Its result is true if it updated the key's row. A migration or a quorum
- * raises with nearly every attempt, so single statements could not keep up with batches of attempts.
+ * Creates the operation that raises versions. Its result is true if it updated the key's row. In a migration or a
+ * quorum, core raises the version after nearly every attempt. Attempts are batched, so raises must be too, or they
+ * would fall behind.
  */
 export function raiseOperation(
   table: PreparedTable,

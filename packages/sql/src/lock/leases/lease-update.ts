@@ -13,7 +13,10 @@ export interface HeldLease {
   readonly claim: string;
   /** Absent in a release. */
   readonly renewal?: RenewalBindings;
-  /** If this is true, a single statement that follows the batch and finds no lease proves nothing. */
+  /**
+   * True if a batch may have updated this lease without saying so. If the statement is then repeated for this lease
+   * alone and finds none, that does not prove that the lease was lost.
+   */
   mayBeUpdatedByBatch?: boolean;
 }
 
@@ -23,7 +26,10 @@ export function updateOperation(
   singleSql: string,
   batchSql?: string,
 ): BatchOperation<HeldLease, boolean> {
-  /** If any lease was not updated, only those that the statement returns have a result. A row count names none. */
+  /**
+   * Resolves with true for each lease that the batch is known to have updated. If it missed any, the row count does not
+   * say which, so only the leases that the statement returns are known. `LeaseBatch` repeats the others singly.
+   */
   async function updateAll(
     sql: string,
     leases: readonly HeldLease[],

@@ -2,9 +2,12 @@ import { monotonicNow } from "@dlock/core/adapter";
 import { maxBatchSize } from "./lease-batch.js";
 import type { PreparedTable } from "./prepared-table.js";
 
-/** Further batches would exceed core's default limit. */
+/** More full batches than this would exceed core's default limit on requests in flight. */
 const maxBatches = 16;
-/** The operations of a burst end in waves, between which the pool briefly seems to keep up. */
+/**
+ * The lower limit stays for this long after statements have piled up. The operations of a burst end in waves, between
+ * which the pool briefly seems to keep up.
+ */
 const pileUpMemoryMs = 500;
 
 /**

@@ -8,7 +8,10 @@ import { Sweep, SweepWait } from "./sweep.js";
 
 type CreatedTable = Pick<LeaseStatements, "exists" | "schema">;
 
-/** Many calls notice the same reset, and a test suite may drop the tables hundreds of times. */
+/**
+ * `TABLE_RESET` is reported at most this often, because many calls notice the same dropped or emptied table, and a test
+ * suite may drop the tables hundreds of times.
+ */
 const resetWarningIntervalMs = 60_000;
 const resetCheckTimeoutMs = 1_000;
 const releasesPerSweep = 100;
@@ -85,9 +88,9 @@ export class PreparedTable {
   }
 
   /**
-   * Warns if the table was emptied. Only holders and waiters that miss their lease call this, and transactions whose
-   * key may be new, so that a test suite can truncate the table between other tests without extra statements or
-   * warnings. Never rejects.
+   * Warns if the table was emptied. Never rejects. It is called only when a holder or waiter does not find its lease,
+   * or a transaction's key may be new. A test suite that truncates the table while no lock is in use therefore causes
+   * no extra statements or warnings.
    */
   checkForReset(): Promise<void> {
     this.#resetCheck ??= this.#ensureLayout({ deadline: monotonicNow() + resetCheckTimeoutMs })
@@ -146,7 +149,8 @@ export class PreparedTable {
     create?: () => Promise<void>,
   ): Promise<Value> {
     for (;;) {
-      // Without an await, the count already includes this operation when core admits the next one.
+      // Await only if the table is not ready. `pendingCount` then rises synchronously, so it already includes this
+      // operation when core decides whether to admit the next one.
       if (!this.#setup.isDone) await this.prepare(limits);
       this.#pendingCount += 1;
       try {
@@ -155,8 +159,8 @@ export class PreparedTable {
         if (!this.#database.isMissingTable(error)) throw this.translateError(error);
         // The SQLite file may have been deleted, or this may be a different server.
         this.#setup.isDone = false;
-        // Without related tables, the lease table is the missing one. Warn now, because another process may create it
-        // again before this one looks for it.
+        // Without `create`, the operation uses only the lease table, so that is the missing one. Warn now, because
+        // another process may create it again before this one looks for it.
         if (create === undefined) this.#warnReset("dropped");
         else await create();
       } finally {
@@ -187,7 +191,7 @@ export class PreparedTable {
 
   /**
    * Starts a sweep if the table had old rows when it was prepared, because a short-lived process never reaches the
-   * periodic one. Call it when no statement is about to follow, or the pool would open another connection.
+   * periodic sweep. Do not call it right before another statement, for which the pool would open a second connection.
    */
   startFirstSweep(): void {
     if (!this.#mayHaveOldRows) return;
@@ -230,8 +234,8 @@ export class PreparedTable {
     if (sweepOnlySelects && listedKeys === undefined) return keys.length === 0 ? 0 : this.#deleteOldLeases(keys);
     if (reply.affected === 0) return 0;
     this.#isRelatedSweepDue = true;
-    // A key that was spared may be in use, and locking its other rows would make it look taken. The sweeps of the
-    // related tables find the rest of such a batch.
+    // If the DELETE skipped some of the keys, they may be in use. Deleting their rows in the related tables would lock
+    // those rows, and make the keys look taken. Such a batch is left to the sweeps of those tables.
     if (reply.affected === keys.length) {
       for (const table of this.#relatedTables) await table.deleteKeys?.(keys);
     }

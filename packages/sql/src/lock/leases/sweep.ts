@@ -8,14 +8,14 @@ export const sweepBatchSize = 128;
 export const maxSweepWaitMs = 2_000;
 const maxPollDelayMs = 50;
 const restMs = 60_000;
-/** A short-lived process would exit before a long list of old keys has arrived. */
+/** A sweep's first list of old keys is short, because a short-lived process would exit before a long one arrives. */
 const firstListSize = 2_048;
 const maxListSize = 32_768;
 
 interface SweepSteps {
   /** Deletes a batch of old rows, and resolves with their number. Without `keys`, it may have to scan the table. */
   deleteBatch(keys?: readonly string[]): Promise<number>;
-  /** Selects the `key` of up to `maxRows` old rows. A table that stays small needs no such list. */
+  /** Selects the `key` of up to `maxRows` old rows. Omitted for a table that stays small enough to scan each time. */
   readonly findOld?: ((maxRows: number) => Promise<Reply>) | undefined;
   /** Called when no old rows are left. */
   onDone?(): void;
@@ -41,7 +41,7 @@ export class Sweep {
   #running: Promise<void> | undefined;
   #oldKeys: string[] = [];
   #isListCutOff = false;
-  /** It is 0 unless there is a sign of old rows beyond those in `#oldKeys`. */
+  /** How many old keys to list next. It is 0 unless there is a sign of old rows beyond those in `#oldKeys`. */
   #nextListSize = 0;
 
   constructor(usesPerRun: number, steps: SweepSteps) {
@@ -100,11 +100,13 @@ export class Sweep {
   }
 
   async #deleteListed(): Promise<boolean> {
-    // Processes that start together have the same list, so in a fixed order all but one would delete nothing.
+    // Pick a random batch. Processes that start together have the same list, so in a fixed order all but one of them
+    // would delete nothing.
     const start = sweepBatchSize * Math.floor((Math.random() * this.#oldKeys.length) / sweepBatchSize);
     const deletedCount = await this.#steps.deleteBatch(this.#oldKeys.slice(start, start + sweepBatchSize));
     this.#oldKeys.splice(start, sweepBatchSize);
-    // A list of nothing but locked rows must not be fetched again and again.
+    // Fetch a further list only if this one led to a deletion. Otherwise a list of nothing but locked rows would be
+    // fetched again and again.
     if (this.#isListCutOff && deletedCount > 0) this.#nextListSize = maxListSize;
     return this.#oldKeys.length > 0 || this.#nextListSize > 0;
   }

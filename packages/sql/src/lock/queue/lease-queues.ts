@@ -91,7 +91,8 @@ export class LeaseQueues {
     } catch (error) {
       this.#onFailedPoll(entry, error);
       if (isRetryable(error)) throw error;
-      // The error may concern only the queue. Otherwise the claim's next attempt reports it.
+      // Let the claim make its next attempt, because the error may concern only the queue. If it concerns the lease
+      // too, that attempt reports it.
       return true;
     } finally {
       const wasWaiting = entries.delete(entry);
@@ -101,7 +102,8 @@ export class LeaseQueues {
 
   /** Updates the entry from one read of its queue, without writing its row. Never rejects. */
   async peek(entry: QueueEntry, deadline: number): Promise<void> {
-    // If only the queue is blocked, this read would use up the attempt's time. The next poll finds that out sooner.
+    // After a failed poll, the queue's table may be blocked while the lease table is not. This read would then use up
+    // the attempt's time, so leave it to the next poll, which finds that out sooner.
     if (entry.failedPolls > 0) return;
     const reading = this.#disableOnPermanentError(this.#rows.read([entry.key], { deadline }));
     const snapshots = await reading.catch((error: unknown) => this.#onFailedPoll(entry, error));
@@ -124,7 +126,10 @@ export class LeaseQueues {
     if (!this.#isSubscribed) this.poller.wake(key);
   }
 
-  /** An attempt is answered between two polls, so a second failure in a row probably concerns only the queue. */
+  /**
+   * An entry that has a row keeps its place after one retryable failure, and otherwise leaves the queue. The server
+   * answers an attempt between two polls, so a second failure in a row probably concerns only the queue.
+   */
   #onFailedPoll(entry: QueueEntry, error: unknown): void {
     entry.recordFailedPoll();
     const keepsPlace = entry.lastWrite !== undefined && entry.failedPolls === 1 && isRetryable(error);

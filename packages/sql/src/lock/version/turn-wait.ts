@@ -31,15 +31,18 @@ export interface LeaseContext {
   readonly groupPoller: LeasePoller<Occupancy>;
   /** For exclusive claims that wait in FIFO order. If it is undefined, they use `leasePoller`. */
   readonly queues: LeaseQueues | undefined;
-  /** By stored key. Undefined for the claim of a transaction, whose commit ends the lease without waking anyone. */
+  /**
+   * The leases that this provider's own claims hold, by stored key, so that their waiters can poll less. Undefined for
+   * the claim of a transaction, whose commit ends the lease without waking anyone.
+   */
   readonly localHolds: LocalHolds | undefined;
-  /** Whether a claim looks for waiters itself, instead of relying on the flag of the lease. */
+  /** Whether a claim reads the queue before its first try, instead of relying on the queue flag in the lease's row. */
   readonly readsQueueFirst?: boolean;
   /** Whether the claim gets a lease for a transaction, whose commit then ends it. */
   readonly isForTransaction?: boolean;
 }
 
-/** The timeout for a call that has no deadline of its own. Core retries after it. */
+/** The timeout for a call that has no deadline of its own, such as a release. Core retries a call that times out. */
 export const callTimeoutMs = 1_000;
 const maxPollDelayMs = 100;
 /**
@@ -124,7 +127,8 @@ export class TurnWait {
 
   /** Resolves when another try may succeed, or when the signal aborts. */
   async wait(signal: Signal): Promise<void> {
-    // Back off, because a transaction may keep the row of a free lease locked, and the claim would spin.
+    // If the lease looked free but the try failed, back off. A transaction may keep the row of a free lease locked, and
+    // the claim would spin.
     if (this.#lostRaces > 0) await delay(backoff(this.#lostRaces, maxPollDelayMs), { signal, background: false });
     const wasHeld = await (this.#isBehindReaders ? this.#waitForReaders(signal) : this.#poll(signal));
     this.#lostRaces = wasHeld ? 0 : this.#lostRaces + 1;
@@ -150,8 +154,8 @@ export class TurnWait {
   }
 
   /**
-   * Makes new readers wait, because overlapping readers could otherwise starve this writer forever. It resolves before
-   * that precedence expires, so that the claim can renew it.
+   * Writes a row that makes new readers wait, because overlapping readers could otherwise starve this writer forever.
+   * The wait ends before that row expires, so that the claim's next wait can renew it.
    */
   async #waitForReaders(signal: Signal): Promise<boolean> {
     this.#mayHaveWriterRow = true;

@@ -4,7 +4,6 @@ import { ProtocolError } from "../../transport/error-code.js";
 import { dial, waitForEvent, upgradeToTls, type ServerAddress } from "../../transport/socket.js";
 import { noTls } from "../../transport/tls-error.js";
 
-/** The address and TLS settings of a PostgreSQL server. */
 export interface PostgresAddress extends Omit<ServerAddress, "path"> {
   /** The `node:tls` options, or `undefined` for an unencrypted connection. */
   readonly tls: ConnectionOptions | undefined;

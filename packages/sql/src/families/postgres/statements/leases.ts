@@ -291,7 +291,8 @@ WHERE key = :key AND claim = :claim AND version = CAST(:version AS bigint) AND e
     revoke: `WITH ${setLocal("lock_timeout", "1s")}
 UPDATE ${table} SET claim = :revoked FROM setting
 WHERE key = :key AND claim = :claim AND version = CAST(:version AS bigint) AND expires > ${now}`,
-    // Without the order, the planner expects to find old rows early in a scan, but newer rows reuse the space there.
+    // ORDER BY makes the planner use the index on `day`. It would otherwise scan the table and expect to find old rows
+    // early, but newer rows have reused the space at its start.
     sweep: deleteLeases(`${isOld} ORDER BY day LIMIT 128`),
     findOld: `SELECT key FROM ${table} WHERE ${isOld}`,
     // IS TRUE keeps the planner from using the index on `day`.
