@@ -177,7 +177,7 @@ function service(results: readonly ComparisonResult[]): string {
   };
   return `## Several callers in each process
 
-A web server has many callers. Here four instances with 16 callers each contend for one key at a 1 ms round trip, and hold it for 1 to 9 ms. \`local: 4\` stands for the option [\`handoff: { local: 4 }\`](../../docs/performance.md#local-hand-offs), with which later calls can overtake one, and a task that takes over locally starts without a reply from the server. The hand-written row lock is a \`SELECT … FOR UPDATE\` in a transaction. SQL and ZooKeeper were measured without disk flushes, and MongoDB with them.
+A web server has many callers. Here four instances with 16 callers each contend for one key at a 1 ms round trip, and hold it for 1 to 9 ms. \`local: 4\` stands for the option [\`handoff: { local: 4 }\`](../../docs/performance.md#local-hand-offs), with which a later call in the holder's process can overtake a call that waits in another, and a task that takes over locally starts without a reply from the server. The hand-written row lock is a \`SELECT … FOR UPDATE\` in a transaction. SQL and ZooKeeper were measured without disk flushes, and MongoDB with them.
 
 ${table("service")}
 
