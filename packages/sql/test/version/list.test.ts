@@ -84,7 +84,7 @@ describe.each(backends)("list on $name", ({ url, place }) => {
     keyOfOwner.set("writer", "a writer among the others");
 
     const statuses = await listAll(locks);
-    expect(statuses.map(({ holders }) => holders[0]?.owner).toSorted()).toEqual([...keyOfOwner.keys()].toSorted());
+    expect(statuses.map(({ holders }) => holders[0]!.owner).toSorted()).toEqual([...keyOfOwner.keys()].toSorted());
     for (const status of statuses) {
       const inspected = await locks.inspect(keyOfOwner.get(status.holders[0]!.owner)!);
       const isCut = url !== undefined && inspected.key.startsWith(long);

@@ -1,5 +1,4 @@
 import { createHash } from "node:crypto";
-import type { Row } from "../contract/database.js";
 
 /** By default a decoder strips a leading U+FEFF, but in a key that is an ordinary character. */
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
@@ -7,13 +6,6 @@ const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 /** Converts a column value to a string. MySQL and MariaDB return text columns as bytes. */
 export function textOf(value: unknown): string {
   return value instanceof Uint8Array ? decoder.decode(value) : String(value);
-}
-
-/** Groups rows by their column `key`, and keeps their order. */
-export function rowsByKey(rows: readonly Row[]): ReadonlyMap<string, readonly Row[]> {
-  const groups = new Map<string, Row[]>(rows.map((row) => [textOf(row["key"]), []]));
-  for (const row of rows) groups.get(textOf(row["key"]))?.push(row);
-  return groups;
 }
 
 /** Keys up to this length are stored verbatim. */

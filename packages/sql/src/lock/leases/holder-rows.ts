@@ -10,8 +10,9 @@ import {
 } from "../../families/contract/statements/holders.js";
 import { emptyRenewal, type RenewalBindings, type RunStatement } from "../../families/contract/statements/leases.js";
 import { parseToken } from "../../families/tables/corrupt-row.js";
-import { rowsByKey, textOf } from "../../families/tables/stored-key.js";
+import { textOf } from "../../families/tables/stored-key.js";
 import { isReaderGroup } from "./holder-group.js";
+import { rowsByKey } from "./lease-batch.js";
 import type { LeaseTable } from "./lease-table.js";
 import { expectedBindings, checkOccupancy, type Occupancy, occupancyOf } from "./occupancy.js";
 import { isRevokedId, revokedId } from "./hold-table.js";

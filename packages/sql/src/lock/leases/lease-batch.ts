@@ -1,5 +1,6 @@
 import { Batch, isRetryable } from "@dlock/core/adapter";
-import type { CallLimits } from "../../families/contract/database.js";
+import type { CallLimits, Row } from "../../families/contract/database.js";
+import { textOf } from "../../families/tables/stored-key.js";
 import { nextTick } from "node:process";
 
 // Capture `nextTick` at load time. Otherwise the CommonJS build would look it up on every call, and would get the
@@ -12,6 +13,13 @@ const realNextTick = nextTick;
  */
 export function afterPendingCallbacks(): Promise<void> {
   return new Promise((resolve) => realNextTick(resolve));
+}
+
+/** Groups the rows of a batch by their column `key`, and keeps their order. */
+export function rowsByKey(rows: readonly Row[]): ReadonlyMap<string, readonly Row[]> {
+  const groups = new Map<string, Row[]>(rows.map((row) => [textOf(row["key"]), []]));
+  for (const row of rows) groups.get(textOf(row["key"]))?.push(row);
+  return groups;
 }
 
 /** A lease operation that can run for a single item or for a batch. */

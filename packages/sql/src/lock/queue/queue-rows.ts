@@ -5,8 +5,8 @@ import type { Bindings, CallLimits, Reply, Row } from "../../families/contract/d
 import { groupColumnOf, putGroupColumn } from "../../families/contract/statements/holders.js";
 import type { NewQueueEntry, QueueStatements } from "../../families/contract/statements/queue.js";
 import { remainingOf } from "../../families/tables/corrupt-row.js";
-import { rowsByKey, textOf } from "../../families/tables/stored-key.js";
-import { LeaseBatch } from "../leases/lease-batch.js";
+import { textOf } from "../../families/tables/stored-key.js";
+import { LeaseBatch, rowsByKey } from "../leases/lease-batch.js";
 import type { PreparedTable } from "../leases/prepared-table.js";
 import type { Sweep } from "../leases/sweep.js";
 
