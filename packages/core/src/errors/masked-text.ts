@@ -31,7 +31,7 @@ const unknownHost = /(?<=\b(?:ENOTFOUND|EAI_AGAIN) )\S*(?:@|%(?:25)*40)/g;
 /** Redis quotes the arguments of an unknown command, and one of them may be the password. */
 const argumentsOfCommand = /(?<=, with args beginning with: )[^\n]*/g;
 /** The arguments of a pasted command line of a database's client. Any of them may be a password, as after `-a`. */
-const clientArguments = /(?<=\b(?:\w+-cli|redli|mysql|mariadb|mongo(?:sh)?)(?:\.exe)?\s)\s*-.*/s;
+const clientArguments = /(?<=\b(?:\w+-cli|redli|mysql|mariadb|mongo(?:sh)?)(?:\.exe)?\s)(?:.*\s)?-.*/s;
 const wordStart = "(?<![\\w.-])";
 const word = "[\\w.-]*(?:pass(?:word|wd|phrase)?|secret|pwd|pw|credentials?|authorization|api[_-]?key)";
 const secretName = `${wordStart}(?:${word}|[\\w.-]*(?:token|key|auth|pfx))\\\\*["'\`]?`;

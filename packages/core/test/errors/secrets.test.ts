@@ -104,6 +104,8 @@ describe("a configuration error shows no secret", () => {
     "redis-cli -h cache -p 6379 -a 'pa@ss hunter2' --tls",
     "$ /usr/bin/valkey-cli --user me --pass pa:hunter2",
     "mysql -u me -phunter2 shop",
+    "mysql shop -u me -phunter2",
+    "mongosh mongodb://db:27017 -u me -p hunter2",
     "redsi://me:pa@hunter2?x@host",
     "redsi://me:pa@hunter2/hunter2#x@host",
   ])("in %j", async (text) => {
