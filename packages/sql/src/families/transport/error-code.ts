@@ -1,5 +1,5 @@
 import { LockBackendError, LockError } from "@dlock/core";
-import { isError } from "@dlock/core/adapter";
+import { hadNoEffect, isError } from "@dlock/core/adapter";
 import type { Codes } from "../contract/failure-codes.js";
 
 /** The peer violated the database protocol: it is broken, malicious, or not a database server at all. */
@@ -64,7 +64,17 @@ export function driverErrorOf(error: unknown): unknown {
  */
 export function throwAsUnknown(error: unknown): never {
   if (!(error instanceof LockBackendError && error.noEffect)) throw error;
-  throw new LockBackendError(error.message, { cause: error.cause, retryable: error.retryable });
+  const unknown = new LockBackendError(error.message, { cause: error.cause, retryable: error.retryable });
+  answeredErrors.add(unknown);
+  throw unknown;
+}
+
+/** The errors of `throwAsUnknown`. Every statement that was sent before such an error has got its reply. */
+const answeredErrors: WeakSet<Error> = new WeakSet();
+
+/** True if a statement of the failed operation can still take effect. */
+export function mayArriveLate(error: unknown): boolean {
+  return !hadNoEffect(error) && !(isError(error) && answeredErrors.has(error));
 }
 
 /** The pool adds the errors for which `wasCrowdedOut` is true. */

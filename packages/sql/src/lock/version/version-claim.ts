@@ -34,7 +34,7 @@ import { statementTimeoutMs } from "../../client/database/server-database.js";
 import { retryOnNewPrimary } from "../../client/former-primary.js";
 import type { CallLimits, Row } from "../../families/contract/database.js";
 import { textOf } from "../../families/tables/stored-key.js";
-import { wasCrowdedOut } from "../../families/transport/error-code.js";
+import { mayArriveLate, wasCrowdedOut } from "../../families/transport/error-code.js";
 import { transferLease } from "../leases/lease-transfer.js";
 import { type HoldTable, isRevokedId } from "../leases/hold-table.js";
 import { callTimeoutMs, type LeaseContext, TurnWait } from "./turn-wait.js";
@@ -255,9 +255,9 @@ export class VersionClaim implements LeaseClaim {
       // After a retryable error, a release is needed only if the outcome is unknown. A release after every such error
       // would keep sending statements to an unresponsive server.
       this.#mayHold ||= !isRetryable(error);
-      // If the claim was released during this attempt, report a refusal, but only if the attempt had no effect. Core
+      // If the claim was released during this attempt, report a refusal, unless a statement can still arrive. Core
       // takes a refusal for a known outcome, and would not release again at the deadline of a stalled attempt.
-      if (this.#steps.released.aborted && hadNoEffect(error)) return undefined;
+      if (this.#steps.released.aborted && !mayArriveLate(error)) return undefined;
       // If other calls kept all connections busy, a waiter reports a refusal, because core would count the error as an
       // outage. That needs a claim that cannot hold the lease. A transaction's claim keeps the error, because the
       // transaction would take a refusal for a held key.
