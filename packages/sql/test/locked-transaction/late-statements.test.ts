@@ -219,6 +219,25 @@ describe.each(cases)("a pool of $driver on $name", (server) => {
       expect(results.at(-1)).toBe("rejected");
     });
 
+    test.runIf(driver === "mysql2")("such a queue in a class of the application does not block it either", async () => {
+      class Serial {
+        readonly #queued = newQueue();
+        readonly #client: Methods;
+        constructor(client: Methods) {
+          this.#client = client;
+        }
+        query(sql: string) {
+          return this.#queued(() => (sql.startsWith("INSERT") ? this.execute(sql) : this.#client["query"]!(sql)))();
+        }
+        execute = (sql: string) => this.#client["execute"]!(sql);
+        rollback = () => this.#client["rollback"]!();
+        ping = () => this.#client["ping"]!();
+        release = () => this.#client["release"]!();
+        destroy = () => this.#client["destroy"]!();
+      }
+      expect((await failBehind((client) => new Serial(client))).at(-1)).toBe("rejected");
+    });
+
     test.runIf(postgres)("a ROLLBACK that waits for a later statement does not block the call", async () => {
       const results = await failBehind((client) => {
         const proxy = queueingProxy(client, ["query"]);

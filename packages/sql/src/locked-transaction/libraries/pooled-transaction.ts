@@ -31,7 +31,7 @@ export async function transact(trx: PooledTransaction, lost: Signal): Promise<vo
     await trx.run();
   } catch (error) {
     const { connection } = trx;
-    const isPlain = isConnection(connection) && connection.query === Object.getPrototypeOf(connection)?.query;
+    const isPlain = isUnwrapped(connection);
     const inRollback = new AsyncLocalStorage<boolean>();
     let stopHoldingBack = (): boolean => false;
     let timer: ReturnType<typeof setTimeout> | undefined;
@@ -53,4 +53,10 @@ export async function transact(trx: PooledTransaction, lost: Signal): Promise<vo
     throw error;
   }
   await trx.release(true);
+}
+
+/** Each driver's connection emits events, which tells it from an application's class that forwards its statements. */
+function isUnwrapped(connection: object): boolean {
+  if (!isConnection(connection) || !("on" in connection)) return false;
+  return connection.query === Object.getPrototypeOf(connection)?.query;
 }
