@@ -182,13 +182,17 @@ describe.each(cases)("a pool of $driver on $name", (server) => {
       return new Proxy(client, { get });
     }
 
+    function wrapPool(pool: Pool, wrap: (client: Methods) => object): pg.Pool {
+      const checkOut = async () => wrap(await (pool as unknown as Record<string, () => Promise<Methods>>)[opens]!());
+      const wrapped = postgres ? { totalCount: 0, connect: checkOut } : { query() {}, getConnection: checkOut };
+      return wrapped as unknown as pg.Pool;
+    }
+
     /** Fails a task with three statements in the queue, and resolves with what became of them and of a later one. */
     async function failBehind(wrap: (client: Methods) => object): Promise<string[]> {
       const { pool, table, locks, insert, ids } = await setUp(server);
-      const checkOut = async () => wrap(await (pool as unknown as Record<string, () => Promise<Methods>>)[opens]!());
-      const wrapped = postgres ? { totalCount: 0, connect: checkOut } : { query() {}, getConnection: checkOut };
       let statements: Promise<unknown>[] = [];
-      const failing = lockedTransaction(locks, wrapped as unknown as pg.Pool, table, (client) => {
+      const failing = lockedTransaction(locks, wrapPool(pool, wrap), table, (client) => {
         statements = [1, 2, 3].map((id) => client.query(insert(id)));
         statements.push(statements[2]!.then(() => client.query(insert(4))));
         return Promise.all([...statements, Promise.reject(soldOut)]);
@@ -208,6 +212,45 @@ describe.each(cases)("a pool of $driver on $name", (server) => {
 
     test.each(Object.entries(wrappers))("as %s, the queued statements run and are undone", async (_, wrap) => {
       expect((await failBehind(wrap)).slice(0, 3)).toEqual(["fulfilled", "fulfilled", "fulfilled"]);
+    });
+
+    test("a statement that a proxy delays until the call has ended is not committed", async () => {
+      let endDelay = (): void => {};
+      const delay = new Promise<void>((resolve) => (endDelay = resolve));
+      let late: Promise<unknown> | undefined;
+      const { pool, table, locks, insert, ids } = await setUp(server);
+      const delaying = (client: Methods): Methods => {
+        const proxy = queueingProxy(client, ["query"]);
+        const query: Send = (sql) =>
+          sql === insert(2) ? delay.then(() => client["query"]!(sql)) : proxy["query"]!(sql);
+        return new Proxy(proxy, { get: (_, name: string) => (name === "query" ? query : proxy[name]) });
+      };
+      const failing = lockedTransaction(locks, wrapPool(pool, delaying), table, (client) => {
+        const first = client.query(`SELECT ${postgres ? "pg_sleep" : "sleep"}(0.05)`);
+        late = client.query(insert(1)).then(() => client.query(insert(2)));
+        return Promise.all([first, late, Promise.reject(soldOut)]);
+      });
+      await expect(failing).rejects.toBe(soldOut);
+      endDelay();
+      await expect(late).rejects.toThrow(closed);
+      expect(await ids()).toEqual([]);
+    });
+
+    test.runIf(driver === "mariadb")("an execute that a proxy passes on during the ping is not committed", async () => {
+      const { table, locks, insert, ids } = await setUp(server);
+      // Without pipelining, `execute` takes two round trips on MariaDB too.
+      const url = database.url.replace(/^mysql:/, "mariadb:");
+      const pool = createMariadbPool(`${url}?connectionLimit=1&allowPublicKeyRetrieval=true&pipelining=false`);
+      onTestFinished(() => pool.end());
+      const binding = (client: Methods) => queueingProxy(client, []);
+      const failing = lockedTransaction(locks, wrapPool(pool, binding), table, (client) => {
+        const branch = client.query(insert(1)).then(() => (client as Connection).execute!(insert(2)));
+        return Promise.all([branch, Promise.reject(soldOut)]);
+      });
+      await expect(failing).rejects.toBe(soldOut);
+      // The pool's next statement runs after whatever the connection had queued.
+      await pool.query("SELECT 1");
+      expect(await ids()).toEqual([]);
     });
 
     test.runIf(driver === "mysql2")("a queue that calls another method does not block the call", async () => {

@@ -32,10 +32,11 @@ export function holdBackStatements(connection: object, isRollback: () => boolean
       // A wrapper may pass dlock's ROLLBACK on only now, rewritten or from a queue, and it would wait for itself.
       const isOwn = isRollback() || args[0] === "ROLLBACK";
       hasRollbackArrived ||= isOwn;
+      if (isOwn) return send();
+      hasArrived = true;
       // A proxy may queue statements in front of this method. The ROLLBACK then waits for the earlier ones, and undoes them.
       const isAheadOfRollback = !hasRollbackArrived && methods[name] !== holdBack;
-      if (isOwn || isAheadOfRollback) return send();
-      hasArrived = true;
+      if (isAheadOfRollback && !mayStraddleRollback(connection, name)) return send();
       onHeld();
       if (name === "queryStream") return streamOf(stopped.then(() => methods["query"]?.(...args)));
       const reply = stopped.then(send);
@@ -55,6 +56,11 @@ export function holdBackStatements(connection: object, isRollback: () => boolean
     for (const step of onStop) step();
     return hasArrived;
   };
+}
+
+/** Only mariadb has `batch`. Its methods other than `query` may prepare a statement, and run it after the ROLLBACK. */
+function mayStraddleRollback(connection: object, name: string): boolean {
+  return name !== "query" && "batch" in connection;
 }
 
 function ownValue(object: object, name: string): unknown {
