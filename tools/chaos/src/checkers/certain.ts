@@ -1,6 +1,6 @@
 import { forcedReleasesOf } from "../history/forced-release.js";
 import { claimedUntil } from "../history/hold.js";
-import { mayBeForgotten, type ObservedRun, type Violation, wasCutOff } from "../history/observed-run.js";
+import { mayBeGoneAt, type ObservedRun, type Violation, wasCutOff } from "../history/observed-run.js";
 
 /** Finds calls of `forceRelease` that reported `certain: true` while the holder still considered the lock its own. */
 export function certain(run: ObservedRun): readonly Violation[] {
@@ -13,7 +13,7 @@ export function certain(run: ObservedRun): readonly Violation[] {
     const hold = ofKey.find((candidate) => candidate.token === token) ?? ofOwner;
     if (!isCertain || hold === undefined || claimedUntil(hold) <= endedAt) return [];
     const what = `forceRelease was certain ${(claimedUntil(hold) - endedAt).toFixed(3)} ms before ${hold.id} had ended`;
-    const announced = mayBeForgotten(run, hold.invokedAt, endedAt) || wasCutOff(run, hold, endedAt);
+    const announced = mayBeGoneAt(run, hold, endedAt) || wasCutOff(run, hold, endedAt);
     return [{ checker: "certain", key, at: endedAt, what, holds: [hold.id], announced }];
   });
 }

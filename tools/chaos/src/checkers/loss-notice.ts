@@ -1,5 +1,5 @@
 import { byKey, conflict, endedAt, type Held } from "../history/hold.js";
-import { mayBeForgotten, type ObservedRun, type Violation, wasCutOff } from "../history/observed-run.js";
+import { confirmedAt, longestTtlOf, type ObservedRun, type Violation, wasCutOff } from "../history/observed-run.js";
 import { type Stall, stallsOf } from "../history/stalls.js";
 
 /**
@@ -58,6 +58,23 @@ function lateNoticeViolation(run: ObservedRun, loser: Held, next: Held): Violati
     at: next.grantedAt,
     what: `${next.id} was granted the lock of ${loser.id}, which ${reaction}`,
     holds: [loser.id, next.id],
-    announced: mayBeForgotten(run, loser.invokedAt, next.grantedAt) || wasCutOff(run, loser, next.grantedAt),
+    // The backend may have granted `next` first, if its holder was late with its first check.
+    announced:
+      [loser, next].some((hold) => wasForgottenAndTold(run, hold, next.grantedAt)) ||
+      wasCutOff(run, loser, next.grantedAt),
   };
+}
+
+/**
+ * Returns true if a fault may have removed the hold before `at`, and the hold ended in time afterwards. No renewal can
+ * succeed once the fault is over, so the holder must know of its loss one ttl later.
+ */
+function wasForgottenAndTold(run: ObservedRun, hold: Held, at: number): boolean {
+  const stalls = stallsOf(run).get(hold.proc) ?? [];
+  return run.incidents.some(({ fault, startedAt, healedAt }) => {
+    if (!run.forgettingFaults.includes(fault) || startedAt > at || healedAt < confirmedAt(run, hold, at)) return false;
+    // A permit that has expired only by a wrong clock is valid again once that clock is corrected.
+    if (hold.limit > 1 && run.clockMovingFaults.includes(fault)) return true;
+    return endedAt(hold) <= noticeDeadline(stalls, Math.max(at, healedAt + longestTtlOf(run, hold)));
+  });
 }

@@ -1,5 +1,5 @@
 import { byKey, claimedUntil, conflict, type Held } from "../history/hold.js";
-import { mayBeForgotten, type ObservedRun, type Violation, wasCutOff } from "../history/observed-run.js";
+import { mayBeGoneAt, type ObservedRun, type Violation, wasCutOff } from "../history/observed-run.js";
 
 /** Finds violations of mutual exclusion: conflicting holders that both considered the lock theirs at the same time. */
 export function overlap(run: ObservedRun): readonly Violation[] {
@@ -23,12 +23,19 @@ function overlaps(run: ObservedRun, held: readonly Held[]): readonly Violation[]
         at,
         what: `${hold.id} got the lock at ${at.toFixed(3)} while it was held by ${others.join(", ")}`,
         holds: [hold.id, ...conflicting.map(({ id }) => id)],
-        announced:
-          mayBeForgotten(run, Math.min(...conflicting.map(({ invokedAt }) => invokedAt)), at) ||
-          conflicting.every((other) => wasCutOff(run, other, at)),
+        announced: isExplained(run, hold, conflicting),
       });
     }
     active.push(hold);
   }
   return found;
+}
+
+function isExplained(run: ObservedRun, hold: Held, conflicting: readonly Held[]): boolean {
+  const at = hold.grantedAt;
+  // The backend may have granted this hold first and then forgotten it, before its holder made the first check.
+  if (mayBeGoneAt(run, hold, at)) return true;
+  // One forgotten permit makes room for another, but every holder of a lock must have lost it.
+  if (hold.limit > 1 && conflicting.some((other) => mayBeGoneAt(run, other, at))) return true;
+  return conflicting.every((other) => mayBeGoneAt(run, other, at) || wasCutOff(run, other, at));
 }

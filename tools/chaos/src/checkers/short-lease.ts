@@ -1,7 +1,7 @@
 import type { Event } from "../history/event.js";
 import { claimedUntil } from "../history/hold.js";
 import { isNearFault } from "../history/incident.js";
-import { mayBeForgotten, type ObservedRun, type Violation } from "../history/observed-run.js";
+import { confirmedAt, mayBeForgotten, type ObservedRun, type Violation } from "../history/observed-run.js";
 
 type Claim = Extract<Event, { op: "claim" }>;
 
@@ -31,7 +31,7 @@ export function shortLease(run: ObservedRun): readonly Violation[] {
 
     unreported.delete(hold.id);
     const what = `${hold.id} was certain for ${(claim.until - expiresBy).toFixed(0)} ms longer than its lease lasted`;
-    const announced = mayBeForgotten(run, hold.invokedAt, event.ts);
+    const announced = mayBeForgotten(run, confirmedAt(run, hold, event.asked), event.ts);
     return [{ checker: "short-lease", key: hold.key, at: event.ts, what, holds: [hold.id], announced }];
   });
 }

@@ -13,14 +13,17 @@ const roundingMs = 5;
 export function repeatedTicks(run: ObservedRun): readonly Violation[] {
   const runs = tickCallsOf(run.events).flatMap(({ ranAt, ...call }) => (ranAt === undefined ? [] : { ...call, ranAt }));
   const inOrder = runs.toSorted((a, b) => a.ranAt - b.ranAt);
-  return inOrder.flatMap(({ key, proc, tick, ranAt, invokedAt }, index) => {
+  return inOrder.flatMap(({ key, proc, tick, ranAt, invokedAt, lostAt }, index) => {
     const first = inOrder[index - 1];
     if (first === undefined) return [];
     // The order of the grants is unknown if a reply was slow.
     const since = Math.min(first.invokedAt, invokedAt);
     if (ranAt >= since + atLeastInTtls * run.ttl - roundingMs) return [];
     const what = `${proc} ran tick ${tick} only ${(ranAt - first.ranAt).toFixed(0)} ms after ${first.proc} ran tick ${first.tick}`;
-    const mayHaveEnded = run.guarantees.alive !== "lease" && isNearFault(run.incidents, since, ranAt, run.ttl);
+    // A fault elsewhere is no excuse: one of the two workers must have lost its lock, and been told of that.
+    const wasLost = Math.min(first.lostAt, lostAt) <= ranAt + run.maxRecoveryMs;
+    const mayHaveEnded =
+      run.guarantees.alive !== "lease" && wasLost && isNearFault(run.incidents, since, ranAt, run.ttl);
     const announced = mayHaveEnded || mayBeForgotten(run, since, ranAt);
     return [{ checker: "repeated-tick", key, at: ranAt, what, holds: [], announced }];
   });

@@ -1,7 +1,10 @@
 import { byKey, conflict, type Held } from "../history/hold.js";
-import { mayBeForgotten, type ObservedRun, type Violation, wasCutOff } from "../history/observed-run.js";
+import { confirmedAt, mayBeGoneAt, type ObservedRun, type Violation, wasCutOff } from "../history/observed-run.js";
 
 type Fenced = Held & { readonly token: bigint };
+
+/** Faults move a clock by at most an hour in each direction, and tokens count microseconds. */
+const maxStepBack = 2n * 3_600_000_000n;
 
 /**
  * Finds fencing tokens that do not increase from one holder to the next. Readers are not ordered among themselves, and
@@ -22,6 +25,9 @@ export function tokens(run: ObservedRun): readonly Violation[] {
       // Holders without an order must still have different tokens.
       else if (duplicate) found.push(violation(run, duplicate, hold));
       byToken.set(hold.token, [...sameToken, hold]);
+      // After an allowed step back, the order starts again. Otherwise that one excuse would cover all later holds.
+      if (before && before.token >= hold.token && lostWithClock(run, before, hold))
+        [highest, writer] = [undefined, undefined];
       if (!highest || hold.token > highest.token) highest = hold;
       if (conflict(hold, hold) && (!writer || hold.token > writer.token)) writer = hold;
       return found;
@@ -39,7 +45,7 @@ function violation(run: ObservedRun, before: Fenced, hold: Fenced): Violation {
   // This hold may really have been granted first, and then have been forgotten or have lost its connection. Its holder
   // made its first check only after the next holder had the lock.
   const mayBeOutOfOrder = hold.token < before.token && hold.invokedAt < before.grantedAt;
-  const mayHaveEnded = mayBeForgotten(run, hold.invokedAt, hold.grantedAt) || wasCutOff(run, hold, before.grantedAt);
+  const mayHaveEnded = mayBeGoneAt(run, hold, hold.grantedAt) || wasCutOff(run, hold, before.grantedAt);
   return {
     checker: "tokens",
     key: hold.key,
@@ -51,13 +57,19 @@ function violation(run: ObservedRun, before: Fenced, hold: Fenced): Violation {
   };
 }
 
-/** Returns true if data was lost between the two grants and the clock was moved. Only then may a token repeat. */
+/**
+ * Returns true if data was lost between the two grants and the clock was moved. Only then may a token repeat, or go
+ * back by as much as the clock.
+ */
 function lostWithClock(run: ObservedRun, before: Fenced, hold: Fenced): boolean {
   const { guarantees, incidents, tokenLosingFaults, clockMovingFaults, ttl } = run;
   // A process keeps handing off tokens that it reserved earlier, until it notices that its lease is gone.
-  const issuedAt = before.grantedAt - (wasHandedOff(run, before) ? ttl : 0);
+  const handedOffAt = before.grantedAt - (wasHandedOff(run, before) ? ttl : 0);
+  // A holder may make its first check long after the backend has issued its token.
+  const issuedAt = Math.min(handedOffAt, confirmedAt(run, before, before.grantedAt));
   return (
     guarantees.fencing === "unless-data-and-clock-lost" &&
+    before.token - hold.token <= maxStepBack &&
     incidents.some(
       ({ fault, startedAt, healedAt }) =>
         tokenLosingFaults.includes(fault) && startedAt <= hold.grantedAt && healedAt >= issuedAt,

@@ -45,8 +45,8 @@ export type Event =
       readonly isAborted?: boolean;
     })
   | (HoldEvent & { readonly op: "write"; readonly phase: "invoke" | "ok" | "fail"; readonly register: RegisterName })
-  /** A register accepted a write. The register records these events itself, so they are in its order. */
-  | (HoldEvent & { readonly op: "take"; readonly register: RegisterName; readonly token: string })
+  /** A register accepted or refused a write. The register records these events itself, so they are in its order. */
+  | (HoldEvent & { readonly op: "take" | "refuse"; readonly register: RegisterName; readonly token: string })
   /** The server listed this hold in reply to a request that the monitor sent at `asked`. */
   | (HoldEvent & { readonly op: "seen"; readonly asked: number; readonly expiresBy?: number })
   /** The server no longer listed a hold that the monitor had seen. */
@@ -63,10 +63,10 @@ export type Event =
       readonly hasMatched?: boolean;
       readonly why?: string;
     })
-  /** A call of `once`. The phase `run` is the start of the job. */
+  /** A call of `once`. The phase `run` is the start of the job, and `lost` is the end of its lock, even after the call. */
   | (BaseEvent & {
       readonly op: "tick";
-      readonly phase: "invoke" | "run" | "ok" | "skipped" | "info";
+      readonly phase: "invoke" | "run" | "lost" | "ok" | "skipped" | "info";
       readonly key: string;
       readonly tick: number;
       readonly why?: string;

@@ -29,6 +29,8 @@ export interface Hold {
   grantedAt: number | undefined;
   /** The latest time until which any check found the hold certain. */
   certainUntil: number;
+  /** The checks that found the hold certain, in their order. */
+  readonly checks: { readonly ts: number; readonly until: number }[];
   /** When the holder first noticed its loss, through the signal or through a check. */
   lossNoticedAt: number | undefined;
   /** The message of the signal's abort reason. */
@@ -117,6 +119,7 @@ function newHold(event: Extract<Event, { op: "acquire"; phase: "invoke" }>): Hol
     invokedAt,
     waitDeadline,
     certainUntil: Number.NEGATIVE_INFINITY,
+    checks: [],
     ...open,
     ...end,
   };
@@ -126,6 +129,7 @@ function applyEvent(hold: Hold, event: Event): void {
   if (event.op === "wait") hold.waitingSince ??= event.ts;
   if (event.op === "claim") {
     hold.grantedAt ??= event.ts;
+    hold.checks.push(event);
     hold.certainUntil = Math.max(hold.certainUntil, event.until);
   }
   if (event.op === "downgrade") hold.downgradedAt = event.ts;

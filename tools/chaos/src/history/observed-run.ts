@@ -1,4 +1,6 @@
 import type { Guarantees } from "@dlock/core";
+import { longHoldTtlMs } from "../workers/plan.js";
+import { isLongHeldKey } from "../workers/worker-config.js";
 import type { Event } from "./event.js";
 import { type Held, heldOf, type Hold, holdsOf } from "./hold.js";
 import { type Incident, incidentsOf } from "./incident.js";
@@ -96,6 +98,26 @@ export function mayBeForgotten({ incidents, forgettingFaults }: ObservedRun, fro
   return incidents.some(
     ({ fault, startedAt, healedAt }) => forgettingFaults.includes(fault) && startedAt <= to && healedAt >= from,
   );
+}
+
+/** Returns the longest ttl that the hold has had. */
+export function longestTtlOf({ ttl }: ObservedRun, { key, extendedTtl = 0 }: Hold): number {
+  return Math.max(isLongHeldKey(key) ? longHoldTtlMs : ttl, extendedTtl);
+}
+
+/**
+ * Returns the last time before `at` at which the backend is known to have had the hold. A lease that is certain until
+ * some time was granted or renewed at most one ttl earlier. A session can be confirmed without its locks.
+ */
+export function confirmedAt(run: ObservedRun, hold: Hold, at: number): number {
+  if (run.guarantees.alive !== "lease") return hold.invokedAt;
+  const checks = hold.checks.filter(({ ts }) => ts <= at);
+  return Math.max(hold.invokedAt, ...checks.map(({ until }) => until - longestTtlOf(run, hold)));
+}
+
+/** Returns true if a fault may have removed the hold between its last confirmation and `at`. */
+export function mayBeGoneAt(run: ObservedRun, hold: Hold, at: number): boolean {
+  return mayBeForgotten(run, confirmedAt(run, hold, at), at);
 }
 
 /** The result of a campaign. */

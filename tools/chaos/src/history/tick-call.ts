@@ -8,6 +8,8 @@ export interface TickCall {
   readonly invokedAt: number;
   /** When the job started in this process. */
   ranAt?: number;
+  /** When the signal of the job's lock aborted, or else when its process ended. */
+  lostAt: number;
   /** When the call settled, or its process was killed. */
   endedAt: number;
   /** `info` means that the call rejected, warned that the job is blocked, or never settled. */
@@ -24,9 +26,11 @@ export function tickCallsOf(events: readonly Event[]): readonly TickCall[] {
     const call = calls.get(name);
     if (call === undefined || phase === "invoke") {
       const endedAt = exitedAt.get(proc) ?? Number.POSITIVE_INFINITY;
-      calls.set(name, { key, proc, tick, invokedAt: ts, endedAt, outcome: "info" });
+      calls.set(name, { key, proc, tick, invokedAt: ts, lostAt: endedAt, endedAt, outcome: "info" });
     } else if (phase === "run") {
       call.ranAt = ts;
+    } else if (phase === "lost") {
+      call.lostAt = ts;
     } else {
       call.endedAt = ts;
       call.outcome = phase;

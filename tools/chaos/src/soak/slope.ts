@@ -28,6 +28,18 @@ export function slopeOf(samples: readonly Sample[], measure: Measure): Slope {
   return { growth: Math.round(perSecond * span), noise: Math.round(Math.max(3 * deviation, minNoise[measure])) };
 }
 
+/** A lower or higher level must last for this many samples, so that a single outlier is no jump. */
+const minLevelSamples = 3;
+
+/**
+ * Returns the largest amount by which all samples from some point on exceed all earlier ones. The regression misses
+ * such a jump near either end, because the jump raises the residuals as much as the slope.
+ */
+function largestJump(values: readonly number[]): number {
+  const splits = [...values.keys()].slice(minLevelSamples, 1 - minLevelSamples);
+  return Math.max(0, ...splits.map((at) => Math.min(...values.slice(at)) - Math.max(...values.slice(0, at))));
+}
+
 /** Returns the reasons why a soak test failed. A control run must grow in every measure, and any other run in none. */
 export function soakProblems(all: readonly Sample[], isControl: boolean): readonly string[] {
   if (all.length < 0.9 * sampleCount) return [`only ${all.length} of ${sampleCount} samples`];
@@ -35,9 +47,12 @@ export function soakProblems(all: readonly Sample[], isControl: boolean): readon
   const lastFew = samples.slice(-10).map(({ sections }) => sections);
   // An idle process cannot leak, so it would pass without proving anything.
   if (lastFew[0] === lastFew.at(-1)) return ["no lock was acquired during the last ten samples"];
+  const jump = largestJump(samples.map(({ heap }) => heap));
   return measures.flatMap((measure) => {
     const { growth, noise } = slopeOf(samples, measure);
     const hasGrown = growth > noise;
+    if (measure === "heap" && !isControl && !hasGrown && jump > minNoise.heap)
+      return [`heap jumped by ${Math.round(jump)}`];
     if (hasGrown === isControl) return [];
     return [
       `${isControl ? "the deliberate leak was not detected: " : ""}${measure} grew by ${growth}, with a noise limit of ${noise}`,

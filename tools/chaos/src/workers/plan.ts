@@ -8,7 +8,7 @@ export const backendTimeoutInTtls = 2;
 /** The longest extension, as a multiple of the ttl. */
 export const maxExtensionInTtls = 3;
 /** With this ttl, a lock survives a renewal that gets no reply. */
-const longHoldTtlMs = 5_000;
+export const longHoldTtlMs = 5_000;
 
 /** ZooKeeper shares requests only after a streak of new keys, which every fault ends. One batch restores it. */
 const newKeysPerBatch = 32;

@@ -1,6 +1,6 @@
 import { type Event, now, type RegisterName } from "../history/event.js";
 
-type Take = Omit<Extract<Event, { op: "take" }>, "ts" | "proc" | "op">;
+type Take = Omit<Extract<Event, { op: "take" | "refuse" }>, "ts" | "proc" | "op">;
 
 /**
  * The resources that the locks protect. The fenced register remembers the largest token of each key, and rejects writes
@@ -27,9 +27,9 @@ export class Registers {
 
   write(write: Take): boolean {
     this.#holds.add(write.hold);
-    if (write.register === "fenced" && !this.#acceptToken(write)) return false;
-    this.#record({ ts: now(), proc: "registers", op: "take", ...write });
-    return true;
+    const isAccepted = write.register === "unfenced" || this.#acceptToken(write);
+    this.#record({ ts: now(), proc: "registers", op: isAccepted ? "take" : "refuse", ...write });
+    return isAccepted;
   }
 
   #acceptToken({

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { repeatedTicks, skippedTicks } from "../../src/checkers/ticks.js";
-import { fault, history, runOf } from "../history/history-builder.js";
+import { fault, history, type Line, runOf } from "../history/history-builder.js";
 
 const periodMs = 1_200;
 
@@ -20,6 +20,16 @@ describe("repeated-tick", () => {
 
   test("reports a second run on a lease, even after an outage", () => {
     expect(repeatedTicks(runOf(twice))).toMatchObject([{ announced: false }]);
+  });
+
+  test("without leases, allows it only if one of the two workers has lost its lock", () => {
+    const guarantees = { order: "none", fencing: "always", alive: "connection" } as const;
+    const judge = (...lines: readonly Line[]) => repeatedTicks(runOf([...twice, ...history(...lines)], { guarantees }));
+    expect(judge([1_350, "a", { op: "tick", key: "job", tick: 1, phase: "lost" }])).toMatchObject([
+      { announced: true },
+    ]);
+    expect(judge([1_350, "a", { op: "end", how: "killed" }])).toMatchObject([{ announced: true }]);
+    expect(judge([1_350, "c", { op: "end", how: "killed" }])).toMatchObject([{ announced: false }]);
   });
 
   test("allows it after data loss", () => {

@@ -24,6 +24,16 @@ test("detects steady growth despite noise", () => {
   expect(soakProblems(leaking, false)).toEqual([expect.stringMatching(/^stored grew by/)]);
 });
 
+test.each([23, 25, 40, 54, 57])("detects a jump of the heap at sample %i", (at) => {
+  const jumping = samples((n, { heap }) => ({ heap: n < at ? heap : heap + 5e8 }));
+  expect(soakProblems(jumping, false)).toEqual([expect.stringMatching(/^heap (?:jumped|grew) by/)]);
+});
+
+test("a peak of the heap that ends is no jump", () => {
+  const peak = samples((n, { heap }) => ({ heap: n === 50 ? heap + 5e8 : heap }));
+  expect(soakProblems(peak, false)).toEqual([]);
+});
+
 test("a control fails for each measure that does not grow", () => {
   const leaking = samples((n) => ({ heap: 1e5 * n, handles: n, stored: n }));
   expect(soakProblems(leaking, true)).toEqual([

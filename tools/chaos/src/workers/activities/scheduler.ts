@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Lock } from "@dlock/core";
 import { now } from "../../history/event.js";
 import type { WorkerContext } from "../worker-context.js";
 
@@ -23,7 +24,10 @@ export async function runSchedule(context: WorkerContext): Promise<void> {
 /** Calls `once`, and records whether the job ran, was skipped silently, or ended with an error or a warning. */
 export async function runTick({ config, opened, record }: WorkerContext, tick: number, every: number): Promise<void> {
   const call = { op: "tick", key: config.keys.job, tick } as const;
-  const job = (): void => record({ ...call, phase: "run" });
+  const job = ({ signal }: Lock): void => {
+    signal.addEventListener("abort", () => record({ ...call, phase: "lost" }));
+    record({ ...call, phase: "run" });
+  };
   record({ ...call, phase: "invoke" });
   let warning: string | undefined;
   const stopListening = opened.locks.on("warning", ({ message }) => {
