@@ -22,6 +22,7 @@ import { redisEnvironment } from "./redis/redis-environment.js";
 import { sentinelEnvironment, sentinelGroupEnvironment } from "./redis/sentinel-environment.js";
 import { withReleases } from "./released-fleet.js";
 import { databaseEnvironment } from "./sql/database-environment.js";
+import { failoverEnvironment } from "./sql/failover-environment.js";
 import { replicatedEnvironment } from "./sql/replicated-environment.js";
 import { rolesEnvironment, searchPathEnvironment } from "./sql/search-path-environments.js";
 import { sqliteEnvironment } from "./sql/sqlite-environment.js";
@@ -91,6 +92,13 @@ export const environments: Readonly<Record<string, OpenEnvironment>> = {
   "redis-sentinel": sentinelEnvironment,
   "redis-sentinel-group": sentinelGroupEnvironment,
   "mariadb-replicated": replicatedEnvironment,
+  "postgres-failover": failoverEnvironment("postgres", "version"),
+  "postgres-synchronous-failover": failoverEnvironment("postgres-synchronous", "version"),
+  "postgres-for-update-failover": failoverEnvironment("postgres", "for-update"),
+  "postgres-advisory-failover": failoverEnvironment("postgres", "advisory"),
+  "mariadb-failover": failoverEnvironment("mariadb", "version"),
+  "mariadb-for-update-failover": failoverEnvironment("mariadb", "for-update"),
+  "mariadb-advisory-failover": failoverEnvironment("mariadb", "advisory"),
   sqlite: sqliteEnvironment,
   "redis-tickets": withFewerCells(withTickets(redisEnvironment), "link-frozen", "link-cut"),
   "postgres-tickets": withFewerCells(withTickets(postgres), "link-frozen", "link-cut"),

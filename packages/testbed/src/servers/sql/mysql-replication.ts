@@ -29,42 +29,61 @@ const dialectOf = ({ url }: Database) => dialects[url.startsWith("mariadb:") ? "
 
 /** Starts a MariaDB primary with a read-only replica. A switchover leaves the sessions on the former primary open. */
 export const startReplicatedMariadb = (config: MysqlConfig = {}): Promise<ReplicatedDatabase> =>
-  startReplicated(startMariadb, config);
+  startReplicated(startMariadb, { "log-slave-updates": "ON", ...config });
 /** Like `startReplicatedMariadb`, for MySQL. */
 export const startReplicatedMysql = (config: MysqlConfig = {}): Promise<ReplicatedDatabase> =>
   startReplicated(startMysql, config);
 
 async function startReplicated(start: typeof startMariadb, config: MysqlConfig): Promise<ReplicatedDatabase> {
+  /** Where the shared history begins in each server's log. Before that come the server's own accounts. */
+  const origins = new Map<StartedDatabase, Position>();
   const started: StartedDatabase[] = [];
-  const startServer = async (id: number): Promise<StartedDatabase> => {
-    const server = await start({ "skip-log-bin": "OFF", "log-bin": "bin", "server-id": String(id), ...config });
+  const startServer = async (): Promise<StartedDatabase> => {
+    const id = String(started.length + 1);
+    const server = await start({ "skip-log-bin": "OFF", "log-bin": "bin", "server-id": id, ...config });
     started.push(server);
     await server.query("CREATE USER ? IDENTIFIED BY ?", [replicationUser, replicationPassword]);
     await server.query("GRANT REPLICATION SLAVE ON *.* TO ?", [replicationUser]);
+    origins.set(server, await positionOf(server));
     return server;
   };
-  try {
-    const [primary, replica] = [await startServer(1), await startServer(2)];
+  // Every server logs what it replicates, so a new replica gets all data from its primary's log.
+  const startReplica = async (primary: StartedDatabase): Promise<StartedDatabase> => {
+    const replica = await startServer();
     await replica.query("SET GLOBAL read_only = 1");
-    await replicate(replica, primary, await positionOf(primary));
-    const url = await addMysqlUser(primary, "NONE");
+    // `startServer` has recorded the origin of every server.
+    await replicate(replica, primary, origins.get(primary)!);
     await untilReplicated(replica, primary);
-    return await ReplicatedDatabase.of([primary, replica], url, {
+    return replica;
+  };
+  try {
+    const primary = await startServer();
+    const url = await addMysqlUser(primary, "NONE");
+    return await ReplicatedDatabase.of([primary, await startReplica(primary)], url, {
       async promote(next, former) {
         await former.query("SET GLOBAL read_only = 1");
         await untilReplicated(next, former);
-        await next.query("STOP REPLICA");
-        await next.query("RESET REPLICA ALL");
+        await stopReplicating(next);
         // The former primary needs everything that is written from here on.
         await replicate(former, next, await positionOf(next));
         await next.query("SET GLOBAL read_only = 0");
       },
       follow: untilReplicated,
+      cutOff: stopReplicating,
+      async takeOver(replica) {
+        await replica.query("SET GLOBAL read_only = 0");
+      },
+      startReplica,
     });
   } catch (error) {
     await stopAll(started);
     throw error;
   }
+}
+
+async function stopReplicating(replica: Database): Promise<void> {
+  await replica.query("STOP REPLICA");
+  await replica.query("RESET REPLICA ALL");
 }
 
 /** Resolves once a MySQL or MariaDB replica has applied everything that its primary has logged so far. */

@@ -13,14 +13,44 @@ export async function startReplicatedPostgres(config: PostgresConfig = {}): Prom
   const started = [primary];
   try {
     const url = await addPostgresUser(primary);
-    const standby = await startPostgresStandby(primary, config);
+    const standby = await startStandby(primary, config);
     started.push(standby);
-    await untilStreaming(primary);
-    return await ReplicatedDatabase.of([primary, standby], url, { promote, follow });
+    return await ReplicatedDatabase.of([primary, standby], url, {
+      promote,
+      follow,
+      cutOff,
+      takeOver,
+      startReplica: (next) => startStandby(next, config),
+    });
   } catch (error) {
     await stopAll(started);
     throw error;
   }
+}
+
+async function startStandby(primary: StartedDatabase, config: PostgresConfig): Promise<StartedDatabase> {
+  const standby = await startPostgresStandby(primary, config);
+  try {
+    await untilStreaming(primary);
+    return standby;
+  } catch (error) {
+    await standby.stop();
+    throw error;
+  }
+}
+
+async function cutOff(standby: StartedDatabase): Promise<void> {
+  await standby.query("ALTER SYSTEM SET primary_conninfo = ''");
+  await standby.query("SELECT pg_reload_conf()");
+  await until(
+    async () => (await standby.query("SELECT 1 FROM pg_stat_wal_receiver")).length === 0,
+    timeoutMs,
+    () => "the standby is still receiving",
+  );
+}
+
+async function takeOver(standby: StartedDatabase): Promise<void> {
+  await standby.query("SELECT pg_promote()");
 }
 
 async function promote(standby: StartedDatabase, primary: StartedDatabase): Promise<void> {
@@ -34,7 +64,7 @@ async function promote(standby: StartedDatabase, primary: StartedDatabase): Prom
     timeoutMs,
     () => "the primary did not shut down",
   );
-  await standby.query("SELECT pg_promote()");
+  await takeOver(standby);
 }
 
 async function follow(former: StartedDatabase, primary: StartedDatabase): Promise<void> {

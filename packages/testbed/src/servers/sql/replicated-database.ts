@@ -2,12 +2,18 @@ import { stopAll } from "../../engine/server.js";
 import { Proxy } from "../../network/proxy.js";
 import { type StartedDatabase, viaPort } from "./database.js";
 
-/** The steps of a planned switchover that differ between servers. */
-export interface SwitchoverSteps {
+/** The steps of a switchover and of a failover that differ between servers. */
+export interface ReplicationSteps {
   /** Stops writes on `primary`, and resolves once `replica` has all of its data and accepts writes. */
   promote(replica: StartedDatabase, primary: StartedDatabase): Promise<void>;
   /** Runs after the address has moved, and resolves once the former primary replicates from its successor. */
   follow(former: StartedDatabase, primary: StartedDatabase): Promise<void>;
+  /** Stops the replica from receiving anything more. */
+  cutOff(replica: StartedDatabase): Promise<void>;
+  /** Resolves once the replica of a dead primary accepts writes. */
+  takeOver(replica: StartedDatabase): Promise<void>;
+  /** Resolves with a new replica that has caught up. */
+  startReplica(primary: StartedDatabase): Promise<StartedDatabase>;
 }
 
 /**
@@ -18,11 +24,11 @@ export class ReplicatedDatabase {
   /** Logs in at the address, with an account that has no global privileges. */
   readonly url: string;
   readonly #address: Proxy;
-  readonly #steps: SwitchoverSteps;
+  readonly #steps: ReplicationSteps;
   #primary: StartedDatabase;
   #replica: StartedDatabase;
 
-  private constructor(servers: Pair, url: string, address: Proxy, steps: SwitchoverSteps) {
+  private constructor(servers: Pair, url: string, address: Proxy, steps: ReplicationSteps) {
     [this.#primary, this.#replica] = servers;
     this.url = viaPort(url, address.port);
     this.#address = address;
@@ -30,7 +36,7 @@ export class ReplicatedDatabase {
   }
 
   /** `url` logs in to the primary, which is the first of the `servers`. */
-  static async of(servers: Pair, url: string, steps: SwitchoverSteps): Promise<ReplicatedDatabase> {
+  static async of(servers: Pair, url: string, steps: ReplicationSteps): Promise<ReplicatedDatabase> {
     return new ReplicatedDatabase(servers, url, await Proxy.start(servers[0].port), steps);
   }
 
@@ -48,6 +54,26 @@ export class ReplicatedDatabase {
     [this.#primary, this.#replica] = [this.#replica, this.#primary];
     this.#address.moveTo(this.#primary.port);
     await this.#steps.follow(this.#replica, this.#primary);
+  }
+
+  /**
+   * Cuts the replica off, and runs `whileLagging`. Then it kills the primary, promotes the replica, and moves the
+   * address. Call `replaceReplica` before the next failover or switchover.
+   */
+  async failOver(whileLagging: () => Promise<void>): Promise<void> {
+    await this.#steps.cutOff(this.#replica);
+    await whileLagging();
+    await this.#primary.server.kill();
+    await this.#steps.takeOver(this.#replica);
+    [this.#primary, this.#replica] = [this.#replica, this.#primary];
+    this.#address.moveTo(this.#primary.port);
+  }
+
+  /** Starts a new replica in place of a killed primary, which has writes that its successor lacks. */
+  async replaceReplica(): Promise<void> {
+    const former = this.#replica;
+    this.#replica = await this.#steps.startReplica(this.#primary);
+    await former.stop();
   }
 
   async stop(): Promise<void> {

@@ -36,12 +36,15 @@ export const mysqlQueries: Omit<Software, "start"> = {
   clock: `select cast(${micros} / 1000 as double) as ms`,
   tables: "select table_name as name from information_schema.tables where table_name like 'dlock%'",
 };
+export const postgresQueries: Omit<Software, "start"> = {
+  clock: "select cast(extract(epoch from clock_timestamp()) * 1000 as float8) as ms",
+  micros: "cast(extract(epoch from clock_timestamp()) * 1000000 as bigint)",
+  tables: "select schemaname || '.' || tablename as name from pg_tables where tablename like 'dlock%'",
+};
 const software: Readonly<Record<"postgres" | "mariadb" | "mysql", Software>> = {
   postgres: {
     start: (options) => startPostgres({ max_connections: `${maxConnections}` }, options),
-    clock: "select cast(extract(epoch from clock_timestamp()) * 1000 as float8) as ms",
-    micros: "cast(extract(epoch from clock_timestamp()) * 1000000 as bigint)",
-    tables: "select schemaname || '.' || tablename as name from pg_tables where tablename like 'dlock%'",
+    ...postgresQueries,
   },
   mariadb: { start: (options) => startMariadb({ "max-connections": `${maxConnections}` }, options), ...mysqlQueries },
   mysql: { start: (options) => startMysql({ "max-connections": `${maxConnections}` }, options), ...mysqlQueries },
