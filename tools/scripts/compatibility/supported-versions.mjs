@@ -32,6 +32,7 @@ if (unknown !== undefined) {
 
 const chosen = all.filter((target) => positionals.length === 0 || positionals.some((name) => isNamed(target, name)));
 const commit = execFileSync("git", ["describe", "--always", "--dirty", "--abbrev=8"], { encoding: "utf8" }).trim();
+const dlock = JSON.parse(readFileSync("packages/core/package.json", "utf8")).version;
 const verdicts = [];
 for (const target of chosen) {
   try {
@@ -68,7 +69,7 @@ async function testOn({ id, name, backend, requested, excludes }) {
     const { numPassedTests, numFailedTests } = JSON.parse(readFileSync(report, "utf8"));
     if (numPassedTests + numFailedTests === 0) throw new Error("No conformance test ran. See the output above.");
     // The exit status decides, because a failed test may have passed its reruns.
-    return { version, commit, tests: numPassedTests + numFailedTests, isWhole: status === 0 };
+    return { version, dlock, commit, tests: numPassedTests + numFailedTests, isWhole: status === 0 };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -98,7 +99,7 @@ function conformanceTestsOf(backend) {
 
 function conformanceTestsIn(packageFolder) {
   return readdirSync(`${packageFolder}/test`, { recursive: true, encoding: "utf8" })
-    .filter((path) => /(?:conformance|^conformance\/(?!model)[\w-]+)(?:\.slow)?\.test\.ts$/.test(path))
+    .filter((path) => /(?:conformance|^conformance\/(?!model)[\w-]+)(?:\.plain)?(?:\.slow)?\.test\.ts$/.test(path))
     .map((path) => `${packageFolder}/test/${path}`);
 }
 
@@ -106,9 +107,13 @@ function table() {
   const rows = supported.map((row) => {
     const { name, range, runs = [], unavailable, byOtherTests } = row;
     const done = runs.flatMap((requested) => results[idOf(row, requested)] ?? []);
-    const tested = new Set(done.map(({ version, isWhole }) => (isWhole ? version : `${version} (**fails**)`)));
+    const tested = [...new Set(done.map((result) => result.dlock))].map((release) => {
+      const ofRelease = done.filter((result) => result.dlock === release);
+      const versions = new Set(ofRelease.map(({ version, isWhole }) => (isWhole ? version : `${version} (**fails**)`)));
+      return `${[...versions].join(", ")} (dlock ${release})`;
+    });
     const notRun = [unavailable ?? [], runs.filter((requested) => !results[idOf(row, requested)])].flat();
-    return `| ${name} | ${range} | ${byOtherTests ?? [...tested].join(", ")} | ${notRun.join(", ")} |`;
+    return `| ${name} | ${range} | ${byOtherTests ?? tested.join("; ")} | ${notRun.join(", ")} |`;
   });
   return ["| Software | Versions | Tested with | Not run |", "| --- | --- | --- | --- |", ...rows];
 }
