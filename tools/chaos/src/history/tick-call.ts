@@ -8,7 +8,7 @@ export interface TickCall {
   readonly invokedAt: number;
   /** When the job started in this process. */
   ranAt?: number;
-  /** When the signal of the job's lock aborted, or else when its process ended. */
+  /** When the signal of the job's lock aborted, or else when its process was killed. */
   lostAt: number;
   /** When the call settled, or its process was killed. */
   endedAt: number;
@@ -19,6 +19,7 @@ export interface TickCall {
 export function tickCallsOf(events: readonly Event[]): readonly TickCall[] {
   const calls = new Map<string, TickCall>();
   const exitedAt = new Map(events.filter(({ op }) => op === "end").map(({ proc, ts }) => [proc, ts]));
+  const killed = new Set(events.flatMap((event) => (event.op === "end" && event.how === "killed" ? event.proc : [])));
   for (const event of events) {
     if (event.op !== "tick") continue;
     const { key, proc, tick, phase, ts } = event;
@@ -26,7 +27,8 @@ export function tickCallsOf(events: readonly Event[]): readonly TickCall[] {
     const call = calls.get(name);
     if (call === undefined || phase === "invoke") {
       const endedAt = exitedAt.get(proc) ?? Number.POSITIVE_INFINITY;
-      calls.set(name, { key, proc, tick, invokedAt: ts, lostAt: endedAt, endedAt, outcome: "info" });
+      const lostAt = killed.has(proc) ? endedAt : Number.POSITIVE_INFINITY;
+      calls.set(name, { key, proc, tick, invokedAt: ts, lostAt, endedAt, outcome: "info" });
     } else if (phase === "run") {
       call.ranAt = ts;
     } else if (phase === "lost") {

@@ -30,6 +30,7 @@ describe("repeated-tick", () => {
     ]);
     expect(judge([1_350, "a", { op: "end", how: "killed" }])).toMatchObject([{ announced: true }]);
     expect(judge([1_350, "c", { op: "end", how: "killed" }])).toMatchObject([{ announced: false }]);
+    expect(judge([1_350, "a", { op: "end", how: "left" }])).toMatchObject([{ announced: false }]);
   });
 
   test("allows it after data loss", () => {
