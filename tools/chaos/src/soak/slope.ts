@@ -51,8 +51,9 @@ export function soakProblems(all: readonly Sample[], isControl: boolean): readon
   return measures.flatMap((measure) => {
     const { growth, noise } = slopeOf(samples, measure);
     const hasGrown = growth > noise;
-    if (measure === "heap" && !isControl && !hasGrown && jump > minNoise.heap)
+    if (measure === "heap" && !isControl && !hasGrown && jump > minNoise.heap) {
       return [`heap jumped by ${Math.round(jump)}`];
+    }
     if (hasGrown === isControl) return [];
     return [
       `${isControl ? "the deliberate leak was not detected: " : ""}${measure} grew by ${growth}, with a noise limit of ${noise}`,
