@@ -1,6 +1,6 @@
 import { byKey, type Held } from "../history/hold.js";
 import { isNearFault } from "../history/incident.js";
-import { confirmedAt, mayBeForgotten, type ObservedRun, type Violation } from "../history/observed-run.js";
+import { mayBeForgotten, mayBeGoneAt, type ObservedRun, type Violation } from "../history/observed-run.js";
 
 /** Core waits at least this long before it repeats a release, so a faster one was a single request. */
 const minRetryDelayMs = 5;
@@ -8,11 +8,9 @@ const minRetryDelayMs = 5;
 /** Finds releases that reported the loss of a hold that nothing can have removed. No network fault or stall excuses one. */
 export function falseAlarms(run: ObservedRun): readonly Violation[] {
   return run.holds.flatMap((hold) => {
-    const { id, key, releaseOutcome, wasForced, invokedAt, releasedAt: at } = hold;
+    const { id, key, releaseOutcome, wasForced, releasedAt: at } = hold;
     if (releaseOutcome !== "lost" || at === undefined || wasForced) return [];
-    // A hold that was handed off relies on a claim that may have been forgotten since its last renewal.
-    const since = run.localHandoffs ? invokedAt - run.ttl : confirmedAt(run, hold, at);
-    if (mayBeForgotten(run, since, at)) return [];
+    if (mayBeGoneAt(run, hold, at)) return [];
     const what = `the release of ${id} reported a loss, without a forced release or a loss of data to explain it`;
     return [{ checker: "false-alarm", key, at, what, holds: [id], announced: false }];
   });

@@ -19,7 +19,9 @@ export function lossNotice(run: ObservedRun): readonly Violation[] {
         (hold) => endedAt(hold) > noticeDeadline(stalls.get(hold.proc) ?? [], next.grantedAt),
       );
       active = [...active, next];
-      return losersTo(next, unaware).map((loser) => lateNoticeViolation(run, loser, next));
+      // A fault does not remove the permits in the order of their expiry, so any of them can have made room.
+      const permits = next.limit > 1 ? unaware : [];
+      return losersTo(next, unaware).map((loser) => lateNoticeViolation(run, loser, next, permits));
     });
   });
 }
@@ -47,7 +49,7 @@ function noticeDeadline(stalls: readonly Stall[], grantedAt: number): number {
   return deadline;
 }
 
-function lateNoticeViolation(run: ObservedRun, loser: Held, next: Held): Violation {
+function lateNoticeViolation(run: ObservedRun, loser: Held, next: Held, permits: readonly Held[]): Violation {
   const reaction =
     loser.lossNoticedAt === undefined
       ? "never noticed the loss"
@@ -60,7 +62,7 @@ function lateNoticeViolation(run: ObservedRun, loser: Held, next: Held): Violati
     holds: [loser.id, next.id],
     // The backend may have granted `next` first, if its holder was late with its first check.
     announced:
-      [loser, next].some((hold) => wasForgottenAndTold(run, hold, next.grantedAt)) ||
+      [loser, next, ...permits].some((hold) => wasForgottenAndTold(run, hold, next.grantedAt)) ||
       wasCutOff(run, loser, next.grantedAt),
   };
 }

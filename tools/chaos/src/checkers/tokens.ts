@@ -1,5 +1,12 @@
 import { byKey, conflict, type Held } from "../history/hold.js";
-import { confirmedAt, mayBeGoneAt, type ObservedRun, type Violation, wasCutOff } from "../history/observed-run.js";
+import {
+  confirmedAt,
+  earliestGrantOf,
+  mayBeGoneAt,
+  type ObservedRun,
+  type Violation,
+  wasCutOff,
+} from "../history/observed-run.js";
 
 type Fenced = Held & { readonly token: bigint };
 
@@ -26,8 +33,9 @@ export function tokens(run: ObservedRun): readonly Violation[] {
       else if (duplicate) found.push(violation(run, duplicate, hold));
       byToken.set(hold.token, [...sameToken, hold]);
       // After an allowed step back, the order starts again. Otherwise that one excuse would cover all later holds.
-      if (before && before.token >= hold.token && lostWithClock(run, before, hold))
+      if (before && before.token >= hold.token && lostWithClock(run, before, hold)) {
         [highest, writer] = [undefined, undefined];
+      }
       if (!highest || hold.token > highest.token) highest = hold;
       if (conflict(hold, hold) && (!writer || hold.token > writer.token)) writer = hold;
       return found;
@@ -43,8 +51,8 @@ function mayShareToken({ combinesCounters }: ObservedRun, one: Fenced, other: Fe
 
 function violation(run: ObservedRun, before: Fenced, hold: Fenced): Violation {
   // This hold may really have been granted first, and then have been forgotten or have lost its connection. Its holder
-  // made its first check only after the next holder had the lock.
-  const mayBeOutOfOrder = hold.token < before.token && hold.invokedAt < before.grantedAt;
+  // made its first check only after the next holder had the lock, or got the forgotten claim by hand-off.
+  const mayBeOutOfOrder = hold.token < before.token && earliestGrantOf(run, hold) < before.grantedAt;
   const mayHaveEnded = mayBeGoneAt(run, hold, hold.grantedAt) || wasCutOff(run, hold, before.grantedAt);
   return {
     checker: "tokens",

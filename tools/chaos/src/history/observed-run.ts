@@ -105,14 +105,21 @@ export function longestTtlOf({ ttl }: ObservedRun, { key, extendedTtl = 0 }: Hol
   return Math.max(isLongHeldKey(key) ? longHoldTtlMs : ttl, extendedTtl);
 }
 
+/** Returns the earliest time at which the backend can have granted the hold's claim, or confirmed it for a hand-off. */
+export function earliestGrantOf({ localHandoffs, ttl }: ObservedRun, { hasOwnQueueEntry, invokedAt }: Hold): number {
+  // A hand-off asks no server, so it can pass on a claim that was forgotten before the call began.
+  return localHandoffs && !hasOwnQueueEntry ? invokedAt - ttl : invokedAt;
+}
+
 /**
  * Returns the last time before `at` at which the backend is known to have had the hold. A lease that is certain until
  * some time was granted or renewed at most one ttl earlier. A session can be confirmed without its locks.
  */
 export function confirmedAt(run: ObservedRun, hold: Hold, at: number): number {
-  if (run.guarantees.alive !== "lease") return hold.invokedAt;
+  const earliestGrant = earliestGrantOf(run, hold);
+  if (run.guarantees.alive !== "lease") return earliestGrant;
   const checks = hold.checks.filter(({ ts }) => ts <= at);
-  return Math.max(hold.invokedAt, ...checks.map(({ until }) => until - longestTtlOf(run, hold)));
+  return Math.max(earliestGrant, ...checks.map(({ until }) => until - longestTtlOf(run, hold)));
 }
 
 /** Returns true if a fault may have removed the hold between its last confirmation and `at`. */

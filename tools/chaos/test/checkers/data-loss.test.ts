@@ -86,6 +86,36 @@ test("a permit that a clock jump has expired need not be told, unlike one that w
   expect(judge(lossNotice, wiped, ...permits)).toEqual([false]);
 });
 
+test("a deleted permit explains a grant even if a later permit expires before it, unless it is never told", () => {
+  const extended = (more = {}) => [
+    ...waited("a1", 1, 100, { limit: 2, until: 1_290, ...more }),
+    ...history([99, "a", { op: "extend", hold: "a1", key: "k", ttl: 1_200 }]),
+  ];
+  const later = [waited("b1", 2, 250, { limit: 2 }), waited("c1", 3, 300, { limit: 2 })];
+  expect(judge(lossNotice, wiped, extended({ lossNoticedAt: 500 }), ...later)).toEqual([true]);
+  expect(judge(lossNotice, wiped, extended(), ...later)).toEqual([false]);
+});
+
+describe("a call that began after a data loss", () => {
+  const rival = waited("b1", 9, 250);
+  /** The lease of this hold dates from before the data loss. */
+  const late = (alone: boolean, until = 490) =>
+    holdEvents({ hold: "a2", token: 2, from: 300, until, releaseStartedAt: 310 }).map((event, n) =>
+      n === 0 ? { ...event, alone } : event,
+    );
+
+  test.each(Object.entries({ overlap, lossNotice, tokens }))("is excused by %s only after a hand-off", (_, checker) => {
+    const withHandoffs = (hold: readonly Event[]) =>
+      checker(runOf([...wiped, ...rival, ...hold], { ...conditions, localHandoffs: 5 })).map(
+        ({ announced }) => announced,
+      );
+    expect(withHandoffs(late(false))).toEqual([true]);
+    expect(withHandoffs(late(false, 690))).toEqual([false]);
+    expect(withHandoffs(late(true))).toEqual([false]);
+    expect(judge(checker, wiped, rival, late(false))).toEqual([false]);
+  });
+});
+
 describe("after a clock jump and a data loss, tokens", () => {
   const [now, hour] = [1_800_000_000_000_000, 3_600_000_000];
   const grants = (...values: readonly number[]) =>
