@@ -109,7 +109,7 @@ describe.each(backends)(
     afterAll(() => Promise.all([locks.close(), rival.close()]));
 
     test.for(operations)("$name", async (operation, { skip }) => {
-      skip(!(await supports({ url }, operation)), "The backend lacks this feature.");
+      skip(!(await supports({ url }, operation)));
       const context = { locks, rival, key: `${name} ${operation.name}` };
       if (operation.sharesWith) await rival.acquire(context.key, operation.sharesWith);
 
@@ -209,7 +209,8 @@ describe.each(sqlSetups)("on $name, an old table costs no more reads", ({ url, t
   });
 
   test.for(all)("$name", async (operation, { skip }) => {
-    const young = readsWhenYoung.get(operation) ?? skip("The backend lacks this feature.");
+    // An operation has no count if the backend lacks its feature.
+    const young = readsWhenYoung.get(operation) ?? skip();
     // The margin covers polls, whose number varies. Each client may also scan each table once a minute.
     const limit = 2 * young + copies / 10;
     let reads = await readsOf(operation);
