@@ -1,6 +1,7 @@
 export { CertificateAuthority, type Certificate, type CertificateOptions } from "./network/certificate-authority.js";
 export type { Backend } from "./engine/software.js";
 export { isSelected, selectedBackends } from "./engine/selected-backends.js";
+export { findSkippable } from "./engine/choose-engine.js";
 export { shareDataTemplates } from "./engine/data-templates.js";
 export { freePort } from "./network/free-port.js";
 export type { Direction, Link, ReadingLink } from "./network/link.js";

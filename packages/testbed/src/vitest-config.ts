@@ -1,7 +1,7 @@
 import { parseCLI } from "vitest/node";
-import { canProvide } from "./engine/choose-engine.js";
-import { externalUrl, isSelected, markMissing, markNeeded, selectedBackends } from "./engine/selected-backends.js";
-import { type Backend, software } from "./engine/software.js";
+import { findSkippable } from "./engine/choose-engine.js";
+import { isSelected, markMissing, markNeeded, selectedBackends } from "./engine/selected-backends.js";
+import type { Backend } from "./engine/software.js";
 
 export { Progress } from "./verdict/progress.js";
 export { Verdict } from "./verdict/verdict.js";
@@ -24,13 +24,10 @@ export async function planRun(args: readonly string[]): Promise<RunPlan> {
   const { filter, options } = parseCLI(["vitest", ...args], { allowUnknownOptions: true });
   const isWholeRun = filter.length === 0;
   const hasNamedBackends = Boolean(process.env["DLOCK_TEST_BACKENDS"]);
-  const isCi = !["", "0", "false"].includes(process.env["CI"] ?? "");
   const isFolderNamed = (backend: Backend): boolean =>
     filter.some((path) => path.replace(/\/$/, "").endsWith(`packages/${backend}`));
 
-  if (!hasNamedBackends && !isCi) {
-    markMissing(await findMissing(selectedBackends().filter((backend) => !isFolderNamed(backend))));
-  }
+  markMissing(await findSkippable(selectedBackends().filter((backend) => !isFolderNamed(backend))));
   // Other servers are prepared on first use, so that running a few files needs only the servers that they start.
   markNeeded(selectedBackends().filter((backend) => isWholeRun || hasNamedBackends || isFolderNamed(backend)));
 
@@ -41,14 +38,4 @@ export async function planRun(args: readonly string[]): Promise<RunPlan> {
     excluded: leftOut.map((backend) => `packages/${backend}/**`),
     runsOnlyQuickTests: [options.project].flat().join() === "quick",
   };
-}
-
-async function findMissing(candidates: readonly Backend[]): Promise<readonly Backend[]> {
-  const missing = new Set<Backend>();
-  for (const backend of candidates) {
-    const isAvailable = externalUrl(backend) !== undefined || (await canProvide(software(backend)));
-    // A pooler is of no use without its database.
-    if (!isAvailable || (backend === "pgbouncer" && missing.has("postgres"))) missing.add(backend);
-  }
-  return [...missing];
 }

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { shareDataTemplates } from "@dlock/testbed";
+import { findSkippable, shareDataTemplates } from "@dlock/testbed";
 import {
   environmentNamed,
   environments,
@@ -135,16 +135,21 @@ async function runOn(name: string): Promise<void> {
   }
 }
 
-function chosenSetups(): readonly string[] {
+async function chosenSetups(): Promise<readonly string[]> {
   if (values.backend !== undefined && values.backend !== "all") return values.backend.split(",");
-  return Object.keys(values.short ? shortCells : environments);
+  if (!values.short) return Object.keys(environments);
+  // Debian does not package MongoDB, so the short run skips it under the same conditions as the tests.
+  const missing = await findSkippable(["mongodb"]);
+  const skipped = Object.keys(shortCells).filter((name) => missing.some((backend) => name.startsWith(backend)));
+  for (const name of skipped) console.log(`SKIPPED ${name} (its server is not installed)`);
+  return Object.keys(shortCells).filter((name) => !skipped.includes(name));
 }
 
 async function main(): Promise<void> {
   if (values.defect !== undefined && !(defectNames as readonly string[]).includes(values.defect)) {
     throw new Error(`Unknown --defect "${values.defect}". Use one of: ${defectNames.join(", ")}.`);
   }
-  const names = chosenSetups();
+  const names = await chosenSetups();
   const [only = ""] = names;
   // A run with several setups forks one child process per setup, and the parent adds up their results.
   const isChild = process.send !== undefined;

@@ -2,7 +2,8 @@ import { hasApt, installWithApt, waitForApt } from "../machine/apt.js";
 import { hasConda, installWithConda } from "../machine/conda.js";
 import type { Engine } from "./engine.js";
 import { findLocalEngine } from "./local-engine.js";
-import type { Software } from "./software.js";
+import { externalUrl } from "./selected-backends.js";
+import { type Backend, type Software, software as softwareOf } from "./software.js";
 
 const enginesByBackend = new Map<string, Promise<Engine>>();
 
@@ -14,6 +15,22 @@ export function engineFor(software: Software): Promise<Engine> {
   const engine = enginesByBackend.get(software.backend) ?? chooseEngine(software);
   enginesByBackend.set(software.backend, engine);
   return engine;
+}
+
+/**
+ * Resolves with the backends that a run may skip because their servers are missing. It may skip none in CI, or if
+ * `DLOCK_TEST_BACKENDS` names its backends.
+ */
+export async function findSkippable(candidates: readonly Backend[]): Promise<readonly Backend[]> {
+  const isCi = !["", "0", "false"].includes(process.env["CI"] ?? "");
+  if (isCi || process.env["DLOCK_TEST_BACKENDS"]) return [];
+  const missing = new Set<Backend>();
+  for (const backend of candidates) {
+    const isAvailable = externalUrl(backend) !== undefined || (await canProvide(softwareOf(backend)));
+    // A pooler is of no use without its database.
+    if (!isAvailable || (backend === "pgbouncer" && missing.has("postgres"))) missing.add(backend);
+  }
+  return [...missing];
 }
 
 /** Resolves with true if `engineFor` would find or install the software. It installs nothing and pulls no image. */
