@@ -34,7 +34,7 @@ export async function findSkippable(candidates: readonly Backend[]): Promise<rea
 }
 
 /** Resolves with true if `engineFor` would find or install the software. It installs nothing and pulls no image. */
-export async function canProvide(software: Software): Promise<boolean> {
+async function canProvide(software: Software): Promise<boolean> {
   const requestedEngine = process.env["DLOCK_TEST_ENGINE"] || "auto";
   // The user explicitly requested Docker, so `engineFor` must report why it does not work.
   if (requestedEngine !== "auto" && requestedEngine !== "local") return true;

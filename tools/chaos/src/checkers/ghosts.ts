@@ -1,7 +1,6 @@
-import type { Hold } from "../history/hold.js";
+import { type Hold, isLongHeldKey } from "../history/hold.js";
 import { mayBeForgotten, type ObservedRun, type Violation } from "../history/observed-run.js";
 import { backendTimeoutInTtls } from "../workers/plan.js";
-import { isLongHeldKey } from "../workers/worker-config.js";
 
 /** How late a poll of the server may be. */
 const slackMs = 200;

@@ -1,8 +1,7 @@
-import { byKey, endedAt, type Hold } from "../history/hold.js";
+import { byKey, endedAt, type Hold, isLongHeldKey } from "../history/hold.js";
 import type { Incident } from "../history/incident.js";
 import type { ObservedRun, Violation } from "../history/observed-run.js";
 import { stalledBetween, stallsOf } from "../history/stalls.js";
-import { isLongHeldKey } from "../workers/worker-config.js";
 
 /** How long one key took to recover from one fault. */
 export interface Recovery {

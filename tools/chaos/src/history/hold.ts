@@ -4,6 +4,12 @@ import { type ForcedRelease, forcedReleasesOf } from "./forced-release.js";
 
 /** The number of consecutive hand-offs in the setups that use them. */
 export const maxHandoffs = 5;
+/** The ttl of the long holds. With it, a lock survives a renewal that gets no reply. */
+export const longHoldTtlMs = 5_000;
+
+export function isLongHeldKey(key: string): boolean {
+  return /-long\d+$/.test(key);
+}
 
 /** One attempt to acquire a lock and its result, reconstructed from the history. All times are event timestamps. */
 export interface Hold {

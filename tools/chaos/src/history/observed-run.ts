@@ -1,8 +1,6 @@
 import type { Guarantees } from "@dlock/core";
-import { longHoldTtlMs } from "../workers/plan.js";
-import { isLongHeldKey } from "../workers/worker-config.js";
 import type { Event } from "./event.js";
-import { type Held, heldOf, type Hold, holdsOf } from "./hold.js";
+import { type Held, heldOf, type Hold, holdsOf, isLongHeldKey, longHoldTtlMs } from "./hold.js";
 import { type Incident, incidentsOf } from "./incident.js";
 import { stalledBetween, stallsOf } from "./stalls.js";
 

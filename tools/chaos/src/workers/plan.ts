@@ -1,5 +1,6 @@
 import type { AcquireOptions } from "@dlock/core";
 import type { Random } from "@dlock/testbed/random";
+import { longHoldTtlMs } from "../history/hold.js";
 import { type WorkerConfig, limit } from "./worker-config.js";
 
 /** The `backendTimeout` of every attempt, as a multiple of the ttl. */
@@ -7,8 +8,6 @@ export const backendTimeoutInTtls = 2;
 
 /** The longest extension, as a multiple of the ttl. */
 export const maxExtensionInTtls = 3;
-/** With this ttl, a lock survives a renewal that gets no reply. */
-export const longHoldTtlMs = 5_000;
 
 /** ZooKeeper shares requests only after a streak of new keys, which every fault ends. One batch restores it. */
 const newKeysPerBatch = 32;

@@ -61,10 +61,6 @@ export function isContendedKey(key: string): boolean {
   return /^[\da-f]{6}-[xsl]\d+$/.test(key);
 }
 
-export function isLongHeldKey(key: string): boolean {
-  return /-long\d+$/.test(key);
-}
-
 export const limit = 3;
 
 /** Calls on free keys, each of which holds its lock for `holdMs`. */
