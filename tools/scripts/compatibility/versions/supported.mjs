@@ -34,7 +34,7 @@ export const supported = [
     backend: "mariadb",
     range: "10.6 and later",
     runs: ["10.11.5", "11.4.5"],
-    unavailable: "before 10.11, after 11.4",
+    unavailable: "before 10.11, after 11.8",
   },
   {
     name: "ZooKeeper",
