@@ -1,5 +1,5 @@
 import { byKey, conflict, endedAt, type Held } from "../history/hold.js";
-import { confirmedAt, longestTtlOf, type ObservedRun, type Violation, wasCutOff } from "../history/observed-run.js";
+import { confirmedAt, maxTtlOf, type ObservedRun, type Violation, wasCutOff } from "../history/observed-run.js";
 import { type Stall, stallsOf } from "../history/stalls.js";
 
 /**
@@ -77,6 +77,6 @@ function wasForgottenAndTold(run: ObservedRun, hold: Held, at: number): boolean 
     if (!run.forgettingFaults.includes(fault) || startedAt > at || healedAt < confirmedAt(run, hold, at)) return false;
     // A permit that has expired only by a wrong clock is valid again once that clock is corrected.
     if (hold.limit > 1 && run.clockMovingFaults.includes(fault)) return true;
-    return endedAt(hold) <= noticeDeadline(stalls, Math.max(at, healedAt + longestTtlOf(run, hold)));
+    return endedAt(hold) <= noticeDeadline(stalls, Math.max(at, healedAt + maxTtlOf(run, hold)));
   });
 }

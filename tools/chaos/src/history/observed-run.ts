@@ -99,7 +99,7 @@ export function mayBeForgotten({ incidents, forgettingFaults }: ObservedRun, fro
 }
 
 /** Returns the longest ttl that the hold has had. */
-export function longestTtlOf({ ttl }: ObservedRun, { key, extendedTtl = 0 }: Hold): number {
+export function maxTtlOf({ ttl }: ObservedRun, { key, extendedTtl = 0 }: Hold): number {
   return Math.max(isLongHeldKey(key) ? longHoldTtlMs : ttl, extendedTtl);
 }
 
@@ -117,7 +117,7 @@ export function confirmedAt(run: ObservedRun, hold: Hold, at: number): number {
   const earliestGrant = earliestGrantOf(run, hold);
   if (run.guarantees.alive !== "lease") return earliestGrant;
   const checks = hold.checks.filter(({ ts }) => ts <= at);
-  return Math.max(earliestGrant, ...checks.map(({ until }) => until - longestTtlOf(run, hold)));
+  return Math.max(earliestGrant, ...checks.map(({ until }) => until - maxTtlOf(run, hold)));
 }
 
 /** Returns true if a fault may have removed the hold between its last confirmation and `at`. */
