@@ -60,8 +60,10 @@ async function testOn({ id, name, backend, requested, excludes }) {
     console.log(`dlock: installing ${id} …`);
     const { program, version } = await installers[name](requested, folder);
     const report = join(folder, "report.json");
-    const tests = conformanceTestsOf(backend).filter((path) => !excludes?.[requested]?.test(path));
-    const title = values.title === undefined ? [] : ["-t", values.title];
+    const excluded = excludes?.[requested];
+    const tests = conformanceTestsOf(backend).filter((path) => !excluded?.files.test(path));
+    const pattern = values.title ?? (excluded && `^(?!.*(?:${excluded.titles.source}))`);
+    const title = pattern === undefined ? [] : ["-t", pattern];
     const args = ["node_modules/vitest/vitest.mjs", "run", ...tests, ...title, "--outputFile.json", report];
     const { status } = await (backend === undefined
       ? run(program, args, { env: { PATH: [dirname(program), process.env.PATH].join(delimiter) } })

@@ -2,7 +2,7 @@
  * The rows of the table in SUPPORT.md.
  *
  * - `runs`: the versions to test, from the oldest that a registry offers to the newest.
- * - `excludes`: by version, the test files that do not apply.
+ * - `excludes`: by version, the files and titles of the tests that need a feature which dlock refuses on that version.
  * - `unavailable`: supported versions for which no registry offers a binary.
  * - `byOtherTests`: the tested versions of software that has no `runs`.
  */
@@ -15,7 +15,7 @@ export const supported = [
     backend: "postgres",
     range: "9.6 and later; 14 and later for `for-update` and `advisory`",
     runs: ["9.6.3", "14.1", "newest"],
-    excludes: { "9.6.3": /connection-conformance/ },
+    excludes: { "9.6.3": { files: /connection-conformance/, titles: /strategy (?:for-update|advisory)/ } },
   },
   {
     name: "pgbouncer",
