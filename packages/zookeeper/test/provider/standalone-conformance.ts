@@ -1,4 +1,4 @@
-import { conformance, portion, spawnHolder } from "@dlock/conformance";
+import { conformance, type Harness, portion, spawnHolder } from "@dlock/conformance";
 import { isSelected, openZooKeeper } from "@dlock/testbed";
 import { afterAll, describe, test } from "vitest";
 import { common, guarantees, harnessOf, reaping, sessionTimeout, tickTime } from "../harness.js";
@@ -26,17 +26,22 @@ export function standaloneConformance(isWanted: (id: string) => boolean): void {
       isWanted,
     );
 
-    describe("without an order", () =>
-      conformance(
-        test.concurrent,
-        {
-          ...common,
-          ...harnessOf(zookeeper, { order: "none" }),
-          name: "zookeeper-none",
-          offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "missingAtRelease"],
-          guarantees: { ...guarantees, order: "none", modes: ["exclusive"] },
-        },
-        (id) => isWanted(id) && portion(0, 3)(id),
-      ));
+    describe("without an order", () => {
+      const harness: Harness = {
+        ...common,
+        ...harnessOf(zookeeper, { order: "none" }),
+        name: "zookeeper-none",
+        offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "missingAtRelease"],
+        guarantees: { ...guarantees, order: "none", modes: ["exclusive"] },
+      };
+      const lostRelease = "faults/lost-release";
+      conformance(test.concurrent, harness, (id) => isWanted(id) && id !== lostRelease && portion(0, 3)(id));
+
+      // This release must read who owns the node before it may delete it. If no reply arrives, only the end of the
+      // session frees the lock: the client notices the silence within one session timeout, and tries to reconnect for
+      // two more. "Known limits" lists this.
+      const timing = { ...common.timing, slack: 2 * sessionTimeout + 1_000 };
+      conformance(test.concurrent, { ...harness, timing }, (id) => isWanted(id) && id === lostRelease);
+    });
   });
 }
