@@ -122,10 +122,15 @@ async function copyPostgres(former: Database, next: Database) {
   await next.query(`COPY (SELECT WHERE false) TO PROGRAM '${dump}'`);
 }
 
+/** An installation blocks the event loop and can outlast a lease, so it must end before any lock is taken. */
+async function startMariadbWithTools() {
+  await ensureInstalled({ name: "mariadb-dump", files: ["/usr/bin/mariadb-dump"], apt: ["mariadb-client"] });
+  return startMariadb();
+}
+
 async function copyMariadb(former: Database, next: Database) {
   const login = ({ url, host, port }: Database) =>
     `--no-defaults --skip-ssl --protocol=tcp -h ${host} -P ${port} -u dlock -p${new URL(url).password}`;
-  await ensureInstalled({ name: "mariadb-dump", files: ["/usr/bin/mariadb-dump"], apt: ["mariadb-client"] });
   await former.query("SET GLOBAL read_only = 1");
   const dump = `mariadb-dump ${login(former)} --single-transaction dlock | mariadb ${login(next)} dlock`;
   await promisify(execFile)("sh", ["-c", dump]);
@@ -141,7 +146,7 @@ const moved = [
   },
   {
     name: "mariadb",
-    start: startMariadb,
+    start: startMariadbWithTools,
     addUser: (database: Database) => addMysqlUser(database, "NONE"),
     setPassword: "ALTER USER app IDENTIFIED BY",
     copy: copyMariadb,
