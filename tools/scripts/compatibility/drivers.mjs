@@ -152,12 +152,12 @@ async function testOn(versionSet) {
   }
 }
 
-/** Copies the built packages, including the symbolic links to their dependencies. */
+/** Copies the built packages with the links to their dependencies, and the manual, whose code some tests run. */
 function copyRepository(copy) {
   const links = { recursive: true, verbatimSymlinks: true };
   cpSync(join(root, "packages"), join(copy, "packages"), { ...links, filter: (path) => basename(path) !== ".turbo" });
-  for (const file of ["package.json", "tsconfig.base.json", "vitest.config.ts"]) {
-    cpSync(join(root, file), join(copy, file));
+  for (const path of ["package.json", "tsconfig.base.json", "vitest.config.ts", "docs"]) {
+    cpSync(join(root, path), join(copy, path), links);
   }
   mkdirSync(join(copy, "node_modules"));
   for (const name of readdirSync(join(root, "node_modules"))) {
