@@ -1,4 +1,3 @@
-import { createRequire } from "node:module";
 import { createLocks } from "@dlock/core";
 import { mongodbProvider } from "@dlock/mongodb";
 import { freePort, openMongoDB } from "@dlock/testbed";
@@ -6,15 +5,11 @@ import { deadlineIn, name, requestFor } from "@dlock/testbed/kit";
 import { MongoClient } from "mongodb";
 import { createConnection, Mongoose } from "mongoose";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { clientFor, locksFor, providerFor } from "./support.js";
+import { clientFor, isDriverAtLeast, locksFor, providerFor } from "./support.js";
 
 const mongodb = await openMongoDB();
 const { url } = mongodb;
 afterAll(() => mongodb.stop());
-
-const driverVersion: string = createRequire(import.meta.url)("mongodb/package.json").version;
-const isDriverAtLeast = (version: string): boolean =>
-  driverVersion.localeCompare(version, "en", { numeric: true }) >= 0;
 
 type Where = Parameters<typeof mongodbProvider>[0];
 
