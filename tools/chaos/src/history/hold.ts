@@ -84,11 +84,12 @@ function targetsOf(call: ForcedRelease, holds: readonly Hold[]): readonly Hold[]
   const handedOff = ofOwner.filter(
     ({ token }) => token !== undefined && Math.abs(Number(token - call.token)) <= maxHandoffs,
   );
-  if (named.length + handedOff.length > 0) return [...named, ...handedOff];
-  // On a quorum and on ZooKeeper, only the owner may match.
-  return ofOwner.filter(
+  if (named.length > 0) return [...named, ...handedOff];
+  // On a quorum, on ZooKeeper and in a migration, only the owner may match. The token can still be near an earlier one.
+  const concurrent = ofOwner.filter(
     ({ invokedAt, releasedAt = Number.POSITIVE_INFINITY }) => invokedAt < call.endedAt && releasedAt > call.invokedAt,
   );
+  return [...handedOff, ...concurrent];
 }
 
 function applyForce(hold: Hold, call: ForcedRelease): void {

@@ -19,6 +19,20 @@ test("a loss of data excuses a loss at release, and a network fault does not", (
   expect(check(released("lost"), fault("link-cut", 190, 210))).toEqual(["false-alarm"]);
 });
 
+test("a forced release excuses a loss if its token belongs to no other hold, as in a migration", () => {
+  const earlier = holdEvents({ hold: "a0", token: 20, from: 50, until: 450, releaseStartedAt: 60 });
+  // Such holds are listed under the name of their process.
+  const holds = [...earlier, ...released("lost")].map((event) =>
+    "alone" in event ? { ...event, alone: false } : event,
+  );
+  const forced = (token: string) => {
+    const call = { op: "force", key: "k", token, owner: "a", graceEnd: 90 } as const;
+    return history([90, "c", { ...call, phase: "invoke" }], [150, "c", { ...call, phase: "uncertain" }]);
+  };
+  expect(check(holds, forced("21"))).toEqual([]);
+  expect(check(holds, forced("20"))).toEqual(["false-alarm"]);
+});
+
 test("a release has to report a rival that came before it", () => {
   expect(check(released("ok"), rivalAt(150), fault("data-lost", 110, 120))).toEqual(["missed-loss"]);
   expect(check(released("ok"), rivalAt(200.5))).toEqual([]);
