@@ -7,7 +7,8 @@ export interface Nat {
   readonly url: string;
   /** Discards the traffic of the open connections, or of those that sent `request`, without telling the client. */
   readonly forget: (request?: RegExp) => void;
-  readonly countOpen: () => number;
+  /** Counts the open connections, or those that sent `request`. */
+  readonly countOpen: (request?: RegExp) => number;
 }
 
 /** Starts a proxy that can forget connections while new ones keep working. It is closed after the test. */
@@ -33,5 +34,7 @@ export async function startNat(database: Database): Promise<Nat> {
       client.unpipe().resume();
     }
   };
-  return { url: url.href, forget, countOpen: () => routes.filter(({ client }) => !client.destroyed).length };
+  const countOpen = (request = /^/) =>
+    routes.filter(({ client, sent }) => !client.destroyed && request.test(sent)).length;
+  return { url: url.href, forget, countOpen };
 }

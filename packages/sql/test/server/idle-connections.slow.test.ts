@@ -56,12 +56,15 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("idle connectio
 
   test("are closed although they answer their probes", async () => {
     const { nat, provider, skipTime } = await start({ connections: 6 });
-    await Promise.all(Array.from({ length: 6 }, () => provider.inspect("key")));
-    await until(() => nat.countOpen() >= 6);
+    // A connection that is still logging in when the clock moves would become idle only afterwards, and would not expire.
+    await until(async () => {
+      await Promise.all(Array.from({ length: 6 }, () => provider.inspect("busy-key")));
+      return nat.countOpen(/busy-key/) >= 6;
+    });
     skipTime(31_000);
     await provider.inspect("key");
     // One connection always stays, and a slow probe or opening can leave a few more.
-    await expect.poll(nat.countOpen, { timeout: 10_000 }).toBeLessThan(6);
+    await expect.poll(() => nat.countOpen(), { timeout: 10_000 }).toBeLessThan(6);
   });
 
   test("are kept if they hold a lock", async () => {
