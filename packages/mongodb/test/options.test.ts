@@ -28,7 +28,7 @@ test.each([
   [{ url: "mongodb://127.0.0.1/shop", password: "hunter2" }, /a user for the password/],
   [{ url: "mongodb://app:hunter2/hunter2@127.0.0.1/shop" }, /%2F/],
   [{ url: "mongodb://app:hunter2?hunter2@127.0.0.1/shop" }, /%3F/],
-  [{ url: "mongodb://app:hunter2@hunter2@127.0.0.1/shop" }, /%40/],
+  [{ url: "mongodb://app:hunter2@hunter2@127.0.0.1/shop" }, /a single @.*%40/],
   [{ url: "mongodb://app:hunter2%@127.0.0.1/shop" }, /connection string/],
   [{ url: "mongodb://app:hunter2@127.0.0.1:port/shop" }, /connection string/],
   [{ url: "mongodb+srv://app:hunter2@cluster.example.invalid:27017/shop" }, /port number/],
