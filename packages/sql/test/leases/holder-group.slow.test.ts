@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { createLocks, LockTimeoutError } from "@dlock/core";
 import { lockInTransaction, schema, sqlProvider, type VersionProvider } from "@dlock/sql";
-import { sleep } from "@dlock/testbed/kit";
+import { acquireClaim, sleep } from "@dlock/testbed/kit";
 import type { Knex } from "knex";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { type Application, applications } from "../helpers/application.js";
@@ -51,10 +51,16 @@ describe.each(await applications())("on $name", (place) => {
     },
   );
 
-  test("concurrent readers all succeed on their first attempt", async () => {
+  // A waiter's attempt does not wait for another reader's commit, so a waiter may need a second attempt.
+  test.each([
+    { who: "try", join: false, acquire: tryAcquire },
+    { who: "wait", join: true, acquire: acquireClaim },
+  ])("concurrent readers all get the lock if they $who", async ({ join, acquire }) => {
     const { here, there } = await openTwoProviders(place);
-    const readers = Array.from({ length: 24 }, (_, index) => claim(index % 2 ? here : there, "key", 60_000, shared));
-    const tokens = await Promise.all(readers.map((reader) => tryAcquire(reader)));
+    const readers = Array.from({ length: 24 }, (_, index) =>
+      claim(index % 2 ? here : there, "key", 60_000, { ...shared, join }),
+    );
+    const tokens = await Promise.all(readers.map((reader) => acquire(reader)));
     expect(new Set(tokens).size).toBe(24);
     expect(tokens).not.toContain(undefined);
     await Promise.all(readers.map((reader) => reader.release()));

@@ -16,7 +16,7 @@ import { rowsByKey } from "./lease-batch.js";
 import type { LeaseTable } from "./lease-table.js";
 import { expectedBindings, checkOccupancy, type Occupancy, occupancyOf } from "./occupancy.js";
 import { isRevokedId, revokedId } from "./hold-table.js";
-import { Sweep } from "./sweep.js";
+import { Sweep, SweepWait } from "./sweep.js";
 
 /** Matches no claim, for queries that are not about a particular claim. */
 const noClaim = "";
@@ -81,6 +81,7 @@ export class HolderRows {
    */
   async read(claims: readonly ClaimRequest[], limits: CallLimits): Promise<Occupancy | undefined> {
     const { key, claims: ids } = this.#bindingsOf(claims);
+    let isInsertBlocked = false;
     for (let inserts = 0; ; inserts++) {
       const sentAt = monotonicNow();
       const [row] = await this.#readRows([key], ids, limits);
@@ -90,19 +91,30 @@ export class HolderRows {
         if (Number(row["abandoned"]) >= minAbandonedRows) void this.#deleteAbandoned(key);
         return snapshot;
       }
+      if (isInsertBlocked) return undefined;
       // A proxy may send the read to a replica that does not have the row yet.
       if (inserts > 0) await delay(backoff(inserts, maxRereadDelayMs), { signal: limits.signal, background: false });
       const waitMs = claims.every(({ join }) => join) ? waiterInsertWaitMs : tryInsertWaitMs;
       const insertedAt = monotonicNow();
       const reply = await this.#insertLease(key, waitMs, limits);
-      if (reply === undefined) return undefined;
-      const clock = Number(reply.rows[0]?.["clock"] ?? reply.insertId ?? 0);
+      // The insert is also blocked by another reader that has committed the row and is now joining, so read once more.
+      isInsertBlocked = reply === undefined;
+      const clock = Number(reply?.rows[0]?.["clock"] ?? reply?.insertId ?? 0);
       if (clock > 0) {
         // The new row needs no read, because a join compares it with this snapshot. Its deadline needs the clock.
         this.#clock.learn(clock, insertedAt);
         return occupancyOf({ ...newLease, clock });
       }
     }
+  }
+
+  /** Waits while the join of another reader or permit has locked the key's lease. Never rejects. */
+  async waitForJoin(key: string, limits: CallLimits): Promise<void> {
+    const { joinInProgress } = this.#statements;
+    if (joinInProgress === undefined) return;
+    const bindings = { key: this.#leases.storedKey(key) };
+    const isLocked = async () => (await this.#query(joinInProgress, bindings, limits)).rows.length > 0;
+    await new SweepWait(limits).pollWhile(isLocked);
   }
 
   /** Throws `LockBackendError` if the rows contain a token or an expiry time that is out of range. */

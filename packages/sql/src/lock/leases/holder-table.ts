@@ -150,6 +150,10 @@ export class HolderTable implements HoldTable {
         // A sweep or another process got to the lease first. The group may still have room, so back off and retry.
         const isOld = snapshot.version < snapshot.clock - dayMs * this.rows.perMs;
         if (isOld && failedJoins === 0) await this.#leases.table.waitForSweep(first.key, limits);
+        // A second failure may mean that another join is slow to commit. A try has only one chance, so it waits for
+        // that. A waiter polls between its attempts instead, because core takes a long attempt for an outage.
+        const hasTry = waiting.some(({ join }) => !join);
+        if (hasTry && failedJoins === 1) await this.rows.waitForJoin(first.key, limits);
         await delay(Math.random() * 2 ** failedJoins, { background: false });
       }
     }

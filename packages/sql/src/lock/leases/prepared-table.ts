@@ -218,13 +218,8 @@ export class PreparedTable {
     const { mayBeSwept } = this.statements;
     if (mayBeSwept === undefined) return;
     const bindings = { key: this.statements.stored(key) };
-    const wait = new SweepWait(limits);
-    while (!wait.isOver) {
-      await wait.pause();
-      // The role may be unable to see other sessions' locks. The attempt that follows reports any other failure.
-      const reply = await this.#database.query(mayBeSwept, bindings, limits).catch(() => undefined);
-      if (reply === undefined || reply.rows.length === 0) return;
-    }
+    const isLocked = async () => (await this.#database.query(mayBeSwept, bindings, limits)).rows.length > 0;
+    await new SweepWait(limits).pollWhile(isLocked);
   }
 
   async #deleteOldLeases(listedKeys?: readonly string[]): Promise<number> {

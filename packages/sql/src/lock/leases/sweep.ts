@@ -113,8 +113,8 @@ export class Sweep {
 }
 
 /**
- * Paces an attempt while a free lock looks taken, usually because a sweep of any process has locked its row. It leaves
- * half of the attempt's time for acquiring the lock.
+ * Paces an attempt while a free lock looks taken, usually because a sweep of any process has locked its row, or the
+ * join of another reader. It leaves half of the attempt's time for acquiring the lock.
  */
 export class SweepWait {
   readonly #waitUntil: number;
@@ -135,5 +135,14 @@ export class SweepWait {
     const delayMs = Math.min(backoff(this.#pauseCount, maxPollDelayMs), this.#waitUntil - monotonicNow());
     this.#pauseCount += 1;
     return delay(delayMs, { signal: this.#signal, background: false });
+  }
+
+  /** Repeats `isLocked` until it resolves with false or the wait is over. Never rejects. */
+  async pollWhile(isLocked: () => Promise<boolean>): Promise<void> {
+    while (!this.isOver) {
+      await this.pause();
+      // The role may be unable to see other sessions' locks. The attempt that follows reports any other failure.
+      if (!(await isLocked().catch(() => false))) return;
+    }
   }
 }

@@ -75,6 +75,11 @@ export interface HolderStatements {
    * (`:seen`, `:version` and `:until`). Resolves with the `claim` and `token` of each granted claim.
    */
   join(run: RunStatement, bindings: JoinBindings): Promise<readonly Row[]>;
+  /**
+   * Returns a row while a `join` of another session has locked the lease of `:key`, which it does until its commit has
+   * reached the disk and any synchronous replica. An application's transaction does not count. Not on SQLite.
+   */
+  readonly joinInProgress?: string;
   /** Selects `claim` and `token` for each of the `:claims` that belongs to the group holding the lease. */
   readonly tokens: string;
   /** Renews each of the `:claims` that is in the group and has not expired, if the `RenewalBindings` allow it. */

@@ -18,7 +18,7 @@ export const pendingGroup = "nobody";
  */
 export function joinStatements(
   tables: HolderTables,
-): Pick<HolderStatements, "join" | "tokens" | "downgrade" | "deletePending"> {
+): Pick<HolderStatements, "join" | "joinInProgress" | "tokens" | "downgrade" | "deletePending"> {
   const insertPending = insertPendingRows(tables);
   // It is safe to wait for a group's lease, because only dlock's own statements lock that row. A free lease must be
   // skipped if it is locked, because an application transaction may keep it locked for a long time.
@@ -40,6 +40,7 @@ export function joinStatements(
       }
       return (await run(tokens, { key, claims })).rows;
     },
+    joinInProgress: findLockedPendingRow(tables),
     tokens,
     async downgrade(run, bindings) {
       await run(insertPendingRowForDowngrade(tables), bindings);
@@ -104,6 +105,16 @@ SET lease.version = vacancy.first_token + CAST(:count AS SIGNED) - 1,
   mine.token = LAST_INSERT_ID(vacancy.first_token + ${indexInBatch}),
   mine.${group} = :group,
   mine.expires = vacancy.ends`;
+}
+
+/** A join that has got the lease also locks its pending rows, which an application's transaction never does. */
+function findLockedPendingRow({ holders }: HolderTables): string {
+  // The LIMIT stops the optimizer from merging the subqueries, of which only the second may lock rows. That one also
+  // sees rows that are newer than the snapshot, so it is not enough to compare the numbers of rows.
+  const pending = `SELECT claim FROM ${holders} WHERE \`key\` = :key AND ${group} = '${pendingGroup}' LIMIT 100000`;
+  return `SELECT 1 FROM (${pending}) AS pending
+LEFT JOIN (${pending} FOR UPDATE SKIP LOCKED) AS unlocked ON unlocked.claim = pending.claim
+WHERE unlocked.claim IS NULL LIMIT 1`;
 }
 
 function selectTokens({ leases, holders }: HolderTables): string {

@@ -24,12 +24,12 @@ export const dayAgo: string =
   "CAST(extract(epoch FROM pg_catalog.statement_timestamp()) * 1000000 AS bigint) - 86400000000";
 /** An SQL condition that is true for a lease that the sweep deletes. */
 export const isOld: string = `day < ${yesterday} AND version >= 0 AND version < ${dayAgo} AND expires < ${dayAgo}`;
-/**
- * An SQL condition that is true if the session that has locked the row `lease` also writes to its table. That tells a
- * sweep from an application's transaction, which only selects the row.
- */
-export const isLockedByWriter: string = `EXISTS (SELECT 1 FROM pg_catalog.pg_locks AS locker JOIN pg_catalog.pg_locks AS writer USING (pid)
-  WHERE locker.transactionid = lease.xmax AND locker.granted AND writer.relation = lease.tableoid AND writer.mode = 'RowExclusiveLock')`;
+/** Returns an SQL condition that is true if the session that has locked the row `lease` writes to the table `oid`. */
+export const isLockedByWriterOf = (oid: string): string =>
+  `EXISTS (SELECT 1 FROM pg_catalog.pg_locks AS locker JOIN pg_catalog.pg_locks AS writer USING (pid)
+  WHERE locker.transactionid = lease.xmax AND locker.granted AND writer.relation = ${oid} AND writer.mode = 'RowExclusiveLock')`;
+/** Tells a sweep, which writes to the lease table, from an application's transaction, which only selects the row. */
+export const isLockedByWriter: string = isLockedByWriterOf("lease.tableoid");
 /** Like `key IN (:keys)`, but hides their number from the planner, which would scan a medium-sized table for them. */
 export const isListedKey = "key = ANY (ARRAY(SELECT pg_catalog.unnest(CAST(ARRAY[:keys] AS text[]))))";
 /** The `:ttl` binding, converted from ms to µs. */
