@@ -2,10 +2,10 @@ import { acquireById, createTicket, once, wantedSignal, withLocks, withPermits }
 import { released } from "@dlock/testbed";
 import { expect, test } from "vitest";
 
-const versions = ["0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"].filter((version) => released(version));
+const old = released();
 
-test.each(versions)("recipes warn once on the locks of %s, and either work or name the cause", async (version) => {
-  const { createLocks } = released(version)!("@dlock/core") as typeof import("@dlock/core");
+test.runIf(old)("recipes warn once on the locks of the latest release, and either work or name the cause", async () => {
+  const { createLocks } = old!("@dlock/core") as typeof import("@dlock/core");
   const warnings: string[] = [];
   await using locks = await createLocks("memory:");
   locks.on("warning", ({ code, severity }) => warnings.push(`${code} ${severity}`));
@@ -21,8 +21,8 @@ test.each(versions)("recipes warn once on the locks of %s, and either work or na
   expect(warnings).toHaveLength(1);
 });
 
-test.each(versions)("permits work on the locks of %s", async (version) => {
-  const { createLocks } = released(version)!("@dlock/core") as typeof import("@dlock/core");
+test.runIf(old)("permits work on the locks of the latest release", async () => {
+  const { createLocks } = old!("@dlock/core") as typeof import("@dlock/core");
   await using locks = await createLocks("memory:");
   expect(await withPermits(locks, "gpu", { limit: 3, permits: 2 }, () => "ran")).toBe("ran");
 });

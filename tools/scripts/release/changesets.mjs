@@ -33,12 +33,12 @@ export function parseChangeset(file, text) {
   return { file, step, entries };
 }
 
-/** @type {(version: string, changesets: Changeset[]) => string} */
-export function releaseNotes(version, changesets) {
+/** @type {(changesets: Changeset[]) => string} */
+export function releaseNotes(changesets) {
   const entries = changesets.flatMap((changeset) => changeset.entries);
   const parts = sections.flatMap((heading) => {
     const lines = entries.filter(({ section }) => section === heading).map(({ line }) => line);
     return lines.length === 0 ? [] : [`### ${heading}\n\n${lines.join("")}\n`];
   });
-  return `## ${version}\n\n${parts.join("")}`;
+  return parts.join("");
 }

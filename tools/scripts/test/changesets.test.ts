@@ -5,8 +5,8 @@ const changeset = (body: string) =>
   parseChangeset("a.md", `---\n"@dlock/sql": patch\n"@dlock/mongodb": minor\n---\n\n${body}\n`);
 
 test("release notes begin with safety, and each line names its packages", () => {
-  expect(releaseNotes("1.0.0", [changeset("Fixed: one.\nSafety: two.")])).toBe(
-    "## 1.0.0\n\n### Safety\n\n- **sql, mongodb:** two.\n\n### Fixed\n\n- **sql, mongodb:** one.\n\n",
+  expect(releaseNotes([changeset("Fixed: one.\nSafety: two.")])).toBe(
+    "### Safety\n\n- **sql, mongodb:** two.\n\n### Fixed\n\n- **sql, mongodb:** one.\n\n",
   );
 });
 

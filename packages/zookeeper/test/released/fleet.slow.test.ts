@@ -1,5 +1,5 @@
 import { createLocks, type Lock, type Locks } from "@dlock/core";
-import { isSelected, openZooKeeper, released, releases } from "@dlock/testbed";
+import { isSelected, openZooKeeper, released } from "@dlock/testbed";
 import { assertNoOverlap, sleep, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { reaping } from "../harness.js";
@@ -10,8 +10,8 @@ describe.runIf(isSelected("zookeeper"))("a fleet of two versions", async () => {
   const zookeeper = await openZooKeeper(reaping);
   afterAll(() => zookeeper.stop());
 
-  describe.each(releases)("with processes of %s", (release) => {
-    const old = released(release);
+  describe("with processes of the latest release", () => {
+    const old = released();
 
     /** Opens four clients that alternate between the versions. Each version comes first in one test case. */
     async function fleet(oldIsFirst: boolean): Promise<Locks[]> {
@@ -23,7 +23,7 @@ describe.runIf(isSelected("zookeeper"))("a fleet of two versions", async () => {
     }
 
     describe.runIf(old).each([false, true])("(old is first: %s)", (oldIsFirst) => {
-      const key = `${release}:${oldIsFirst}`;
+      const key = `old-first:${oldIsFirst}`;
 
       test("waiters get the lock in their order, with growing tokens", async () => {
         const all = await fleet(oldIsFirst);

@@ -53,11 +53,10 @@ export async function openLocks(
   if ("released" in entry) {
     const require = createRequire(entry.released.core);
     const old = require(entry.released.core) as { readonly createLocks: typeof createLocks };
-    // The first releases have no such entry point, and their workers run no job.
-    const recipes = () => require("@dlock/core/recipes") as { readonly once: typeof once };
+    const recipes = require("@dlock/core/recipes") as { readonly once: typeof once };
     const opened = withClose(await old.createLocks(entry.released.entry, options));
     const loadSql = async () => require("@dlock/sql") as typeof Sql;
-    return { ...opened, once: (...args) => recipes().once(...args), loadSql };
+    return { ...opened, once: recipes.once, loadSql };
   }
   const pool = await openPool(entry.pool);
   return { ...withClose(await createLocks(pool.provider, options), pool), fill: pool.fill };
