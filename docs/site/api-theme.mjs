@@ -53,7 +53,6 @@ export class CompactTheme extends MarkdownTheme {
       .render(page)
       .replaceAll("\n***\n", "")
       .replaceAll(labels, "")
-      .replaceAll(/^#{4,} Deprecated\n\n/gm, "**Deprecated.** ")
       .replaceAll(/^#{5,} /gm, "#### ")
       .replaceAll(/^### `abstract` /gm, "### ")
       .replaceAll(/^\| (?:Property|Name) \| Type \|.*\n(?:\|.*(?:\n|$))+/gm, tableToList)

@@ -48,7 +48,7 @@ export async function doctor({ url, config, prefix, json }: BackendOptions): Pro
       const findings = await examine(provider, reopened.providers[index]?.provider ?? provider);
       await show(name, [...findings, describeFeatures(provider)]);
     }
-    for (const { name, provider, from } of opened.combined ?? []) await show(name, [describeFeatures(provider, from)]);
+    for (const { name, provider, from } of opened.combined) await show(name, [describeFeatures(provider, from)]);
   } finally {
     await Promise.all([opened.close(), reopened?.close()]);
   }

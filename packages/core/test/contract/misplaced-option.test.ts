@@ -63,7 +63,7 @@ describe("a prefix of keys", () => {
     for (const work of [() => createLocks(where), () => recommend({}, where)]) {
       const { message } = await refusal(work());
       expect(message).toMatch(
-        /createLocks\(…, \{ prefix \}\).*"namespace" in Redis.*chroot.*"schema" and "table" in SQL/,
+        /no prefix here: on Redis, write "namespace".*chroot.*"schema" and "table" in SQL.*createLocks.*other locks/,
       );
       expect(message).not.toContain("secret");
     }

@@ -15,7 +15,7 @@ export const guarantees: readonly ConformanceTest[] = [
       const offered = {
         inspect: provider.inspect !== undefined,
         forceRelease: provider.forceRelease !== undefined,
-        // A harness written for an earlier release does not list these six, but its provider may still forward them.
+        // A harness need not list these six, because a wrapper forwards whatever its inner provider has.
         list: provider.list !== undefined && offers(context.harness, "list"),
         revoke: provider.revoke !== undefined && offers(context.harness, "revoke"),
         evict: provider.evict !== undefined && offers(context.harness, "evict"),

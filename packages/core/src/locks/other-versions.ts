@@ -1,0 +1,23 @@
+// Two versions of this package in one process exclude each other, but a recipe that needs the internals of a `Locks`
+// works only on those of its own version.
+import type { Locks } from "../api/locks.js";
+import { sharedByOtherVersions } from "../copies/shared.js";
+import { version } from "../copies/version.js";
+import { LockConfigError } from "../errors/config-error.js";
+import { scopes } from "./scope.js";
+
+const explanation = `This process has two copies of @dlock/core with different versions, and this recipe of ${version} does not work on the locks of the other. Install only one version ("npm ls @dlock/core" lists them). In Next.js, also add @dlock/core to serverExternalPackages.`;
+
+/** Throws `LockConfigError` if another version has created `locks`. A test double passes. */
+export function refuseOtherVersion(locks: Locks): void {
+  if (scopes.has(locks)) return;
+  const isOwner = (theirs: unknown) => theirs instanceof WeakMap && theirs.has(locks);
+  if (sharedByOtherVersions("scopes").some(isOwner)) refuseForeign("locks", locks, `the locks of version ${version}`);
+}
+
+/** Throws the error for a lock or a `Locks` that this version did not create. */
+export function refuseForeign(field: "lock" | "locks", value: unknown, accepted: string): never {
+  const mayBeOfOtherVersion = Symbol.asyncDispose in Object(value) && sharedByOtherVersions("scopes").length > 0;
+  if (!mayBeOfOtherVersion) throw new LockConfigError(field, value, accepted);
+  throw new LockConfigError({ field, value, accepted, message: `${field}: expected ${accepted}. ${explanation}` });
+}
