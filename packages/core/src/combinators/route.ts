@@ -5,7 +5,7 @@ import { checkText } from "../contract/text.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { checkProvider, combinedGuarantees } from "./combined-guarantees.js";
 import { PatternIndex } from "./pattern-index.js";
-import { RouteSpelling } from "./route-spelling.js";
+import { Notices } from "./notices.js";
 import { describeWrapper } from "./wrapper.js";
 
 export const maxRoutes = 100_000;
@@ -39,13 +39,11 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
   );
   const patterns = [...table.keys()];
   const index = new PatternIndex(patterns);
-  const spelling = new RouteSpelling(table);
   const all = [...new Set([...table.values(), ...(fallback ? [checkProvider("default", fallback)] : [])])];
   const memberFor = (key: string): LockProvider | undefined => table.get(index.mostSpecific(key) ?? "") ?? fallback;
   const lookUp = (key: string): LockProvider | undefined => memberFor(withoutMarkTag(withoutGateTag(key)));
   const find = (key: string): LockProvider => {
     const provider = lookUp(key);
-    spelling.check(key, provider);
     if (provider) return provider;
     throw new LockConfigError("key", key, `a key that fits one of the routes ${patterns.join(", ")}`, key);
   };
@@ -88,7 +86,7 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
       await Promise.all(all.map(async (provider) => provider.connect?.()));
     },
   };
-  spelling.notices.attachTo(provider, all);
+  new Notices().attachTo(provider, all);
   return describeWrapper(provider, { members: all, routes: { patterns, memberFor, requireMemberFor: find } });
 }
 

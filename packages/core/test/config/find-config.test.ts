@@ -171,13 +171,11 @@ test.skipIf(process.platform === "win32").each(Object.entries(unsafe))(
     const path = await makeUntrusted();
     const { received, refused, ran } = await runIn("packages/x");
     expect(ran).toBeUndefined();
-    expect(received).toEqual([["CONFIG_BEYOND", expect.any(String)]]);
+    expect(received).toEqual([]);
     expect(refused).toMatch(/^DLOCK_URL is not set; expected a URL/);
-    for (const shownText of [received[0]?.[1], refused]) {
-      const cure = curedByChmod.test(what) ? ` Prevent that with \`chmod go-w ${path}\`.` : "";
-      expect(shownText).toContain(`other users can modify ${path}.${cure} Set`);
-      expect(shownText).toContain(`DLOCK_CONFIG=${join(root, "dlock.config.mjs")}`);
-    }
+    const cure = curedByChmod.test(what) ? ` Prevent that with \`chmod go-w ${path}\`.` : "";
+    expect(refused).toContain(`other users can modify ${path}.${cure} Set`);
+    expect(refused).toContain(`DLOCK_CONFIG=${join(root, "dlock.config.mjs")}`);
   },
 );
 
@@ -205,10 +203,9 @@ test.skipIf(process.platform === "win32")("chmod is not advised for the user's f
 
 test("a system without POSIX permissions skips a file above the project, and does not blame other users", async () => {
   await writeFiles({ "dlock.config.mjs": modules.mjs, "app/package.json": "{}" });
-  const { received, refused, ran } = await runIn("app", {}, { first: "delete process.geteuid;" });
+  const { refused, ran } = await runIn("app", {}, { first: "delete process.geteuid;" });
   expect(ran).toBeUndefined();
   const why = "and dlock cannot check on this system who may modify it. Set DLOCK_CONFIG=";
-  expect(received).toEqual([["CONFIG_BEYOND", expect.stringContaining(why)]]);
   expect(refused).toContain(why);
 });
 
@@ -223,7 +220,7 @@ test.skipIf(process.platform === "win32")(
       );
     }
     await chmod(root, 0o777);
-    expect((await runIn("app")).received).toMatchObject([["CONFIG_BEYOND", expect.any(String)]]);
+    expect((await runIn("app")).refused).toContain("other users can modify");
   },
 );
 

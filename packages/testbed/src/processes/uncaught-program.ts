@@ -5,7 +5,7 @@ import { join } from "node:path";
 // process exits, and it also sees errors that the process's own handlers swallow.
 const folder = process.env["DLOCK_UNCAUGHT"];
 /** A busy machine causes the first two, and several examples kill a holder on purpose. */
-const expectedWarnings = new Set(["DLOCK_NO_ANSWER", "DLOCK_CONNECTIONS_TAKEN", "DLOCK_DEAD_HOLDER"]);
+const expectedWarnings = new Set(["DLOCK_NO_ANSWER", "DLOCK_CONNECTIONS_TAKEN"]);
 
 process.on("uncaughtExceptionMonitor", report);
 if (process.env["DLOCK_FAIL_ON_WARNING"] === "true") {

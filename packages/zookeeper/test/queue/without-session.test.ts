@@ -1,4 +1,3 @@
-import { hostname } from "node:os";
 import { createLocks } from "@dlock/core";
 import { isSelected, startZooKeeper } from "@dlock/testbed";
 import { name, until } from "@dlock/testbed/kit";
@@ -13,17 +12,13 @@ describe.runIf(isSelected("zookeeper"))("a node without a session", async () => 
   test("waiters get a warning that names the node, and forceRelease removes it", async () => {
     const key = name();
     const path = `/${key}/_c_731a020f-eb42-4a92-83a7-0bebde99a041-lock-0000000000`;
-    // The owner's process has exited, so no process has this id.
-    await zookeeper.tree.create(path, `${hostname()}:4194305`);
+    await zookeeper.tree.create(path, "copied");
     const { provider, notices } = open(zookeeper.url);
     const locks = await createLocks(provider, { on: { warning: (notice) => void notices.push(notice) } });
     onTestFinished(() => locks.close());
     const waiting = locks.acquire(key);
-    await until(() => notices.length === 2);
-    expect(notices).toMatchObject([
-      { code: "NODE_WITHOUT_SESSION", key, message: expect.stringContaining(path) },
-      { code: "DEAD_HOLDER", key, message: expect.stringContaining("free only after forceRelease") },
-    ]);
+    await until(() => notices.length === 1);
+    expect(notices).toMatchObject([{ code: "NODE_WITHOUT_SESSION", key, message: expect.stringContaining(path) }]);
     expect((await locks.inspect(key)).holders).toMatchObject([{ expiresIn: Number.POSITIVE_INFINITY }]);
     expect(await provider.forceRelease(key)).toBe(true);
     expect(await (await waiting).release()).toBe(true);

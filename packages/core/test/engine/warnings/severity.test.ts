@@ -1,5 +1,4 @@
 import { readFileSync } from "node:fs";
-import { hostname } from "node:os";
 import { createLocks, LockBackendError, type LockProvider } from "@dlock/core";
 import { Notices } from "@dlock/core/adapter";
 import { memoryProvider } from "@dlock/core/memory";
@@ -46,13 +45,6 @@ test("in a busy process, only an unreleased lock from acquire becomes more than 
   await using _ = await locks.acquire("unreleased");
   await expect(locks.acquire("unreleased", { ttl: 5_000, waitTimeout: 200_000 })).rejects.toThrow();
   expect(warnings).toEqual(["SELF_DEADLOCK info", "SELF_DEADLOCK warning"]);
-});
-
-test("the cooldown of an exited process is informational", async () => {
-  const { locks, warnings } = await open();
-  await (await locks.acquire("reindex", { owner: `${hostname()}:99999999` })).expireIn(6_000);
-  await locks.withLock("reindex", () => {});
-  expect(warnings).toEqual(["DEAD_HOLDER info"]);
 });
 
 test.each([
