@@ -1,13 +1,11 @@
 import { once } from "node:events";
+import { styleText } from "node:util";
 import { isLockError } from "@dlock/core";
 import { printable } from "@dlock/core/adapter";
 
-const colors = { red: 31, green: 32, yellow: 33 };
-
-/** Colors the text, unless stdout is not a color terminal or `NO_COLOR` is set. */
-export function colored(color: keyof typeof colors, text: string): string {
-  const useColor = process.stdout.isTTY && !process.env["NO_COLOR"] && process.env["TERM"] !== "dumb";
-  return useColor ? `\u001b[${colors[color]}m${text}\u001b[39m` : text;
+/** Colors the text if stdout is a color terminal. Before Node 22.8, `styleText` would color a pipe too. */
+export function colored(color: "red" | "green" | "yellow", text: string): string {
+  return process.stdout.isTTY ? styleText(color, text) : text;
 }
 
 /** True if a person reads the stream. Scripts depend on the format of all other output. */
