@@ -27,6 +27,7 @@ async function handOver() {
   const answered = new Promise<void>((resolve) => (answer = resolve));
   const database: Database = {
     location: "a test",
+    qualifiedName: String,
     isMissingTable: () => false,
     isForeignTable: () => false,
     close: async () => {},

@@ -13,6 +13,7 @@ function server(): { ahead: number; readonly attempts: number[]; readonly table:
   const one = (row: Reply["rows"][number]): Reply => ({ rows: [row], affected: 1 });
   const database: Database = {
     location: "a test",
+    qualifiedName: String,
     isMissingTable: () => false,
     isForeignTable: () => false,
     close: async () => {},

@@ -113,6 +113,10 @@ export class SqliteDatabase implements Database {
     return /no such table/.test(String(error));
   }
 
+  qualifiedName(table: string): string {
+    return `"${table}"`;
+  }
+
   isForeignTable(error: unknown): boolean {
     return /no such column|has no column named/.test(String(error));
   }

@@ -8,7 +8,7 @@ const locksPerScan = 512;
 
 /**
  * Makes the sweep of the token table delete the lock rows of the same keys. Returns a sweep that scans for the rows that
- * this misses, such as those that an earlier release left behind.
+ * this misses, such as those of a batch in which some key was in use.
  */
 export function sweepLockRows(tokens: TokenTable, statements: LockRowStatements): Sweep {
   const { table } = tokens.leases;
