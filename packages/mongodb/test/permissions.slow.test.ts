@@ -13,14 +13,15 @@ const urlAs = (user: string, secret = password): string => urlOf(`${user}:${enco
 
 await mongodb.client.db("admin").command({ createUser: "root", pwd: password, roles: ["root"] });
 const root = new MongoClient(`${urlAs("root")}?authSource=admin`);
+await root.db().collection("dlock").createIndex({ idleAt: 1 }, { expireAfterSeconds: 600 });
 afterAll(async () => {
   await root.close();
   await mongodb.stop();
 });
 
-async function createUser(actions: readonly string[]): Promise<string> {
+async function createUser(actions: readonly string[], collection = "dlock"): Promise<string> {
   const user = name();
-  const privileges = [{ resource: { db: "locks", collection: "dlock" }, actions }];
+  const privileges = [{ resource: { db: "locks", collection }, actions }];
   await root.db().command({ createRole: user, privileges, roles: [] });
   await root.db().command({ createUser: user, pwd: password, roles: [user] });
   return user;
@@ -47,29 +48,66 @@ test("a user who is denied the driver's default database is told to name one", a
 });
 
 test("a wrong password is not reported as a missing TTL index, and leaves nothing to undo", async () => {
-  const notices: ProviderNotice[] = [];
   const url = urlAs(await createUser(["find"]), "hunter3");
   for (const where of [{ url }, clientFor(url).client]) {
-    const provider = providerFor(where, { emit: (notice) => notices.push(notice) });
-    const attempt = provider.claim(requestFor("k")).tryAcquire(deadlineIn(10_000));
-    await expect(attempt).rejects.toMatchObject({ retryable: false, noEffect: true });
+    const provider = providerFor(where);
+    for (const key of ["first", "second"]) {
+      const attempt = provider.claim(requestFor(key)).tryAcquire(deadlineIn(10_000));
+      await expect(attempt).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: false, noEffect: true });
+    }
   }
-  expect(notices).toEqual([]);
 });
 
-test("find, insert and update are enough, and the missing TTL index is reported once", async () => {
+/** Returns a new collection, and a provider that has only the minimum actions on it. */
+async function withMinimumRole() {
+  const documents = root.db().collection(name());
+  const collection = documents.collectionName;
+  const url = urlAs(await createUser(["find", "insert", "update"], collection));
+  const command = `db.getCollection("${collection}").createIndex({ idleAt: 1 }, { expireAfterSeconds: 600 })`;
+  const refusal = { code: "LOCK_CONFIG", message: expect.stringContaining(command) };
+  return { documents, provider: providerFor({ url }, { collection }), refusal };
+}
+
+test.each([1, -1])("find, insert and update are enough with the index { idleAt: %d }", async (idleAt) => {
+  const { documents, provider } = await withMinimumRole();
+  await documents.createIndex({ idleAt }, { expireAfterSeconds: 60 });
   const notices: ProviderNotice[] = [];
-  const url = urlAs(await createUser(["find", "insert", "update"]));
-  const provider = providerFor({ url });
-  const locks = await locksFor(provider);
-  locks.on("warning", (notice) => notice.code === "NO_TTL_INDEX" && notices.push(notice));
+  const locks = await locksFor(provider, { connect: true, on: { warning: (notice) => void notices.push(notice) } });
   await locks.withLock("a", (lock) => lock.extend());
-  await expect
-    .poll(() => notices)
-    .toMatchObject([{ code: "NO_TTL_INDEX", message: expect.stringMatching(/createIndex/) }]);
   await locks.withLock("b", () => locks.inspect("b"));
+  expect(notices).toEqual([]);
   expect(await provider.diagnose()).toMatchObject([{ level: "ok" }, { check: "ttl-index", level: "warn" }]);
-  expect(notices).toHaveLength(1);
+});
+
+test.each(["does not exist", "is empty", "has a document"])(
+  "connect rejects without the TTL index if the collection %s",
+  async (state) => {
+    const { documents, provider, refusal } = await withMinimumRole();
+    if (state === "is empty") await root.db().createCollection(documents.collectionName);
+    if (state === "has a document") await documents.insertOne({});
+    await expect(provider.connect()).rejects.toMatchObject(refusal);
+  },
+);
+
+test("without the TTL index a held lock goes on, and new locks are refused until the index exists", async () => {
+  const { documents, provider, refusal } = await withMinimumRole();
+  const locks = await locksFor(provider);
+  const held = await locks.acquire("held");
+  await expect.poll(() => locks.withLock("held too", () => {}).catch((error: unknown) => error)).toMatchObject(refusal);
+  const count = await documents.countDocuments();
+  await expect(locks.acquire("new")).rejects.toMatchObject(refusal);
+  expect(await documents.countDocuments()).toBe(count);
+  await held.extend();
+  expect(await held.release()).toBe(true);
+
+  await documents.createIndex({ idleAt: 1 }, { expireAfterSeconds: 600 });
+  expect(await locks.withLock("new", () => "done")).toBe("done");
+});
+
+test("a user who may not read is not told that the index is missing", async () => {
+  const provider = providerFor({ url: urlAs(await createUser(["insert", "update"])) });
+  const locks = await locksFor(provider);
+  for (const key of ["first", "second"]) await expect(locks.acquire(key)).rejects.toThrow(/denied access/);
 });
 
 test("a password function is called again after a rejected login, and no call fails", async () => {

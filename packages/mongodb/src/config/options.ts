@@ -12,7 +12,6 @@ export interface MongoDBOptions {
 /** The options with their defaults. */
 export interface Settings {
   readonly collection: string;
-  readonly emit: ProviderContext["emit"] | undefined;
 }
 
 /** MongoDB limits `database.collection` to 255 bytes, of which the database name can take up to 63. */
@@ -28,5 +27,5 @@ export function readOptions(options: MongoDBOptions): Settings {
     throw new LockConfigError("collection", collection, accepted);
   }
   if (emit !== undefined && typeof emit !== "function") throw new LockConfigError("emit", emit, "a function");
-  return { collection, emit };
+  return { collection };
 }

@@ -3,7 +3,7 @@ import type { IndexDescriptionInfo } from "mongodb";
 import type { Connection } from "../client/connection.js";
 import { type Hello, isRouter } from "../client/deployment.js";
 import { serverCode, unauthorized } from "../client/lock-error.js";
-import { retentionSeconds } from "./ttl-index.js";
+import { createIndexCommand } from "./ttl-index.js";
 
 interface IndexList {
   readonly cursor: { readonly firstBatch: readonly IndexDescriptionInfo[] };
@@ -35,7 +35,7 @@ function replicationFinding(hello: Hello): Finding {
 async function indexFinding(connection: Connection): Promise<Finding> {
   const { collection } = connection;
   const finding = (level: Finding["level"], message: string): Finding => ({ check: "ttl-index", level, message });
-  const remedy = `db.getCollection(${JSON.stringify(collection)}).createIndex({ idleAt: 1 }, { expireAfterSeconds: ${retentionSeconds} })`;
+  const remedy = createIndexCommand(collection);
   let indexes: readonly IndexDescriptionInfo[];
   try {
     const reply = await connection.command<IndexList>({ listIndexes: collection });

@@ -17,7 +17,10 @@ export interface MongoDBProvider extends LockProvider {
   evict(key: string, fencingToken: FencingToken): Promise<void>;
   /** Checks the replication and the TTL index, for `dlock doctor`. Changes nothing. */
   diagnose(): Promise<readonly Finding[]>;
-  /** Resolves when the server is supported and the user may read the collection. */
+  /**
+   * Resolves when the server is supported and the user may read the collection. Creates the TTL index, and rejects with
+   * `LockConfigError` if it is missing and cannot be created.
+   */
   connect(): Promise<void>;
   /** Closes the client that was opened for a URL, and leaves the application's client open. Never rejects. */
   close(): Promise<void>;

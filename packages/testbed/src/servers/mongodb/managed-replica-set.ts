@@ -118,6 +118,8 @@ export class ManagedReplicaSet {
     const privileges = [{ resource: { db: "locks", collection: "dlock" }, actions: ["find", "insert", "update"] }];
     await this.#command(first, { createRole: "dlock", privileges, roles: [] }, "locks");
     await this.#command(first, { createUser: "app", pwd: "secret", roles: ["dlock"] }, "locks");
+    const indexes = [{ name: "idleAt_1", key: { idleAt: 1 }, expireAfterSeconds: 600 }];
+    await this.#command(first, { createIndexes: "dlock", indexes }, "locks");
   }
 
   async #startMember(): Promise<StartedMongoDB> {
