@@ -53,7 +53,8 @@ describe("a single-file bundle takes a lock", () => {
     test.runIf(isSelected(name) && (name === "postgres" || !isShortRun))(`on ${name}`, async () => {
       const server = await open();
       onTestFinished(() => server.stop());
-      for (const each of bundles) expect([each, await run(`any-backend-${each}`, server.url)]).toEqual([each, "sold"]);
+      const url = name === "zookeeper" ? `${server.url}/locks` : server.url;
+      for (const each of bundles) expect([each, await run(`any-backend-${each}`, url)]).toEqual([each, "sold"]);
     });
   }
 

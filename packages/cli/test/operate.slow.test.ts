@@ -29,7 +29,7 @@ const backends = [
   ["Redis", isSelected("redis"), async () => (await stopAfterTest(openRedis())).url],
   ["PostgreSQL", isSelected("postgres"), async () => (await stopAfterTest(openPostgres())).url],
   ["MongoDB", isSelected("mongodb"), async () => (await stopAfterTest(openMongoDB())).url],
-  ["ZooKeeper", isSelected("zookeeper"), async () => (await stopAfterTest(openZooKeeper())).url],
+  ["ZooKeeper", isSelected("zookeeper"), async () => `${(await stopAfterTest(openZooKeeper())).url}/operate`],
 ] as const;
 
 test.for(backends.filter(([, isRun]) => isRun))(

@@ -39,7 +39,7 @@ async function urlOf(backend: keyof typeof servers | "sqlite" | "memory"): Promi
   }
   const server = await servers[backend]();
   onTestFinished(() => server.stop());
-  return server.url;
+  return backend === "zookeeper" ? `${server.url}/locks` : server.url;
 }
 
 // A busy machine never excuses a task too many, so this is not rerun.

@@ -13,7 +13,7 @@ afterAll(() => Promise.all(servers.map((server) => server.stop())));
 const entries = servers.flatMap(({ url }) =>
   /^(?:postgres|mariadb):/.test(url)
     ? ["version", "for-update", "advisory"].map((strategy) => ({ url, strategy }))
-    : [{ url }],
+    : [{ url: url.startsWith("zookeeper:") ? `${url}/locks` : url }],
 );
 
 /** Blocks the event loop like a long computation, but leaves the CPU to the servers. */

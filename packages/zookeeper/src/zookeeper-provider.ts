@@ -15,7 +15,7 @@ import { parseUrl } from "./config/url.js";
 
 /** The ensemble to connect to. */
 export interface ZooKeeperServer extends Password {
-  /** `zookeeper://[user:password@]host[:port],…[/chroot]`; `zk:` means the same. The default port is 2181. */
+  /** `zookeeper://[user:password@]host[:port],…/chroot`; `zk:` means the same. The default port is 2181. */
   readonly url: string;
   /** Options for `node:tls`, such as `ca`, `cert` and `key`. By default, TLS is used only if the URL has `tls=true`. */
   readonly tls?: object | undefined;
@@ -57,8 +57,8 @@ export interface ZooKeeperProvider extends LockProvider {
  * if the URL, the client or an option is invalid.
  *
  * If you pass a client from node-zookeeper-client, dlock only reads its servers, chroot, session timeout and
- * credentials. It never uses the client's session, and never connects or closes the client. Set `chroot` to keep the
- * locks apart from your own nodes: `zookeeperProvider(client, { chroot: "/locks" })`.
+ * credentials. It never uses the client's session, and never connects or closes the client. It needs `chroot`, which keeps
+ * the locks apart from your own nodes: `zookeeperProvider(client, { chroot: "/locks" })`.
  *
  * @example
  * ```ts

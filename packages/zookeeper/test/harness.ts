@@ -53,7 +53,7 @@ function aliasesOf(url: string, options?: ZooKeeperOptions): readonly Alias[] {
 }
 
 export function peerOf(url: string, options?: ZooKeeperOptions) {
-  const provider = zookeeperProvider({ url }, { sessionTimeout, tickTime, emit() {}, ...options });
+  const provider = zookeeperProvider({ url }, { chroot: "/", sessionTimeout, tickTime, emit() {}, ...options });
   return { provider, close: () => provider.close() };
 }
 

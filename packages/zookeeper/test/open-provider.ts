@@ -8,11 +8,10 @@ import type { ZooKeeperClaim } from "../src/lock/zookeeper-claim.js";
 export function opener(onClose: (close: () => Promise<void>) => void) {
   return (url: string, options: ZooKeeperOptions = {}) => {
     const notices: ProviderNotice[] = [];
-    const emit = (notice: ProviderNotice): void => {
-      // Most tests lock at the root of their own server. chroot.slow.test.ts covers the warning about that.
-      if (notice.code !== "NO_CHROOT") notices.push(notice);
-    };
-    const provider = zookeeperProvider({ url }, { emit, sessionTimeout: 4_000, tickTime: 100, ...options });
+    const emit = (notice: ProviderNotice): void => void notices.push(notice);
+    // Most tests lock at the root of their own server, which the URL of the testbed does not name.
+    const defaults = { chroot: "/", sessionTimeout: 4_000, tickTime: 100 };
+    const provider = zookeeperProvider({ url }, { emit, ...defaults, ...options });
     onClose(() => provider.close());
     const claim = (key: string, request?: Partial<ClaimRequest>) =>
       provider.claim(requestFor(key, request)) as Pick<ZooKeeperClaim, keyof ZooKeeperClaim>;

@@ -5,7 +5,7 @@ import { zookeeperProvider } from "@dlock/zookeeper";
 import { expect, onTestFinished, test } from "vitest";
 
 test("the locks receive the warnings of zookeeperProvider", async () => {
-  const provider = zookeeperProvider({ url: (await openZooKeeper()).url });
+  const provider = zookeeperProvider({ url: `${(await openZooKeeper()).url}/locks` });
   onTestFinished(() => provider.close());
   const codes: string[] = [];
   await using locks = await createLocks(provider, { on: { warning: ({ code }) => codes.push(code) } });

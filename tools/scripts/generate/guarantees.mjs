@@ -9,7 +9,7 @@ const known = [
   { name: "redis+sentinel", url: "redis+sentinel://localhost/main" },
   { name: "redis+cluster", url: "redis+cluster://localhost" },
   { name: "redis+quorum", url: "redis+quorum://a,b,c" },
-  { name: "zookeeper", url: "zookeeper://localhost" },
+  { name: "zookeeper", url: "zookeeper://localhost/locks" },
   ...sql("postgres", "advisory"),
   ...sql("postgres", "for-update"),
   ...sql("postgres", "version"),
@@ -29,7 +29,7 @@ function sql(database, strategy) {
 const variants = [
   { name: "redis with `order=none`", url: "redis://localhost?order=none" },
   { name: "redis with a Redisson layout", url: "redis://localhost?layout=redisson" },
-  { name: "zookeeper with `order=none`", url: "zookeeper://localhost?order=none" },
+  { name: "zookeeper with `order=none`", url: "zookeeper://localhost/locks?order=none" },
   { name: "SQL (`version`) with `queue=false`", url: "postgres://localhost/db?queue=false" },
   { name: "a migration (if both of its backends have the feature)", migrate: { from: "memory:old", to: "memory:new" } },
 ];

@@ -12,7 +12,7 @@ const backends = [
   { title: "PostgreSQL", url: "postgres://host/database", options: ["postgres", "postgresUrl"] },
   { title: "MySQL and MariaDB", url: "mysql://host/database", options: ["mysql", "mysqlUrl"] },
   { title: "SQLite", url: "sqlite:./locks.db", options: ["sqlite"] },
-  { title: "ZooKeeper", url: "zookeeper://host", options: ["zookeeper"] },
+  { title: "ZooKeeper", url: "zookeeper://host/locks", options: ["zookeeper"] },
   { title: "MongoDB", url: "mongodb://host/database", options: ["mongodb"] },
 ];
 

@@ -10,7 +10,7 @@ import { expect, onTestFinished, test } from "vitest";
 const here = fileURLToPath(new URL("../..", import.meta.url));
 const program = `
 import { createLocks } from "@dlock/core";
-for (const url of ["redis://h", "postgres://h/d", "mysql://h/d", "sqlite:locks.db", "zookeeper://h"])
+for (const url of ["redis://h", "postgres://h/d", "mysql://h/d", "sqlite:locks.db", "zookeeper://h/app"])
   await createLocks(url).catch(({ message }) => console.log(message));`;
 
 test("without its adapter, a URL is refused with the entry point that a bundle needs", async () => {

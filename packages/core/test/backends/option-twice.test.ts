@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 test.each([
   ["redis://h?order=none", { order: "fifo" }],
   ["redis+quorum://a,b,c?memberTimeout=5", { memberTimeout: 50 }],
-  ["zookeeper://h?order=none&tickTime=100", { order: "fifo", tickTime: 100 }],
+  ["zookeeper://h/app?order=none&tickTime=100", { order: "fifo", tickTime: 100 }],
   ["postgres://h/d?strategy=version", { strategy: "advisory" }],
 ])(
   "an option that is set both in the URL %s and in the entry has the value of the entry, and warns",

@@ -12,7 +12,7 @@ test.each([
   `redis+quorum://${closed},${closed}0,${closed}1`,
   `postgres://${closed}/app`,
   `mysql://${closed}/app`,
-  `zookeeper://${closed}`,
+  `zookeeper://${closed}/app`,
 ])("a waiter on %s gets a warning with the cause long before the call fails", async (url) => {
   const warnings: { readonly code: string; readonly message: string }[] = [];
   const locks = await createLocks(url, { on: { warning: (notice) => void warnings.push(notice) } });

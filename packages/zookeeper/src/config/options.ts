@@ -9,7 +9,7 @@ export interface ZooKeeperOptions {
   /**
    * A path that holds only locks, below the chroot of the client or the URL. With a client for `host/app`,
    * `chroot: "/locks"` puts them under `/app/locks`, and `"/"` confirms that `/app` holds nothing else. Processes with
-   * different paths do not exclude each other. Default: the chroot of the client or the URL.
+   * different paths do not exclude each other. Required with a client. Default: the path of the URL.
    */
   readonly chroot?: string | undefined;
   /**

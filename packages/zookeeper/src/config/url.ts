@@ -13,14 +13,14 @@ import { isForbiddenInName } from "../client/protocol/name-characters.js";
 import type { Credentials } from "../client/transport/credentials.js";
 import type { Server } from "../client/transport/server.js";
 
-const accepted = "zookeeper://[user:password@]host[:port],…[/chroot]";
+const accepted = "zookeeper://[user:password@]host[:port],…/chroot";
 const defaultPort = 2_181;
 
 /** The servers, the chroot and the connection settings from a URL. */
 export interface EnsembleAddress {
   readonly servers: readonly Server[];
-  /** The path under which dlock creates all its nodes, or `""` for the root. */
-  readonly chroot: string;
+  /** The path under which dlock creates all its nodes, or `""` for the root. Undefined if the URL has no path. */
+  readonly chroot: string | undefined;
   readonly auth: readonly Credentials[];
   /** Options for `node:tls`. Without them, the connection is unencrypted. */
   readonly tls: ConnectionOptions | undefined;
@@ -52,7 +52,7 @@ export function parseUrl({ tls, ...entry }: ServerEntry): {
   const { tls: wantsTls, ...options } = query;
   const address = {
     servers,
-    chroot: chrootOf(url, path),
+    chroot: path === "" ? undefined : chrootOf(url, path),
     auth,
     tls: requestedTls(url, wantsTls, tls),
   };

@@ -153,8 +153,6 @@ export class Acquisition {
 
   #bindToSession(session: Session): void {
     this.#state.bindToSession(session, this.#node);
-    const { warning } = this.#deployment.chroot;
-    if (warning !== undefined) this.#deployment.notice("NO_CHROOT", warning);
     const { key, ttl } = this.#request;
     if (ttl >= session.timeoutMs) return;
     const message = `a crashed holder keeps its locks for the session timeout of ${session.timeoutMs} ms, not for the ttl of ${ttl} ms`;

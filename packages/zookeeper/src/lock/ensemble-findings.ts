@@ -1,15 +1,14 @@
 import type { Finding, LockStatus } from "@dlock/core";
-import type { Chroot } from "../config/chroot.js";
 import type { EnsembleAddress } from "../config/url.js";
 import { requestStatus } from "../client/transport/server-probe.js";
 
 /**
- * Reports each server's version and mode, a missing chroot, and each lock that is held by a non-ephemeral node and so
+ * Reports each server's version and mode, locks at the root, and each lock that is held by a non-ephemeral node and so
  * never expires.
  */
 export async function diagnoseEnsemble(
   { servers, tls }: EnsembleAddress,
-  { warning }: Chroot,
+  chroot: string,
   locks: AsyncIterable<LockStatus>,
 ): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
@@ -26,7 +25,11 @@ export async function diagnoseEnsemble(
         : { check: "version", level: "ok", message: `${name}: ZooKeeper ${version}, ${mode}` },
     );
   }
-  if (warning !== undefined) findings.push({ check: "configuration", level: "warn", message: warning });
+  if (chroot === "") {
+    const message =
+      "at the root, every key stays in the server's memory until it restarts. Move the locks to a path such as /locks with migrate";
+    findings.push({ check: "configuration", level: "warn", message });
+  }
   for await (const { key, holders } of locks) {
     if (!holders.some(({ expiresIn }) => expiresIn === Number.POSITIVE_INFINITY)) continue;
     const message = `"${key}" is held by a node without a session, so the lock never expires. Release it by force`;

@@ -4,7 +4,7 @@ import { zookeeperProvider } from "@dlock/zookeeper";
 export function open(url, sessionTimeout, tickTime) {
   const provider = zookeeperProvider(
     { url },
-    { sessionTimeout: Number(sessionTimeout), tickTime: Number(tickTime), emit() {} },
+    { chroot: "/", sessionTimeout: Number(sessionTimeout), tickTime: Number(tickTime), emit() {} },
   );
   return { provider, close: () => provider.close() };
 }

@@ -34,7 +34,7 @@ describe.runIf(isSelected("zookeeper"))("releasing and closing", async () => {
   test("a refused attempt leaves nothing behind, even without a release", async () => {
     const key = name();
     await acquireClaim(open(zookeeper.url).claim(key));
-    const provider = providerOfSource({ url: zookeeper.url });
+    const provider = providerOfSource({ url: `${zookeeper.url}/` });
     onTestFinished(() => provider.close());
     await provider.connect();
     let listeners = 0;
@@ -55,7 +55,7 @@ describe.runIf(isSelected("zookeeper"))("releasing and closing", async () => {
   });
 
   test("a failed release is retried", async () => {
-    const provider = providerOfSource({ url: zookeeper.url });
+    const provider = providerOfSource({ url: `${zookeeper.url}/` });
     onTestFinished(() => provider.close());
     const key = name();
     const request = { id: "a", owner: "b", ttl: 30_000, mode: "exclusive", limit: 1, join: true, key } as const;
@@ -76,7 +76,7 @@ test("close does not wait for an unresponsive server", async () => {
   onTestFinished(() => void server.close());
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as AddressInfo;
-  const provider = zookeeperProvider({ url: `zookeeper://127.0.0.1:${port}` });
+  const provider = zookeeperProvider({ url: `zookeeper://127.0.0.1:${port}/locks` });
   const connecting = expect(provider.connect()).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: false });
   await until(() => sockets.length > 0);
   assertFasterThan(await took(provider.close()), 1_000);

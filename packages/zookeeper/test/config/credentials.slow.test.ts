@@ -74,16 +74,16 @@ describe.runIf(isSelected("zookeeper"))("a server that starts to require a user 
     const [open, strict] = await Promise.all([startZooKeeper(), startZooKeeper(digestOnly)]);
     onTestFinished(() => Promise.all([open.stop(), strict.stop()]).then(() => {}));
     // A server rejects clients that have seen a later transaction than it has.
-    await using others = await createLocks(strict.url.replace("//", "//me:pw@"));
+    await using others = await createLocks(`${strict.url.replace("//", "//me:pw@")}/app`);
     for (let n = 0; n < 20; n++) await others.withLock(name(), () => undefined);
     await others.close();
     const forwarder = await forwardTo(open.port);
-    const locks = await createLocks({ url: `zookeeper://127.0.0.1:${forwarder.port}`, sessionTimeout: 4_000 });
+    const locks = await createLocks({ url: `zookeeper://127.0.0.1:${forwarder.port}/app`, sessionTimeout: 4_000 });
     onTestFinished(() => locks.close());
     const reported: string[] = [];
     locks.on("backendFailed", ({ error }) => void reported.push(String(error)));
     const key = name();
-    const elsewhere = await createLocks(open.url);
+    const elsewhere = await createLocks(`${open.url}/app`);
     onTestFinished(() => elsewhere.close());
     const holder = await elsewhere.acquire(key);
     const waiting = locks.acquire(key, { backendTimeout: 60_000 });

@@ -35,8 +35,8 @@ describe("a URL", () => {
     });
   });
 
-  test("a URL needs only a host, with either scheme", () => {
-    for (const url of ["zookeeper://h", "zk://h", "ZK://h/", "zk://h?"]) {
+  test("a URL needs only a host and a path, with either scheme", () => {
+    for (const url of ["zookeeper://h/", "zk://h/", "ZK://h/", "zk://h/?"]) {
       expect(parseUrl({ url }).address).toEqual({
         servers: [{ host: "h", port: 2181 }],
         chroot: "",
@@ -98,9 +98,9 @@ describe("a URL", () => {
 
 describe("options", () => {
   test("options can be set in the query or in the entry, and the entry takes precedence", () => {
-    const url = "zk://h?order=none&sessionTimeout=5000&tickTime=100";
+    const url = "zk://h/app?order=none&sessionTimeout=5000&tickTime=100";
     expect(createProvider({ url }, context).guarantees.order).toBe("none");
-    expect(createProvider({ url: "zk://h", order: "none" }, context).guarantees.order).toBe("none");
+    expect(createProvider({ url: "zk://h/app", order: "none" }, context).guarantees.order).toBe("none");
     expect(createProvider({ url, order: "fifo" }, context).guarantees.order).toBe("fifo");
     expect(refusal(() => createProvider({ url: "zk://h?order=none&order=none" }, context)).value).toBe("order");
   });
@@ -181,12 +181,12 @@ describe("options", () => {
 
   test("acl: creator requires credentials", () => {
     expect(refusal(() => createProvider({ url: "zk://h", acl: "creator" }, context)).field).toBe("acl");
-    createProvider({ url: "zk://user:password@h", acl: "creator" }, context);
+    createProvider({ url: "zk://user:password@h/app", acl: "creator" }, context);
   });
 
   test("without a queue, shared holds and semaphores are refused", () => {
     const request = { key: "a", id: "b", owner: "c", ttl: 10, mode: "exclusive", limit: 1, join: true } as const;
-    const provider = createProvider({ url: "zk://h", order: "none" }, context);
+    const provider = createProvider({ url: "zk://h/app", order: "none" }, context);
     expect(provider.guarantees.modes).toEqual(["exclusive"]);
     expect(provider.claim(request).downgrade).toBeUndefined();
     expect(refusal(() => provider.claim({ ...request, mode: "shared" })).field).toBe("mode");
@@ -195,7 +195,7 @@ describe("options", () => {
 });
 
 test("an unreachable server makes the first call and connect fail", async () => {
-  const url = "zookeeper://127.0.0.1:1";
+  const url = "zookeeper://127.0.0.1:1/app";
   await using locks = await createLocks(url);
   await expect(locks.tryAcquire("a")).rejects.toMatchObject({ code: "LOCK_BACKEND", retryable: true });
   await locks.close();

@@ -106,7 +106,7 @@ describe.runIf(isSelected("zookeeper"))("password rotation", () => {
   });
 
   test("an unreadable password fails immediately with the matching error type", async () => {
-    const url = zookeeper.url.replace("//", "//me@");
+    const url = `${zookeeper.url.replace("//", "//me@")}/locks`;
     const none = await createLocks({ url, passwordFile: await newFile() });
     onTestFinished(() => none.close());
     await expect(none.acquire("key")).rejects.toThrow(LockConfigError);

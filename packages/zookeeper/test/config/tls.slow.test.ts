@@ -19,6 +19,11 @@ interface Secured extends TlsPort {
   readonly zookeeper: StartedZooKeeper;
 }
 
+/** Selects the root, unless the URL has a path. */
+function withPath(where: ZooKeeperServer): ZooKeeperServer {
+  return { ...where, url: where.url.replace(/^zookeeper:\/\/[^/?]*(?=\?|$)/, "$&/") };
+}
+
 // Vitest fails the run on any unhandled error, so the tests need not check for those.
 describe.runIf(isSelected("zookeeper"))("over TLS", () => {
   let authority: CertificateAuthority;
@@ -41,7 +46,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
   }
 
   async function locksAt(where: ZooKeeperServer, more: object = {}): Promise<Locks> {
-    const locks = await createLocks({ sessionTimeout: 4_000, ...where, ...more });
+    const locks = await createLocks({ sessionTimeout: 4_000, ...withPath(where), ...more });
     onTestFinished(() => locks.close());
     return locks;
   }
@@ -72,7 +77,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
       tokens.push(await locks.withLock(key, async ({ fencingToken }) => fencingToken));
     }
     expect(tokens).toEqual(tokens.toSorted((a, b) => Number(a - b)));
-    await using locks = await createLocks(zookeeperProvider({ url: address, tls }, { sessionTimeout: 4_000 }));
+    await using locks = await createLocks(zookeeperProvider({ url: `${address}/`, tls }, { sessionTimeout: 4_000 }));
     expect(await locks.withLock(key, async () => "works")).toBe("works");
     await locks.close();
     expect((await right.zookeeper.say("cons")).match(/queued/g)?.length ?? 0).toBeLessThan(10);
@@ -242,7 +247,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
         () => locks.acquire("key"),
         () => locks.tryAcquire("key"),
         () => locks.inspect("key"),
-        async () => createLocks({ ...place }, { connect: true }),
+        async () => createLocks({ ...withPath(place) }, { connect: true }),
       ];
       for (const call of calls) {
         const outcome = call();
@@ -264,7 +269,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
         const where = { url: `zookeeper://127.0.0.1:${forwarder.port}`, tls: { ca: authority.ca } };
         const locks = await locksAt(where);
         const outcome: Promise<unknown> =
-          call === "connect" ? createLocks(where, { connect: true }) : locks[call](name());
+          call === "connect" ? createLocks({ ...withPath(where) }, { connect: true }) : locks[call](name());
         let over = false;
         outcome.catch(() => {}).finally(() => (over = true));
         await until(() => forwarder.refused >= 3);
@@ -346,7 +351,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
   test("closing during a handshake does not crash the process", async () => {
     for (const port of [right.port, expired.port, demanding.port, right.zookeeper.port]) {
       for (const ms of [0, 1, 2, 4, 8, 16, 32]) {
-        const locks = await createLocks({ url: `zookeeper://127.0.0.1:${port}`, tls: { ca: authority.ca } });
+        const locks = await createLocks({ url: `zookeeper://127.0.0.1:${port}/`, tls: { ca: authority.ca } });
         const outcome = locks.tryAcquire("key").catch((error: unknown) => error);
         await sleep(ms);
         assertFasterThan(await took(locks.close()), 2_000);
@@ -375,7 +380,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
         });
       });
       await using locks = await createLocks(
-        { url: `zookeeper://127.0.0.1:${await listening(peer)}`, tls: { ca: authority.ca } },
+        { url: `zookeeper://127.0.0.1:${await listening(peer)}/`, tls: { ca: authority.ca } },
         { backendTimeout: 300 },
       );
       await expect(locks.tryAcquire("key")).rejects.toMatchObject({

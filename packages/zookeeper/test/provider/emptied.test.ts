@@ -9,7 +9,7 @@ test("after a server lost its data, an existing client can lock again as soon as
   onTestFinished(() => zookeeper.stop());
   const link = await zookeeper.link();
   const locksOf = async (): Promise<Locks> => {
-    const locks = await createLocks(`${link.url}?sessionTimeout=20000`, { backendTimeout: 60_000 });
+    const locks = await createLocks(`${link.url}/?sessionTimeout=20000`, { backendTimeout: 60_000 });
     onTestFinished(() => locks.close());
     return locks;
   };

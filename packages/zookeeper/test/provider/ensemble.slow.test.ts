@@ -76,7 +76,7 @@ describe.runIf(isSelected("zookeeper"))("an ensemble of three", async () => {
     const [left, ...others] = ensemble.nodes;
     for (const node of others) await node.server.kill();
     onTestFinished(async () => void (await Promise.all(others.map((node) => node.server.restart({ keepData: true })))));
-    const locks = await createLocks(left?.url, { backendTimeout: 5_000 });
+    const locks = await createLocks(`${left?.url}/locks`, { backendTimeout: 5_000 });
     onTestFinished(() => locks.close());
     await expect(locks.acquire(name())).rejects.toMatchObject({
       code: "LOCK_BACKEND",

@@ -11,7 +11,7 @@ import { opener } from "../open-provider.js";
 const open = opener((close) => onTestFinished(close));
 
 function providerOf(client: Client, options?: ZooKeeperOptions): ReturnType<typeof zookeeperProvider> {
-  const provider = zookeeperProvider(client, options);
+  const provider = zookeeperProvider(client, { chroot: "/", ...options });
   onTestFinished(() => provider.close());
   return provider;
 }
@@ -49,7 +49,7 @@ describe.runIf(isSelected("zookeeper"))("a provider from a node-zookeeper-client
     [{ sessionTimeout: 9_000 }, 9_000],
   ])("with the options %o has a session timeout of %i", async (options, expected) => {
     const client = driver.createClient(`${address}/${name()}`, { sessionTimeout: 7_000 });
-    const claim = providerOf(client, options).claim(requestFor("key"));
+    const claim = providerOf(client, { chroot: "/", ...options }).claim(requestFor("key"));
     await acquireClaim(claim);
     expect(claim.ttl).toBe(expected);
   });
@@ -73,7 +73,7 @@ describe.runIf(isSelected("zookeeper"))("the conformance tests", async () => {
 
   function peerAt(url: string) {
     const client = driver.createClient(new URL(url).host, { sessionTimeout });
-    const provider = zookeeperProvider(client, { tickTime });
+    const provider = zookeeperProvider(client, { chroot: "/", tickTime });
     return { provider, close: () => provider.close() };
   }
 

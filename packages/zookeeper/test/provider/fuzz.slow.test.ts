@@ -9,8 +9,8 @@ test("whatever ZooKeeper replies, every call settles and no grant is wrong", { t
   await fuzz({
     name: "zookeeper",
     server: { host: "127.0.0.1", port: zookeeper.port },
-    open: (port) => zookeeperProvider({ url: `zookeeper://127.0.0.1:${port}` }, { sessionTimeout: 1_000 }),
-    openSound: () => zookeeperProvider({ url: zookeeper.url }, { sessionTimeout: 1_000 }),
+    open: (port) => zookeeperProvider({ url: `zookeeper://127.0.0.1:${port}/` }, { sessionTimeout: 1_000 }),
+    openSound: () => zookeeperProvider({ url: `${zookeeper.url}/` }, { sessionTimeout: 1_000 }),
     connections: 2,
     ttl: 1_000,
   });

@@ -8,7 +8,7 @@ describe.runIf(isSelected("zookeeper"))("on one server", async () => {
   afterAll(() => zookeeper.stop());
 
   test("readers, writers and permits match the model under random schedules", async () => {
-    const { url } = zookeeper;
+    const url = `${zookeeper.url}/`;
     const providers = [zookeeperProvider({ url }), zookeeperProvider({ url }, { curator: "read-write" })] as const;
     await modelCheck({ providers });
     await Promise.all(providers.map((provider) => provider.close()));

@@ -11,7 +11,7 @@ describe.runIf(isSelected("zookeeper"))("after a restore from a backup", () => {
   });
 
   async function locksOf(): Promise<Locks> {
-    const locks = await createLocks(`${zookeeper.url}?sessionTimeout=20000`);
+    const locks = await createLocks(`${zookeeper.url}/?sessionTimeout=20000`);
     onTestFinished(() => locks.close());
     return locks;
   }

@@ -11,7 +11,7 @@ describe.runIf(isSelected("zookeeper"))("the requests for a free key", async () 
 
   /** Opens a provider whose last key was new. It comes from the source, so that a spy sees its requests. */
   async function open() {
-    const provider = zookeeperProvider({ url: zookeeper.url }, { emit() {}, sessionTimeout: 30_000 });
+    const provider = zookeeperProvider({ url: `${zookeeper.url}/` }, { emit() {}, sessionTimeout: 30_000 });
     onTestFinished(() => provider.close());
     const lock = (key: string) => acquireClaim(provider.claim(requestFor(key, { mode: "shared" })));
     await lock(name());

@@ -86,7 +86,7 @@ describe.runIf(isSelected("zookeeper"))("the queue", async () => {
     "a woken waiter sends $checks checks to the leader if its session is proven for $provenShare of its timeout, $ageMs ms after a write",
     async ({ provenShare, ageMs, checks }) => {
       // The provider comes from the sources, because the build has a `Session` class of its own.
-      const provider = zookeeperProvider({ url: zookeeper.url }, { sessionTimeout: 30_000 });
+      const provider = zookeeperProvider({ url: `${zookeeper.url}/` }, { sessionTimeout: 30_000 });
       onTestFinished(() => provider.close());
       const claim = (key: string) => provider.claim(requestFor(key));
       const key = name();

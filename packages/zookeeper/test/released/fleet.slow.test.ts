@@ -17,7 +17,7 @@ describe.runIf(isSelected("zookeeper"))("a fleet of two versions", async () => {
     async function fleet(oldIsFirst: boolean): Promise<Locks[]> {
       const core = old?.("@dlock/core") as { createLocks: typeof createLocks };
       const versions = oldIsFirst ? [core.createLocks, createLocks] : [createLocks, core.createLocks];
-      const all = await Promise.all([...versions, ...versions].map((open) => open(zookeeper.url)));
+      const all = await Promise.all([...versions, ...versions].map((open) => open(`${zookeeper.url}/`)));
       onTestFinished(async () => void (await Promise.all(all.map((locks) => locks.close()))));
       return all;
     }

@@ -24,7 +24,7 @@ const cwd = fileURLToPath(new URL("../..", import.meta.url));
 test.runIf(isSelected("zookeeper"))("requests are sent under fake timers", async () => {
   const zookeeper = await startZooKeeper();
   onTestFinished(() => zookeeper.stop());
-  const { stdout } = await promisify(execFile)(process.execPath, ["-e", program, zookeeper.url], {
+  const { stdout } = await promisify(execFile)(process.execPath, ["-e", program, `${zookeeper.url}/locks`], {
     cwd,
     timeout: 60_000,
   });

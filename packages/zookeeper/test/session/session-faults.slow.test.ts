@@ -444,7 +444,7 @@ describe.runIf(isSelected("zookeeper"))("a session under faults", () => {
     const program = `
       import { createLocks } from ${JSON.stringify(import.meta.resolve("@dlock/core"))};
       const use = async (port) => {
-        const locks = await createLocks("zookeeper://127.0.0.1:" + port, { backendTimeout: 1_000 });
+        const locks = await createLocks("zookeeper://127.0.0.1:" + port + "/locks", { backendTimeout: 1_000 });
         await locks.tryWithLock("k", () => {}).catch(() => {});
         // A watch and a heartbeat are active.
         await locks.acquire("k").catch(() => {});

@@ -13,7 +13,7 @@ export class Worker {
   constructor(subject: WorkerSubject) {
     this.#child = fork(program, [JSON.stringify(subject)], {
       // One process simulates many clients, which dlock would warn about.
-      execArgv: ["--expose-gc", "--disable-warning=DLOCK_MANY_LOCKS", "--disable-warning=DLOCK_NO_CHROOT"],
+      execArgv: ["--expose-gc", "--disable-warning=DLOCK_MANY_LOCKS"],
       serialization: "advanced",
     });
   }

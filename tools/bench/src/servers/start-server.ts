@@ -171,7 +171,9 @@ function basicsOf(server: StartedServer): BenchServer {
     await delay(ms);
     await Promise.all(processes.map((each) => each.resume()));
   };
-  return { url: server.url, freeze, stop: () => server.stop() };
+  // All subjects lock at ZooKeeper's root, which dlock needs the URL to name.
+  const url = server.url.startsWith("zookeeper:") ? `${server.url}/` : server.url;
+  return { url, freeze, stop: () => server.stop() };
 }
 
 /** `findMinority` resolves with servers that can fail while a majority remains. */

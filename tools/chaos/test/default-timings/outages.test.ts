@@ -19,7 +19,7 @@ describe.concurrent("with the servers' default timings", () => {
       const zooKeeper = await own(context, startZooKeeper(zooKeeperTimings));
       const check = async (fault: "cut" | "freeze", query: string, outageMs: number): Promise<void> => {
         const link = await zooKeeper.link();
-        const lock = await (await connect(context, link.url + query)).acquire(`${fault} for ${outageMs} ms`);
+        const lock = await (await connect(context, `${link.url}/locks${query}`)).acquire(`${fault} for ${outageMs} ms`);
         await untilHeartbeatIsDue(lock);
         link[fault]();
         await Promise.all([expectSurvival(context, lock), sleep(outageMs).then(() => link.heal())]);
@@ -88,8 +88,8 @@ describe.concurrent("with an ensemble's default timings", () => {
   ] as const)("a ZooKeeper lock and its waiter survive a leader that %s", async ([, how, query, options], context) => {
     const ensemble = await own(context, startZooKeeperEnsemble(3, zooKeeperTimings));
     const leader = await ensemble.leader();
-    const holder = await connect(context, ensemble.url + query);
-    const waiter = await connect(context, ensemble.url + query, options);
+    const holder = await connect(context, `${ensemble.url}/locks${query}`);
+    const waiter = await connect(context, `${ensemble.url}/locks${query}`, options);
     const lock = await holder.acquire("leader");
     const next = waiter.acquire(lock.key, { waitTimeout: 120_000 });
     next.catch(() => {});

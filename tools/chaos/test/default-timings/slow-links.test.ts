@@ -20,7 +20,7 @@ const strategies = ["?strategy=version", "?strategy=advisory", "?strategy=for-up
 /** Each round trip is a little below the limit in docs/known-limits.md, which leaves time for a busy machine. */
 const backends = [
   ["redis", 2_000, startRedis, ["?driver=ioredis", "?driver=node-redis"]],
-  ["zookeeper", 3_000, () => startZooKeeper(zooKeeperTimings), [""]],
+  ["zookeeper", 3_000, () => startZooKeeper(zooKeeperTimings), ["/locks"]],
   ["mongodb", 9_000, startMongoDB, [""]],
   ["postgres", 13_000, startPostgres, strategies],
   ["mariadb", 13_000, startMariadb, strategies],

@@ -72,7 +72,7 @@ if (testbed.isSelected("redis")) {
 if (testbed.isSelected("zookeeper")) {
   const server = await started(testbed.startZooKeeper());
   const countEntries = async () => Number((await server.counters())["znode_count"]);
-  backends.push({ name: "ZooKeeper", url: server.url, countEntries });
+  backends.push({ name: "ZooKeeper", url: `${server.url}/`, countEntries });
 }
 if (testbed.isSelected("mongodb")) {
   const { url, client } = await started(testbed.startMongoDB());

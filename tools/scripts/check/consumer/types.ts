@@ -10,7 +10,7 @@ import { type ZooKeeperProvider, zookeeperProvider } from "@dlock/zookeeper";
 export async function sell(harness: Harness): Promise<string> {
   const provider: LockProvider = memoryProvider({ store: memoryStore() });
   const elsewhere: RedisProvider = redisProvider({ url: "redis://localhost" }, { namespace: "app:" });
-  const ensemble: ZooKeeperProvider = zookeeperProvider({ url: "zookeeper://localhost" });
+  const ensemble: ZooKeeperProvider = zookeeperProvider({ url: "zookeeper://localhost/locks" });
   const documents: MongoDBProvider = mongodbProvider({ url: "mongodb://localhost/app" }, { collection: "locks" });
   await Promise.all([elsewhere.close(), ensemble.close(), documents.close()]);
   await using locks = await createLocks(provider, { ttl: 10_000, require: { exclusion: ["process", "host"] } });

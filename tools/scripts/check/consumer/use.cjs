@@ -18,7 +18,7 @@ async function main() {
   assert.throws(() => mongodbProvider({ url: "mongodb://localhost" }), /npm install mongodb/);
   assert.equal(typeof conformance, "function");
   await redisProvider({ url: "redis://localhost" }).close();
-  await zookeeperProvider({ url: "zookeeper://localhost" }).close();
+  await zookeeperProvider({ url: "zookeeper://localhost/locks" }).close();
 }
 
 main().catch((error) => {

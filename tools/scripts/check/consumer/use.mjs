@@ -16,7 +16,7 @@ for (const where of ["memory:", "sqlite:./locks.db", memoryProvider()]) {
 assert.throws(() => mongodbProvider({ url: "mongodb://localhost" }), /npm install mongodb/);
 assert.equal(typeof conformance, "function");
 await redisProvider({ url: "redis://localhost" }).close();
-await zookeeperProvider({ url: "zookeeper://localhost" }).close();
+await zookeeperProvider({ url: "zookeeper://localhost/locks" }).close();
 
 const required = createRequire(import.meta.url)("@dlock/core");
 assert.equal(required.LockError, core.LockError, "one copy, whichever way it is loaded");

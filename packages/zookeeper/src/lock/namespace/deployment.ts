@@ -1,5 +1,4 @@
 import type { Signal } from "@dlock/core";
-import type { Chroot } from "../../config/chroot.js";
 import type { Settings } from "../../config/options.js";
 import type { EnsembleAddress } from "../../config/url.js";
 import type { Session } from "../../client/session.js";
@@ -10,7 +9,7 @@ import { Namespace } from "./namespace.js";
 
 /** Everything that the claims of one provider share: the sessions, the namespace, the sweeper and the settings. */
 export class Deployment {
-  readonly chroot: Chroot;
+  readonly chroot: string;
   readonly namespace: Namespace;
   readonly sessions: SessionPool;
   readonly settings: Settings;
@@ -20,14 +19,14 @@ export class Deployment {
   /** `onReconnect` is passed to each `SharedSession`. */
   constructor(
     { servers, auth, tls }: EnsembleAddress,
-    chroot: Chroot,
+    chroot: string,
     settings: Settings,
     onReconnect: (session: Session) => void,
   ) {
     this.chroot = chroot;
     this.settings = settings;
     this.sweeper = new ContainerSweeper(() => this.sessions.live);
-    this.namespace = new Namespace(chroot.path, settings, this.sweeper, (code, message) => this.notice(code, message));
+    this.namespace = new Namespace(chroot, settings, this.sweeper, (code, message) => this.notice(code, message));
     const { sessionTimeout: timeoutMs, tickTime, sasl, emit } = settings;
     const options = { servers, auth, sasl, tls, timeoutMs, tickTime };
     this.sessions = new SessionPool(() => new SharedSession(options, emit, onReconnect));

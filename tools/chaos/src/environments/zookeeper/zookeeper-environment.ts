@@ -17,7 +17,7 @@ export function zookeeperEnvironment(name: string, size: number): OpenEnvironmen
 async function open(name: string, size: number, workers: number, clock: boolean): Promise<Environment> {
   const ensemble = await startZooKeeperEnsemble(size, {}, { clock });
   const clientLinks = await Promise.all(Array.from({ length: workers }, () => ensemble.link()));
-  const entry = (url: string) => ({ url, sessionTimeout, tickTime });
+  const entry = (url: string) => ({ url: `${url}/`, sessionTimeout, tickTime });
   const urlOf = (addresses: readonly { readonly host: string; readonly port: number }[]): string =>
     `zookeeper://${addresses.map(({ host, port }) => `${host}:${port}`).join(",")}`;
   const leaderKilled: Fault = {
