@@ -10,7 +10,9 @@ if (!schedulers.includes(scheduler)) {
   throw new Error(`Unknown scheduler: ${scheduler}. Choose from ${schedulers.join(", ")}.`);
 }
 
-process.env["DLOCK_URL"] ||= `sqlite:${join(tmpdir(), "dlock-examples.db")}`;
-const instances = [1, 2, 3].map(() => fork(new URL(`${scheduler}.js`, import.meta.url)));
+// The default backend must not clash with a configuration file of yours, which dlock would refuse to replace.
+const defaultBackend = { DLOCK_URL: `sqlite:${join(tmpdir(), "dlock-examples.db")}`, DLOCK_CONFIG: "" };
+const options = process.env["DLOCK_URL"] ? {} : { cwd: tmpdir(), env: { ...process.env, ...defaultBackend } };
+const instances = [1, 2, 3].map(() => fork(new URL(`${scheduler}.js`, import.meta.url), options));
 await sleep(8_000);
 for (const instance of instances) instance.kill("SIGTERM");

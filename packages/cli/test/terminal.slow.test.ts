@@ -90,8 +90,8 @@ test.each([
   ['script -qec "$DLOCK run k -- true" /dev/null <>keyboard', true],
   ["$DLOCK list", true],
   ["$DLOCK doctor", true],
-])("%s warns that DLOCK_URL drops a prefix: %s", async (command, warns) => {
-  const files = { "dlock.config.json": '{ "url": "memory:", "defaults": { "prefix": "shop:" } }' };
+])("%s warns that DLOCK_URL drops a backendTimeout: %s", async (command, warns) => {
+  const files = { "dlock.config.json": '{ "url": "memory:", "defaults": { "backendTimeout": "1m" } }' };
   const output = await shell(`unset NODE_NO_WARNINGS; ${command} && echo succeeded`, files);
   expect(output).toContain("succeeded");
   expect(output.includes("Unset DLOCK_URL"), output).toBe(warns);

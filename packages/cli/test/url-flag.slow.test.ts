@@ -10,13 +10,21 @@ const project = {
 const inProject = (script: string) =>
   shell(`unset DLOCK_URL NODE_NO_WARNINGS; URL=sqlite:./locks.db\n${script}`, project);
 
-test.each(["inspect k", "list", "release k --any --yes", "doctor"])(
-  "%s warns of the prefix that --url drops, but not of the ttl, which it does not use",
+test.each(["inspect k", "list", "release k --any --yes", "run k -c 'echo ran'", "once k --every 1h -c 'echo ran'"])(
+  "%s refuses to drop the prefix, unless --prefix gives one",
   async (command) => {
-    expect(await inProject(`$DLOCK ${command} --url $URL`)).toContain(
-      "--url is set, so dlock ignores dlock.config.json and its defaults (prefix)",
-    );
-    expect(await inProject(`$DLOCK ${command} --url $URL --prefix shop:`)).not.toContain("ignores");
+    const output = await inProject(`$DLOCK ${command} --url $URL; echo $?; DLOCK_URL=$URL $DLOCK ${command}; echo $?`);
+    expect(output).toMatch(/--url is set, so dlock ignores dlock.config.json[^]*125[^]*DLOCK_URL is set[^]*125$/);
+    expect(output).not.toMatch(/^ran$/m);
+    expect(await inProject(`$DLOCK ${command} --url $URL --prefix ""`)).not.toContain("ignores");
+  },
+);
+
+test.each(["$DLOCK doctor --url $URL", "DLOCK_URL=$URL $DLOCK doctor"])(
+  "%s shows a dropped prefix as a finding",
+  async (command) => {
+    expect(await inProject(`${command}; echo $?`)).toMatch(/^fail +configuration .*ignores dlock.config.json.*\n1$/);
+    expect(await inProject(`${command} --prefix shop:`)).toMatch(/^ok +rights/m);
   },
 );
 
@@ -26,11 +34,11 @@ test("list does not warn of the ttl that DLOCK_URL drops", async () => {
 
 test("once does not warn of the ttl, because a job has its own", async (context) => {
   skipWithout(context, ["terminal"]);
-  const command = "$DLOCK once k --every 1h --url $URL -- true";
-  expect(await inProject(`script -qec "${command}" /dev/null <>keyboard`)).toContain("its defaults (prefix)");
+  const command = "$DLOCK once k --every 1h --url $URL --prefix shop: -- true";
+  expect(await inProject(`script -qec "${command}" /dev/null <>keyboard`)).toBe("");
 });
 
-test("--url also warns of the file that a variable names", async () => {
+test("--url does not drop the prefix of the file that a variable names", async () => {
   for (const name of ["DLOCK_URL", "DLOCK_CONFIG"]) {
     const script = `mv dlock.config.json other.json; ${name}=other.json $DLOCK list --url $URL`;
     expect(await inProject(script)).toContain("ignores other.json");
@@ -42,14 +50,14 @@ test("--url is silent about memory: and about a file", async () => {
 });
 
 test("run is silent without a terminal, and its command does not get DLOCK_URL", async () => {
-  expect(await inProject(`$DLOCK run k --url $URL -c 'echo "\${DLOCK_URL-unset}"'`)).toBe("unset");
+  expect(await inProject(`$DLOCK run k --url $URL --prefix shop: -c 'echo "\${DLOCK_URL-unset}"'`)).toBe("unset");
 });
 
 test("run warns on a terminal, unless flags supply the settings", async (context) => {
   skipWithout(context, ["terminal"]);
   const run = (flags: string) =>
     inProject(`script -qec "$DLOCK run k --url $URL ${flags} -- true" /dev/null <>keyboard`);
-  expect(await run("")).toContain("(prefix, ttl)");
+  expect(await run("--prefix shop:")).toContain("(ttl)");
   expect(await run("--prefix shop: --ttl 1m")).toBe("");
 });
 

@@ -6,7 +6,7 @@ import {
   type OpenProviders,
   type ProviderNotice,
 } from "@dlock/core";
-import { defaultBackendTimeout, printable, warnOfUrlFlag } from "@dlock/core/adapter";
+import { checkUrlFlag, defaultBackendTimeout, printable } from "@dlock/core/adapter";
 import { withAdvice } from "../checks/advice.js";
 import { examine } from "../checks/examine.js";
 import { failure, findingsOf } from "../checks/notices.js";
@@ -31,17 +31,18 @@ export async function doctor({ url, config, prefix, json }: BackendOptions): Pro
   };
 
   const context = { emit: (notice: ProviderNotice) => notices.push(notice) };
-  const opened = await openProviders(url ?? config, context).catch((error: unknown) =>
-    show(undefined, [failure("configuration", error)]),
-  );
+  const open = async (): Promise<OpenProviders> => {
+    // The trial has its own time limits, whatever the configuration says.
+    const supplied = { ...unusedDefaults, backendTimeout: defaultBackendTimeout, prefix };
+    if (url !== undefined) checkUrlFlag(url, supplied, context);
+    return openProviders(url ?? config, context, { prefix });
+  };
+  const opened = await open().catch((error: unknown) => show(undefined, [failure("configuration", error)]));
   if (opened === undefined) return status;
-  // The trial has its own time limits, whatever the configuration says.
-  const supplied = { ...unusedDefaults, backendTimeout: defaultBackendTimeout, prefix };
-  if (url !== undefined) warnOfUrlFlag(url, supplied, context);
   let reopened: OpenProviders | undefined;
   try {
     // The first opening has already reported whatever this one would.
-    reopened = await openProviders(url ?? config, { emit: () => {} });
+    reopened = await openProviders(url ?? config, { emit: () => {} }, { prefix });
     await show(undefined, []);
     // Backends are checked sequentially, because a notice does not identify the backend that emitted it.
     for (const [index, { name, provider }] of opened.providers.entries()) {

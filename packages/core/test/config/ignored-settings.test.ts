@@ -63,14 +63,19 @@ describe("DLOCK_URL beside a configuration file", () => {
 
   // libsql keeps the closed file open, so Windows could not delete the folder.
   test.skipIf(process.platform === "win32")(
-    "warns of the defaults that the code does not set, and does not apply them",
+    "is refused if it drops the prefix, and warns of other defaults that the code does not set",
     async () => {
       writeFileSync("dlock.config.json", config);
-      expect(await warningsOf()).toMatch(/dlock.config.json and its defaults \(prefix, ttl\).*Unset DLOCK_URL/);
+      await expect(createLocks()).rejects.toMatchObject({
+        code: "LOCK_CONFIG",
+        message: expect.stringMatching(
+          /dlock.config.json and its defaults \(prefix, ttl\).*Unset DLOCK_URL.*prefix: ""/,
+        ),
+      });
       expect(await warningsOf(undefined, { prefix: "shop:" })).toContain("(ttl)");
       expect(await warningsOf(undefined, { prefix: "shop:", ttl: 60_000 })).toBe("");
       expect(await warningsOf("memory:")).toBe("");
-      await using locks = await createLocks(undefined, { on: { warning() {} } });
+      await using locks = await createLocks(undefined, { prefix: "", on: { warning() {} } });
       expect((await locks.acquire("k")).key).toBe("k");
     },
   );
@@ -81,17 +86,29 @@ describe("DLOCK_URL beside a configuration file", () => {
     expect(await warningsOf()).toBe("");
   });
 
-  test("warns of the file in DLOCK_CONFIG, unless DLOCK_URL names it too", async () => {
+  test.each(["locks.json", "locks.mjs"])("is refused with %s in DLOCK_CONFIG, whatever the prefix", async (name) => {
+    vi.stubEnv("DLOCK_CONFIG", name);
+    const refusal = { code: "LOCK_CONFIG", message: expect.stringMatching(/both set.*unset DLOCK_CONFIG/) };
+    for (const options of [{}, { prefix: "" }]) {
+      await expect(createLocks(undefined, options)).rejects.toMatchObject(refusal);
+    }
+  });
+
+  test("is accepted with DLOCK_CONFIG if it is empty, unused, memory: or the same file", async () => {
     writeFileSync("locks.jsonc", `// A comment.\n${config.replace("${UNSET_URL}", "memory:")}`);
     vi.stubEnv("DLOCK_CONFIG", "locks.jsonc");
-    expect(await warningsOf()).toContain("locks.jsonc");
-    vi.stubEnv("DLOCK_URL", "./locks.jsonc");
-    expect(await warningsOf()).toBe("");
+    expect(await warningsOf("memory:")).toBe("");
+    for (const url of ["", "memory:", "./locks.jsonc"]) {
+      vi.stubEnv("DLOCK_URL", url);
+      expect(await warningsOf()).toBe("");
+    }
   });
 
   test.each([
     ["dlock.config.json", '{ "url": "memory:" }'],
     ["dlock.config.json", '{ "adapter": "other", "defaults": { "ttl": 1 } }'],
+    ["dlock.config.json", '{ "url": "memory:", "defaults": { "prefix": "" } }'],
+    ["dlock.config.json", '{ "url": "memory:", "defaults": { "prefix": "${UNSET_PREFIX:-}" } }'],
     ["dlock.config.json", "{ broken"],
     ["dlock.config.yml", "defaults: {}"],
     ["dlock.config.mjs", `(await import("node:fs")).mkdirSync("ran"); export default ${config};`],
