@@ -78,7 +78,7 @@ test("a collection that ends in an invisible character warns once, in code and i
   const codes: string[] = [];
   const emit = ({ code }: { code: string }) => codes.push(code);
   const url = "mongodb://127.0.0.1:1/shop";
-  await mongodbProvider({ url }, { collection: "locks\r", emit }).close();
+  await mongodbProvider({ url }, { collection: "locks\u200b", emit }).close();
   await mongodbProvider({ url: `${url}?collection=locks%20` }, { emit }).close();
   await using _ = await createLocks({ url, collection: "locks " }, { on: { warning: emit } });
   expect(codes).toEqual(["STRAY_TEXT", "STRAY_TEXT", "STRAY_TEXT"]);

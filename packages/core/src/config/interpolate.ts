@@ -17,13 +17,15 @@ const urlPath = /^(?:backends\.[\w-]+\.)?(?:quorum\[\d+\]\.|migrate\.(?:from|to)
 
 /** How a string of the configuration was expanded. */
 export interface Expansion {
-  /** The result, except that a deliberate `$${` is still written that way. */
+  /** The result, except that a deliberate `$` is written as `$$`. */
   readonly text: string;
   /** The variables that were substituted, each with the index of its value in `text`. */
   readonly variables: readonly { readonly name: string; readonly value: string; readonly index: number }[];
+  /** True if the string is from a JSON file, so that all text outside the variables is intended. */
+  readonly isFromJson: boolean;
 }
 
-/** Maps each string that had a `${` to its expansion. The key is the expanded string. */
+/** Maps each string that had a `${`, and each string of a JSON file, to its expansion. The key is the expanded string. */
 export type Expansions = ReadonlyMap<string, Expansion>;
 
 export interface Interpolated {
@@ -37,13 +39,20 @@ export interface Interpolated {
  * because it must not change while locks are held. Rejects with `LockConfigError` if a variable is unset and has no
  * default.
  */
-export async function interpolate(config: unknown): Promise<Interpolated> {
+export async function interpolate(config: unknown, isFromJson = false): Promise<Interpolated> {
   const expansions = new Map<string, Expansion>();
   const urlFiles = new Set<unknown>();
+  const expand = (template: string, path: string): string => {
+    if (!isFromJson && !template.includes("${")) return template;
+    const { result, text, variables } = substitute(template, path);
+    // An equal literal elsewhere must not hide the variables of this string.
+    if (variables.length > 0 || !expansions.has(result)) expansions.set(result, { text, variables, isFromJson });
+    return result;
+  };
   const copy = (value: unknown, path: string): unknown => {
     if (typeof value === "string") {
       const [, file] = fileReference.exec(value) ?? [];
-      if (file === undefined) return value.includes("${") ? substitute(value, path, expansions) : value;
+      if (file === undefined) return expand(value, path);
       const read = secretFile(path, file);
       if (urlPath.test(`${path}.`)) urlFiles.add(read);
       return read;
@@ -71,7 +80,7 @@ async function readUrls(parent: unknown, urlFiles: ReadonlySet<unknown>): Promis
   }
 }
 
-function substitute(template: string, path: string, expansions: Map<string, Expansion>): string {
+function substitute(template: string, path: string): Omit<Expansion, "isFromJson"> & { readonly result: string } {
   const withPasswordFile = passwordFile.test(template.replace(/\$\{(?!file:)[^{}]*\}/g, "x"));
   const variables: Expansion["variables"][number][] = [];
   let text = "";
@@ -101,12 +110,11 @@ function substitute(template: string, path: string, expansions: Map<string, Expa
     if (found === template) recordPlaceholder(value, template);
     text += template.slice(copiedUpTo, at);
     if (fromEnv !== undefined) variables.push({ name, value, index: text.length });
-    text += value;
+    text += value === "$" ? "$$" : value;
     copiedUpTo = at + found.length;
     return value;
   });
-  expansions.set(result, { text: text + template.slice(copiedUpTo), variables });
-  return result;
+  return { result, text: text + template.slice(copiedUpTo), variables };
 }
 
 /** Removing the quotes around a URL renames no lock, because no URL that begins with a quote is accepted. */

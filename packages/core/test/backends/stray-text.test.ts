@@ -71,15 +71,39 @@ test.each([
   expect(await warningsOf(url)).toEqual([]);
 });
 
+test.each(urls)("%s is refused with a comment after it, which the error does not quote", async (url) => {
+  for (const ending of [" # hunter2", "\t#hunter2", " ; hunter2"]) {
+    const refusal = warningsOf(url + ending);
+    await expect(refusal, ending).rejects.toMatchObject({ code: "LOCK_CONFIG" });
+    if (!/table=|^memory:/.test(url)) await expect(refusal, ending).rejects.not.toThrow("hunter2");
+  }
+});
+
+test.each([
+  "redis://user:pass ;word@localhost",
+  "redis://localhost?namespace=shop%0D",
+  "postgres://localhost/shop?application_name=worker #2",
+  `sqlite:${folder}/team #2 locks.db`,
+])("%s only causes a warning, because it may be intended", async (url) => {
+  expect(await warningsOf(url)).toEqual([expect.stringMatching(/^STRAY_TEXT /)]);
+});
+
+test.each(["shop\r", "shop\r:", '"shop:"'])("%j from code is refused in an option and in the prefix", async (name) => {
+  await expect(warningsOf({ url: "redis://localhost", namespace: name })).rejects.toThrow(
+    "The option namespace contains",
+  );
+  await expect(warningsOf("memory:", name)).rejects.toThrow("The option prefix contains");
+});
+
 test("a member of a combination and an option warn too, and the warning quotes neither", async () => {
   const warnings = await warningsOf({
     migrate: {
-      from: "redis://:hunter2@localhost?namespace=a # hunter2",
+      from: "redis://:hunter2@localhost?namespace=a#hunter2",
       to: { url: "redis://localhost/1", namespace: "b # hunter2" },
     },
   });
   expect(warnings).toEqual([
-    expect.stringMatching(/^STRAY_TEXT The redis URL contains a comment/),
+    expect.stringMatching(/^STRAY_TEXT The redis URL contains a #/),
     expect.stringMatching(/^STRAY_TEXT The option namespace contains a comment/),
   ]);
   expect(warnings.join()).not.toContain("hunter2");
@@ -87,14 +111,14 @@ test("a member of a combination and an option warn too, and the warning quotes n
 
 test("a process without a listener prints the warning about its DLOCK_URL", () => {
   const program = 'import { createLocks } from "@dlock/core"; await createLocks();';
-  const env = { ...process.env, DLOCK_URL: `sqlite:${folder}/locks.db # local` };
+  const env = { ...process.env, DLOCK_URL: `sqlite:${folder}/locks.db local` };
   const options = { cwd: import.meta.dirname, env, encoding: "utf8" } as const;
   expect(spawnSync(process.execPath, ["--input-type=module", "-e", program], options).stderr).toContain(
     "DLOCK_STRAY_TEXT",
   );
 });
 
-const invisibleEnds = ["shop ", " shop", "shop\r", "shop\u00a0", "\ufeffshop", "shop\u200b"];
+const invisibleEnds = ["shop ", " shop", "shop\u00a0", "\ufeffshop", "shop\u200b"];
 
 test.each(invisibleEnds)("%j warns once in an option, in a URL and in the prefix", async (name) => {
   const encoded = encodeURIComponent(name);

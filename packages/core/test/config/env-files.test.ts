@@ -46,8 +46,6 @@ describe("a substituted variable", () => {
   ];
 
   test.each([
-    ['"hunter2"', "the quotes around the variable STAGE"],
-    ["'hunter2'", "the quotes around the variable STAGE"],
     ["hunter2 ", "STAGE, which begins or ends with a space"],
     [" hunter2", "STAGE, which begins or ends with a space"],
   ])("with the value %j warns once in every kind of name, and is not shown", async (value, problem) => {
@@ -59,24 +57,43 @@ describe("a substituted variable", () => {
     }
   });
 
+  test.each(['"hunter2"', "'hunter2'", "hunter2\r", "hunter2 # or staging"])(
+    "with the value %j is refused in every kind of name",
+    async (value) => {
+      vi.stubEnv("STAGE", value);
+      for (const config of names) {
+        await expect(warningsOf(config), JSON.stringify(config)).rejects.toMatchObject({ code: "LOCK_CONFIG" });
+      }
+      await expect(warningsOf(withPrefix("${STAGE}:"))).rejects.toThrow(/the variable STAGE\..*Stop all.*To keep/);
+      await expect(warningsOf(withPrefix("${STAGE}:"))).rejects.not.toThrow("hunter2");
+    },
+  );
+
+  test("that ends in a # only warns", async () => {
+    vi.stubEnv("PREFIX", "order #");
+    expect(await warningsOf(withPrefix("${PREFIX}"))).toHaveLength(1);
+  });
+
   test.each(["production", "it's", "production\n"])("with the value %j causes no warning", async (value) => {
     vi.stubEnv("STAGE", value);
     for (const config of names) expect(await warningsOf(config), JSON.stringify(config)).toEqual([]);
   });
 
-  test.each(['"production"', "production\r"])("%j warns, and stays in the key", async (value) => {
-    vi.stubEnv("STAGE", value);
-    const path = file("stage.json", JSON.stringify({ url: "memory:", defaults: { prefix: "a:${STAGE}:" } }));
-    expect(await warningsOf(path)).toHaveLength(1);
+  test.each([
+    ['"production"', '"production"'],
+    ["production\r", "production\r"],
+    ["production # or staging:", "production # or staging:"],
+    ["$${STAGE}:", "${STAGE}:"],
+    ["${DOLLAR:-$}(STAGE):", "$(STAGE):"],
+  ])("can be replaced by %j in a JSON file, which keeps the keys", async (prefix, expected) => {
+    const path = file("stage.json", JSON.stringify({ url: "memory:", defaults: { prefix } }));
     await using locks = await createLocks(path, { on: { warning() {} } });
-    expect((await locks.acquire("k")).key).toBe(`a:${value}:k`);
+    expect((await locks.acquire("k")).key).toBe(`${expected}k`);
   });
 
-  test("in the prefix is reported to tools too", async () => {
+  test("in the prefix is refused for tools too", async () => {
     vi.stubEnv("STAGE", '"production"');
-    const codes: string[] = [];
-    await (await openProviders(withPrefix("${STAGE}:"), { emit: ({ code }) => codes.push(code) })).close();
-    expect(codes).toEqual(["STRAY_TEXT"]);
+    await expect(openProviders(withPrefix("${STAGE}:"), { emit() {} })).rejects.toThrow("the quotes");
   });
 
   test("causes no warning where it names no lock", async () => {
@@ -101,29 +118,32 @@ describe("a substituted variable", () => {
     const inner = Promise.resolve(memoryProvider());
     const options = { authority: "${PEM}", settings: "${JSON}", labels: '{"name": ${QUOTED}}' };
     expect(await warningsOf(only({ url: "other://host", adapter, inner, ...options }))).toEqual([]);
-    expect(await warningsOf(only({ url: "other://host", adapter, inner, bucket: "${QUOTED}" }))).toHaveLength(1);
+    await expect(warningsOf(only({ url: "other://host", adapter, inner, bucket: "${QUOTED}" }))).rejects.toThrow(
+      "bucket",
+    );
   });
 });
 
 describe("an unexpanded variable", () => {
-  const unexpanded = [expect.stringContaining("an unexpanded variable")];
+  const unexpanded = "an unexpanded variable";
 
-  test.each(["${STAGE}", "$(STAGE)", "${STAGE:-dev}"])("%s warns wherever dlock does not expand it", async (name) => {
-    const url = `redis://localhost?namespace=${name}:`;
-    expect(await warningsOf(url)).toEqual(unexpanded);
-    expect(await warningsOf(new URL(`postgres://localhost/${name}`))).toEqual(unexpanded);
-    expect(await warningsOf({ url: "redis://localhost", namespace: name })).toEqual(unexpanded);
-    expect(await warningsOf({ url: "memory:", defaults: { prefix: `${name}:` } })).toEqual(unexpanded);
-    expect(await warningsOf("memory:", `${name}:`)).toEqual(unexpanded);
-    vi.stubEnv("DLOCK_URL", url);
-    expect(await warningsOf(undefined)).toEqual(unexpanded);
-    expect(await warningsOf(only("${DLOCK_URL}"))).toEqual(unexpanded);
-  });
+  test.each(["${STAGE}", "$(STAGE)", "${STAGE:-dev}"])(
+    "%s is refused wherever dlock does not expand it",
+    async (name) => {
+      const url = `redis://localhost?namespace=${name}:`;
+      await expect(warningsOf(url)).rejects.toThrow(unexpanded);
+      await expect(warningsOf(new URL(`postgres://localhost/${name}`))).rejects.toThrow(unexpanded);
+      await expect(warningsOf({ url: "redis://localhost", namespace: name })).rejects.toThrow(unexpanded);
+      await expect(warningsOf({ url: "memory:", defaults: { prefix: `${name}:` } })).rejects.toThrow(unexpanded);
+      await expect(warningsOf("memory:", `${name}:`)).rejects.toThrow(unexpanded);
+      vi.stubEnv("DLOCK_URL", url);
+      await expect(warningsOf(undefined)).rejects.toThrow(unexpanded);
+      await expect(warningsOf(only("${DLOCK_URL}"))).rejects.toThrow(unexpanded);
+    },
+  );
 
-  test("warns in the options that an adapter gets from code", () => {
-    const messages: string[] = [];
-    warnOfStrayText({ collection: "$(STAGE)" }, { emit: ({ message }) => messages.push(message) });
-    expect(messages).toEqual(unexpanded);
+  test("is refused in the options that an adapter gets from code", () => {
+    expect(() => warnOfStrayText({ collection: "$(STAGE)" }, { emit() {} })).toThrow(unexpanded);
   });
 
   test("is not seen in a password, a deliberate $${ or a hash tag", async () => {
@@ -136,7 +156,7 @@ describe("an unexpanded variable", () => {
       only("redis://localhost?namespace=$${STAGE}:"),
       withPrefix("$${STAGE}:"),
     ]) {
-      expect((await warningsOf(where)).join(), JSON.stringify(where)).not.toContain("unexpanded");
+      await expect(warningsOf(where), JSON.stringify(where)).resolves.toBeDefined();
     }
   });
 });
