@@ -15,6 +15,8 @@ const passwordFile = /^[a-z][a-z\d+.-]*:\/\/[^/?#@:]*:\$\{file:[^{}?#]+\}@/i;
 /** Matches the path of a backend's URL, followed by a dot. */
 const urlPath = /^(?:backends\.[\w-]+\.)?(?:quorum\[\d+\]\.|migrate\.(?:from|to)\.)*(?:url\.)?$/;
 
+const maxNesting = 100;
+
 /** How a string of the configuration was expanded. */
 export interface Expansion {
   /** The result, except that a deliberate `$` is written as `$$`. */
@@ -37,7 +39,7 @@ export interface Interpolated {
  * Resolves with a deep copy in which environment variables are substituted in string values, but not in field names. A
  * value that is entirely `${file:…}` becomes a function that reads the file. A backend's URL is read at once instead,
  * because it must not change while locks are held. Rejects with `LockConfigError` if a variable is unset and has no
- * default.
+ * default, or if the configuration contains itself.
  */
 export async function interpolate(config: unknown, isFromJson = false): Promise<Interpolated> {
   const expansions = new Map<string, Expansion>();
@@ -49,7 +51,7 @@ export async function interpolate(config: unknown, isFromJson = false): Promise<
     if (variables.length > 0 || !expansions.has(result)) expansions.set(result, { text, variables, isFromJson });
     return result;
   };
-  const copy = (value: unknown, path: string): unknown => {
+  const copy = (value: unknown, path: string, ancestors: readonly object[]): unknown => {
     if (typeof value === "string") {
       const [, file] = fileReference.exec(value) ?? [];
       if (file === undefined) return expand(value, path);
@@ -57,11 +59,18 @@ export async function interpolate(config: unknown, isFromJson = false): Promise<
       if (urlPath.test(`${path}.`)) urlFiles.add(read);
       return read;
     }
-    if (Array.isArray(value)) return value.map((item, index) => copy(item, childPath(path, index)));
-    if (!isPlain(value)) return value;
-    return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, copy(item, childPath(path, name))]));
+    if (!Array.isArray(value) && !isPlain(value)) return value;
+    if (ancestors.includes(value)) throw new LockConfigError(path, value, "no circular reference");
+    if (ancestors.length >= maxNesting) {
+      throw new LockConfigError(path, value, `at most ${maxNesting} levels of nesting`);
+    }
+    const parents = [...ancestors, value];
+    if (Array.isArray(value)) return value.map((item, index) => copy(item, childPath(path, index), parents));
+    return Object.fromEntries(
+      Object.entries(value).map(([name, item]) => [name, copy(item, childPath(path, name), parents)]),
+    );
   };
-  const content = copy(config, "");
+  const content = copy(config, "", []);
   if (urlFiles.size > 0) await readUrls(content, urlFiles);
   return { content, expansions };
 }
@@ -120,7 +129,7 @@ function substitute(template: string, path: string): Omit<Expansion, "isFromJson
 /** Removing the quotes around a URL renames no lock, because no URL that begins with a quote is accepted. */
 function readUrlFromEnv(name: string): string | undefined {
   const value = readEnv(name);
-  return value !== undefined && /^\s*(["']).*:.*\1\s*$/s.test(value) ? unquote(value) : value;
+  return value !== undefined && /^\s*(["'])[^:]*:.*\1\s*$/s.test(value) ? unquote(value) : value;
 }
 
 /** Strips the surrounding whitespace and quotes that some env-file loaders leave in. */

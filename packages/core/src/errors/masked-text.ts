@@ -30,8 +30,8 @@ const encodedAt = /%(?:25)*40/;
 const unknownHost = /(?<=\b(?:ENOTFOUND|EAI_AGAIN) )\S*(?:@|%(?:25)*40)/g;
 /** Redis quotes the arguments of an unknown command, and one of them may be the password. */
 const argumentsOfCommand = /(?<=, with args beginning with: )[^\n]*/g;
-/** The arguments of a pasted command line of a database's client. Any of them may be a password, as after `-a`. */
-const clientArguments = /(?<=\b(?:\w+-cli|redli|mysql|mariadb|mongo(?:sh)?)(?:\.exe)?\s)(?:.*\s)?-.*/s;
+/** What follows the name of a database's client. If it has a flag such as `-a`, any word may be a password. */
+const clientArguments = /(?<=\b(?:\w+-cli|redli|mysql|mariadb|mongo(?:sh)?)(?:\.exe)?\s).*/s;
 const wordStart = "(?<![\\w.-])";
 const word = "[\\w.-]*(?:pass(?:word|wd|phrase)?|secret|pwd|pw|credentials?|authorization|api[_-]?key)";
 const secretName = `${wordStart}(?:${word}|[\\w.-]*(?:token|key|auth|pfx))\\\\*["'\`]?`;
@@ -84,7 +84,7 @@ export function withoutTickets(text: string): string {
 }
 
 export function withoutClientArguments(text: string): string {
-  return text.replace(clientArguments, hidden);
+  return text.replace(clientArguments, (found) => (/(?:^|\s)-/.test(found) ? hidden : found));
 }
 
 function withoutJson(text: string): string {
@@ -117,7 +117,8 @@ export function maskedValue(value: string, path: string, lock = ""): string {
   if (isSecret(path)) return hidden;
   if (lockFields.test(withoutCustomNames(path)) || (lock !== "" && lock.endsWith(value))) return withoutTickets(value);
   if (/^\s*[[{]/.test(value)) return hidden;
-  if (clientArguments.test(value)) return maskedValue(withoutClientArguments(value), path);
+  const shortened = withoutClientArguments(value);
+  if (shortened !== value) return maskedValue(shortened, path);
   const [, scheme = "", slashes = "", rest = ""] = /^([a-z][a-z\d+.-]+:)?(\/*)(.*)$/is.exec(value) ?? [];
   const isPath = (scheme === "" && slashes.length === 1) || /^(?:\.{1,2}[\\/]|[a-z]:[\\/])/i.test(value);
   const isUrl = scheme !== "" || slashes.length > 1 || /[:?]|%(?:25)*(?:3a|40)/i.test(rest);

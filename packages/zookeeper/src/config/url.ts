@@ -45,7 +45,7 @@ export function parseUrl({ tls, ...entry }: ServerEntry): {
   const servers = parseAddresses(authority.slice(at + 1), defaultPort, url, accepted);
   const user = authority.slice(0, Math.max(at, 0));
   // If each server had its own credentials, all but the last server would be parsed as part of the first credentials.
-  if (/@.*,/.test(user)) {
+  if (/^[^@]*@.*,/.test(user)) {
     return refuseUrl(url, `${accepted}: the user once, before the first server, with @ written as %40`);
   }
   const auth = at < 0 && password === undefined ? [] : [{ scheme: "digest", auth: credentialsOf(url, user, password) }];
