@@ -1,8 +1,9 @@
 import { join } from "node:path";
 import { createLocks, type Locks } from "@dlock/core";
+import { lockInTransaction, sqlProvider } from "@dlock/sql";
 import { staysPending } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { newTable, openServers } from "../helpers/server.js";
+import { application, newTable, openServers } from "../helpers/server.js";
 import { connect, directory } from "../helpers/store.js";
 
 const places = [
@@ -24,7 +25,7 @@ const places = [
   },
 ];
 
-describe.each(places)("a holders table with the column company, on $name", ({ create }) => {
+describe.each(places)("a holders table with the column company, on $name", ({ name, create }) => {
   /** The key "read" has a reader that was stored before, and whose process is gone. */
   async function setUp() {
     const { url, run } = create();
@@ -41,7 +42,7 @@ describe.each(places)("a holders table with the column company, on $name", ({ cr
     await (await earlier.acquire("read", { mode: "shared" })).expireIn(3_600_000);
     await earlier.close();
     await run(`ALTER TABLE ${table}_holders RENAME COLUMN holder_group TO company`);
-    return { open, run, table, problems };
+    return { open, run, url, table, problems };
   }
 
   test("lets exclusive locks wait for each other and for its readers", async () => {
@@ -72,6 +73,22 @@ describe.each(places)("a holders table with the column company, on $name", ({ cr
     const restarted = await open();
     await restarted.acquire("read", { mode: "shared" });
     expect((await restarted.inspect("read")).holders).toHaveLength(2);
+  });
+
+  test("passes createSchema", async () => {
+    const { url, table } = await setUp();
+    const provider = sqlProvider({ url }, { table });
+    onTestFinished(() => provider.close());
+    await expect(provider.createSchema()).resolves.toBeUndefined();
+  });
+
+  test.skipIf(name === "sqlite")("lets a transaction wait for its readers", async () => {
+    const { open, url } = await setUp();
+    const locks = await open();
+    const waiting = application(url).transaction((trx) =>
+      lockInTransaction(trx, "read", { locks, waitTimeout: 2_500 }),
+    );
+    await expect(waiting).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
   });
 
   test("refuses a downgrade, and the lock stays renewable", async () => {
