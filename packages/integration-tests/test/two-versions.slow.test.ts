@@ -33,6 +33,13 @@ describe.runIf(old)("in a process that also has the latest release", () => {
     expect((await locks.inspect("key")).holders).toEqual([]);
   });
 
+  test("a job refuses a wrapper around them too", async () => {
+    await using locks = await old!.createLocks("memory:");
+    const wrapper = { on: locks.on.bind(locks), tryWithLock: locks.tryWithLock.bind(locks) } as Locks;
+    await expect(recipes.once(wrapper, "key", { every: 60_000 }, task)).rejects.toThrow("two copies");
+    expect(task).not.toHaveBeenCalled();
+  });
+
   test("a recipe that needs no internals works on them", async () => {
     await using locks = await old!.createLocks("memory:");
     expect(await recipes.striped(locks, "stock", 2).withAnyStripe(() => "ran")).toBe("ran");

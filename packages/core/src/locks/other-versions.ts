@@ -5,14 +5,14 @@ import { sharedByOtherVersions } from "../copies/shared.js";
 import { version } from "../copies/version.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { scopes } from "./scope.js";
+import { reachesOtherVersion } from "./wrapper-probe.js";
 
 const explanation = `This process has two copies of @dlock/core with different versions, and this recipe of ${version} does not work on the locks of the other. Install only one version ("npm ls @dlock/core" lists them). In Next.js, also add @dlock/core to serverExternalPackages.`;
 
-/** Throws `LockConfigError` if another version has created `locks`. A test double passes. */
+/** Throws `LockConfigError` if another version has created `locks`, or what it wraps. A test double passes. */
 export function refuseOtherVersion(locks: Locks): void {
-  if (scopes.has(locks)) return;
-  const isOwner = (theirs: unknown) => theirs instanceof WeakMap && theirs.has(locks);
-  if (sharedByOtherVersions("scopes").some(isOwner)) refuseForeign("locks", locks, `the locks of version ${version}`);
+  if (scopes.has(locks) || !reachesOtherVersion(locks)) return;
+  throw new LockConfigError({ field: "locks", accepted: `the locks of version ${version}`, message: explanation });
 }
 
 /** Throws the error for a lock or a `Locks` that this version did not create. */

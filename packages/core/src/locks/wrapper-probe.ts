@@ -1,7 +1,7 @@
 // A wrapper around `Locks`, such as a tracing proxy, copies no private member. To find the instance behind it, a probe
 // makes a harmless call on the wrapper, and the instance at which that call arrives reports itself.
 import type { Locks } from "../api/locks.js";
-import { sharedByCopies } from "../copies/shared.js";
+import { sharedByCopies, sharedByOtherVersions } from "../copies/shared.js";
 import { invoke } from "../time/with-deadline.js";
 
 /** An instance, and a key as that instance receives it. */
@@ -11,22 +11,38 @@ export interface ProbedKey {
 }
 
 /** Each of these is defined only while its probe runs. */
-const probes = sharedByCopies<{ instances?: Set<Locks> | undefined; keys?: ProbedKey[] | undefined }>("probes", {});
+interface Probes {
+  instances?: Set<Locks> | undefined;
+  keys?: ProbedKey[] | undefined;
+}
+
+const probes = sharedByCopies<Probes>("probes", {});
 
 /**
  * Returns the one instance to which a wrapper forwards `on`, which is synchronous and sends nothing. The result is not
  * cached, because a wrapper may change its target.
  */
 export function probeInstance(wrapper: Locks): Locks | undefined {
+  const reached = instancesBehind(wrapper, probes);
+  return reached.size === 1 ? [...reached][0] : undefined;
+}
+
+/** True if `locks` is an instance of another version of this package, or a wrapper around one. */
+export function reachesOtherVersion(locks: Locks): boolean {
+  const theirs = sharedByOtherVersions("probes") as readonly (Probes | undefined)[];
+  return theirs.some((reports) => reports !== undefined && instancesBehind(locks, reports).size > 0);
+}
+
+function instancesBehind(wrapper: Locks, reports: Probes): ReadonlySet<Locks> {
   const reached = new Set<Locks>();
-  probes.instances = reached;
+  reports.instances = reached;
   // A test double may lack `on`, and a generic wrapper may have made it async.
   const probe = async () => wrapper.on("tickEnded", () => {});
   probe()
     .then((unsubscribe) => unsubscribe())
     .catch(() => {});
-  probes.instances = undefined;
-  return reached.size === 1 ? [...reached][0] : undefined;
+  reports.instances = undefined;
+  return reached;
 }
 
 /** Returns what `wrapper.tryAcquire(key)` reaches, or `undefined` unless it immediately reaches exactly one key. */
