@@ -113,7 +113,7 @@ describe("options", () => {
       () => zookeeperProvider({ url: "zk://h", prefix: "app:" } as { url: string }),
       () => zookeeperProvider({ url: "zk://h" }, { prefix: "app:" } as object),
     ];
-    for (const place of places) expect(refusal(place).message).toMatch(/createLocks\(…, \{ prefix \}\).*chroot/);
+    for (const place of places) expect(refusal(place).message).toMatch(/chroot.*createLocks\(…, \{ prefix \}\)/);
   });
 
   test("an invalid option is rejected by name", () => {
