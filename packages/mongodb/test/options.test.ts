@@ -47,9 +47,9 @@ test.each([
   "?appName=shop#a@b&&tls=true",
   "&tls=true",
   "&collection=jobs",
-])("a URL that ends in %s is refused, with the right form and a warning about older processes", async (end) => {
+])("a URL that ends in %s is refused, with the right form", async (end) => {
   const error = await createLocks(`mongodb://app:hunter2@127.0.0.1/shop${end}`).catch((thrown: unknown) => thrown);
-  const message = expect.stringMatching(/\?appName=shop&tls=true.*stop all older processes/);
+  const message = expect.stringMatching(/\?appName=shop&tls=true/);
   expect(error).toMatchObject({ code: "LOCK_CONFIG", message });
   expect(inspect(error, { depth: null })).not.toContain("hunter2");
 });

@@ -18,14 +18,13 @@ export const redisParts = [
   part(["acquisition"], {
     "lock/attempts.slow": all,
     "lock/waiters": all,
-    "released/permissions.slow": all,
     "lock/hand-over": "never asked",
     "lock/tokens": all,
   }),
   part(["redis-claim"], {
     "lock/attempts.slow": all,
     "lock/hand-over": all,
-    "lock/waiters": "is idle|gives up|order none|its own layout|that release",
+    "lock/waiters": "is idle|gives up|order none|that release",
     "lock/renewals.slow": "set back|longer renewal|costs one",
     "lock/inspection": "by their token",
   }),
@@ -33,30 +32,26 @@ export const redisParts = [
   part(["queue-entry"], { "lock/waiters": all, "lock/attempts.slow": "leaves its place|resubscribes" }),
   part(["deployment"], {
     "lock/waiters": all,
-    "released/permissions.slow": all,
     "lock/notices": all,
     "lock/attempts.slow": "free lock|rolled back|fails permanently|mistaken",
     "redisson/layout": "a hash with one field",
   }),
   part(["lease-provider", "lock-names", "lock-status"], {
     "lock/inspection": all,
-    "released/permissions.slow": "sees its readers",
   }),
   part(["transfer"], {
     // The tests of a ticket's expiry are left out: a busy machine can fail them, which would count as a kill.
     "conformance/standalone": "a ticket keeps|resume one ticket|renewal, transfer|a transfer that|attempt to resume",
-    "released/permissions.slow": "a ticket passes",
   }),
   part(["retry-delay"], { "lock/retry-delay": all }),
   part(["script-error"], {
     "lock/attempts.slow": "another type|three times|gets no reply",
-    "released/permissions.slow": "not about the keys",
     "lock/renewals.slow": "refuses to renew|a transient error",
     "redisson/layout": "a counter that is no number",
     "lock/poison.slow": '^"inf" rejects|^a list rejects|^alone, never, is|of another type',
   }),
   part(["open-provider", "redis-provider"], {
-    "servers/options": "unknown options|which library|is not a client|is never used|key prefix|prefix as the namespace",
+    "servers/options": "unknown options|which library|is not a client|is never used|key prefix|the option prefix",
     "conformance/standalone": "guarantees and offers",
     "redisson/layout": "a hash with one field",
   }),

@@ -29,16 +29,13 @@ function distant(provider: LockProvider, ms: number): LockProvider {
 
 const inMigration = (from: LockProvider) => migrate({ from, to: member("to"), names: { from: "from", to: "to" } });
 
-test.each(["exclusive", "shared"] as const)(
-  "a hold that is %s has its members' largest token, by which earlier releases inspect and end it",
-  async (mode) => {
-    const members = threeMembers(100);
-    await using locks = await createLocks(quorum(members));
-    const { fencingToken } = await locks.acquire("k", { mode });
-    expect((await members[2].inspect!("k")).holders).toMatchObject([{ fencingToken }]);
-    expect((await locks.inspect("k")).holders).toMatchObject([{ fencingToken }]);
-  },
-);
+test.each(["exclusive", "shared"] as const)("a hold that is %s has its members' largest token", async (mode) => {
+  const members = threeMembers(100);
+  await using locks = await createLocks(quorum(members));
+  const { fencingToken } = await locks.acquire("k", { mode });
+  expect((await members[2].inspect!("k")).holders).toMatchObject([{ fencingToken }]);
+  expect((await locks.inspect("k")).holders).toMatchObject([{ fencingToken }]);
+});
 
 describe("a distant member", () => {
   test.each([

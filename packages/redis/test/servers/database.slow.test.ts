@@ -221,7 +221,6 @@ describe("the application's client", () => {
     const other = createCluster({ rootNodes: [{ socket: { host, port } }], defaults: { database: 3 } });
     onTestFinished(() => client.disconnect());
     await expect(open(client).provider.connect()).rejects.toMatchObject({ field: "database", value: 3 });
-    // As in earlier releases, whose processes have to exclude those of this one.
     await open(other).provider.connect();
   });
 });

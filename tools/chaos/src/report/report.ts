@@ -71,7 +71,7 @@ ${simulationSection}
 `;
 }
 
-/** Returns the list items about losses. A lock under an id has no signal, and earlier versions report less. */
+/** Returns the list items about losses. A lock under an id has no signal, and a mixed fleet also runs the code of the latest release. */
 function lossFindings(summaries: readonly CellSummary[]): string {
   const current = summaries.filter(({ backend }) => !/-(?:released|tickets)$/.test(backend));
   const total = (count: (summary: CellSummary) => number): string => sumOf(current, count);

@@ -23,7 +23,7 @@ export interface TicketTarget {
 /** Leaves room for a label's start within the 1,024 bytes that every backend stores. */
 const maxOwnerLength = 320;
 
-/** With the holder's own label, waiters would warn about a dead holder once that process has exited. */
+/** A ticket outlives its process, so the holder's own label would mislead whoever inspects the lock. */
 export function ticketLabel(owner: string, kind = "ticket"): string {
   return `${kind} from ${owner.slice(0, maxOwnerLength).toWellFormed()}`;
 }

@@ -96,7 +96,7 @@ async function isMigrating(node: ServerConnection): Promise<boolean> {
   try {
     return /\[\d+->-/.test(String(await node.send("CLUSTER", "NODES")));
   } catch (error) {
-    // Earlier dlock releases did not need permission for CLUSTER NODES, so existing Redis users may lack it.
+    // The documented permissions do not include CLUSTER NODES, so the user may lack it.
     if (isErrorReply(error)) return false;
     throw error;
   }
