@@ -1,6 +1,7 @@
 import type { Emitter } from "../../../api/emitter.js";
 import type { LockRequest } from "../../../api/lock-request.js";
-import { type Claim, isLease } from "../../../contract/claim.js";
+import { isLease } from "../../../contract/claim.js";
+import type { EngineClaim } from "../../../contract/composite-claim.js";
 import type { Guarantees } from "../../../contract/guarantees.js";
 
 /** Warns, once for each `Locks`, that a silent holder keeps its lock for less time than the user asked for. */
@@ -15,7 +16,7 @@ export class IgnoredTtlWarning {
   }
 
   /** `claim` holds the lock for `request`, and the user has asked for `givenMs`, then or in a later `extend`. */
-  check(claim: Claim, { key, ttl }: LockRequest, givenMs: number): void {
+  check(claim: EngineClaim, { key, ttl }: LockRequest, givenMs: number): void {
     const limitMs = fixedTtl(claim, ttl) ?? givenMs;
     if (this.#hasWarned || givenMs <= limitMs) return;
     this.#hasWarned = true;
@@ -34,7 +35,7 @@ export class IgnoredTtlWarning {
 }
 
 /** A migration with a session renews its leases with their first ttl, and loses the lock with its shorter side. */
-function fixedTtl(claim: Claim, firstTtl: number): number | undefined {
+function fixedTtl(claim: EngineClaim, firstTtl: number): number | undefined {
   if (isLease(claim) || claim.backendClaims === undefined) return claim.ttl;
   return Math.min(...claim.backendClaims.map((side) => fixedTtl(side, firstTtl) ?? firstTtl));
 }
