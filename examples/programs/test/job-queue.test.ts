@@ -98,7 +98,7 @@ describe.runIf(isSelected("redis"))("the queue recipe of the manual", () => {
   });
 
   test("postpones a stalled job while its first worker holds the lock, and runs other jobs meanwhile", async () => {
-    const { queue, placeOrder, startWorker, completed } = await setUp();
+    const { locks, queue, placeOrder, startWorker, completed } = await setUp();
     const hang = vi.fn<Work>(() => new Promise(() => {}));
     const stalled = await startWorker(hang, "lockDuration: 500, skipLockRenewal: true, skipStalledCheck: true");
     await placeOrder("A");
@@ -109,7 +109,9 @@ describe.runIf(isSelected("redis"))("the queue recipe of the manual", () => {
     await placeOrder("B");
     await completed(1);
     expect(work).toHaveBeenCalledTimes(1);
-    await stalled.locks.close();
+    // `close` leaves the lease of a hung task to expire, which the forced release spares the test.
+    await stalled.locks.close({ timeout: 500 });
+    await locks.forceRelease("order:A", { any: true, grace: 0 });
     await completed(2);
     expect(work).toHaveBeenCalledTimes(2);
   });

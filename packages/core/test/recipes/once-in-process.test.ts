@@ -126,6 +126,42 @@ describe("close reports", () => {
     });
     await sleep(ageMs);
     await locks.close();
-    expect(events).toEqual(["ONCE_IN_PROCESS", "lost"]);
+    expect(events).toEqual(["ONCE_IN_PROCESS", "lost", "NOT_RELEASED"]);
+  });
+});
+
+test("a timer that a finished job has started is not nested in that job", async () => {
+  const { one } = await pair();
+  let late: Promise<string> | undefined;
+  await once(one, "job", { every: 5_000 }, () => {
+    late = sleep(100).then(() => one.withLock("job", () => "waited"));
+  });
+  expect(await late).toBe("waited");
+});
+
+describe("through a wrapper that hands the task a copy of its lock,", () => {
+  const copying = (locks: Locks, change: (options: object) => object): Locks =>
+    ({
+      tryWithLock: (key: string, options: object, task: (lock: object) => unknown) =>
+        locks.tryWithLock(key, change(options), ({ signal }) => task({ key, signal, expireIn: async () => true })),
+    }) as unknown as Locks;
+
+  test("a job keeps its tick", async () => {
+    const { one, other } = await pair();
+    const task = vi.fn();
+    for (const locks of [one, other]) {
+      const wrapper = copying(locks, (options) => ({ ...options }));
+      await once(wrapper, "job", { every: 5_000 }, task);
+    }
+    expect(task).toHaveBeenCalledOnce();
+    await one.close();
+  });
+
+  test("a job is refused before it runs if the wrapper also drops dlock's options", async () => {
+    const { one } = await pair();
+    const task = vi.fn();
+    const wrapper = copying(one, (options) => Object.fromEntries(Object.entries(options)));
+    await expect(once(wrapper, "job", { every: 5_000 }, task)).rejects.toThrow("{ ...options }");
+    expect(task).not.toHaveBeenCalled();
   });
 });

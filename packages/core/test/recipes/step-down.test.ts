@@ -72,11 +72,12 @@ test.each([
   expect(await forced).toMatchObject({ certain: true });
 });
 
-test("close without a grace releases the lock of a leader that is stopping", async () => {
-  const { locks, stepDown, rivalWaits } = await elect();
+test("close without a grace keeps the lock of a leader that is stopping", async () => {
+  const { locks, term, stepDown, rivalWaits } = await elect();
   await stepDown();
+  void sleep(2_000).then(() => term.resign());
   await locks.close();
-  expect(await rivalWaits()).toBe(0);
+  expect(await rivalWaits()).toBe(2_000);
 });
 
 test("close with a grace waits for a leader that is stopping", async () => {

@@ -27,6 +27,8 @@ const calls: Record<string, (locks: Locks, task: () => Promise<string>) => Promi
   tryWithLock: (locks, task) => locks.tryWithLock("k", task),
   withLocks: (locks, task) => withLocks(locks, ["a", "k"], task),
   withPermits: (locks, task) => withPermits(locks, "k", { permits: 2, limit: 3 }, task),
+  "a job that outlasts its tick": (locks, task) => once(locks, "k", { every: 1_000 }, () => sleep(1_100).then(task)),
+  runNow: (locks, task) => runNow(locks, "k", task),
   withTicket: async (locks, task) => withTicket(locks, await ticketFor(locks), { retryTtl: 30_000 }, task),
 };
 
@@ -42,13 +44,27 @@ test.each(Object.entries(calls))("%s prefers the task's own error", async (_, ca
   );
 });
 
-test("a job that outlasts its tick only emits the loss", async () => {
+test("a job that keeps its lock for the tick rejects if another run holds that lock", async () => {
   const { locks, events, evict } = await open();
-  expect(await once(locks, "k", { every: 1_000 }, () => sleep(1_100).then(evict))).toEqual({ result: "paid" });
-  expect(events).toEqual(["lost"]);
+  const overlap = () => evict().then(() => once(locks, "k", { every: 60_000 }, () => {}).then(() => "paid"));
+  await expect(once(locks, "k", { every: 60_000 }, overlap)).rejects.toMatchObject({
+    code: "LOCK_LOST",
+    result: "paid",
+  });
+  expect(events).toEqual(["released", "lost"]);
 });
 
-test("a job that keeps its lock for the tick only emits the loss", async () => {
+test.each([{ mode: "shared" }, { limit: 2 }] as const)("a cooldown with %o may have company", async (options) => {
+  const { locks, evict } = await open();
+  const isKept = await locks.withLock("k", options, async (lock) => {
+    await evict();
+    await locks.acquire("k", { ...options, detached: true });
+    return lock.expireIn(5_000);
+  });
+  expect(isKept).toBe(false);
+});
+
+test("a job that keeps its lock for the tick only emits the loss if nobody else holds it", async () => {
   const { locks, events, evict } = await open();
   expect(await once(locks, "k", { every: 60_000 }, evict)).toEqual({ result: "paid" });
   expect(events).toEqual(["lost"]);
@@ -71,12 +87,6 @@ test.each([
   const { locks, events } = await open(faulty({ renew: () => requests.shift()!().then(() => false) }));
   const lock = await locks.acquire("k", { ttl: 500 });
   expect([await lock.expireIn(5_000), events, requests]).toEqual([false, ["releaseFailed"], []]);
-});
-
-test("runNow only emits the loss", async () => {
-  const { locks, events, evict } = await open();
-  expect(await runNow(locks, "k", evict)).toBe("paid");
-  expect(events).toEqual(["lost"]);
 });
 
 test.each(["lock", "set"])("the signal of a %s aborts, and lost replaces released", async (kind) => {

@@ -214,14 +214,14 @@ test("a hold whose session has expired is given up at once", async () => {
   expect(await isHeld()).toBe(false);
 });
 
-test.each([false, true])("close without a grace releases at once (uncertain: %s)", async (isUncertain) => {
+test.each([false, true])("close waits five seconds for a task, and releases (uncertain: %s)", async (isUncertain) => {
   const { locks, doubt, isHeld } = await onSession();
   await hang(locks);
   if (isUncertain) doubt();
   await sleep(1_000);
   const startedAt = performance.now();
   await locks.close();
-  expect(performance.now() - startedAt).toBeLessThan(100);
+  expect(performance.now() - startedAt).toBeCloseTo(5_000, -2);
   expect(await isHeld()).toBe(false);
 });
 
