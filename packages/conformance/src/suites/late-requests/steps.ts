@@ -99,7 +99,14 @@ export const shorten: Step = { name: "shorten", run: async ({ lock }) => lock?.e
 export const downgrade: Step = { name: "downgrade", run: async ({ lock }) => lock?.downgrade() };
 
 /** A release is retried until it is confirmed, and an application goes on without waiting for that. */
-export const release: Step = { name: "release", run: async ({ lock }) => lock?.[Symbol.asyncDispose]() };
+export const release: Step = {
+  name: "release",
+  // The disposal limits the wait for a delayed request. It also reports a loss, which many stories cause on purpose.
+  run: async ({ lock }) =>
+    lock?.[Symbol.asyncDispose]().catch((error: unknown) => {
+      if (!isLockError(error, "LOCK_LOST")) throw error;
+    }),
+};
 
 export const extend: Step = {
   name: "extend",
