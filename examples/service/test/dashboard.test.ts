@@ -103,10 +103,14 @@ function expectQueries(
 const fails = (key: string) => (locks: Locks) =>
   once(locks, key, { every: 86_400_000 }, () => Promise.reject(new Error("boom"))).catch(() => {});
 
-const warns = (locks: Locks) => once(locks, "late", { next: new Date(0) }, () => {});
+/** A long cooldown blocks a job that is due every minute. */
+async function warns(locks: Locks): Promise<void> {
+  await locks.tryWithLock("late", (lock) => lock.expireIn(86_400_000));
+  await once(locks, "late", { every: 60_000 }, () => {});
+}
 
 async function everything(locks: Locks): Promise<void> {
-  await once(locks, "report", { ttl: 30_000 }, () => {});
+  await once(locks, "report", { ttl: 30_000, atLeast: 0 }, () => {});
   await locks.withLock("broken", { limit: 100 }, () => {});
   const lock = await locks.acquire("stock:1");
   await locks.acquire("stock:1", { waitTimeout: 0 }).catch(() => {});

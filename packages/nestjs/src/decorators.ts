@@ -1,6 +1,6 @@
 import { type AcquireOptions, LockConfigError } from "@dlock/core";
 import { checkKey } from "@dlock/core/adapter";
-import type { OnceOptions } from "@dlock/core/recipes";
+import type { JobOptions } from "@dlock/core/recipes";
 import { Inject, Optional } from "@nestjs/common";
 import { ModulesContainer } from "@nestjs/core";
 import { addJob } from "./jobs.js";
@@ -55,7 +55,8 @@ export function WithLock<Args extends unknown[] = []>(
  * during shutdown, the method does nothing and resolves with `undefined`. Use `runNow` to run it between ticks.
  *
  * Unless the options set `every` or `next`, the period comes from the method's `@Cron` or `@Interval`, in either
- * decorator order. The application fails to start if there is no period or the options are invalid.
+ * decorator order. The application fails to start if there is neither a period nor `atLeast`, or if the options are
+ * invalid.
  *
  * @example
  * ```ts
@@ -75,7 +76,7 @@ export function WithLock<Args extends unknown[] = []>(
  */
 export function Once<Args extends unknown[] = []>(
   key: MethodKey<Args>,
-  options: OnceOptions = {},
+  options: JobOptions = {},
 ): Decorator<Args, PromiseLike<unknown> | void> {
   if (typeof key !== "function") checkKey(key);
   return (target, name, descriptor) => {

@@ -1,13 +1,13 @@
 import { LockConfigError } from "@dlock/core";
-import { checkOnceOptions, type OnceOptions } from "@dlock/core/recipes";
+import { checkOnceOptions, type JobOptions } from "@dlock/core/recipes";
 import type { ModulesContainer } from "@nestjs/core";
 import { optionsForTick } from "./schedule.js";
 
 /** The options of each `@Once` method, keyed by prototype and method name. */
-const jobs = new WeakMap<object, Map<string | symbol, OnceOptions>>();
+const jobs = new WeakMap<object, Map<string | symbol, JobOptions>>();
 
-export function addJob(prototype: object, name: string | symbol, options: OnceOptions): void {
-  jobs.set(prototype, (jobs.get(prototype) ?? new Map<string | symbol, OnceOptions>()).set(name, options));
+export function addJob(prototype: object, name: string | symbol, options: JobOptions): void {
+  jobs.set(prototype, (jobs.get(prototype) ?? new Map<string | symbol, JobOptions>()).set(name, options));
 }
 
 /** Returns true if the object's method, or a method that it overrides, is decorated with `@Once`. */
@@ -35,7 +35,7 @@ export function checkJobs(modules: ModulesContainer): void {
   }
 }
 
-function checkJob(name: string, options: OnceOptions, method: object, modules: ModulesContainer): void {
+function checkJob(name: string, options: JobOptions, method: object, modules: ModulesContainer): void {
   // Do not call getters or `next.getTime` yet: they may read a schedule that the application sets up later.
   const hasGetter = Object.values(Object.getOwnPropertyDescriptors(options)).some((field) => "get" in field);
   // A Jest or Vitest spy on the prototype hides the metadata of @Cron.
@@ -47,7 +47,7 @@ function checkJob(name: string, options: OnceOptions, method: object, modules: M
     if (!(error instanceof LockConfigError)) throw error;
     if (error.field !== "every" || error.value !== undefined) throw error.within(`@Once of ${name}: `);
     const accepted = "a method that also has @Cron or @Interval, or the period as an option: @Once(key, { every })";
-    const message = `${name} uses @Once but has no schedule. Add @Cron or @Interval, or write @Once(key, { every }).`;
+    const message = `${name} uses @Once but has no schedule. Add @Cron or @Interval, or write @Once(key, { every }). To prevent only overlaps, pass atLeast: 0.`;
     throw new LockConfigError({ field: "@Once", value: name, accepted, message });
   }
 }

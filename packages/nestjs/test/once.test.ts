@@ -147,14 +147,14 @@ describe("application startup", () => {
     expect([await jobs.every(), await jobs.next()]).toEqual(["ran", "ran"]);
   });
 
-  test("succeeds for a job with only a ttl, and for one that a subclass schedules", async () => {
+  test("succeeds for a job with only atLeast, and for one that a subclass schedules", async () => {
     class Scheduled extends Unscheduled {
       @Interval(hour)
       override send(): Promise<void> {
         return super.send();
       }
 
-      @Once("other", { ttl: hour })
+      @Once("other", { atLeast: 0 })
       async other(): Promise<string> {
         return "ran";
       }

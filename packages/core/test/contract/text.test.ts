@@ -59,7 +59,7 @@ describe.each(refused)("text that is %s", (_, text) => {
         () => one.withLock(bad, () => {}),
         () => one.tryWithLock(bad, () => {}),
         () => one.inspect(bad),
-        () => once(one, bad, { ttl: 1_000 }, () => {}),
+        () => once(one, bad, { ttl: 1_000, atLeast: 0 }, () => {}),
         () => striped(one, "hot", 4).withLock(bad, () => {}),
       ]) {
         const error = await refusal(call);
@@ -81,7 +81,7 @@ describe.each(refused)("text that is %s", (_, text) => {
       () => locks.acquire("k", { owner: bad }),
       () => locks.tryAcquire("k", { owner: bad }),
       () => locks.acquireAll(["k", "l"], { owner: bad }),
-      () => once(locks, "k", { ttl: 1_000, owner: bad }, () => {}),
+      () => once(locks, "k", { ttl: 1_000, atLeast: 0, owner: bad }, () => {}),
       () => leader(locks, "k", { owner: bad }),
     ]) {
       expect((await refusal(call)).field).toBe("owner");

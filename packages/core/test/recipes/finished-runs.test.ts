@@ -120,7 +120,7 @@ describe("a later tick", () => {
     const next = inMs(hour);
     await tick({ next });
     await sleep(50 * minute);
-    expect([await tick({ next }), await tick({ next: null }), await tick({ next: inMs(0) })]).toEqual([0, 0, 0]);
+    expect([await tick({ next }), await tick({ next: null })]).toEqual([0, 0]);
   });
 
   test("is not confused with a late call in the same tick if the backend replies slowly", async () => {
@@ -402,12 +402,4 @@ test.for<[string, (locks: Locks, ticket: string) => Promise<unknown>]>([
   expect(await tick({ every: hour })).toBe(0);
   await sleep(10 * minute);
   expect(await tick({ every: hour })).toBe(1);
-});
-
-test("only a next that has passed causes a warning", async () => {
-  const { locks, warnings } = await service();
-  for (const [key, next] of Object.entries({ past: inMs(-hour), now: inMs(0), soon: inMs(500), none: null })) {
-    await once(locks, key, { next }, () => {});
-  }
-  expect(warnings).toEqual(["past", "now"].map((key) => expect.stringMatching(`^NEXT_IN_PAST: .*"${key}"`)));
 });

@@ -1,7 +1,7 @@
 import { createLocks, LockBackendError, type LockProvider } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
 import { memoryProvider } from "@dlock/core/memory";
-import { once, type OnceOptions, runNow } from "@dlock/core/recipes";
+import { once, type JobOptions, type OnceOptions, runNow } from "@dlock/core/recipes";
 import { describe, expect, test, vi } from "vitest";
 import { type Faults, faulty, never, sleep, useVirtualTime } from "../support.js";
 
@@ -172,7 +172,7 @@ describe("on leases", () => {
     const inspect = vi.fn(backend.inspect);
     const { tick } = await open({ ...backend, inspect });
     await tick({ every: hour });
-    await tick({ ttl: minute });
+    await tick({ ttl: minute, atLeast: 0 });
     expect(inspect).not.toHaveBeenCalled();
     await tick({ every: hour });
     expect(inspect.mock.calls).toEqual(["job", markKey].map((key) => [key, { holdersOnly: true, keepTokens: true }]));
@@ -303,7 +303,7 @@ describe("on locks that end with their process", () => {
     const { locks } = await open({ ...backend, ...recording });
     const refused = new LockBackendError("connection refused", { retryable: true, noEffect: true });
     const task = vi.fn(() => sleep(100).then(() => Promise.reject(refused)));
-    await expect(once(locks, "job", { ttl: minute }, task)).rejects.toBe(refused);
+    await expect(once(locks, "job", { ttl: minute, atLeast: 0 }, task)).rejects.toBe(refused);
     expect(task).toHaveBeenCalledOnce();
     expect(recording.claims.map(({ key }) => key)).not.toContain(markKey);
   });
@@ -365,7 +365,7 @@ describe("on locks that end with their process", () => {
 
 describe("a job that hangs beyond maxHold", () => {
   const options = { every: hour, ttl: 3_000, maxHold: 1_500 };
-  async function startHungJob(provider: LockProvider, overrides: OnceOptions = {}) {
+  async function startHungJob(provider: LockProvider, overrides: JobOptions & { every?: number } = {}) {
     const instance = await open(provider);
     const signals: { readonly aborted: boolean }[] = [];
     const ended = once(instance.locks, "job", { ...options, ...overrides }, async (lock) => {

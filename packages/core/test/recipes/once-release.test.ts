@@ -23,9 +23,9 @@ describe("on a backend without leases, once", () => {
   const fail = () => Promise.reject(new Error("broken"));
 
   test.each([
-    ["has no atLeast", { ttl: 30_000 }, () => {}],
+    ["has an atLeast of 0", { atLeast: 0 }, () => {}],
     ["outlasts its atLeast", { every: 1_000 }, () => sleep(2_000)],
-    ["fails", { ttl: 30_000 }, fail],
+    ["fails", { atLeast: 0 }, fail],
     ["fails with retryFailed", { every: 60_000, retryFailed: true }, fail],
   ])("settles after the release of a run that %s", async (_, options, task) => {
     await using locks = await open(() => sleep(50));
@@ -36,7 +36,7 @@ describe("on a backend without leases, once", () => {
   test.each([never<void>, fail])("resolves after one second without a confirmation (%#)", async (release) => {
     await using locks = await open(release);
     const since = performance.now();
-    expect(await once(locks, "job", { ttl: 30_000 }, () => "ran")).toEqual({ result: "ran" });
+    expect(await once(locks, "job", { ttl: 30_000, atLeast: 0 }, () => "ran")).toEqual({ result: "ran" });
     expect(performance.now() - since).toBeCloseTo(1_000, -1);
   });
 });

@@ -26,9 +26,9 @@ describe("once", () => {
     await expect(once(one!, "fails", { every: 5_000 }, () => Promise.reject(boom))).rejects.toBe(boom);
     expect(await once(other!, "fails", { every: 5_000 }, () => "again")).toBeUndefined();
     const gate = deferred();
-    const slow = once(one!, "slow", { ttl: 300 }, () => gate.promise);
+    const slow = once(one!, "slow", { ttl: 300, atLeast: 0 }, () => gate.promise);
     await sleep(600);
-    expect(await once(other!, "slow", { ttl: 300 }, () => "beside it")).toBeUndefined();
+    expect(await once(other!, "slow", { ttl: 300, atLeast: 0 }, () => "beside it")).toBeUndefined();
     gate.resolve();
     await slow;
     await Promise.all([one!.close(), other!.close()]);
@@ -94,14 +94,14 @@ describe("once", () => {
     expect(await once(one!, "job", options, () => "again")).toBeUndefined();
   });
 
-  test("without atLeast a lock with a ttl is free when the task is over", async () => {
+  test("with an atLeast of 0 the lock is free when the task is over", async () => {
     const [one, other] = await fleet(2);
-    await once(one!, "job", { ttl: 1_000 }, () => {});
-    expect(await once(other!, "job", { ttl: 1_000 }, () => "ran")).toEqual({ result: "ran" });
+    await once(one!, "job", { ttl: 1_000, atLeast: 0 }, () => {});
+    expect(await once(other!, "job", { ttl: 1_000, atLeast: 0 }, () => "ran")).toEqual({ result: "ran" });
     await once(one!, "longer", { ttl: 1_000, atLeast: 120 }, () => {});
-    expect(await once(other!, "longer", { ttl: 1_000 }, () => "ran")).toBeUndefined();
+    expect(await once(other!, "longer", { ttl: 1_000, atLeast: 0 }, () => "ran")).toBeUndefined();
     await sleep(150);
-    expect(await once(other!, "longer", { ttl: 1_000 }, () => "ran")).toEqual({ result: "ran" });
+    expect(await once(other!, "longer", { ttl: 1_000, atLeast: 0 }, () => "ran")).toEqual({ result: "ran" });
   });
 
   test("nothing is renewed after the task, whatever happens to the process, and close leaves the lock held", async () => {
@@ -185,10 +185,10 @@ describe("once", () => {
       };
       void once(one!, key, { ttl: 3_000, every: 20_000, atLeast, maxHold: 10_000 }, hung);
       await vi.advanceTimersByTimeAsync(9_900);
-      expect(await once(other!, key, { ttl: 3_000 }, () => "ran")).toBeUndefined();
+      expect(await once(other!, key, { ttl: 3_000, atLeast: 0 }, () => "ran")).toBeUndefined();
       await vi.advanceTimersByTimeAsync(Math.max(3_200, atLeast - 9_900 + 300));
       expect(wasNotified).toBe(true);
-      expect(await once(other!, key, { ttl: 3_000 }, () => "ran")).toEqual({ result: "ran" });
+      expect(await once(other!, key, { ttl: 3_000, atLeast: 0 }, () => "ran")).toEqual({ result: "ran" });
     }
   });
 
@@ -251,7 +251,7 @@ describe("once", () => {
 
   test("a task that returned although its hold was lost rejects with the result", async () => {
     const locks = await createLocks(faulty({ renew: async () => false }));
-    const error = await once(locks, "job", { ttl: 40 }, async (lock) => {
+    const error = await once(locks, "job", { ttl: 40, atLeast: 0 }, async (lock) => {
       await until(() => lock.signal.aborted);
       return "late";
     }).catch((reason: unknown) => reason);
@@ -264,7 +264,7 @@ describe("once", () => {
     [{ every: 0 }, "every"],
     [{ every: "1000" }, "every"],
     [{ every: 1_000, atLeast: 1_000 }, "atLeast"],
-    [{ ttl: 5 }, "ttl"],
+    [{ ttl: 5, atLeast: 0 }, "ttl"],
     [{ ttl: 100, atLeast: -1 }, "atLeast"],
     [{ tick: 5 }, "options"],
     [{ ttl: 100, atLeast: Number.POSITIVE_INFINITY }, "atLeast"],
@@ -273,7 +273,7 @@ describe("once", () => {
     [{ every: 1_000, retryFailed: "yes" }, "retryFailed"],
   ])("%j is refused", async (options, field) => {
     const locks = (await fleet(1))[0]!;
-    await expect(once(locks, "job", options as { ttl: number }, () => {})).rejects.toMatchObject({
+    await expect(once(locks, "job", options as { ttl: number; atLeast: 0 }, () => {})).rejects.toMatchObject({
       code: "LOCK_CONFIG",
       field,
     });
@@ -296,13 +296,6 @@ describe("once, with the time of the next tick", () => {
     await once(locks, "job", options(), () => {});
     const { holders } = await locks.inspect("job");
     expect(holders[0]!.expiresIn! / kept).toBeCloseTo(1, 1);
-  });
-
-  test("a next tick that is already due is not blocked", async () => {
-    await using locks = await createLocks(memoryProvider());
-    expect(await once(locks, "job", { next: inMs(-5) }, () => 1)).toEqual({ result: 1 });
-    await sleep(50);
-    expect(await once(locks, "job", { next: inMs(hour) }, () => 2)).toEqual({ result: 2 });
   });
 
   test.each([
@@ -392,7 +385,7 @@ test("a task that is not a function is refused, and does not use up the tick", a
 test("a task that throws the error of a backend without leases is not run again", async () => {
   await using locks = await createLocks("memory:");
   const task = vi.fn(() => locks.acquire("other", { alive: "forever" as never }));
-  await expect(once(locks, "job", { ttl: 5_000 }, task)).rejects.toMatchObject({ field: "alive" });
+  await expect(once(locks, "job", { ttl: 5_000, atLeast: 0 }, task)).rejects.toMatchObject({ field: "alive" });
   expect(task).toHaveBeenCalledOnce();
 });
 

@@ -51,6 +51,6 @@ describe.each([
     await other.once(locks, "report", { every: 3_600_000 }, () => {});
     expect(tickEnded).toHaveBeenCalledOnce();
     expect(await other.runNow(locks, "report", () => "again")).toBe("again");
-    await expect(other.once(locks, "hung", lease, () => sleep(60_000))).rejects.toThrow("maxHold");
+    await expect(other.once(locks, "hung", { ...lease, atLeast: 0 }, () => sleep(60_000))).rejects.toThrow("maxHold");
   });
 });

@@ -80,7 +80,7 @@ test("acquireById rejects a wrapper that forwards late, and leaves no lock", asy
 test("once accepts a mock, and acquireById rejects it", async () => {
   const mock = { on: vi.fn(), tryAcquire: vi.fn(), tryWithLock: async () => ({ result: 1 }) } as unknown as Locks;
   expect(await once(mock, "job", { every: 1_000 }, () => 0)).toEqual({ result: 1 });
-  expect(await once(mock, "job", { next: new Date(0) }, () => 0)).toEqual({ result: 1 });
+  expect(await once(mock, "job", { next: null }, () => 0)).toEqual({ result: 1 });
   await expect(acquireById(mock, "cart", "ann", { ttl: 5_000 })).rejects.toMatchObject({ field: "locks" });
 });
 

@@ -1,4 +1,4 @@
-import { createLocks, type LockProvider } from "@dlock/core";
+import { createLocks, type LockProvider, type Locks } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { createTicket, leader, once } from "@dlock/core/recipes";
 import { telemetry } from "@dlock/core/telemetry";
@@ -82,13 +82,13 @@ test("warnings are counted, and still reach the application's listener or the co
   const printed = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   onTestFinished(() => printed.mockRestore());
   const warning = vi.fn();
-  const inThePast = { next: new Date(0) };
-  await once(await open(memoryProvider(), { warning }), "counted-and-received", inThePast, () => {});
-  expect(warning).toHaveBeenCalledExactlyOnceWith(expect.objectContaining({ code: "NEXT_IN_PAST" }));
-  await once(await open(), "counted-and-printed", inThePast, () => {});
+  const useShortTtl = (locks: Locks) => locks.withLock("counted", { ttl: 30 }, () => {});
+  await useShortTtl(await open(memoryProvider(), { warning }));
+  expect(warning).toHaveBeenCalledExactlyOnceWith(expect.objectContaining({ code: "SHORT_TTL" }));
+  await useShortTtl(await open());
   await vi.waitFor(() => expect(printed).toHaveBeenCalledOnce());
   expect(printed.mock.calls[0]?.[1]).toMatchObject({
-    detail: "See NEXT_IN_PAST in node_modules/@dlock/core/errors.md",
+    detail: "See SHORT_TTL in node_modules/@dlock/core/errors.md",
   });
-  expect(await read("dlock.warnings")).toEqual({ "NEXT_IN_PAST critical": 2 });
+  expect(await read("dlock.warnings")).toEqual({ "SHORT_TTL warning": 2 });
 });

@@ -24,7 +24,7 @@ describe.each(await openServers("postgres"))("jobs with for-update on $name", ({
   test("a job without a period runs at each of several calls in a row", async () => {
     await using locks = await open();
     for (let call = 0; call < 10; call++) {
-      expect(await once(locks, "drain", { ttl: 30_000 }, () => call)).toEqual({ result: call });
+      expect(await once(locks, "drain", { ttl: 30_000, atLeast: 0 }, () => call)).toEqual({ result: call });
     }
   });
 

@@ -38,7 +38,10 @@ test("withLock names maxHold when a task that ignored its signal returns", async
 
 test.each<[string, (locks: Locks) => unknown]>([
   ["a call that lifts it", (locks) => locks.acquire("k", { maxHold: Infinity })],
-  ["a job that lifts it", (locks) => void once(locks, "k", { ttl: 30_000, maxHold: Infinity }, hang).catch(() => {})],
+  [
+    "a job that lifts it",
+    (locks) => void once(locks, "k", { ttl: 30_000, atLeast: 0, maxHold: Infinity }, hang).catch(() => {}),
+  ],
   ["a leader", (locks) => leader(locks, "k").terms().next()],
   ["a finished job", (locks) => once(locks, "k", { every }, () => {})],
   ["a ticket", async (locks) => createTicket(await locks.acquire("k"), { ttl: every })],
