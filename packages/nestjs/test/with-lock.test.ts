@@ -4,7 +4,7 @@ import type { Lock, Task } from "@dlock/core";
 import { currentLock, DlockModule, Locks, WithLock } from "@dlock/nestjs";
 import { Controller, Injectable, Post, Scope } from "@nestjs/common";
 import { Test } from "@nestjs/testing";
-import { type Observable, of } from "rxjs";
+import { BehaviorSubject, map, type Observable, of } from "rxjs";
 import { expect, test, vi } from "vitest";
 import { start } from "./support.js";
 
@@ -139,21 +139,23 @@ test("a detached listener runs after the method that emitted its event", async (
   expect(steps).toEqual(["paid", "shipped"]);
 });
 
-test("a method that returns an Observable causes a warning", async () => {
+test("a method that returns an Observable rejects, and one that returns a Subject does not", async () => {
   @Injectable()
   class Prices {
     @WithLock("prices")
-    async load(): Promise<Observable<number>> {
-      return of(1);
+    async load(prices: Observable<number>): Promise<Observable<number>> {
+      return prices;
     }
   }
   const app = await start({ providers: [Prices] });
-  const warning = vi.fn();
-  app.get(Locks).on("warning", warning);
-  await app.get(Prices).load();
-  expect(warning.mock.calls).toMatchObject([
-    [{ code: "LAZY_RESULT", message: expect.stringContaining("firstValueFrom") }],
-  ]);
+  const subject = new BehaviorSubject(1);
+  for (const lazy of [of(1), subject.pipe(map((price) => 2 * price))]) {
+    await expect(app.get(Prices).load(lazy)).rejects.toMatchObject({
+      code: "LOCK_CONFIG",
+      message: expect.stringContaining("firstValueFrom"),
+    });
+  }
+  expect(await app.get(Prices).load(subject)).toBe(subject);
 });
 
 test("after a loss, a reentrant method rejects until its caller has released the lock", async () => {
