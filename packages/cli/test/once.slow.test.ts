@@ -26,7 +26,7 @@ describe.each(backends.filter(([name]) => name === "sqlite" || isSelected(name))
     expect((await tick.ended).status).toBe(3);
     if (name === "zookeeper") return;
     expect(await dlock(url, "once", key, "--every", "30d", "-c", "echo twice")).toMatchObject({
-      status: 0,
+      status: 1,
       stdout: "",
     });
   });
@@ -44,6 +44,43 @@ describe.each(backends.filter(([name]) => name === "sqlite" || isSelected(name))
     expect(await dlock(url, ...job, "-c", "echo five")).toMatchObject({ status: 0, stdout: "" });
   });
 
+  test("a call behind a failed run exits with 1, and inspect shows the failure", async () => {
+    const [url, key] = [await open(), crypto.randomUUID()];
+    const job = ["once", key, "--every", "1d"];
+    start(url, ...job, "-c", "exit 3");
+    const inspect = async () => JSON.parse((await dlock(url, "inspect", key, "--json")).stdout) as unknown;
+    await expect.poll(inspect, { timeout: 60_000 }).toMatchObject({ holders: [{ finished: true, failed: true }] });
+    expect((await dlock(url, "inspect", key)).stdout).toMatch(/failed\n$/);
+    expect(await dlock(url, ...job, "-E", "0", "-c", "echo twice")).toEqual({
+      status: 1,
+      stdout: "",
+      stderr: expect.stringMatching(/failed.*--now/),
+    });
+    expect(await dlock(url, ...job, "--now", "-c", "true")).toMatchObject({ status: 0 });
+    // On ZooKeeper the lock has ended with the rerun.
+    if (name === "zookeeper") return;
+    expect(await dlock(url, ...job, "-c", "echo twice")).toEqual({ status: 0, stdout: "", stderr: "" });
+  });
+
+  test.each([
+    ["ends its command", "exec sleep 300", "SIGTERM"],
+    ["its command handles", "sleep 300 & wait", 0],
+  ])("dlock does not outlast a SIGTERM that %s", async (_, script, status) => {
+    const trap = status === 0 ? "trap 'exit 0' TERM;" : "";
+    const job = start(
+      await open(),
+      "once",
+      crypto.randomUUID(),
+      "--every",
+      "1d",
+      "-c",
+      `${trap} echo began; ${script}`,
+    );
+    await job.printed("began");
+    job.child.kill("SIGTERM");
+    expect((await job.ended).status).toBe(status);
+  });
+
   test("neither the lock nor dlock outlasts --at-least", async () => {
     const url = await open();
     const job = ["once", crypto.randomUUID(), "--every", "1d", "--at-least", "200ms", "-c", "echo ran"];
@@ -52,21 +89,19 @@ describe.each(backends.filter(([name]) => name === "sqlite" || isSelected(name))
   });
 });
 
-test.each([["--every", "1d"], ["--now"]])(
-  "once %s reports a loss at its end, and keeps its status",
-  async (...flags) => {
-    const url = sqlite();
-    const job = start(url, "once", "k", ...flags, "--ttl", "1h", "-c", "echo began; read line; exit 0");
-    await job.printed("began");
-    await using locks = await createLocks(url);
-    await locks.forceRelease("k", { any: true, grace: 0 });
-    job.child.stdin.end();
-    expect(await job.ended).toMatchObject({
-      status: 0,
-      stderr: expect.stringMatching(/^dlock: .*had already finished\n$/),
-    });
-  },
-);
+test.each([
+  ["--every 1d", 0, 0],
+  ["--now", 0, 124],
+  ["--now", 3, 3],
+])("once %s reports a loss at the end of a command with status %d, and exits with %d", async (flags, own, status) => {
+  const url = sqlite();
+  const job = start(url, "once", "k", ...flags.split(" "), "--ttl", "1h", "-c", `echo began; read line; exit ${own}`);
+  await job.printed("began");
+  await using locks = await createLocks(url);
+  await locks.forceRelease("k", { any: true, grace: 0 });
+  job.child.stdin.end();
+  expect(await job.ended).toMatchObject({ status, stderr: expect.stringMatching(/^dlock: .*had already finished\n$/) });
+});
 
 test("--at-least must be shorter than --every, but --now ignores it", async () => {
   const job = ["once", "k", "--every", "1m", "--at-least", "1m", "--retry-failed", "-c", "exit 3"];

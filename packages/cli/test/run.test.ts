@@ -130,7 +130,7 @@ test.skipIf(process.platform === "win32")(
     const url = sqlite();
     const tick = () => dlock(url, "once", "k", "--every", "1h", ...sh("echo ran; exit 3"));
     expect(await tick()).toEqual({ status: 3, stdout: "ran\n", stderr: "" });
-    expect(await tick()).toEqual({ status: 0, stdout: "", stderr: "" });
+    expect(await tick()).toEqual({ status: 1, stdout: "", stderr: expect.stringContaining("failed") });
   },
 );
 

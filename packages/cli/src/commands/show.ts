@@ -1,6 +1,6 @@
 import type { Locks, LockStatus } from "@dlock/core";
 import { prefixOf, printable } from "@dlock/core/adapter";
-import { isFinished } from "@dlock/core/recipes";
+import { finishedRunOf } from "@dlock/core/recipes";
 import { formatDuration } from "../terminal/duration.js";
 import { exitStatus } from "../terminal/exit-status.js";
 import { isForPerson, print, toJson } from "../terminal/output.js";
@@ -88,8 +88,10 @@ export function inspect(key: string, options: BackendOptions): Promise<number> {
 /** Flags the holder if it is the finished run of a job. Never rejects. */
 export async function withFinished(locks: Locks, status: LockStatus): Promise<ShownStatus> {
   // The user may lack the permission to read marks, and the lock is worth showing without that detail.
-  if (!(await isFinished(locks, status).catch(() => false))) return status;
-  return { ...status, holders: status.holders.map((holder) => ({ ...holder, finished: true })) };
+  const run = await finishedRunOf(locks, status).catch(() => undefined);
+  if (run === undefined) return status;
+  const flags = run.hasFailed ? ({ finished: true, failed: true } as const) : ({ finished: true } as const);
+  return { ...status, holders: status.holders.map((holder) => ({ ...holder, ...flags })) };
 }
 
 function show(status: ShownStatus, { json }: BackendOptions): Promise<void> {

@@ -2,8 +2,8 @@ import type { HolderStatus, LockStatus } from "@dlock/core";
 import { printable } from "@dlock/core/adapter";
 import { formatDuration } from "./duration.js";
 
-/** `finished` is set if the holder is a job whose task has ended. Its absence proves nothing. */
-export type ShownHolder = HolderStatus & { readonly finished?: true };
+/** `finished` is set if the holder is a job whose task has ended, and `failed` if it threw. Absence proves nothing. */
+export type ShownHolder = HolderStatus & { readonly finished?: true; readonly failed?: true };
 export type ShownStatus = Omit<LockStatus, "holders"> & { readonly holders: readonly ShownHolder[] };
 
 /** A longer cell does not widen its column, because one long key would make every line wrap. */
@@ -42,14 +42,15 @@ function rowsOf({ key, keyIsCut, holders, waiters }: ShownStatus): readonly Row[
   return (rows.length === 0 ? [["free"]] : rows).map((row) => [keyIsCut ? `${key} (cut)` : key, ...row].map(printable));
 }
 
-function holderCells({ owner, mode, fencingToken, since, expiresIn, finished }: ShownHolder): Row {
+function holderCells({ owner, mode, fencingToken, since, expiresIn, finished, failed }: ShownHolder): Row {
+  const outcome = failed ? "failed" : "finished";
   return [
     `held by ${owner}`,
     `token ${fencingToken}`,
     mode === "shared" ? "shared" : "",
     since === undefined ? "" : `for ${formatDuration(Date.now() - since)}`,
     expiryText(expiresIn),
-    finished ? "finished" : "",
+    finished ? outcome : "",
   ];
 }
 

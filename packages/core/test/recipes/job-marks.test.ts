@@ -438,3 +438,19 @@ describe("a job that hangs beyond maxHold", () => {
     expect(await holders("job")).toEqual([]);
   });
 });
+
+test("the mark of a failed run appends a field, and only a skip behind that very run reports it", async () => {
+  const { locks, tick, holders } = await open(memoryProvider());
+  const skips: unknown[] = [];
+  locks.on("tickEnded", ({ outcome, followsFailure }) => outcome === "skipped" && skips.push(followsFailure));
+  await expect(once(locks, "job", { every: hour }, () => Promise.reject(new Error("broken")))).rejects.toThrow(
+    "broken",
+  );
+  // Release 0.13.0 accepts any text after a space behind its last field.
+  expect((await holders(markKey))[0]?.owner).toMatch(/^#dlock:finished token=\d+ kept=\d+ strict=0 failed=1$/);
+  await tick({ every: hour });
+  await locks.forceRelease("job", { any: true, grace: 0 });
+  await once(locks, "job", { every: hour }, () => tick({ every: hour }));
+  await tick({ every: hour });
+  expect(skips).toEqual([true, undefined, undefined]);
+});

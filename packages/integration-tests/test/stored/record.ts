@@ -23,7 +23,7 @@ export const dumpFolder = new URL("dumps/", import.meta.url);
 export const counter = 2n ** 60n;
 
 const dayMs = 86_400_000;
-const keys = ["free", "lock", "reader", "permit", "ticket", "id", "job", "job-ticket"];
+const keys = ["free", "lock", "reader", "permit", "ticket", "id", "job", "failed-job", "job-ticket"];
 
 /** Takes every kind of lock that the store offers, and saves what this build has stored for them. */
 export async function recordDump(target: string): Promise<void> {
@@ -58,6 +58,12 @@ export async function recordDump(target: string): Promise<void> {
     // With an `atLeast`, no later tick replaces the run, however old the dump is by then.
     await once(locks, "job", { every: dayMs, atLeast: dayMs / 2 }, noted);
     await expect.poll(async () => (await locks.inspect("job#dlock:finished")).holders).toHaveLength(1);
+    const failing = once(locks, "failed-job", { every: dayMs, atLeast: dayMs / 2 }, (lock) => {
+      noted(lock);
+      throw new Error("broken");
+    });
+    await expect(failing).rejects.toThrow("broken");
+    await expect.poll(async () => (await locks.inspect("failed-job#dlock:finished")).holders).toHaveLength(1);
   }
 
   const dump: Dump = { store: name, query, recordedAt: Date.now(), tokens, tickets, lines: await store.dump() };
