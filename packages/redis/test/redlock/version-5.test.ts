@@ -236,16 +236,15 @@ describe("programs for redlock 4 on this entry:", () => {
     expect(steps.map(({ stored }) => stored)).toEqual([[["key = value 1, 2 min"]], [[]]]);
   });
 
-  test("extending a superseded lock warns once, and names the other entry", async () => {
-    const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-    onTestFinished(() => warn.mockRestore());
-    const redlock = new ours.default([{ evalsha: async () => 1 } as never]);
+  test("an object that extend has replaced still extends the lock, until any of them releases it", async () => {
+    const evalsha = vi.fn(async () => 1);
+    const redlock = new ours.default([{ evalsha } as never]);
     const first = await redlock.acquire(["key"], minute);
-    const second = await first.extend(minute);
-    await second.release();
-    await expect(second.extend(minute)).rejects.toThrow("already-expired");
-    expect(warn).not.toHaveBeenCalled();
-    for (let calls = 0; calls < 2; calls++) await expect(first.extend(minute)).rejects.toThrow("already-expired");
-    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining("@dlock/redis/redlock4"), expect.anything());
+    const overlapping = await Promise.all([first.extend(minute), first.extend(minute)]);
+    const last = await first.extend(2 * minute);
+    expect(evalsha).toHaveBeenCalledTimes(4);
+    expect(last.expiration).toBeGreaterThan(Date.now() + minute);
+    await first.release();
+    for (const lock of [first, ...overlapping, last]) await expect(lock.extend(minute)).rejects.toThrow("expired");
   });
 });
