@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { Random } from "@dlock/testbed/random";
 import { installGlobals } from "../time/globals.js";
 import { checkRecovery, type Scenario } from "../world/scenario.js";
@@ -6,6 +7,8 @@ import { Simulation } from "../world/simulation.js";
 
 /** Every scenario is over long before this virtual time, unless a call never ends or a timer keeps coming back. */
 const maxRunMs = 600_000;
+/** The channel on which core reports a change of a hold's state that its table does not allow. */
+const illegalTransitions = "dlock:illegal-transition";
 
 /** Everything that decides a run. */
 export interface RunPlan {
@@ -23,6 +26,7 @@ export async function run({ name, scenario, seed, faults }: RunPlan): Promise<Si
   const onError = (error: unknown): void => simulation.failWith(error);
   const restoreGlobals = installGlobals(scheduler, new Random(simulation.random.fork()));
   process.on("unhandledRejection", onError);
+  subscribe(illegalTransitions, onError);
   let isDone = false;
   scenario(simulation)
     .then(() => checkRecovery(simulation))
@@ -31,6 +35,7 @@ export async function run({ name, scenario, seed, faults }: RunPlan): Promise<Si
     }, onError);
   await scheduler.run(() => simulation.violation !== undefined || simulation.now > maxRunMs).catch(onError);
   process.off("unhandledRejection", onError);
+  unsubscribe(illegalTransitions, onError);
   restoreGlobals();
   if (!isDone) simulation.fail("progress", "a call never ends");
   else if (simulation.now > maxRunMs) simulation.fail("cleanup", "timers go on after all clients are closed");

@@ -200,7 +200,8 @@ export function holdsOfOwner(server: Server, key: string, owner: string): readon
   return server.holdsOf(key).filter(({ claimant }) => claimant.request.owner === owner);
 }
 
-function isBacked({ holder, lock, owner }: Section): boolean {
+/** True if enough servers give the section its lock. */
+export function isBacked({ holder, lock, owner }: Section): boolean {
   const givesLock = (server: Server): boolean =>
     holdsOfOwner(server, lock.key, owner).some(({ mode }) => mode === "exclusive" || lock.mode === "shared");
   return holder.servers.filter(givesLock).length >= holder.needed;
