@@ -19,6 +19,17 @@ describe.skipIf(process.platform === "win32")("dlock run", () => {
     expect(await running.ended).toEqual({ status: 7, stdout, stderr: "said\n" });
   });
 
+  test.each([["run"], ["once", "--every", "1h"], ["once", "--now"]])(
+    "%s refuses a key that begins with the prefix, and takes it with an empty prefix",
+    async (...command) => {
+      const lockWith = (prefix: string) =>
+        dlock(sqlite(), ...command, "shop:k", "--prefix", prefix, "-c", "echo $DLOCK_KEY");
+      const refusal = expect.stringMatching(/already begins with the prefix.*--prefix ""/);
+      expect(await lockWith("shop:")).toMatchObject({ status: 78, stdout: "", stderr: refusal });
+      expect(await lockWith("")).toMatchObject({ status: 0, stdout: "shop:k\n" });
+    },
+  );
+
   test("if the lock is held, dlock exits with 1 or the status of -E without running the command", async () => {
     const url = sqlite();
     await using locks = await createLocks(url, { owner: "other" });
