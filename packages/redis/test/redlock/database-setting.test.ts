@@ -3,7 +3,7 @@ import { startRedis } from "@dlock/testbed";
 import { Redlock as Fork } from "@sesamecare-oss/redlock";
 import { Cluster, Redis } from "ioredis";
 import { createClient } from "redis";
-import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 
 const server = await startRedis();
 afterAll(() => server.stop());
@@ -12,12 +12,6 @@ function connect(db: number): Redis {
   const client = new Redis(server.url, { db, lazyConnect: true });
   onTestFinished(() => client.disconnect());
   return client;
-}
-
-function warningsOf(...args: ConstructorParameters<typeof Redlock>): unknown[] {
-  using warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  expect(new Redlock(...args)).toBeInstanceOf(Redlock);
-  return warn.mock.calls.map(([message]) => message);
 }
 
 test.each([{}, { db: 2 }])("a client of the fork's database shares its locks: %o", async (settings) => {
@@ -33,17 +27,19 @@ test.each([{}, { db: 2 }])("a client of the fork's database shares its locks: %o
   await expect(fork.acquire(["page"], 60_000)).rejects.toThrow("quorum");
 });
 
-test("a db that is not the client's causes one warning", () => {
-  const warning = [expect.stringMatching(/ignores db: 0 .* database 1, .* Pass a client of database 0/)];
-  expect(warningsOf([connect(0), connect(1), connect(1)], { db: 0 })).toEqual(warning);
-  expect(warningsOf([createClient({ url: `${server.url}/1` })], { db: 0 })).toEqual(warning);
+test("a db that is not the client's is refused", () => {
+  const refusal = /database 1, not in db: 0.* pass a client of database 0.* remove db/;
+  expect(() => new Redlock([connect(0), connect(1), connect(1)], { db: 0 })).toThrow(refusal);
+  expect(() => new Redlock([createClient({ url: `${server.url}/1` })], { db: 0 })).toThrow(refusal);
 });
 
-test("there is no warning without db, for the client's own database, or for a cluster", async () => {
-  expect(warningsOf([connect(1)])).toEqual([]);
+test("nothing is refused without db, for the client's own database, or for a cluster", async () => {
+  expect(new Redlock([connect(1)])).toBeInstanceOf(Redlock);
   const selected = connect(0);
   await selected.select(1);
   const options = { lazyConnect: true };
   const cluster = new Cluster([server.url], options);
-  expect(warningsOf([connect(1), new Redis(`${server.url}/1`, options), selected, cluster], { db: 1 })).toEqual([]);
+  expect(new Redlock([connect(1), new Redis(`${server.url}/1`, options), selected, cluster], { db: 1 })).toBeInstanceOf(
+    Redlock,
+  );
 });
