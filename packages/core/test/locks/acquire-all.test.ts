@@ -212,6 +212,7 @@ test("more than 100,000 keys are refused", async () => {
   const locks = await createLocks("memory:");
   // The holes keep the list cheap.
   const keys = Object.assign(["a"], { length: 100_001 });
+  Object.defineProperty(keys, 0, { get: () => expect.fail("a key was read") });
   await expect(locks.acquireAll(keys)).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "keys" });
 });
 

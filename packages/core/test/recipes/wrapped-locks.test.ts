@@ -84,10 +84,8 @@ test("once accepts a mock, and acquireById rejects it", async () => {
   await expect(acquireById(mock, "cart", "ann", { ttl: 5_000 })).rejects.toMatchObject({ field: "locks" });
 });
 
-test("acquireById warns once about a reserved key, also behind a wrapper", async () => {
-  const codes: string[] = [];
-  await using root = await createLocks("memory:", { on: { warning: ({ code }) => codes.push(code) } });
+test("acquireById refuses a reserved key, also behind a wrapper", async () => {
+  await using root = await createLocks("memory:");
   const locks = wrap(root, (call) => call());
-  for (const key of ["cart", "cart#dlock:gate"]) await acquireById(locks, key, "ann", { ttl: 5_000 });
-  expect(codes).toEqual(["RESERVED_KEY"]);
+  await expect(acquireById(locks, "cart#dlock:gate", "ann", { ttl: 5_000 })).rejects.toMatchObject({ field: "key" });
 });
