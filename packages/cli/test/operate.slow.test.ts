@@ -81,7 +81,7 @@ test("the command line takes the prefix from the configuration, and accepts a ke
 
   for (const command of [["run"], ["once", "--every", "1m"]]) {
     const { stdout, stderr } = await dlock(file, ...command, listed, "-c", "echo $DLOCK_KEY");
-    expect(stdout).toBe("shop:shop:order:1\n");
-    expect(stderr).toContain('To lock "shop:order:1", write "order:1".');
+    expect(stdout).toBe("");
+    expect(stderr).toContain('To lock "shop:order:1", write "order:1"');
   }
 });

@@ -25,7 +25,7 @@ describe.skipIf(process.platform === "win32")("dlock run", () => {
       const lockWith = (prefix: string) =>
         dlock(sqlite(), ...command, "shop:k", "--prefix", prefix, "-c", "echo $DLOCK_KEY");
       const refusal = expect.stringMatching(/already begins with the prefix.*--prefix ""/);
-      expect(await lockWith("shop:")).toMatchObject({ status: 78, stdout: "", stderr: refusal });
+      expect(await lockWith("shop:")).toMatchObject({ status: 125, stdout: "", stderr: refusal });
       expect(await lockWith("")).toMatchObject({ status: 0, stdout: "shop:k\n" });
     },
   );

@@ -11,7 +11,7 @@ import {
   withTicket,
 } from "@dlock/core/recipes";
 import { describe, expect, test, vi } from "vitest";
-import { deferred, faulty, runProgram, sleep, useVirtualTime } from "../support.js";
+import { asHelperLock, deferred, faulty, runProgram, sleep, useVirtualTime } from "../support.js";
 
 useVirtualTime();
 
@@ -241,7 +241,7 @@ describe("runNow", () => {
 
   test("waits while another call has the job's gate", async () => {
     const { locks, other } = await service();
-    await other.acquire("job#dlock:gate", { ttl: 1_000, autoRenew: false });
+    await other.acquire("job#dlock:gate", { ...asHelperLock, ttl: 1_000, autoRenew: false });
     expect(await runNow(locks, "job", () => "ran")).toBe("ran");
   });
 

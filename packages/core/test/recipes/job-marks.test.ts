@@ -3,7 +3,7 @@ import { monotonicNow } from "@dlock/core/adapter";
 import { memoryProvider } from "@dlock/core/memory";
 import { once, type JobOptions, type OnceOptions, runNow } from "@dlock/core/recipes";
 import { describe, expect, test, vi } from "vitest";
-import { type Faults, faulty, never, sleep, useVirtualTime } from "../support.js";
+import { asHelperLock, type Faults, faulty, never, sleep, useVirtualTime } from "../support.js";
 
 useVirtualTime();
 
@@ -82,7 +82,7 @@ describe("on leases", () => {
     ["keeps the mark of a later run", `token=${2n ** 62n}`, false],
   ] as const)("a run %s", async ([, run, isReplaced]) => {
     const { locks, holders } = await open(memoryProvider());
-    await locks.acquire(markKey, { owner: `#dlock:finished ${run} kept=1 strict=0` });
+    await locks.acquire(markKey, { ...asHelperLock, owner: `#dlock:finished ${run} kept=1 strict=0` });
     const startedAt = performance.now();
     const ran = await once(locks, "job", { every: hour }, ({ fencingToken }) => `token=${fencingToken}`);
     expect(performance.now() - startedAt).toBeLessThan(100);
@@ -91,7 +91,7 @@ describe("on leases", () => {
 
   test("a run leaves another lock under the key of its mark alone, and writes the mark when that is gone", async () => {
     const { locks, tick } = await open(memoryProvider());
-    const foreign = locks.withLock(markKey, (lock) => sleep(100).then(() => lock.extend()));
+    const foreign = locks.withLock(markKey, asHelperLock, (lock) => sleep(100).then(() => lock.extend()));
     await tick({ every: hour });
     await foreign;
     expect(await runNow(locks, "job", () => "ran")).toBe("ran");
@@ -281,7 +281,7 @@ describe("on locks that end with their process", () => {
 
   test("a run writes its mark when the previous one is gone, unless its tick has ended by then", async () => {
     const { locks, tick, holders } = await open(withoutLeases());
-    void locks.withLock(markKey, () => sleep(800));
+    void locks.withLock(markKey, asHelperLock, () => sleep(800));
     await tick({ every: 100 });
     expect(await holders(markKey)).toMatchObject([{ owner: "web" }]);
     await tick({ every: minute });

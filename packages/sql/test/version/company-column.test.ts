@@ -9,16 +9,16 @@ import { connect, directory } from "../helpers/store.js";
 const places = [
   ...(await openServers("postgres", "mariadb", "mysql")).map(({ name, database }) => ({
     name,
-    create: () => ({ url: database.url, run: (sql: string): unknown => database.query(sql) }),
+    create: () => ({ url: database.url, run: (sql: string) => database.query(sql) }),
   })),
   {
     name: "sqlite",
     create() {
       const filename = join(directory(), "locks.db");
-      const run = (sql: string): unknown => {
+      const run = async (sql: string): Promise<void> => {
         const connection = connect(filename, "libsql");
         connection.exec(sql);
-        return connection.close();
+        connection.close();
       };
       return { url: `sqlite:${filename}`, run };
     },
