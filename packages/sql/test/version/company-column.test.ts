@@ -77,7 +77,7 @@ describe.each(places)("a holders table with the column company, on $name", ({ na
 
   test("passes createSchema", async () => {
     const { url, table } = await setUp();
-    const provider = sqlProvider({ url }, { table });
+    const provider = sqlProvider(name === "sqlite" ? { filename: url.slice("sqlite:".length) } : { url }, { table });
     onTestFinished(() => provider.close());
     await expect(provider.createSchema()).resolves.toBeUndefined();
   });

@@ -3,7 +3,7 @@ import { createLocks, type Locks } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { acquirePermits, nextStripe, striped, withLocks, withPermits } from "@dlock/core/recipes";
 import { describe, expect, test } from "vitest";
-import { faulty, never, sleep, stall, useVirtualTime } from "../../support.js";
+import { asHelperLock, faulty, never, sleep, stall, useVirtualTime } from "../../support.js";
 
 useVirtualTime();
 
@@ -30,7 +30,7 @@ describe.for<[name: string, firstKey: string, call: (locks: Locks) => Promise<un
   async function failWith(leftMs: number): Promise<Error> {
     const { locks, rival } = await openWithSilentKey("b");
     rival.on("warning", () => {});
-    const first = await rival.acquire(firstKey);
+    const first = await rival.acquire(firstKey, asHelperLock);
     setTimeout(() => void first.release(), waitTimeout - leftMs);
     return failure(call(locks));
   }
