@@ -1,9 +1,10 @@
-import { createLocks, type LockProvider, type ProviderNotice } from "@dlock/core";
+import { createLocks, type ProviderNotice } from "@dlock/core";
 import type { MemberList, MemberReport } from "@dlock/core/adapter";
 import { quorum } from "@dlock/core/combinators";
-import { memoryProvider, memoryStore } from "@dlock/core/memory";
+import { memoryStore } from "@dlock/core/memory";
 import { expect, test } from "vitest";
 import { useVirtualTime } from "../virtual-time.js";
+import { member } from "./member.js";
 
 useVirtualTime();
 
@@ -11,6 +12,7 @@ const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 const minute = 60_000;
 
 class Server {
+  readonly store = memoryStore();
   isDown = false;
   exchanges = 0;
   #id = crypto.randomUUID();
@@ -38,20 +40,25 @@ function fleet() {
   const warnings: ProviderNotice[] = [];
   async function start(letters: string, unreachable = "") {
     let isStopped = false;
-    const members = letters.split("").map((letter): LockProvider => {
+    const members = letters.split("").map((letter) => {
       const exchangeLists = async (list: MemberList | undefined) =>
         isStopped || unreachable.includes(letter) ? undefined : server(letter).exchangeLists(list);
-      return Object.assign(memoryProvider({ store: memoryStore() }), {
+      return Object.assign(member(letter, { store: server(letter).store }), {
         memberStore: { location: letter, exchangeLists },
       });
     });
-    const locks = await createLocks(quorum(members, { emit: (notice) => warnings.push(notice) }));
+    const emit = (notice: ProviderNotice) => notice.code === "QUORUM_MISMATCH" && warnings.push(notice);
+    const locks = await createLocks(quorum(members, { emit }), { on: { warning() {} } });
     await locks.withLock("key", () => {});
     const stop = async () => {
       isStopped = true;
       await locks.close();
     };
-    return { locks, [Symbol.asyncDispose]: stop };
+    const cutOff = (letter: string) => {
+      unreachable += letter;
+      members[letters.indexOf(letter)]!.state = "down";
+    };
+    return { locks, cutOff, [Symbol.asyncDispose]: stop };
   }
   return { server, warnings, start };
 }
@@ -72,8 +79,54 @@ test.for([
   await using _second = await start(second);
   await sleep(minute);
   expect(warnings).toHaveLength(count);
-  await sleep(10 * minute);
+  await sleep(9 * minute);
+  expect(warnings).toHaveLength(count);
+  await sleep(2 * minute);
   expect(warnings).toHaveLength(2 * count);
+});
+
+test("processes that know of their mismatch do not both get a lock, however long each misses a member", async () => {
+  const { start } = fleet();
+  await using first = await start("ABC");
+  await using second = await start("ABD");
+  await sleep(5 * minute);
+  expect(await first.locks.tryWithLock("key", () => {})).toBeDefined();
+  first.cutOff("B");
+  second.cutOff("A");
+  for (const waitMs of [0, 10 * minute]) {
+    await sleep(waitMs);
+    await expect(first.locks.tryAcquire("key")).rejects.toThrow("3 are needed");
+    await expect(second.locks.tryAcquire("key")).rejects.toThrow("3 are needed");
+  }
+});
+
+test("a call that was waiting before the mismatch was known needs all members too", async () => {
+  const { start } = fleet();
+  await using first = await start("ABC");
+  await using holder = await start("ABC");
+  const held = await holder.locks.acquire("busy");
+  const waiting = first.locks.acquire("busy", { waitTimeout: 5 * minute });
+  const outcome = waiting.then(
+    () => "granted",
+    () => "failed",
+  );
+  await using _second = await start("ABD");
+  await sleep(2 * minute);
+  first.cutOff("B");
+  await held.release();
+  expect(await outcome).toBe("failed");
+});
+
+test("a majority is enough again two minutes after the rival has stopped", async () => {
+  const { start } = fleet();
+  await using first = await start("ABC");
+  {
+    await using _second = await start("ABD");
+    await sleep(5 * minute);
+  }
+  await sleep(2 * minute);
+  first.cutOff("B");
+  expect(await first.locks.tryAcquire("key")).toBeDefined();
 });
 
 test("members that one process cannot reach cause no warning", async () => {

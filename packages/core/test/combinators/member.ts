@@ -24,9 +24,9 @@ export interface Member extends LockProvider {
 /** A member of a combination: the memory provider, with what can go wrong. */
 export function member(
   name: string,
-  { log = [] as string[], now = undefined as (() => number) | undefined } = {},
+  { log = [] as string[], now = undefined as (() => number) | undefined, store = memoryStore(now ? { now } : {}) } = {},
 ): Member {
-  const inner = memoryProvider({ store: memoryStore(now ? { now } : {}) });
+  const inner = memoryProvider({ store });
   const reach = async <Value>(call: string, work: () => Promise<Value>): Promise<Value> => {
     log.push(`${name}.${call}`);
     if (made.state === "down") throw Object.assign(new Error(`${name} is down`), { retryable: true });

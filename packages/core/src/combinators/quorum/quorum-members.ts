@@ -18,6 +18,8 @@ export interface QuorumMembers {
   readonly members: readonly QuorumMember[];
   /** The size of a majority. */
   readonly needed: number;
+  /** Returns how many members must grant a lock now. That is a majority, unless another process has other members. */
+  readonly votesNeeded: () => number;
   /** Returns the timeout for one request to one member, given the lock's ttl. */
   readonly callTimeout: (ttl: number | undefined) => number;
   /** True if all members support `raise`. */

@@ -6,8 +6,8 @@ import type { QuorumMember } from "./quorum-members.js";
 export interface RoundContext {
   readonly request: ClaimRequest;
   readonly members: readonly QuorumMember[];
-  /** The size of a majority. */
-  readonly needed: number;
+  /** How many members must grant the lock, and keep it. It changes only between two holds. */
+  needed: number;
   /** The timeout for one request to one member. */
   readonly callTimeoutMs: number;
   /** True if the members' leases are renewed here, because core does not renew a session claim. */
