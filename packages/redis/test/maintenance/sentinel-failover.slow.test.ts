@@ -103,19 +103,50 @@ test("the failover of another primary does not interrupt the connection", async 
   expect(await connections()).toEqual(before);
 });
 
+/** Gives the sentinels a user with all permissions, and returns a provider that logs in as that user. */
+async function openAsLimited(driver: string) {
+  for (const { client } of group.sentinels) {
+    await client.acl("SETUSER", "limited", "reset", "on", ">x", "allchannels", "+@all");
+  }
+  return open({ url: `${url}?driver=${driver}`, sentinelUsername: "limited", sentinelPassword: "x" });
+}
+
 test.each([
   ["ioredis", "-subscribe"],
   ["node-redis", "resetchannels"],
-  ["node-redis", "-sentinel|master"],
-])("with %s, a sentinel user with %s gets locks and one warning", async (driver, restriction) => {
-  for (const { client } of group.sentinels) {
-    await client.acl("SETUSER", "limited", "reset", "on", ">x", "allchannels", "+@all", restriction);
-  }
-  const { provider, notices } = open({
-    url: `${url}?driver=${driver}`,
-    sentinelUsername: "limited",
-    sentinelPassword: "x",
+])("with %s, one sentinel whose user has %s is refused until it allows SUBSCRIBE", async (driver, restriction) => {
+  const { provider, notices } = await openAsLimited(driver);
+  await last.client.acl("SETUSER", "limited", restriction);
+  const locks = await locksAt(provider);
+  await expect(locks.acquire(name())).rejects.toMatchObject({
+    code: "LOCK_CONFIG",
+    message: expect.stringMatching(`:${last.port} refuses SUBSCRIBE.*allchannels \\+subscribe.*NOPERM`),
   });
+  await last.client.acl("SETUSER", "limited", "allchannels", "+subscribe");
+  await locks.withLock(name(), () => {});
+  expect(notices.map(({ code }) => code)).not.toContain("FAILOVER_UNWATCHED");
+});
+
+test("a sentinel that refuses SUBSCRIBE after the first connect gives a warning, and the holder goes on", async () => {
+  const { provider, notices } = await openAsLimited("ioredis");
+  const held = await (await locksAt(provider)).acquire(name());
+  await last.client.acl("SETUSER", "limited", "-subscribe");
+  await last.client.call("CLIENT", "KILL", "USER", "limited");
+  await until(() => notices.length > 0);
+  await group.primary.client.call("CLIENT", "KILL", "USER", "app");
+  await until(() =>
+    held.extend().then(
+      () => true,
+      () => false,
+    ),
+  );
+  expect(await held.release()).toBe(true);
+  expect(notices).toMatchObject([{ code: "FAILOVER_UNWATCHED", message: expect.stringContaining("NOPERM") }]);
+});
+
+test("a sentinel user who may not run SENTINEL MASTER gets locks and one warning", async () => {
+  const { provider, notices } = await openAsLimited("node-redis");
+  for (const { client } of group.sentinels) await client.acl("SETUSER", "limited", "-sentinel|master");
   const locks = await locksAt(provider);
   await locks.withLock(name(), () => {});
   await group.primary.client.call("CLIENT", "KILL", "USER", "app");

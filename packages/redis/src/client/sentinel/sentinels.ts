@@ -1,3 +1,4 @@
+import { LockConfigError } from "@dlock/core";
 import { type Address, delay, messageOf, monotonicNow } from "@dlock/core/adapter";
 import { SentinelMembers } from "./sentinel-members.js";
 import type { SentinelReport } from "./sentinel-report.js";
@@ -52,7 +53,10 @@ export class Sentinels {
       peersChanged: () => {
         this.#havePeersChanged = true;
       },
-      refused: (error) => warn(unwatchedMessage(error)),
+      refused: (error, request) => {
+        // At the first connect, `findPrimary` rejects instead.
+        if (this.#isWatching || request === "state") warn(unwatchedMessage(error));
+      },
     };
     const create = (address: Address) => new Sentinel(name, connectTo(address), listener);
     this.#members = new SentinelMembers(configured, create, (report) => this.#checkUsers(report));
@@ -60,14 +64,18 @@ export class Sentinels {
 
   /**
    * Resolves with the primary's address, after any running failover. `user` is told when that address becomes unsafe,
-   * until it is passed to `forget`. Rejects if no sentinel names a primary.
+   * until it is passed to `forget`. Rejects if no sentinel names a primary, or at first if one refuses SUBSCRIBE.
    */
   async findPrimary(user: PrimaryUser): Promise<Address> {
     for (;;) {
       while (this.isPaused) await delay(pausePollMs, { background: true });
       const eventCount = this.#eventCount;
       const reports = await this.#members.askAll();
-      if (!this.#isWatching) void this.#keepWatching();
+      if (!this.#isWatching) {
+        // A later connect only warns, because holders must be able to renew and release their locks.
+        this.#checkSubscriptions();
+        void this.#keepWatching();
+      }
       if (eventCount !== this.#eventCount) continue;
       const report = this.#choose(reports);
       this.#users.set(user, report);
@@ -94,6 +102,14 @@ export class Sentinels {
     const isPromoting = ({ failoverSince }: Sentinel) =>
       failoverSince !== undefined && monotonicNow() < failoverSince + maxPauseMs;
     return !this.#isClosed && this.#members.all.some(isPromoting);
+  }
+
+  /** Only the sentinel that runs a failover announces it in time, and that can be any of them. */
+  #checkSubscriptions(): void {
+    const [refusal] = this.#members.all.flatMap(({ subscribeRefusal }) => subscribeRefusal ?? []);
+    if (refusal === undefined) return;
+    const message = `The sentinel ${refusal.address} refuses SUBSCRIBE. ${unwatchedMessage(refusal.error)}`;
+    throw new LockConfigError({ field: "sentinelUsername", accepted: "a user who may subscribe", message });
   }
 
   #choose(fresh: readonly SentinelReport[]): SentinelReport {
