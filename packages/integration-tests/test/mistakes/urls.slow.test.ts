@@ -26,7 +26,7 @@ test.each([
 });
 
 test.each([
-  ["redis://h?speed=1", "namespace, order, replicas, replicaTimeout, layout, tls, driver"],
+  ["redis://h?speed=1", "namespace, order, replicas, replicaTimeout, layout, eviction, tls, driver"],
   ["sqlite:./locks.db?speed=1", "strategy, table, driver, schema"],
   ["zookeeper://h?speed=1", "sessionTimeout, tickTime, order, curator, acl"],
 ])("the error for the unknown parameter in %s lists the accepted ones", async (url, accepted) => {

@@ -278,13 +278,9 @@ test("while a server cannot save and rejects writes, waiters keep waiting and a 
   expect(await (await waiting).release()).toBe(true);
 });
 
-test("warns on connect if locks can be evicted, unless the user may not run INFO", async () => {
+test("a server that can evict locks is accepted if the user may not run INFO", async () => {
   const server = await startRedis({ maxmemory: "100mb", "maxmemory-policy": "allkeys-lru" });
   onTestFinished(() => server.stop());
-  const warned = open(server.url);
-  await warned.provider.connect();
-  await until(() => warned.notices.length > 0);
-  expect(warned.notices).toMatchObject([{ code: "EVICTION" }]);
   await server.client.acl("SETUSER", "blind", "reset", "on", ">secret", "~*", "&*", "+@all", "-info", "-config");
   const blind = open(server.url.replace("//", "//blind:secret@"));
   await acquireClaim(blind.claim(name()));

@@ -7,8 +7,8 @@ import { opener } from "../side.js";
 const open = opener((close) => onTestFinished(close));
 
 /** Resolves with a provider, and a function that breaks its connection and resolves with true if it can connect again. */
-async function connected(config = {}) {
-  const redis = await start(config);
+async function connected() {
+  const redis = await start();
   await redis.client.acl("SETUSER", "app", "reset", "on", ">secret", "~*", "&*", "+@all");
   const link = await redis.link();
   const side = open(link.url.replace("//", "//app:secret@"));
@@ -27,16 +27,6 @@ async function connected(config = {}) {
   const allow = (...permissions: string[]) => redis.client.acl("SETUSER", "app", ...permissions);
   return { ...side, reconnect, connects, allow };
 }
-
-test("the eviction warning is emitted on the first connect only", async () => {
-  const { provider, notices, reconnect } = await connected({ maxmemory: "100mb", "maxmemory-policy": "allkeys-lru" });
-  // This reply arrives after the reply to the eviction check.
-  await provider.inspect(name());
-  expect(notices).toMatchObject([{ code: "EVICTION" }]);
-  await reconnect();
-  await provider.inspect(name());
-  expect(notices).toHaveLength(1);
-});
 
 test("a refused password is reported once an hour, and immediately if it worked in between", async () => {
   const { notices, reconnect, connects, allow } = await connected();

@@ -70,9 +70,11 @@ test.each([
 });
 
 test.each([
-  [{ maxmemory: undefined, maxmemory_policy: "volatile-lru" }, ["EVICTION"]],
-  [{ maxmemory: undefined, maxmemory_policy: undefined }, []],
-])("an application is warned only of a policy that the server reports: %o", async (changes, expected) => {
+  [{ maxmemory: undefined, maxmemory_policy: "volatile-lru" }, "LOCK_CONFIG"],
+  [{ maxmemory: "1000000", maxmemory_policy: "eviction" }, "LOCK_CONFIG"],
+  [{ maxmemory: "0", maxmemory_policy: "allkeys-lru" }, "accepted"],
+  [{ maxmemory: undefined, maxmemory_policy: undefined }, "accepted"],
+])("a server is refused only for a policy that it reports: %o", async (changes, expected) => {
   const info = infoWith(changes);
   let hasReplied = false;
   const link = await CorruptingLink.start(redis.port, (chunk) => {
@@ -81,12 +83,10 @@ test.each([
     return { chunk: Buffer.from(text) };
   });
   onTestFinished(() => link.close());
-  const codes: string[] = [];
-  await using locks = await createLocks(`redis://127.0.0.1:${link.port}`, {
-    on: { warning: ({ code }) => codes.push(code) },
-  });
-  await locks.inspect("key");
-  await expect.poll(() => hasReplied).toBe(true);
-  await locks.inspect("key");
-  expect(codes).toEqual(expected);
+  await using locks = await createLocks(`redis://127.0.0.1:${link.port}`, { on: { warning() {} } });
+  const outcome = await locks.inspect("key").then(
+    () => "accepted",
+    ({ code }: { code: string }) => code,
+  );
+  expect([hasReplied, outcome]).toEqual([true, expected]);
 });

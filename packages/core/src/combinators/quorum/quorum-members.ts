@@ -1,5 +1,6 @@
 import type { LockProvider } from "../../contract/provider.js";
-import { hadNoEffect, isRetryable } from "../../errors/classify.js";
+import { hadNoEffect, isLockError, isRetryable } from "../../errors/classify.js";
+import { LockConfigError } from "../../errors/config-error.js";
 import { LockBackendError } from "../../errors/errors.js";
 import { messageOf } from "../../errors/masked.js";
 import { monotonicNow } from "../../time/clock.js";
@@ -43,14 +44,22 @@ export function majorityHolder(owners: readonly (string | undefined)[], needed: 
 
 /**
  * Creates the error for a request to which too few members responded. `failed` maps an index in `members` to that
- * member's error.
+ * member's error. It is a `LockConfigError` if the members that were refused for eviction alone rule out a majority.
  */
 export function noMajorityError(
   members: readonly Pick<QuorumMember, "name">[],
   needed: number,
   failed: ReadonlyMap<number, unknown>,
   key?: string,
-): LockBackendError {
+): LockBackendError | LockConfigError {
+  const evicting = [...failed].filter(([, error]) => isLockError(error, "LOCK_CONFIG") && error.field === "eviction");
+  const refusal = evicting[0]?.[1];
+  if (isLockError(refusal, "LOCK_CONFIG") && evicting.length > members.length - needed) {
+    const { field, value, accepted } = refusal;
+    const names = evicting.map(([index]) => members[index]?.name).join(", ");
+    const message = `The quorum has no majority without ${names}: ${refusal.message}`;
+    return new LockConfigError({ field, value, accepted, key, cause: refusal, message });
+  }
   const failures = [...failed].map(([index, error]) => `${members[index]?.name} (${messageOf(error)})`);
   const about = key === undefined ? "" : ` about "${key}"`;
   const message = `${members.length - failed.size} of ${members.length} members answered${about}, ${needed} are needed; no answer from ${failures.join(", ")}`;

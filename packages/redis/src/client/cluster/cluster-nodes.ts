@@ -1,6 +1,7 @@
 import { LockBackendError } from "@dlock/core";
 import { backoff, messageOf, monotonicNow } from "@dlock/core/adapter";
 import type { ServerConnection } from "../driver/driver.js";
+import { readInfo } from "../driver/server-info.js";
 import type { ServerName } from "../driver/server-name.js";
 import { announcedAddressError } from "../errors/lock-error.js";
 import { measureClock } from "../driver/connection-setup.js";
@@ -16,26 +17,29 @@ interface Outage {
   readonly reason: unknown;
 }
 
+/** The user of `ClusterNodes`. Its methods must not throw. */
+interface NodesOwner {
+  /** `info` is the node's INFO about its memory. */
+  connected(server: ServerName, info: string): void;
+  failed(error: unknown): void;
+  /** True if the server's command connection works, in which case failures of other connections to it are ignored. */
+  isConnected(server: ServerName): boolean;
+}
+
 /**
  * Connects to cluster nodes as the client discovers them, and measures their clocks. It also acts as a circuit breaker
  * for each node. Without one, every waiting claim would make its own connection attempt to a node that is down.
  */
 export class ClusterNodes {
   readonly #clocks: ServerClocks;
-  readonly #onFailure: (error: unknown) => void;
-  readonly #isConnected: (server: ServerName) => boolean;
+  readonly #owner: NodesOwner;
   /** Connection attempts in progress. A command sent to one of these nodes would be rejected. */
   readonly #connecting = new Map<ServerName, Promise<unknown>>();
   readonly #outages = new Map<ServerName, Outage>();
 
-  /**
-   * `onFailure` receives every node error and must not throw. `isConnected` tells whether the server's command
-   * connection works, in which case failures of other connections to that server are ignored.
-   */
-  constructor(clocks: ServerClocks, onFailure: (error: unknown) => void, isConnected: (server: ServerName) => boolean) {
+  constructor(clocks: ServerClocks, owner: NodesOwner) {
     this.#clocks = clocks;
-    this.#onFailure = onFailure;
-    this.#isConnected = isConnected;
+    this.#owner = owner;
   }
 
   /** True if a command can be sent to the node immediately. */
@@ -83,7 +87,7 @@ export class ClusterNodes {
 
   #activeOutage(server: ServerName): Outage | undefined {
     const outage = this.#outages.get(server);
-    return outage && monotonicNow() < outage.retryAt && !this.#isConnected(server) ? outage : undefined;
+    return outage && monotonicNow() < outage.retryAt && !this.#owner.isConnected(server) ? outage : undefined;
   }
 
   async #connect(node: ServerConnection): Promise<unknown> {
@@ -92,10 +96,11 @@ export class ClusterNodes {
     await Promise.resolve();
     try {
       await node.connect();
-      await measureClock(node, this.#clocks.of(node.address));
+      const [, info] = await Promise.all([measureClock(node, this.#clocks.of(node.address)), readInfo(node, "memory")]);
+      this.#owner.connected(node.address, info);
       return undefined;
     } catch (error) {
-      this.#onFailure(error);
+      this.#owner.failed(error);
       return error;
     }
   }
