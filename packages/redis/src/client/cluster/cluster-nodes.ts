@@ -20,7 +20,7 @@ interface Outage {
 /** The user of `ClusterNodes`. Its methods must not throw. */
 interface NodesOwner {
   /** `info` is the node's INFO about its memory. */
-  connected(server: ServerName, info: string): void;
+  connected(node: ServerConnection, info: string): void;
   failed(error: unknown): void;
   /** True if the server's command connection works, in which case failures of other connections to it are ignored. */
   isConnected(server: ServerName): boolean;
@@ -97,7 +97,7 @@ export class ClusterNodes {
     try {
       await node.connect();
       const [, info] = await Promise.all([measureClock(node, this.#clocks.of(node.address)), readInfo(node, "memory")]);
-      this.#owner.connected(node.address, info);
+      this.#owner.connected(node, info);
       return undefined;
     } catch (error) {
       this.#owner.failed(error);
