@@ -228,6 +228,8 @@ describe("a promotion by Sentinel", () => {
     await until(() => holder.renew(20_000).catch(() => false), 10_000);
     // A waiter that is not back yet would be passed over.
     await until(async () => ((await redis.primary.client.pubsub("CHANNELS", "dlock2.*")) as string[]).length === 3);
+    // So would one that still pauses after the failover, because it could not confirm its grant in time.
+    await sleep(2_000);
     await holder.release();
     await Promise.all(all);
     expect(served).toEqual([0, 1, 2]);
