@@ -30,7 +30,7 @@ interface Side {
 }
 
 /** The token counters, of which at most one per slot stays, and a quorum's two keys per namespace. */
-const belongsToNoLock = /\}\0dlock:(?:fence$|(?:member|quorums):2:)/;
+const belongsToNoLock = /\}\0dlock:(?:fence$|first-seen$|(?:member|quorums):2:)/;
 
 /** Resolves with all keys that belong to a lock. */
 export async function residueOf(servers: readonly Side[]): Promise<string[]> {

@@ -6,9 +6,9 @@ import { expect, onTestFinished } from "vitest";
 
 /** Creates the user `app` with the permissions that the manual lists, including those for optional features. */
 export async function createAppUser(servers: readonly StartedRedis[]): Promise<void> {
-  const rule = `reset on >secret ~dlock:* ~{*}?dlock:* resetchannels &dlock2.* -@all +hello +ping +time +eval +evalsha
+  const rule = `reset on >secret ~dlock:* ~{*}?dlock:* resetchannels &dlock2.* -@all +hello +ping +info +time +eval +evalsha
     +subscribe +publish +get +set +del +exists +type +pexpire +pttl +incr +zadd +zcard +zrange +zrangebyscore +zrank +zrem
-    +zremrangebyrank +zscore +hdel +hexists +hget +hgetall +hset +pubsub|numsub +info +wait +cluster|slots +asking`;
+    +zremrangebyrank +zscore +hdel +hexists +hget +hgetall +hset +pubsub|numsub +wait +cluster|slots +asking`;
   for (const { client } of servers) await client.acl("SETUSER", "app", ...rule.split(/\s+/));
 }
 

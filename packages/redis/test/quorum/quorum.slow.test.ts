@@ -224,15 +224,15 @@ describe("when a server that forgets its locks restarts", () => {
   const atOnce = async (pace: number) => {
     const { rival, end } = await holdOfThree(pace);
     await server(2).restart({ keepData: false });
-    const token = await rival.tryAcquire(deadlineIn());
-    expect(token).toBeTypeOf("bigint");
-    // The first holder's lease has not expired, and it has not been notified of any loss.
-    expect(performance.now()).toBeLessThan(end - (pace * ttl) / 4);
+    const token = await rival.tryAcquire(deadlineIn(500));
+    // Otherwise the lease could have expired, and the test would prove nothing.
+    assertFasterThan(performance.now() - end + pace * ttl, pace * ttl * 0.9);
+    expect(token).toBeUndefined();
   };
-  test("immediately, two claims hold one lock", paced(atOnce));
+  test("immediately, the members that still hold the lock keep a second claim out", paced(atOnce));
 
   test(
-    "after the longest ttl, they do not",
+    "after the longest ttl, the second claim gets the lock only then",
     paced(async (pace) => {
       const { holder, rival, end } = await holdOfThree(pace);
       await kill(2);

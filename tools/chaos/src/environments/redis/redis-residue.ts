@@ -48,15 +48,16 @@ for _, database in ipairs(ARGV) do
 end
 return keys`;
 
-/** Lists all keys in these databases except the fencing counters. */
+/** Lists all keys in these databases except the permanent ones. */
 export async function locksIn(
   server: Pick<AdminConnection, "eval">,
   databases: readonly number[],
 ): Promise<readonly string[]> {
   const keys = (await server.eval(allKeys, 0, ...databases)) as readonly string[];
-  return keys.filter((key) => !isFence(key));
+  return keys.filter((key) => !isPermanent(key));
 }
 
-function isFence(key: string): boolean {
-  return key.endsWith("}\0dlock:fence");
+/** A member of a quorum also records when its data was first seen. */
+function isPermanent(key: string): boolean {
+  return key.endsWith("}\0dlock:fence") || key.endsWith("}\0dlock:first-seen");
 }
