@@ -1,5 +1,6 @@
 import { byKey, conflict, endedAt, type Held } from "../history/hold.js";
 import { confirmedAt, maxTtlOf, type ObservedRun, type Violation, wasCutOff } from "../history/observed-run.js";
+import { checkDeadline, forbidsOverlap } from "../history/promises.js";
 import { type Stall, stallsOf } from "../history/stalls.js";
 
 /**
@@ -62,21 +63,25 @@ function lateNoticeViolation(run: ObservedRun, loser: Held, next: Held, permits:
     holds: [loser.id, next.id],
     // The backend may have granted `next` first, if its holder was late with its first check.
     announced:
-      [loser, next, ...permits].some((hold) => wasForgottenAndTold(run, hold, next.grantedAt)) ||
-      wasCutOff(run, loser, next.grantedAt),
+      [loser, next, ...permits].some((hold) =>
+        wasForgottenAndTold(run, hold, hold === next ? loser : next, next.grantedAt),
+      ) || wasCutOff(run, loser, next.grantedAt),
   };
 }
 
 /**
  * Returns true if a fault may have removed the hold before `at`, and the hold ended in time afterwards. No renewal can
- * succeed once the fault is over, so the holder must know of its loss one ttl later.
+ * succeed once the fault is over, so the holder must know of its loss one ttl later, or sooner if that is promised.
  */
-function wasForgottenAndTold(run: ObservedRun, hold: Held, at: number): boolean {
+function wasForgottenAndTold(run: ObservedRun, hold: Held, rival: Held, at: number): boolean {
   const stalls = stallsOf(run).get(hold.proc) ?? [];
-  return run.incidents.some(({ fault, startedAt, healedAt }) => {
+  return run.incidents.some((incident) => {
+    const { fault, startedAt, healedAt } = incident;
     if (!run.forgettingFaults.includes(fault) || startedAt > at || healedAt < confirmedAt(run, hold, at)) return false;
+    if (forbidsOverlap(run, incident, hold, [rival], at)) return false;
     // A permit that has expired only by a wrong clock is valid again once that clock is corrected.
     if (hold.limit > 1 && run.clockMovingFaults.includes(fault)) return true;
-    return endedAt(hold) <= noticeDeadline(stalls, Math.max(at, healedAt + maxTtlOf(run, hold)));
+    const dueAt = Math.min(healedAt + maxTtlOf(run, hold), checkDeadline(run, incident, hold));
+    return endedAt(hold) <= noticeDeadline(stalls, Math.max(at, dueAt));
   });
 }

@@ -1,5 +1,6 @@
 import type { Link } from "@dlock/testbed";
 import type { Random } from "@dlock/testbed/random";
+import type { LossPromise } from "../history/incident.js";
 import type { WorkerPool } from "../workers/worker-pool.js";
 
 /** A fault that can be injected into processes, links or servers. */
@@ -7,6 +8,8 @@ export interface Fault {
   readonly name: string;
   /** True if the guarantees or the manual allow the backend to forget acknowledged holds after this fault. */
   readonly mayForgetHolds?: true;
+  /** What holds although the backend forgets. It does not apply if another fault is injected at the same time. */
+  readonly promise?: LossPromise;
   /** True if the fault deletes the last fencing tokens. The backend then derives new tokens from its clock. */
   readonly losesTokens?: true;
   /** True if the fault moves the clock. In combination with `losesTokens`, tokens may then repeat. */

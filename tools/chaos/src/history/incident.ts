@@ -1,5 +1,14 @@
 import type { Event } from "./event.js";
 
+/**
+ * What the manual promises although a fault makes Redis forget holds:
+ *
+ * - `told-soon`: a holder that renews its lock finds out as soon as it has reconnected.
+ * - `told-first`: it also finds out before any process that knew the old server gets the lock.
+ * - `one-holder`: a quorum grants the lock to nobody else.
+ */
+export type LossPromise = "told-soon" | "told-first" | "one-holder";
+
 /** One occurrence of a fault, reconstructed from the history. */
 export interface Incident {
   readonly id: number;

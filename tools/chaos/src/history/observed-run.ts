@@ -1,7 +1,7 @@
 import type { Guarantees } from "@dlock/core";
 import type { Event } from "./event.js";
 import { type Held, heldOf, type Hold, holdsOf, isLongHeldKey, longHoldTtlMs } from "./hold.js";
-import { type Incident, incidentsOf } from "./incident.js";
+import { type Incident, incidentsOf, type LossPromise } from "./incident.js";
 import { stalledBetween, stallsOf } from "./stalls.js";
 
 /** A history, prepared for the checkers. */
@@ -30,6 +30,8 @@ export interface RunConditions {
   readonly maxSubscribeMs?: number | undefined;
   /** The names of the faults after which the backend may forget acknowledged holds. */
   readonly forgettingFaults: readonly string[];
+  /** What holds in spite of such a fault, by its name. */
+  readonly lossPromises?: Readonly<Record<string, LossPromise | undefined>> | undefined;
   /** The names of the faults that delete the last fencing tokens. */
   readonly tokenLosingFaults: readonly string[];
   readonly clockMovingFaults: readonly string[];

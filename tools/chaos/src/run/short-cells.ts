@@ -48,6 +48,8 @@ export const shortCells: Readonly<Record<string, readonly Cell[]>> = {
   ],
   "redis-quorum": [{ nemesis: "all", seconds: 20 }],
   "redis-sentinel": [{ nemesis: "promoted-behind", seconds: 20 }],
+  "redis-crashes": [{ nemesis: "crashed", seconds: 20 }],
+  "redis-quorum-old": [{ nemesis: "member-forgets", seconds: 20 }],
   "redis-cluster": [{ nemesis: "all", seconds: 16 }],
   "zookeeper-handoff": [{ nemesis: "holder-killed,holder-paused", seconds: 14 }],
   postgres: [{ nemesis: "all", seconds: 20 }],

@@ -6,6 +6,7 @@ import { overlap } from "../../src/checkers/overlap.js";
 import { shortLease } from "../../src/checkers/short-lease.js";
 import { tokens } from "../../src/checkers/tokens.js";
 import type { Event } from "../../src/history/event.js";
+import type { LossPromise } from "../../src/history/incident.js";
 import type { Checker } from "../../src/history/observed-run.js";
 import { fault, history, holdEvents, runOf } from "../history/history-builder.js";
 
@@ -130,5 +131,45 @@ describe("after a clock jump and a data loss, tokens", () => {
   test("go back once, and must grow from there", () => {
     expect(judge(tokens, ...before, grants(now, now + 1, now + 2))).toEqual([true]);
     expect(judge(tokens, ...before, grants(now, now, now - 1))).toEqual([true, false, false]);
+  });
+});
+
+describe("a promise narrows the excuse", () => {
+  const crash = fault("crash", 1_000, 1_100);
+  const knewServer = holdEvents({ hold: "b0", token: 1, from: 10, until: 50, releaseStartedAt: 20 });
+  const holder = (more = {}) => holdEvents({ hold: "a1", token: 2, from: 100, until: 10_000, ...more });
+  const rival = holdEvents({ hold: "b1", token: 3, from: 1_500, until: 11_000, releaseStartedAt: 9_000 });
+  const judgeWith = (promise: LossPromise, checker: Checker, ...events: readonly (readonly Event[])[]) => {
+    const run = runOf(events.flat(), { ttl: 10_000, forgettingFaults: ["crash"], lossPromises: { crash: promise } });
+    return checker(run).map(({ announced }) => announced);
+  };
+
+  test("a holder must be told within two seconds, unless it does not renew or another fault follows", () => {
+    const late = { lossNoticedAt: 4_000 };
+    expect(judgeWith("told-soon", lossNotice, crash, holder({ lossNoticedAt: 2_000 }), rival)).toEqual([true]);
+    expect(judgeWith("told-soon", lossNotice, crash, holder(late), rival)).toEqual([false]);
+    expect(judgeWith("told-soon", lossNotice, crash, holder({ ...late, renews: false }), rival)).toEqual([true]);
+    expect(judgeWith("told-soon", lossNotice, crash, fault("cut", 1_200, 3_000, 2), holder(late), rival)).toEqual([
+      true,
+    ]);
+  });
+
+  test.each([overlap, lossNotice])("a holder must be told before a process that knew the server: %#", (checker) => {
+    const told = { lossNoticedAt: 1_600 };
+    const stall = history([1_400, "a", { op: "stall", from: 1_000 }]);
+    const longStall = history([1_490, "a", { op: "stall", from: 980 }]);
+    expect(judgeWith("told-first", checker, crash, knewServer, holder(told), rival)).toEqual([false]);
+    expect(judgeWith("told-first", checker, crash, knewServer, holder(told), rival, stall)).toEqual([false]);
+    expect(judgeWith("told-first", checker, crash, knewServer, holder(told), rival, longStall)).toEqual([true]);
+    expect(judgeWith("told-first", checker, crash, holder(told), rival)).toEqual([true]);
+    expect(judgeWith("told-first", checker, crash, knewServer, holder({ ...told, renews: false }), rival)).toEqual([
+      true,
+    ]);
+  });
+
+  test.each([overlap, lossNotice])("a quorum may not have a second holder at all: %#", (checker) => {
+    expect(judgeWith("one-holder", checker, crash, holder({ lossNoticedAt: 1_600, renews: false }), rival)).toEqual([
+      false,
+    ]);
   });
 });

@@ -22,6 +22,7 @@ export async function clusterEnvironment(workers: number): Promise<Environment> 
   const promoted: Fault = {
     name: "promoted",
     mayForgetHolds: true,
+    promise: "told-soon",
     async inject() {
       const master = await nextMaster();
       await cluster.promote(master);

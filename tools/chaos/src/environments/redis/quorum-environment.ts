@@ -41,7 +41,8 @@ export async function quorumEnvironment(workers: number): Promise<Environment> {
     maxRecoveryMs: 6_000,
     deadWaiterDelayMs: 0,
     faults: [
-      ...serverFaults(() => nextNode().server, { loses: "holds" }),
+      // This quorum is new, and several members are wiped within 30 seconds, so one holder is not promised.
+      ...serverFaults(() => nextNode().server, { loses: "holds", promise: "told-soon" }),
       majorityPaused,
       nearMemberKilled(
         group.nodes.map(({ server }) => server),

@@ -63,7 +63,8 @@ export async function redisEnvironment(workers: number, clock: boolean): Promise
     deadWaiterDelayMs: 1_600,
     maxSubscribeMs,
     faults: [
-      ...serverFaults(() => redis.server, { loses: "holds" }),
+      // The server has `appendonly`, so no process pauses after it has been wiped.
+      ...serverFaults(() => redis.server, { loses: "holds", promise: "told-soon" }),
       flushed,
       full,
       selectDenied([redis.client], application.user),

@@ -15,6 +15,8 @@ export async function sentinelEnvironment(workers: number): Promise<Environment>
   const promotion = (name: string, how: "kill" | "pause", behind: boolean): Fault => ({
     name,
     mayForgetHolds: true,
+    // A paused primary keeps its connections, so the pause is the short one, which a busy machine can use up.
+    promise: how === "kill" ? "told-first" : "told-soon",
     async inject({ durationMs }) {
       if (behind) {
         redis.replication.freeze();
