@@ -94,6 +94,28 @@ describe("behind Sentinel", async () => {
   });
 });
 
+test("a server that refuses SUBSCRIBE at the address of a sentinel that is down does not prevent the start", async () => {
+  const group = await startSentinelGroup();
+  onTestFinished(() => group.stop());
+  const [first, second, gone] = group.sentinels as [StartedRedis, StartedRedis, StartedRedis];
+  // To its peers, this sentinel now looks like another deployment's server that has taken its address.
+  await gone.client.acl("SETUSER", "default", "resetpass", ">foreign");
+  await gone.client.call("CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes");
+  for (const { client } of [first, second]) {
+    // Two sentinels cannot reach this quorum, so a busy machine causes no failover.
+    await client.call("SENTINEL", "SET", group.name, "quorum", 3, "down-after-milliseconds", 1_500);
+  }
+  for (const { client } of [first, second]) {
+    const isGone = (peer: readonly string[]) => peer.includes(String(gone.port)) && peer.includes("s-down-time");
+    await until(async () => ((await client.call("SENTINEL", "SENTINELS", group.name)) as string[][]).some(isGone));
+  }
+  // The wait for a silent sentinel gives the refusal time to arrive.
+  const silent = await first.link();
+  silent.freeze();
+  const locks = await locksAt(`redis+sentinel://127.0.0.1:${first.port},127.0.0.1:${silent.port}/${group.name}`);
+  expect(await locks.withLock(name(), () => "held")).toBe("held");
+});
+
 test("a cluster whose nodes all have new addresses is found through its configured name", async () => {
   const [former, current] = await Promise.all([startRedisCluster(4), startRedisCluster(1)]);
   onTestFinished(async () => void (await Promise.all([former.stop(), current.stop()])));

@@ -106,7 +106,9 @@ export class Sentinels {
 
   /** Only the sentinel that runs a failover announces it in time, and that can be any of them. */
   #checkSubscriptions(): void {
-    const [refusal] = this.#members.all.flatMap(({ subscribeRefusal }) => subscribeRefusal ?? []);
+    // Sentinels never forget a dead peer, and its address may now belong to a server with another password.
+    const alive = this.#members.all.filter(({ peer }) => !peer?.isDown);
+    const [refusal] = alive.flatMap(({ subscribeRefusal }) => subscribeRefusal ?? []);
     if (refusal === undefined) return;
     const message = `The sentinel ${refusal.address} refuses SUBSCRIBE. ${unwatchedMessage(refusal.error)}`;
     throw new LockConfigError({ field: "sentinelUsername", accepted: "a user who may subscribe", message });
