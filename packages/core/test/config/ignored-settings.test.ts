@@ -80,6 +80,15 @@ describe("DLOCK_URL beside a configuration file", () => {
     },
   );
 
+  test("is refused before connect creates the database, and so is a prefix in quotes", async () => {
+    writeFileSync("dlock.config.json", config);
+    await expect(createLocks(undefined, { connect: true })).rejects.toMatchObject({ field: "DLOCK_URL" });
+    await expect(createLocks(undefined, { connect: true, prefix: '"shop:"' })).rejects.toMatchObject({
+      field: "prefix",
+    });
+    expect(existsSync("locks.db")).toBe(false);
+  });
+
   test.each(["memory:", "memory:tests"])("is silent about %s, with which tests replace the backend", async (url) => {
     writeFileSync("dlock.config.json", config);
     vi.stubEnv("DLOCK_URL", url);
