@@ -88,18 +88,24 @@ test.each([
   expect(await warningsOf(url)).toEqual([expect.stringMatching(/^STRAY_TEXT /)]);
 });
 
-test.each(["shop\r", "shop\r:", '"shop:"'])("%j from code is refused in an option and in the prefix", async (name) => {
+const leftovers = ["shop\r", "shop\r:", '"shop:"', "shop: # or staging"];
+
+test.each(leftovers)("%j from code is refused in an option and in the prefix", async (name) => {
   await expect(warningsOf({ url: "redis://localhost", namespace: name })).rejects.toThrow(
     "The option namespace contains",
   );
   await expect(warningsOf("memory:", name)).rejects.toThrow("The option prefix contains");
 });
 
+test.each(["shop #2:", "order # ", "/data/Team # 2/locks.db"])("%j from code may be intended", async (name) => {
+  expect(await warningsOf("memory:", name)).toEqual([expect.stringMatching(/^STRAY_TEXT /)]);
+});
+
 test("a member of a combination and an option warn too, and the warning quotes neither", async () => {
   const warnings = await warningsOf({
     migrate: {
       from: "redis://:hunter2@localhost?namespace=a#hunter2",
-      to: { url: "redis://localhost/1", namespace: "b # hunter2" },
+      to: { url: "redis://localhost/1", namespace: "b #hunter2" },
     },
   });
   expect(warnings).toEqual([
