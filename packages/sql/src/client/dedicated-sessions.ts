@@ -1,4 +1,4 @@
-import { randomUUID } from "node:crypto";
+import { newId } from "@dlock/core/adapter";
 import type { Connection } from "./connection.js";
 
 /**
@@ -17,7 +17,7 @@ export async function hasDedicatedSessions(
     const [row] = (await connections.get(name)?.queryRows(nameAtStart)) ?? [];
     return row?.["name"] === name;
   };
-  const [first, second] = [`dlock ${randomUUID()}`, `dlock ${randomUUID()}`];
+  const [first, second] = [`dlock ${newId()}`, `dlock ${newId()}`];
   try {
     // This order exposes both kinds of pooler: those that reuse sessions LIFO and those that reuse them FIFO.
     for (const name of [first, second, first, first]) {

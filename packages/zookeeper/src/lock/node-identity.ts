@@ -1,3 +1,4 @@
+import { newId } from "@dlock/core/adapter";
 import type { Markers } from "./queue/markers.js";
 import { type LockKind, parseQueueNode, soleNodeName, unnumberedName } from "./queue/queue-node.js";
 import type { Acl } from "../client/protocol/acl.js";
@@ -24,7 +25,7 @@ export interface NodeLocation {
 
 /** The name and data by which a claim recognises its own node, for example after the reply to `create` was lost. */
 export class NodeIdentity {
-  readonly guid: string = crypto.randomUUID();
+  readonly guid: string = newId();
   /** The name without the sequence number that the server appends. */
   readonly name: string;
   readonly data: Uint8Array;

@@ -1,5 +1,5 @@
 import type { LockRequest } from "../../api/lock-request.js";
-import { newClaimId } from "../../contract/claim-request.js";
+import { newId } from "../../contract/new-id.js";
 import type { Claim, Transfer } from "../../contract/claim.js";
 import type { FencingToken } from "../../contract/fencing-token.js";
 import type { LockProvider } from "../../contract/provider.js";
@@ -47,7 +47,7 @@ export function sendTransfer(
 
 /** Returns a claim that is used only to send requests about a ticket. */
 export function claimForTicket(provider: LockProvider, { key, owner, ttl }: LockRequest): Claim {
-  return provider.claim({ key, id: newClaimId(), owner, ttl, mode: "exclusive", limit: 1, join: false });
+  return provider.claim({ key, id: newId(), owner, ttl, mode: "exclusive", limit: 1, join: false });
 }
 
 /**

@@ -1,8 +1,8 @@
 // An upsert applies its assignments from left to right. The first one decides whether the lease is granted. The others
 // must not test the lease again, because it could expire between two of them, so they need a place to read that
 // decision from. This file has the two places, and the probe that chooses between them.
-import { randomInt } from "node:crypto";
 import { LockBackendError } from "@dlock/core";
+import { newId } from "@dlock/core/adapter";
 import type { RunStatement } from "../../contract/statements/leases.js";
 import { textOf } from "../../tables/stored-key.js";
 
@@ -32,7 +32,7 @@ const refuse = "IF(LAST_INSERT_ID(0) = 0, version, NULL)";
 /** Finds out how the server behaves, without changing any row. Rejects unless the reply proves it. */
 export async function probeServer(run: RunStatement): Promise<ServerBehavior> {
   // A pooled session remembers its last insert ID, which a constant would match from the second probe on.
-  const id = String(randomInt(1, 2 ** 31));
+  const id = String(1 + Number.parseInt(newId().slice(-7), 16));
   // Only MariaDB executes the comment.
   const sql = `SELECT /*M! 1 + */ 0 AS mariadb, LAST_INSERT_ID(${id}) AS written, LAST_INSERT_ID() AS seen`;
   const [row] = (await run(sql, {})).rows;
