@@ -49,15 +49,23 @@ describe.runIf(isSelected("postgres"))("a pooler's rejection is reported immedia
     await refuses((await start(url.href, "plain")).url, () => {}, /authentication failed/);
   });
 
-  // One machine has only one version of PgBouncer, so a stand-in says what 1.18 and 1.24 reply to a login without TLS.
-  test.each(["login rejected", "no authentication method is found"])("%s", async (words) => {
+  // One machine has only one version of PgBouncer, so a stand-in says what the versions from 1.18 on reply.
+  test.each([
+    ["login rejected", /requires TLS, set sslmode=verify-full/],
+    ["no authentication method is found", /requires TLS, set sslmode=verify-full/],
+    ["unix socket login rejected", /Check the user/],
+    [
+      "unsupported options startup parameter: only '-c config=val' and '--config=val' are allowed",
+      /Remove that parameter/,
+    ],
+  ])("%s", async (words, advice) => {
     const fields = Buffer.from(`SFATAL\0C08P01\0M${words}\0\0`);
     const reply = Buffer.concat([Buffer.from([0x45, 0, 0, 0, fields.length + 4]), fields]);
     const pooler = createServer((socket) => socket.on("error", () => {}).once("data", () => socket.end(reply)));
     onTestFinished(() => void pooler.close());
     await once(pooler.listen(0, "127.0.0.1"), "listening");
     const { port } = pooler.address() as AddressInfo;
-    await refuses(`postgres://app:secret@127.0.0.1:${port}/app`, () => {}, /requires TLS, set sslmode=verify-full/);
+    await refuses(`postgres://app:secret@127.0.0.1:${port}/app`, () => {}, advice);
   });
 
   test("a pooler that is full at the moment is waited for", async () => {
