@@ -4,7 +4,7 @@ import { conflictError, normalizeSslMode, parseTlsParameters } from "./driver/ur
 /** The URL rules for MySQL and MariaDB. */
 export const mysqlUrls: UrlRules = {
   schemes: ["mysql", "mariadb"],
-  parameters: ["ssl", "ssl-mode", "sslaccept", "allowPublicKeyRetrieval", "socketPath"],
+  parameters: ["ssl", "ssl-mode", "sslaccept", "allowPublicKeyRetrieval", "socketPath", "disableEval"],
   // Prisma's parameter is not needed, because each call has its own deadline, which includes connecting.
   ignored: ["connect_timeout"],
   normalize(query) {
