@@ -49,3 +49,7 @@ test.each(["stratgy", "statment_timeout", "port", "database", "search_path"])("?
     `"${name}" is not accepted`,
   );
 });
+
+test("the refusal of Prisma's sslcert names the parameter for a certificate authority", async () => {
+  await expect(createLocks("postgres://127.0.0.1/app?sslcert=ca.pem")).rejects.toThrow("pass it as sslrootcert");
+});

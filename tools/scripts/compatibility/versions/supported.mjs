@@ -25,7 +25,7 @@ export const supported = [
   {
     name: "MySQL",
     backend: "mysql",
-    range: "8.0.1 and later",
+    range: "8.0.4 and later",
     runs: ["8.0.19", "newest"],
     unavailable: "before 8.0.19",
   },

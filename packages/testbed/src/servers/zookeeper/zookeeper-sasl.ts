@@ -16,7 +16,7 @@ const config: ZooKeeperConfig = {
 export function zookeeperSasl(passwords: Readonly<Record<string, string>>): SaslSetup {
   const users = Object.entries(passwords).map(([user, password]) => `user_${user}=${JSON.stringify(password)}`);
   const module = `org.apache.zookeeper.server.auth.DigestLoginModule required ${users.join(" ")}`;
-  // ZooKeeper 3.10 refuses DIGEST-MD5 in FIPS mode, which is its default.
+  // From 3.9.6 on, ZooKeeper refuses DIGEST-MD5 in FIPS mode, which is its default.
   return { config: { ...config, "-Dzookeeper.fips-mode": "false" }, files: { "jaas.conf": `Server { ${module}; };` } };
 }
 

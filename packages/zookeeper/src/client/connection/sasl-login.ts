@@ -12,7 +12,7 @@ export async function logInWithSasl({ auth }: Identity, send: Send): Promise<str
   // a server in FIPS mode sends the same reply.
   const challenge = await exchange(new Uint8Array(), send);
   if (challenge === undefined) {
-    return "the server does not accept SASL DIGEST-MD5. Either it runs in FIPS mode, the default in ZooKeeper 3.10 (start it with -Dzookeeper.fips-mode=false), or it expects Kerberos (GSSAPI), which dlock does not support";
+    return "the server does not accept SASL DIGEST-MD5. Either it runs in FIPS mode, which refuses it by default from ZooKeeper 3.9.6 on (start it with -Dzookeeper.fips-mode=false), or it expects Kerberos (GSSAPI), which dlock does not support";
   }
   const response = respondTo(challenge, user, password.join(":"));
   if (response === undefined) {

@@ -70,7 +70,9 @@ function tlsOfQuery(
   const hasKey = paths.some(([parameter]) => parameter === "sslkey");
   if (hasCert !== hasKey) {
     const accepted = "both sslcert and sslkey, or neither";
-    const message = `The URL sets ${hasCert ? "sslcert without sslkey" : "sslkey without sslcert"}. Set ${accepted}.`;
+    const message = hasCert
+      ? `The URL sets sslcert without sslkey. Set ${accepted}. If the file is the server's certificate authority, as in Prisma's URLs, pass it as sslrootcert.`
+      : `The URL sets sslkey without sslcert. Set ${accepted}.`;
     throw new LockConfigError({ field: name ?? "sslcert", value: "alone", accepted, message });
   }
   const effectiveMode = mode ?? (name === undefined ? modeOfEnvironment() : "verify-full");
