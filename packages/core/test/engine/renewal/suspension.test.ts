@@ -46,6 +46,23 @@ describe("a system suspend", () => {
     expect(lock.signal.aborted).toBe(true);
   });
 
+  test("is noticed by the wall clock if the uptime cannot be read, and locks work until then", async () => {
+    vi.doMock("node:os", async (original) => ({
+      ...(await original<object>()),
+      uptime() {
+        throw new Error("uv_uptime returned ENOSYS");
+      },
+    }));
+    const { createLocks: create } = await import("../../../src/locks/create-locks.js");
+    const locks = await create("memory:");
+    const lock = await locks.acquire("k");
+    stepped = -5_000;
+    lock.throwIfLost();
+    slept = 60_000;
+    expect(() => lock.throwIfLost()).toThrow("the machine slept");
+    expect(await locks.withLock("other", () => "held")).toBe("held");
+  });
+
   test("invalidates the reply to a renewal sent before it, even a late one", async () => {
     const { createLocks: create } = await import("../../../src/locks/create-locks.js");
     const gate = deferred<boolean>();
