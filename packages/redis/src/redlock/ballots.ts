@@ -1,5 +1,4 @@
-import { randomBytes } from "node:crypto";
-import { monotonicNow, withDeadline } from "@dlock/core/adapter";
+import { monotonicNow, newId, withDeadline } from "@dlock/core/adapter";
 import { Ballot } from "./ballot.js";
 import { crossSlotMessage } from "./cross-slot.js";
 import type { Emitting } from "./emitter.js";
@@ -47,7 +46,7 @@ export class Ballots {
   async acquire(resources: readonly string[], duration: number, settings: Settings): Promise<Agreement> {
     const attempts: Promise<ExecutionStats>[] = [];
     for (;;) {
-      const value = randomBytes(16).toString("hex");
+      const value = newId().replaceAll("-", "");
       const validUntil = validUntilOf(duration, settings);
       const ballot = this.#vote(this.#scripts.acquireScript, resources, [value, duration]);
       attempts.push(ballot.stats);

@@ -1,5 +1,4 @@
-import { randomBytes } from "node:crypto";
-import { monotonicNow } from "@dlock/core/adapter";
+import { monotonicNow, newId } from "@dlock/core/adapter";
 import Bluebird from "bluebird";
 import type { RedisClient } from "../../client/driver/redis-client.js";
 import { crossSlotMessage, isCrossSlot } from "../cross-slot.js";
@@ -235,7 +234,7 @@ export class Redlock extends Emitter {
 
   /** Returns the value of a new lock. An override may add the name of the holder, but each value must stay unique. */
   _random(): string {
-    return randomBytes(16).toString("hex");
+    return newId().replaceAll("-", "");
   }
 }
 
