@@ -62,6 +62,8 @@ async function testOn({ id, name, backend, requested, excludes }) {
     const report = join(folder, "report.json");
     const excluded = excludes?.[requested];
     const tests = conformanceTestsOf(backend).filter((path) => !excluded?.files.test(path));
+    // Versions differ in how they report a script that failed midway.
+    if (backend === "redis") tests.push("packages/redis/test/lock/poison.slow.test.ts");
     const pattern = values.title ?? (excluded && `^(?!.*(?:${excluded.titles.source}))`);
     const title = pattern === undefined ? [] : ["-t", pattern];
     const args = ["node_modules/vitest/vitest.mjs", "run", ...tests, ...title, "--outputFile.json", report];
