@@ -5,7 +5,6 @@ import { startRedis, startRedisCluster, startRedisQuorum, startRedisSentinel, ty
 import { acquireClaim, assertFasterThan, deadlineIn, name, sleep, took, until } from "@dlock/testbed/kit";
 import { Cluster, Redis } from "ioredis";
 import { Cluster as OldestCluster } from "ioredis-5.4";
-import { createCluster } from "redis";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { residueOf } from "../conformance/harness.js";
 import { opener } from "../side.js";
@@ -215,13 +214,11 @@ describe("the application's client", () => {
     expect([...(await keysIn(redis, 0)), ...(await keysIn(redis, 3))]).toEqual([]);
   });
 
-  test("of a cluster has its locks in the database that ioredis names for all nodes, and in the first one of node-redis", async () => {
+  test("of a cluster has its locks in the database that ioredis names for all nodes", async () => {
     const { host, port } = cluster.nodes[0] as StartedRedis;
     const client = new Cluster([{ host, port }], { lazyConnect: true, redisOptions: { db: 3 } });
-    const other = createCluster({ rootNodes: [{ socket: { host, port } }], defaults: { database: 3 } });
     onTestFinished(() => client.disconnect());
     await expect(open(client).provider.connect()).rejects.toMatchObject({ field: "database", value: 3 });
-    await open(other).provider.connect();
   });
 });
 

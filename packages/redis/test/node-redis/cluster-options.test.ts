@@ -14,6 +14,16 @@ describe.each([
 ])("a cluster of node-redis %s", (_, create) => {
   const open = (options: object) => redisProvider((create as (options: object) => unknown)(options) as RedisClient);
 
+  test.each([{ database: 3 }, { url: `${plain.url}/3` }])("is refused with the defaults %j", (defaults) => {
+    const message = expect.stringContaining("To keep them in database 0");
+    const error = expect.objectContaining({ code: "LOCK_CONFIG", field: "database", value: 3, message });
+    expect(() => open({ rootNodes: [plain], defaults })).toThrow(error);
+  });
+
+  test.each([{ database: 0 }, plain])("is accepted with the defaults %j", async (defaults) => {
+    await expect(open({ rootNodes: [plain], defaults }).close()).resolves.toBeUndefined();
+  });
+
   test.each(secure)("is refused if only its root node %j has TLS", (node) => {
     const options = { rootNodes: [plain, node], defaults: { password: "hunter2" } };
     const message = expect.stringContaining("set defaults.socket.tls to true");
