@@ -8,8 +8,11 @@ import { Locks } from "./locks.js";
 import { MethodRunner } from "./method-runner.js";
 import { consumeRunNow } from "./run-now.js";
 
-/** A lock key, or a function that derives the key from the method's leading arguments. */
-export type MethodKey<Args extends unknown[]> = string | ((...args: Args) => string);
+/**
+ * A lock key, or a function that derives the key from the method's leading arguments. The function gets the provider as
+ * `this`, whose type it has to declare.
+ */
+export type MethodKey<Args extends unknown[]> = string | ((this: never, ...args: Args) => string);
 
 type Decorator<Args extends unknown[], Result> = <Method extends (...args: [...Args, ...never[]]) => Result>(
   target: object,
@@ -55,8 +58,8 @@ export function WithLock<Args extends unknown[] = []>(
  * during shutdown, the method does nothing and resolves with `undefined`. Use `runNow` to run it between ticks.
  *
  * Unless the options set `every` or `next`, the period comes from the method's `@Cron` or `@Interval`, in either
- * decorator order. The application fails to start if there is neither a period nor `atLeast`, or if the options are
- * invalid.
+ * decorator order. The application fails to start if there is neither a period nor `atLeast`, if the options are
+ * invalid, or if another class or method has the same fixed key.
  *
  * @example
  * ```ts
@@ -84,7 +87,7 @@ export function Once<Args extends unknown[] = []>(
       consumeRunNow(name) ? runner.runNow(key, options, body) : runner.once(key, options, method, body),
     );
     decorate(target, name, descriptor);
-    addJob(target, name, options);
+    addJob(target, name, { key, options });
   };
 }
 
@@ -115,7 +118,7 @@ function decorator<Args extends unknown[]>(
       // outermost function.
       const outermost = (this?.[name] ?? guarded) as object;
       const body = (): unknown => Reflect.apply(original as () => unknown, this, args);
-      return run(runner, typeof key === "function" ? key(...args) : key, outermost, body);
+      return run(runner, typeof key === "function" ? key.apply(this as never, args) : key, outermost, body);
     }
     // Decorators below this one, such as @Cron and @Post, stored their metadata on the original function. Copy it to
     // the wrapper, or Nest would not find it.

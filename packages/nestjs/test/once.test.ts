@@ -114,6 +114,62 @@ describe("application startup", () => {
     });
   });
 
+  class Importer {
+    @Once("import", { every: hour })
+    async run(): Promise<void> {}
+  }
+  class Prices extends Importer {}
+  class Stock extends Importer {}
+  class Cleanup {
+    @Once("import", { atLeast: 0 })
+    async files(): Promise<void> {}
+
+    @Once("import", { atLeast: 0 })
+    async rows(): Promise<void> {}
+  }
+  class Twice extends Importer {
+    @Once("import", { every: 2 * hour })
+    async again(): Promise<void> {}
+  }
+
+  test.each([
+    ["Prices.run and Stock.run", [Prices, Stock]],
+    ["Twice.again and Twice.run", [Twice]],
+    ["Cleanup.files and Prices.run", [Cleanup, Prices]],
+  ])("fails if %s have one key", async (names, providers) => {
+    const outcome = await start({ providers }).then(() => "started", String);
+    expect(outcome).toContain(`${names} use @Once with the key "import"`);
+  });
+
+  test("succeeds for a class that is provided twice, and for a key that only prevents overlaps", async () => {
+    await expect(start({ providers: [Prices, { provide: "again", useClass: Prices }] })).resolves.toBeDefined();
+    await expect(start({ providers: [Cleanup] })).resolves.toBeDefined();
+  });
+
+  test("succeeds for classes that inherit a job whose key function reads the provider", async () => {
+    abstract class Feed {
+      abstract readonly name: string;
+
+      @Once(
+        function (this: Feed) {
+          return `import:${this.name}`;
+        },
+        { every: hour },
+      )
+      async run(): Promise<string> {
+        return currentLock().key;
+      }
+    }
+    const providers = ["prices", "stock"].map(
+      (name) =>
+        class extends Feed {
+          readonly name = name;
+        },
+    );
+    const app = await start({ providers });
+    expect(await Promise.all(providers.map((type) => app.get(type).run()))).toEqual(["import:prices", "import:stock"]);
+  });
+
   test("succeeds although a spy on the prototype hides the schedule", async () => {
     class Spied {
       @Cron("0 3 * * *")
