@@ -5,7 +5,7 @@ import { Inject, Optional } from "@nestjs/common";
 import { ModulesContainer } from "@nestjs/core";
 import { addJob } from "./jobs.js";
 import { Locks } from "./locks.js";
-import { MethodRunner } from "./method-runner.js";
+import { type Callee, MethodRunner } from "./method-runner.js";
 import { consumeRunNow } from "./run-now.js";
 
 /**
@@ -83,8 +83,8 @@ export function Once<Args extends unknown[] = []>(
 ): Decorator<Args, PromiseLike<unknown> | void> {
   if (typeof key !== "function") checkKey(key);
   return (target, name, descriptor) => {
-    const decorate = decorator("@Once", key, (runner, key, method, body) =>
-      consumeRunNow(name) ? runner.runNow(key, options, body) : runner.once(key, options, method, body),
+    const decorate = decorator("@Once", key, (runner, key, callee, body) =>
+      consumeRunNow(name) ? runner.runNow(key, options, body) : runner.once(key, options, callee, body),
     );
     decorate(target, name, descriptor);
     addJob(target, name, { key, options });
@@ -94,7 +94,7 @@ export function Once<Args extends unknown[] = []>(
 function decorator<Args extends unknown[]>(
   label: string,
   key: MethodKey<Args>,
-  run: (runner: MethodRunner, key: string, method: object, body: () => unknown) => Promise<unknown>,
+  run: (runner: MethodRunner, key: string, callee: Callee, body: () => unknown) => Promise<unknown>,
 ): (target: object, name: string | symbol, descriptor?: PropertyDescriptor) => void {
   return (target, name, descriptor) => {
     const original: unknown = descriptor?.value;
@@ -108,7 +108,7 @@ function decorator<Args extends unknown[]>(
     Optional()(target, runnerProperty);
     async function guarded(this: Record<string | symbol, unknown> | undefined, ...args: Args): Promise<unknown> {
       const runner = this && runnerOf(this);
-      if (runner === undefined) {
+      if (this === undefined || runner === undefined) {
         const method = `${target.constructor.name}.${String(name)}`;
         const accepted = "an instance that Nest created, after its constructor has returned";
         const message = `${method} uses ${label}, but Nest has not injected its locks. Call it on ${accepted}.`;
@@ -116,9 +116,9 @@ function decorator<Args extends unknown[]>(
       }
       // Decorators above this one may have wrapped the method again, and the scheduler reads its metadata from the
       // outermost function.
-      const outermost = (this?.[name] ?? guarded) as object;
+      const callee = { provider: this, method: (this[name] ?? guarded) as object };
       const body = (): unknown => Reflect.apply(original as () => unknown, this, args);
-      return run(runner, typeof key === "function" ? key.apply(this as never, args) : key, outermost, body);
+      return run(runner, typeof key === "function" ? key.apply(this as never, args) : key, callee, body);
     }
     // Decorators below this one, such as @Cron and @Post, stored their metadata on the original function. Copy it to
     // the wrapper, or Nest would not find it.

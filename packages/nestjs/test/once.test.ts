@@ -73,6 +73,58 @@ test("a job runs in a test without the scheduler", async () => {
   expect([await jobs.below(), await jobs.below()]).toEqual(["ran", undefined]);
 });
 
+describe("a job that the scheduler does not run under its name", () => {
+  class Outbox {
+    @Cron(inHours(5), { ...utc, name: "outbox" })
+    @Once((queue: string) => `flush:${queue}`)
+    async flush(queue: string): Promise<string> {
+      return queue;
+    }
+
+    @Cron(new Date(Date.now() + hour))
+    @Once("launch")
+    async launch(): Promise<string> {
+      return "launched";
+    }
+  }
+  const metadata = { imports: [ScheduleModule.forRoot()], providers: [Outbox] };
+  const refusal = { code: "LOCK_CONFIG", message: expect.stringMatching(/keep the job's name.*pass every/) };
+
+  test.each<[string, (registry: SchedulerRegistry) => unknown]>([
+    ["deleted", (registry) => registry.deleteCronJob("outbox")],
+    ["stopped", (registry) => registry.getCronJob("outbox").stop()],
+  ])("rejects a repeated call instead of skipping it, if it was %s", async (_, change) => {
+    const store = memoryStore();
+    const [app, other] = await Promise.all([1, 2].map(() => start(metadata, { backend: memoryProvider({ store }) })));
+    for (const each of [app!, other!]) await change(each.get(SchedulerRegistry));
+    const outbox = app!.get(Outbox);
+    expect([await outbox.flush("mail"), await outbox.flush("sms")]).toEqual(["mail", "sms"]);
+    await expect(outbox.flush("mail")).rejects.toMatchObject(refusal);
+    expect(await other!.get(Outbox).flush("mail")).toBeUndefined();
+  });
+
+  test("skips a call that comes after the assumed period, if another instance has run it", async () => {
+    const app = await start(metadata);
+    app.get(SchedulerRegistry).deleteCronJob("outbox");
+    const lock = await app.get(Locks).acquire("flush:mail", { ttl: hour });
+    expect(await app.get(Outbox).flush("mail")).toBeUndefined();
+    const now = performance.now.bind(performance);
+    const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + 28_000);
+    onTestFinished(() => clock.mockRestore());
+    expect(await app.get(Outbox).flush("mail")).toBeUndefined();
+    await lock.release();
+  });
+
+  test("is not confused with a job that runs, a one-off job, or a scheduler that runs nothing", async () => {
+    const app = await start(metadata);
+    const outbox = app.get(Outbox);
+    expect([await outbox.flush("mail"), await outbox.flush("mail")]).toEqual(["mail", undefined]);
+    expect([await outbox.launch(), await outbox.launch()]).toEqual(["launched", undefined]);
+    for (const job of app.get(SchedulerRegistry).getCronJobs().values()) await job.stop();
+    expect([await outbox.flush("sms"), await outbox.flush("sms")]).toEqual(["sms", undefined]);
+  });
+});
+
 describe("application startup", () => {
   class Unscheduled {
     @Once("job")
