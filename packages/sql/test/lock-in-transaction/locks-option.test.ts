@@ -45,6 +45,13 @@ describe.each(await applications())("lockInTransaction with a Locks on $name", (
     },
   );
 
+  test("rejects a key that ends like dlock's own together with its prefix", async () => {
+    const knex = await application.knex();
+    await using locks = await createLocks(openProvider(knex, { table: newTable() }), { prefix: "a#dlock:" });
+    const locking = knex.transaction((trx) => lockInTransaction(trx, "gate", { locks }));
+    await expect(locking).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "key" });
+  });
+
   test("rejects locks that are not in one SQL database", async () => {
     const knex = await application.knex();
     for (const where of ["memory:", quorum([0, 1, 2].map(() => openProvider(knex, { table: newTable() })))]) {
