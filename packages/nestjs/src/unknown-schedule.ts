@@ -21,6 +21,6 @@ export function recordAssumedPeriod(provider: object, key: string, periodMs: num
 
 export function unknownScheduleError(key: string): LockConfigError {
   const accepted = "a job under the name of its @Cron, or the period as an option: @Once(key, { every })";
-  const message = `The job "${key}" was not run: @Once finds no running job of its @Cron in the SchedulerRegistry, and was called again within the period that it had to assume. If you replace or reschedule the job, give @Cron a name and keep the job's name. Otherwise, pass every.`;
+  const message = `The job "${key}" was not run: @Once finds no running job of its @Cron in the SchedulerRegistry, and was called again within the period that it had to assume. If you replace or reschedule the job, give @Cron a name and keep the job's name. Otherwise, pass every, or use runNow for a call outside the schedule.`;
   return new LockConfigError({ field: "@Once", value: key, accepted, key, message });
 }

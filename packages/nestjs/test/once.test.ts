@@ -88,7 +88,7 @@ describe("a job that the scheduler does not run under its name", () => {
     }
   }
   const metadata = { imports: [ScheduleModule.forRoot()], providers: [Outbox] };
-  const refusal = { code: "LOCK_CONFIG", message: expect.stringMatching(/keep the job's name.*pass every/) };
+  const refusal = { code: "LOCK_CONFIG", message: expect.stringMatching(/keep the job's name.*pass every.*runNow/) };
 
   test.each<[string, (registry: SchedulerRegistry) => unknown]>([
     ["deleted", (registry) => registry.deleteCronJob("outbox")],
