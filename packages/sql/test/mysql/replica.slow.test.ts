@@ -9,7 +9,6 @@ import {
   startReplicatedMysql,
   untilReplicated,
 } from "@dlock/testbed";
-import { until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { openProvider } from "../helpers/fresh-database.js";
 import { startPooler } from "../helpers/pooler.js";
@@ -89,20 +88,6 @@ describe.each(families.filter(({ name }) => isSelected(name)))(
       await pair.replica.query("SET GLOBAL read_only = 0");
       expect(await locks.withLock("k", () => "granted")).toBe("granted");
     });
-
-    test("ends the locks that an administrator took while it was read-only and did not replicate yet", async () => {
-      const table = newTable();
-      for (const strategy of strategies) await (await open(pair.url, strategy, table)).withLock(newKey(), () => {});
-      await pair.primary.query("SET GLOBAL read_only = 1");
-      const holds = [];
-      for (const strategy of strategies) {
-        holds.push(await (await open(pair.primary.url, strategy, table)).acquire(newKey(), { ttl: 3_000 }));
-      }
-
-      await pair.switchover();
-      for (const { signal } of holds) await until(() => signal.aborted);
-      await untilReplicated(pair.replica, pair.primary);
-    });
   },
 );
 
@@ -112,10 +97,7 @@ test.runIf(isSelected("mariadb"))("a for-update lock from after a promotion ends
   const provider = openProvider(database.url, { strategy: "for-update", emit() {} });
   await provider.createSchema();
   await database.query("SET GLOBAL read_only = 1");
-  // This attempt opens the session. A held key gives it no reason to check the server's role.
-  const blocker = claim(openProvider(database.url, { strategy: "for-update", emit() {} }), "held");
-  await tryAcquire(blocker, 20_000);
-  expect(await tryAcquire(claim(provider, "held"), 20_000)).toBeUndefined();
+  await expect(tryAcquire(claim(provider, "early"), 20_000)).rejects.toMatchObject(refusal);
   await database.query("SET GLOBAL read_only = 0");
   const holder = claim(provider, "key");
   expect(await tryAcquire(holder, 20_000)).toBeTypeOf("bigint");

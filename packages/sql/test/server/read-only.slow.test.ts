@@ -175,22 +175,22 @@ describe.each(servers.filter(({ name }) => name !== "postgres"))("with read_only
     await expect(lock()).rejects.toThrow(/read.only/);
   });
 
-  test.each(strategies)("an administrator who connects gets a warning, and a lock under %s", async (strategy) => {
+  test.each(strategies)("an administrator who connects gets a warning, and no lock under %s", async (strategy) => {
     onTestFinished(async () => void (await database.query("SET GLOBAL read_only = 0")));
     await database.query("SET GLOBAL read_only = 1");
     const notices: ProviderNotice[] = [];
     const locks = await open(database.url, strategy, notices);
 
-    expect(await locks.withLock(newKey(), () => "granted")).toBe("granted");
+    await expect(locks.tryAcquire(newKey())).rejects.toThrow("does not accept writes");
     await until(() => notices.some(({ code }) => code === "READ_ONLY"));
   });
 
-  test.each(strategies)("an administrator who was connected before still gets a lock under %s", async (strategy) => {
+  test.each(strategies)("an administrator who was connected before gets no lock under %s", async (strategy) => {
     const locks = await open(database.url, strategy);
     await locks.withLock(newKey(), () => {});
     onTestFinished(async () => void (await database.query("SET GLOBAL read_only = 0")));
     await database.query("SET GLOBAL read_only = 1");
 
-    expect(await locks.tryWithLock(newKey(), () => "granted")).toMatchObject({ result: "granted" });
+    await expect(locks.tryAcquire(newKey())).rejects.toThrow("does not accept writes");
   });
 });

@@ -81,8 +81,10 @@ describe.each(pairs)("a planned change of the primary on $name, which leaves ses
       const [database] = servers;
       await database.query("SET GLOBAL read_only = 1");
       onTestFinished(async () => void (await database.query("SET GLOBAL read_only = 0")));
-      const lock = await (await locksAt(database.url, strategy, { ttl: 2_000 })).acquire(newKey());
+      const locks = await locksAt(database.url, strategy, { ttl: 2_000 });
+      await expect(locks.acquire(newKey(), { waitTimeout: 1_000 })).rejects.toThrow("does not accept writes");
       await database.query("SET GLOBAL read_only = 0");
+      const lock = await locks.acquire(newKey());
       await sleep(3_000);
       lock.throwIfLost();
       // Then another server becomes the primary.
