@@ -55,7 +55,7 @@ CREATE TABLE IF NOT EXISTS \`dlock_leases_holders\` (
 `;
 
 test("the table layout matches that of other releases", () => {
-  expect(schema("postgres")).toBe(postgresLayout1);
+  expect(schema("postgres").split("\nDO E")[0]).toBe(postgresLayout1);
   for (const dialect of ["mysql", "mariadb"] as const) expect(schema(dialect)).toBe(mysqlLayout1);
 });
 

@@ -1,36 +1,49 @@
-import { createLocks, type ProviderNotice } from "@dlock/core";
+import { createLocks } from "@dlock/core";
+import { schema } from "@dlock/sql";
 import { addPostgresUser, isSelected, startPostgres } from "@dlock/testbed";
-import { describe, expect, onTestFinished, test } from "vitest";
-import { newKey } from "../helpers/server.js";
+import { afterAll, describe, expect, test } from "vitest";
+import { newTable } from "../helpers/server.js";
 
-describe.runIf(isSelected("postgres"))("tables that default privileges open to others", () => {
-  test("are reported on creation, with the roles that could break locks", async () => {
-    const database = await startPostgres();
-    onTestFinished(() => database.stop());
-    const app = await addPostgresUser(database);
-    for (const sql of [
-      "CREATE ROLE anon",
-      'CREATE ROLE "Web user"',
-      "CREATE SCHEMA private AUTHORIZATION app",
-      'ALTER DEFAULT PRIVILEGES FOR ROLE app IN SCHEMA public GRANT ALL ON TABLES TO anon, "Web user"',
-    ]) {
-      await database.query(sql);
-    }
-    const noticesOf = async (query: string) => {
-      const notices: ProviderNotice[] = [];
-      const locks = await createLocks(`${app}${query}`, { on: { warning: (notice) => void notices.push(notice) } });
-      await (await locks.acquire(newKey(), { mode: "shared" })).release();
-      await locks.close();
-      return notices;
-    };
-    const [notice, ...others] = await noticesOf("");
-    expect(others).toEqual([]);
-    expect(notice?.code).toBe("TABLE_OPEN");
-    expect(notice?.message).toMatch(/let (?=.*anon)(?=.*Web user).* change public\.dlock_leases.*\?schema=/);
-    // On existing tables, these privileges may have been granted deliberately.
-    expect(await noticesOf("")).toEqual([]);
-    // The new tables are closed, but the first ones are still on the search path.
-    const codes = (await noticesOf("?schema=private")).map(({ code }) => code);
-    expect(new Set(codes)).toEqual(new Set(["TABLE_ELSEWHERE"]));
+describe.runIf(isSelected("postgres"))("with default privileges for the roles of an HTTP API", async () => {
+  const database = await startPostgres();
+  afterAll(() => database.stop());
+  const app = await addPostgresUser(database);
+  await database.query(`CREATE ROLE anon; CREATE ROLE authenticated; CREATE ROLE service LOGIN;
+    CREATE SCHEMA "it's; odd" AUTHORIZATION app;
+    ALTER DEFAULT PRIVILEGES FOR ROLE app, CURRENT_USER GRANT ALL ON TABLES TO anon, authenticated, service`);
+
+  /** The roles that may delete from any of the tables whose names begin with `table`. */
+  async function writersOf(table: string): Promise<unknown[]> {
+    const rows = await database.query(`SELECT DISTINCT rolname FROM pg_roles, pg_class
+      WHERE rolname IN ('anon', 'authenticated', 'service') AND relkind = 'r' AND relname ~ '^${table}(_[a-z]+)?$'
+        AND has_table_privilege(rolname, pg_class.oid, 'DELETE') ORDER BY 1`);
+    return rows.map((row) => row["rolname"]);
+  }
+
+  describe.each(["version", "for-update", "advisory"] as const)("and the strategy %s", (strategy) => {
+    test("dlock closes its new tables to them, but not to another service, and not a second time", async () => {
+      const table = newTable();
+      const use = async () => {
+        await using locks = await createLocks({ url: app, table, strategy });
+        await locks.withLock("key", { mode: "shared" }, () => {});
+      };
+      await use();
+      expect(await writersOf(table)).toEqual(["service"]);
+      await database.query(`GRANT ALL ON ${table} TO anon`);
+      await use();
+      expect(await writersOf(table)).toEqual(["anon", "service"]);
+    });
+
+    test("so does the SQL of schema(), also if it is split at each semicolon", async () => {
+      const table = newTable();
+      for (const statement of schema("postgres", table, strategy).split(";")) await database.query(statement);
+      expect(await writersOf(table)).toEqual(["service"]);
+    });
+  });
+
+  test("a schema's name stays text", async () => {
+    const table = newTable();
+    await database.query(schema("postgres", table, "version", "it's; odd"));
+    expect(await writersOf(table)).toEqual(["service"]);
   });
 });
