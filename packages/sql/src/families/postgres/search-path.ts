@@ -78,6 +78,20 @@ export function chooseSchema({ table, path, roles, found, separator }: SchemaCho
   return { schema: target, exists: false };
 }
 
+/**
+ * Throws `LockConfigError` if the pool's path leads away from a table on `sessionPath`. Processes that connect without
+ * the pool's settings keep their locks in that table, and would not exclude this one.
+ */
+export function refuseMove({ table, path, roles, found }: SchemaChoice, sessionPath: readonly string[]): void {
+  const withTableOn = (entries: readonly string[]): readonly string[] =>
+    [...found.keys()].filter((name) => found.get(name)?.hasTable && !isSystem(name) && isOnPath(name, entries, roles));
+  const others = withTableOn(sessionPath);
+  if (others.length === 0 || list(others) === list(withTableOn(path))) return;
+  const selected = list(path.filter((name) => name !== userEntry && !others.includes(name))) || "another schema";
+  const message = `The pool selects ${selected} by its ?schema= or a connect listener, but a table "${table}" is in ${list(others)}, whose processes would not exclude this one. To keep those locks, pass the option { schema: "${others[0]}" } to sqlProvider. To use the pool's schema, pass that instead, and first stop the processes that share locks with this one.`;
+  throw new LockConfigError({ field: "schema", value: "not given", accepted: "the option schema", message });
+}
+
 /** Returns true if the search path reaches the schema, either by name or through `$user`. */
 export function isOnPath(schema: string, path: readonly string[], roles: readonly string[]): boolean {
   return path.includes(schema) || (path.includes(userEntry) && roles.includes(schema));
