@@ -1,7 +1,19 @@
-import { lockInTransaction, pgExecutor, type SqlProvider } from "@dlock/sql";
+import {
+  drizzleExecutor,
+  kyselyExecutor,
+  lockInTransaction,
+  pgExecutor,
+  type SqlExecutor,
+  type SqlProvider,
+  typeormExecutor,
+} from "@dlock/sql";
 import { startMariadb, startMysql, startPostgres } from "@dlock/testbed";
+import { sql } from "drizzle-orm";
+import { drizzle } from "drizzle-orm/node-postgres";
 import type { Knex } from "knex";
+import { Kysely, PostgresDialect } from "kysely";
 import pg from "pg";
+import { DataSource } from "typeorm";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { as, freshDatabase, locksOf, newRole, openProvider } from "../helpers/fresh-database.js";
 import { application, newKey, newTable, openServers } from "../helpers/server.js";
@@ -15,6 +27,30 @@ const lock = (knex: Knex, locks: SqlProvider, key = newKey()) =>
 /** A call goes unchecked if a busy machine delays the check, so this repeats it. */
 const expectRejection = (call: () => Promise<unknown>) =>
   expect.poll(() => call().catch((error: unknown) => error), { timeout: 15_000 }).toMatchObject(rejection);
+
+type InTransaction = (work: (executor: SqlExecutor) => Promise<unknown>) => Promise<unknown>;
+
+function poolFor(url: string): pg.Pool {
+  const pool = new pg.Pool({ connectionString: url });
+  onTestFinished(() => pool.end());
+  return pool;
+}
+
+const instances: Record<string, (url: string) => Promise<InTransaction>> = {
+  async Drizzle(url) {
+    const db = drizzle(poolFor(url));
+    return (work) => db.transaction((tx) => work(drizzleExecutor(tx, sql, "postgres")));
+  },
+  async Kysely(url) {
+    const db = new Kysely({ dialect: new PostgresDialect({ pool: poolFor(url) }) });
+    return (work) => db.transaction().execute((trx) => work(kyselyExecutor(trx, "postgres")));
+  },
+  async TypeORM(url) {
+    const source = await new DataSource({ type: "postgres", url }).initialize();
+    onTestFinished(() => source.destroy());
+    return (work) => source.transaction((manager) => work(typeormExecutor(manager, "postgres")));
+  },
+};
 
 describe.each(await openServers("postgres", "mariadb", "mysql"))("lockInTransaction on $name", (server) => {
   const { database, postgres } = server;
@@ -34,8 +70,8 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("lockInTransact
     onTestFinished(() => link.close());
     const [knex, locks] = [application(database.url), openProvider(link.url, options())];
     const checks: string[] = [];
-    knex.on("query", ({ sql }: { sql: string }) => {
-      if (/AS started|AS server/.test(sql)) checks.push(sql);
+    knex.on("query", ({ sql: text }: { sql: string }) => {
+      if (/AS started|AS server/.test(text)) checks.push(text);
     });
     await expect.poll(() => lock(knex, locks).then(() => checks.length), { timeout: 15_000 }).toBeGreaterThan(0);
     checks.length = 0;
@@ -50,6 +86,15 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("lockInTransact
     await client.connect();
     await client.query("BEGIN");
     await expectRejection(() => lockInTransaction(pgExecutor(client), newKey(), { locks }));
+  });
+
+  test.runIf(postgres).each(Object.entries(instances))("checks each instance of %s", async (_, open) => {
+    const { url } = await freshDatabase(server);
+    const locks = openProvider(url, options());
+    const [same, other] = [await open(url), await open(database.url)];
+    const take = (executor: SqlExecutor) => lockInTransaction(executor, newKey(), { locks, waitTimeout: 0 });
+    for (let call = 0; call < 3; call++) await same(take);
+    await expectRejection(() => other(take));
   });
 
   test.runIf(postgres)("proceeds if the role may not identify the server", async () => {
