@@ -1,6 +1,6 @@
 import { LockConfigError } from "@dlock/core";
 import type { NamedTable, RowFamily } from "../families/contract/row-family.js";
-import type { RowStore, StoredRow } from "../families/contract/row-store.js";
+import { hasOneRow, type RowStore, type StoredRow } from "../families/contract/row-store.js";
 import type { ServerFamily } from "../families/contract/server-family.js";
 import type { SqlAnswer, SqlExecutor } from "../families/contract/sql-executor.js";
 import { familyOfDialect } from "../client/families.js";
@@ -56,7 +56,9 @@ export class ExecutorRows implements RowStore {
       const columns = Object.entries(changes).filter(([, value]) => value !== undefined);
       const set = columns.map(([column, value]) => `${this.#quoteName(column)} = ${toSql(value)}`);
       const where = `${this.#condition(key, toSql)} AND ${this.#condition(condition, toSql)}`;
-      return `UPDATE ${this.#quoteName(table)} SET ${set.join(", ")} WHERE ${where}`;
+      const lockClause = this.family.locksInSubqueries ? " FOR UPDATE" : "";
+      const matching = `SELECT 1 AS one FROM ${this.#quoteName(table)} WHERE ${this.#condition(key, toSql)} LIMIT 2${lockClause}`;
+      return `UPDATE ${this.#quoteName(table)} SET ${set.join(", ")} WHERE ${where} AND ${hasOneRow(`(${matching})`)}`;
     });
     return affected;
   }

@@ -15,6 +15,11 @@ export interface NamedTable {
 
 /** Everything that dlock needs to know about a database family to update the application's rows. */
 export interface RowFamily {
+  /**
+   * True if a subquery of an UPDATE takes shared locks on the rows that it reads. It must then take exclusive ones, or
+   * two updates of one row could deadlock.
+   */
+  readonly locksInSubqueries?: boolean;
   /** The dialect's name in knex. */
   readonly dialect: string;
   /** The SQL type for casting a 64-bit integer. */

@@ -21,3 +21,9 @@ export interface RowStore {
   update(row: StoredRow, condition: unknown, changes: object): Promise<unknown>;
   named(table: string): NamedTable;
 }
+
+/**
+ * Returns the condition that keeps an UPDATE from changing anything if its key matches several rows. `matching` selects
+ * up to two of them. Its LIMIT also makes MySQL allow a subquery on the table that is being updated.
+ */
+export const hasOneRow = (matching: string): string => `(SELECT count(*) FROM ${matching} matching) < 2`;

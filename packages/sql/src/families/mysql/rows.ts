@@ -20,4 +20,5 @@ export const mysqlRows: RowFamily = {
   typeOfNumber,
   conflicts: [1213, 1020],
   readsSnapshot: true,
+  locksInSubqueries: true,
 };
