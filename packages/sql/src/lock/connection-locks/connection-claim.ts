@@ -78,7 +78,7 @@ export class ConnectionClaim implements SessionClaim {
     const token = this.#steps.tryAcquire(deadline, attempt, () => this.#undo());
     // A reader cannot join a batch.
     return this.#sessions.target.mode === "shared"
-      ? this.#context.tokens.leases.table.countGroupOperation(token)
+      ? this.#context.tokens.leases.table.countGroupOperation(this, token)
       : token;
   }
 

@@ -20,7 +20,7 @@ export function maxInFlight(table: PreparedTable, connections: number, isBatched
   // A reader or a permit takes several statements, each of which waits for a connection.
   const maxGroupOperations = maxStatements / 2;
   let piledUpUntil = 0;
-  return () => {
+  const limit = (): number => {
     if (!isBatched) return maxStatements;
     if (table.groupOperationCount >= maxGroupOperations) return maxGroupOperations;
     if (table.pendingCount === undefined) return maxStatements;
@@ -28,4 +28,6 @@ export function maxInFlight(table: PreparedTable, connections: number, isBatched
     if (table.pendingCount >= (3 / 4) * maxStatements) piledUpUntil = now + pileUpMemoryMs;
     return now < piledUpUntil ? maxStatements : Math.min(connections, maxBatches) * maxBatchSize;
   };
+  // Calls that wait for one key's slow commit do not load the pool, so they must not take the slots of other keys.
+  return () => limit() + table.parkedCount;
 }
