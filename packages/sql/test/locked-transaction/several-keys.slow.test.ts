@@ -2,6 +2,7 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { createLocks, type Lock, type LockSet } from "@dlock/core";
 import { type LockedTask, lockedTransaction, type LockedTransactionOptions } from "@dlock/sql";
+import { sleep } from "@dlock/testbed/kit";
 import type { Knex } from "knex";
 import type { Pool } from "pg";
 import { describe, expect, expectTypeOf, onTestFinished, test } from "vitest";
@@ -51,7 +52,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("several keys o
     expect(await balances()).toEqual([100, 100]);
   });
 
-  test("a loss that the release discovers is reported as committed", async () => {
+  test("it rolls back if the backend has given one of the locks to another client", async () => {
     const { knex, table, balances } = await setUp();
     const leases = newTable();
     const locks = await createLocks({ url: database.url, table: leases });
@@ -61,9 +62,10 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("several keys o
       // This is how the row looks after the backend has given the lock to another client.
       const taken = { claim: "other", version: knex.raw("version + 1") };
       await knex(leases).where({ key: set.locks[1]?.key }).update(taken);
+      await sleep(60);
     });
-    await expect(unaware).rejects.toMatchObject({ code: "LOCK_LOST", key: "b", transactionOutcome: "committed" });
-    expect(await balances()).toEqual([0, 0]);
+    await expect(unaware).rejects.toMatchObject({ code: "LOCK_LOST", key: "b", transactionOutcome: "rolled-back" });
+    expect(await balances()).toEqual([100, 100]);
   });
 
   test("a COMMIT without a reply is given up when one lock is lost, and the error names that lock", async () => {

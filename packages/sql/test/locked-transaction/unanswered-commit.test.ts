@@ -5,7 +5,7 @@ import { until } from "@dlock/testbed/kit";
 import mysql from "mysql2/promise";
 import pg from "pg";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { newKey, newTable, openServers } from "../helpers/server.js";
+import { newTable, openServers } from "../helpers/server.js";
 
 const unknown = { code: "LOCK_BACKEND", transactionOutcome: "unknown" };
 const reset = Object.assign(new Error("reset"), { code: "ECONNRESET" });
@@ -62,12 +62,14 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     },
   );
 
-  test("a lock that cannot outlive its holder is released, and the error is the same", async () => {
-    await using locks = await createLocks({ url: database.url, table: newTable(), strategy: "advisory" });
-    const key = newKey();
-    await loseReply(locks, [key]);
-    await using next = await locks.acquire(key, { waitTimeout: 5_000 });
-    expect(next.key).toBe(key);
+  test.each(["advisory", "for-update"])("with %s, the process keeps the lock for that time", async (strategy) => {
+    const where = { url: database.url, table: newTable(), strategy };
+    await using locks = await createLocks(where);
+    await using other = await createLocks(where);
+    const startedAt = performance.now();
+    await expect(lockedTransaction(locks, broken, "key", { ttl: 3_000 }, () => {})).rejects.toMatchObject(unknown);
+    await other.withLock("key", { waitTimeout: 30_000 }, () => {});
+    expect(performance.now() - startedAt).toBeGreaterThanOrEqual(3_000);
   });
 });
 
