@@ -60,6 +60,42 @@ describe.each(servers)("on $name", (server) => {
       expect(await balance()).toBe(100);
     });
 
+    test.runIf(/Drizzle|TypeORM/.test(library.title)).each(["fails", "has lost its lock"])(
+      "refuses the statements of a branch that outlives a task that %s",
+      async (how) => {
+        const [locks, { balance, withdraw }] = [await memory(), await account(server)];
+        let late: Run = async () => {};
+        const call = library.locked(locks, {}, async (run) => {
+          late = run;
+          await run(withdraw);
+          if (how === "fails") throw new Error("mine");
+          await locks.forceRelease(key, { any: true, grace: 0 });
+        });
+        await expect(call).rejects.toThrow(/mine|by force/);
+        await expect(async () => late(withdraw)).rejects.toThrow(/rolled back|released/);
+        expect(await balance()).toBe(100);
+      },
+    );
+
+    test.runIf(/Drizzle|TypeORM/.test(library.title))(
+      "leaves no write of a branch that races the ROLLBACK",
+      async () => {
+        const [locks, { table, balance }] = [await memory(), await account(server)];
+        let branch = Promise.resolve();
+        const call = library.locked(locks, {}, async (run) => {
+          const write = () => run(`UPDATE ${table} SET balance = balance + 1`);
+          branch = (async () => {
+            for (let count = 0; count < 20; count++) await write();
+          })().catch(() => {});
+          await write();
+          throw new Error("mine");
+        });
+        await expect(call).rejects.toThrow("mine");
+        await branch;
+        expect(await balance()).toBe(100);
+      },
+    );
+
     test("rolls back when the lock is lost before COMMIT", async () => {
       const [locks, { balance, withdraw }] = [await memory(), await account(server)];
       const late = library.locked(locks, { ttl: 500, autoRenew: false }, async (run) => {
