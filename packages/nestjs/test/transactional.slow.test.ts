@@ -1,5 +1,17 @@
 import asyncHooks, { type AsyncHook } from "node:async_hooks";
-import { acquirePermits } from "@dlock/core/recipes";
+import { createLocks } from "@dlock/core";
+import {
+  acquireById,
+  acquirePermits,
+  createTicket,
+  leader,
+  once,
+  releaseTicket,
+  runNow,
+  streamWithLock,
+  withLocks,
+  withTicket,
+} from "@dlock/core/recipes";
 import { Locks, WithLock } from "@dlock/nestjs";
 import { lockedTransaction, lockInTransaction, sqlProvider, typeormExecutor } from "@dlock/sql";
 import { type Database, isSelected, openPostgres } from "@dlock/testbed";
@@ -107,8 +119,8 @@ describe.runIf(isSelected("postgres"))("@Transactional()", () => {
       @Injectable()
       class Bank {
         @Transactional
-        async transact(task: () => Promise<unknown>): Promise<void> {
-          await task();
+        async transact<Result>(task: () => Promise<Result>): Promise<Result> {
+          return task();
         }
 
         @WithLock("account")
@@ -133,22 +145,55 @@ describe.runIf(isSelected("postgres"))("@Transactional()", () => {
 
     const fiveTimes = (call: () => Promise<unknown>) => Promise.all(Array.from({ length: 5 }, call));
 
-    test("warns about every way to release a lock inside it, once for each key pattern", async () => {
-      const { bank, locks, warned, source } = await open();
+    test("refuses every exclusive lock that would end inside it, before the task runs", async () => {
+      const { bank, locks, balance } = await open();
+      const task = vi.fn();
+      const ticket = await createTicket(await locks.acquire("ticket"), { ttl: 60_000 });
       await bank.transact(async () => {
-        await bank.withdraw();
-        for (const key of ["order:1", "order:2"]) await locks.withLock(key, () => {});
-        await (await locks.acquire("manual")).release();
-        await lockedTransaction(locks, source, "inner", () => {});
-        await (await acquirePermits(locks, "permits", { limit: 3, permits: 2 })).release();
+        const calls = [
+          bank.withdraw(),
+          locks.tryWithLock("a", task),
+          locks.acquire("b"),
+          locks.tryAcquire("c"),
+          withLocks(locks, ["d", "e"], task),
+          runNow(locks, "job", task),
+          withTicket(locks, ticket, { retryTtl: 0 }, task),
+        ];
+        const refusal = { status: "rejected", reason: { code: "LOCK_CONFIG", field: "call" } };
+        expect(await Promise.allSettled(calls)).toMatchObject(calls.map(() => refusal));
       });
-      expect(warned).toEqual(["account", "order:1", "manual", "inner", "permits"]);
+      expect(task).not.toHaveBeenCalled();
+      expect(await balance()).toBe(100);
+      expect(await withTicket(locks, ticket, { retryTtl: 0 }, () => "valid")).toEqual({ result: "valid" });
+    });
+
+    test("allows the other locks, and warns once for each key pattern that is released inside it", async () => {
+      const { bank, locks, warned, source } = await open();
+      const ticket = await createTicket(await locks.acquire("ticket"), { ttl: 60_000 });
+      const stream = await bank.transact(async () => {
+        for (const key of ["order:1", "order:2"]) await locks.withLock(key, { mode: "shared" }, () => {});
+        await (await acquirePermits(locks, "permits", { limit: 3, permits: 2 })).release();
+        await releaseTicket(locks, ticket);
+        await lockedTransaction(locks, source, ["inner", "other"], () => {});
+        await locks.withLock("unrelated", { warnInTransaction: false }, () => {});
+        expect(warned).toEqual(["order:1", "permits", "ticket"]);
+        await locks.withLock("detached", { detached: true }, () => {});
+        await once(locks, "job", { every: 60_000 }, () => {});
+        await acquireById(locks, "by-id", "id", { ttl: 60_000 });
+        const terms = leader(locks, "leader").terms();
+        await terms.next();
+        await terms.return?.();
+        return streamWithLock(locks, "stream", async function* () {
+          yield 1;
+        });
+      });
+      for await (const item of stream) expect(item).toBe(1);
     });
 
     test("stops warning after ten key patterns", async () => {
       const { bank, locks, warned } = await open();
       await bank.transact(async () => {
-        for (const name of "abcdefghijkl") await locks.withLock(`user:${name}`, () => {});
+        for (const name of "abcdefghijkl") await locks.withLock(`user:${name}`, { mode: "shared" }, () => {});
       });
       expect(warned).toHaveLength(10);
     });
@@ -211,10 +256,39 @@ describe.runIf(isSelected("postgres"))("@Transactional()", () => {
       await fiveTimes(() =>
         bank.transact(async () => {
           await bank.withdrawSeparately();
-          await lockedTransaction(locks, source, "account", { warnInTransaction: false }, (own) => withdraw(own));
+          await lockedTransaction(locks, source, "account", (own) => withdraw(own));
         }),
       );
       expect([await balance(), warned]).toEqual([0, []]);
     });
   });
+});
+
+// Like those of Prisma, Drizzle and Kysely, this adapter's transactions do not show that they have ended.
+test("nestjs-cls tells an open transaction of any library from one that a timer has inherited", async () => {
+  const onWarning = vi.fn();
+  const locks = await createLocks("memory:", { on: { warning: onWarning } });
+  onTestFinished(() => locks.close());
+  const host = new cls.TransactionHost<cls.TransactionalAdapter<object, object, object>>({
+    connectionName: "opaque",
+    extraProviderTokens: [],
+    enableTransactionProxy: false,
+    defaultTxOptions: {},
+    getFallbackInstance: () => ({}),
+    wrapWithTransaction: async (_, work, setTransaction) => {
+      setTransaction({});
+      return work();
+    },
+  });
+  const joined = <Result>(task: () => Promise<Result>) => host.withTransaction(() => host.withTransaction(task));
+  await expect(joined(() => locks.withLock("key", () => {}))).rejects.toMatchObject({ field: "call" });
+
+  const committed = gate();
+  const background = await joined(async () => [
+    locks.withLock("key", () => "not awaited"),
+    committed.opened.then(() => locks.withLock("key", () => "later")),
+  ]);
+  committed.open();
+  expect(await Promise.all(background)).toEqual(["not awaited", "later"]);
+  expect(onWarning).not.toHaveBeenCalled();
 });
