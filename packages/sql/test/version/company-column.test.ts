@@ -13,7 +13,7 @@ const places = [
   })),
   {
     name: "sqlite",
-    create() {
+    create: () => {
       const filename = join(directory(), "locks.db");
       const run = async (sql: string): Promise<void> => {
         const connection = connect(filename, "libsql");
