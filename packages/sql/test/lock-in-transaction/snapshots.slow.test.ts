@@ -126,6 +126,11 @@ describe.each(await openServers("mariadb", "mysql"))("the snapshot of a transact
       await knex.transaction(program, { isolationLevel });
     });
 
+    test("a transaction at serializable can begin with several locks", async () => {
+      const { take, run } = await open();
+      await run((trx) => take(trx, ["a", "b"]).then(() => take(trx, "c")), "serializable");
+    });
+
     test("one executor serves consecutive transactions, and the later one is checked too", async () => {
       const { table, locks, change } = await open();
       const connection = await mysql.createConnection(database.url.replace("mariadb:", "mysql:"));
