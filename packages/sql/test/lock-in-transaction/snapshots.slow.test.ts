@@ -56,6 +56,23 @@ describe.each(await openServers("mariadb", "mysql"))("the snapshot of a transact
       });
     });
 
+    test.runIf(name === "mysql")("an abort during the check rejects the call, which then sends nothing", async () => {
+      const { knex, read, take } = await open();
+      const controller = new AbortController();
+      const sentLate: string[] = [];
+      const program = async (trx: Knex.Transaction) => {
+        await read(trx);
+        trx.on("query", ({ sql }: { sql: string }) => {
+          if (controller.signal.aborted) sentLate.push(sql);
+          else if (sql.includes(" AS seen ")) controller.abort(new Error("aborted"));
+        });
+        await expect(take(trx, "a", { signal: controller.signal })).rejects.toThrow("aborted");
+        await sleep(300);
+        expect(sentLate).toEqual([]);
+      };
+      await knex.transaction(program, { isolationLevel: "read committed" });
+    });
+
     test("a read during the wait is refused", async () => {
       const { knex, locks, read, take } = await open();
       const holder = await locks.acquire("a");
