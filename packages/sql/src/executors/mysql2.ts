@@ -63,7 +63,7 @@ export function mysql2Executor(client: Mysql2Queryable): SqlExecutor {
       const reply = await (values.length === 0 ? client.query(sql) : client.execute(sql, [...values] as never[]));
       // A deadlock or DDL may have ended the transaction. mysql2 hides the server status after a result set, so a
       // locking read needs an extra query.
-      if (/\bFOR UPDATE\b/i.test(sql)) await checkTransaction();
+      if (Array.isArray(reply[0]) && /\bFOR UPDATE\b/i.test(sql)) await checkTransaction();
       else if (connection !== undefined && !Array.isArray(reply[0])) recordStatus(reply[0] as Mysql2Status);
       return mysqlTransactions.parseResponse(reply);
     },
