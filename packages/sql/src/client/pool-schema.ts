@@ -1,4 +1,8 @@
-import type { PgPoolParts } from "../families/postgres/driver/pg.js";
+/** Declared here, because the driver's types would make the public declarations depend on Node's. */
+interface ListenedPool {
+  readonly options: Readonly<Record<string, unknown>>;
+  listeners?(event: "connect"): readonly ((client: unknown) => unknown)[];
+}
 
 interface QueryClient {
   query(sql: string): Promise<{ readonly rows: readonly Readonly<Record<string, unknown>>[] }>;
@@ -12,10 +16,10 @@ export function schemaInUrl({ connectionString }: { readonly connectionString?: 
 
 /** The `connect` listeners of a pool of pg, which may select the schema. They may be added at any time. */
 export class ConnectListeners {
-  readonly #pool: PgPoolParts;
+  readonly #pool: ListenedPool;
   #pathBefore: string | undefined;
 
-  constructor(pool: PgPoolParts) {
+  constructor(pool: ListenedPool) {
     this.#pool = pool;
   }
 
