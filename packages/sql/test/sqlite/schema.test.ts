@@ -80,7 +80,7 @@ test("a table with another layout is rejected by whichever call comes first", as
   }
 });
 
-test("a holders table that lacks a column is rejected by readers and by waiting writers", async () => {
+test("a holders table that lacks a column is rejected by readers, while writers wait as usual", async () => {
   const file = join(directory(), "locks.db");
   const side = foreign(file);
   side.exec(
@@ -93,7 +93,10 @@ test("a holders table that lacks a column is rejected by readers and by waiting 
   side.exec("UPDATE dlock_leases SET claim = 'shared/somebody' WHERE key = 'key'");
   const writer = claim(provider, "key");
   expect(await tryAcquire(writer)).toBeUndefined();
-  await expect(writer.waitTurn?.(AbortSignal.timeout(10_000))).rejects.toMatchObject(refusal);
+  const turn = writer.waitTurn?.(AbortSignal.timeout(10_000));
+  side.exec("UPDATE dlock_leases SET expires = 0 WHERE key = 'key'");
+  await turn;
+  expect(await tryAcquire(writer)).toBeTypeOf("bigint");
 });
 
 test("the printed schema and createSchema may be run again and again", async () => {
