@@ -1,5 +1,5 @@
 import { openMongoDB } from "@dlock/testbed";
-import { acquireClaim, name, requestFor } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name, requestFor } from "@dlock/testbed/kit";
 import { afterAll, expect, test } from "vitest";
 import { clientFor, lockCommands, locksFor, providerFor } from "./support.js";
 
@@ -22,14 +22,16 @@ test.each([
   expect(lockCommands(commands)).toEqual(["findAndModify"]);
 });
 
-test("a document that was restored from an earlier dump shows no other holder", async () => {
+test("a document that was restored from an earlier dump shows no other holder, even after a take-over", async () => {
   const { client } = clientFor(mongodb.url);
   const [key, collection] = [name(), client.db().collection("dlock")];
   await (await locksFor(mongodb.url)).withLock(key, () => {});
   const dump = await collection.findOne({ key }, { promoteLongs: false });
-  const holder = providerFor(client).claim(requestFor(key));
+  const provider = providerFor(client);
+  const holder = provider.claim(requestFor(key));
   await acquireClaim(holder);
   await collection.replaceOne({ key }, dump!);
+  expect(await provider.claim(requestFor(key)).takeOver!(holder, deadlineIn())).toBeUndefined();
   await holder.release();
   expect(holder.missingAtRelease).toBe("erased");
 });
