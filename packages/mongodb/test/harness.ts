@@ -45,6 +45,7 @@ export function harnessOf(name: string, deployment: Deployment, guarantees: Guar
       "raise",
       "downgrade",
       "transfer",
+      "takeOver",
       "waitTurn",
       "missingAtRelease",
     ],

@@ -103,6 +103,7 @@ export type Offer =
   | "raise"
   | "downgrade"
   | "transfer"
+  | "takeOver"
   | "waitTurn"
   | "missingAtRelease";
 

@@ -36,6 +36,7 @@ import { wanted } from "../suites/recipes/wanted.js";
 import { manyKeys } from "../suites/waiting/many-keys.js";
 import { order } from "../suites/waiting/order.js";
 import { reentry } from "../suites/waiting/reentry.js";
+import { takeOvers } from "../suites/waiting/take-overs.js";
 import { waiting } from "../suites/waiting/waiting.js";
 import { wakeUps } from "../suites/waiting/wake-ups.js";
 
@@ -52,6 +53,7 @@ const testsByArea: readonly ConformanceTest[] = [
   ...waiting,
   ...wakeUps,
   ...order,
+  ...takeOvers,
   ...sharedClaims,
   ...sharedLocks,
   ...sharedLeases,

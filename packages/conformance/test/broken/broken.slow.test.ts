@@ -15,6 +15,7 @@ import { permitDefects } from "./modes/permit-defects.js";
 import { quorumDefects } from "./quorums/quorum-defects.js";
 import { forceDefects } from "./server/force-defects.js";
 import { serverDefects } from "./server/server-defects.js";
+import { takeOverDefects } from "./server/take-over-defects.js";
 import { ticketDefects } from "./server/ticket-defects.js";
 import { sessionDefects } from "./sessions/session-defects.js";
 import { findUnexpectedResults } from "./unexpected-results.js";
@@ -36,6 +37,7 @@ const defects = Object.entries({
   ...ticketDefects,
   ...recoveryDefects,
   ...releaseDefects,
+  ...takeOverDefects,
 });
 /** This test sees every uncaught error in the process. */
 const unhandled = "faults/nothing-unhandled";

@@ -5,6 +5,7 @@ import { modelHarness, orderedForShortWaits, type Client } from "../model/model-
 import { family } from "../model/model-provider.js";
 import { behindNat } from "../model/nat.js";
 import { HeartbeatClaim } from "../model/session-claim.js";
+import { withTakeOver } from "../model/take-overs.js";
 import { LetsNewcomersIn } from "./server/broken-queues.js";
 
 /** Correct providers with the same guarantees as the broken ones. They pass every conformance test. */
@@ -25,6 +26,7 @@ export const correctProviders: Readonly<Record<string, () => Harness>> = {
       client: () => (request, remote) => polled(remote(request)),
       guarantees: { ...family, waiting: "poll", order: "none" },
     }),
+  "lets a claim take over a hold": () => withTakeOver(),
   "orders only short waits": orderedForShortWaits,
   "has an alias for the same locks": () => {
     const harness = modelHarness();

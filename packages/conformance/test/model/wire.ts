@@ -118,6 +118,9 @@ export function wired(server: () => LockProvider, wire: Wire): LockProvider {
   };
 }
 
+/** The server's half of each wired claim. */
+const innerClaims = new WeakMap<Claim, () => Claim>();
+
 function wiredClaim(server: () => LockProvider, request: ClaimRequest, wire: Wire): Claim {
   let claimedAt = server();
   let claim = claimedAt.claim(request);
@@ -126,7 +129,7 @@ function wiredClaim(server: () => LockProvider, request: ClaimRequest, wire: Wir
     if (claimedAt !== server()) claim = (claimedAt = server()).claim(request);
     return claim;
   };
-  return {
+  const outer: Claim = {
     get revoked() {
       return claim.revoked;
     },
@@ -145,11 +148,17 @@ function wiredClaim(server: () => LockProvider, request: ClaimRequest, wire: Wir
       transfer: (transfer: Transfer, deadline: number) =>
         wire.request(async () => inner().transfer?.(transfer, deadline), deadline),
     }),
+    ...(claim.takeOver && {
+      takeOver: (holder: Claim, deadline: number) =>
+        wire.request(async () => inner().takeOver?.(innerClaims.get(holder)?.() ?? holder, deadline), deadline),
+    }),
     release: () => {
       releaseCount += 1;
       return wire.request(() => inner().release(), monotonicNow() + request.ttl);
     },
   };
+  innerClaims.set(outer, inner);
+  return outer;
 }
 
 /** Resolves when the turn comes, and also when the connection breaks: then another attempt is worthwhile. */

@@ -14,7 +14,18 @@ export const guarantees: Guarantees = {
 /** The harness of every deployment has these. A dead waiter costs a claim window: 1 500 ms at most. */
 export const fifo: Pick<Harness, "guarantees" | "offers" | "timing"> = {
   guarantees,
-  offers: ["inspect", "list", "forceRelease", "revoke", "evict", "raise", "downgrade", "transfer", "missingAtRelease"],
+  offers: [
+    "inspect",
+    "list",
+    "forceRelease",
+    "revoke",
+    "evict",
+    "raise",
+    "downgrade",
+    "transfer",
+    "takeOver",
+    "missingAtRelease",
+  ],
   timing: { ttl: 500, slack: 500, deadWaiter: 1_600, idle: 0 },
 };
 

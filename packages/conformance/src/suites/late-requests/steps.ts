@@ -47,6 +47,17 @@ export function acquireAfterHastyCall(access: Access): Step {
   };
 }
 
+/** The first call takes a place alone. The second takes one while two more are waiting, so the third takes over. */
+export const takeTurns: Step = {
+  name: "four calls at once",
+  async run(scene) {
+    const call = () => scene.client.withLock(scene.key, (lock) => scene.recordLock(lock));
+    for (const result of await Promise.allSettled([call(), call(), call(), call()])) {
+      if (result.status === "rejected") throw result.reason;
+    }
+  },
+};
+
 export function timeOut(access: Access): Step {
   return {
     name: "wait and time out",

@@ -83,6 +83,13 @@ const stories: readonly StoryTest[] = [
     steps: [step.acquireInBurst(shortLease), step.extend],
   },
   {
+    id: "take-over",
+    when: "the callers of one process take over the lock from each other",
+    access: exclusive,
+    offer: "takeOver",
+    steps: [step.takeTurns, step.acquire(exclusive)],
+  },
+  {
     id: "cooldown",
     when: "a renewed lock is left to expire",
     access: exclusive,
