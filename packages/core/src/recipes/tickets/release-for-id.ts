@@ -1,5 +1,5 @@
 import { signReceipt } from "../../engine/holds/receipt.js";
-import type { TicketCall } from "./takeover.js";
+import type { TicketCall } from "./resumption.js";
 import { release, sendWithRetries } from "./ticket-calls.js";
 
 /**
