@@ -32,12 +32,14 @@ function withTakeOvers(server: LockProvider, link: Link, log: string[]): LockPro
         if (!ownClaims.has(holder)) return undefined;
         const ticket = crypto.randomUUID().replaceAll("-", "");
         if ((await holder.transfer!({ toTicket: ticket, owner, ttl }, deadline)) === undefined) return undefined;
-        Object.assign(holder, { release: async () => {} });
         return heir.transfer!({ fromTicket: ticket, owner, ttl }, deadline);
       };
-      const takeOver = (holder: Claim, deadline: number): Reply => {
+      const takeOver = async (holder: Claim, deadline: number): Reply => {
         log.push("take-over");
-        return link(() => move(holder, deadline));
+        const token = await link(() => move(holder, deadline));
+        // Without a reply, the holder's release reaches the server, and may find no hold.
+        if (token !== undefined) Object.assign(holder, { release: async () => {} });
+        return token;
       };
       return Object.assign(heir, { takeOver });
     },
