@@ -18,7 +18,7 @@ const seconds = 60 * Number(values.minutes);
 if (!(seconds > 0)) throw new Error("--minutes must be a number greater than 0.");
 /** These setups are skipped by default, because they combine other setups, or differ from one only in a fault run. */
 const redundantSetups =
-  /-(?:five|roles|search-path|pool|released|batches|tickets|group|replicated|steady)$|^(?:postgres|zookeeper)-handoff$|^migration-/;
+  /-(?:five|roles|search-path|pool|released|batches|tickets|hot|group|replicated|steady)$|^(?:postgres|zookeeper)-handoff$|^migration-/;
 const names = values.backend?.split(",") ?? Object.keys(environments).filter((name) => !redundantSetups.test(name));
 const runs = [
   ...names.map((name) => ({ name, open: environmentNamed(name), isControl: false })),

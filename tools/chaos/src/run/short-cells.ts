@@ -9,7 +9,7 @@ export const shortMinimum: CellMinimum = { sections: 200, faults: 3 };
 const skippedFaults = ["read-only", "pooler-filled", "publish-denied", "requests-late", "surge", "near-member-killed"];
 
 /** On the other setups, workers only acquire and release, which completes more sections in the few seconds of a cell. */
-const wholeApiSetups = new Set(["postgres", "redis-handoff", "sqlite"]);
+const wholeApiSetups = new Set(["postgres", "redis-handoff", "redis-hot", "sqlite"]);
 
 /** Returns the environment without the faults and calls that the short run skips. */
 export function forShortRun(environment: Environment): Environment {
@@ -33,6 +33,8 @@ export const shortCells: Readonly<Record<string, readonly Cell[]>> = {
     { nemesis: "all", seconds: 16 },
   ],
   "redis-handoff": [{ nemesis: "holder-killed,holder-paused,clock-back", seconds: 14 }],
+  "redis-hot": [{ nemesis: "all", seconds: 16 }],
+  "postgres-hot": [{ nemesis: "all", seconds: 16 }],
   "redis-tickets": [{ nemesis: "all", seconds: 14 }],
   "postgres-tickets": [{ nemesis: "all", seconds: 14 }],
   zookeeper: [

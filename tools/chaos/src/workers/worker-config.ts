@@ -17,6 +17,8 @@ export interface WorkerConfig {
   readonly loops: number;
   /** How many consecutive hand-offs the process may make. By default, there are none. */
   readonly localHandoffs?: number | undefined;
+  /** If true, nearly all callers of the worker share a claim and hold the lock briefly. */
+  readonly hasHotKey?: boolean | undefined;
   /** If true, the worker takes many keys at once, so that the attempts share requests. */
   readonly usesBatches?: boolean | undefined;
   /** If true, the worker passes each exclusive lock through a ticket, or holds it under an id. */
