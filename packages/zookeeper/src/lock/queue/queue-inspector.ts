@@ -145,7 +145,7 @@ export class QueueInspector {
 
   /** Finds the reader node that replaced a missing node in a downgrade, if there is one. */
   async #downgraded(session: Session, lockPath: string, missing: QueueNode): Promise<QueueNode | undefined> {
-    if (missing.mode === "shared") return undefined;
+    if (missing.mode === "shared" || missing.limit > 1) return undefined;
     const listing = await session.getChildren(lockPath).catch(ignoring("NO_NODE"));
     const nodes = queueNodesIn(listing?.children ?? []);
     return nodes.find(({ sequence, replacedCzxid }) => sequence === missing.sequence && replacedCzxid !== undefined);
