@@ -63,6 +63,18 @@ describe.runIf(isSelected("zookeeper"))("a forced release while the offset of th
     expect(await forced).toMatchObject({ ended: [{ fencingToken }], certain: true });
   });
 
+  test("ends a hold by the token that it had before the offset existed, although inspect shows a real one", async () => {
+    const chroot = `/${name()}`;
+    await zookeeper.tree.create(`${chroot}/k/_c_${crypto.randomUUID()}-lock-0000000000`, "first");
+    const operator = await createLocks(open(zookeeper.url + chroot).provider);
+    const shownToken = async () => (await operator.inspect("k")).holders[0]?.fencingToken;
+    const fencingToken = (await shownToken())!;
+    await operator.withLock("other", () => {});
+    expect(await shownToken()).toBeGreaterThan(10n ** 15n);
+    expect(await operator.forceRelease("k", { fencingToken, grace: 0 })).toMatchObject({ ended: [{ fencingToken }] });
+    expect(await shownToken()).toBeUndefined();
+  });
+
   test("is uncertain if the token may belong to a holder for which inspect shows a larger token", async () => {
     const { key, fencingToken, operator, raise } = await held();
     await raise();

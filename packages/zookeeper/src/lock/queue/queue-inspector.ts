@@ -16,6 +16,11 @@ interface NodeDescription {
   readonly owner: string;
   /** Identifies the hold, and stays the same after a downgrade. */
   readonly id: string;
+  /**
+   * Stands in for the token while the offset is missing. It is not cached, because the first claim under a chroot is
+   * about to create the offset and get a real token. A caller that names the czxid still finds the hold afterwards.
+   */
+  readonly czxid: bigint;
   readonly fencingToken: FencingToken;
   /** True if the offset may have grown since the hold got its token. */
   readonly tokenMayDiffer: boolean;
@@ -36,13 +41,15 @@ export class QueueInspector {
   async inspect(
     session: Session,
     lockPath: string,
-    { holdersOnly = false, keepTokens = false }: InspectOptions = {},
+    { holdersOnly = false, keepTokens = false, knownTokens = [] }: InspectOptions = {},
   ): Promise<Omit<LockStatus, "key">> {
     const { holding, waiting } = await this.#describeAll(session, lockPath, holdersOnly);
-    const holders = holding.map(({ node, owner, id, fencingToken: read, tokenMayDiffer, stat }): HolderStatus => {
+    const known = new Set(knownTokens);
+    const holders = holding.map((description): HolderStatus => {
+      const { node, owner, id, czxid, tokenMayDiffer, stat } = description;
       // A concurrent call may have cached a token since this call read the node.
-      const fencingToken = this.#tokenCache.get(id) ?? read;
-      if (keepTokens) this.#tokenCache.set(id, fencingToken);
+      const fencingToken = known.has(czxid) ? czxid : (this.#tokenCache.get(id) ?? description.fencingToken);
+      if (keepTokens && fencingToken !== czxid) this.#tokenCache.set(id, fencingToken);
       const uncertainty = keepTokens && tokenMayDiffer ? { tokenMayDiffer } : {};
       // A node that is not ephemeral never expires.
       const end = stat.ephemeralOwner === 0n ? { expiresIn: Number.POSITIVE_INFINITY } : {};
@@ -99,7 +106,7 @@ export class QueueInspector {
 
   async #holderWith(session: Session, lockPath: string, token: FencingToken): Promise<NodeDescription | undefined> {
     const { holding } = await this.#describeAll(session, lockPath, true);
-    return holding.find(({ fencingToken }) => fencingToken === token);
+    return holding.find(({ fencingToken, czxid }) => fencingToken === token || czxid === token);
   }
 
   async #describeAll(
@@ -135,7 +142,7 @@ export class QueueInspector {
       // A downgraded hold's node was created after its token was issued, so its `ctime` proves nothing.
       const tokenMayDiffer =
         offset !== undefined && offset.version > 0 && (offset.mtime >= stat.ctime || czxid !== stat.czxid);
-      return { node, owner: ownerLabel(name, data), id, fencingToken, tokenMayDiffer, data, stat };
+      return { node, owner: ownerLabel(name, data), id, czxid, fencingToken, tokenMayDiffer, data, stat };
     } catch (error) {
       if (!failedWith(error, "NO_NODE")) throw error;
       const reader = await this.#downgraded(session, lockPath, node);
