@@ -58,7 +58,7 @@ function callAll(
   locks: Locks,
   count: number,
   task: (index: number, lock: Lock) => unknown,
-  options = (_: number) => ({}),
+  options: (index: number) => object = () => ({}),
 ) {
   const outcomeOf = (index: number) =>
     locks
@@ -73,7 +73,7 @@ function callAll(
 test("the calls of a turn run in order, in their own context, with their own token and a full lease", async () => {
   const { busy, other, takeOvers } = await setUp();
   const context = new AsyncLocalStorage<number>();
-  const seen: { index?: number; token: bigint; shown?: bigint; certainFor: number }[] = [];
+  const seen: { index: number | undefined; token: bigint; shown: bigint | undefined; certainFor: number }[] = [];
   const call = (index: number) =>
     context.run(index, () =>
       busy.withLock("k", { ttl: 1_000 }, async (lock) => {
