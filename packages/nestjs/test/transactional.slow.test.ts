@@ -9,6 +9,7 @@ import {
   releaseTicket,
   runNow,
   streamWithLock,
+  striped,
   withLocks,
   withTicket,
 } from "@dlock/core/recipes";
@@ -156,6 +157,8 @@ describe.runIf(isSelected("postgres"))("@Transactional()", () => {
           locks.acquire("b"),
           locks.tryAcquire("c"),
           withLocks(locks, ["d", "e"], task),
+          striped(locks, "f", 3).withAnyStripe(task),
+          striped(locks, "g", 3).withAnyStripe({ waitTimeout: 0 }, task),
           runNow(locks, "job", task),
           withTicket(locks, ticket, { retryTtl: 0 }, task),
         ];

@@ -3,6 +3,7 @@ import { createLocks, type Lock, LockBackendError, type LockProvider, type Locks
 import type { Claim, LeaseClaim } from "@dlock/core/adapter";
 import { observe } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
+import { striped } from "@dlock/core/recipes";
 import { expect, onTestFinished, test } from "vitest";
 import { never, sleep, stall, useVirtualTime } from "../../support.js";
 
@@ -269,4 +270,36 @@ test("observe passes the provider's own claim to takeOver", async () => {
   const { busy } = await setUp(roundTrip, wrap);
   await callAll(busy, 4, () => sleep(2));
   expect(results).toEqual([expect.any(BigInt)]);
+});
+
+test.each([
+  ["stays", 1_000, 1, "0 1 2 early other late"],
+  ["leaves", 30, 0, "0 1 2 other late"],
+])("if a call for any stripe %s, a later one overtakes no other process", async (_, waitTimeout, count, expected) => {
+  const { busy, other, takeOvers } = await setUp();
+  const stock = striped(busy, "k", 1);
+  const order: string[] = [];
+  const task = (name: string, ms: number) => () => (order.push(name), sleep(ms));
+  const calls = [10, 30, 5].map((ms, index) => busy.withLock(stock.keyOf(0), task(String(index), ms)));
+  await sleep(1);
+  calls.push(stock.withAnyStripe({ waitTimeout }, task("early", 5)).catch(() => {}));
+  await sleep(19);
+  calls.push(other.withLock(stock.keyOf(0), task("other", 5)));
+  await sleep(5);
+  await Promise.all([...calls, stock.withAnyStripe(task("late", 5))]);
+  expect([order.join(" "), takeOvers()]).toEqual([expected, count]);
+});
+
+test("calls for any stripe take over from other calls, one at a time and in order", async () => {
+  const { busy, takeOvers } = await setUp();
+  const stock = striped(busy, "k", 1);
+  const log: number[] = [];
+  const call = (index: number) => {
+    const task = () => (log.push(index), sleep(2).then(() => log.push(index)));
+    return index % 5 === 3 ? stock.withAnyStripe(task) : stock.withLock("x", task);
+  };
+  const indexes = Array.from({ length: 40 }, (_, index) => index);
+  await Promise.all(indexes.map(call));
+  expect(log).toEqual(indexes.flatMap((index) => [index, index]));
+  expect(takeOvers()).toBeGreaterThan(10);
 });
