@@ -41,7 +41,6 @@ const reentry = scripted(["lease", "session"], async (script, client, reader) =>
   await script.expectError("withLock reports a loss after its task", overrun, "LOCK_LOST", workMs);
 });
 
-/** With more than two stripes, the order of the waits would depend on a number that core draws when it is loaded. */
 const stripes = scripted(["lease", "session"], async (script, client, holder) => {
   const pool = striped(client.locks, key, 2);
   const held = await script.call(holder, (locks) => locks.acquireAll([pool.keyOf(0), pool.keyOf(1)]));
@@ -72,6 +71,27 @@ const stripes = scripted(["lease", "session"], async (script, client, holder) =>
   script.expect("a key has a fixed stripe", keyed === pool.keyOf(pool.stripeOf("order")));
 });
 
+const stripeQueue = scripted(["lease", "session"], async (script, client, holder) => {
+  const pool = striped(client.locks, key, 9 + script.random.below(20));
+  const keys = Array.from({ length: pool.stripes }, (_, stripe) => pool.keyOf(stripe));
+  const held = await script.call(holder, (locks) => locks.acquireAll(keys));
+  const served: number[] = [];
+  const buy = (buyer: number): Promise<void> =>
+    pool.withAnyStripe(() => {
+      served.push(buyer);
+      return sleep(20);
+    });
+  const buyers = Array.from({ length: script.random.pick([1, 3, 40]) }, (_, buyer) => buyer);
+  const sales = script.call(client, () => Promise.all(buyers.map(buy)));
+  await sleep(script.random.between(100, 3_000));
+  await script.release(holder, script.random.pick(held.locks));
+  const maxMs = 3_000 + buyers.length * (20 + latencyMs + script.wakeUpMs);
+  await script.expectAfter("one free stripe among many serves all buyers", sales, 0, maxMs);
+  script.expect("the buyers of a process are served in order", served.join() === buyers.join());
+  await script.expectNothingLeft("the waits for the other stripes end", client, latencyMs);
+  await script.release(holder, held);
+});
+
 const closing = scripted(allBackends, async (script, ...clients) => {
   const workMs = script.random.between(1_000, 2_000);
   for (const [index, client] of clients.entries()) {
@@ -93,4 +113,4 @@ const closing = scripted(allBackends, async (script, ...clients) => {
   }
 });
 
-export const sectionScripts: Readonly<Record<string, Scenario>> = { reentry, stripes, closing };
+export const sectionScripts: Readonly<Record<string, Scenario>> = { reentry, stripes, stripeQueue, closing };
