@@ -96,6 +96,19 @@ export function handoffTable(results: readonly ComparisonResult[]): Table {
   return [["Backend", "Locks per second", "With `local: 4`", "p99 latency", "With `local: 4`"], ...rows];
 }
 
+/** Returns what stripes gain over one lock in a burst of buyers. */
+export function stripesTable(results: readonly ComparisonResult[]): Table {
+  const oneLock = lookUp(results, "striped")("network-burst");
+  const rows = summariesOf(results, "striped", "network-burst").map((summary) => [
+    summary === oneLock ? "One lock" : summary.subject,
+    formatFigure(summary, "rate"),
+    summary === oneLock ? "" : formatRatio(ratioOf(summary.rate, oneLock?.rate)),
+    formatFigure(summary, "scripts"),
+    formatFigure(summary, "maxWait"),
+  ]);
+  return [["Stock", "Sales per second", "Gain", "Requests per sale", "Longest wait"], ...rows];
+}
+
 const scalingLabels: Readonly<Record<string, string>> = {
   "acquire-all": "Keys in one `acquireAll`",
   "waiters-with-owners": "Waiters for one key, in memory",

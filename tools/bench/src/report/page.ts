@@ -11,6 +11,7 @@ import {
   overloadTable,
   quietTable,
   scalingTable,
+  stripesTable,
   subjectTable,
   summaryTable,
   throughput,
@@ -34,6 +35,7 @@ export function writePage(): void {
       longHolds,
       ownWaiters,
       service,
+      stripes,
       flushes,
       loopback,
       overload,
@@ -190,6 +192,19 @@ With eight instances of eight callers, and holds of 1 to 9 ms:
 ${table("service-wide")}
 
 These figures come from ${machinesOf(results, "service")}. They are medians of three 2-second rounds. The callers start within the 200 ms before a round, and the round fails if two holds overlap. Calls that still wait at the end of a round count with their whole wait, but no new calls compete with them, so the p99 latency of a library without a queue depends on the length of the round.`;
+}
+
+function stripes(results: readonly ComparisonResult[]): string | undefined {
+  const table = stripesTable(results);
+  const hasRows = table.length > 1;
+  if (!hasRows) return undefined;
+  return `## Striped locks
+
+A burst of 200 buyers arrives in one process, whose Redis is a 1 ms round trip away. Each buyer holds one lock, or [any stripe](../../docs/performance.md#striped-locks-one-for-each-segment), for 20 ms. _Gain_ is the rate of sales divided by that with one lock. Redis counts the requests, each of which runs one script.
+
+${markdown(table, 1)}
+
+These figures come from ${machinesOf(results, "network-burst")}. They are medians of three bursts.`;
 }
 
 function overload(): string {

@@ -8,7 +8,7 @@ export function mergeSamples(samples: readonly LoadSample[], windowMs: number, i
   const handOffs = samples.flatMap((sample) => sample.handOffs);
   const allocated = samples.flatMap((sample) => sample.allocated ?? []);
   return {
-    rate: (1_000 * sum(served)) / windowMs,
+    rate: (1_000 * sum(served)) / Math.max(...samples.map(({ burstMs = windowMs }) => burstMs)),
     cpu: sum(samples.map(({ cpu }) => cpu)) / sectionsIn(samples),
     ...(allocated.length > 0 && { allocated: sum(allocated) / sectionsIn(samples) }),
     p50: wait(0.5),

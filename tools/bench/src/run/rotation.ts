@@ -107,7 +107,7 @@ export class Rotation {
     const path = `${isContended(work)} ${work.processes ?? 1}`;
     if (this.#warmPaths.has(path)) return undefined;
     this.#warmPaths.add(path);
-    return { ...workload, work: { ...work, holdMs: 0 } };
+    return { ...workload, work: { ...work, holdMs: 0, burst: false } };
   }
 
   /** Contended rounds are longer, so there are fewer of them. */

@@ -185,9 +185,9 @@ export const comparisons: readonly Comparison[] = [
     name: "striped",
     title: "Redis, one hot resource in stripes",
     server: "redis",
-    workloads: [],
+    workloads: ["network-burst"],
     extras: ["clients-16-long"],
-    subjects: [stripes(1), stripes(2), stripes(5), stripes(10)],
+    subjects: [dlock(), stripes(2), stripes(5), stripes(10)],
   },
   ...onSql("postgres", "PostgreSQL", ["notify=true", "queue=false"]),
   {

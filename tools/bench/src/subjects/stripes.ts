@@ -3,14 +3,16 @@ import type { Subject } from "./subject.js";
 
 /** Returns a subject that takes any free stripe of a resource. */
 export const stripes = (count: number): Subject => ({
-  name: `${count} ${count === 1 ? "stripe" : "stripes"}`,
+  name: `${count} stripes`,
   kind: "dlock",
-  load: () => loadStriped(count),
+  load: (core) => loadStriped(count, core),
 });
 
-async function loadStriped(count: number): Promise<OpenLocker> {
+async function loadStriped(count: number, core?: string): Promise<OpenLocker> {
   // Import lazily, or the `first-lock` workload of other subjects would find dlock already loaded.
-  const [{ createLocks }, { striped }] = await Promise.all([import("@dlock/core"), import("@dlock/core/recipes")]);
+  const recipes = core === undefined ? "@dlock/core/recipes" : new URL("recipes.js", core).href;
+  const { createLocks } = (await import(core ?? "@dlock/core")) as typeof import("@dlock/core");
+  const { striped } = (await import(recipes)) as typeof import("@dlock/core/recipes");
   return async (url) => {
     const locks = await createLocks(url);
     return {

@@ -20,6 +20,8 @@ export interface LoadSample {
   readonly cpu: number;
   /** The bytes that those sections allocated on the heap. A JVM does not report them. */
   readonly allocated?: number;
+  /** How long a burst took, which is then the length of the window. */
+  readonly burstMs?: number;
 }
 
 /** Counts the critical sections of one process. All processes use the same window, even if their callers starve. */

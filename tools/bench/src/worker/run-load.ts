@@ -13,7 +13,7 @@ export interface ConnectedLoad {
 
 /** Connects the clients of one process. A run rejects if it sees too many holders of its one key. */
 export async function connectLoad(open: OpenLocker, { url, key, work }: Job<Load>): Promise<ConnectedLoad> {
-  const { processes = 1, clients = 1, callers, keys, holdMs = 0, spreadMs = 0, readers = false } = work;
+  const { processes = 1, clients = 1, callers, keys, holdMs = 0, spreadMs = 0, readers = false, burst = false } = work;
   const lockers = await Promise.all(Array.from({ length: clients }, async () => open(url)));
   // Clients connect at their first lock, and some open another connection at their first wait. That can take longer
   // than the ramp-up, and would count as a wait.
@@ -41,11 +41,12 @@ export async function connectLoad(open: OpenLocker, { url, key, work }: Job<Load
         if (holders > (locker.maxHolders ?? 1)) throw new Error(`${holders} callers hold the lock at the same time.`);
         window.recordHandOff(releasedAt);
       }
-      if (holdMs > 0) await delay(randomInt(1, 2 * holdMs));
+      if (holdMs > 0) await delay(burst ? holdMs : randomInt(1, 2 * holdMs));
       holders -= 1;
       if (seesEveryHandOff) releasedAt = performance.now();
       await release();
       window.record(caller, waitMs);
+      if (burst) return;
       // In-memory locks only wait for promises, which would starve timers and sockets.
       if (section % 256 === 0) await nextTurn();
     }
@@ -53,13 +54,14 @@ export async function connectLoad(open: OpenLocker, { url, key, work }: Job<Load
 
   return {
     run: async (timing) => {
-      const window = new MeasuringWindow(clients * callers, timing);
+      const startedAt = performance.now();
+      const window = new MeasuringWindow(clients * callers, burst ? { rampUpMs: 0, windowMs: Infinity } : timing);
       await Promise.all(
         lockers.flatMap((locker, client) =>
           Array.from({ length: callers }, (_, index) => runCaller(locker, client * callers + index, window)),
         ),
       );
-      return window.sample();
+      return { ...(burst && { burstMs: performance.now() - startedAt }), ...window.sample() };
     },
     disconnect: () => Promise.all(lockers.map((locker) => locker.close())),
   };

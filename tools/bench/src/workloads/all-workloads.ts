@@ -76,6 +76,12 @@ export const workloads: readonly Workload[] = [
     { ...network, only: ["dlock"] },
   ),
   load(
+    "network-burst",
+    "1 ms round trip, a burst of 200 callers of one process, held for 20 ms",
+    { callers: 200, keys: "one", holdMs: 20, burst: true },
+    network,
+  ),
+  load(
     "hand-off",
     "10 ms round trip, 16 clients, held for 1 to 19 ms",
     { ...clients, holdMs: 10 },

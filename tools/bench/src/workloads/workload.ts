@@ -11,6 +11,8 @@ export interface Load {
   readonly keys: "new" | "reused" | "one";
   /** The mean hold time. Holds vary evenly from 1 ms up, because equal ones suit clients that predict a release. */
   readonly holdMs?: number;
+  /** True if each caller takes one lock and holds it for exactly `holdMs`. The round ends with the last release. */
+  readonly burst?: boolean;
   /** The callers start at random times within this period, so that those of a polling library do not move in step. */
   readonly spreadMs?: number;
   /** True if nine out of ten callers take a shared lock. */
