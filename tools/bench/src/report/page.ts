@@ -27,7 +27,13 @@ const root = new URL("../../../", import.meta.url);
 export function writePage(): void {
   const results = comparisons.map(({ name }) => readResult(name));
   const pages = {
-    "docs/performance.md": [summary, quietService, advice, writtenSections],
+    "docs/performance.md": [
+      summary,
+      () => written("Compared with other libraries", "A quiet service"),
+      quietService,
+      advice,
+      () => written("Hot keys"),
+    ],
     "tools/bench/RESULTS.md": [
       introduction,
       uncontended,
@@ -61,9 +67,7 @@ The figures come from ${machinesOf(results, "network-1")}.${otherContendedMachin
 - **For an occasional lock, choose by [guarantees](configuration.md#guarantees-by-backend), not by speed.** By default, a free key takes one or two round trips on every backend. SQL and ZooKeeper were measured without [disk flushes](../tools/bench/RESULTS.md#disk-flushes), so expect less from them in production. MongoDB was measured with flushes.
 - **For many keys at once,** choose Redis or SQL. The concurrent calls of a process share requests there, as they do on MongoDB.
 - **For a hot key with several callers in each process,** as in a web server, use [local hand-offs](#local-hand-offs) on any backend.
-- **For a hot key with very short holds and one caller in each process,** choose Redis, ZooKeeper or the \`advisory\` strategy of SQL. On MongoDB and with the default SQL strategy, waiters poll, which takes more requests and is slow for [short holds](../tools/bench/RESULTS.md#short-holds).
-
-[The full results](../tools/bench/RESULTS.md) compare each backend with other libraries, and describe the method.`;
+- **For a hot key with very short holds and one caller in each process,** choose Redis, ZooKeeper or the \`advisory\` strategy of SQL. On MongoDB and with the default SQL strategy, waiters poll, which takes more requests and is slow for [short holds](../tools/bench/RESULTS.md#short-holds).`;
 }
 
 function quietService(): string {
@@ -266,12 +270,15 @@ ${markdown(handoffTable(results), 1)}
 SQL and ZooKeeper were measured without disk flushes, and MongoDB with them, on ${machinesOf(results, "service")}. [The full results](../tools/bench/RESULTS.md#several-callers-in-each-process) add other libraries and shorter holds.`;
 }
 
-/** The rest of the manual's page is written by hand. */
-function writtenSections(): string {
+/** Returns a part of the manual's page that is not generated: from one heading to another, or else to the end. */
+function written(heading: string, nextHeading?: string): string {
   const page = readFileSync(new URL("docs/performance.md", root), "utf8");
-  const start = page.indexOf("## Hot keys\n");
-  if (start < 0) throw new Error('docs/performance.md has no section "Hot keys".');
-  return page.slice(start);
+  const startOf = (title: string): number => {
+    const start = page.indexOf(`## ${title}\n`);
+    if (start < 0) throw new Error(`docs/performance.md has no section "${title}".`);
+    return start;
+  };
+  return page.slice(startOf(heading), nextHeading === undefined ? undefined : startOf(nextHeading));
 }
 
 function scaling(): string {
