@@ -23,7 +23,7 @@ export const dumpFolder = new URL("dumps/", import.meta.url);
 export const counter = 2n ** 60n;
 
 const dayMs = 86_400_000;
-const keys = ["free", "lock", "reader", "permit", "ticket", "id", "job", "failed-job", "job-ticket"];
+const keys = ["free", "lock", "reader", "permit", "ticket", "id", "job", "failed-job", "job-ticket", "awaited"];
 
 /** Takes every kind of lock that the store offers, and saves what this build has stored for them. */
 export async function recordDump(target: string): Promise<void> {
@@ -64,6 +64,12 @@ export async function recordDump(target: string): Promise<void> {
     });
     await expect(failing).rejects.toThrow("broken");
     await expect.poll(async () => (await locks.inspect("failed-job#dlock:finished")).holders).toHaveLength(1);
+  }
+  if (["postgres", "mariadb"].includes(name) && query === "") {
+    noted(await locks.acquire("awaited", day));
+    // The reader is still waiting when the locks are closed.
+    locks.acquire("awaited", { mode: "shared" }).catch(() => {});
+    await expect.poll(async () => (await locks.inspect("awaited")).waiters).toHaveLength(1);
   }
 
   const dump: Dump = { store: name, query, recordedAt: Date.now(), tokens, tickets, lines: await store.dump() };
