@@ -26,6 +26,7 @@ export const shared: Pick<Harness, "offers" | "timing"> = {
     "raise",
     "downgrade",
     "transfer",
+    "takeOver",
     "missingAtRelease",
   ],
   // The drivers and more than a hundred conformance tests share one process, on a machine of unknown speed.

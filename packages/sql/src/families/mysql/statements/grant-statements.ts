@@ -1,4 +1,5 @@
 import { canIncrement, corruptColumn } from "../../tables/corrupt-row.js";
+import { assertWritable } from "../read-only.js";
 import { beforeDeadline, isOld, now, today, ttl } from "./clock.js";
 import { decideInInsertId, decideInRow, type ServerBehavior } from "./grant-decision.js";
 import { hexColumn } from "./json-table.js";
@@ -25,6 +26,20 @@ export const readLease = (table: string): string =>
 export const insertLease = (table: string): string =>
   `INSERT INTO ${table} (\`key\`, claim, owner, version, expires, day)
 SELECT :key, :claim, :owner, LAST_INSERT_ID(${now}), ${now} + ${ttl}, ${today} FROM DUAL WHERE ${beforeDeadline}`;
+
+/**
+ * Builds the statement of a take-over. An UPDATE has no SKIP LOCKED, so it joins a SELECT that does. The `+ 1` makes a
+ * second copy count as affected, also on a connection without the flag FOUND_ROWS.
+ */
+export const moveLease = (table: string): string => `UPDATE (
+  SELECT \`key\`, IF(claim = :claim, version, GREATEST(version + 1, ${now})) AS token,
+    IF(claim = :claim, expires + 1, ${now} + ${ttl}) AS ends
+  FROM ${table} FORCE INDEX (PRIMARY) WHERE \`key\` = :key AND expires > ${now}
+    AND (claim = :claim OR claim = :source AND ${canIncrement("version")} AND ${beforeDeadline})
+  LIMIT 1 FOR UPDATE SKIP LOCKED
+) AS held STRAIGHT_JOIN ${table} AS lease FORCE INDEX (PRIMARY) ON lease.\`key\` = held.\`key\`
+SET lease.claim = :claim, lease.owner = :owner, lease.version = LAST_INSERT_ID(held.token), lease.expires = held.ends
+WHERE ${assertWritable}`;
 
 /** Builds the statements that acquire one lease and a batch. One upsert serves new and known keys. */
 export function upsertsFor(table: string, { isMariadb, hasStaleInsertId }: ServerBehavior): Upserts {
