@@ -10,9 +10,10 @@ import {
   startMysql,
   startPostgres,
 } from "@dlock/testbed";
-import { until } from "@dlock/testbed/kit";
+import { deadlineIn, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { application, newKey } from "../helpers/server.js";
+import { application, newKey, provide } from "../helpers/server.js";
+import { claim, tryAcquire } from "../helpers/store.js";
 
 const strategies: readonly Strategy[] = ["version", "for-update", "advisory"];
 
@@ -183,6 +184,16 @@ describe.each(servers.filter(({ name }) => name !== "postgres"))("with read_only
 
     await expect(locks.tryAcquire(newKey())).rejects.toThrow("does not accept writes");
     await until(() => notices.some(({ code }) => code === "READ_ONLY"));
+  });
+
+  test("an administrator's holder cannot pass its lock on", async () => {
+    const [provider, key] = [provide(database.url), newKey()];
+    const holder = claim(provider, key);
+    await tryAcquire(holder);
+    onTestFinished(async () => void (await database.query("SET GLOBAL read_only = 0")));
+    await database.query("SET GLOBAL read_only = 1");
+
+    await expect(claim(provider, key).takeOver?.(holder, deadlineIn(10_000))).rejects.toThrow("does not accept writes");
   });
 
   test.each(strategies)("an administrator who was connected before gets no lock under %s", async (strategy) => {
