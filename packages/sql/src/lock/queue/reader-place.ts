@@ -3,7 +3,7 @@ import { newId, onAbort } from "@dlock/core/adapter";
 import { precedences } from "../../families/contract/statements/leases.js";
 import { newGroupName } from "../leases/holder-group.js";
 import type { LeaseQueues } from "./lease-queues.js";
-import { QueueEntry } from "./queue-entry.js";
+import type { QueueEntry } from "./queue-entry.js";
 
 /** One wait in the queue, and the number of readers that share it. */
 interface SharedWait {
@@ -33,7 +33,7 @@ export class ReaderPlace {
 
   private constructor(queues: LeaseQueues, key: string) {
     this.#queues = queues;
-    this.entry = new QueueEntry(key, newGroupName({ mode: "shared", limit: 1, id: newId() }));
+    this.entry = queues.createEntry(key, newGroupName({ mode: "shared", limit: 1, id: newId() }));
   }
 
   /** Like `LeaseQueues.wait`. */
