@@ -43,10 +43,10 @@ async function deliverAll(statements: readonly Statement[]): Promise<void> {
 }
 
 describe.each(backends)("on $name", ({ name, url, isFrozen = false }) => {
-  async function setUp() {
+  async function setUp(options: { readonly queue?: false } = {}) {
     const where = url === undefined ? { filename: join(directory(), "locks.db") } : { url };
     const [provider, other] = [
-      sqlProvider(where, { strategy: "version" }),
+      sqlProvider(where, { ...(url !== undefined && options), strategy: "version" }),
       sqlProvider(where, { strategy: "version" }),
     ];
     for (const each of [provider, other]) {
@@ -238,20 +238,27 @@ describe.each(backends)("on $name", ({ name, url, isFrozen = false }) => {
     expect(await tryAll()).toEqual(tokens);
   });
 
-  test("the late row of a waiting writer spares the hold that it has downgraded since", async () => {
-    const { provider, other, key, takeSent } = await setUp();
-    const [reader, writer] = [claim(other, key, minute, { mode: "shared" }), claim(provider, key)];
-    await tryAcquire(reader, minute);
-    await tryAcquire(writer, minute);
-    takeSent();
-    await writer.waitTurn?.(AbortSignal.abort());
-    const late = takeSent();
-    await reader.release();
-    expect(await tryAcquire(writer, minute)).toBeTypeOf("bigint");
-    expect(await writer.downgrade?.()).toBe(true);
-    await deliverAll(late);
-    expect((await other.inspect(key)).holders).toMatchObject([{ mode: "shared" }]);
-  });
+  test.for([{}, { queue: false }] as const)(
+    "the late row of a waiting writer spares the hold that it has downgraded since (%o)",
+    async (options) => {
+      const { provider, other, key, takeSent } = await setUp(options);
+      const [reader, writer] = [claim(other, key, minute, { mode: "shared" }), claim(provider, key)];
+      await tryAcquire(reader, minute);
+      await tryAcquire(writer, minute);
+      takeSent();
+      const stop = new AbortController();
+      const turn = writer.waitTurn?.(stop.signal);
+      const late: Statement[] = [];
+      await until(() => late.push(...takeSent().filter(({ sql }) => sql.includes("INSERT"))) > 0);
+      stop.abort();
+      await turn;
+      await reader.release();
+      expect(await tryAcquire(writer, minute)).toBeTypeOf("bigint");
+      expect(await writer.downgrade?.()).toBe(true);
+      await deliverAll(late);
+      expect((await other.inspect(key)).holders).toMatchObject([{ mode: "shared" }]);
+    },
+  );
 
   test.runIf(/^(mariadb|mysql)/.test(name))("late pending rows do not admit two claims for one permit", async () => {
     const { provider, key, intercept, takeSent } = await setUp();

@@ -39,7 +39,8 @@ export class ReaderPlace {
   /** Like `LeaseQueues.wait`. */
   async wait(signal: Signal): Promise<boolean> {
     if (signal.aborted) return false;
-    const wait = (this.#wait ??= this.#startWait());
+    this.#wait ??= this.#startWait();
+    const wait = this.#wait;
     let unsubscribe = (): void => {};
     wait.readers += 1;
     try {
