@@ -27,8 +27,7 @@ export async function anyStripe(
   { waitTimeout: given, ...options }: AcquireOptions,
   task: (lock: Lock, stripe: number) => unknown,
 ): Promise<unknown> {
-  const waitTimeout =
-    given === undefined ? scopeOf(locks)?.defaults.waitTimeout : checkDuration("waitTimeout", given, 0, name);
+  const waitTimeout = given === undefined ? defaultWaitTimeout(locks) : checkDuration("waitTimeout", given, 0, name);
   let deadline = monotonicNow() + (waitTimeout ?? 0);
   // Start at a random stripe, or all processes would contend for the same one.
   const start = Math.floor(Math.random() * size);
@@ -62,8 +61,10 @@ export async function anyStripe(
     return result;
   };
   const runIfForeseen = (lock: Lock): unknown => {
-    // A wrapper may send this stripe elsewhere than the first. The engine has then granted the wrong lock.
     const stripe = choice.granted ?? choice.index;
+    // A wrapper may repeat the call in a way that leaves the engine no choice, as with a `waitTimeout` of 0.
+    choice.granted = undefined;
+    // A wrapper may send this stripe elsewhere than the first. The engine has then granted the wrong lock.
     canChoose = stripe === choice.index || isForeseen(stripe);
     return canChoose ? run(lock, stripe) : nextStripe;
   };
@@ -75,7 +76,6 @@ export async function anyStripe(
     const [ownStripe] = options.reentrant || next === undefined ? own : [];
     if (ownStripe !== undefined) return locks.withLock(keyOf(ownStripe), stepOptions, (lock) => run(lock, ownStripe));
     choice.index = next as number;
-    choice.granted = undefined;
     canChoose &&= isForeseen(choice.index);
     if (!canChoose) return withFirstOf(locks, { name, indexes, keyOf }, stepOptions, run);
     const withChoice = { ...stepOptions, [internalOptions]: { ...internal, choice } };
@@ -102,6 +102,12 @@ export async function anyStripe(
     excluded.add(used);
   }
   return undefined;
+}
+
+/** Returns `undefined` if the instance sets no limit, so that a wrapper can still supply one. */
+function defaultWaitTimeout(locks: Locks): number | undefined {
+  const waitTimeout = scopeOf(locks)?.defaults.waitTimeout;
+  return Number.isFinite(waitTimeout) ? waitTimeout : undefined;
 }
 
 /** Returns the engine and the full key that a key reaches, if that is known. `locks` may be a wrapper. */

@@ -12,8 +12,8 @@ export interface RepresentedCalls {
 
 /** Asks for one key on behalf of the calls in a `ChoiceQueue`. It has no deadline, and never holds a lock itself. */
 export class StandIn extends Waiter {
-  /** True once the backend has refused it, which shows that the backend answers. */
-  wasRefused = false;
+  /** True once the key's server has refused this stand-in, or has granted the key to the one before it. */
+  isKeyAnswering = false;
   readonly #calls: RepresentedCalls;
 
   constructor(request: LockRequest, calls: RepresentedCalls) {
@@ -36,7 +36,7 @@ export class StandIn extends Waiter {
 
   /** Emits nothing, because the event belongs to the calls. */
   override reportContended(): void {
-    this.wasRefused = true;
+    this.isKeyAnswering = true;
     this.onContended?.();
   }
 }
