@@ -3,6 +3,7 @@ import type { LeaseClaim } from "@dlock/core/adapter";
 import { lockedTransaction, lockInTransaction, type SqlOptions } from "@dlock/sql";
 import { deadlineIn, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { as, freshDatabase, newRole } from "../helpers/fresh-database.js";
 import { startPooler } from "../helpers/pooler.js";
 import { countRoundTrips } from "../helpers/round-trips.js";
 import { application, keyColumn, newKey, newTable, openServers, provide } from "../helpers/server.js";
@@ -42,6 +43,33 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("a take-over on
       expect(await takeOver(heir, holder)).toBeUndefined();
     });
     expect(await storedToken()).toBe(token);
+  });
+
+  test.runIf(postgres)("is refused on the key that a transaction has waited for, until that one ends", async () => {
+    const { table, key, provider, holder, heir } = await open();
+    const [other, otherHeir] = [claim(provider, `${key}-other`), claim(provider, `${key}-other`)];
+    await tryAcquire(other);
+    await application(database.url).transaction(async (trx) => {
+      const locking = lockInTransaction(trx, key, { table, waitTimeout: 0 });
+      await expect(locking).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
+      expect(await takeOver(heir, holder)).toBeUndefined();
+      expect(await takeOver(otherHeir, other)).toBeDefined();
+    });
+    expect(await takeOver(claim(provider, key), holder)).toBeDefined();
+  });
+
+  test.runIf(postgres)("and a waiting transaction work for a role that may not take advisory locks", async () => {
+    const fresh = await freshDatabase(server);
+    const url = as(await newRole(server), fresh.url);
+    await fresh.query("GRANT CREATE ON SCHEMA public TO PUBLIC");
+    const { table, key, provider, holder, heir } = await open(url);
+    for (const name of ["pg_try_advisory_xact_lock", "pg_try_advisory_xact_lock_shared"]) {
+      await fresh.query(`REVOKE EXECUTE ON FUNCTION ${name}(integer, integer) FROM PUBLIC`);
+    }
+    const locking = application(url).transaction((trx) => lockInTransaction(trx, key, { table, waitTimeout: 0 }));
+    await expect(locking).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
+    expect(await takeOver(heir, holder)).toBeUndefined();
+    expect(await takeOver(claim(provider, key), holder)).toBeDefined();
   });
 
   test("keeps the flag of the queue", async () => {
