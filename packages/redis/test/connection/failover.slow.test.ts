@@ -183,7 +183,8 @@ describe("a promotion by Sentinel", () => {
     const key = name();
     const [here, there] = [await createLocks(open(redis.url).provider), await createLocks(open(redis.url).provider)];
     redis.replication.freeze();
-    const older = await here.acquire(key, { ttl: 30_000 });
+    // A lock that is renewed would be checked at the reconnect, and this holder must not know of its loss yet.
+    const older = await here.acquire(key, { ttl: 30_000, autoRenew: false });
     await redis.promote("kill");
     const newer = await there.acquire(key, { ttl: 30_000 });
     // Both believe to hold it.

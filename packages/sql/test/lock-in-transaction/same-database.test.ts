@@ -32,6 +32,8 @@ type InTransaction = (work: (executor: SqlExecutor) => Promise<unknown>) => Prom
 
 function poolFor(url: string): pg.Pool {
   const pool = new pg.Pool({ connectionString: url });
+  // `end` resolves before its connections have closed, so the drop of the test's database can still terminate one.
+  pool.on("error", () => {});
   onTestFinished(() => pool.end());
   return pool;
 }

@@ -5,6 +5,9 @@ import { newGroupName } from "../leases/holder-group.js";
 import type { LeaseQueues } from "./lease-queues.js";
 import type { QueueEntry } from "./queue-entry.js";
 
+/** The places that further readers of a provider may join, by stored key. */
+const openPlaces = new WeakMap<LeaseQueues, Map<string, ReaderPlace>>();
+
 /** One wait in the queue, and the number of readers that share it. */
 interface SharedWait {
   readonly turn: Promise<boolean>;
@@ -24,9 +27,11 @@ export class ReaderPlace {
 
   /** Adds the claim to the open place for the stored key, or to a new one. */
   static join(queues: LeaseQueues, key: string, claim: string): ReaderPlace {
-    const open = queues.readerPlaces.get(key);
+    const places = openPlaces.get(queues) ?? new Map<string, ReaderPlace>();
+    openPlaces.set(queues, places);
+    const open = places.get(key);
     const place = open?.entry.isInQueue ? open : new ReaderPlace(queues, key);
-    queues.readerPlaces.set(key, place);
+    places.set(key, place);
     place.#claims.add(claim);
     return place;
   }
@@ -80,7 +85,7 @@ export class ReaderPlace {
   }
 
   #close(): void {
-    const { readerPlaces } = this.#queues;
-    if (readerPlaces.get(this.entry.key) === this) readerPlaces.delete(this.entry.key);
+    const places = openPlaces.get(this.#queues);
+    if (places?.get(this.entry.key) === this) places.delete(this.entry.key);
   }
 }
