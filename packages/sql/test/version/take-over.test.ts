@@ -72,6 +72,26 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("a take-over on
     expect(await takeOver(claim(provider, key), holder)).toBeDefined();
   });
 
+  test.runIf(postgres)("cannot starve a transaction above READ COMMITTED, which joins a queue in use", async () => {
+    const { table, key, provider, holder } = await open();
+    const waiter = claim(provider, key);
+    expect(await tryAcquire(waiter)).toBeUndefined();
+    const stop = new AbortController();
+    onTestFinished(() => stop.abort());
+    const turn = waiter.waitTurn?.(stop.signal);
+    const countWaiters = async () => (await provider.inspect(key)).waiters.length;
+    await until(async () => (await countWaiters()) === 1);
+    const locking = application(database.url).transaction((trx) => lockInTransaction(trx, key, { table }), {
+      isolationLevel: "repeatable read",
+    });
+    try {
+      await until(async () => (await countWaiters()) === 2);
+    } finally {
+      stop.abort();
+      await Promise.all([turn, waiter.release(), holder.release(), locking]);
+    }
+  });
+
   test("keeps the flag of the queue", async () => {
     const { table, holder, heir, row } = await open();
     await database.query(`UPDATE ${table} SET day = -day WHERE claim <> ''`);
