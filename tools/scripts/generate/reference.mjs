@@ -23,8 +23,8 @@ const [{ url, adapter }, { quorum, memberTimeout }, { migrate }] = definitions.e
 /** `checkFields` of core attaches the names that it accepts to its error for any other name. */
 const knownFields = Symbol.for("@dlock/core/knownFields");
 
-/** Maps each description to the first section that has it. Later sections link there. */
-const sectionsByDescription = new Map();
+/** Maps each description to the first section that has it, and to its row there. Later sections link there. */
+const firstUses = new Map();
 const optionsByBackend = await Promise.all(backends.map(optionsOf));
 
 await update(
@@ -83,13 +83,22 @@ function isFromDriver(where, refusal) {
 
 function section(title, rows, more = []) {
   const header = ["Name", "Type", "Default", "Description", ...more];
-  const named = rows.map(([name, type, value, meaning, ...rest]) => {
-    const above = sectionsByDescription.get(meaning);
-    if (above === undefined) sectionsByDescription.set(meaning, title.toLowerCase().replaceAll(" ", "-"));
-    return [`\`${name}\``, type, value, above === undefined ? meaning : `[See above](#${above})`, ...rest];
-  });
-  const table = [header, header.map(() => "---"), ...named].map((cells) => `| ${cells.join(" | ")} |`);
-  return [`## ${title}`, "", ...table, ""];
+  const [own, repeated] = [[], []];
+  for (const row of rows) {
+    const [name, type, value, meaning, ...rest] = row;
+    const first = firstUses.get(meaning);
+    if (first === undefined) {
+      firstUses.set(meaning, { anchor: title.toLowerCase().replaceAll(" ", "-"), row });
+      own.push([`\`${name}\``, type, value, meaning, ...rest]);
+    } else if (first.row.join() === row.join()) {
+      repeated.push(`[\`${name}\`](#${first.anchor})`);
+    } else {
+      own.push([`\`${name}\``, type, value, `[See above](#${first.anchor})`, ...rest]);
+    }
+  }
+  const table = [header, header.map(() => "---"), ...own].map((cells) => `| ${cells.join(" | ")} |`);
+  const others = repeated.length === 0 ? [] : [`These options are the same as above: ${repeated.join(", ")}.`, ""];
+  return [`## ${title}`, "", ...table, "", ...others];
 }
 
 function fail(problem) {

@@ -19,7 +19,7 @@ export const supported = [
   },
   {
     name: "pgbouncer",
-    range: "all; 1.18 has [a defect](docs/known-limits.md#sql)",
+    range: "all; 1.18 has [a defect](packages/sql/LAYOUT.md#rare-limits)",
     byOtherTests: "1.18, 1.26",
   },
   {
