@@ -13,7 +13,7 @@ type Fleet = readonly [processes: number, held: number];
 
 /** The interval between renewals at the default ttl. */
 const renewalIntervalMs = 10_000;
-/** docs/performance.md extrapolates from the small fleet, and checks the results against the larger fleets. */
+/** The README extrapolates from the small fleet, and checks the results against the larger fleets. */
 const small: Fleet = [20, 3_000];
 const fleets: readonly (readonly [ServerName, readonly Fleet[]])[] = [
   ["redis", [small, [100, 10_000], [1_000, 10_000]]],

@@ -29,8 +29,7 @@ export function writePage(): void {
   const pages = {
     "docs/performance.md": [
       summary,
-      () => written("Compared with other libraries", "A quiet service"),
-      quietService,
+      () => written("Compared with other libraries", "Improving throughput"),
       advice,
       () => written("Hot keys"),
     ],
@@ -45,6 +44,7 @@ export function writePage(): void {
       flushes,
       loopback,
       overload,
+      quietService,
       scaling,
       method,
     ],
@@ -75,11 +75,11 @@ function quietService(): string {
   const importMs = Math.round(medianOf(rows.map(([, ms]) => Number(ms))) ?? Number.NaN);
   return `## A quiet service
 
-Importing \`@dlock/core\` takes ${importMs} ms. The time to the _first lock_ includes that, the import of the adapter and its driver, and connecting on loopback. The other columns show **open connections / requests per minute** at the default settings. A process _stands by_ while another is the [leader](leader.md).
+Importing \`@dlock/core\` takes ${importMs} ms. The time to the _first lock_ includes that, the import of the adapter and its driver, and connecting on loopback. The other columns show **open connections / requests per minute** at the default settings. A process _stands by_ while another is the [leader](../../docs/leader.md).
 
 ${markdown(quietTable(rows), 1)}
 
-On MongoDB and [with \`version\`](sql-strategies.md#waiting), a waiter polls more often during its first minute. On a quorum, it votes more often during its first 20 seconds. These figures come from ${machinesOf([readResult("quiet")])}.`;
+On MongoDB and [with \`version\`](../../docs/sql-strategies.md#waiting), a waiter polls more often during its first minute. On a quorum, it votes more often during its first 20 seconds. These figures come from ${machinesOf([readResult("quiet")])}.`;
 }
 
 function introduction(): string {
@@ -249,7 +249,7 @@ Without a network, CPU time decides the throughput of uncontended locks. Every l
 
 ${markdown(table, 2)}
 
-[A quorum](../../docs/redis.md#quorum) grants a lock as soon as a majority has replied. With two of five Redis servers paused, the median latency is ${formatFigure(paused, "p50")}.`;
+[A quorum](../../docs/redis-quorum.md) grants a lock as soon as a majority has replied. With two of five Redis servers paused, the median latency is ${formatFigure(paused, "p50")}.`;
 }
 
 function advice(results: readonly ComparisonResult[]): string {
@@ -304,7 +304,7 @@ function method(results: readonly ComparisonResult[]): string {
 - Other libraries use their defaults, except that they wait without a timeout. A bare SQL driver has as many connections as dlock: 4 beside \`version\`, and otherwise 20. Unlike dlock, it does not prepare its statements. dlock's figures include deleting its empty ZooKeeper nodes; Curator leaves that to the server, where it is not measured.
 - Clients, servers and the relay that simulates the network share one machine, so trust the ratios more than the absolute figures. The relay's 1 ms round trip measured ${formatFigure({ pingP50 }, "pingP50")}. It does not delay the traffic among ZooKeeper's servers.
 - The figures come from ${machinesOf([...results, readResult("overload"), readResult("quiet")])}. Each ratio compares figures of one run. Before you compare two backends, look up their machines in [runs.csv](results/runs.csv).
-- For [a quiet service](../../docs/performance.md#a-quiet-service), the times are medians of five new processes. The relay counts requests for two minutes, after a client has been in its state for 80 seconds, and connections at the end.
+- For [a quiet service](#a-quiet-service), the times are medians of five new processes. The relay counts requests for two minutes, after a client has been in its state for 80 seconds, and connections at the end.
 - ZooKeeper runs without a chroot, and its JVM is tuned for a fast start instead of throughput.
 
 [medians.csv](results/medians.csv) contains every figure, and [runs.csv](results/runs.csv) the command, date, machine, commit and versions. [Benchmarks](README.md) explains how to repeat the run and regenerate this page.
