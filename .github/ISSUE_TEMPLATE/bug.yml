@@ -33,6 +33,6 @@ body:
     attributes:
       label: Versions
       description: "`npm ls @dlock/core` and `node --version`"
-      placeholder: dlock 0.1.0, Node 24.1.0
+      placeholder: dlock 0.1.0, Node 26.1.0
     validations:
       required: true

@@ -18,7 +18,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
-          node-version: 20
+          node-version: 26
       - run: sudo env "PATH=$PATH" npm run pnpm -- --filter scripts test:apps
       # Follows the installation instructions of the manual.
       - run: sudo env "PATH=$PATH" npm run pnpm -- --filter docs follow
@@ -35,7 +35,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
-          node-version: 24
+          node-version: 26
       - name: The tag is the version
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./packages/core/package.json").version')"
       # Trusted publishing: pnpm exchanges this job's OIDC token for a short-lived npm token. npm trusts the job by the

@@ -17,7 +17,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
-          node-version: 20
+          node-version: 26
       # Some slow tests install MariaDB's client, which conflicts with the MySQL packages of the runner.
       - run: sudo apt-get remove --yes 'mysql-client*' 'mysql-server*'
       - run: sudo env "PATH=$PATH" npm run pnpm -- --filter scripts test:drivers
@@ -31,7 +31,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
-          node-version: 20
+          node-version: 26
       - run: npm run pnpm -- --filter simulation start --seed "$(date +%s)" --seeds 500
   audit:
     runs-on: ubuntu-latest
@@ -42,5 +42,5 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
-          node-version: 20
+          node-version: 26
       - run: npm run pnpm -- audit --prod

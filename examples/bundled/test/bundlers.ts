@@ -23,7 +23,7 @@ export const bundlers: Readonly<Record<string, Bundle>> = {
 
 function withEsbuild(options: BuildOptions): Bundle {
   return async (program, outfile) => {
-    const shared: BuildOptions = { bundle: true, platform: "node", target: "node20", logLevel: "silent" };
+    const shared: BuildOptions = { bundle: true, platform: "node", target: "node26", logLevel: "silent" };
     const { warnings } = await build({ entryPoints: [program], outfile, ...shared, ...options });
     return warnings.map(({ text, location }) => `${location?.file}: ${text}`);
   };
@@ -45,7 +45,7 @@ function withWebpack(program: string, file: string): Promise<readonly string[]> 
   const output = { path: join(file, ".."), filename: file.replace(/^.*\//, "") };
   return new Promise((resolve, reject) => {
     webpack(
-      { mode: "production", target: "node20", entry: program, output, optimization: { minimize: false } },
+      { mode: "production", target: "node26", entry: program, output, optimization: { minimize: false } },
       (error, stats) => {
         const { errors = [], warnings = [] } = stats?.toJson({ all: false, errors: true, warnings: true }) ?? {};
         const [failure = error] = errors;

@@ -9,6 +9,6 @@ protectStandardStreams();
 const { version } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8")) as {
   version: string;
 };
-// Everything else loads afterwards. On Node 24, a mere import of node:util opens `process.stderr`, which makes a shared
+// Everything else loads afterwards. A mere import of node:util opens `process.stderr`, which makes a shared
 // pipe non-blocking and adds descriptors that look inherited.
 void import("./commands/main.js").then(({ main }) => main(version));

@@ -6,4 +6,5 @@ import type { Locks as CoreLocks } from "@dlock/core";
  */
 // oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- the class is only a token, and has no instance
 export abstract class Locks {}
+// oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- see above
 export interface Locks extends CoreLocks {}

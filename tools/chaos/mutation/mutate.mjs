@@ -12,8 +12,8 @@ import { inWorkingCopy } from "./working-copy.mjs";
 
 /** What is mutated in each package, and the tests that have to notice it. */
 const subjects = { "packages/core": coreParts, "packages/redis": redisParts };
-/** The last one that runs on Node 20. It is large and seldom needed, so it is not in the lockfile. */
-const version = "9.6.1";
+/** Stryker is large and seldom needed, so it is not in the lockfile. */
+const version = "10.3.0";
 const tools = join(root, "node_modules", ".cache", `dlock-stryker-${version}`);
 const survivorsFile = join(root, "tools/chaos/results/surviving-mutants.csv");
 

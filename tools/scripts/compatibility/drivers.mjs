@@ -61,8 +61,6 @@ const adapters = {
       sequelize: "6.37.0",
       typeorm: "0.3.31",
     },
-    // better-sqlite3 13 crashes on Node 20.
-    newest: process.versions.node.startsWith("20.") ? { "better-sqlite3": "12" } : {},
     built: { driver: "better-sqlite3", tests: "sqlite/" },
     tests: [
       "provider/",
@@ -167,13 +165,12 @@ function copyRepository(copy) {
 }
 
 /** Installs an adapter's drivers and links them into the copy. Resolves with their names and versions. */
-async function replaceDrivers(copy, { adapter, paths, drivers, newest = {}, built }, versionSet) {
+async function replaceDrivers(copy, { adapter, paths, drivers, built }, versionSet) {
   const nativeTests = built && `packages/${adapter}/test/${built.tests}`;
   const needsBuild = built && paths.some((path) => path.startsWith(nativeTests) || nativeTests.startsWith(path));
   const names = Object.keys(drivers).filter((name) => needsBuild || name !== built?.driver);
   const { peerDependencies } = JSON.parse(readFileSync(join(root, "packages", adapter, "package.json"), "utf8"));
-  const versionOf = (name) =>
-    versionSet === "oldest" ? drivers[name] : (newest[name] ?? peerDependencies[name] ?? "latest");
+  const versionOf = (name) => (versionSet === "oldest" ? drivers[name] : (peerDependencies[name] ?? "latest"));
   const folder = join(copy, "drivers", adapter);
   mkdirSync(folder, { recursive: true });
   const specs = names.map((name) => `${name}@${versionOf(name)}`);

@@ -103,7 +103,7 @@ function conformanceTestsOf(backend) {
 
 function conformanceTestsIn(packageFolder) {
   return readdirSync(`${packageFolder}/test`, { recursive: true, encoding: "utf8" })
-    .filter((path) => /(?:conformance|^conformance\/(?!model)[\w-]+)(?:\.plain)?(?:\.slow)?\.test\.ts$/.test(path))
+    .filter((path) => /(?:conformance|^conformance\/(?!model)[\w-]+)(?:\.slow)?\.test\.ts$/.test(path))
     .map((path) => `${packageFolder}/test/${path}`);
 }
 

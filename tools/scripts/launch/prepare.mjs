@@ -14,13 +14,20 @@ export function logStep(step) {
   console.log(`dlock: ${step} …`);
 }
 
-export function checkNode() {
-  const [major, minor] = process.versions.node.split(".").map(Number);
-  const [minMajor, minMinor] = manifest.engines.node.match(/\d+/g).map(Number);
-  if (major > minMajor || (major === minMajor && minor >= minMinor)) return;
-  throw new PreparationError(
-    `Node ${process.versions.node} is too old. Install Node ${manifest.engines.node} (https://nodejs.org) and try again.`,
-  );
+const requiredNode = Number(/\d+/.exec(manifest.engines.node)[0]);
+
+/** Linux distributions ship an older Node, so the launcher and the files that it imports up front have to run on 20. */
+export const isNodeTooOld = Number.parseInt(process.versions.node, 10) < requiredNode;
+
+/** Runs the current command again on the required Node from the npm registry. Resolves with its exit status. */
+export async function rerunOnRequiredNode() {
+  const spec = `node@${requiredNode}`;
+  logStep(`getting ${spec}, because this is Node ${process.versions.node}`);
+  const { output } = await npx(spec, ["node", "-p", "`${process.version} ${process.execPath}`"], { show: false });
+  const node = new RegExp(`^v${requiredNode}\\.\\S+ (.+)$`, "m").exec(output)?.[1];
+  if (node === undefined) throw new PreparationError(explain(`${spec} could not be fetched`, output));
+  const env = { PATH: [dirname(node), process.env.PATH].join(delimiter) };
+  return (await run(node, process.argv.slice(1), { env, cwd: process.cwd() })).status;
 }
 
 /** Adds the pinned pnpm and the repository's tools to the PATH of later commands. Resolves with pnpm's folder. */

@@ -18,7 +18,7 @@ test("no published page says that the packages are not on npm, or installs them 
 });
 
 test("the published quick start installs the packages by name", () => {
-  expect(published("README.md")).toContain("```sh\nnpm install @dlock/core @dlock/sql libsql\n```");
+  expect(published("README.md")).toContain("```sh\nnpm install @dlock/core @dlock/sql\n```");
 });
 
 test("a published page of a package without a driver installs only dlock's packages", () => {

@@ -9,9 +9,9 @@ const first = await locks.acquire(key);
 // This timer is unref'd, so only the wait below keeps the process alive.
 setTimeout(() => void first.release(), 50).unref();
 await locks.withLock(key, () => {});
-const block = await locks.acquire(key);
-// This is what `await using` does, which Node 20 cannot parse.
-await block[Symbol.asyncDispose]();
+{
+  await using _ = await locks.acquire(key);
+}
 if (end === "holds") await locks.acquire(key);
 
 const last = performance.now();

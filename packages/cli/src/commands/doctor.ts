@@ -1,3 +1,4 @@
+import { styleText } from "node:util";
 import {
   type Finding,
   type LockProvider,
@@ -11,7 +12,7 @@ import { withAdvice } from "../checks/advice.js";
 import { examine } from "../checks/examine.js";
 import { failure, findingsOf } from "../checks/notices.js";
 import { exitStatus } from "../terminal/exit-status.js";
-import { colored, print, toJson } from "../terminal/output.js";
+import { print, toJson } from "../terminal/output.js";
 import { type BackendOptions, unusedDefaults } from "./backend-options.js";
 
 const colors = { ok: "green", warn: "yellow", fail: "red" } as const;
@@ -25,7 +26,7 @@ export async function doctor({ url, config, prefix, json }: BackendOptions): Pro
     if (!json && backend !== undefined) await print(printable(backend));
     for (const { check, level, message } of all) {
       if (level === "fail") status = exitStatus.no;
-      const text = `${colored(colors[level], level.padEnd(4))}  ${check.padEnd(13)} ${printable(message)}`;
+      const text = `${styleText(colors[level], level.padEnd(4))}  ${check.padEnd(13)} ${printable(message)}`;
       await print(json ? toJson({ backend, check, level, message }) : text);
     }
   };

@@ -1,12 +1,6 @@
 import { once } from "node:events";
-import { styleText } from "node:util";
 import { isLockError } from "@dlock/core";
 import { printable } from "@dlock/core/adapter";
-
-/** Colors the text if stdout is a color terminal. Before Node 22.8, `styleText` would color a pipe too. */
-export function colored(color: "red" | "green" | "yellow", text: string): string {
-  return process.stdout.isTTY ? styleText(color, text) : text;
-}
 
 /** True if a person reads the stream. Scripts depend on the format of all other output. */
 export function isForPerson(stream: NodeJS.WriteStream, json: boolean | undefined): boolean {

@@ -120,7 +120,7 @@ async function main(): Promise<void> {
         (value) => {
           respond({ id: request.id, value });
           // Without the IPC channel, only a leaked handle can keep the process alive.
-          if (request.command === "leave") process.off("disconnect", onOrphaned).disconnect();
+          if (request.command === "leave") process.off("disconnect", onOrphaned).disconnect?.();
         },
         (error: Error & { code?: string }) =>
           respond({ id: request.id, error: { code: error.code, message: error.message } }),

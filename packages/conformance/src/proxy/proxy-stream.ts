@@ -33,7 +33,7 @@ export class ProxyStream {
     this.#to = to;
     this.#conditions = conditions;
     this.#deliver = deliver;
-    from.on("data", (data) => this.#enqueue({ data }));
+    from.on("data", (data: Buffer) => this.#enqueue({ data }));
     from.once("end", () => this.#enqueue("end"));
     from.once("close", () => this.#enqueue("close"));
   }

@@ -1,4 +1,4 @@
-// Opened by a holder process: the client half of socket-server.ts. JavaScript, because Node 20 cannot run anything else.
+// Opened by a holder process: the client half of socket-server.ts.
 import { once } from "node:events";
 import { connect } from "node:net";
 import { createInterface } from "node:readline";

@@ -3,7 +3,7 @@ import { warnProcess } from "@dlock/core/adapter";
 import { migrate, prefix, quorum } from "@dlock/core/combinators";
 import { once } from "@dlock/core/recipes";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { deferred, sessionProvider, sleep, useVirtualTime } from "../support.js";
+import { sessionProvider, sleep, useVirtualTime } from "../support.js";
 import { claimOf, deadlineIn, holdersOf, type Member, member } from "./member.js";
 
 useVirtualTime();
@@ -221,7 +221,7 @@ describe("the warning MEMBER_DOWN", () => {
     const [a, b, c] = threeMembers();
     c.state = "silent";
     const claim: LockProvider["claim"] = (request) => {
-      const { promise, resolve } = deferred<undefined>();
+      const { promise, resolve } = Promise.withResolvers<undefined>();
       return { ...c.claim(request), tryAcquire: () => promise, release: async () => resolve(undefined) };
     };
     const { warnings, work } = await open([a, b, { ...c, claim }]);

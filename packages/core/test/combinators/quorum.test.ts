@@ -2,7 +2,7 @@ import { createLocks, type LockBackendError, type LockProvider } from "@dlock/co
 import { type ClaimRequest, type LeaseClaim, type SessionClaim } from "@dlock/core/adapter";
 import { quorum } from "@dlock/core/combinators";
 import { describe, expect, test } from "vitest";
-import { deferred, runProgram, sleep, until, useVirtualTime } from "../support.js";
+import { runProgram, sleep, until, useVirtualTime } from "../support.js";
 import { claimOf, deadlineIn, holdersOf, type Member, member } from "./member.js";
 
 const five = (): Member[] => ["a", "b", "c", "d", "e"].map((name) => member(name));
@@ -202,7 +202,7 @@ describe("quorum", () => {
 
   test("does not count the late reply of a member that has said meanwhile that its hold is gone", async () => {
     const members = ["a", "b", "c"].map((name) => member(name));
-    const gate = deferred();
+    const gate = Promise.withResolvers<void>();
     let [isLate, late] = [true, gate.promise];
     const slow = members.map((each) => ({
       ...each,

@@ -89,18 +89,14 @@ test("dlock.config.mts is found only if no folder has a file with another name",
   }
 });
 
-test.for(["js", "ts"])(
-  "the error for a .%s module in a CommonJS project names a file that loads",
-  async (kind, { skip }) => {
-    skip(kind === "ts" && !Reflect.get(process.features, "typescript"), "this Node does not import TypeScript");
-    for (const content of [modules.mjs, `import "node:fs"; ${modules.mjs}`]) {
-      await writeFiles({ "package.json": '{ "type": "commonjs" }', [`dlock.config.${kind}`]: content });
-      expect((await runIn(".")).refused).toContain(`the name dlock.config.m${kind}`);
-    }
-    await rename(join(root, `dlock.config.${kind}`), join(root, `dlock.config.m${kind}`));
-    expect(await runIn(".")).toEqual({ received: [["CONFIG_FOUND", expect.any(String)]], ran: "mjs" });
-  },
-);
+test.for(["js", "ts"])("the error for a .%s module in a CommonJS project names a file that loads", async (kind) => {
+  for (const content of [modules.mjs, `import "node:fs"; ${modules.mjs}`]) {
+    await writeFiles({ "package.json": '{ "type": "commonjs" }', [`dlock.config.${kind}`]: content });
+    expect((await runIn(".")).refused).toContain(`the name dlock.config.m${kind}`);
+  }
+  await rename(join(root, `dlock.config.${kind}`), join(root, `dlock.config.m${kind}`));
+  expect(await runIn(".")).toEqual({ received: [["CONFIG_FOUND", expect.any(String)]], ran: "mjs" });
+});
 
 test("a file below the package.json, nearer to the program, comes first", async () => {
   await writeFiles({

@@ -11,7 +11,7 @@ import {
   withTicket,
 } from "@dlock/core/recipes";
 import { describe, expect, test, vi } from "vitest";
-import { asHelperLock, deferred, faulty, runProgram, sleep, useVirtualTime } from "../support.js";
+import { asHelperLock, faulty, runProgram, sleep, useVirtualTime } from "../support.js";
 
 useVirtualTime();
 
@@ -82,7 +82,7 @@ describe("a later tick", () => {
     await tick({ every: day });
     await sleep(hour);
     await locks.forceRelease("job", { any: true, grace: 0 });
-    const end = deferred();
+    const end = Promise.withResolvers<void>();
     const running = once(locks, "job", { every: day }, (lock) => end.promise.then(() => lock.throwIfLost()));
     await sleep(10 * minute);
     expect(await tick({ every: minute })).toBe(0);

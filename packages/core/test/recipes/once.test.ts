@@ -2,7 +2,7 @@ import { createLocks, type Lock, LockBackendError, LockLostError, type Locks } f
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { checkOnceOptions, once, runNow } from "@dlock/core/recipes";
 import { describe, expect, test, vi } from "vitest";
-import { deferred, faulty, never, runProgram, sleep, until, useVirtualTime } from "../support.js";
+import { faulty, never, runProgram, sleep, until, useVirtualTime } from "../support.js";
 import { fleet } from "./fleet.js";
 
 useVirtualTime();
@@ -25,7 +25,7 @@ describe("once", () => {
     const boom = new Error("boom");
     await expect(once(one!, "fails", { every: 5_000 }, () => Promise.reject(boom))).rejects.toBe(boom);
     expect(await once(other!, "fails", { every: 5_000 }, () => "again")).toBeUndefined();
-    const gate = deferred();
+    const gate = Promise.withResolvers<void>();
     const slow = once(one!, "slow", { ttl: 300, atLeast: 0 }, () => gate.promise);
     await sleep(600);
     expect(await once(other!, "slow", { ttl: 300, atLeast: 0 }, () => "beside it")).toBeUndefined();
@@ -141,7 +141,7 @@ describe("once", () => {
     vi.setTimerTickMode("manual");
     const store = memoryStore();
     const locks = await createLocks(memoryProvider({ store }));
-    const task = deferred();
+    const task = Promise.withResolvers<void>();
     const since = performance.now();
     const running = once(locks, "job", { every: 100_000, atLeast: 90_000, ttl: 6_000 }, () => task.promise);
     for (let at = 0; at < 150_000; at += 1_000) {
@@ -198,7 +198,7 @@ describe("once", () => {
     let calls = 0;
     const renew = (inner: () => Promise<boolean>) => (calls++ % 2 === 0 ? Promise.reject(new Error("cut")) : inner());
     const locks = await createLocks(faulty({ renew }, memoryProvider({ store })));
-    const task = deferred();
+    const task = Promise.withResolvers<void>();
     const running = once(locks, "job", { ttl: 600, atLeast: 2_000 }, () => task.promise);
     await vi.advanceTimersByTimeAsync(5_000);
     expect(store.inspect("job").holders).toHaveLength(1);
@@ -221,7 +221,7 @@ describe("once", () => {
   test("a section that the task left running on its key is not cut short, and the tick is kept all the same", async () => {
     const store = memoryStore();
     const locks = await createLocks(memoryProvider({ store }));
-    const gate = deferred();
+    const gate = Promise.withResolvers<void>();
     let child: Promise<unknown> | undefined;
     const ran = await once(locks, "job", { ttl: 300, atLeast: 600 }, () => {
       child = locks.withLock("job", { reentrant: true }, (lock) => gate.promise.then(() => lock.throwIfLost()));
@@ -328,7 +328,7 @@ test("tickEnded reports which instance ran a job, which skipped it, and why it f
 describe("once, when close() falls on the tick", () => {
   /** Locks whose backend grants at once, and answers when the test says so. */
   async function slowToAnswer() {
-    const [granted, answer] = [deferred(), deferred()];
+    const [granted, answer] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const provider = faulty({
       tryAcquire: async (send) => {
         const token = await send();

@@ -4,7 +4,7 @@ import { memoryProvider } from "@dlock/core/memory";
 import { once, runNow } from "@dlock/core/recipes";
 import { telemetry } from "@dlock/core/telemetry";
 import { SpanStatusCode } from "@opentelemetry/api";
-import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-base";
+import { TracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from "@opentelemetry/sdk-trace";
 import { expect, onTestFinished, test } from "vitest";
 import { faulty, sessionProvider, useVirtualTime } from "../support.js";
 
@@ -15,7 +15,7 @@ const mixedRoute = () => route({ routes: { "jobs:*": sessionProvider() }, defaul
 
 async function open(provider: LockProvider) {
   const exporter = new InMemorySpanExporter();
-  const tracer = new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).getTracer("dlock");
+  const tracer = new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] }).getTracer("dlock");
   const locks = await createLocks(provider, { on: telemetry({ tracer }) });
   onTestFinished(() => locks.close());
   const [abandoned, warnings]: [unknown[], string[]] = [[], []];

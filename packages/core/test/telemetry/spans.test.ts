@@ -3,7 +3,7 @@ import { memoryProvider } from "@dlock/core/memory";
 import { telemetry, type TelemetryOptions } from "@dlock/core/telemetry";
 import { context, SpanStatusCode } from "@opentelemetry/api";
 import { AsyncLocalStorageContextManager } from "@opentelemetry/context-async-hooks";
-import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-base";
+import { TracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from "@opentelemetry/sdk-trace";
 import { expect, onTestFinished, test } from "vitest";
 import { faulty, sleep, useVirtualTime } from "../support.js";
 
@@ -12,7 +12,7 @@ useVirtualTime();
 async function traced(options: TelemetryOptions = {}, provider: LockProvider = memoryProvider()) {
   context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
   const exporter = new InMemorySpanExporter();
-  const tracer = new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).getTracer("dlock");
+  const tracer = new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] }).getTracer("dlock");
   const locks = await createLocks(provider, { on: telemetry({ tracer, ...options }) });
   onTestFinished(() => locks.close().finally(() => context.disable()));
   return { locks, tracer, spans: () => exporter.getFinishedSpans() };

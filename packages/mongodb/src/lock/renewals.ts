@@ -98,11 +98,11 @@ export class Renewals {
 
   #send(renewals: readonly Renewal[]): readonly Promise<unknown>[] {
     const replies: Promise<unknown>[] = [];
-    for (const alike of groupBy(renewals, ({ terms }) => `${terms.ttlMs} ${terms.mayShorten}`).values()) {
+    for (const alike of Map.groupBy(renewals, ({ terms }) => `${terms.ttlMs} ${terms.mayShorten}`).values()) {
       // The first renewal has the earliest deadline.
       const heldUntil = alike.reduce((earliest, { terms }) => Math.min(earliest, terms.heldUntil), Infinity);
-      const terms = { ...alike[0].terms, heldUntil };
-      for (const write of groupForWrites(groupBy(alike, ({ key }) => key))) {
+      const terms = { ...(alike[0] as Renewal).terms, heldUntil };
+      for (const write of groupForWrites(Map.groupBy(alike, ({ key }) => key))) {
         replies.push(...this.#renewKeys(write, terms));
       }
     }
@@ -133,15 +133,4 @@ export class Renewals {
     for (const id of ids) this.#headStarts.set(id, headStart);
     return this.#store.renewAll(idsByKey, terms).finally(() => settled.abort("the write has settled"));
   }
-}
-
-/** Node 20 has no `Map.groupBy`. */
-function groupBy<Key, Item>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, [Item, ...Item[]]> {
-  const groups = new Map<Key, [Item, ...Item[]]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
 }

@@ -12,7 +12,7 @@ async function listener(answer: string) {
   const received: Buffer[] = [];
   const server = createServer((socket) => {
     socket.on("error", () => {});
-    socket.on("data", (data) => {
+    socket.on("data", (data: Buffer) => {
       received.push(data);
       if (answer === "hang up") socket.destroy();
       else if (answer !== "") socket.write(answer);

@@ -44,10 +44,7 @@ export interface SqliteFile {
    * see its locks.
    */
   readonly filename: string;
-  /**
-   * The SQLite driver. Default: the first installed driver package that works, or else `node:sqlite` (Node 22.13 and
-   * later).
-   */
+  /** The SQLite driver. Default: the first installed driver package that works, or else `node:sqlite`. */
   readonly driver?: Driver | undefined;
 }
 

@@ -3,12 +3,12 @@ import { createRequire } from "node:module";
 import { createLocks } from "@dlock/core";
 import { sqlProvider } from "@dlock/sql";
 import { PgInstrumentation } from "@opentelemetry/instrumentation-pg";
-import { BasicTracerProvider } from "@opentelemetry/sdk-trace-base";
+import { TracerProvider } from "@opentelemetry/sdk-trace";
 
 const [url, config] = process.argv.slice(2);
 const spans = [];
 const spanProcessors = [{ onStart: (span) => spans.push(span), onEnd() {} }];
-new PgInstrumentation(JSON.parse(config)).setTracerProvider(new BasicTracerProvider({ spanProcessors }));
+new PgInstrumentation(JSON.parse(config)).setTracerProvider(new TracerProvider({ spanProcessors }));
 createRequire(import.meta.url)("pg");
 for (const strategy of ["version", "advisory", "for-update"]) {
   const provider = sqlProvider({ url }, { strategy });

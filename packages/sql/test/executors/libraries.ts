@@ -23,8 +23,8 @@ import postgres from "postgres";
 import { Sequelize, type Transaction as SequelizeTransaction } from "sequelize";
 import { DataSource, type DataSourceOptions, type EntityManager } from "typeorm";
 import { afterAll } from "vitest";
-import { runsPrisma8 } from "./prisma-8.js";
 import { prismaClient } from "./prisma-client.js";
+import { prisma8Client } from "./prisma-8-client.js";
 
 /** A library on a server, as an application uses it. */
 export interface Library {
@@ -102,7 +102,7 @@ async function postgresLibraries(database: Database): Promise<readonly Library[]
       (tx) => drizzleExecutor(tx, sql, dialect),
     ),
     prismaLibrary(database, dialect, pool),
-    ...(runsPrisma8 ? [await prisma8Library(database, pool)] : []),
+    prisma8Library(database, pool),
     await typeormLibrary({ type: "postgres", url: database.url }, dialect, pool),
     sequelizeLibrary(database, pool),
   ];
@@ -161,8 +161,8 @@ function prismaLibrary({ url }: Database, dialect: Library["dialect"], pool: Sql
   return library(parts, scoped, (tx) => prismaExecutor(tx, dialect));
 }
 
-async function prisma8Library({ url }: Database, pool: SqlSource): Promise<Library> {
-  const db = (await import("./prisma-8-client.js")).prisma8Client(url);
+function prisma8Library({ url }: Database, pool: SqlSource): Library {
+  const db = prisma8Client(url);
   afterAll(() => db.close());
   const parts = { title: "Prisma 8", dialect: "postgres", pool, db: prismaExecutor(db, "postgres") } as const;
   return library(parts, db, (tx) => prismaExecutor(tx, "postgres"));

@@ -13,9 +13,9 @@ import {
 import { describe, expect, expectTypeOf, onTestFinished, test } from "vitest";
 import { freshDatabase } from "../helpers/fresh-database.js";
 import { openServers } from "../helpers/server.js";
-import { runsPrisma8 } from "./prisma-8.js";
+import { prisma8Client } from "./prisma-8-client.js";
 
-describe.runIf(runsPrisma8).each(await openServers("postgres"))("Prisma 8 on $name", (server) => {
+describe.each(await openServers("postgres"))("Prisma 8 on $name", (server) => {
   const place = { table: "account", key: { id: 7 } };
 
   async function setUp() {
@@ -24,7 +24,7 @@ describe.runIf(runsPrisma8).each(await openServers("postgres"))("Prisma 8 on $na
       "CREATE TABLE account (id int PRIMARY KEY, balance int, fence bigint, due timestamptz)",
       "INSERT INTO account VALUES (7, 100)",
     );
-    const db = (await import("./prisma-8-client.js")).prisma8Client(url);
+    const db = prisma8Client(url);
     onTestFinished(() => db.close());
     const locks = await createLocks(url, { connect: true });
     onTestFinished(() => locks.close());

@@ -7,7 +7,7 @@ export interface RawClient {
   $executeRawUnsafe(sql: string, ...values: unknown[]): Promise<number>;
 }
 
-// With Node 20's types, `WebAssembly` is declared only if the DOM types are loaded too.
+// With Node's types, `WebAssembly` is declared only if the DOM types are loaded too.
 const wasmOf = globalThis as unknown as { readonly WebAssembly: { readonly Module: new (code: Uint8Array) => object } };
 
 export interface PrismaClient extends RawClient {

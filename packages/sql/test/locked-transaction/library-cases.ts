@@ -19,9 +19,10 @@ import { Sequelize } from "sequelize";
 import { type CommonQueryMethods, createPool as createSlonikPool, sql as slonikSql } from "slonik";
 import { DataSource } from "typeorm";
 import { afterAll } from "vitest";
-import { runOnPrisma8, runsPrisma8 } from "../executors/prisma-8.js";
+import { runOnPrisma8 } from "../executors/prisma-8.js";
 import { type PrismaClient, prismaClient } from "../executors/prisma-client.js";
 import type { Server } from "../helpers/server.js";
+import { prisma8Client } from "../executors/prisma-8-client.js";
 
 /** Runs a statement in the transaction. */
 export type Run = (sql: string) => PromiseLike<unknown>;
@@ -56,7 +57,7 @@ export async function libraryCases(server: Server): Promise<readonly LibraryCase
   return [
     knexCase(server, url),
     prismaCase(server.database.url),
-    ...(server.postgres && runsPrisma8 ? [await prisma8Case(url)] : []),
+    ...(server.postgres ? [prisma8Case(url)] : []),
     await typeormCase(server),
     sequelizeCase(url),
     await mikroOrmCase(server),
@@ -94,8 +95,8 @@ function prismaCase(url: string): LibraryCase {
   };
 }
 
-async function prisma8Case(url: string): Promise<LibraryCase> {
-  const db = (await import("../executors/prisma-8-client.js")).prisma8Client(url);
+function prisma8Case(url: string): LibraryCase {
+  const db = prisma8Client(url);
   afterAll(() => db.close());
   return {
     title: "Prisma 8",

@@ -5,14 +5,16 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import { directory, hasNodeSqlite } from "../helpers/store.js";
+import { directory } from "../helpers/store.js";
 
 const here = fileURLToPath(new URL("../..", import.meta.url));
 const libsql = dirname(createRequire(import.meta.url).resolve("libsql"));
-const old = Number.parseInt(process.versions.node, 10) < 22;
 
 /** An application's folder with @dlock/sql in it; where the drivers are is up to the test. */
-function application(): { readonly folder: string; readonly run: (driver?: string, cwd?: string) => Promise<string> } {
+function application(...nodeOptions: string[]): {
+  readonly folder: string;
+  readonly run: (driver?: string, cwd?: string) => Promise<string>;
+} {
   const folder = realpathSync(directory());
   const sql = join(folder, "node_modules", "@dlock", "sql");
   mkdirSync(join(folder, "node_modules", "@dlock"), { recursive: true });
@@ -27,7 +29,7 @@ function application(): { readonly folder: string; readonly run: (driver?: strin
     const args = [join(folder, "main.mjs"), join(folder, "locks.db"), ...(driver === undefined ? [] : [driver])];
     // Package launchers add directories to this variable that a real application would not have.
     const env = { ...process.env, NODE_PATH: "" };
-    return (await promisify(execFile)(process.execPath, args, { cwd, env })).stdout.trim();
+    return (await promisify(execFile)(process.execPath, [...nodeOptions, ...args], { cwd, env })).stdout.trim();
   };
   return { folder, run };
 }
@@ -41,12 +43,20 @@ function install(folder: string, name: string, version: string, main: string): v
 
 const works = `globalThis.loaded = "by better-sqlite3"; module.exports = require(${JSON.stringify(libsql)});`;
 
-test("without a driver package, node:sqlite is used, or the error gives the install command", async () => {
+/** Stands in for a runtime that has no `node:sqlite`. */
+const withoutNodeSqlite = "--no-experimental-sqlite";
+
+test("without a driver package, node:sqlite is used", async () => {
   const { run } = application();
-  const sentence = "LOCK_CONFIG No SQLite driver found. Run: npm install libsql";
-  expect(await run()).toBe(hasNodeSqlite ? "works" : sentence);
-  expect(await run("node:sqlite")).toMatch(hasNodeSqlite ? /^works$/ : /expected Node 22\.13 or later; this is v2/);
-  expect(await run("better-sqlite3")).toMatch(old ? /npm install better-sqlite3@12$/ : /npm install better-sqlite3$/);
+  expect(await run()).toBe("works");
+  expect(await run("node:sqlite")).toBe("works");
+  expect(await run("better-sqlite3")).toMatch(/npm install better-sqlite3$/);
+});
+
+test("without any driver, the error gives the install command", async () => {
+  const { run } = application(withoutNodeSqlite);
+  expect(await run()).toBe("LOCK_CONFIG No SQLite driver found. Run: npm install libsql");
+  expect(await run("node:sqlite")).toMatch(/node:sqlite is not available\. Run: npm install libsql$/);
 });
 
 test("a driver is found in the application's folder, from wherever it is started", async () => {
@@ -73,16 +83,8 @@ test("better-sqlite3 is preferred if both are installed, unless libsql is reques
   expect(await run("libsql")).toBe("works");
 });
 
-test.runIf(old)("a better-sqlite3 that would crash this Node version is not loaded", async () => {
-  const { folder, run } = application();
-  install(folder, "better-sqlite3", "13.2.0", "process.exit(99)");
-  expect(await run()).toMatch(/better-sqlite3 .* 13\.2\.0 needs Node 22, this is v20.*npm install libsql/);
-  symlinkSync(libsql, join(folder, "node_modules", "libsql"), "junction");
-  expect(await run()).toBe("works");
-});
-
 test("an installed driver that fails to load is skipped, and named if there is no other", async () => {
-  const { folder, run } = application();
+  const { folder, run } = application(withoutNodeSqlite);
   install(
     folder,
     "better-sqlite3",
@@ -91,7 +93,7 @@ test("an installed driver that fails to load is skipped, and named if there is n
   );
   const expectedMessage =
     /\(better-sqlite3 is installed but does not load: Error: no native part\)\. Run: npm install libsql$/;
-  expect(await run()).toMatch(hasNodeSqlite ? /^works$/ : expectedMessage);
+  expect(await run()).toMatch(expectedMessage);
   symlinkSync(libsql, join(folder, "node_modules", "libsql"), "junction");
   expect(await run()).toBe("works");
 });

@@ -142,7 +142,7 @@ describe.each(backends)("on $name", ({ name, url, isFrozen = false }) => {
       });
       await expect(locks.acquire(key, { ...options, signal: caller.signal })).rejects.toThrow("aborted");
       await until(() => wasTaken);
-      await expect.poll(remainingMs, { timeout: 10_000 }).toBeUndefined();
+      await expect.poll(() => remainingMs(), { timeout: 10_000 }).toBeUndefined();
     },
   );
 

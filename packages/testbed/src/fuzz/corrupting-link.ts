@@ -84,7 +84,7 @@ export class CorruptingLink {
     let sent = Promise.resolve();
     let hasEnded = false;
     let offset = 0;
-    upstream.on("data", (chunk) => {
+    upstream.on("data", (chunk: Buffer) => {
       if (hasEnded) return;
       const mangled = mangle(chunk, offset);
       offset += chunk.length;

@@ -27,7 +27,7 @@ export interface ModelCheck {
  */
 export async function modelCheck({ providers, count = 12 * fuzzRounds, atOnce = 16 }: ModelCheck): Promise<void> {
   const hasSemaphores = providers[0].guarantees.modes.includes("semaphore");
-  const remaining = [...schedules(count, fuzzSeed, hasSemaphores).entries()];
+  const remaining = [...(await schedules(count, fuzzSeed, hasSemaphores)).entries()];
   const work = async (): Promise<void> => {
     for (let next = remaining.shift(); next !== undefined; next = remaining.shift()) {
       const [index, schedule] = next;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ClaimOptions } from "./reference-model.js";
 
 interface ScheduleStep {
@@ -29,11 +29,12 @@ const step: fc.Arbitrary<ScheduleStep> = fc.record({
 });
 
 /** Generates schedules from a seed. They mix readers and writers, and include semaphores if the backend has them. */
-export function schedules(count: number, seed: number, hasSemaphores: boolean): readonly Schedule[] {
+export async function schedules(count: number, seed: number, hasSemaphores: boolean): Promise<readonly Schedule[]> {
   const terms = hasSemaphores ? fc.oneof(readersAndWriters, usersOfSemaphore) : readersAndWriters;
   const waits = fc.array(fc.record({ join: fc.boolean(), peer: fc.nat(1) }), { minLength: claims, maxLength: claims });
   const schedule = fc.record({ terms, waits, steps: fc.array(step, { minLength: 10, maxLength: 30 }) });
-  return fc.sample(schedule, { numRuns: count, seed }).map((sample) => ({
+  const samples = await fc.sample(schedule, { numRuns: count, seed });
+  return samples.map((sample) => ({
     claims: sample.terms.map((options, index) => ({
       ...options,
       ...(sample.waits[index] as { join: boolean; peer: number }),

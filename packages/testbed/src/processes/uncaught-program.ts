@@ -19,7 +19,7 @@ if (process.env["DLOCK_FAIL_ON_WARNING"] === "true") {
 function report(error: Error, origin: string): void {
   const program = process.argv.slice(1).join(" ");
   if (folder === undefined) return;
-  // On Node 24, importing this module would open `process.stderr`, and so change the process under test.
+  // Importing this module would open `process.stderr`, and so change the process under test.
   const { inspect } = process.getBuiltinModule("node:util");
   try {
     appendFileSync(

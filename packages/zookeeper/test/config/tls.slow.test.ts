@@ -321,11 +321,13 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
 
   test("nothing is sent before the server has presented its certificate", async () => {
     const received: Buffer[] = [];
-    const plaintextPort = await listening(createServer((socket) => socket.on("data", (chunk) => received.push(chunk))));
+    const plaintextPort = await listening(
+      createServer((socket) => socket.on("data", (chunk: Buffer) => received.push(chunk))),
+    );
     const { cert, key } = await authority.issue({ hosts: ["elsewhere.example"] });
     const read: Buffer[] = [];
     const impostor = createTlsServer({ cert, key }, (socket) => {
-      socket.on("error", () => {}).on("data", (chunk) => read.push(chunk));
+      socket.on("error", () => {}).on("data", (chunk: Buffer) => read.push(chunk));
     });
     const secure = await listening(impostor.on("tlsClientError", () => {}));
     for (const port of [plaintextPort, secure]) {
@@ -371,7 +373,7 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
         client.on("error", () => {}).on("close", () => on.destroy());
         client.pipe(on);
         let offset = 0;
-        on.on("data", (chunk) => {
+        on.on("data", (chunk: Buffer) => {
           const at = round * 37 - offset;
           offset += chunk.length;
           const byte = chunk[at];

@@ -356,7 +356,7 @@ describe.runIf(isSelected("zookeeper"))("a session under faults", () => {
           greeting.writeInt32BE(16, 20);
           greeted += 1;
           socket.write(greeting);
-          socket.on("data", (requests) => {
+          socket.on("data", (requests: Buffer) => {
             // The login completes only when the first request gets a reply.
             if (code === undefined && greeted > 1) return;
             // The session also sends heartbeats, so several requests may arrive together.
@@ -420,7 +420,7 @@ describe.runIf(isSelected("zookeeper"))("a session under faults", () => {
       on.on("error", () => {}).on("close", () => client.destroySoon());
       if (!isHealthy) return void client.once("data", () => client.destroy());
       output = "";
-      client.on("data", (chunk) => (output += chunk.toString("latin1"))).pipe(on);
+      client.on("data", (chunk: Buffer) => (output += chunk.toString("latin1"))).pipe(on);
       on.pipe(client);
     });
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));

@@ -7,7 +7,7 @@
  * - `byOtherTests`: the tested versions of software that has no `runs`.
  */
 export const supported = [
-  { name: "Node", range: "20.19 and later, except 21.0 to 22.2", runs: ["20.19.0", "22.3.0", "22", "24", "26"] },
+  { name: "Node", range: "26 and later", runs: ["26.0.0", "26"] },
   { name: "Redis", backend: "redis", range: "6.2 and later", runs: ["6.2.5", "newest"] },
   { name: "Valkey", backend: "redis", range: "all", runs: ["9.0.3", "newest"], unavailable: "before 9.0" },
   {
@@ -47,6 +47,6 @@ export const supported = [
   {
     name: "SQLite",
     range: "the one in Node, libsql 0.5 or better-sqlite3 9 to 13",
-    byOtherTests: "libsql 0.5.29, better-sqlite3 12.11.1, Node 22.24 and later",
+    byOtherTests: "libsql 0.5.29, better-sqlite3 12.11.1, Node 26",
   },
 ];

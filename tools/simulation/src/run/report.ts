@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Simulation } from "../world/simulation.js";
 import { run, type RunPlan } from "./run.js";
 
@@ -24,7 +24,14 @@ async function shrinkFaults(plan: RunPlan, failed: Simulation): Promise<readonly
   const all = [...(plan.faults ?? failed.plannedFaults)];
   const passes = async (faults: number[]): Promise<boolean> =>
     (await run({ ...plan, faults })).violation?.check !== failed.violation?.check;
-  const property = fc.asyncProperty(fc.subarray(all), passes);
-  const { counterexample } = await fc.check(property, { examples: [[all]], numRuns: 1, seed: 0 });
-  return counterexample?.[0] ?? all;
+  let shrunk = all;
+  // This plugin replaces the default reporter, which would reject.
+  const keepCounterexample: fc.Plugin<[number[]]> = () => ({
+    onAllRunsComplete: ({ counterexample }) => {
+      shrunk = counterexample?.[0] ?? all;
+    },
+  });
+  const parameters = { numRuns: 1, seed: 0, noDefaultPlugins: true, plugins: [keepCounterexample] };
+  await fc.assert<[number[]]>(fc.property(fc.subarray(all), passes), { ...parameters, examples: [[all]] });
+  return shrunk;
 }

@@ -78,7 +78,7 @@ export const releasesTheLatest: () => Client = () => {
     class extends Forwarding {
       override release(): Promise<void> {
         send = () => super.release();
-        latest ??= new Promise<void>(setImmediate).then(() => {
+        latest ??= new Promise<void>((resolve) => setImmediate(resolve)).then(() => {
           latest = undefined;
           return send();
         });

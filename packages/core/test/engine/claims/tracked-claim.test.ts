@@ -1,12 +1,12 @@
 import { createLocks, LockBackendError } from "@dlock/core";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { expect, test, vi } from "vitest";
-import { deferred, faulty, never, sleep, until, useVirtualTime } from "../../support.js";
+import { faulty, never, sleep, until, useVirtualTime } from "../../support.js";
 
 useVirtualTime();
 
 test("a call abandoned in flight is undone, even when it succeeds late", async () => {
-  const gate = deferred();
+  const gate = Promise.withResolvers<void>();
   const store = memoryStore();
   const provider = faulty(
     {

@@ -2,7 +2,7 @@ import { createLocks, LockLostError, type LockProvider } from "@dlock/core";
 import { migrate, observe, prefix, quorum, route } from "@dlock/core/combinators";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { beforeEach, describe, expect, test, vi } from "vitest";
-import { deferred, faulty, never, runProgram, sessionProvider, sleep, until, useVirtualTime } from "../../support.js";
+import { faulty, never, runProgram, sessionProvider, sleep, until, useVirtualTime } from "../../support.js";
 
 useVirtualTime();
 
@@ -83,7 +83,7 @@ describe("expireIn", () => {
 
   test("a renewal that still takes effect afterwards does not extend the lock", async () => {
     const store = memoryStore();
-    const gate = deferred();
+    const gate = Promise.withResolvers<void>();
     const provider = faulty(
       { renew: async (inner, ttl) => (ttl === 600 ? (await gate.promise, inner()) : inner()) },
       memoryProvider({ store }),

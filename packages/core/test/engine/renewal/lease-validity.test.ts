@@ -1,6 +1,6 @@
 import { type AcquireOptions, createLocks, LockBackendError, type LocksOptions } from "@dlock/core";
 import { beforeEach, describe, expect, test, vi } from "vitest";
-import { deferred, type Faults, faulty, left, useVirtualTime } from "../../support.js";
+import { type Faults, faulty, left, useVirtualTime } from "../../support.js";
 
 interface Sent {
   /** ms since the lock was asked for. */
@@ -19,7 +19,7 @@ async function held(options: AcquireOptions, faults: Faults = {}) {
   const provider = faulty({
     renew: (inner, ttl) => {
       void inner();
-      const { promise, resolve, reject } = deferred<boolean>();
+      const { promise, resolve, reject } = Promise.withResolvers<boolean>();
       const settled = () => vi.advanceTimersByTimeAsync(0).then(() => {});
       const answer = (alive: boolean) => (resolve(alive), settled());
       sent.push({ at: performance.now() - since, ttl, answer, fail: (error) => (reject(error), settled()) });
@@ -161,7 +161,7 @@ describe("a reply to a renewal", () => {
 
   test("revives no hold whose claim was lost", async () => {
     const gone = new AbortController();
-    const gate = deferred<boolean>();
+    const gate = Promise.withResolvers<boolean>();
     const provider = faulty({
       claim: (_, make) => Object.assign(make(), { lost: gone.signal, renew: () => gate.promise }),
     });

@@ -1,6 +1,6 @@
 import { createLocks } from "@dlock/core";
 import { expect, test } from "vitest";
-import { deferred, faulty, never, sleep, useVirtualTime } from "../../support.js";
+import { faulty, never, sleep, useVirtualTime } from "../../support.js";
 
 useVirtualTime();
 
@@ -37,7 +37,7 @@ test("a slow reply is no failure, and a backend that is known to be slow gets no
 });
 
 test("a stalled renewal that takes effect after its copy and a longer extend gives no second holder", async () => {
-  const stalled = deferred<void>();
+  const stalled = Promise.withResolvers<void>();
   let requests = 0;
   const renew = (inner: () => Promise<boolean>): Promise<boolean> => {
     requests += 1;

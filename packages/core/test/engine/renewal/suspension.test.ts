@@ -1,6 +1,6 @@
 import { createLocks, LockLostError } from "@dlock/core";
 import { afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import { deferred, faulty, stall, useVirtualTime } from "../../support.js";
+import { faulty, stall, useVirtualTime } from "../../support.js";
 
 useVirtualTime();
 
@@ -65,7 +65,7 @@ describe("a system suspend", () => {
 
   test("invalidates the reply to a renewal sent before it, even a late one", async () => {
     const { createLocks: create } = await import("../../../src/locks/create-locks.js");
-    const gate = deferred<boolean>();
+    const gate = Promise.withResolvers<boolean>();
     const locks = await create(faulty({ renew: () => gate.promise }));
     const lock = await locks.acquire("k", { ttl: 900 });
     const failed = new Promise((resolve) => locks.on("renewFailed", resolve));

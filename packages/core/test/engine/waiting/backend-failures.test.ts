@@ -2,7 +2,7 @@ import { createLocks, LockBackendError, type LockProvider, LockTimeoutError } fr
 import { type LeaseClaim } from "@dlock/core/adapter";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { expect, test, vi } from "vitest";
-import { deferred, faulty, never, request, sleep, stall, until, useVirtualTime } from "../../support.js";
+import { faulty, never, request, sleep, stall, until, useVirtualTime } from "../../support.js";
 
 useVirtualTime();
 
@@ -398,7 +398,7 @@ test("a wait ends after its own backendTimeout when the unanswered request belon
 });
 
 test("a claim sends no request when another claim's backend timeout has just ended its wait", async () => {
-  const turn = deferred();
+  const turn = Promise.withResolvers<void>();
   const asked: string[] = [];
   const provider = faulty({
     tryAcquire: async (_, __, { owner }) => (asked.push(owner) <= 2 ? undefined : (stall(200), never())),

@@ -2,7 +2,7 @@ import { createLocks, type Lock, type Locks } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { streamWithLock, striped, withLocks } from "@dlock/core/recipes";
 import { expect, test } from "vitest";
-import { deferred, faulty, sleep, stall, useVirtualTime } from "../../support.js";
+import { faulty, sleep, stall, useVirtualTime } from "../../support.js";
 
 useVirtualTime();
 
@@ -123,7 +123,7 @@ test.each<[string, (locks: Locks) => Promise<unknown>]>([
   await using locks = await createLocks(provider, { waitTimeout: 60_000 });
   await using rival = await createLocks(provider);
   await rival.acquireAll(["a", "z"]);
-  const rejected = deferred<[unknown, number]>();
+  const rejected = Promise.withResolvers<[unknown, number]>();
   const call = locks.withLock(key, async ({ signal }) => {
     let abortedAt = 0;
     signal.addEventListener("abort", () => (abortedAt = performance.now()));

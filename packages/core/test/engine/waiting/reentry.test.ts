@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers";
 import { createLocks, type LockLostError, LockReentryError } from "@dlock/core";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
-import { deferred, stall, until, useVirtualTime } from "../../support.js";
+import { stall, until, useVirtualTime } from "../../support.js";
 
 useVirtualTime();
 
@@ -42,7 +42,7 @@ test("the same key elsewhere is another lock: under a prefix, or on another back
 
 test("a child that outlives the section holds nothing, and waits like any other caller", async () => {
   const locks = await createLocks("memory:");
-  const gate = deferred();
+  const gate = Promise.withResolvers<void>();
   let child: Promise<string> | undefined;
   await locks.withLock("k", () => {
     child = gate.promise.then(() => locks.withLock("k", { waitTimeout: 5_000 }, () => "got it"));
@@ -91,7 +91,7 @@ test("a hold does its later work in the async context that asked for it, not in 
   const seen: unknown[] = [];
   const locks = await createLocks("memory:", { on: { renewed: () => seen.push(requests.getStore()) } });
   const holder = await locks.acquire("inner");
-  const gate = deferred();
+  const gate = Promise.withResolvers<void>();
   const section = locks.withLock("outer", async () => {
     await requests.run("first", async () => (await locks.acquire("inner", { ttl: 3_000 })).release());
     await gate.promise;

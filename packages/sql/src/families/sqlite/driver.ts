@@ -1,11 +1,10 @@
-import { readFileSync } from "node:fs";
 import { LockConfigError } from "@dlock/core";
 import type { Require } from "@dlock/core/adapter";
 import { driverModules } from "../contract/driver/server-driver.js";
 import { nodeDriver } from "./node-driver.js";
 
 const packages = ["better-sqlite3", "libsql"] as const;
-/** The supported SQLite drivers: two npm packages, and the module that is built into Node 22.13 and later. */
+/** The supported SQLite drivers: two npm packages, and the module that is built into Node. */
 export const drivers: readonly [...typeof packages, "node:sqlite"] = [...packages, "node:sqlite"];
 export type Driver = (typeof drivers)[number];
 
@@ -24,10 +23,7 @@ export function loadDriver(requested?: Driver): unknown {
   }
   const builtIn = requested === undefined || requested === "node:sqlite" ? nodeDriver() : undefined;
   if (builtIn !== undefined) return builtIn;
-  if (requested === "node:sqlite") {
-    throw new LockConfigError("driver", requested, `Node 22.13 or later; this is ${process.version}`);
-  }
-  const packageToInstall = requested === "better-sqlite3" ? `better-sqlite3${hasNode(22) ? "" : "@12"}` : "libsql";
+  const packageToInstall = requested === "better-sqlite3" ? requested : "libsql";
   const accepted = ["a driver for SQLite to be installed: npm install " + packageToInstall, ...loadErrors].join("; ");
   const problem =
     requested === undefined ? "No SQLite driver found" : `The SQLite driver ${requested} is not available`;
@@ -38,7 +34,6 @@ export function loadDriver(requested?: Driver): unknown {
 
 function load(require: Require, name: Driver, loadErrors: Set<string>): unknown {
   try {
-    if (name === "better-sqlite3") checkNode(require);
     const driver = require(name) as DriverClass;
     // Open a connection as a test, because native addons are not loaded until the first connection.
     new driver(":memory:").close();
@@ -47,20 +42,4 @@ function load(require: Require, name: Driver, loadErrors: Set<string>): unknown 
     loadErrors.add(`${name} is installed but does not load: ${String(error).split("\n")[0]}`);
     return undefined;
   }
-}
-
-/**
- * Throws if Node is too old for the installed better-sqlite3. Loading it would crash the process instead of throwing.
- */
-function checkNode(require: Require): void {
-  const { version } = JSON.parse(readFileSync(require.resolve("better-sqlite3/package.json"), "utf8")) as {
-    version: string;
-  };
-  if (Number.parseInt(version, 10) >= 13 && !hasNode(22)) {
-    throw new Error(`${version} needs Node 22, this is ${process.version}`);
-  }
-}
-
-function hasNode(major: number): boolean {
-  return Number.parseInt(process.versions.node, 10) >= major;
 }
