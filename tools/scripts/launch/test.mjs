@@ -12,7 +12,7 @@ export async function test(args, folder) {
   const selection = filter.length > 0 ? [] : defaultSelection(folder, options);
   const argsFromRoot = ownArgs.map((arg) => (folder !== "" && filter.includes(arg) ? inPackage(folder, arg) : arg));
   await scheduleAsBatch();
-  return run("vitest", ["run", ...selection, ...argsFromRoot], { env: withoutExtraCertificates() });
+  return run("vitest", ["run", ...selection, ...argsFromRoot]);
 }
 
 function defaultSelection(folder, { project }) {
@@ -23,13 +23,4 @@ function defaultSelection(folder, { project }) {
 /** A path such as `test/lock` is relative to the package. Vitest runs in the root, and matches any other text as it is. */
 function inPackage(folder, filter) {
   return /^(?:\.\/)?test\b/.test(filter) ? `${folder}/${filter.replace(/^\.\//, "")}` : filter;
-}
-
-/**
- * Node 20 reads all certificates of NODE_EXTRA_CA_CERTS when it starts, which triples the cost of a start. Tests start
- * thousands of processes, and their servers have certificates of their own. Only an external server may need them.
- */
-function withoutExtraCertificates() {
-  const usesExternalServer = Object.keys(process.env).some((variable) => /^DLOCK_TEST_\w+_URL$/.test(variable));
-  return usesExternalServer ? {} : { NODE_EXTRA_CA_CERTS: undefined };
 }
