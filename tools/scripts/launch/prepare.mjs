@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { root, run } from "../run.mjs";
 
-const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+export const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 
 /** This file caches the path of pnpm's folder, which npx takes three seconds to find even without a download. */
 const pnpmPathCache = join(root, "node_modules", ".cache", manifest.packageManager);
@@ -12,22 +12,6 @@ export class PreparationError extends Error {}
 
 export function logStep(step) {
   console.log(`dlock: ${step} …`);
-}
-
-const requiredNode = Number(/\d+/.exec(manifest.engines.node)[0]);
-
-/** Linux distributions ship an older Node, so the launcher and the files that it imports up front have to run on 20. */
-export const isNodeTooOld = Number.parseInt(process.versions.node, 10) < requiredNode;
-
-/** Runs the current command again on the required Node from the npm registry. Resolves with its exit status. */
-export async function rerunOnRequiredNode() {
-  const spec = `node@${requiredNode}`;
-  logStep(`getting ${spec}, because this is Node ${process.versions.node}`);
-  const { output } = await npx(spec, ["node", "-p", "`${process.version} ${process.execPath}`"], { show: false });
-  const node = new RegExp(`^v${requiredNode}\\.\\S+ (.+)$`, "m").exec(output)?.[1];
-  if (node === undefined) throw new PreparationError(explain(`${spec} could not be fetched`, output));
-  const env = { PATH: [dirname(node), process.env.PATH].join(delimiter) };
-  return (await run(node, process.argv.slice(1), { env, cwd: process.cwd() })).status;
 }
 
 /** Adds the pinned pnpm and the repository's tools to the PATH of later commands. Resolves with pnpm's folder. */
@@ -105,7 +89,7 @@ const unreachable =
   /EAI_AGAIN|ENOTFOUND|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ENETUNREACH|EHOSTUNREACH|ERR_SOCKET|failed to fetch/i;
 const denied = /EACCES|EPERM|EROFS|permission denied|read-only file system/i;
 
-function explain(what, output) {
+export function explain(what, output) {
   if (unreachable.test(output)) {
     return `${what}: the package registry cannot be reached; check the network and the proxy (npm config get registry proxy) and try again.`;
   }
