@@ -1,4 +1,5 @@
 import asyncHooks, { type AsyncHook } from "node:async_hooks";
+import { createRequire } from "node:module";
 import { createLocks } from "@dlock/core";
 import {
   acquireById,
@@ -21,8 +22,10 @@ import { TransactionalAdapterTypeOrm } from "@nestjs-cls/transactional-adapter-t
 import { type DynamicModule, Injectable } from "@nestjs/common";
 import { ClsModule } from "nestjs-cls";
 import { DataSource, EntityManager, Repository } from "typeorm";
-import * as typeorm from "typeorm-transactional";
+import * as typeorm06 from "typeorm-transactional";
 import { storage } from "typeorm-transactional/dist/storage/index.js";
+import * as typeorm05 from "typeorm-transactional-0.5";
+import { storage as storage05 } from "typeorm-transactional-0.5/dist/storage/index.js";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { gate, start } from "./support.js";
 
@@ -51,8 +54,13 @@ function nestjsCls(source: DataSource, connectionName?: string): Declarative {
   };
 }
 
-function typeormTransactional(dataSource: DataSource, storageDriver: typeorm.StorageDriver, name: string): Declarative {
-  typeorm.initializeTransactionalContext({ storageDriver });
+function typeormTransactional(
+  dataSource: DataSource,
+  driver: "CLS_HOOKED" | "ASYNC_LOCAL_STORAGE",
+  name: string,
+  typeorm = typeorm06,
+): Declarative {
+  typeorm.initializeTransactionalContext({ storageDriver: typeorm.StorageDriver[driver] });
   typeorm.addTransactionalDataSource({ dataSource, name });
   onTestFinished(() => void typeorm.deleteDataSourceByName(name));
   return {
@@ -63,14 +71,17 @@ function typeormTransactional(dataSource: DataSource, storageDriver: typeorm.Sto
   };
 }
 
-const { ASYNC_LOCAL_STORAGE, CLS_HOOKED } = typeorm.StorageDriver;
 const setups: readonly [string, (source: DataSource) => Declarative][] = [
   ["@nestjs-cls/transactional", (source) => nestjsCls(source)],
   ["@nestjs-cls/transactional, on a named connection", (source) => nestjsCls(source, "bank")],
-  ["typeorm-transactional", (source) => typeormTransactional(source, CLS_HOOKED, "default")],
+  ["typeorm-transactional", (source) => typeormTransactional(source, "CLS_HOOKED", "default")],
   [
     "typeorm-transactional, on AsyncLocalStorage and a named data source",
-    (source) => typeormTransactional(source, ASYNC_LOCAL_STORAGE, "bank"),
+    (source) => typeormTransactional(source, "ASYNC_LOCAL_STORAGE", "bank"),
+  ],
+  [
+    "typeorm-transactional 0.5, on AsyncLocalStorage",
+    (source) => typeormTransactional(source, "ASYNC_LOCAL_STORAGE", "bank", typeorm05 as unknown as typeof typeorm06),
   ],
 ];
 
@@ -103,7 +114,9 @@ describe.runIf(isSelected("postgres"))("@Transactional()", () => {
 
   describe.each(setups)("of %s", (_, setUp) => {
     // typeorm-transactional would keep its first storage driver.
-    afterAll(() => void Reflect.deleteProperty(storage, "driver"));
+    afterAll(() => {
+      for (const each of [storage, storage05]) Reflect.deleteProperty(each, "driver");
+    });
 
     async function open() {
       await database.query("DROP TABLE IF EXISTS account");
@@ -269,10 +282,12 @@ describe.runIf(isSelected("postgres"))("@Transactional()", () => {
 
 // Like those of Prisma, Drizzle and Kysely, this adapter's transactions do not show that they have ended.
 test("nestjs-cls tells an open transaction of any library from one that a timer has inherited", async () => {
+  // Without `DlockModule`, dlock finds only the CommonJS build.
+  const { TransactionHost } = createRequire(import.meta.url)("@nestjs-cls/transactional") as typeof cls;
   const onWarning = vi.fn();
   const locks = await createLocks("memory:", { on: { warning: onWarning } });
   onTestFinished(() => locks.close());
-  const host = new cls.TransactionHost<cls.TransactionalAdapter<object, object, object>>({
+  const host = new TransactionHost<cls.TransactionalAdapter<object, object, object>>({
     connectionName: "opaque",
     extraProviderTokens: [],
     enableTransactionProxy: false,
