@@ -192,7 +192,11 @@ test("if the promotion does not happen, calls name the failover, and then resume
     locks.tryAcquire(name(), { backendTimeout: 500 }),
     newcomer.acquire(name(), { waitTimeout: 2_000 }),
   ];
-  await Promise.all(impatient.map((each) => expect(each).rejects.toThrow("the sentinels are running a failover")));
+  for (const outcome of await Promise.allSettled(impatient)) {
+    if (outcome.status === "fulfilled") expect.unreachable("a call got a lock during the failover");
+    // If this process stalls just before a deadline, the error is a plain timeout. Unwrapped, it is seen as one.
+    if (!String(outcome.reason).includes("the sentinels are running a failover")) throw outcome.reason;
+  }
   expect(await staysPending(call, 500)).toBe(true);
   expect(await call).toBeDefined();
   expect(await held.release()).toBe(true);
