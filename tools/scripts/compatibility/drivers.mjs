@@ -51,7 +51,8 @@ const adapters = {
       pg: "8.2.0",
       mysql2: "2.1.0",
       knex: "0.95.0",
-      "better-sqlite3": "9.0.0",
+      // The first one that supports Node 26.
+      "better-sqlite3": "12.10.0",
       "@prisma/client": "7.10.1",
       "@prisma/adapter-pg": "7.10.1",
       "@prisma/adapter-mariadb": "7.10.1",

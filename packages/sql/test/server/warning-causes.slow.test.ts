@@ -43,10 +43,13 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
   });
 
   test("a first lock that takes many slow round trips causes no warning", async () => {
+    const options = `?strategy=for-update&table=${newTable()}`;
+    // On a busy machine, creating the tables can keep the server silent for a second, which deserves the warning.
+    await (await open(database.url + options)).locks.withLock(newKey(), () => {});
     const link = await database.link();
     onTestFinished(() => link.close());
-    link.delay(100);
-    const { locks, warnings } = await open(`${link.url}?strategy=for-update&table=${newTable()}`);
+    link.delay(150);
+    const { locks, warnings } = await open(link.url + options);
 
     const startedAt = performance.now();
     await locks.withLock(newKey(), { waitTimeout: 60_000, backendTimeout: 60_000 }, () => {});

@@ -46,7 +46,7 @@ export const supported = [
   { name: "MongoDB", backend: "mongodb", range: "5.0 and later", runs: ["5.0.3", "newest"] },
   {
     name: "SQLite",
-    range: "the one in Node, libsql 0.5 or better-sqlite3 9 to 13",
-    byOtherTests: "libsql 0.5.29, better-sqlite3 12.11.1, Node 26",
+    range: "the one in Node, libsql 0.5 or better-sqlite3 12.10 to 13",
+    byOtherTests: "libsql 0.5.29, better-sqlite3 12.10.0 and 13.3.0, Node 26",
   },
 ];
