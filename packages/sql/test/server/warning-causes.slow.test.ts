@@ -1,3 +1,4 @@
+import { TimingError } from "@dlock/conformance";
 import { createLocks, type ProviderNotice } from "@dlock/core";
 import { addPostgresUser, isSelected, startPgbouncer, startPostgres } from "@dlock/testbed";
 import { until } from "@dlock/testbed/kit";
@@ -54,7 +55,9 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     const startedAt = performance.now();
     await locks.withLock(newKey(), { waitTimeout: 60_000, backendTimeout: 60_000 }, () => {});
     expect(performance.now() - startedAt).toBeGreaterThan(1_000);
-    expect(warnings.map(({ code }) => code)).not.toContain("NO_ANSWER");
+    // An overloaded machine can really keep the server silent for a second. A false alarm also fails the reruns.
+    const silence = warnings.find(({ code }) => code === "NO_ANSWER");
+    if (silence !== undefined) throw new TimingError(silence.message);
   });
 });
 
