@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { dlock, folder } from "./dlock.js";
 
 test.each(["memory:", "memory:named"])("dlock doctor finds nothing wrong with %s", async (url) => {
@@ -9,6 +9,12 @@ test.each(["memory:", "memory:named"])("dlock doctor finds nothing wrong with %s
   expect(stdout).toMatch(/^ok +rights/m);
   expect(stdout).not.toMatch(/^(?:warn|fail)/m);
   expect(status).toBe(0);
+});
+
+test("dlock doctor does not color a pipe, even with FORCE_COLOR", async () => {
+  vi.stubEnv("FORCE_COLOR", "1");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect((await dlock("memory:", "doctor")).stdout).toMatch(/^ok +rights/m);
 });
 
 /** Runs doctor on an adapter whose source can use `memoryProvider`. */

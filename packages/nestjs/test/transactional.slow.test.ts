@@ -58,7 +58,7 @@ function typeormTransactional(
   dataSource: DataSource,
   driver: "CLS_HOOKED" | "ASYNC_LOCAL_STORAGE",
   name: string,
-  typeorm = typeorm06,
+  typeorm: typeof typeorm05 | typeof typeorm06 = typeorm06,
 ): Declarative {
   typeorm.initializeTransactionalContext({ storageDriver: typeorm.StorageDriver[driver] });
   typeorm.addTransactionalDataSource({ dataSource, name });
@@ -81,7 +81,7 @@ const setups: readonly [string, (source: DataSource) => Declarative][] = [
   ],
   [
     "typeorm-transactional 0.5, on AsyncLocalStorage",
-    (source) => typeormTransactional(source, "ASYNC_LOCAL_STORAGE", "bank", typeorm05 as unknown as typeof typeorm06),
+    (source) => typeormTransactional(source, "ASYNC_LOCAL_STORAGE", "bank", typeorm05),
   ],
 ];
 

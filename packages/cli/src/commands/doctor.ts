@@ -26,7 +26,9 @@ export async function doctor({ url, config, prefix, json }: BackendOptions): Pro
     if (!json && backend !== undefined) await print(printable(backend));
     for (const { check, level, message } of all) {
       if (level === "fail") status = exitStatus.no;
-      const text = `${styleText(colors[level], level.padEnd(4))}  ${check.padEnd(13)} ${printable(message)}`;
+      // `styleText` alone would color a pipe if `FORCE_COLOR` is set, and scripts read these lines.
+      const label = process.stdout.isTTY ? styleText(colors[level], level.padEnd(4)) : level.padEnd(4);
+      const text = `${label}  ${check.padEnd(13)} ${printable(message)}`;
       await print(json ? toJson({ backend, check, level, message }) : text);
     }
   };
