@@ -1,5 +1,6 @@
+import { setImmediate } from "node:timers/promises";
 import { isSelected, openZooKeeper } from "@dlock/testbed";
-import { acquireClaim, deadlineIn, name, requestFor } from "@dlock/testbed/kit";
+import { acquireClaim, deadlineIn, name, requestFor, until } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { Session } from "../../src/client/session.js";
 import { zookeeperProvider } from "../../src/zookeeper-provider.js";
@@ -9,8 +10,8 @@ describe.runIf(isSelected("zookeeper"))("the listings of readers and permits", a
   afterAll(() => zookeeper.stop());
 
   /** Opens a provider that has used the key before. It comes from the source, so that a spy sees its requests. */
-  async function open() {
-    const provider = zookeeperProvider({ url: `${zookeeper.url}/${name()}` }, { emit() {}, sessionTimeout: 30_000 });
+  async function open(url = zookeeper.url) {
+    const provider = zookeeperProvider({ url: `${url}/${name()}` }, { emit() {}, sessionTimeout: 30_000 });
     onTestFinished(() => provider.close());
     const first = provider.claim(requestFor("k"));
     await acquireClaim(first);
@@ -21,6 +22,46 @@ describe.runIf(isSelected("zookeeper"))("the listings of readers and permits", a
       Array.from({ length: count }, () => provider.claim(requestFor("k", { id: name(), join: true, ...kind })));
     return { provider, listings, claims };
   }
+
+  /** Starts `count` readers whose listing gets no reply yet, and then ten more, each in a tick of its own. */
+  async function trickleBehind(count: number) {
+    const link = await zookeeper.link();
+    onTestFinished(() => link.close());
+    const { provider, claims, listings } = await open(link.url);
+    const creations = vi.spyOn(Session.prototype, "create");
+    onTestFinished(() => creations.mockRestore());
+    link.freeze();
+    const tokens = claims(count, { mode: "shared" }).map((claim) => claim.tryAcquire(deadlineIn()));
+    await until(() => listings.mock.calls.length === 1);
+    for (const claim of claims(10, { mode: "shared" })) {
+      tokens.push(claim.tryAcquire(deadlineIn()));
+      await setImmediate();
+    }
+    expect(creations).toHaveBeenCalledTimes(count + 10);
+    return { provider, link, listings, tokens: Promise.all(tokens) };
+  }
+
+  test("readers that arrive one by one behind a burst share the next one", async () => {
+    const { link, listings, tokens } = await trickleBehind(40);
+    link.heal();
+    expect(new Set(await tokens).difference(new Set([undefined])).size).toBe(50);
+    expect(listings).toHaveBeenCalledTimes(2);
+  });
+
+  test("readers behind a burst get one node each, also if the burst's listing fails", async () => {
+    const { provider, link, tokens } = await trickleBehind(40);
+    link.cut();
+    link.heal();
+    expect(await tokens).not.toContain(undefined);
+    expect((await provider.inspect("k")).holders).toHaveLength(50);
+  });
+
+  test("a few readers do not wait for each other's", async () => {
+    const { link, listings, tokens } = await trickleBehind(5);
+    expect(listings).toHaveBeenCalledTimes(11);
+    link.heal();
+    expect(await tokens).not.toContain(undefined);
+  });
 
   test.each([
     { kind: { mode: "shared" }, holders: 20 },
