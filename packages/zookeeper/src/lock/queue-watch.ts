@@ -1,5 +1,6 @@
 import type { WakeUp } from "@dlock/core/adapter";
-import { queueNodesIn, type QueueNode } from "./queue/queue-node.js";
+import type { QueueNode } from "./queue/queue-node.js";
+import type { QueueSnapshot } from "./queue/queue-snapshot.js";
 import { failedWith } from "../client/protocol/zookeeper-error.js";
 import type { Session } from "../client/session.js";
 
@@ -51,14 +52,17 @@ export class QueueWatch {
    * Like `set`, but for a semaphore claim. It also resolves with false if any node `before` the claim is gone.
    *
    * The first waiter watches all children. Every other waiter watches its predecessor, which rewrites its data when it
-   * gets a permit. If that write happened before the watch was set, an earlier node must be gone, and the listing
-   * detects that.
+   * gets a permit. If that write happened before the watch was set, an earlier node must be gone, and `readQueue`
+   * detects that, because its listing follows the watch.
    */
-  async setForPermit(session: Session, node: string | undefined, before: readonly QueueNode[]): Promise<boolean> {
-    const watched = this.set(session, node);
-    const listing = session.getChildren(this.#lockPath);
-    const [isSet, { children }] = await Promise.all([watched, listing]);
-    const present = new Set(queueNodesIn(children).map(({ name }) => name));
+  async setForPermit(
+    session: Session,
+    node: string | undefined,
+    before: readonly QueueNode[],
+    readQueue: () => Promise<QueueSnapshot>,
+  ): Promise<boolean> {
+    const [isSet, { nodes }] = await Promise.all([this.set(session, node), readQueue()]);
+    const present = new Set(nodes.map(({ name }) => name));
     return isSet && before.every(({ name }) => present.has(name));
   }
 

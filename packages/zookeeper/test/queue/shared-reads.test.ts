@@ -73,6 +73,19 @@ describe.runIf(isSelected("zookeeper"))("the listings of readers and permits", a
     expect(listings).toHaveBeenCalledTimes(1);
   });
 
+  test("a burst of permits that must wait also shares the one after its watches", async () => {
+    const { claims, listings } = await open();
+    const reads = vi.spyOn(Session.prototype, "getData");
+    onTestFinished(() => reads.mockRestore());
+    const tokens = await Promise.all(claims(20, { limit: 5 }).map((claim) => claim.tryAcquire(deadlineIn())));
+    expect(tokens.filter((token) => token !== undefined)).toHaveLength(5);
+    // The second listing is the first waiter's watch on all children.
+    expect(listings.mock.calls.map(([, watch]) => watch !== undefined)).toEqual([false, true, false]);
+    const watches = reads.mock.invocationCallOrder.filter((_, index) => reads.mock.calls[index]![0].includes("/_c_"));
+    expect(watches).toHaveLength(14);
+    expect(listings.mock.invocationCallOrder[2]).toBeGreaterThan(Math.max(...watches));
+  });
+
   test("a reader does not share a listing that was sent before its node was created", async () => {
     const { claims, listings } = await open();
     const [early, late] = claims(2, { mode: "shared" });
