@@ -11,7 +11,10 @@ describe.runIf(isSelected("zookeeper"))("the listings of readers and permits", a
 
   /** Opens a provider that has used the key before. It comes from the source, so that a spy sees its requests. */
   async function open(url = zookeeper.url) {
-    const provider = zookeeperProvider({ url: `${url}/${name()}` }, { emit() {}, sessionTimeout: 30_000 });
+    const chroot = `/${name()}`;
+    // An empty container could be removed at any time, and creating it again would take further listings.
+    await zookeeper.tree.create(`${chroot}/k`);
+    const provider = zookeeperProvider({ url: url + chroot }, { emit() {}, sessionTimeout: 30_000 });
     onTestFinished(() => provider.close());
     const first = provider.claim(requestFor("k"));
     await acquireClaim(first);
