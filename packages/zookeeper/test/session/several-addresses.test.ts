@@ -59,10 +59,12 @@ describe("a name with several addresses", () => {
         silent.close();
         for (const socket of sockets) socket.destroy();
       });
-      resolveTo("127.0.0.1", "127.0.0.2", "127.0.0.3");
-      const servers = [{ host: "zk.example", port: zookeeper.port }];
-      const sessions = await Promise.all(Array.from({ length: 8 }, () => open(0, { servers }, 8_000)));
-      expect(sessions.every(({ isConnected: connected }) => connected)).toBe(true);
+      resolveTo("127.0.0.2", "127.0.0.3", "127.0.0.1");
+      // With equal ranks, the shuffle keeps this order, so the working address comes last.
+      const random = vi.spyOn(Math, "random").mockReturnValue(0.5);
+      onTestFinished(() => random.mockRestore());
+      const session = await open(0, { servers: [{ host: "zk.example", port: zookeeper.port }] }, 8_000);
+      expect(session.isConnected).toBe(true);
       // The test proves nothing without this.
       expect(sockets.length).toBeGreaterThan(0);
     },
