@@ -48,7 +48,7 @@ async function onServer(name: ServerName): Promise<Application> {
 export function knexFor(name: ServerName, url: string, settings: Partial<Knex.Config> = {}): Knex {
   const connection = name === "postgres" ? url : url.replace("mariadb:", "mysql:");
   const knex = createKnex({ client: name === "postgres" ? "pg" : "mysql2", connection, log: silent, ...settings });
-  // knex stops listening to a connection before its socket is closed. mysql2 2.1 then throws if a link resets that socket.
+  // knex stops listening to a connection before its socket is closed. mysql2 2 then throws if a link resets that socket.
   knex.client.pool?.on("destroySuccess", (_: number, raw: { readonly stream?: Socket }) => raw.stream?.destroy());
   return disposed(knex);
 }

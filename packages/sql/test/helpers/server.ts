@@ -1,8 +1,8 @@
 import { type SqlOptions, sqlProvider, type VersionProvider } from "@dlock/sql";
 import { type Database, isSelected } from "@dlock/testbed";
-import createKnex from "knex";
 import type { Knex } from "knex";
 import { onTestFinished } from "vitest";
+import { knexFor } from "./application.js";
 import { type ServerName, sharedDatabase } from "./shared-database.js";
 
 export interface Server {
@@ -28,15 +28,7 @@ export function provide(url: string, options: SqlOptions & { readonly strategy?:
 
 /** Creates an application knex that is destroyed after the test. */
 export function application(url: string, settings: Partial<Knex.Config> = {}): Knex {
-  const client = url.startsWith("postgres") ? "pg" : "mysql2";
-  const knex = createKnex({
-    client,
-    connection: url.replace(/^mariadb:/, "mysql:"),
-    log: { warn: () => {} },
-    ...settings,
-  });
-  onTestFinished(() => knex.destroy());
-  return knex;
+  return knexFor(url.startsWith("postgres") ? "postgres" : "mysql", url, settings);
 }
 
 export const keyColumn = ({ postgres }: Server): string => (postgres ? "key" : "`key`");
