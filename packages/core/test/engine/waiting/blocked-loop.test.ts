@@ -1,4 +1,4 @@
-import { stat } from "node:fs/promises";
+import { MessageChannel } from "node:worker_threads";
 import { createLocks } from "@dlock/core";
 import { expect, test } from "vitest";
 import { faulty } from "../../support.js";
@@ -7,13 +7,19 @@ const block = (ms: number) => {
   for (const end = performance.now() + ms; performance.now() < end;);
 };
 
+// Node reads the message in the phase in which it reads sockets. No other thread takes part, so load cannot delay it.
+function throughEventLoop<Reply>(reply: Reply) {
+  const { port1, port2 } = new MessageChannel();
+  port2.postMessage(reply);
+  return new Promise<Reply>((resolve) => port1.once("message", resolve)).finally(() => port1.close());
+}
+
 test("callers whose reply arrived while the event loop was blocked get the lock", async () => {
-  const answered = (send: () => Promise<bigint | undefined>) => send().then((token) => stat(".").then(() => token));
-  const locks = await createLocks(faulty({ tryAcquire: answered }), { backendTimeout: 100 });
+  const locks = await createLocks(faulty({ tryAcquire: (send) => send().then(throughEventLoop) }));
   await locks.withLock("k", () => {});
   // After this phase of the event loop, timers come before answers.
   await new Promise(setImmediate);
-  const served = [1, 2].map(() => locks.withLock("k", () => "served"));
+  const served = [1, 2].map(() => locks.withLock("k", { backendTimeout: 100 }, () => "served"));
   for (let turns = 0; turns < 20; turns++) await Promise.resolve();
   block(300);
   expect(await Promise.all(served)).toEqual(["served", "served"]);
