@@ -107,7 +107,9 @@ export class ZooKeeperEnsemble {
       const roles = await Promise.all(nodes.map((node) => node.role()));
       const leader = nodes.find((_, n) => roles[n] === "leader");
       if (!leader || roles.filter((role) => role === "follower").length !== nodes.length - 1) return false;
-      return (await leader.counters())["synced_followers"] === nodes.length - 1;
+      // A busy machine can delay the reply, or the leader can step down. As with the roles, the next poll asks again.
+      const counters = await leader.counters().catch(() => undefined);
+      return counters?.["synced_followers"] === nodes.length - 1;
     };
     await until(isSettled, timeoutMs, () => `${this.url} did not reach one leader with synced followers`);
   }

@@ -1,7 +1,7 @@
 import { isSelected, startZooKeeperEnsemble } from "@dlock/testbed";
 import type { ZooKeeperEnsemble } from "@dlock/testbed";
 import { sleep } from "@dlock/testbed/kit";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 
 describe.runIf(isSelected("zookeeper"))("a ZooKeeper ensemble", () => {
   let ensemble: ZooKeeperEnsemble;
@@ -18,6 +18,13 @@ describe.runIf(isSelected("zookeeper"))("a ZooKeeper ensemble", () => {
     const [one, other] = await ensemble.followers();
     await one?.tree.create("/a");
     expect(await other?.tree.paths()).toEqual(["/a"]);
+  });
+
+  it("settles although the leader fails to report its counters once", async () => {
+    const counters = vi.spyOn(await ensemble.leader(), "counters").mockRejectedValueOnce(new Error("no reply"));
+    onTestFinished(() => counters.mockRestore());
+    await ensemble.settle();
+    expect(counters.mock.calls.length).toBeGreaterThan(1);
   });
 
   it("elects a new leader when the leader is killed, and the old one rejoins as a follower", async () => {
