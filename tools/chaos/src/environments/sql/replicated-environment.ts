@@ -16,7 +16,7 @@ export async function replicatedEnvironment(workers: number): Promise<Environmen
     entries: Array.from({ length: workers }, () => ({ url: pair.url })),
     clientLinks: [],
     directEntry: { url: pair.url },
-    // An administrator's open transaction can still commit on the former primary. See docs/known-limits.md.
+    // An administrator's open transaction can still commit on the former primary. See docs/maintenance.md.
     skipsTransactions: true,
     ttl: 2_000,
     timeScaleMs: 1_200,
