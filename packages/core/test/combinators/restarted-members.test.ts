@@ -69,6 +69,23 @@ describe.each(["with", "without"])("%s proposed tokens", (proposals) => {
     expect(await side.locks.tryAcquire("k")).toBeDefined();
   });
 
+  test("in a new quorum, a try with a majority outlasts a rival that blocks one member in all its seven rounds", async () => {
+    await using side = await open(young, young, young);
+    const [blocked] = side.members;
+    const create = blocked.claim.bind(blocked);
+    let rivalRounds = 7;
+    blocked.claim = (request) => {
+      const claim = create(request);
+      const tryAcquire = claim.tryAcquire.bind(claim);
+      return Object.assign(claim, {
+        tryAcquire: async (...args: Parameters<typeof tryAcquire>) =>
+          rivalRounds-- > 0 ? undefined : tryAcquire(...args),
+      });
+    };
+    expect(await side.locks.tryAcquire("k")).toBeDefined();
+    expect(rivalRounds).toBeLessThan(0);
+  });
+
   test("a restarted member costs nothing while all members reply", async () => {
     await using side = await open(old, old, young);
     expect(await timed(side.locks.tryAcquire("k"))).toBeLessThan(10);

@@ -72,10 +72,13 @@ export class Attempt {
       this.#round = new Round(this.#context);
       const awaited = awaitedMembers(retries, giveWay !== undefined);
       const outcome = await this.#round.vote(this.#deadline, awaited, areUsable ? initialClaims : undefined);
-      if (outcome !== "split" && outcome !== "undecided") return this.#hasEnded ? undefined : outcome;
+      if (typeof outcome !== "string") return this.#hasEnded ? undefined : outcome;
       if (outcome === "undecided" && (await giveWay?.(lastRoundAt))) break;
       const delayMs = initialBackoffMs * 2 ** retries * Math.random();
-      if (retries === (isBrief ? 1 : maxRetries) || monotonicNow() + delayMs >= lastRoundAt) break;
+      // Doubted members need a unanimous vote, so two claims can block each other in every round. Only one of them has
+      // the majority, and it goes on for one more round after the other has given up.
+      const retryLimit = isBrief ? 1 : maxRetries + (outcome === "doubted" ? 1 : 0);
+      if (retries >= retryLimit || monotonicNow() + delayMs >= lastRoundAt) break;
       this.#retryAt = monotonicNow() + delayMs;
       await delay(delayMs, { background: false });
     }
@@ -91,5 +94,5 @@ function awaitedMembers(retries: number, canGiveWay: boolean): Awaited {
   // The rival may be the waiter that has the turn.
   if (retries === 0 && canGiveWay) return "none";
   // A member that has failed may be back, and merely slow.
-  return retries === maxRetries ? "all" : "responsive";
+  return retries >= maxRetries ? "all" : "responsive";
 }
