@@ -1,7 +1,9 @@
 import type { Signal } from "@dlock/core";
 import { delay, monotonicNow } from "@dlock/core/adapter";
 import type { Greeting } from "../client/command-connections.js";
+import type { ServerConnection } from "../client/driver/driver.js";
 import { fieldOf } from "../client/driver/server-info.js";
+import type { LockKeys } from "../client/keys/lock-keys.js";
 import { claimError } from "./script-error.js";
 
 /** A holder tries to reconnect at least once a second, and then needs a few round trips. */
@@ -17,7 +19,18 @@ const maxUptimeSeconds = 60;
  * Holds back the attempts on a server that has replaced the one we knew and may have lost its locks, so that their
  * holders find out first. Only a process that was connected to the former server can tell.
  */
-export class RestartPause {
+export interface AttemptPause {
+  connected(greeting: Greeting): void;
+  /** `greeting` is that of the connection which has closed. */
+  disconnected(server: ServerConnection, greeting: Greeting): void;
+  /** True if an attempt with this ttl must not be sent yet. */
+  holdsBack(ttl: number, keys: LockKeys): boolean;
+  /** Resolves at the end of the pause, or when the signal aborts. Rejects at once if the pause outlasts `deadline`. */
+  wait(key: string, keys: LockKeys, deadline: number, signal?: Signal): Promise<void>;
+}
+
+/** The pause for one primary. */
+export class RestartPause implements AttemptPause {
   #runId: string | undefined;
   #disconnectedAt = 0;
   /** The latest pause, and how long we had no connection before it. */
@@ -38,15 +51,17 @@ export class RestartPause {
     this.#pause = { until, outageMs: now - this.#disconnectedAt };
   }
 
-  /** True if an attempt with this ttl must not be sent yet. */
-  holdsBack(ttl: number): boolean {
-    const pause = this.#pause;
-    // After a longer outage, every lease on the former server has expired.
-    return pause !== undefined && monotonicNow() < pause.until && pause.outageMs < Math.max(ttl, minHolderTtlMs);
+  /** True if a lease from before the latest disconnect may not have expired yet. */
+  mayHaveHolders(ttl: number): boolean {
+    return mayOutlast(monotonicNow() - this.#disconnectedAt, ttl);
   }
 
-  /** Resolves at the end of the pause, or when the signal aborts. Rejects at once if the pause outlasts `deadline`. */
-  async wait(key: string, deadline: number, signal?: Signal): Promise<void> {
+  holdsBack(ttl: number): boolean {
+    const pause = this.#pause;
+    return pause !== undefined && monotonicNow() < pause.until && mayOutlast(pause.outageMs, ttl);
+  }
+
+  async wait(key: string, _keys: LockKeys, deadline: number, signal?: Signal): Promise<void> {
     const until = this.#pause?.until ?? 0;
     if (until >= deadline) {
       const what =
@@ -55,6 +70,11 @@ export class RestartPause {
     }
     await delay(until - monotonicNow(), { background: false, signal });
   }
+}
+
+/** After a longer outage, every lease on the former server has expired. */
+function mayOutlast(outageMs: number, ttl: number): boolean {
+  return outageMs < Math.max(ttl, minHolderTtlMs);
 }
 
 /** True for a former replica, and for a server that has just started without a log of its writes. */

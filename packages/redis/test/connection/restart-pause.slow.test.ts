@@ -1,8 +1,9 @@
 import type { Locks } from "@dlock/core";
 import { prefix, quorum } from "@dlock/core/combinators";
-import type { StartedRedis } from "@dlock/testbed";
+import { startRedisCluster, type StartedRedis } from "@dlock/testbed";
 import { name, until } from "@dlock/testbed/kit";
-import { expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { hashSlotOf } from "../../src/client/keys/hash-slot.js";
 import { locksAt, start, timeSkipper, waitedFor } from "../own-server.js";
 import { opener } from "../side.js";
 
@@ -14,9 +15,9 @@ async function connectedTo(url: string): Promise<Locks> {
 }
 
 /** Reconnects, and resolves with true if an attempt that cannot outlast a pause is then held back. */
-async function pauses(locks: Locks, ttl = 30_000): Promise<boolean> {
-  await until(() => locks.inspect("key").then(Boolean, () => false));
-  return locks.tryAcquire(name(), { ttl, backendTimeout: 1_000 }).then(
+async function pauses(locks: Locks, ttl = 30_000, key = name()): Promise<boolean> {
+  await until(() => locks.inspect(key).then(Boolean, () => false));
+  return locks.tryAcquire(key, { ttl, backendTimeout: 1_000 }).then(
     () => false,
     (error: unknown) => {
       expect(error).toMatchObject({ code: "LOCK_BACKEND", message: expect.stringContaining("has just restarted") });
@@ -88,4 +89,80 @@ test("a member of a quorum does not pause, also behind a prefix", async () => {
   const locks = await locksAt(provider!, { connect: true });
   await restart(redis);
   expect(await pauses(locks)).toBe(false);
+});
+
+describe("in a cluster", () => {
+  async function startCluster(config = {}, { replicated = false } = {}) {
+    const settings = { appendonly: "no", save: "", "cluster-node-timeout": "1000", ...config };
+    const cluster = await startRedisCluster(3, settings, { replicated });
+    onTestFinished(() => cluster.stop());
+    return { cluster, first: cluster.nodes[0]! };
+  }
+
+  /** Returns a key that belongs to the node with this index. */
+  const keyOf = (place: number) =>
+    Array.from({ length: 200 }, name).find((key) => Math.floor((3 * hashSlotOf(`dlock:${key}`)) / 16_384) === place)!;
+
+  test.each(["ioredis", "node-redis"])("with %s, a restart pauses only the slots of that node", async (driver) => {
+    const { cluster, first } = await startCluster();
+    const locks = await connectedTo(`${cluster.url}?driver=${driver}`);
+    await restart(first);
+    // The node refuses all keys for two seconds, which must not count as the pause.
+    await cluster.settle();
+    expect([await pauses(locks, 30_000, keyOf(0)), await pauses(locks, 30_000, keyOf(1))]).toEqual([true, false]);
+    expect(await locks.tryAcquire(keyOf(0))).toBeDefined();
+  });
+
+  test("after a crash, the waiters get their locks only when the holders have been told", async () => {
+    const { cluster, first } = await startCluster();
+    const [holder, waiter] = [await connectedTo(cluster.url), await connectedTo(cluster.url)];
+    const held = await Promise.all(Array.from({ length: 20 }, () => holder.acquire(keyOf(0), { ttl: 600_000 })));
+    const options = { waitTimeout: 30_000, backendTimeout: 30_000 };
+    const wereTold = Promise.all(held.map(({ key, signal }) => waiter.withLock(key, options, () => signal.aborted)));
+    await until(async () => (await waitedFor(first)()) === held.length);
+    await restart(first);
+    expect(await wereTold).not.toContain(false);
+  });
+
+  test("a replica that replaces a dead primary pauses, but not after a planned failover", async () => {
+    const { cluster, first } = await startCluster({ appendonly: "yes" }, { replicated: true });
+    const locks = await connectedTo(cluster.url);
+    await cluster.failOver(cluster.nodes[1]!);
+    expect([await pauses(locks, 30_000, keyOf(1)), await pauses(locks, 30_000, keyOf(1))]).toEqual([false, false]);
+    await cluster.promote(first);
+    expect(await pauses(locks, 30_000, keyOf(0))).toBe(true);
+  });
+
+  test.each([
+    ["a reconnect to the same node", {}, disconnect],
+    ["a restart with appendonly", { appendonly: "yes" }, restart],
+    ["a restart that the user cannot see", { user: ["app", "on", ">secret", "~*", "&*", "+@all", "-info"] }, restart],
+  ])("%s does not pause", async (_, config, disturb) => {
+    const { cluster, first } = await startCluster(config);
+    const locks = await connectedTo("user" in config ? cluster.url.replace("//", "//app:secret@") : cluster.url);
+    await disturb(first);
+    await cluster.settle();
+    expect(await pauses(locks, 30_000, keyOf(0))).toBe(false);
+  });
+
+  test("30 seconds after the disconnect, only a call with a longer ttl pauses", async () => {
+    const { cluster, first } = await startCluster();
+    const skip = timeSkipper();
+    const locks = await connectedTo(cluster.url);
+    await restart(first);
+    await cluster.settle();
+    skip(31_000);
+    expect([await pauses(locks, 30_000, keyOf(0)), await pauses(locks, 600_000, keyOf(0))]).toEqual([false, true]);
+  });
+
+  test("a member of a quorum does not pause", async () => {
+    const { cluster, first } = await startCluster();
+    const { provider } = open(cluster.url);
+    const { url } = await start();
+    quorum([provider, open(`${url}/0`).provider, open(`${url}/1`).provider]);
+    const locks = await locksAt(provider, { connect: true });
+    await restart(first);
+    await cluster.settle();
+    expect(await pauses(locks, 30_000, keyOf(0))).toBe(false);
+  });
 });

@@ -19,7 +19,7 @@ interface Outage {
 
 /** The user of `ClusterNodes`. Its methods must not throw. */
 interface NodesOwner {
-  /** `info` is the node's INFO about its memory. */
+  /** `info` is the node's INFO about the server and its memory. */
   connected(node: ServerConnection, info: string): void;
   failed(error: unknown): void;
   /** True if the server's command connection works, in which case failures of other connections to it are ignored. */
@@ -96,8 +96,12 @@ export class ClusterNodes {
     await Promise.resolve();
     try {
       await node.connect();
-      const [, info] = await Promise.all([measureClock(node, this.#clocks.of(node.address)), readInfo(node, "memory")]);
-      this.#owner.connected(node, info);
+      const [, ...sections] = await Promise.all([
+        measureClock(node, this.#clocks.of(node.address)),
+        readInfo(node, "server"),
+        readInfo(node, "memory"),
+      ]);
+      this.#owner.connected(node, sections.join("\n"));
       return undefined;
     } catch (error) {
       this.#owner.failed(error);
