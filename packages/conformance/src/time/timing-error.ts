@@ -42,7 +42,7 @@ export function isTimingFailure(error: unknown): boolean {
     case "LOCK_TIMEOUT":
       return true;
     case "LOCK_BACKEND":
-      return /did not answer|no reply in time|no answer yet|too late|after its deadline|has a backlog/.test(
+      return /did not answer|no reply in time|no answer yet|too late|after its deadline|has a backlog|still be in flight/.test(
         String(message),
       );
     case "LOCK_LOST":

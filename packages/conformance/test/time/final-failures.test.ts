@@ -1,6 +1,7 @@
 import { type Harness, isTimingFailure, laws } from "@dlock/conformance";
-import { type LockProvider, LockTimeoutError } from "@dlock/core";
+import { createLocks, type LockProvider, LockTimeoutError } from "@dlock/core";
 import type { Claim, LeaseClaim } from "@dlock/core/adapter";
+import { quorum } from "@dlock/core/combinators";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { expect, test, vi } from "vitest";
 import { sleep } from "../../src/time/clock.js";
@@ -114,4 +115,21 @@ test("order/first-come starts over if a waiter lost its position during a pause"
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   await expect(attempt()).resolves.toBeUndefined();
   expect(write).toHaveBeenCalledWith(expect.stringContaining("starting over"));
+});
+
+test("an extension that a quorum cannot confirm, because an earlier request had no reply, allows a rerun", async () => {
+  const members = [0, 1, 2].map(async () => {
+    // The grant is so slow that a second attempt has to restart the lease, and its reply comes too late.
+    const delaysMs = [650, 5_000];
+    const harness = harnessWith((inner) => ({
+      tryAcquire: (deadline) => sleep(delaysMs.shift() ?? 0).then(() => inner.tryAcquire(deadline)),
+    }));
+    return (await harness.open()).provider;
+  });
+  const locks = await createLocks(quorum(await Promise.all(members)), { on: { warning() {} } });
+  const lock = await locks.acquire("key", { ttl: 1_200, autoRenew: false });
+  const error = await lock.extend(60_000).catch((reason: unknown) => reason);
+  await locks.close({ grace: 0 });
+  expect(String(error)).toContain("may still be in flight");
+  expect(isTimingFailure(error)).toBe(true);
 });
