@@ -6,7 +6,8 @@ import type { RoundContext } from "./round-context.js";
 import { type Awaited, Round } from "./round.js";
 
 /**
- * The maximum number of retries when competing claims split the vote. Retries use exponential backoff with full jitter.
+ * The maximum number of retries when competing claims split the vote. A doubted majority gets one more. Retries use
+ * exponential backoff with full jitter.
  */
 const maxRetries = 6;
 /** The upper bound of the delay before the first retry. */
@@ -75,8 +76,8 @@ export class Attempt {
       if (typeof outcome !== "string") return this.#hasEnded ? undefined : outcome;
       if (outcome === "undecided" && (await giveWay?.(lastRoundAt))) break;
       const delayMs = initialBackoffMs * 2 ** retries * Math.random();
-      // Doubted members need a unanimous vote, so two claims can block each other in every round. Only one of them has
-      // the majority, and it goes on for one more round after the other has given up.
+      // Doubted members need a unanimous vote, so claims can block each other in every round. A claim that had a
+      // majority in its last round gets one more, by which time its rivals have usually given up.
       const retryLimit = isBrief ? 1 : maxRetries + (outcome === "doubted" ? 1 : 0);
       if (retries >= retryLimit || monotonicNow() + delayMs >= lastRoundAt) break;
       this.#retryAt = monotonicNow() + delayMs;
