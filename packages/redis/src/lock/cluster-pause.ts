@@ -15,7 +15,7 @@ interface Shard {
 }
 
 /**
- * The pause for a cluster, which holds back only the slots of the primary that was replaced.
+ * The pause for a cluster, which holds back the slots that a replaced primary had in our slot map.
  *
  * A new connection cannot start it. The successor may have another address, and a restarted node refuses all keys for
  * its first two seconds, in which no holder can check its locks. So the first attempt after a disconnect asks which
@@ -31,31 +31,42 @@ export class ClusterPause implements AttemptPause {
 
   connected(): void {}
 
-  /** After a planned failover, we close the connection to a node that has no slots left, so nothing is held back. */
+  /** When we close the connection to a node that a planned failover has left without slots, nothing is held back. */
   disconnected({ address }: ServerConnection, greeting: Greeting): void {
     if (fieldOf(greeting.info, "run_id") === undefined) return;
-    const shard: Shard = { pause: new RestartPause(), isIdentified: false };
-    shard.pause.connected(greeting);
-    shard.pause.disconnected();
+    const pause = new RestartPause();
+    pause.connected(greeting);
+    const newShard: Shard = { pause, isIdentified: false };
+    const shards = new Set<Shard>();
     for (let slot = 0; slot < hashSlotCount; slot++) {
-      if (this.#connections.serverOf(slot) === address) this.#shardsBySlot.set(slot, shard);
+      if (this.#connections.serverOf(slot) !== address) continue;
+      const earlier = this.#shardsBySlot.get(slot);
+      // A second disconnect must not cancel the pause that the first one has started, or may still start.
+      const shard = earlier !== undefined && isPending(earlier) ? earlier : newShard;
+      this.#shardsBySlot.set(slot, shard);
+      shards.add(shard);
+    }
+    for (const shard of shards) {
+      shard.isIdentified = false;
+      shard.pause.disconnected();
     }
   }
 
   holdsBack(ttl: number, { slot }: LockKeys): boolean {
     const shard = this.#shardsBySlot.get(slot);
-    if (shard === undefined) return false;
-    return shard.isIdentified ? shard.pause.holdsBack(ttl) : shard.pause.mayHaveHolders(ttl);
+    return shard !== undefined && (!shard.isIdentified || shard.pause.holdsBack(ttl));
   }
 
   /** Also rejects with the driver's error, if no server has the slot yet. */
   async wait(key: string, keys: LockKeys, deadline: number, signal?: Signal): Promise<void> {
     const shard = this.#shardsBySlot.get(keys.slot);
-    if (shard?.isIdentified === false) {
-      const info = await this.#connections.run(describeServerScript, keys, undefined, deadline);
-      shard.pause.connected({ info, isFirst: false, followsFailoverEvent: false });
-      shard.isIdentified = true;
-    }
-    await shard?.pause.wait(key, keys, deadline, signal);
+    if (shard?.isIdentified !== false) return shard?.pause.wait(key, keys, deadline, signal);
+    const info = await this.#connections.run(describeServerScript, keys, undefined, deadline);
+    shard.pause.connected({ info, isFirst: false, followsFailoverEvent: false });
+    shard.isIdentified = true;
   }
+}
+
+function isPending({ pause, isIdentified }: Shard): boolean {
+  return isIdentified ? pause.holdsBack(0) : pause.isOutageRecent;
 }

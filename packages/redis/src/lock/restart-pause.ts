@@ -25,7 +25,10 @@ export interface AttemptPause {
   disconnected(server: ServerConnection, greeting: Greeting): void;
   /** True if an attempt with this ttl must not be sent yet. */
   holdsBack(ttl: number, keys: LockKeys): boolean;
-  /** Resolves at the end of the pause, or when the signal aborts. Rejects at once if the pause outlasts `deadline`. */
+  /**
+   * Resolves when `holdsBack` may have changed, or when the signal aborts. Rejects at once if the pause outlasts
+   * `deadline`.
+   */
   wait(key: string, keys: LockKeys, deadline: number, signal?: Signal): Promise<void>;
 }
 
@@ -51,14 +54,15 @@ export class RestartPause implements AttemptPause {
     this.#pause = { until, outageMs: now - this.#disconnectedAt };
   }
 
-  /** True if a lease from before the latest disconnect may not have expired yet. */
-  mayHaveHolders(ttl: number): boolean {
-    return mayOutlast(monotonicNow() - this.#disconnectedAt, ttl);
+  /** True if a lease with the default ttl may have lasted since the latest disconnect. */
+  get isOutageRecent(): boolean {
+    return monotonicNow() - this.#disconnectedAt < minHolderTtlMs;
   }
 
   holdsBack(ttl: number): boolean {
     const pause = this.#pause;
-    return pause !== undefined && monotonicNow() < pause.until && mayOutlast(pause.outageMs, ttl);
+    // After a longer outage, every lease on the former server has expired.
+    return pause !== undefined && monotonicNow() < pause.until && pause.outageMs < Math.max(ttl, minHolderTtlMs);
   }
 
   async wait(key: string, _keys: LockKeys, deadline: number, signal?: Signal): Promise<void> {
@@ -70,11 +74,6 @@ export class RestartPause implements AttemptPause {
     }
     await delay(until - monotonicNow(), { background: false, signal });
   }
-}
-
-/** After a longer outage, every lease on the former server has expired. */
-function mayOutlast(outageMs: number, ttl: number): boolean {
-  return outageMs < Math.max(ttl, minHolderTtlMs);
 }
 
 /** True for a former replica, and for a server that has just started without a log of its writes. */

@@ -1,5 +1,6 @@
 import type { Locks } from "@dlock/core";
 import { prefix, quorum } from "@dlock/core/combinators";
+import { createTicket, resumeTicket } from "@dlock/core/recipes";
 import { startRedisCluster, type StartedRedis } from "@dlock/testbed";
 import { name, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -153,6 +154,41 @@ describe("in a cluster", () => {
     await cluster.settle();
     skip(31_000);
     expect([await pauses(locks, 30_000, keyOf(0)), await pauses(locks, 600_000, keyOf(0))]).toEqual([false, true]);
+  });
+
+  test("after a long outage, the pause runs from the first call, even if that call is not held back", async () => {
+    const { cluster, first } = await startCluster();
+    const skip = timeSkipper();
+    const locks = await connectedTo(cluster.url);
+    await restart(first);
+    await cluster.settle();
+    skip(31_000);
+    expect(await pauses(locks, 30_000, keyOf(0))).toBe(false);
+    skip(3_000);
+    expect(await pauses(locks, 600_000, keyOf(0))).toBe(false);
+  });
+
+  test("another disconnect cancels neither a pause that is due nor one that has begun", async () => {
+    const { cluster, first } = await startCluster();
+    const locks = await connectedTo(cluster.url);
+    await restart(first);
+    await cluster.settle();
+    await until(() => locks.inspect(keyOf(0)).then(Boolean, () => false));
+    for (const moment of ["due", "begun"]) {
+      await disconnect(first);
+      expect(await pauses(locks, 30_000, keyOf(0)), moment).toBe(true);
+    }
+  });
+
+  test("a ticket is not resumed during the pause", async () => {
+    const { cluster, first } = await startCluster();
+    const locks = await locksAt(cluster.url, { ...quiet, backendTimeout: 1_000 });
+    const key = keyOf(0);
+    const ticket = await createTicket(await locks.acquire(key), { ttl: 60_000 });
+    await restart(first);
+    await cluster.settle();
+    await until(() => locks.inspect(key).then(Boolean, () => false));
+    await expect(resumeTicket(locks, ticket)).rejects.toThrow("has just restarted");
   });
 
   test("a member of a quorum does not pause", async () => {
