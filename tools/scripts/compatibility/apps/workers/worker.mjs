@@ -16,6 +16,8 @@ export default {
     const provider = providers[pathname](env);
     const locks = await createLocks(provider, { ttl, waitTimeout: 60_000 });
     try {
+      // workerd lacks `AsyncLocalStorage.enterWith`, which dlock calls at the start of a block.
+      await using _permit = await locks.acquire("visitors", { limit: 20 });
       return await locks.withLock("counter", async ({ signal }) => {
         const before = counts[pathname];
         // The second holder needs renewals after the request of the first one has ended.
