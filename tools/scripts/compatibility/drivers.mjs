@@ -48,9 +48,9 @@ const adapters = {
   },
   sql: {
     drivers: {
-      pg: "8.2.0",
+      pg: "8.14.0",
       mysql2: "2.1.0",
-      knex: "0.95.0",
+      knex: "3.1.0",
       // The first one that supports Node 26.
       "better-sqlite3": "12.10.0",
       "@prisma/client": "7.10.1",

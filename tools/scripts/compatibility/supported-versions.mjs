@@ -52,7 +52,7 @@ const failed = verdicts.filter((verdict) => verdict.startsWith("FAILED")).length
 console.log([...verdicts, `${verdicts.length - failed} passed, ${failed} failed`].join("\n"));
 process.exitCode = failed === 0 ? 0 : 1;
 
-async function testOn({ id, name, backend, requested, excludes }) {
+async function testOn({ id, name, backend, requested }) {
   const folder = mkdtempSync(join(tmpdir(), "dlock-version-"));
   try {
     // The servers run as other users.
@@ -60,12 +60,10 @@ async function testOn({ id, name, backend, requested, excludes }) {
     console.log(`dlock: installing ${id} …`);
     const { program, version } = await installers[name](requested, folder);
     const report = join(folder, "report.json");
-    const excluded = excludes?.[requested];
-    const tests = conformanceTestsOf(backend).filter((path) => !excluded?.files.test(path));
+    const tests = conformanceTestsOf(backend);
     // Versions differ in how they report a script that failed midway.
     if (backend === "redis") tests.push("packages/redis/test/lock/poison.slow.test.ts");
-    const pattern = values.title ?? (excluded && `^(?!.*(?:${excluded.titles.source}))`);
-    const title = pattern === undefined ? [] : ["-t", pattern];
+    const title = values.title === undefined ? [] : ["-t", values.title];
     const args = ["node_modules/vitest/vitest.mjs", "run", ...tests, ...title, "--outputFile.json", report];
     const { status } = await (backend === undefined
       ? run(program, args, { env: { PATH: [dirname(program), process.env.PATH].join(delimiter) } })

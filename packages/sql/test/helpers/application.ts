@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import type { Socket } from "node:net";
 import { dirname, join } from "node:path";
@@ -11,9 +10,7 @@ import { directory } from "./store.js";
 
 const require = createRequire(import.meta.url);
 const dialect = join(dirname(require.resolve("knex/package.json")), "lib/dialects/better-sqlite3/index.js");
-/** False on knex 0.95.0, which has no dialect for better-sqlite3. */
-export const knexHasSqlite: boolean = existsSync(dialect);
-const Base = knexHasSqlite ? (require(dialect) as typeof Knex.Client) : createKnex.Client;
+const Base = require(dialect) as typeof Knex.Client;
 
 /** The client of an application whose knex is on libsql. */
 export class Libsql extends Base {
@@ -33,7 +30,7 @@ export interface Application {
 /** Databases that run for all tests of the file. */
 export async function applications(): Promise<readonly Application[]> {
   const names = ["sqlite", "postgres", "mariadb", "mysql"] as const;
-  const wanted = names.filter((name) => (name === "sqlite" ? knexHasSqlite : isSelected(name)));
+  const wanted = names.filter((name) => name === "sqlite" || isSelected(name));
   return Promise.all(wanted.map((name) => (name === "sqlite" ? onFile() : onServer(name))));
 }
 

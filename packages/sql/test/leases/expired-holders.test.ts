@@ -4,7 +4,7 @@ import { createLocks, type LockProvider } from "@dlock/core";
 import type { LeaseClaim } from "@dlock/core/adapter";
 import { until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { knexHasSqlite, knexOnFile } from "../helpers/application.js";
+import { knexOnFile } from "../helpers/application.js";
 import { openProvider } from "../helpers/fresh-database.js";
 import { application, newTable, openServers } from "../helpers/server.js";
 import { directory, open } from "../helpers/store.js";
@@ -38,7 +38,7 @@ test.skipIf(process.platform === "win32")("a late release does not create a dele
   expect(readdirSync(folder)).toEqual([]);
 });
 
-describe.each(knexHasSqlite ? [...servers, file] : servers)("on $name", ({ name, connect, unitsPerMs }) => {
+describe.each([...servers, file])("on $name", ({ name, connect, unitsPerMs }) => {
   async function setUp() {
     const [knex, table] = [connect(), newTable()];
     const holders = `${table}_holders`;

@@ -38,12 +38,6 @@ test.runIf(postgres).each(["for-update", "advisory"] as const)(
   },
 );
 
-test("required channel binding is rejected, naming the version that supports it", async () => {
-  const opening = connectionTo("postgres://127.0.0.1/db?sslmode=require&channel_binding=require");
-  await expect(opening).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "channel_binding" });
-  await expect(opening).rejects.toThrow("pg 8.14 or later");
-});
-
 test("a connection starts with TLS if the URL requests it", async () => {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");

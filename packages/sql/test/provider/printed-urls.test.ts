@@ -15,7 +15,6 @@ import {
   startMariadb,
   startPostgres,
 } from "@dlock/testbed";
-import pg from "pg";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { newKey, newTable } from "../helpers/server.js";
 
@@ -25,9 +24,7 @@ const authority = await CertificateAuthority.create();
 const certificate = await authority.issue();
 writeFileSync(join(folder, "ca.pem"), authority.ca);
 const ca = `sslrootcert=${encodeURIComponent(join(folder, "ca.pem"))}`;
-/** False if the driver is older than 8.14 and lacks channel binding. `oldest-pg.test.ts` tests that error. */
-const canBind = "enableChannelBinding" in new pg.Client();
-const binding = `channel_binding=${canBind ? "require" : "prefer"}`;
+const binding = "channel_binding=require";
 
 async function works(where: string | { readonly url: string; readonly tls: object }): Promise<void> {
   const locks = await createLocks(where);
@@ -107,8 +104,7 @@ describe.runIf(isSelected("postgres"))("PostgreSQL, with URLs from hosting provi
       const [login, socket] = [`postgres://${username}:${password}@`, encodeURIComponent(folder)];
       await works(`${login}localhost:${port}${pathname}?sslaccept=strict&host=${socket}`);
       const inHost = `${login}${socket}:${port}${pathname}`;
-      // pg-connection-string 2.4, which knex 0.95 installs for pg, takes the port for a part of the folder.
-      if (new pg.Client(inHost).host === folder) await works(`${inHost}?sslaccept=strict`);
+      await works(`${inHost}?sslaccept=strict`);
     });
   });
 
@@ -145,7 +141,7 @@ describe.runIf(isSelected("postgres"))("PostgreSQL, with URLs from hosting provi
   });
 });
 
-test.runIf(canBind)("never sends a cleartext password when channel binding is required", async () => {
+test("never sends a cleartext password when channel binding is required", async () => {
   let received = "";
   const server = createServer({ ...certificate, ALPNProtocols: ["postgresql"] }, (socket) => {
     socket.on("error", () => {});

@@ -4,12 +4,12 @@ import { Duplex } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import type { Knex } from "knex";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { type ApplicationTransaction, knexExecutor } from "../../src/executors/knex.js";
 import type { KnexClient } from "../../src/families/contract/knex-client.js";
 import { mysqlDriver } from "../../src/families/mysql/driver/driver.js";
 import type { MysqlConfig, MysqlDriver, MysqlPool } from "../../src/families/mysql/driver/mysql2.js";
 import { connectionSettingNames } from "../../src/families/mysql/driver/mysql2.js";
 import type { PgClient, PgDriver, PgPoolParts, PgQuery } from "../../src/families/postgres/driver/pg.js";
-import { outermostOf } from "../../src/executors/knex-outermost.js";
 import { openServers } from "../helpers/server.js";
 
 const require = createRequire(import.meta.url);
@@ -104,9 +104,8 @@ describe.each(copiesOf<PgDriver & { readonly Pool: new (settings: object) => PgP
   ({ copy, driver }) => {
     const file = "families/postgres/driver/pg.ts";
 
-    test.skipIf(copy === "pg 8.2.0")("exposes its channel binding and TLS negotiation settings", () => {
-      const client = new driver.Client({ ssl: {}, enableChannelBinding: true, sslnegotiation: "direct" });
-      assertAssumption(file, "a client shows enableChannelBinding", client.enableChannelBinding === true);
+    test.skipIf(copy === "pg 8.14.0")("exposes its TLS negotiation setting", () => {
+      const client = new driver.Client({ ssl: {}, sslnegotiation: "direct" });
       assertAssumption(file, "a client shows sslNegotiation", client.sslNegotiation === "direct");
     });
 
@@ -153,7 +152,7 @@ describe.each(copiesOf<PgDriver & { readonly Pool: new (settings: object) => PgP
             connection.describe({ type: "P" });
             connection.execute({});
             connection.close({ type: "S", name: "one" });
-            connection.stream.write(Buffer.from("S\0\0\0\x04", "latin1"));
+            connection.sync();
             connection.stream.uncork();
           },
           handleRowDescription: ({ fields }) => received.push(fields.map(({ name }) => name)),
@@ -193,11 +192,12 @@ describe.each(copiesOf<(settings: Knex.Config) => Knex>("knex"))("$copy", ({ dri
   test.runIf(postgres)("exposes a savepoint's transaction and when it ends", async () => {
     const knex = createKnex({ client: "pg", connection: postgres!.database.url });
     onTestFinished(() => knex.destroy());
-    const [home, fact] = ["executors/knex-outermost.ts", "a savepoint leads to its transaction"];
+    const [home, fact] = ["executors/knex.ts", "a savepoint leads to its transaction"];
+    const outermostOf = (trx: Knex.Transaction) => knexExecutor(trx as ApplicationTransaction);
     let isOver = false;
     await knex.transaction(async (trx) => {
       const found = await trx.transaction((inner) => inner.transaction(async (innermost) => outermostOf(innermost)));
-      void found.ended.then(() => (isOver = true));
+      void found.ended?.then(() => (isOver = true));
       await trx.raw("SELECT 1");
       assertAssumption(home, fact, found.transaction === outermostOf(trx).transaction && !isOver);
     });

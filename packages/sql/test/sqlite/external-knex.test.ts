@@ -4,10 +4,8 @@ import { type KnexLike, sqlProvider, type VersionProvider } from "@dlock/sql";
 import createKnex from "knex";
 import type { Knex } from "knex";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { knexHasSqlite, Libsql } from "../helpers/application.js";
+import { Libsql } from "../helpers/application.js";
 import { claim, directory, tryAcquire } from "../helpers/store.js";
-
-const withDialect = test.runIf(knexHasSqlite);
 
 function application(settings: Partial<Knex.Config> = {}): { readonly knex: Knex; readonly filename: string } {
   const filename = join(directory(), "application.db");
@@ -23,7 +21,7 @@ function fromKnex(knex: KnexLike): VersionProvider {
   return provider;
 }
 
-withDialect("an application that fills its pool keeps its locks", async () => {
+test("an application that fills its pool keeps its locks", async () => {
   const { knex } = application({ pool: { min: 0, max: 1 }, acquireConnectionTimeout: 100 });
   const provider = fromKnex(knex);
   const transaction = await knex.transaction();
@@ -35,7 +33,7 @@ withDialect("an application that fills its pool keeps its locks", async () => {
   await transaction.rollback();
 });
 
-withDialect("a transaction is rejected as a knex instance, because its rollback would undo locks", async () => {
+test("a transaction is rejected as a knex instance, because its rollback would undo locks", async () => {
   const { knex } = application();
   const transaction = await knex.transaction();
   expect(() => fromKnex(transaction)).toThrow(LockConfigError);
@@ -53,7 +51,7 @@ test("a knex for another database is rejected, as is anything that is not a knex
   }
 });
 
-withDialect("an in-memory knex is rejected, because other processes could not see the locks", async () => {
+test("an in-memory knex is rejected, because other processes could not see the locks", async () => {
   const { knex } = application({ connection: { filename: ":memory:" } });
   await expect(fromKnex(knex).connect()).rejects.toMatchObject({
     code: "LOCK_CONFIG",
@@ -62,7 +60,7 @@ withDialect("an in-memory knex is rejected, because other processes could not se
   });
 });
 
-withDialect("only the connection that was opened here is closed", async () => {
+test("only the connection that was opened here is closed", async () => {
   const { knex } = application();
   const provider = fromKnex(knex);
   await tryAcquire(claim(provider, "key"));
@@ -70,7 +68,7 @@ withDialect("only the connection that was opened here is closed", async () => {
   expect(await knex.raw("SELECT count(*) AS rows FROM dlock_leases WHERE key = 'key'")).toEqual([{ rows: 1 }]);
 });
 
-withDialect("the application's naming, its integers and its async configuration do not reach the locks", async () => {
+test("the application's naming, its integers and its async configuration do not reach the locks", async () => {
   const file = join(directory(), "application.db");
   const { knex } = application({
     connection: async () => ({ filename: file, options: { safeIntegers: true } }),
@@ -89,36 +87,33 @@ withDialect("the application's naming, its integers and its async configuration 
   });
 });
 
-withDialect(
-  "a full disk causes a retryable LockBackendError and keeps the last state, and the application's connection hook runs",
-  async () => {
-    let pages = 1_000;
-    const { knex } = application({
-      pool: {
-        afterCreate: (connection: { exec(sql: string): void }, done: (error?: Error) => void) => {
-          connection.exec(`PRAGMA max_page_count = ${pages}`);
-          done();
-        },
+test("a full disk causes a retryable LockBackendError and keeps the last state, and the application's connection hook runs", async () => {
+  let pages = 1_000;
+  const { knex } = application({
+    pool: {
+      afterCreate: (connection: { exec(sql: string): void }, done: (error?: Error) => void) => {
+        connection.exec(`PRAGMA max_page_count = ${pages}`);
+        done();
       },
-    });
-    const first = fromKnex(knex);
-    const holder = claim(first, "key");
-    await tryAcquire(holder);
-    pages = 1;
-    const second = fromKnex(knex);
-    const filler = Array.from({ length: 200 }, (_, index) =>
-      tryAcquire(claim(second, `${index} ${"x".repeat(900)}`), 60_000),
-    );
-    const failures = (await Promise.allSettled(filler)).filter((outcome) => outcome.status === "rejected");
-    expect(failures.length).toBeGreaterThan(100);
-    for (const { reason } of failures) {
-      expect(reason).toMatchObject({ code: "LOCK_BACKEND", retryable: true, cause: { code: "SQLITE_FULL" } });
-    }
-    expect(await holder.renew(1_000)).toBe(true);
-    await holder.release();
-    expect(await tryAcquire(claim(second, "key"))).toBeTypeOf("bigint");
-  },
-);
+    },
+  });
+  const first = fromKnex(knex);
+  const holder = claim(first, "key");
+  await tryAcquire(holder);
+  pages = 1;
+  const second = fromKnex(knex);
+  const filler = Array.from({ length: 200 }, (_, index) =>
+    tryAcquire(claim(second, `${index} ${"x".repeat(900)}`), 60_000),
+  );
+  const failures = (await Promise.allSettled(filler)).filter((outcome) => outcome.status === "rejected");
+  expect(failures.length).toBeGreaterThan(100);
+  for (const { reason } of failures) {
+    expect(reason).toMatchObject({ code: "LOCK_BACKEND", retryable: true, cause: { code: "SQLITE_FULL" } });
+  }
+  expect(await holder.renew(1_000)).toBe(true);
+  await holder.release();
+  expect(await tryAcquire(claim(second, "key"))).toBeTypeOf("bigint");
+});
 
 test("knex prints nothing to the console", async () => {
   const consoleSpies = (["log", "warn", "error", "info", "debug"] as const).map((name) => vi.spyOn(console, name));

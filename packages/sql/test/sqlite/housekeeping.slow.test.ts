@@ -4,7 +4,7 @@ import { until } from "@dlock/testbed/kit";
 import type { Knex } from "knex";
 import { join } from "node:path";
 import { test } from "vitest";
-import { knexHasSqlite, knexOnFile } from "../helpers/application.js";
+import { knexOnFile } from "../helpers/application.js";
 import { openProvider } from "../helpers/fresh-database.js";
 import { directory, skipMinute } from "../helpers/store.js";
 
@@ -15,7 +15,7 @@ const ways: Record<string, (locks: Locks, key: string, knex: Knex) => Promise<un
   lockInTransaction: (locks, key, knex) => knex.transaction((trx) => lockInTransaction(trx, key, { locks })),
 };
 
-test.runIf(knexHasSqlite).each(Object.entries(ways))("no table keeps the keys of earlier days: %s", async (_, lock) => {
+test.each(Object.entries(ways))("no table keeps the keys of earlier days: %s", async (_, lock) => {
   const knex = knexOnFile(join(directory(), "application.db"));
   await using locks = await createLocks(openProvider(knex), { connect: true });
   for (let index = 0; index < 300; index++) await lock(locks, `monday:${index}`, knex);

@@ -2,7 +2,6 @@
  * The rows of the table in SUPPORT.md.
  *
  * - `runs`: the versions to test, from the oldest that a registry offers to the newest.
- * - `excludes`: by version, the files and titles of the tests that need a feature which dlock refuses on that version.
  * - `unavailable`: supported versions for which no registry offers a binary.
  * - `byOtherTests`: the tested versions of software that has no `runs`.
  */
@@ -10,13 +9,7 @@ export const supported = [
   { name: "Node", range: "26 and later", runs: ["26.0.0", "26"] },
   { name: "Redis", backend: "redis", range: "6.2 and later", runs: ["6.2.5", "newest"] },
   { name: "Valkey", backend: "redis", range: "all", runs: ["9.0.3", "newest"], unavailable: "before 9.0" },
-  {
-    name: "PostgreSQL",
-    backend: "postgres",
-    range: "9.6 and later; 14 and later for `for-update` and `advisory`",
-    runs: ["9.6.3", "14.1", "newest"],
-    excludes: { "9.6.3": { files: /connection-conformance/, titles: /strategy (?:for-update|advisory)/ } },
-  },
+  { name: "PostgreSQL", backend: "postgres", range: "14 and later", runs: ["14.1", "newest"] },
   {
     name: "pgbouncer",
     range: "all; 1.18 has [a defect](packages/sql/LAYOUT.md#rare-limits)",

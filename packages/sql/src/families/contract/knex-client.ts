@@ -1,7 +1,7 @@
 import { promisify } from "node:util";
 import { LockConfigError } from "@dlock/core";
 
-/** A knex instance. The type lists only the members that dlock uses, so it fits knex 0.95 and all later versions. */
+/** A knex instance. The type lists only the members that dlock uses, so it fits every supported version. */
 export interface KnexLike {
   /** knex's dialect object, from which dlock takes the driver and the connection settings. */
   readonly client: unknown;
@@ -11,7 +11,7 @@ export interface KnexLike {
 
 /**
  * The parts that dlock uses of the `client` of a knex instance or transaction. knex declares them in its types for
- * third-party dialects but does not document them. They were verified in 0.95.0 to 3.3.0, and
+ * third-party dialects but does not document them. They were verified in 3.1.0 to 3.3.0, and
  * `test/server/driver-internals.test.ts` fails if a version changes them.
  */
 export interface KnexClient {

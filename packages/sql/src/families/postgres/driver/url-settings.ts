@@ -41,7 +41,7 @@ export function postgresSettings({ url, tls, password }: ServerConfig): () => Pr
 
 /**
  * Inserts the password into the URL's userinfo. The driver prefers the URL's password, even an empty one, to a separate
- * `password` setting. Early versions also prefer it to a query parameter.
+ * `password` setting.
  */
 function withPassword(address: string, password: string): string {
   const login = /\/\/(?:([^:/]*)(?::[^/]*)?@)?/;
