@@ -33,7 +33,7 @@ interface ProviderLifecycle {
    * Adding the same listener again must have no effect. `Notices` from `@dlock/core/adapter` implements this.
    */
   readonly subscribeToNotices?: ((listener: (notice: ProviderNotice) => void) => () => void) | undefined;
-  /** Returns the `monotonicNow` of the server's last reply, so that a slow first lock causes no `NO_ANSWER` warning. */
+  /** Returns the `monotonicNow` of the server's last reply, so that `dlock doctor` can tell slow from silent. */
   readonly lastReplyAt?: (() => number | undefined) | undefined;
 }
 

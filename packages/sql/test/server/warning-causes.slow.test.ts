@@ -1,4 +1,3 @@
-import { TimingError } from "@dlock/conformance";
 import { createLocks, type ProviderNotice } from "@dlock/core";
 import { addPostgresUser, isSelected, startPgbouncer, startPostgres } from "@dlock/testbed";
 import { until } from "@dlock/testbed/kit";
@@ -41,23 +40,6 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     await held.release();
     await rebuild;
     expect(await blocked).toBe("granted");
-  });
-
-  test("a first lock that takes many slow round trips causes no warning", async () => {
-    const options = `?strategy=for-update&table=${newTable()}`;
-    // On a busy machine, creating the tables can keep the server silent for a second, which deserves the warning.
-    await (await open(database.url + options)).locks.withLock(newKey(), () => {});
-    const link = await database.link();
-    onTestFinished(() => link.close());
-    link.delay(150);
-    const { locks, warnings } = await open(link.url + options);
-
-    const startedAt = performance.now();
-    await locks.withLock(newKey(), { waitTimeout: 60_000, backendTimeout: 60_000 }, () => {});
-    expect(performance.now() - startedAt).toBeGreaterThan(1_000);
-    // An overloaded machine can really keep the server silent for a second. A false alarm also fails the reruns.
-    const silence = warnings.find(({ code }) => code === "NO_ANSWER");
-    if (silence !== undefined) throw new TimingError(silence.message);
   });
 });
 

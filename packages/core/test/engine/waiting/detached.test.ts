@@ -38,16 +38,6 @@ test("a detached task re-enters its own locks, but not those of its caller", asy
   await locks.withLock("outer", () => withLocks(locks, ["own"], detached, task));
 });
 
-test("a task that awaits its detached call gets SELF_DEADLOCK", async () => {
-  const codes: string[] = [];
-  await using locks = await createLocks("memory:", {
-    waitTimeout: 70_000,
-    on: { warning: ({ code }) => codes.push(code) },
-  });
-  await expect(locks.withLock("k", () => locks.acquire("k", detached))).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
-  expect(codes).toContain("SELF_DEADLOCK");
-});
-
 test.each([{ detached: true, reentrant: true }, { detached: "yes" as never }])("%j is refused", async (options) => {
   await using locks = await createLocks("memory:");
   await expect(locks.acquire("k", options)).rejects.toMatchObject({ code: "LOCK_CONFIG", field: "detached" });

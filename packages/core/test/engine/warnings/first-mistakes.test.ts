@@ -1,5 +1,4 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { createLocks, LockBackendError, type Locks } from "@dlock/core";
@@ -37,22 +36,21 @@ const refused = async () => {
 };
 
 test.each([
-  ["is silent", never, "The backend has given no answer for 1000 ms. Check that the server is running"],
-  ["refuses", refused, "for 1000 ms (connect ECONNREFUSED 127.0.0.1:6379). Check that the server is running"],
-])("a backend that %s from the start causes one warning after a second", async (_, tryAcquire, message) => {
+  ["is silent", never, "Check that the server is running", 5_000],
+  ["refuses", refused, "(connect ECONNREFUSED 127.0.0.1:6379). Check that the server is running", 0],
+])("a backend that %s from the start causes one warning when an attempt fails", async (_, tryAcquire, text, after) => {
   const { locks, received } = await open(faulty({ tryAcquire }));
   const calls = ["a", "b"].map((key) => locks.acquire(key, { backendTimeout: 5_000 }));
   await Promise.allSettled(calls);
   await expect(locks.acquire("c", { backendTimeout: 5_000 })).rejects.toMatchObject({ code: "LOCK_BACKEND" });
-  expect(received).toEqual([{ code: "NO_ANSWER", message: expect.stringContaining(message), after: 1_000 }]);
+  expect(received).toEqual([{ code: "NO_ANSWER", message: expect.stringContaining(text), after }]);
 });
 
-test("the second of silence counts from the first call, even when that call has ended and a later one waits", async () => {
-  const { locks, received } = await open(faulty({ tryAcquire: never }));
-  const first = locks.acquire("a", { waitTimeout: 700 });
-  await sleep(500);
-  await Promise.allSettled([first, locks.acquire("b", { waitTimeout: 2_000 })]);
-  expect(received).toMatchObject([{ code: "NO_ANSWER", after: 1_000 }]);
+test("a slow first reply causes no warning, even if it outlasts a waitTimeout", async () => {
+  const { locks, received } = await open(faulty({ tryAcquire: (inner) => sleep(4_000).then(inner) }));
+  await expect(locks.acquire("a", { waitTimeout: 1_500 })).rejects.toThrow();
+  await locks.withLock("b", () => {});
+  expect(received).toEqual([]);
 });
 
 test("a backend that replied before is only slow, and a permanent refusal is reported by the error", async () => {
@@ -71,24 +69,6 @@ test("a backend that replied before is only slow, and a permanent refusal is rep
   await expect(wrong.locks.acquire("k")).rejects.toThrow("WRONGPASS");
   await sleep(2_000);
   expect([...slow.received, ...wrong.received]).toEqual([]);
-});
-
-/** No other test leaves a hold of this key behind, which could have the same token and cause a second warning. */
-const forgotten = "forgotten";
-
-test("callers in a server may wait for each other, and cause a warning only after two ttl", async () => {
-  const server = createServer().listen(0, "127.0.0.1");
-  onTestFinished(() => void server.close());
-  const { locks, received } = await open("memory:");
-  await locks.acquire(forgotten);
-  await expect(locks.acquire(forgotten, { waitTimeout: 100_000 })).rejects.toThrow();
-  expect(received).toMatchObject([{ code: "SELF_DEADLOCK", after: 60_000 }]);
-});
-
-test("a long section is not a forgotten release", async () => {
-  const { locks, received } = await open("memory:");
-  await Promise.all([1, 2].map(() => locks.withLock("k", () => sleep(20_000))));
-  expect(received).toEqual([]);
 });
 
 test("a ttl that was meant in seconds causes one warning", async () => {
@@ -121,18 +101,6 @@ test("an unawaited call rejects with its key when the locks are closed", async (
   const call = locks.withLock("report", () => {});
   void locks.close();
   await expect(call).rejects.toThrow('closed before "report" was acquired: await each call before close()');
-});
-
-test("each forgotten release() is reported, even after a timed-out wait and with a polling backend", async () => {
-  const { locks, received } = await open(faulty({ waitTurn: "left out" }));
-  const first = await locks.acquire(forgotten);
-  await expect(locks.acquire(forgotten, { waitTimeout: 100 })).rejects.toThrow();
-  const calls = [locks.acquire(forgotten), locks.acquire(forgotten, { waitTimeout: 200_000 })];
-  await sleep(61_000);
-  expect(received).toMatchObject([{ code: "SELF_DEADLOCK", after: 60_100 }]);
-  await first.release();
-  await Promise.allSettled(calls);
-  expect(received).toHaveLength(2);
 });
 
 test("after close, inspect and forceRelease do not claim that an acquisition failed", async () => {

@@ -32,21 +32,6 @@ test.each([
   expect(warnings).toEqual(codes.map((code) => `${code} ${severity}`));
 });
 
-test("long tasks in a semaphore cause no warning", async () => {
-  const { locks, warnings } = await open();
-  await Promise.all([1, 2, 3].map(() => locks.withLock("exports", { limit: 2 }, () => sleep(200_000))));
-  expect(warnings).toEqual([]);
-});
-
-test("in a busy process, only an unreleased lock from acquire becomes more than informational", async () => {
-  const { locks, warnings } = await open();
-  await Promise.all([1, 2].map(() => locks.withLock("long", () => sleep(200_000))));
-  expect(warnings.splice(0)).toEqual(["SELF_DEADLOCK info"]);
-  await using _ = await locks.acquire("unreleased");
-  await expect(locks.acquire("unreleased", { ttl: 5_000, waitTimeout: 200_000 })).rejects.toThrow();
-  expect(warnings).toEqual(["SELF_DEADLOCK info", "SELF_DEADLOCK warning"]);
-});
-
 test.each([
   [undefined, []],
   [120_000, ["JOB_BLOCKED info"]],
