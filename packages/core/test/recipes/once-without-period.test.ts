@@ -16,6 +16,15 @@ test("a job without a period is refused by its types and by the call, and takes 
   expect(provider.claims).toEqual([]);
 });
 
+test("a task in place of the options is told what it lacks", async () => {
+  await using locks = await createLocks("memory:");
+  // @ts-expect-error The options are required.
+  await expect(once(locks, "job", vi.fn())).rejects.toMatchObject({
+    code: "LOCK_CONFIG",
+    message: expect.stringContaining("needs every, next or atLeast"),
+  });
+});
+
 test.each([-3_600_000, 0, 20])("a next that is %d ms away is refused, and takes no lock", async (ms) => {
   const provider = faulty({});
   await using locks = await createLocks(provider);
