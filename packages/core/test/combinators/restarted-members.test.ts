@@ -1,5 +1,6 @@
 import { createLocks } from "@dlock/core";
 import { quorum } from "@dlock/core/combinators";
+import { once } from "@dlock/core/recipes";
 import { describe, expect, test } from "vitest";
 import { sleep } from "../support.js";
 import { useVirtualTime } from "../virtual-time.js";
@@ -67,6 +68,22 @@ describe.each(["with", "without"])("%s proposed tokens", (proposals) => {
     await sleep(30_000);
     await expect(side.locks.acquire("k", { ttl: 120_000, waitTimeout: 3_000 })).rejects.toThrow("120 s");
     expect(await side.locks.tryAcquire("k")).toBeDefined();
+  });
+
+  const daily = { every: 86_400_000 };
+
+  test("a daily job doubts a restarted member only for the ttl of its run", async () => {
+    await using side = await open(100 * old, 100 * old, 40_000);
+    side.members[0].state = "down";
+    await expect(once(side.locks, "slow", { ...daily, ttl: 120_000 }, () => {})).rejects.toThrow("120 s");
+    expect(await once(side.locks, "k", daily, () => "ran")).toEqual({ result: "ran" });
+  });
+
+  test("a daily job does not run if a slow member knows the run that a restarted one has forgotten", async () => {
+    await using side = await open(100 * old, 100 * old, old);
+    await holdOn(side.members[0]);
+    side.members[0].delay = 300;
+    await expect(once(side.locks, "k", daily, () => "ran")).rejects.toThrow("the quorum refused its lock");
   });
 
   test("in a new quorum, a try with a majority outlasts a rival that blocks one member in all its seven rounds", async () => {
