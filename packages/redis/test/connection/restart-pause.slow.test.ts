@@ -40,13 +40,16 @@ test("after a crash, a waiter gets the lock only when its holder has been told",
   expect(await wasTold).toBe(true);
 });
 
-test("a restart without appendonly pauses a process that knew the server, but not a new one", async () => {
-  const redis = await start();
-  const locks = await connectedTo(redis.url);
-  await redis.server.restart({ keepData: false });
-  expect([await pauses(locks), await pauses(await connectedTo(redis.url))]).toEqual([true, false]);
-  expect(await locks.tryAcquire(name())).toBeDefined();
-});
+test.each(["no", "yes"])(
+  "with appendonly %s, an empty restart pauses only a process that knew the server",
+  async (appendonly) => {
+    const redis = await start({ appendonly });
+    const locks = await connectedTo(redis.url);
+    await redis.server.restart({ keepData: false });
+    expect([await pauses(locks), await pauses(await connectedTo(redis.url))]).toEqual([true, false]);
+    expect(await locks.tryAcquire(name())).toBeDefined();
+  },
+);
 
 test("a promoted replica pauses although it has appendonly", async () => {
   const [primary, replica] = [await start(), await start({ appendonly: "yes" })];
