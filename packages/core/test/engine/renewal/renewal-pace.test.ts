@@ -1,7 +1,8 @@
 import { createLocks } from "@dlock/core";
+import type { ReconnectListener } from "@dlock/core/adapter";
 import { expect, test } from "vitest";
 import type { LockHandle } from "../../../src/engine/holds/lock-handle.js";
-import { sleep, useVirtualTime } from "../../support.js";
+import { faulty, sleep, useVirtualTime } from "../../support.js";
 
 useVirtualTime();
 
@@ -22,4 +23,22 @@ test.each([
 
   await sleep(8_000);
   expect(renewedAfter).toEqual([seconds]);
+});
+
+test("after a reconnect, the holds are checked in slices, and the shortest lease waits for only one of them", async () => {
+  const listeners: ReconnectListener[] = [];
+  const reconnects = { subscribe: (listener: ReconnectListener) => (listeners.push(listener), () => {}) };
+  await using locks = await createLocks(faulty({ claim: (_, make) => Object.assign(make(), { reconnects }) }));
+  for (let count = 0; count < 1_499; count++) await locks.acquire(`seat:${count}`, { ttl: 600_000 });
+  await locks.acquire("short", { ttl: 30_000 });
+  const renewals: { key: string; at: number }[] = [];
+  locks.on("renewed", ({ key }) => renewals.push({ key, at: performance.now() }));
+
+  for (const listener of listeners) listener.onReconnect();
+  await sleep(100);
+  expect(renewals).toHaveLength(1_500);
+  // The first slice and the timer of the second can share a tick of the virtual clock.
+  const perTick = Map.groupBy(renewals, ({ at }) => at);
+  expect(Math.max(...perTick.values().map(({ length }) => length))).toBeLessThanOrEqual(600);
+  expect(renewals.findIndex(({ key }) => key === "short")).toBeLessThan(600);
 });
