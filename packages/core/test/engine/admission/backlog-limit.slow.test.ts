@@ -1,4 +1,5 @@
 import { execFile } from "node:child_process";
+import { totalmem } from "node:os";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
 
@@ -22,6 +23,8 @@ const program = `
   console.log(JSON.stringify({ refusal, other }));
   process.exit();`;
 
+const percentFor128Mb = (100 * 2 ** 27) / Math.min(totalmem(), process.constrainedMemory() || Infinity);
+
 async function run(flags: string, load: object) {
   const args = [...flags.split(" "), "--input-type=module", "-e", program, JSON.stringify(load)];
   return JSON.parse((await promisify(execFile)(process.execPath, args, { cwd: import.meta.dirname })).stdout);
@@ -37,7 +40,7 @@ test.each([
   { calls: 100_000, perTurn: 2_000, payloadKb: 0 },
   { calls: 100_000, perTurn: 100, payloadKb: 30 },
   { calls: 100_000, perTurn: 100, payloadKb: 100, flags: "--max-old-space-size=512" },
-  { calls: 100_000, perTurn: 2_000, payloadKb: 0, flags: "--max-heap-size=320 --max-semi-space-size=64" },
+  { calls: 100_000, perTurn: 2_000, payloadKb: 0, flags: `--max-old-space-size-percentage=${percentFor128Mb}` },
   { calls: 40_000, perTurn: 40_000, payloadKb: 0 },
 ])("calls are refused before the heap is full, but not those for another backend: %j", async (load) => {
   const refusal = { message: expect.stringMatching(/backlog of \d+ calls/), retryable: true, noEffect: true };
