@@ -1,3 +1,4 @@
+import type { Lock } from "@dlock/core";
 import { memoryProvider, memoryStore } from "@dlock/core/memory";
 import { currentLock, Locks, Once, runNow } from "@dlock/nestjs";
 import { Injectable, type ModuleMetadata, Scope } from "@nestjs/common";
@@ -392,6 +393,39 @@ describe("a shutdown", () => {
     expect(slow.signal?.aborted).toBe(true);
     slow.end.open();
     await expect(job).rejects.toMatchObject({ code: "LOCK_LOST" });
+  });
+
+  test.each(["@Once", "withLock", "no lock"])("with waitForCompletion, ends a job under %s", async (form) => {
+    const [began, steps] = [gate(), [] as string[]];
+    const work = async ({ signal }: Pick<Lock, "signal">) => {
+      began.open();
+      await new Promise((resolve) => signal.addEventListener("abort", resolve));
+    };
+    @Injectable()
+    class Importer {
+      constructor(readonly locks: Locks) {}
+
+      @Cron(inHours(5), { ...utc, name: "import", waitForCompletion: true })
+      async tick(): Promise<void> {
+        if (form === "@Once") await this.run();
+        else if (form === "withLock") await this.locks.withLock("import", work);
+        else await work({ signal: AbortSignal.timeout(200) });
+      }
+
+      @Once("import", { every: hour })
+      async run(): Promise<void> {
+        await work(currentLock());
+      }
+
+      async onApplicationShutdown(): Promise<void> {
+        steps.push(await this.locks.withLock("flush", () => "open").catch(({ code }) => code));
+      }
+    }
+    const app = await start({ ...scheduled, providers: [Importer] }, { backend: "memory:", grace: 20 });
+    void app.get(SchedulerRegistry).getCronJob("import").fireOnTick();
+    await began.opened;
+    await app.close();
+    expect(steps).toEqual([form === "no lock" ? "open" : "LOCK_CLOSED"]);
   });
 
   test("skips a tick without an error if the backend has not responded yet", async () => {

@@ -14,7 +14,7 @@ import {
   withLocks,
   withTicket,
 } from "@dlock/core/recipes";
-import { Locks, WithLock } from "@dlock/nestjs";
+import { Locks, Once, runNow as runMethodNow, WithLock } from "@dlock/nestjs";
 import { lockedTransaction, lockInTransaction, sqlProvider, typeormExecutor } from "@dlock/sql";
 import { type Database, isSelected, openPostgres } from "@dlock/testbed";
 import * as cls from "@nestjs-cls/transactional";
@@ -181,6 +181,24 @@ describe.runIf(isSelected("postgres"))("@Transactional()", () => {
       expect(task).not.toHaveBeenCalled();
       expect(await balance()).toBe(100);
       expect(await withTicket(locks, ticket, { retryTtl: 0 }, () => "valid")).toEqual({ result: "valid" });
+    });
+
+    test.each([{ warnInTransaction: false }, { detached: true }])("accepts its own advice %j", async (advice) => {
+      const { bank, locks } = await open();
+      const ticket = await createTicket(await locks.acquire("ticket"), { ttl: 60_000 });
+      class Reports {
+        @Once("report", { every: 60_000, ...advice })
+        async send(): Promise<string> {
+          return "ran";
+        }
+      }
+      const reports = (await start({ providers: [Reports] })).get(Reports);
+      const task = () => "ran";
+      await bank.transact(async () => {
+        expect(await runNow(locks, "job", advice, task)).toBe("ran");
+        expect(await withTicket(locks, ticket, { retryTtl: 0, ...advice }, task)).toEqual({ result: "ran" });
+        expect(await runMethodNow(reports, "send")).toBe("ran");
+      });
     });
 
     test("allows the other locks, and warns once for each key pattern that is released inside it", async () => {
