@@ -55,7 +55,9 @@ test("a checkpoint blocks all writers, and the WAL stays small", async () => {
     }
   });
   await fill(database, 12 * mebibyte);
+  // One checkpoint is due for every 4 MB.
   expect(refusals.length).toBeGreaterThan(1);
+  expect(refusals.length).toBeLessThan(5);
   for (const refusal of refusals) expect(refusal).toContain("locked");
   expect(statSync(`${file}-wal`).size).toBeLessThan(6 * mebibyte);
 });
