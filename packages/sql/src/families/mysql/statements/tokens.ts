@@ -1,12 +1,12 @@
 // An UPDATE cannot use `RETURNING` on MySQL and MariaDB, so a token is returned through LAST_INSERT_ID. A trigger on
-// the table clears that ID in the reply, and the token is then read back.
+// the table clears that ID in the reply, or an AUTO_INCREMENT column replaces it, and the token is then read back.
 import type { Bindings } from "../../contract/database.js";
 import { readerPrefix, type RunStatement, type ServerLeaseStatements } from "../../contract/statements/leases.js";
 import { canIncrement } from "../../tables/corrupt-row.js";
 import { textOf } from "../../tables/stored-key.js";
 import { throwAsUnknown } from "../../transport/error-code.js";
 import { ifWritable } from "../read-only.js";
-import { now, today } from "./clock.js";
+import { dayAgo, now, today } from "./clock.js";
 
 /** The number of affected rows after an upsert has changed a row. A new row counts 1, and so may an unchanged one. */
 export const changedRow = 2;
@@ -26,6 +26,13 @@ ${source} ON DUPLICATE KEY UPDATE
   day = IF(${condition}, ${today}, day),
   version = IF(${condition}, LAST_INSERT_ID(GREATEST(version + 1, ${now})), IF(LAST_INSERT_ID(0) = 0, version, NULL))`;
 
+/**
+ * Follows `issueToken`, and selects its token, if any. The token of a new row is the time, which tells it from the value
+ * of an AUTO_INCREMENT column.
+ */
+export const selectToken: string = `SELECT CAST(LAST_INSERT_ID() AS CHAR) AS token FROM DUAL
+WHERE LAST_INSERT_ID() <> 0 AND (ROW_COUNT() <> 1 OR LAST_INSERT_ID() BETWEEN ${dayAgo} AND ${now})`;
+
 /** Implements `TokenGuard`. It stays true after the assignment of `claim`, because a reader writes the same prefix. */
 const passesGuard = `${canIncrement("version")} AND (version <= CAST(:ceiling AS SIGNED)
   OR CAST(:reader AS SIGNED) = 1 AND LEFT(claim, ${readerPrefix.length}) = '${readerPrefix}')`;
@@ -38,9 +45,8 @@ export function tokenIssuer(table: string): ServerLeaseStatements["nextToken"] {
   return async (run, bindings, guard) => {
     if (guard && hasTrigger) {
       // A later request could not read the token back, because concurrent readers replace each other's.
-      const sql = `${guardedIncrement};\nSELECT CAST(LAST_INSERT_ID() AS CHAR) AS token`;
-      const [row] = (await run(sql, { ...bindings, ...guard })).rows;
-      return BigInt(textOf(row?.["token"])) || undefined;
+      const [row] = (await run(`${guardedIncrement};\n${selectToken}`, { ...bindings, ...guard })).rows;
+      return row && BigInt(textOf(row["token"]));
     }
     const { affected, insertId } = await run(guard ? guardedIncrement : incrementVersion, { ...bindings, ...guard });
     if (insertId !== 0n) return insertId;
