@@ -31,6 +31,7 @@ export const mysqlCodes: FailureCodes = {
   collided: [1213, 1020],
   lockTimeout: [1205],
   createTimeout: [],
-  missingTable,
+  // MySQL reports an unknown database if the table was dropped together with it.
+  missingTable: [...missingTable, 1049],
   foreignTable: [1054],
 };

@@ -9,8 +9,9 @@ export const postgresCodes: FailureCodes = {
   readOnly: ["25006"],
   // PostgreSQL signals this with the error's severity instead of its code.
   endsSession: [],
-  // A serialization failure, a deadlock, and the errors that result from creating a table concurrently.
-  collided: ["40001", "40P01", "23505", "42P07", "42710"],
+  // A serialization failure, a deadlock, and the errors that result from creating a table concurrently, or while
+  // its schema is being dropped.
+  collided: ["40001", "40P01", "23505", "42P07", "42710", "3F000"],
   lockTimeout: ["55P03"],
   createTimeout: ["55P03"],
   missingTable: ["42P01"],
