@@ -15,7 +15,13 @@ import {
   withTicket,
 } from "@dlock/core/recipes";
 import { Locks, Once, runNow as runMethodNow, WithLock } from "@dlock/nestjs";
-import { lockedTransaction, lockInTransaction, sqlProvider, typeormExecutor } from "@dlock/sql";
+import {
+  allowNestedTransactions,
+  lockedTransaction,
+  lockInTransaction,
+  sqlProvider,
+  typeormExecutor,
+} from "@dlock/sql";
 import { type Database, isSelected, openPostgres } from "@dlock/testbed";
 import * as cls from "@nestjs-cls/transactional";
 import { TransactionalAdapterTypeOrm } from "@nestjs-cls/transactional-adapter-typeorm";
@@ -208,7 +214,7 @@ describe.runIf(isSelected("postgres"))("@Transactional()", () => {
         for (const key of ["order:1", "order:2"]) await locks.withLock(key, { mode: "shared" }, () => {});
         await (await acquirePermits(locks, "permits", { limit: 3, permits: 2 })).release();
         await releaseTicket(locks, ticket);
-        await lockedTransaction(locks, source, ["inner", "other"], () => {});
+        await lockedTransaction(locks, source, ["inner", "other"], { warnInTransaction: false }, () => {});
         await locks.withLock("unrelated", { warnInTransaction: false }, () => {});
         expect(warned).toEqual(["order:1", "permits", "ticket"]);
         await locks.withLock("detached", { detached: true }, () => {});
@@ -267,6 +273,18 @@ describe.runIf(isSelected("postgres"))("@Transactional()", () => {
       expect(await balance()).toBe(50);
     });
 
+    test("refuses a lockedTransaction, whose task could join it, unless a test suite allows that", async () => {
+      const { bank, locks, source, balance, withdraw } = await open();
+      const call = (keys: string | string[]) =>
+        bank.transact(() => lockedTransaction(locks, source, keys as string, () => withdraw()));
+      const refusal = { code: "LOCK_CONFIG", field: "call", transactionOutcome: "rolled-back" };
+      await Promise.all(["account", ["a", "b"]].map((keys) => expect(call(keys)).rejects.toMatchObject(refusal)));
+      expect(await balance()).toBe(100);
+      onTestFinished(allowNestedTransactions());
+      await call("account");
+      expect(await balance()).toBe(90);
+    });
+
     test("joins a lockedTransaction only if that begins through the library", async () => {
       const { bank, locks, warned, source, manager, balance, withdraw } = await open();
       const wrapper = {
@@ -290,7 +308,7 @@ describe.runIf(isSelected("postgres"))("@Transactional()", () => {
       await fiveTimes(() =>
         bank.transact(async () => {
           await bank.withdrawSeparately();
-          await lockedTransaction(locks, source, "account", (own) => withdraw(own));
+          await lockedTransaction(locks, source, "account", { warnInTransaction: false }, (own) => withdraw(own));
         }),
       );
       expect([await balance(), warned]).toEqual([0, []]);

@@ -57,7 +57,7 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
     // These rows have no token, like rows that only transactions have locked.
     await knex(`${table}_rows`).insert([{ key: "idle" }, { key: "locked" }]);
     await knex.transaction(async (trx) => {
-      await lockInTransaction(trx, "locked", { strategy, table });
+      await lockInTransaction(trx, "locked", { locks });
       // A sweep comes after 512 releases.
       for (let n = 0; n < 512; n++) await (await locks.acquire("busy")).release();
       const rows = () => knex(`${table}_rows`).pluck("key");
@@ -205,12 +205,12 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
       // This makes the transaction arrive between two steps of the claim.
       link.delay(3);
       const locks = await locksOf(provide({}, link.url));
-      const knex = application(database.url);
+      const [knex, direct] = [application(database.url), provide()];
       for (let round = 0; round < 60; round++) {
         const key = newKey();
         await Promise.all([
           locks.withLock(key, () => {}),
-          sleep(round).then(() => knex.transaction((trx) => lockInTransaction(trx, key, { strategy }))),
+          sleep(round).then(() => knex.transaction((trx) => lockInTransaction(trx, key, { locks: direct }))),
         ]);
       }
     },

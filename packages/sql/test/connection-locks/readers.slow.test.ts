@@ -108,7 +108,7 @@ describe.each(variants)("strategy $strategy on $name", ({ database, postgres, st
     const take = (waitTimeout: number) =>
       knex.transaction(
         async (trx) => {
-          await lockInTransaction(trx, key, { strategy, table, waitTimeout });
+          await lockInTransaction(trx, key, { locks, waitTimeout });
           expect(await locks.tryAcquire(key, shared)).toBeUndefined();
         },
         { isolationLevel: "read committed" },

@@ -182,7 +182,7 @@ async function typeormLibrary(
   return library(parts, scoped, (manager) => typeormExecutor(manager, dialect));
 }
 
-/** Uses the executor that packages/sql/lock-in-transaction.md shows for this library. */
+/** Uses the executor that docs/transactions-in-detail.md shows for this library. */
 function sequelizeLibrary({ url }: Database, pool: SqlSource): Library {
   const sequelize = new Sequelize(url, { logging: false });
   afterAll(() => sequelize.close());

@@ -18,6 +18,9 @@ const orms = (await libraries()).flatMap(({ title, native }) => {
   return name === undefined ? [] : [{ title, native, name }];
 });
 
+/** It never connects, because each transaction is refused first. */
+const locks = sqlProvider({ url: "postgres://127.0.0.1/unused" });
+
 async function expectUpdatesToRefuse(db: unknown, advice: string | RegExp): Promise<void> {
   await expect(
     fencedUpdate(db as never, { ...place, fence: "fence" }, { key: "k", fencingToken: 1n }, { left: 1 }),
@@ -31,7 +34,7 @@ async function expectUpdatesToRefuse(db: unknown, advice: string | RegExp): Prom
 test.for(orms)("$title without its executor is refused with the executor's name", async ({ native, name }) => {
   await native.transaction(async (trx) => {
     await expectUpdatesToRefuse(trx, `Wrap it in ${name}Executor(`);
-    await expect(lockInTransaction(trx as never, "k")).rejects.toThrow(`Wrap it in ${name}Executor(`);
+    await expect(lockInTransaction(trx as never, "k", { locks })).rejects.toThrow(`Wrap it in ${name}Executor(`);
     expect(() => sqlProvider(trx as never)).toThrow(new RegExp(`${name}. Pass { url }`, "i"));
   });
 });
@@ -45,7 +48,7 @@ test.runIf(isSelected("postgres"))("the errors for postgres.js name it, and what
   expect(() => sqlProvider(sql as never)).toThrow("postgres.js. Pass { url }");
   expect(() => pgExecutor(sql as never)).toThrow("postgres.js. Use a client or a pool of pg");
   await expectUpdatesToRefuse(sql, "postgres.js. Use pgExecutor");
-  await expect(sql.begin((trx) => lockInTransaction(trx as never, "k"))).rejects.toThrow(
+  await expect(sql.begin((trx) => lockInTransaction(trx as never, "k", { locks }))).rejects.toThrow(
     "postgres.js. Use lockedTransaction",
   );
 });

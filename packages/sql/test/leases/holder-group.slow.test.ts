@@ -77,13 +77,13 @@ describe.each(await applications())("on $name", (place) => {
   });
 
   test("a lock in a transaction waits for readers, and keeps them out until it ends", async () => {
-    const { application, table, here, there } = await openTwoProviders(place);
+    const { application, here, there } = await openTwoProviders(place);
     const reader = claim(here, "key", 60_000, shared);
     await tryAcquire(reader);
     const trx = await application.transaction();
-    await expect(lockInTransaction(trx, "key", { table, waitTimeout: 0 })).rejects.toThrow(LockTimeoutError);
+    await expect(lockInTransaction(trx, "key", { locks: there, waitTimeout: 0 })).rejects.toThrow(LockTimeoutError);
     await reader.release();
-    await lockInTransaction(trx, "key", { table, waitTimeout: 5_000 });
+    await lockInTransaction(trx, "key", { locks: there, waitTimeout: 5_000 });
     const late = claim(there, "key", 60_000, { ...shared, join: false });
     if (name === "sqlite") {
       // The transaction has the file's only write lock, so the attempt cannot even be made.

@@ -11,7 +11,6 @@ interface Client {
   readonly locks: Locks;
   readonly knex: Knex;
   readonly table: string;
-  readonly strategy: Strategy;
 }
 
 const once = { waitTimeout: 0 };
@@ -25,8 +24,6 @@ const ways = {
   lockedTransaction: ({ locks, knex }, key) => lockedTransaction(locks, knex, key, once, () => {}),
   lockInTransaction: ({ locks, knex }, key) =>
     knex.transaction((trx) => lockInTransaction(trx, key, { ...once, locks })),
-  "lockInTransaction on knex alone": ({ knex, table, strategy }, key) =>
-    knex.transaction((trx) => lockInTransaction(trx, key, { ...once, table, strategy })),
 } satisfies Record<string, (client: Client, key: string) => Promise<unknown>>;
 type Way = keyof typeof ways;
 
@@ -52,7 +49,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
       await provider.createSchema();
       const locks = await createLocks(provider, { ttl: 600_000, connect: true });
       onTestFinished(() => locks.close());
-      return { locks, knex: application(database.url), table, strategy };
+      return { locks, knex: application(database.url), table };
     }
 
     async function hasNoKeys(table: string, prefix: string): Promise<boolean> {

@@ -2,6 +2,7 @@ import { LockBackendError } from "@dlock/core";
 import { lockInTransaction, type Strategy } from "@dlock/sql";
 import type { Knex } from "knex";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { openProvider } from "../helpers/fresh-database.js";
 import { application, newKey, newTable, openServers, type Server } from "../helpers/server.js";
 
 const strategies = (server: Server): readonly Strategy[] =>
@@ -31,7 +32,8 @@ async function cross(url: string, steps: readonly ((trx: Knex.Transaction) => Pr
 describe.each(variants)("on $name, $strategy", ({ database, strategy }) => {
   test("when transactions take two locks in opposite order, one fails with both keys and the other continues", async () => {
     const [one, other] = [newKey(), newKey()];
-    const lock = (key: string) => (trx: Knex.Transaction) => lockInTransaction(trx, key, { strategy });
+    const locks = openProvider(database.url, { strategy });
+    const lock = (key: string) => (trx: Knex.Transaction) => lockInTransaction(trx, key, { locks });
     const ends = await cross(database.url, [
       [lock(one), lock(other)],
       [lock(other), lock(one)],
@@ -48,7 +50,8 @@ describe.each(variants)("on $name, $strategy", ({ database, strategy }) => {
     onTestFinished(async () => void (await database.query(`DROP TABLE ${table}`)));
     await database.query(`INSERT INTO ${table} VALUES (1)`);
     const row = async (trx: Knex.Transaction) => trx(table).where({ id: 1 }).forUpdate();
-    const lock = (trx: Knex.Transaction) => lockInTransaction(trx, key, { strategy });
+    const locks = openProvider(database.url, { strategy });
+    const lock = (trx: Knex.Transaction) => lockInTransaction(trx, key, { locks });
     const ends = await cross(database.url, [
       [lock, row],
       [row, lock],

@@ -1,6 +1,6 @@
 import { createLocks } from "@dlock/core";
 import { observe, prefix, quorum, route } from "@dlock/core/combinators";
-import { lockInTransaction } from "@dlock/sql";
+import { lockInTransaction, type TransactionLockOptions } from "@dlock/sql";
 import { describe, expect, test } from "vitest";
 import { applications } from "../helpers/application.js";
 import { openProvider } from "../helpers/fresh-database.js";
@@ -17,13 +17,35 @@ describe.each(await applications())("lockInTransaction with a Locks on $name", (
     };
     await using root = await createLocks(route({ routes, default: openProvider(knex) }), { prefix: "shop:" });
     const locks = root.prefixed("account:");
-    const lock = (options: object) =>
+    const lock = (options: TransactionLockOptions) =>
       knex.transaction((trx) => lockInTransaction(trx, "7", { ...options, waitTimeout: 0 }));
     const holder = await locks.acquire("7");
     await expect(lock({ locks })).rejects.toMatchObject({ code: "LOCK_TIMEOUT", key: "eu:shop:account:7" });
-    await lock({ table });
+    await lock({ locks: openProvider(knex, { table }) });
     await holder.release();
     await lock({ locks });
+  });
+
+  test.each([
+    [undefined, "createLocks(sqlProvider(knex))"],
+    [{ waitTimeout: 0, table: "t", schema: "s" }, "createLocks(sqlProvider(knex, { table: 't', schema: 's' }))"],
+  ])("is required, and the error for %j shows how to create it", async (options, advice) => {
+    const knex = await application.knex();
+    const locking = knex.transaction((trx) => lockInTransaction(trx, "7", options as never));
+    await expect(locking).rejects.toMatchObject({ field: "locks", message: expect.stringContaining(advice) });
+  });
+
+  test("follows their default waitTimeout, unless the call has its own", async () => {
+    const knex = await application.knex();
+    await using root = await createLocks(openProvider(knex, { table: newTable() }), { waitTimeout: 0 });
+    const locks = root.prefixed("account:");
+    await using _holder = await locks.acquire("7");
+    const lock = (waitTimeout?: number) =>
+      knex.transaction((trx) =>
+        lockInTransaction(trx, "7", { locks, waitTimeout, signal: AbortSignal.timeout(9_000) }),
+      );
+    await expect(lock()).rejects.toMatchObject({ code: "LOCK_TIMEOUT", waitTimeout: 0 });
+    await expect(lock(200)).rejects.toMatchObject({ code: "LOCK_TIMEOUT", waitTimeout: 200 });
   });
 
   test.runIf(application.database)("excludes the callers of locks from a URL", async () => {

@@ -19,7 +19,7 @@ describe.each(await openServers("mariadb", "mysql"))("the snapshot of a transact
       onTestFinished(() => locks.close());
       const read = async (db: Knex) => Number((await db(table).first()).n);
       const change = async (db: Knex = knex) => db(table).increment("n", 1);
-      const take = (trx: Knex.Transaction, keys: string | string[], options?: TransactionLockOptions) =>
+      const take = (trx: Knex.Transaction, keys: string | string[], options?: Partial<TransactionLockOptions>) =>
         lockInTransaction(trx, keys, { locks, waitTimeout: 20_000, ...options });
       /** Another holder changes the row just before the transaction asks for the key. */
       const lock = (trx: Knex.Transaction, key: string) =>

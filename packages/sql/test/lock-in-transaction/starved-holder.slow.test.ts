@@ -41,7 +41,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
     const knex = application(database.url, { pool: { min: 0, max: size } });
     const { locks, key } = await setUp(sqlProvider(knex));
     const held = await locks.acquire(key, { owner: "api-1" });
-    const request = () => knex.transaction((trx) => lockInTransaction(trx, key));
+    const request = () => knex.transaction((trx) => lockInTransaction(trx, key, { locks }));
     await starve(
       request,
       async () => knex.raw("SELECT 1"),
@@ -83,7 +83,9 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
       while (now() < end) await locks.withLock(key, () => sleep(20));
     };
     const holding = [hold(), hold()];
-    const requests = Array.from({ length: size }, () => knex.transaction((trx) => lockInTransaction(trx, key)));
+    const requests = Array.from({ length: size }, () =>
+      knex.transaction((trx) => lockInTransaction(trx, key, { locks })),
+    );
     const ends = await Promise.allSettled([...requests, ...holding]);
     expect(ends.filter(({ status }) => status === "rejected")).toEqual([]);
   });

@@ -1,5 +1,13 @@
 import { LockConfigError, LockTimeoutError } from "@dlock/core";
-import { conditionalUpdate, fencedUpdate, lockInTransaction, optimisticUpdate, schema, sqlProvider } from "@dlock/sql";
+import {
+  conditionalUpdate,
+  fencedUpdate,
+  lockInTransaction,
+  optimisticUpdate,
+  schema,
+  type SqlOptions,
+  sqlProvider,
+} from "@dlock/sql";
 import { isSelected, startPgbouncer } from "@dlock/testbed";
 import { until } from "@dlock/testbed/kit";
 import type { Knex } from "knex";
@@ -41,7 +49,8 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
         `GRANT USAGE ON SCHEMA tenant TO ${role}`,
       );
       const knex = application(database.url);
-      return { role, database, locks: await locksOf(provider), knex, key: newKey() };
+      const own = (settings: SqlOptions = {}) => openProvider(knex, { strategy, ...settings });
+      return { role, database, locks: await locksOf(provider), own, knex, key: newKey() };
     };
 
     test.each([
@@ -61,11 +70,11 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
         ],
       ],
     ])("with %s, it takes the provider's lock", async (_, before) => {
-      const { role, locks, knex, key } = await setUp();
+      const { role, locks, own, knex, key } = await setUp();
       await knex.transaction(async (trx) => {
         for (const sql of before(role)) await trx.raw(sql);
-        await lockInTransaction(trx, key, { strategy, waitTimeout: 20_000 });
-        await lockInTransaction(trx, key, { strategy, schema: "public", waitTimeout: 20_000 });
+        await lockInTransaction(trx, key, { locks: own(), waitTimeout: 20_000 });
+        await lockInTransaction(trx, key, { locks: own({ schema: "public" }), waitTimeout: 20_000 });
         expect(await locks.tryAcquire(key)).toBeUndefined();
         await trx("public.work").insert({ at: 1 });
       });
@@ -73,7 +82,7 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
       await expect(
         knex.transaction(async (trx) => {
           for (const sql of before(role)) await trx.raw(sql);
-          await lockInTransaction(trx, key, { strategy, waitTimeout: 0 });
+          await lockInTransaction(trx, key, { locks: own(), waitTimeout: 0 });
         }),
       ).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
       await lock.release();
@@ -86,12 +95,13 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
       const tenant = await locksOf(
         openProvider(inside(server.database.url, database.name), { strategy, schema: "tenant" }),
       );
+      const locks = openProvider(knex, { strategy });
       await knex.transaction(async (trx) => {
-        await lockInTransaction(trx, key, { strategy, waitTimeout: 20_000 });
+        await lockInTransaction(trx, key, { locks, waitTimeout: 20_000 });
         expect(await tenant.tryAcquire(key)).toBeUndefined();
       });
       await using _holder = await tenant.acquire(key, { waitTimeout: 20_000 });
-      const refused = knex.transaction((trx) => lockInTransaction(trx, key, { strategy, waitTimeout: 0 }));
+      const refused = knex.transaction((trx) => lockInTransaction(trx, key, { locks, waitTimeout: 0 }));
       await expect(refused).rejects.toThrow(LockTimeoutError);
     });
 
@@ -99,10 +109,10 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
     test.runIf(strategy !== "advisory")(
       "that is read-only, the lock is rejected and the transaction stays usable",
       async () => {
-        const { locks, knex, key } = await setUp();
+        const { locks, own, knex, key } = await setUp();
         await knex.transaction(async (trx) => {
           await trx.raw("SET TRANSACTION READ ONLY");
-          const refused = lockInTransaction(trx, key, { strategy, waitTimeout: 2_000 });
+          const refused = lockInTransaction(trx, key, { locks: own(), waitTimeout: 2_000 });
           await expect(refused).rejects.toThrow(LockConfigError);
           await expect(refused).rejects.toThrow(/is read-only/);
           expect(await trx("public.work").select()).toEqual([]);
@@ -115,13 +125,13 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
     test.runIf(strategy !== "advisory")(
       "with a role that lacks permissions, the lock is rejected and the transaction stays usable",
       async () => {
-        const { role, locks, knex, key } = await setUp();
+        const { role, locks, own, knex, key } = await setUp();
         const attempts: readonly string[] = ["", `GRANT SELECT ON ALL TABLES IN SCHEMA public TO ${role}`];
         for (const grant of attempts) {
           if (grant !== "") await knex.raw(grant);
           await knex.transaction(async (trx) => {
             await trx.raw(`SET LOCAL ROLE ${role}`);
-            const refused = lockInTransaction(trx, key, { strategy, waitTimeout: 2_000 });
+            const refused = lockInTransaction(trx, key, { locks: own(), waitTimeout: 2_000 });
             await expect(refused).rejects.toThrow(LockConfigError);
             await expect(refused).rejects.toThrow(new RegExp(`role ${role}.*GRANT .*public\\.dlock_leases`));
             await trx("public.work").insert({ at: 1 });
@@ -131,9 +141,9 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
         expect(await knex("public.work").select()).toHaveLength(2);
         // A lock that the transaction already holds needs no further permissions.
         await knex.transaction(async (trx) => {
-          await lockInTransaction(trx, key, { strategy });
+          await lockInTransaction(trx, key, { locks: own() });
           await trx.raw(`SET LOCAL ROLE ${role}`);
-          await lockInTransaction(trx, key, { strategy }).catch((error: unknown) =>
+          await lockInTransaction(trx, key, { locks: own() }).catch((error: unknown) =>
             expect(error).toBeInstanceOf(LockConfigError),
           );
           await trx("public.work").insert({ at: 1 });
@@ -156,14 +166,17 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
       let refusal: unknown;
       await until(async () => {
         const since = performance.now();
-        refusal = await lockInTransaction(trx, key, { waitTimeout: 0 }).catch((error: unknown) => error);
+        refusal = await lockInTransaction(trx, key, { locks: openProvider(knex), waitTimeout: 0 }).catch(
+          (error: unknown) => error,
+        );
         return !(refusal instanceof LockTimeoutError && performance.now() - since >= 200);
       });
       expect(String(refusal)).toMatch(/^LockConfigError: .*\?schema= to public/);
-      await expect(lockInTransaction(trx, key, { waitTimeout: 0, schema: "public" })).rejects.toMatchObject({
+      await expect(
+        lockInTransaction(trx, key, { waitTimeout: 0, locks: openProvider(knex, { schema: "public" }) }),
+      ).rejects.toMatchObject({
         code: "LOCK_TIMEOUT",
       });
-      await expect(lockInTransaction(trx, key, { waitTimeout: 0, schema: "" })).rejects.toThrow(LockConfigError);
       await trx.raw("CREATE TABLE tenant.went_on (a integer)");
     });
     expect(await database.tables()).toEqual(["public"]);
@@ -183,11 +196,15 @@ describe.runIf(postgres)("in a transaction on postgres", () => {
       `GRANT ALL ON ALL TABLES IN SCHEMA public TO ${role}`,
     );
     const knex = application(as(role, database.url));
-    await expect(knex.transaction((trx) => lockInTransaction(trx, key, { waitTimeout: 0 }))).rejects.toMatchObject({
+    await expect(
+      knex.transaction((trx) => lockInTransaction(trx, key, { locks: openProvider(knex), waitTimeout: 0 })),
+    ).rejects.toMatchObject({
       code: "LOCK_TIMEOUT",
     });
     await lock.release();
-    await knex.transaction((trx: Knex.Transaction) => lockInTransaction(trx, key, { waitTimeout: 20_000 }));
+    await knex.transaction((trx: Knex.Transaction) =>
+      lockInTransaction(trx, key, { locks: openProvider(knex), waitTimeout: 20_000 }),
+    );
     expect(await database.tables()).toEqual(["public"]);
   });
 });
@@ -259,7 +276,7 @@ describe.each(servers.filter((server) => !server.postgres))("in a transaction on
       const inTenant = (waitTimeout: number, options: { readonly schema?: string } = {}) =>
         knex.transaction(async (trx) => {
           await trx.raw(`USE ${tenant.name}`);
-          await lockInTransaction(trx, key, { strategy, waitTimeout, ...options });
+          await lockInTransaction(trx, key, { locks: openProvider(knex, { strategy, ...options }), waitTimeout });
           expect(await locks.tryAcquire(key)).toBeUndefined();
         });
       await expect(inTenant(0)).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
@@ -285,8 +302,7 @@ test("in a transaction on SQLite, a temporary table with the same name is ignore
     await trx.raw("CREATE TEMP TABLE dlock_leases AS SELECT * FROM main.dlock_leases WHERE 0").catch(() => {});
   });
   await knex.transaction(async (trx) => {
-    await lockInTransaction(trx, key, { waitTimeout: 20_000 });
-    await expect(lockInTransaction(trx, key, { schema: "public" })).rejects.toThrow(/one schema/);
+    await lockInTransaction(trx, key, { locks: provider, waitTimeout: 20_000 });
     await trx.raw("CREATE TABLE went_on (a)");
   });
   const side = connect(filename);

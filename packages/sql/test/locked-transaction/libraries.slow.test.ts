@@ -49,6 +49,38 @@ describe.each(servers)("on $name", (server) => {
       expect(await balance()).toBe(80);
     });
 
+    test.runIf(server.postgres && !/knex|Lucid|Prisma|MikroORM$/.test(library.title)).each(["COMMIT", "ROLLBACK"])(
+      "rejects if the task has sent a %s",
+      async (end) => {
+        const [locks, { withdraw }] = [await memory(), await account(server)];
+        const call = library.locked(locks, {}, async (run) => {
+          for (const sql of [withdraw, end, withdraw]) await run(sql);
+        });
+        await expect(call).rejects.toMatchObject({ value: "ended by the task", transactionOutcome: "unknown" });
+      },
+    );
+
+    test.runIf(library.title === "pg")("rejects if the task has begun another transaction, which fails", async () => {
+      const call = library.locked(await memory(), {}, async (run) => {
+        for (const sql of ["COMMIT", "BEGIN"]) await run(sql);
+        await Promise.allSettled([run("SELECT 1 / 0")]);
+      });
+      await expect(call).rejects.toMatchObject({ value: "ended by the task", transactionOutcome: "unknown" });
+    });
+
+    test.runIf(library.title === "pg")("commits after a rollback to a savepoint, and sends no probe", async () => {
+      const [locks, { balance, withdraw }] = [await memory(), await account(server)];
+      const query = vi.spyOn(pg.Client.prototype, "query");
+      onTestFinished(() => query.mockRestore());
+      await library.locked(locks, {}, async (run) => {
+        await run("SAVEPOINT helper");
+        await Promise.allSettled([run("SELECT 1 / 0")]);
+        for (const sql of ["ROLLBACK TO helper", withdraw]) await run(sql);
+      });
+      expect(query.mock.calls.slice(-2).map(([sql]) => sql)).toEqual([withdraw, "COMMIT"]);
+      expect(await balance()).toBe(90);
+    });
+
     test("rolls back when the task fails", async () => {
       const [locks, { balance, withdraw }] = [await memory(), await account(server)];
       const mine = new Error("mine");

@@ -5,6 +5,7 @@ import { assertFasterThan, sleep } from "@dlock/testbed/kit";
 import type { Knex } from "knex";
 import Libsql from "libsql";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { openProvider } from "../helpers/fresh-database.js";
 import { applications, knexFor } from "../helpers/application.js";
 
 const all = await applications();
@@ -265,7 +266,8 @@ describe.each(all.filter(({ name }) => name === "mariadb" || name === "mysql"))(
     for (const strategy of ["version", "for-update"] as const) {
       const trx = await knex.transaction();
       await trx.schema.alterTable(table, (columns) => columns.integer(`of_${strategy.length}`));
-      await expect(lockInTransaction(trx, "key", { strategy })).rejects.toThrow("There is no open transaction");
+      const options = { locks: openProvider(knex, { strategy }) };
+      await expect(lockInTransaction(trx, "key", options)).rejects.toThrow("There is no open transaction");
       await trx.rollback();
     }
   });

@@ -16,9 +16,7 @@ test.runIf(isSelected("mariadb"))("only for-update is refused on a server that c
 
   const knex = createKnex({ client: "mysql2", connection: database.url });
   onTestFinished(() => knex.destroy());
-  for (const options of [{ locks }, { strategy: "for-update" }] as const) {
-    await expect(knex.transaction((trx) => lockInTransaction(trx, "k", options))).rejects.toMatchObject(refusal);
-  }
+  await expect(knex.transaction((trx) => lockInTransaction(trx, "k", { locks }))).rejects.toMatchObject(refusal);
   await using leases = await createLocks(database.url);
   expect(await leases.withLock("k", () => "held")).toBe("held");
 });

@@ -1,9 +1,10 @@
 import { createLocks } from "@dlock/core";
+import { lockInTransaction } from "@dlock/sql";
 import { isSelected, startPgbouncer } from "@dlock/testbed";
 import { paced, sleep } from "@dlock/testbed/kit";
 import pg from "pg";
 import { expect, onTestFinished, test } from "vitest";
-import { newKey } from "../helpers/server.js";
+import { application, newKey, newTable } from "../helpers/server.js";
 import { sharedDatabase } from "../helpers/shared-database.js";
 
 test.runIf(isSelected("postgres") && isSelected("pgbouncer"))(
@@ -53,5 +54,20 @@ test.runIf(isSelected("postgres") && isSelected("pgbouncer"))(
     onTestFinished(() => client.end());
     await client.query("BEGIN");
     await expect.poll(() => warnings.join()).toContain("give dlock a pool of its own");
+  },
+);
+
+test.runIf(isSelected("postgres") && isSelected("pgbouncer")).each(["version", "for-update", "advisory"] as const)(
+  "with %s, locks that have not connected serve the transaction that fills the pooler",
+  async (strategy) => {
+    const [database, table] = [await sharedDatabase("postgres"), newTable()];
+    await using others = await createLocks(`${database.url}?strategy=${strategy}&table=${table}`, { connect: true });
+    const pooler = await startPgbouncer(database, { default_pool_size: "1" });
+    onTestFinished(() => pooler.stop());
+    await using locks = await createLocks(`${pooler.url}?strategy=${strategy}&table=${table}`);
+    await application(pooler.url).transaction(async (trx) => {
+      await lockInTransaction(trx, ["a", "b"], { locks });
+      expect(await others.tryAcquire("b")).toBeUndefined();
+    });
   },
 );

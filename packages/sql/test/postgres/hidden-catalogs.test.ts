@@ -23,7 +23,7 @@ describe.each(await openServers("postgres"))("on $name", (server) => {
       expect((await other.inspect("key")).holders).toHaveLength(1);
     }
     await application(url).transaction(async (trx) => {
-      await lockInTransaction(trx, "key");
+      await lockInTransaction(trx, "key", { locks: await open() });
       expect(await other.tryAcquire("key")).toBeUndefined();
     });
   });

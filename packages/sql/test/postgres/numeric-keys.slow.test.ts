@@ -118,20 +118,19 @@ describe.each(await openServers("postgres"))("numeric keys on $name", ({ databas
     await lockedTransaction(await locksOf(provider), knex, key, async () => {
       expect(await plain.available(key)).toEqual([false, false]);
     });
-    for (const options of [{ locks: provider }, numeric]) {
-      await plain.call("pg_advisory_lock", key);
-      await knex.transaction(async (trx) => {
-        const attempt = lockInTransaction(trx, key, { ...options, waitTimeout: 0 });
-        await expect(attempt).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
-        await expect(lockInTransaction(trx, "042", options)).rejects.toMatchObject({ code: "LOCK_CONFIG" });
-        const waiting = lockInTransaction(trx, key, options);
-        await untilWaiting();
-        await plain.call("pg_advisory_unlock", key);
-        await waiting;
-        expect(await plain.available(key)).toEqual([false, false]);
-      });
-      expect(await plain.available(key)).toEqual([true, true]);
-    }
+    const options = { locks: provider };
+    await plain.call("pg_advisory_lock", key);
+    await knex.transaction(async (trx) => {
+      const attempt = lockInTransaction(trx, key, { ...options, waitTimeout: 0 });
+      await expect(attempt).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
+      await expect(lockInTransaction(trx, "042", options)).rejects.toMatchObject({ code: "LOCK_CONFIG" });
+      const waiting = lockInTransaction(trx, key, options);
+      await untilWaiting();
+      await plain.call("pg_advisory_unlock", key);
+      await waiting;
+      expect(await plain.available(key)).toEqual([false, false]);
+    });
+    expect(await plain.available(key)).toEqual([true, true]);
   });
 
   test("a holder notices that its session was terminated", async () => {

@@ -5,6 +5,7 @@ import { sql } from "drizzle-orm";
 import { drizzle } from "drizzle-orm/postgres-js";
 import postgres from "postgres";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { openProvider } from "../helpers/fresh-database.js";
 import { application, newKey } from "../helpers/server.js";
 
 async function restartAsStandby(database: Awaited<ReturnType<typeof startPostgres>>) {
@@ -45,18 +46,18 @@ describe.runIf(isSelected("postgres"))("during a failover", () => {
   ] as const)("a transaction gets no lock on a standby until it is promoted, with %o", async (options) => {
     const database = await startPostgres();
     onTestFinished(() => database.stop());
-    await using locks = await createLocks(`${database.url}?strategy=${options.strategy}`);
+    await using locks = await createLocks(openProvider(database.url, options));
     await locks.withLock("7", () => {});
     await restartAsStandby(database);
     const knex = application(database.url);
 
     await knex.transaction(async (trx) => {
       const refusal = { code: "LOCK_CONFIG", message: expect.stringContaining("on the primary") };
-      await expect(lockInTransaction(trx, "7", options)).rejects.toMatchObject(refusal);
+      await expect(lockInTransaction(trx, "7", { locks })).rejects.toMatchObject(refusal);
       expect(await trx("pg_locks").where({ locktype: "advisory" })).toEqual([]);
     });
     await database.query("SELECT pg_promote()");
-    await knex.transaction((trx) => lockInTransaction(trx, "7", options));
+    await knex.transaction((trx) => lockInTransaction(trx, "7", { locks }));
   });
 
   test("a transaction gets no advisory lock on a standby if its library renames columns", async () => {

@@ -69,7 +69,8 @@ describe.each(await openServers("postgres"))("on $name", (server) => {
       test("under a login without permissions", async () => {
         const { url, options, followAdvice, migrate } = await setUp("user", "Leases");
         await migrate();
-        await followAdvice(() => application(url).transaction((trx) => lockInTransaction(trx, "key", options)));
+        const locks = openProvider(url, options);
+        await followAdvice(() => application(url).transaction((trx) => lockInTransaction(trx, "key", { locks })));
       });
 
       // At a stricter level, `version` takes other statements, and `for-update` refuses the transaction.
@@ -84,7 +85,7 @@ describe.each(await openServers("postgres"))("on $name", (server) => {
             knex.transaction(
               async (trx) => {
                 await trx.raw(`SET LOCAL ROLE ${role}`);
-                await lockInTransaction(trx, "key", options);
+                await lockInTransaction(trx, "key", { locks: openProvider(knex, options) });
               },
               { isolationLevel },
             ),

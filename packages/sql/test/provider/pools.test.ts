@@ -92,7 +92,7 @@ test.each(servers)("on $name, locks work with the oldest knex and the oldest dri
       await held.release();
       if (source === knex && strategy === "version") {
         await knex.transaction(async (trx) => {
-          await lockInTransaction(trx, key);
+          await lockInTransaction(trx, key, { locks });
           expect(await locks.tryAcquire(key)).toBeUndefined();
         });
       }

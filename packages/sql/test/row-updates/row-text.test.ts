@@ -3,6 +3,7 @@ import { conditionalUpdate, fencedUpdate, lockInTransaction, optimisticUpdate, s
 import type { Knex } from "knex";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { applications } from "../helpers/application.js";
+import { openProvider } from "../helpers/fresh-database.js";
 import { directory } from "../helpers/store.js";
 
 const all = await applications();
@@ -93,7 +94,7 @@ describe.each(all)("on $name", (application) => {
     const knex = await application.knex();
     const table = await shop(knex);
     await knex.transaction(async (trx) => {
-      expect((await refusal(() => lockInTransaction(trx, bad))).field).toBe("key");
+      expect((await refusal(() => lockInTransaction(trx, bad, { locks: openProvider(knex) }))).field).toBe("key");
       await trx(table).where({ name: "a" }).update({ stock: 1 });
     });
     expect(await knex(table).where({ stock: 1 })).toHaveLength(1);

@@ -45,7 +45,9 @@ describe.each(servers)("on $name, a database", (server) => {
     }
     const knex = application(url);
     for (const strategy of ["version", "for-update"] as const) {
-      const transaction = knex.transaction((trx) => lockInTransaction(trx, "a", { strategy }));
+      const transaction = knex.transaction((trx) =>
+        lockInTransaction(trx, "a", { locks: openProvider(knex, { strategy }) }),
+      );
       expect(await refusal(transaction)).toMatchObject(expected);
     }
     const { rows } = (await knex.raw("SELECT 1 FROM pg_tables WHERE tablename LIKE 'dlock%'")) as {
@@ -75,10 +77,10 @@ test.runIf(servers.length > 0)("on postgres, a key is one lock whatever client_e
   for (const other of others) expect(await other.tryAcquire("café")).toBeUndefined();
   await held.release();
   // dlock does not change the application's session.
-  const inTransaction = knexes[1]!.transaction((trx) => lockInTransaction(trx, "café", { table }));
+  const inTransaction = knexes[1]!.transaction((trx) => lockInTransaction(trx, ["a", "café"], { locks: holder! }));
   expect(await refusal(inTransaction)).toMatchObject({ code: "LOCK_CONFIG", value: "client_encoding LATIN1" });
-  await knexes[1]!.transaction((trx) => lockInTransaction(trx, "coffee", { table }));
-  await knexes[0]!.transaction((trx) => lockInTransaction(trx, "café", { table }));
+  await knexes[1]!.transaction((trx) => lockInTransaction(trx, "coffee", { locks: holder! }));
+  await knexes[0]!.transaction((trx) => lockInTransaction(trx, "café", { locks: holder! }));
 });
 
 test.each(["UTF-16le", "UTF-16be"])("an SQLite file in %s is refused, and left as it is", async (encoding) => {

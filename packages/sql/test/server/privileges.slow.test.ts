@@ -133,7 +133,8 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
     const tables = await create({ table });
     const url = await roleWith(server, tables, all);
     await database.query(`DELETE FROM ${table}`);
-    await application(url).transaction((trx) => lockInTransaction(trx, "key", { table, waitTimeout: 3_000 }));
+    const locks = openProvider(url, { table });
+    await application(url).transaction((trx) => lockInTransaction(trx, "key", { locks, waitTimeout: 3_000 }));
   });
 
   test("a holder whose row is deleted learns of the loss, and later holders get larger tokens", async () => {
@@ -191,7 +192,7 @@ describe.each(await openServers("postgres"))("on $name", (server) => {
     const lockIt = () =>
       application(database.url).transaction(async (trx) => {
         await trx.raw(`SET LOCAL ROLE ${new URL(url).username}`);
-        await lockInTransaction(trx, "key", { table });
+        await lockInTransaction(trx, "key", { locks: provider });
       });
     for (const call of [() => locks.tryAcquire("key"), lockIt]) {
       await expect(call()).rejects.toMatchObject({

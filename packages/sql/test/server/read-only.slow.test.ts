@@ -167,8 +167,9 @@ describe.each(servers.filter(({ name }) => name === "postgres"))("a read-only fo
 describe.each(servers.filter(({ name }) => name !== "postgres"))("with read_only on $name", ({ database, url }) => {
   test.each(["version", "for-update"] as const)("a transaction gets no lock under %s", async (strategy) => {
     const [knex, key] = [application(url), newKey()];
-    const lock = () => knex.transaction((trx) => lockInTransaction(trx, key, { strategy, waitTimeout: 0 }));
-    await (await open(url, strategy)).withLock(key, () => {});
+    const locks = await open(url, strategy);
+    const lock = () => knex.transaction((trx) => lockInTransaction(trx, key, { locks, waitTimeout: 0 }));
+    await locks.withLock(key, () => {});
     await lock();
     onTestFinished(async () => void (await database.query("SET GLOBAL read_only = 0")));
     await database.query("SET GLOBAL read_only = 1");

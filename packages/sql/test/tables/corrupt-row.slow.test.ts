@@ -238,7 +238,7 @@ describe.each(places)("$name", (place) => {
       ["of nobody", ""],
       ["of somebody who died", "somebody"],
     ])("a maximum expiry, %s, keeps no waiter waiting forever and is left unchanged", async (_, holder) => {
-      const { provider, side, url, own } = await place.open();
+      const { provider, side, url } = await place.open();
       const first = claim(provider(), "k");
       await tryAcquire(first);
       const locks = await createLocks(provider());
@@ -257,7 +257,7 @@ describe.each(places)("$name", (place) => {
       }
       if (url !== undefined) {
         const error = await failureOf(
-          application(url).transaction((trx) => lockInTransaction(trx, "k", { table: own, waitTimeout: 3_000 })),
+          application(url).transaction((trx) => lockInTransaction(trx, "k", { locks: provider(), waitTimeout: 3_000 })),
         );
         expectDiagnosis(error, "k", "expires");
       }

@@ -60,7 +60,7 @@ describe.each(byPlace)("on $title", ({ name, strategy, isHere, ...place }) => {
     }
     if (strategy === "advisory" && name !== "postgres") return;
     await application.transaction(async (trx) => {
-      await lockInTransaction(trx, key, { strategy, table });
+      await lockInTransaction(trx, key, { locks: two });
       if (name !== "sqlite") expect(await one.tryAcquire(key)).toBeUndefined();
     });
     await (await one.acquire(key)).release();

@@ -260,10 +260,10 @@ describe.each(servers)("$name in a zone with summer time", ({ database }) => {
         await trx.raw(`SET time_zone = '+13:00'`);
         await trx.raw(`SET timestamp = ${time}`);
         if (time === "1") {
-          await expect(lockInTransaction(trx, key, { strategy, table, waitTimeout: 100 })).rejects.toThrow(/.../);
+          await expect(lockInTransaction(trx, key, { locks: provider, waitTimeout: 100 })).rejects.toThrow(/.../);
           await before.release();
         }
-        await lockInTransaction(trx, key, { strategy, table });
+        await lockInTransaction(trx, key, { locks: provider });
         const rival = claim(provider, key, 5_000);
         expect(await tryAcquire(rival)).toBeUndefined();
         await trx.commit();

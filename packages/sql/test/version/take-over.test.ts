@@ -3,7 +3,7 @@ import type { LeaseClaim } from "@dlock/core/adapter";
 import { lockedTransaction, lockInTransaction, type SqlOptions } from "@dlock/sql";
 import { deadlineIn, until } from "@dlock/testbed/kit";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { as, freshDatabase, newRole } from "../helpers/fresh-database.js";
+import { as, freshDatabase, newRole, openProvider } from "../helpers/fresh-database.js";
 import { startPooler } from "../helpers/pooler.js";
 import { countRoundTrips } from "../helpers/round-trips.js";
 import { application, keyColumn, newKey, newTable, openServers, provide } from "../helpers/server.js";
@@ -46,11 +46,11 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("a take-over on
   });
 
   test.runIf(postgres)("is refused on the key that a transaction has waited for, until that one ends", async () => {
-    const { table, key, provider, holder, heir } = await open();
+    const { key, provider, holder, heir } = await open();
     const [other, otherHeir] = [claim(provider, `${key}-other`), claim(provider, `${key}-other`)];
     await tryAcquire(other);
     await application(database.url).transaction(async (trx) => {
-      const locking = lockInTransaction(trx, key, { table, waitTimeout: 0 });
+      const locking = lockInTransaction(trx, key, { locks: provider, waitTimeout: 0 });
       await expect(locking).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
       expect(await takeOver(heir, holder)).toBeUndefined();
       expect(await takeOver(otherHeir, other)).toBeDefined();
@@ -62,11 +62,13 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("a take-over on
     const fresh = await freshDatabase(server);
     const url = as(await newRole(server), fresh.url);
     await fresh.query("GRANT CREATE ON SCHEMA public TO PUBLIC");
-    const { table, key, provider, holder, heir } = await open(url);
+    const { key, provider, holder, heir } = await open(url);
     for (const name of ["pg_try_advisory_xact_lock", "pg_try_advisory_xact_lock_shared"]) {
       await fresh.query(`REVOKE EXECUTE ON FUNCTION ${name}(integer, integer) FROM PUBLIC`);
     }
-    const locking = application(url).transaction((trx) => lockInTransaction(trx, key, { table, waitTimeout: 0 }));
+    const locking = application(url).transaction((trx) =>
+      lockInTransaction(trx, key, { locks: provider, waitTimeout: 0 }),
+    );
     await expect(locking).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
     expect(await takeOver(heir, holder)).toBeUndefined();
     expect(await takeOver(claim(provider, key), holder)).toBeDefined();
@@ -81,9 +83,12 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("a take-over on
     const turn = waiter.waitTurn?.(stop.signal);
     const countWaiters = async () => (await provider.inspect(key)).waiters.length;
     await until(async () => (await countWaiters()) === 1);
-    const locking = application(database.url).transaction((trx) => lockInTransaction(trx, key, { table }), {
-      isolationLevel: "repeatable read",
-    });
+    const locking = application(database.url).transaction(
+      (trx) => lockInTransaction(trx, key, { locks: openProvider(database.url, { table }) }),
+      {
+        isolationLevel: "repeatable read",
+      },
+    );
     try {
       await until(async () => (await countWaiters()) === 2);
     } finally {
@@ -142,7 +147,7 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("a take-over on
     await until(async () => (await others.inspect(key)).waiters.length > 0);
     for (let round = 0; round < 3; round++) {
       await others.withLock(key, { mode: "shared" }, task);
-      await knex.transaction((trx) => lockInTransaction(trx, key, { table }).then(task));
+      await knex.transaction((trx) => lockInTransaction(trx, key, { locks: others }).then(task));
     }
     isDone = true;
     await writing;

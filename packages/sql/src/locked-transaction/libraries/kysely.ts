@@ -12,6 +12,8 @@ interface Builder {
 
 interface Kysely extends KyselyLike {
   transaction(): Builder;
+  withoutPlugins(): Kysely;
+  selectFrom(table: string): { limit(rows: number): { compile(): { readonly sql: string } } };
   /** Only a transaction from `startTransaction` has these two. */
   readonly isCommitted?: boolean;
   readonly isRolledBack?: boolean;
@@ -31,7 +33,9 @@ export const kysely: Library = {
   asTransaction(trx) {
     if (!hasMethods<Kysely>(trx, "executeQuery", "withoutPlugins")) return undefined;
     const isOpen = (): boolean => !trx.isCommitted && !trx.isRolledBack;
-    return { statements: statementsIn(trx), isOpen: trx.isCommitted === undefined ? undefined : isOpen };
+    // A minifier renames the classes of the dialect, but only PostgreSQL has placeholders like this one.
+    const isPostgres = trx.isTransaction && trx.withoutPlugins().selectFrom("t").limit(1).compile().sql.endsWith("$1");
+    return { statements: statementsIn(trx), isPostgres, isOpen: trx.isCommitted === undefined ? undefined : isOpen };
   },
 };
 

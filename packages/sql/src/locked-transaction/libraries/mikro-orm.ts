@@ -33,6 +33,7 @@ export const mikroOrm: Library = {
     const isOwn = (args: unknown): boolean => Reflect.get(Object(args) as object, "transaction") === context;
     return {
       isSavepoint: "savepointName" in context || inner?.isSavepoint,
+      isPostgres: inner?.isPostgres,
       isOpen: inner?.isOpen,
       flush: () => em.flush(),
       watchCommit: () => watchEvents(em.getEventManager(), "dispatchEvent", isOwn),

@@ -18,4 +18,6 @@ export const postgresJs: Library = {
     // postgres.js strips the commas from the mode, which is fine because PostgreSQL does not need them.
     return { begin: (scope) => sql.begin(mode, scope) };
   },
+
+  asTransaction: (sql) => (hasMethods(sql, "savepoint", "unsafe") ? { isPostgres: true } : undefined),
 };

@@ -5,6 +5,7 @@ import { nestedDatabase } from "./savepoint.js";
 interface Sequelize {
   transaction(scope: Scope): Promise<void>;
   transaction(options: object, scope: Scope): Promise<void>;
+  getDialect?(): string;
   query(sql: string, options: object): PromiseLike<unknown>;
 }
 
@@ -26,6 +27,7 @@ export const sequelize: Library = {
     if (!isTransaction(trx)) return undefined;
     return {
       statements: { run: (sql) => trx.sequelize.query(sql, { transaction: trx }) },
+      isPostgres: trx.sequelize.getDialect?.() === "postgres",
       isSavepoint: Boolean(trx.parent),
       isOpen: () => !trx.finished,
       watchCommit: () => watchCommit(trx),

@@ -26,7 +26,8 @@ export const slonik: Library = {
     };
   },
 
-  asTransaction: (trx) => (isSlonik(trx) ? { statements: { run: (sql) => run(trx, sql) } } : undefined),
+  asTransaction: (trx) =>
+    isSlonik(trx) ? { isPostgres: true, statements: { run: (sql) => run(trx, sql) } } : undefined,
 };
 
 function isSlonik(value: object): value is Slonik {
