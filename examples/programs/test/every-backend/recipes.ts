@@ -139,7 +139,14 @@ async function limitsRate({ blocks: [code], instances }: Trial): Promise<void> {
 
 async function interruptsReply({ blocks: [program], instances }: Trial): Promise<void> {
   const { lines } = await runAcross(program, instances);
-  expect(lines).toEqual(["thinking about a long question", "interrupted", "thinking about a correction", "done"]);
+  expect(lines).toEqual([
+    "409",
+    "cleaned up after a long question",
+    "thinking about a long question: interrupted",
+    "cleaned up after a correction",
+    "thinking about a correction: done",
+    "cleaned up after a client that left",
+  ]);
 }
 
 async function savesInterruptedReply({ blocks: [code], instances }: Trial): Promise<void> {
