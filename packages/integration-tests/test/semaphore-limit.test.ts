@@ -1,49 +1,15 @@
 import { randomUUID } from "node:crypto";
-import { mkdtempSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createLocks } from "@dlock/core";
-import {
-  isSelected,
-  openMariadb,
-  openMongoDB,
-  openMysql,
-  openPostgres,
-  openRedis,
-  openZooKeeper,
-} from "@dlock/testbed";
-import { removeSqliteFolder } from "@dlock/testbed/kit";
 import { expect, onTestFinished, test } from "vitest";
+import { semaphoreBackends, urlOf } from "./semaphore-backends.js";
 
 const limit = 3;
 const instanceCount = 4;
 const rounds = 25;
 
-const servers = {
-  redis: openRedis,
-  zookeeper: openZooKeeper,
-  postgres: openPostgres,
-  mariadb: openMariadb,
-  mysql: openMysql,
-  mongodb: openMongoDB,
-};
-const selected = (Object.keys(servers) as (keyof typeof servers)[]).filter(isSelected);
-
-async function urlOf(backend: keyof typeof servers | "sqlite" | "memory"): Promise<string> {
-  if (backend === "memory") return `memory:${randomUUID()}`;
-  if (backend === "sqlite") {
-    const folder = mkdtempSync(join(tmpdir(), "dlock-limit-"));
-    onTestFinished(() => removeSqliteFolder(folder));
-    return `sqlite:${join(folder, "locks.db")}`;
-  }
-  const server = await servers[backend]();
-  onTestFinished(() => server.stop());
-  return backend === "zookeeper" ? `${server.url}/locks` : server.url;
-}
-
 // A busy machine never excuses a task too many, so this is not rerun.
-test.each([...selected, "sqlite", "memory"] as const)(
+test.each(semaphoreBackends)(
   "on %s, instances that ask for permits while the last one is released stay within the limit",
   { retry: 0 },
   async (backend) => {

@@ -1,4 +1,5 @@
-import { createLocks } from "@dlock/core";
+import { createLocks, LockConfigError } from "@dlock/core";
+import type { ClaimRequest } from "@dlock/core/adapter";
 import { memoryProvider } from "@dlock/core/memory";
 import { expect, test } from "vitest";
 import { useVirtualTime } from "../support.js";
@@ -7,9 +8,12 @@ useVirtualTime();
 
 test("a set that fails with LOCK_CONFIG releases its earlier keys", async () => {
   const provider = memoryProvider();
-  await using locks = await createLocks(provider);
+  const claim = (request: ClaimRequest) => {
+    if (request.key === "b") throw new LockConfigError("key", "b", "another key", "b");
+    return provider.claim(request);
+  };
+  await using locks = await createLocks({ ...provider, claim });
   await using other = await createLocks(provider);
-  await using _ = await other.acquire("b", { limit: 2 });
   const acquired: string[] = [];
   locks.on("acquired", ({ key }) => acquired.push(key));
   await expect(locks.acquireAll(["a", "b"])).rejects.toMatchObject({ code: "LOCK_CONFIG", key: "b" });

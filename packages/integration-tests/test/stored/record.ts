@@ -23,7 +23,19 @@ export const dumpFolder = new URL("dumps/", import.meta.url);
 export const counter = 2n ** 60n;
 
 const dayMs = 86_400_000;
-const keys = ["free", "lock", "reader", "permit", "ticket", "id", "job", "failed-job", "job-ticket", "awaited"];
+const keys = [
+  "free",
+  "lock",
+  "reader",
+  "permit",
+  "ticket",
+  "id",
+  "job",
+  "failed-job",
+  "job-ticket",
+  "awaited",
+  "limits",
+];
 
 /** Takes every kind of lock that the store offers, and saves what this build has stored for them. */
 export async function recordDump(target: string): Promise<void> {
@@ -49,6 +61,10 @@ export async function recordDump(target: string): Promise<void> {
   noted(await locks.acquire("lock", day));
   if (modes.includes("shared")) noted(await locks.acquire("reader", { ...day, mode: "shared" }));
   if (modes.includes("semaphore")) noted(await locks.acquire("permit", { ...day, limit: 2 }));
+  if (name === "mongodb") {
+    await locks.acquire("limits", { ...day, limit: 2 });
+    noted(await locks.acquire("limits", { ...day, limit: 3 }));
+  }
   if (hasTickets) {
     tickets["ticket"] = await createTicket(noted(await locks.acquire("ticket")), day);
     tokens["id"] = String((await acquireById(locks, "id", "cart", day)).fencingToken);

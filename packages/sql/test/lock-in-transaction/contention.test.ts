@@ -7,8 +7,7 @@ import { openProvider } from "../helpers/fresh-database.js";
 import { application, newTable, openServers } from "../helpers/server.js";
 
 describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ postgres, database }) => {
-  // On MariaDB and MySQL, a permit sees the transaction's lease, and rightly reports that the limits conflict.
-  const accesses = postgres ? [{ mode: "shared" } as const, { limit: 2 }] : [{ mode: "shared" } as const];
+  const accesses = [{ mode: "shared" } as const, { limit: 2 }];
 
   async function setUp(connections?: number) {
     const table = newTable();

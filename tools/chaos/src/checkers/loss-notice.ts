@@ -1,4 +1,4 @@
-import { byKey, conflict, endedAt, type Held } from "../history/hold.js";
+import { byKey, conflict, endedAt, type Held, largestLimit } from "../history/hold.js";
 import { confirmedAt, maxTtlOf, type ObservedRun, type Violation, wasCutOff } from "../history/observed-run.js";
 import { checkDeadline, forbidsOverlap } from "../history/promises.js";
 import { type Stall, stallsOf } from "../history/stalls.js";
@@ -35,7 +35,7 @@ function losersTo(next: Held, active: readonly Held[]): readonly Held[] {
   if (next.limit === 1) return active.filter((hold) => conflict(hold, next));
   return active
     .toSorted((a, b) => a.certainUntil - b.certainUntil)
-    .slice(0, Math.max(0, active.length - next.limit + 1));
+    .slice(0, Math.max(0, active.length - largestLimit([next, ...active]) + 1));
 }
 
 /**

@@ -192,6 +192,11 @@ export function conflict(a: Hold, b: Hold): boolean {
   return a.limit === 1 && (isExclusiveAt(a, b.grantedAt) || isExclusiveAt(b, a.grantedAt));
 }
 
+/** Returns how many of these permits may be held together. Their grants can reach the holders in any order. */
+export function largestLimit(holds: readonly Hold[]): number {
+  return Math.max(...holds.map(({ limit }) => limit));
+}
+
 function isExclusiveAt({ mode, downgradedAt = Number.POSITIVE_INFINITY }: Hold, at = 0): boolean {
   return mode === "exclusive" && at < downgradedAt;
 }

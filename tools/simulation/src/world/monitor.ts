@@ -4,7 +4,7 @@ import type { Server } from "../backends/server.js";
 import type { Machine } from "../time/scheduler.js";
 import type { Trace } from "../time/trace.js";
 
-/** The part of a `Lock` that the monitor reads. A leader's term has it too, except for `certainFor`. */
+/** The part of a `Lock` that the monitor reads. A leader's term has it too. */
 export type WatchedLock = Pick<Lock, "key" | "mode" | "fencingToken" | "signal" | "throwIfLost"> &
   Partial<Pick<Lock, "certainFor">>;
 
@@ -34,7 +34,7 @@ export type Fail = (check: string, message: string, key?: string) => void;
  * begins, when a server ends a hold, and when a paused client resumes.
  */
 export class Monitor {
-  /** The `limit` of each key that has had a section. */
+  /** The latest `limit` of each key that has had a section. */
   readonly limits: Map<string, number> = new Map();
   readonly #trace: Trace;
   readonly #fail: Fail;
@@ -179,7 +179,10 @@ export class Monitor {
     const others = [...this.#sections].filter(
       (other) => other.lock.key === lock.key && !other.isNested && this.#reliesOnLock(other),
     );
-    const fits = lock.mode === "shared" ? others.every((one) => one.lock.mode === "shared") : others.length < limit;
+    // A later grant with a larger limit may have reached its client first.
+    const limits = [limit, ...others.map((one) => one.limit)];
+    const room = limits.includes(1) ? 1 : Math.max(...limits);
+    const fits = lock.mode === "shared" ? others.every((one) => one.lock.mode === "shared") : others.length < room;
     if (!fits) this.#fail("exclusion", `${owner} enters beside ${others.map((one) => one.owner).join()}`, lock.key);
   }
 
