@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { createLocks } from "@dlock/core";
 import { describe, expect, test } from "vitest";
-import { dlock, folder, printLivePids, sqlite, start } from "./dlock.js";
+import { dlock, folder, printLivePids, program, sqlite, start } from "./dlock.js";
 import { shell } from "./shell.js";
 
 const sh = (script: string) => ["--", "sh", "-c", script];
@@ -27,6 +27,16 @@ describe.skipIf(process.platform === "win32")("dlock run", () => {
       const refusal = expect.stringMatching(/already begins with the prefix.*--prefix ""/);
       expect(await lockWith("shop:")).toMatchObject({ status: 125, stdout: "", stderr: refusal });
       expect(await lockWith("")).toMatchObject({ status: 0, stdout: "shop:k\n" });
+    },
+  );
+
+  test.each([[["run"]], [["run", "--limit", "2"]], [["once", "--every", "1h"]]])(
+    "a nested %j for the same key fails instead of waiting or skipping",
+    async (command) => {
+      const nested = [process.execPath, program, ...command, "k", "--json", "--", "echo", "ran"];
+      const { status, stdout, stderr } = await dlock(sqlite(), "run", "k", "--", ...nested);
+      expect({ status, stdout }).toEqual({ status: 125, stdout: "" });
+      expect(JSON.parse(stderr)).toMatchObject({ error: { code: "LOCK_REENTRY", key: "k" } });
     },
   );
 

@@ -1,5 +1,5 @@
 import type { ServerResponse } from "node:http";
-import { LockBackendError, LockClosedError, type LockError, LockTimeoutError } from "@dlock/core";
+import { LockBackendError, LockClosedError, LockDeadlockError, type LockError, LockTimeoutError } from "@dlock/core";
 import {
   type ArgumentsHost,
   Catch,
@@ -10,9 +10,9 @@ import {
 import { BaseExceptionFilter } from "@nestjs/core";
 
 /**
- * An exception filter for HTTP. It responds with 409 if a lock was still held after `waitTimeout`, and with 503 if the
- * backend failed or the application is shutting down. The response omits the error's message, which names keys and
- * hosts. A `LockLostError` remains a 500, because the method may have done its work.
+ * An exception filter for HTTP. It responds with 409 if a lock was still held after `waitTimeout` or the call was part
+ * of a deadlock, and with 503 if the backend failed or the application is shutting down. The response omits the error's
+ * message, which names keys and hosts. A `LockLostError` remains a 500, because the method may have done its work.
  *
  * Register it as below, or with `app.useGlobalFilters(new LockErrorFilter())`.
  *
@@ -28,14 +28,14 @@ import { BaseExceptionFilter } from "@nestjs/core";
  */
 export class LockErrorFilter extends BaseExceptionFilter {
   static {
-    Catch(LockTimeoutError, LockBackendError, LockClosedError)(this);
+    Catch(LockTimeoutError, LockDeadlockError, LockBackendError, LockClosedError)(this);
   }
 
   /** Nest calls this with the error of a request's handler. */
   override catch(error: LockError, host: ArgumentsHost): void {
     // A global filter also gets the errors of GraphQL resolvers, which have no HTTP response to write to.
     if (host.getType() !== "http") throw error;
-    const isBusy = error instanceof LockTimeoutError;
+    const isBusy = error instanceof LockTimeoutError || error instanceof LockDeadlockError;
     const exception = isBusy ? new ConflictException() : new ServiceUnavailableException();
     // Nest injects its HTTP adapter only into the filters that it creates itself.
     if (this.applicationRef ?? this.httpAdapterHost) super.catch(exception, host);

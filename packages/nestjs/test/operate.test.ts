@@ -1,5 +1,5 @@
 import type { AddressInfo } from "node:net";
-import { LockBackendError, LockLostError } from "@dlock/core";
+import { LockBackendError, LockDeadlockError, LockLostError } from "@dlock/core";
 import { DlockModule, LockErrorFilter, Locks, WithLock } from "@dlock/nestjs";
 import { Controller, Get, Injectable, NotFoundException } from "@nestjs/common";
 import { APP_FILTER } from "@nestjs/core";
@@ -7,12 +7,17 @@ import { Test } from "@nestjs/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { gate, start } from "./support.js";
 
-test("LockErrorFilter responds with 409 for a busy lock and 503 for a failing backend", async () => {
+test("LockErrorFilter responds with 409 for a busy lock or a deadlock, and 503 for a failing backend", async () => {
   @Controller()
   class Shop {
     @Get("busy")
     @WithLock("stock", { waitTimeout: 0 })
     async busy() {}
+
+    @Get("deadlock")
+    deadlock() {
+      throw new LockDeadlockError(["stock", "cart"]);
+    }
 
     @Get("down")
     down() {
@@ -36,6 +41,7 @@ test("LockErrorFilter responds with 409 for a busy lock and 503 for a failing ba
   const get = (path: string) =>
     fetch(`http://127.0.0.1:${(app.getHttpServer().address() as AddressInfo).port}/${path}`);
   expect(await (await get("busy")).json()).toEqual({ statusCode: 409, message: "Conflict" });
+  expect(await (await get("deadlock")).json()).toEqual({ statusCode: 409, message: "Conflict" });
   expect(await (await get("down")).json()).toEqual({ statusCode: 503, message: "Service Unavailable" });
   expect((await get("lost")).status).toBe(500);
 });

@@ -33,6 +33,7 @@ import { onlyOnce } from "../suites/recipes/once.js";
 import { stripedLocks } from "../suites/recipes/striped.js";
 import { tickets } from "../suites/recipes/tickets.js";
 import { wanted } from "../suites/recipes/wanted.js";
+import { deadlocks } from "../suites/waiting/deadlocks.js";
 import { manyKeys } from "../suites/waiting/many-keys.js";
 import { order } from "../suites/waiting/order.js";
 import { reentry } from "../suites/waiting/reentry.js";
@@ -41,6 +42,8 @@ import { waiting } from "../suites/waiting/waiting.js";
 import { wakeUps } from "../suites/waiting/wake-ups.js";
 
 const testsByArea: readonly ConformanceTest[] = [
+  // This one is long and idle, so a concurrent runner should start it first.
+  ...deadlocks,
   ...guarantees,
   ...exclusion,
   ...leases,

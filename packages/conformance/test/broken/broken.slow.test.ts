@@ -20,6 +20,7 @@ import { ticketDefects } from "./server/ticket-defects.js";
 import { sessionDefects } from "./sessions/session-defects.js";
 import { findUnexpectedResults } from "./unexpected-results.js";
 import { useVirtualTimeWithoutStalls } from "../model/virtual-time.js";
+import { deadlockDefects } from "./waiting/deadlock-defects.js";
 import { waitDefects } from "./waiting/wait-defects.js";
 
 const defects = Object.entries({
@@ -38,6 +39,7 @@ const defects = Object.entries({
   ...recoveryDefects,
   ...releaseDefects,
   ...takeOverDefects,
+  ...deadlockDefects,
 });
 /** This test sees every uncaught error in the process. */
 const unhandled = "faults/nothing-unhandled";

@@ -1,4 +1,4 @@
-import { withoutGateTag, withoutMarkTag } from "../contract/mark-key.js";
+import { withoutGateTag, withoutMarkTag, withoutWaitNoteTag } from "../contract/mark-key.js";
 import { type LockProvider, reportsWaiters } from "../contract/provider.js";
 import { checkCount } from "../contract/check.js";
 import { checkText } from "../contract/text.js";
@@ -41,7 +41,8 @@ export function route({ routes, default: fallback }: RouteTable): LockProvider {
   const index = new PatternIndex(patterns);
   const all = [...new Set([...table.values(), ...(fallback ? [checkProvider("default", fallback)] : [])])];
   const memberFor = (key: string): LockProvider | undefined => table.get(index.mostSpecific(key) ?? "") ?? fallback;
-  const lookUp = (key: string): LockProvider | undefined => memberFor(withoutMarkTag(withoutGateTag(key)));
+  const lookUp = (key: string): LockProvider | undefined =>
+    memberFor(withoutMarkTag(withoutGateTag(withoutWaitNoteTag(key))));
   const find = (key: string): LockProvider => {
     const provider = lookUp(key);
     if (provider) return provider;

@@ -69,7 +69,7 @@ export async function anyStripe(
     return canChoose ? run(lock, stripe) : nextStripe;
   };
   const step = (remainingMs: number | undefined): Promise<unknown> => {
-    const internal = { givenWaitTimeout: waitTimeout, order: choice.order };
+    const internal = { givenWaitTimeout: waitTimeout, order: choice.order, hasAlternatives: true };
     const stepOptions = { ...options, waitTimeout: remainingMs, [internalOptions]: internal };
     const [next] = indexes();
     // The stripe of an enclosing task comes first if the call may re-enter it. Otherwise it comes last, and is refused.

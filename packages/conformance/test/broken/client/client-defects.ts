@@ -189,6 +189,7 @@ export const clientDefects: Readonly<Record<string, Defect>> = {
       })),
     breaks: "input/inspect",
     also: {
+      "the owner of a note says what its holder waits for": ["deadlocks/cycle"],
       "leader observers also see the secret": ["leader/seen"],
       "unusual labels are also replaced by the secret": ["text/shown"],
     },

@@ -5,16 +5,18 @@ import type { LockHandle } from "../holds/lock-handle.js";
 import { monotonicNow } from "../../time/clock.js";
 import { DeadlineTimer } from "../../time/deadline-timer.js";
 import { minSafeTtlMs, shortTtlWarning } from "../warnings/short-ttl.js";
+import { DeadlockWatch } from "./deadlock-watch.js";
 import { SelfDeadlockWarning } from "./self-deadlock.js";
 import type { ContentionObserver, Waiter } from "./waiter.js";
 
 const checkIntervalMs = 1_000;
 
-/** Everything that only watches the calls of one `Locks`: events, warnings and the checks of long waits. */
+/** Everything that only watches the calls of one `Locks`: events, warnings and the search for deadlocks. */
 export class CallObservers implements ContentionObserver {
   readonly #holds: HoldRegistry;
   readonly #pendingWaiters: () => readonly Waiter[];
   readonly #selfDeadlock: SelfDeadlockWarning;
+  readonly #deadlocks: DeadlockWatch;
   /** Runs from the first contention until no call is pending, so a free lock does not pay for it. */
   #timer: DeadlineTimer | undefined;
   /** The timer outlives the call that starts it, so it must not run in that call's async context. */
@@ -26,10 +28,13 @@ export class CallObservers implements ContentionObserver {
     this.#holds = holds;
     this.#pendingWaiters = pendingWaiters;
     this.#selfDeadlock = new SelfDeadlockWarning(holds);
+    this.#deadlocks = new DeadlockWatch(holds);
   }
 
-  started({ request }: Waiter): void {
+  started(waiter: Waiter): void {
+    const { request } = waiter;
     this.#pendingCount += 1;
+    this.#deadlocks.recordStart(waiter);
     if (request.ttl >= minSafeTtlMs || this.#hasWarnedOfShortTtl) return;
     this.#hasWarnedOfShortTtl = true;
     this.#holds.emitter.warn(shortTtlWarning(request.key, request.ttl));
@@ -69,15 +74,19 @@ export class CallObservers implements ContentionObserver {
     });
   }
 
-  ended(): void {
+  ended(waiter: Waiter): void {
     this.#pendingCount -= 1;
+    if (this.#timer === undefined) return;
+    this.#deadlocks.recordEnd(waiter);
     if (this.#pendingCount > 0) return;
-    this.#timer?.clear();
+    this.#timer.clear();
     this.#timer = undefined;
   }
 
   #check(): void {
     this.#timer?.set(monotonicNow() + checkIntervalMs);
-    this.#selfDeadlock.check(this.#pendingWaiters());
+    const waiters = this.#pendingWaiters();
+    this.#selfDeadlock.check(waiters);
+    this.#deadlocks.check(waiters);
   }
 }
