@@ -50,7 +50,11 @@ export const coreParts = [
   part(["engine/renewal", "engine/claims"], [...holding, "combinators/proposal"]),
   part(["engine/holds"], holding),
   part(
-    ["engine/waiting"],
+    [
+      "engine/lock-coordinator",
+      "engine/waiting",
+      ...["reentry", "try", "set", "choice", "queue"].map((way) => `engine/waiting/${way}`),
+    ],
     [
       ...common,
       "engine/claims/tracked-claim",

@@ -7,7 +7,7 @@ import { LockBackendError } from "../errors/errors.js";
 import { Receipt } from "../engine/holds/receipt.js";
 import { backoff, delay } from "../time/delay.js";
 import { monotonicNow } from "../time/clock.js";
-import type { LockCoordinator } from "../engine/waiting/lock-coordinator.js";
+import type { LockCoordinator } from "../engine/lock-coordinator.js";
 import { callBackend } from "./call-backend.js";
 
 /** Matches the default ttl, within which a revoked hold with that ttl expires anyway. */

@@ -1,7 +1,7 @@
 import type { Priority } from "../../api/internal-options.js";
 import type { LockRequest } from "../../api/lock-request.js";
 import type { LockHandle } from "../holds/lock-handle.js";
-import { isInAnySection } from "./section.js";
+import { isInAnySection } from "./reentry/section.js";
 
 /** Call this in the caller's async context. */
 export function priorityOf({ internal }: LockRequest, held: readonly LockHandle[]): Priority {

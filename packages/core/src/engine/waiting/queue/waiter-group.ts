@@ -1,11 +1,11 @@
-import type { LockRequest } from "../../api/lock-request.js";
-import { insertInOrder } from "../../collections/insert-in-order.js";
-import { removeItem } from "../../collections/remove-item.js";
-import { backoff } from "../../time/delay.js";
-import { monotonicNow } from "../../time/clock.js";
-import { DeadlineTimer } from "../../time/deadline-timer.js";
+import type { LockRequest } from "../../../api/lock-request.js";
+import { insertInOrder } from "../../../collections/insert-in-order.js";
+import { removeItem } from "../../../collections/remove-item.js";
+import { backoff } from "../../../time/delay.js";
+import { monotonicNow } from "../../../time/clock.js";
+import { DeadlineTimer } from "../../../time/deadline-timer.js";
 import type { QueuedClaim } from "./queued-claim.js";
-import type { Waiter } from "./waiter.js";
+import type { Waiter } from "../waiter.js";
 
 /** Returns a string that is equal for calls that can use the same claims. */
 export function groupKeyOf(request: LockRequest): string {

@@ -5,10 +5,10 @@
 //    reply, because it would run beside a rival if the lock had been lost.
 // 3. After a refusal or an unknown outcome, both claims are released. The waiter has not left its queue, and the claim
 //    that keeps the process's place at the backend gets the lock for it later.
-import type { Grant, Succession, TrackedClaim } from "../claims/tracked-claim.js";
-import type { Turn } from "../claims/turn.js";
-import type { HoldRegistry } from "../holds/hold-registry.js";
-import { serve } from "./attempt.js";
+import type { Grant, Succession, TrackedClaim } from "../../claims/tracked-claim.js";
+import type { Turn } from "../../claims/turn.js";
+import type { HoldRegistry } from "../../holds/hold-registry.js";
+import { serve } from "../attempt.js";
 import type { QueuedClaim } from "./queued-claim.js";
 import type { WaiterGroup } from "./waiter-group.js";
 

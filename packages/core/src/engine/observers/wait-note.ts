@@ -6,7 +6,7 @@ import { monotonicNow } from "../../time/clock.js";
 import { delay } from "../../time/delay.js";
 import { HelperLock, type HelperOptions } from "../holds/helper-lock.js";
 import type { Hold } from "../holds/hold.js";
-import type { Waiter } from "./waiter.js";
+import type { Waiter } from "../waiting/waiter.js";
 
 /** A wait counts only after ten seconds, so the note of a crashed process is gone before a later wait can meet it. */
 const leaseMs = 9_000;

@@ -1,13 +1,13 @@
-import type { Admission } from "../admission/admission.js";
-import type { Slot } from "../admission/slot.js";
-import { timeoutError } from "../../api/timeout-error.js";
-import type { Claim } from "../../contract/claim.js";
-import { asLockError, hadNoEffect, isRetryable } from "../../errors/classify.js";
-import type { HoldRegistry } from "../holds/hold-registry.js";
-import { monotonicNow } from "../../time/clock.js";
-import { notePause } from "../../time/pause.js";
-import { sendAttempt, serve } from "./attempt.js";
-import type { Waiter } from "./waiter.js";
+import type { Admission } from "../../admission/admission.js";
+import type { Slot } from "../../admission/slot.js";
+import { timeoutError } from "../../../api/timeout-error.js";
+import type { Claim } from "../../../contract/claim.js";
+import { asLockError, hadNoEffect, isRetryable } from "../../../errors/classify.js";
+import type { HoldRegistry } from "../../holds/hold-registry.js";
+import { monotonicNow } from "../../../time/clock.js";
+import { notePause } from "../../../time/pause.js";
+import { sendAttempt, serve } from "../attempt.js";
+import type { Waiter } from "../waiter.js";
 
 /** Prepares the attempts of a call that joins no queue, without sending anything. */
 export interface TryRoutine {

@@ -1,14 +1,14 @@
-import type { LockRequest } from "../../api/lock-request.js";
-import { outageError, type Silence, wholeWaitOf } from "../../api/timeout-error.js";
-import { removeItem } from "../../collections/remove-item.js";
-import { monotonicNow } from "../../time/clock.js";
-import { DeadlineTimer } from "../../time/deadline-timer.js";
-import type { LatencyEstimate } from "../../time/latency-estimate.js";
-import { notePause } from "../../time/pause.js";
-import { afterPendingReplies } from "../../time/with-deadline.js";
+import type { LockRequest } from "../../../api/lock-request.js";
+import { outageError, type Silence, wholeWaitOf } from "../../../api/timeout-error.js";
+import { removeItem } from "../../../collections/remove-item.js";
+import { monotonicNow } from "../../../time/clock.js";
+import { DeadlineTimer } from "../../../time/deadline-timer.js";
+import type { LatencyEstimate } from "../../../time/latency-estimate.js";
+import { notePause } from "../../../time/pause.js";
+import { afterPendingReplies } from "../../../time/with-deadline.js";
 import type { KeyAdmission } from "./key-admission.js";
 import { QueuedClaim } from "./queued-claim.js";
-import type { Waiter } from "./waiter.js";
+import type { Waiter } from "../waiter.js";
 import type { WaiterGroup } from "./waiter-group.js";
 
 const never = Number.POSITIVE_INFINITY;

@@ -1,9 +1,9 @@
-import type { LockRequest } from "../../api/lock-request.js";
-import { HelperLock } from "../holds/helper-lock.js";
-import { jobGateKeyOf } from "../../contract/mark-key.js";
-import { asLockError, isRetryable } from "../../errors/classify.js";
-import { LockBackendError } from "../../errors/errors.js";
-import type { HoldRegistry } from "../holds/hold-registry.js";
+import type { LockRequest } from "../../../api/lock-request.js";
+import { HelperLock } from "../../holds/helper-lock.js";
+import { jobGateKeyOf } from "../../../contract/mark-key.js";
+import { asLockError, isRetryable } from "../../../errors/classify.js";
+import { LockBackendError } from "../../../errors/errors.js";
+import type { HoldRegistry } from "../../holds/hold-registry.js";
 
 /** The helper lock behind `TryPlan.gateUntil`. It is not a hold of the application, so it emits no lock events. */
 export class TryGate {

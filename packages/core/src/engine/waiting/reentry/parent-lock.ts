@@ -1,9 +1,9 @@
-import type { LockRequest } from "../../api/lock-request.js";
-import { readVariable } from "../../contract/environment.js";
-import type { HolderStatus } from "../../contract/lock-status.js";
-import type { LockProvider } from "../../contract/provider.js";
-import { LockReentryError } from "../../errors/errors.js";
-import type { Waiter } from "./waiter.js";
+import type { LockRequest } from "../../../api/lock-request.js";
+import { readVariable } from "../../../contract/environment.js";
+import type { HolderStatus } from "../../../contract/lock-status.js";
+import type { LockProvider } from "../../../contract/provider.js";
+import { LockReentryError } from "../../../errors/errors.js";
+import type { Waiter } from "../waiter.js";
 
 /** The lock that `dlock run` or `dlock once` holds for this process, if one of them has started it. */
 export class ParentLock {

@@ -1,7 +1,7 @@
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import type { Hold } from "../holds/hold.js";
 import { monotonicNow } from "../../time/clock.js";
-import type { Waiter } from "./waiter.js";
+import type { Waiter } from "../waiting/waiter.js";
 
 const warnAfterMs = 3_000;
 

@@ -1,7 +1,7 @@
-import type { Admission } from "../admission/admission.js";
-import type { Sender, BacklogEntry } from "../admission/backlog.js";
-import type { Slot } from "../admission/slot.js";
-import type { Priority } from "../../api/internal-options.js";
+import type { Admission } from "../../admission/admission.js";
+import type { Sender, BacklogEntry } from "../../admission/backlog.js";
+import type { Slot } from "../../admission/slot.js";
+import type { Priority } from "../../../api/internal-options.js";
 import type { QueuedClaim } from "./queued-claim.js";
 import type { WaiterGroup } from "./waiter-group.js";
 

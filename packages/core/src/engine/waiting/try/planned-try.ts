@@ -1,18 +1,18 @@
-import type { Admission } from "../admission/admission.js";
-import type { Slot } from "../admission/slot.js";
-import type { Refusal, TryPlan } from "../../api/try-plan.js";
-import { timeoutError } from "../../api/timeout-error.js";
-import type { TrackedClaim } from "../claims/tracked-claim.js";
-import { asLockError, hadNoEffect, isRetryable } from "../../errors/classify.js";
-import { LockClosedError } from "../../errors/errors.js";
-import type { HoldRegistry } from "../holds/hold-registry.js";
-import { backoff, delay } from "../../time/delay.js";
-import { monotonicNow } from "../../time/clock.js";
-import { noReplyError, withDeadline } from "../../time/with-deadline.js";
-import { sendAttempt, serve } from "./attempt.js";
+import type { Admission } from "../../admission/admission.js";
+import type { Slot } from "../../admission/slot.js";
+import type { Refusal, TryPlan } from "../../../api/try-plan.js";
+import { timeoutError } from "../../../api/timeout-error.js";
+import type { TrackedClaim } from "../../claims/tracked-claim.js";
+import { asLockError, hadNoEffect, isRetryable } from "../../../errors/classify.js";
+import { LockClosedError } from "../../../errors/errors.js";
+import type { HoldRegistry } from "../../holds/hold-registry.js";
+import { backoff, delay } from "../../../time/delay.js";
+import { monotonicNow } from "../../../time/clock.js";
+import { noReplyError, withDeadline } from "../../../time/with-deadline.js";
+import { sendAttempt, serve } from "../attempt.js";
 import { type PreparedTry, refuseTry } from "./try-once.js";
 import { TryGate } from "./try-gate.js";
-import type { Waiter } from "./waiter.js";
+import type { Waiter } from "../waiter.js";
 
 /** A connection that has been idle since the last tick may be dead, and must not use up the whole retry window. */
 const firstAttemptMs = 5_000;

@@ -7,7 +7,7 @@ import { DeadlineTimer } from "../../time/deadline-timer.js";
 import { minSafeTtlMs, shortTtlWarning } from "../warnings/short-ttl.js";
 import { DeadlockWatch } from "./deadlock-watch.js";
 import { SelfDeadlockWarning } from "./self-deadlock.js";
-import type { ContentionObserver, Waiter } from "./waiter.js";
+import type { ContentionObserver, Waiter } from "../waiting/waiter.js";
 
 const checkIntervalMs = 1_000;
 

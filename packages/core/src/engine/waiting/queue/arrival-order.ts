@@ -1,5 +1,5 @@
-import { insertInOrder } from "../../collections/insert-in-order.js";
-import type { Waiter } from "./waiter.js";
+import { insertInOrder } from "../../../collections/insert-in-order.js";
+import type { Waiter } from "../waiter.js";
 import type { WaiterGroup } from "./waiter-group.js";
 
 /**

@@ -1,7 +1,7 @@
-import { monotonicNow } from "../../time/clock.js";
-import { DeadlineTimer } from "../../time/deadline-timer.js";
-import type { StatusLookup } from "../warnings/status-lookup.js";
-import type { Waiter } from "./waiter.js";
+import { monotonicNow } from "../../../time/clock.js";
+import { DeadlineTimer } from "../../../time/deadline-timer.js";
+import type { StatusLookup } from "../../warnings/status-lookup.js";
+import type { Waiter } from "../waiter.js";
 
 /** A lookup starts this long before a waiter's deadline, or halfway through a shorter wait. */
 const maxLeadMs = 500;
