@@ -140,7 +140,7 @@ async function limitsRate({ blocks: [code], instances }: Trial): Promise<void> {
 async function interruptsReply({ blocks: [program], instances }: Trial): Promise<void> {
   const { lines } = await runAcross(program, instances);
   expect(lines).toEqual([
-    "409",
+    "refused with 409",
     "cleaned up after a long question",
     "thinking about a long question: interrupted",
     "cleaned up after a correction",
