@@ -57,6 +57,8 @@ export function parseNote(heldKey: string, label: string): Waits {
 
 /** A helper lock that tells other processes what the task of a hold waits for. */
 export class WaitNote {
+  /** The hold as `inspect` shows it to other processes. */
+  readonly listed: HolderStatus;
   readonly #hold: Hold;
   readonly #options: HelperOptions;
   readonly #pool: Pool | undefined;
@@ -64,9 +66,10 @@ export class WaitNote {
   #lock: HelperLock | undefined;
   #isBeingRetaken = false;
 
-  /** Throws if the waits do not fit into a note. `listed` is the hold as `inspect` shows it to other processes. */
+  /** Throws if the waits do not fit into a note. */
   constructor(hold: Hold, listed: HolderStatus, waits: Waits) {
     const { key, keepAlive, request } = hold;
+    this.listed = listed;
     this.#hold = hold;
     this.#pool = poolOf(hold);
     this.#options = {
