@@ -3,7 +3,6 @@ import { createLocks } from "@dlock/core";
 import { mongodbProvider } from "@dlock/mongodb";
 import { expect, test } from "vitest";
 import { replicaSetGuarantees, standaloneGuarantees } from "./harness.js";
-import { isDriverAtLeast } from "./support.js";
 
 // No test here sends a request: a provider connects on first use.
 
@@ -62,10 +61,7 @@ test.each([
   "127.0.0.1/shop?appName=100%",
   "app:secret@127.0.0.1/shop?appName=@shop@&ssl=true&compressors=zlib,none",
   "127.0.0.1/shop?readPreference=nearest&readPreferenceTags=dc:a,rack:1&readPreferenceTags=dc:b",
-  // Driver 4 refuses an empty set of tags.
-  ...(isDriverAtLeast("6")
-    ? ["127.0.0.1/shop?readPreference=nearest&readPreferenceTags=dc:a&readPreferenceTags="]
-    : []),
+  "127.0.0.1/shop?readPreference=nearest&readPreferenceTags=dc:a&readPreferenceTags=",
 ])("mongodb://%s is accepted", async (rest) => {
   await expect(createLocks(`mongodb://${rest}`).then((locks) => locks.close())).resolves.toBeUndefined();
 });

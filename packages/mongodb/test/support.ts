@@ -1,4 +1,3 @@
-import { createRequire } from "node:module";
 import { createLocks, type Locks, type LocksOptions } from "@dlock/core";
 import { type MongoDBOptions, type MongoDBProvider, mongodbProvider } from "@dlock/mongodb";
 import { type CommandStartedEvent, MongoClient, type MongoClientOptions } from "mongodb";
@@ -33,7 +32,3 @@ export function lockCommands(commands: readonly CommandStartedEvent[]): readonly
   const isForIndex = ({ command }: CommandStartedEvent): boolean => "hint" in command || "createIndexes" in command;
   return commands.filter((event) => !isForIndex(event)).map(({ commandName }) => commandName);
 }
-
-const driverVersion: string = createRequire(import.meta.url)("mongodb/package.json").version;
-export const isDriverAtLeast = (version: string): boolean =>
-  driverVersion.localeCompare(version, "en", { numeric: true }) >= 0;

@@ -17,7 +17,7 @@ import { root, run } from "../run.mjs";
  */
 const adapters = {
   redis: {
-    drivers: { ioredis: "5.4.1", redis: "5.0.0", iovalkey: "0.4.0" },
+    drivers: { ioredis: "5.4.1", redis: "6.3.0", iovalkey: "0.4.0" },
     tests: [
       "conformance/",
       "connection/",
@@ -32,7 +32,7 @@ const adapters = {
     except: ["conformance/model", "conformance/quorum"],
   },
   mongodb: {
-    drivers: { mongodb: "4.17.0" },
+    drivers: { mongodb: "6.20.0" },
     tests: [
       "conformance",
       "clients",

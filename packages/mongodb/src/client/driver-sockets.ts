@@ -46,8 +46,7 @@ export class DriverSockets {
     const topology = client?.topology;
     if (client === undefined || topology === undefined) return;
     try {
-      // The client's `close` also takes its topology away before it closes it, so only one of the two calls does. Up to
-      // driver 6.3, overlapping calls throw where nobody can catch it.
+      // The client's `close` also takes its topology away before it closes it, so only one of the two calls does.
       client.topology = undefined;
       topology.close();
     } catch {

@@ -5,7 +5,6 @@ import { Redis } from "ioredis";
 import { Redis as Redis5 } from "ioredis-5";
 import { createSentinel } from "redis";
 import { afterAll, describe, test } from "vitest";
-import { hasNodeRedis6 } from "../side.js";
 import { fifo, residueOf } from "./harness.js";
 
 const redis = await startRedisSentinel();
@@ -82,8 +81,7 @@ const byIoredis5: Harness = {
 };
 
 describe("behind Sentinel", () => conformance(test.concurrent, harness, portion(1, 3)));
-// A client of version 5 does not show its options.
-describe.runIf(hasNodeRedis6)("behind Sentinel, with node-redis", () =>
+describe("behind Sentinel, with node-redis", () =>
   conformance(test.concurrent, byNodeRedis, portion(2, 8)),
 );
 describe("behind Sentinel, with ioredis 5", () => conformance(test.concurrent, byIoredis5, portion(6, 12)));

@@ -8,7 +8,6 @@ import { Cluster, Redis } from "ioredis";
 import { Cluster as Cluster5, Redis as Redis5 } from "ioredis-5";
 import { Cluster as ValkeyCluster, Redis as Valkey } from "iovalkey";
 import { createClient, createCluster } from "redis";
-import { createClient as createClient5, createCluster as createCluster5 } from "redis-client-5";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { start } from "../own-server.js";
 
@@ -49,10 +48,6 @@ const libraries: Readonly<Record<string, Readonly<Record<"server" | "cluster", (
   "a client of node-redis 6": {
     server: (socket) => fromClient(createClient({ socket })),
     cluster: (socket) => fromClient(createCluster({ rootNodes: [{ socket }] })),
-  },
-  "a client of node-redis 5": {
-    server: (socket) => fromClient(createClient5({ socket })),
-    cluster: (socket) => fromClient(createCluster5({ rootNodes: [{ socket }] })),
   },
 };
 const nowhere = { host: "127.0.0.1", port: 1 };

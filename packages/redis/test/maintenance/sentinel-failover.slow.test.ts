@@ -8,7 +8,7 @@ import { Redis } from "ioredis";
 import { createSentinel } from "redis";
 import { afterAll, afterEach, expect, onTestFinished, test } from "vitest";
 import { locksAt, start } from "../own-server.js";
-import { hasNodeRedis6, opener } from "../side.js";
+import { opener } from "../side.js";
 import { asAppUser, createAppUser, Traffic } from "./traffic.js";
 
 const group = await startSentinelGroup({ replicas: 2 });
@@ -33,11 +33,9 @@ const ways: Record<string, () => string | LockProvider> = {
   "node-redis": () => `${url}?driver=node-redis`,
   "the application's ioredis client and its natMap": () =>
     open(new Redis({ sentinels: seeds, name: group.name, natMap: links.natMap, lazyConnect: true, ...login })).provider,
+  "the application's node-redis client": () =>
+    open(createSentinel({ name: group.name, sentinelRootNodes: seeds, nodeClientOptions: login })).provider,
 };
-if (hasNodeRedis6) {
-  ways["the application's node-redis client"] = () =>
-    open(createSentinel({ name: group.name, sentinelRootNodes: seeds, nodeClientOptions: login })).provider;
-}
 
 /** Runs a failover under traffic, and starts three more clients while it is in progress. */
 async function failOverUnderTraffic(where: () => string | LockProvider): Promise<Traffic> {

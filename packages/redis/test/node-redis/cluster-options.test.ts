@@ -1,6 +1,6 @@
 import { type RedisClient, redisProvider } from "@dlock/redis";
 import { createCluster } from "redis";
-import { createCluster as createCluster5 } from "redis-client-5";
+import { createCluster as createOldestCluster } from "redis-client-6.3";
 import { describe, expect, test } from "vitest";
 
 // No test here connects: a provider does that on first use.
@@ -9,8 +9,8 @@ const plain = { url: "redis://127.0.0.1:1" };
 const secure = [{ url: "rediss://127.0.0.1:2" }, { socket: { host: "127.0.0.1", port: 2, tls: true } }];
 
 describe.each([
-  ["6", createCluster],
-  ["5", createCluster5],
+  ["6.4", createCluster],
+  ["6.3", createOldestCluster],
 ])("a cluster of node-redis %s", (_, create) => {
   const open = (options: object) => redisProvider((create as (options: object) => unknown)(options) as RedisClient);
 

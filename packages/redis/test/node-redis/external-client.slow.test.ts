@@ -3,7 +3,6 @@ import { redisProvider } from "@dlock/redis";
 import { CertificateAuthority, redisTls, CorruptingLink, startRedis, startRedisCluster } from "@dlock/testbed";
 import { acquireClaim, deadlineIn, name, sleep, until } from "@dlock/testbed/kit";
 import { createClient, createClientPool, createCluster } from "redis";
-import { createClient as createClient5 } from "redis-client-5";
 import { createClient as createOlderClient } from "redis-client-6.3";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { hashSlotOf } from "../../src/client/keys/hash-slot.js";
@@ -24,8 +23,6 @@ test("a client of node-redis is never used, and left alone when the provider clo
   expect(client.isOpen).toBe(false);
   await client.connect();
   onTestFinished(() => client.close());
-  // Version 5.8.0 forgets the database of a URL.
-  await client.select(1);
   expect(await client.sendCommand(["EXISTS", `app:shop:${key}`])).toBe(1);
   await provider.close();
   expect(await client.ping()).toBe("PONG");
@@ -67,7 +64,7 @@ test("a connection that the server closes is replaced, and a notification sent m
 
 test("a client of version 4 is refused: the package can be installed beside it, and cannot use it", () => {
   const old = { isOpen: false, isReady: false, options: {}, sendCommand: () => {}, disconnect: () => {} };
-  expect(() => redisProvider(old)).toThrow("version 5 or later");
+  expect(() => redisProvider(old)).toThrow("version 6.3 or later");
 });
 
 // The package `redis` 5.0 exports no pools.
@@ -134,7 +131,6 @@ test("the first call to a cluster node succeeds after the node was down", async 
 test.each([
   ["6.4", createClient],
   ["6.3", createOlderClient as unknown as typeof createClient],
-  ["5", createClient5 as unknown as typeof createClient],
 ] as const)("version %s: after a damaged reply, no claim gets another claim's reply", async (_, create) => {
   let damages = 0;
   const mangle = (chunk: Buffer) => {

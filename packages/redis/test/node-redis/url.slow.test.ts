@@ -6,7 +6,7 @@ import { createProvider, type RedisClient, redisProvider, redisQuorum } from "@d
 import { CertificateAuthority, redisTls } from "@dlock/testbed";
 import { until } from "@dlock/testbed/kit";
 import { createClient } from "redis";
-import { createClient as createClient5 } from "redis-client-5";
+import { createClient as createOldestClient } from "redis-client-6.3";
 import { expect, onTestFinished, test } from "vitest";
 import { start as startOwn } from "../own-server.js";
 import { withoutTls, refusalsOf, secured, type Secured, topologies } from "../sockets/tls-side.js";
@@ -108,8 +108,8 @@ test.each(["ioredis", "node-redis"] as const)(
 
 test.each<[string, (options: object) => RedisClient]>([
   // Wrapped, because the compiler needs seconds to compare the two functions.
-  ["5", (options): RedisClient => createClient5(options)],
-  ["6", (options): RedisClient => createClient(options)],
+  ["6.3", (options): RedisClient => createOldestClient(options)],
+  ["6.4", (options): RedisClient => createClient(options)],
 ])("a connection that is still being made ends with its provider, with version %s", async (_, create) => {
   const redis = await startOwn();
   const clients = async () =>

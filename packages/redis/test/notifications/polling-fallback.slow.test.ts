@@ -5,7 +5,7 @@ import type { StartedRedis } from "@dlock/testbed";
 import { acquireClaim, assertFasterThan, deadlineIn, name, until } from "@dlock/testbed/kit";
 import { Redis as Redis5 } from "ioredis-5";
 import { Redis as Valkey } from "iovalkey";
-import { createClient as createClient5 } from "redis-client-5";
+import { createClient as createOldestClient } from "redis-client-6.3";
 import { expect, onTestFinished, test } from "vitest";
 import { start } from "../own-server.js";
 import { opener } from "../side.js";
@@ -18,7 +18,7 @@ const libraries = Object.entries<(url: string) => string | RedisClient>({
   ioredis: (url: string) => url,
   "node-redis": (url: string) => `${url}?driver=node-redis`,
   "ioredis 5": (url: string) => new Redis5(url, { lazyConnect: true }),
-  "node-redis 5": (url: string) => createClient5({ url }),
+  "node-redis 6.3": (url: string) => createOldestClient({ url }),
   iovalkey: (url: string) => new Valkey(url, { lazyConnect: true }),
 });
 

@@ -7,7 +7,6 @@ import { Redis as Redis5 } from "ioredis-5";
 import { Redis as Redis53 } from "ioredis-5.3";
 import { Redis as Valkey } from "iovalkey";
 import { createClient } from "redis";
-import { createClient as createClient5 } from "redis-client-5";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { ReplyTimer } from "../../src/client/sockets/reply-timer.js";
 import { start } from "../own-server.js";
@@ -25,7 +24,6 @@ const ways: Readonly<Record<string, (port: number) => Parameters<typeof redisPro
   "a client of ioredis 5.3": (port) => new Redis53({ port, ...lazy }),
   "a client of iovalkey": (port) => new Valkey({ port, ...lazy }),
   "a client of node-redis 6 that wants none": (port) => createClient({ socket: { port, keepAlive: false } }),
-  "a client of node-redis 5": (port) => createClient5({ socket: { port } }) as never,
 };
 
 test.runIf(process.platform === "linux").each(Object.entries(ways))(
@@ -45,8 +43,6 @@ const secureWays: Readonly<Record<string, (port: number, ca: string) => Paramete
     tls: { ca },
   }),
   "a client of node-redis 6": (port, ca) => createClient({ socket: { host: "127.0.0.1", port, tls: true, ca } }),
-  "a client of node-redis 5": (port, ca) =>
-    createClient5({ socket: { host: "127.0.0.1", port, tls: true, ca } }) as never,
 };
 
 test.runIf(process.platform === "linux").each(Object.entries(secureWays))(

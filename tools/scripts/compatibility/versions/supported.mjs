@@ -29,13 +29,7 @@ export const supported = [
     runs: ["10.11.5", "11.4.5"],
     unavailable: "before 10.11, after 11.8",
   },
-  {
-    name: "ZooKeeper",
-    backend: "zookeeper",
-    // In 3.5.5, a new leader commits nothing, even for ZooKeeper's own client.
-    range: "3.5 and later; 3.5.5 hangs after a failover",
-    runs: ["3.5.10", "newest"],
-  },
+  { name: "ZooKeeper", backend: "zookeeper", range: "3.6 and later", runs: ["3.6.4", "newest"] },
   { name: "MongoDB", backend: "mongodb", range: "5.0 and later", runs: ["5.0.3", "newest"] },
   {
     name: "SQLite",

@@ -7,16 +7,14 @@ import type { NodeRedisClient } from "./node-redis-client.js";
  * connects. `onInvalidReply` is called once and must close the connection, or some versions would match every later
  * reply to the wrong command.
  *
- * The result records the server's first reply, because node-redis 6 loses the error of a server that refuses the
+ * The result records the server's first reply, because node-redis loses the error of a server that refuses the
  * connection.
  *
- * This hooks into an undocumented decoder. Verified with node-redis 6.0 to 6.4. Version 5 has no such hook, so its
- * replies are not validated.
+ * This hooks into an undocumented decoder. Verified with node-redis 6.3 and 6.4.
  */
 export function guardReplies(client: NodeRedisClient, onInvalidReply: () => void): FirstReply {
   const firstReply = new FirstReply();
-  const decoder = client._getQueue?.().decoder;
-  if (decoder === undefined) return firstReply;
+  const { decoder } = client._getQueue();
   const read = decoder.write.bind(decoder);
   const validator = new ReplyValidator();
   let failure: Error | undefined;

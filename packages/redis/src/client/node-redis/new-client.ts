@@ -16,7 +16,7 @@ let template: NodeRedisClient | undefined;
 
 /**
  * Loads node-redis. Call this early, because it blocks the event loop too long for a process that already holds locks.
- * Throws `LockConfigError` if node-redis is not installed.
+ * Throws `LockConfigError` if node-redis is missing or too old.
  */
 export function loadNodeRedis(): NodeRedisClient {
   template ??= newTemplate();
@@ -30,5 +30,15 @@ export function newClient(options: object): NodeRedisClient {
 function newTemplate(): NodeRedisClient {
   const module = loadInstalledModule(nodeRedisPackages) as { createClient(): NodeRedisClient } | undefined;
   if (module === undefined) throw notInstalledError("node-redis", "redis");
-  return module.createClient();
+  const client = module.createClient();
+  if (!isSupported(client)) throw notInstalledError("node-redis", "redis", "The installed node-redis is too old");
+  return client;
+}
+
+/**
+ * Before 6.3, node-redis leaks its subscription to rotating credentials, and before 6.0, its replies cannot be
+ * validated. A client does not tell its version, so this looks for a command that came with 6.3.
+ */
+export function isSupported(client: object): boolean {
+  return "blessGet" in client;
 }

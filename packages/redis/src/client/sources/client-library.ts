@@ -70,7 +70,8 @@ export function notInstalledError(
 ): LockConfigError {
   const command = `npm install ${install}@latest`;
   const inBundle = `bundle needs import { redisProvider } from "@dlock/redis/${name}"`;
-  const accepted = `version 5 or later to be installed: ${command}; a ${inBundle}`;
-  const message = `${problem}. Run: ${command} (dlock needs version 5 or later). A ${inBundle}`;
+  const version = name === "ioredis" ? "5" : "6.3";
+  const accepted = `version ${version} or later to be installed: ${command}; a ${inBundle}`;
+  const message = `${problem}. Run: ${command} (dlock needs version ${version} or later). A ${inBundle}`;
   return new LockConfigError({ field: "driver", value: name, accepted, message });
 }

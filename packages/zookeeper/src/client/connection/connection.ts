@@ -8,9 +8,9 @@ import {
   readConnectResponse,
   type SessionCredentials,
 } from "../protocol/login.js";
-import { check, closeSession, exists, type Operation } from "../protocol/operation.js";
+import { check, closeSession, getEphemerals, type Operation } from "../protocol/operation.js";
 import { unavailable, type ZooKeeperError } from "../protocol/zookeeper-error.js";
-import { explainDisconnect } from "../transport/connection-error.js";
+import { explainDisconnect, oldServerError } from "../transport/connection-error.js";
 import { type ConnectionConfig, readCredentials } from "../transport/credentials.js";
 import type { Server } from "../transport/server.js";
 import { FramedSocket } from "../transport/framed-socket.js";
@@ -161,6 +161,8 @@ export class Connection {
    * request. The login therefore ends with one real request. That request is sent alone: if others followed it, a
    * rejecting server would close the socket with unread data, and its reply would be lost.
    *
+   * For a new session, the request is one that an unsupported server lacks.
+   *
    * For an existing session, the request is a transaction. Its reply proves that the server is part of a quorum, that
    * the leader has just renewed the session, and that the server has applied every earlier transaction. A `sync` would
    * not prove this, because a leader without pending proposals replies to it without contacting the quorum.
@@ -199,7 +201,8 @@ export class Connection {
     if (id !== 0n) {
       await this.#calls.send(check(["/"]));
     } else {
-      await this.#calls.send(exists("/")).catch((error: ZooKeeperError) => {
+      await this.#calls.send(getEphemerals()).catch((error: ZooKeeperError) => {
+        if (error.reason === "UNIMPLEMENTED") throw oldServerError(this.server);
         // An error reply also shows that the server processes requests. A broken connection does not.
         if (!error.noEffect) throw error;
       });
