@@ -3,7 +3,7 @@
 name: dlock
 
 x-redis: &redis
-  image: ${DLOCK_IMAGE_REDIS:-redis:8.2.1}
+  image: ${DLOCK_IMAGE_REDIS:-redis:8}
   environment:
     REDISCLI_AUTH: ${REDIS_PASSWORD:?copy docker/.env.example to docker/.env}
   healthcheck: &healthcheck
@@ -22,7 +22,7 @@ x-quorum: &quorum
   command: redis-server --requirepass ${REDIS_PASSWORD} --maxmemory-policy noeviction
 
 x-zookeeper: &zookeeper
-  image: ${DLOCK_IMAGE_ZOOKEEPER:-zookeeper:3.9.3}
+  image: ${DLOCK_IMAGE_ZOOKEEPER:-zookeeper:latest}
   healthcheck:
     <<: *healthcheck
     test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/2181 && echo srvr >&3 && grep -q Mode <&3"]
@@ -32,7 +32,7 @@ x-zookeeper-servers: &zookeeper-servers
 
 services:
   redis-network:
-    image: ${DLOCK_IMAGE_REDIS:-redis:8.2.1}
+    image: ${DLOCK_IMAGE_REDIS:-redis:8}
     command: sleep infinity
     init: true
     ports: ["127.0.0.1:6379:6379", "127.0.0.1:6378:6378", "127.0.0.1:26379:26379"]
@@ -86,7 +86,7 @@ services:
     ports: ["127.0.0.1:2183:2181"]
 
   postgres:
-    image: ${DLOCK_IMAGE_POSTGRES:-postgres:18.4}
+    image: ${DLOCK_IMAGE_POSTGRES:-postgres:18}
     environment:
       POSTGRES_USER: app
       POSTGRES_DB: app
@@ -96,7 +96,7 @@ services:
       <<: *healthcheck
       test: ["CMD", "pg_isready", "-h", "127.0.0.1", "-U", "app"]
   pgbouncer:
-    image: ${DLOCK_IMAGE_PGBOUNCER:-edoburu/pgbouncer:v1.24.1-p1}
+    image: ${DLOCK_IMAGE_PGBOUNCER:-edoburu/pgbouncer:latest}
     depends_on:
       postgres: { condition: service_healthy }
     environment:
@@ -111,7 +111,7 @@ services:
       <<: *healthcheck
       test: ["CMD", "pg_isready", "-h", "127.0.0.1", "-U", "app"]
   mysql:
-    image: ${DLOCK_IMAGE_MYSQL:-mysql:9.7.0}
+    image: ${DLOCK_IMAGE_MYSQL:-mysql:9}
     environment:
       MYSQL_ROOT_PASSWORD: ${MYSQL_PASSWORD:?copy docker/.env.example to docker/.env}
       MYSQL_USER: app
@@ -123,7 +123,7 @@ services:
       test: ["CMD-SHELL", "MYSQL_PWD=$$MYSQL_PASSWORD mysqladmin ping -h 127.0.0.1 -u app"]
   mongodb:
     # MongoDB 8 is reported to refuse Linux 6.19 to 7.0.13. On such a kernel, set DLOCK_IMAGE_MONGODB=mongo:7.0 in .env.
-    image: ${DLOCK_IMAGE_MONGODB:-mongo:8.0}
+    image: ${DLOCK_IMAGE_MONGODB:-mongo:8}
     environment:
       MONGO_INITDB_ROOT_USERNAME: app
       MONGO_INITDB_ROOT_PASSWORD: ${MONGODB_PASSWORD:-locks}
@@ -135,7 +135,7 @@ services:
   # `docker compose --profile monitoring up` shows the metrics of `npm run example -- service` on a dashboard.
   prometheus:
     profiles: [monitoring]
-    image: prom/prometheus:v3.5.0
+    image: prom/prometheus:v3
     extra_hosts: ["host.docker.internal:host-gateway"]
     volumes:
       - ./monitoring/prometheus.yml:/etc/prometheus/prometheus.yml:ro
@@ -146,7 +146,7 @@ services:
       test: ["CMD", "wget", "-qO-", "http://127.0.0.1:9090/-/ready"]
   grafana:
     profiles: [monitoring]
-    image: grafana/grafana:12.3.1
+    image: grafana/grafana:latest
     environment:
       GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:?copy docker/.env.example to docker/.env}
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /dashboards/dlock.json

@@ -42,7 +42,7 @@ export function software(backend: Backend): Software {
           process.env["DLOCK_BIN_ZOOKEEPER"] ?? "zkServer.sh,/usr/share/zookeeper/bin/zkServer.sh,zkServer"
         ).split(","),
         users: ["zookeeper", "nobody"],
-        image: process.env["DLOCK_IMAGE_ZOOKEEPER"] ?? "zookeeper:3.9",
+        image: process.env["DLOCK_IMAGE_ZOOKEEPER"] ?? "zookeeper:latest",
         packages: { apt: ["zookeeper"], brew: ["zookeeper"] },
       };
     case "postgres":
