@@ -7,8 +7,9 @@ export interface Script {
 }
 
 type ScriptOverride = string | ((script: string) => string) | undefined;
+type Version4Name = "lockScript" | "unlockScript" | "extendScript";
 
-/** Functions that customize the Lua scripts, under their names in redlock 5 and redlock 4. */
+/** Functions that customize the Lua scripts. */
 export interface ScriptSettings {
   /** Customizes the script that sets the keys. */
   readonly acquireScript?: ScriptOverride;
@@ -16,10 +17,6 @@ export interface ScriptSettings {
   readonly extendScript?: ScriptOverride;
   /** Customizes the script that deletes the keys. */
   readonly releaseScript?: ScriptOverride;
-  /** The redlock 4 name for `acquireScript`. */
-  readonly lockScript?: ScriptOverride;
-  /** The redlock 4 name for `releaseScript`. */
-  readonly unlockScript?: ScriptOverride;
 }
 
 /**
@@ -87,16 +84,16 @@ export function shortens(duration: number, expiration: number): boolean {
 /** Returns the scripts with the application's overrides applied. */
 export function scriptsOf(overrides: ScriptSettings): Scripts {
   return {
-    acquireScript: applyOverride(acquire, overrides.acquireScript ?? overrides.lockScript),
+    acquireScript: applyOverride(acquire, overrides.acquireScript),
     extendScript: applyOverride(extend, overrides.extendScript),
-    releaseScript: applyOverride(release, overrides.releaseScript ?? overrides.unlockScript),
+    releaseScript: applyOverride(release, overrides.releaseScript),
   };
 }
 
 /** Returns the scripts under their redlock 4 names, with the application's overrides applied. */
 export function version4ScriptsOf(
-  overrides: ScriptSettings,
-): Record<"lockScript" | "unlockScript" | "extendScript", Script> {
+  overrides: Partial<Record<Version4Name, ScriptOverride>>,
+): Record<Version4Name, Script> {
   return {
     lockScript: applyOverride(lock, overrides.lockScript),
     unlockScript: applyOverride(release, overrides.unlockScript),

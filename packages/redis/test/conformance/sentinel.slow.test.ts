@@ -81,9 +81,7 @@ const byIoredis5: Harness = {
 };
 
 describe("behind Sentinel", () => conformance(test.concurrent, harness, portion(1, 3)));
-describe("behind Sentinel, with node-redis", () =>
-  conformance(test.concurrent, byNodeRedis, portion(2, 8)),
-);
+describe("behind Sentinel, with node-redis", () => conformance(test.concurrent, byNodeRedis, portion(2, 8)));
 describe("behind Sentinel, with ioredis 5", () => conformance(test.concurrent, byIoredis5, portion(6, 12)));
 
 function peerOf(where: Parameters<typeof redisProvider>[0]) {

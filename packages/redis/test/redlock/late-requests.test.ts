@@ -22,14 +22,14 @@ test("a late copy of an attempt does not shorten the extended lock", async () =>
   expect(await client.pttl(key)).toBeGreaterThan(9 * minute);
 });
 
-test.each(["acquire", "lock"] as const)("an unanswered shortening lowers the expiration after %s", async (method) => {
+test("an unanswered shortening lowers the expiration", async () => {
   const { client, redlock, key } = setUp();
-  const lock = await redlock[method]([key], 10 * minute);
+  const lock = await redlock.acquire([key], 10 * minute);
   vi.spyOn(client, "evalsha").mockRejectedValue(new Error("Command timed out"));
   const { expiration } = lock;
-  await expect(lock.extend(20 * minute)).rejects.toThrow(/quorum|Exceeded/);
+  await expect(lock.extend(20 * minute)).rejects.toThrow("quorum");
   expect(lock.expiration).toBe(expiration);
-  await expect(lock.extend(minute)).rejects.toThrow(/quorum|Exceeded/);
+  await expect(lock.extend(minute)).rejects.toThrow("quorum");
   expect(lock.expiration).toBeLessThan(Date.now() + minute);
 });
 

@@ -56,15 +56,6 @@ export async function work(lock: Lock): Promise<ExecutionResult> {
   return new Lock(redlock, lock.resources, lock.value, [], lock.expiration).release();
 }`;
 
-const releasedDropIn = `
-import Redlock, { type Lock } from "LIBRARY";
-declare const redlock: Redlock;
-const options: Redlock.Options = { retryCount: 0 };
-let last: Redlock.LockError | Redlock.Lock | undefined;
-redlock.on("error", (error: unknown) => error);
-const tries = (lock: Lock): number => (typeof lock.attempts === "number" ? lock.attempts : lock.attempts.length);
-redlock.lock("a", 1000).then((lock) => lock.attempts === 1 || (lock.attempts as number));`;
-
 /** Compiles programs, given by file name, that import `library`. Returns the errors. `hidden` matches files that count as not installed. */
 function errorsOf(
   library: string,
@@ -115,6 +106,6 @@ test.each(["redlock-5", "@dlock/redis/redlock"])("a program for redlock 5 compil
   expect(errorsOf(library, { "five.mts": version5 }, { paths: { ...paths, ioredis } })).toEqual([]);
 });
 
-test("programs for the released types of the drop-in compile", () => {
-  expect(errorsOf("@dlock/redis/redlock", { "released.mts": releasedDropIn, "five.cts": version5 })).toEqual([]);
+test("a CommonJS program for redlock 5 compiles", () => {
+  expect(errorsOf("@dlock/redis/redlock", { "five.cts": version5 })).toEqual([]);
 });

@@ -210,32 +210,6 @@ describe("using aborts its signal", () => {
 });
 
 describe("programs for redlock 4 on this entry:", () => {
-  test("a resource that is a string gives a lock that is renewed in place", async () => {
-    const steps = await run(ours, async ({ create, key, see }) => {
-      const lock = await create().acquire(key, minute);
-      for (const minutes of [2, 3]) await see((await lock.extend(minutes * minute)) === lock);
-      await Promise.all([lock.extend(minute), lock.release()]).catch(() => {});
-      await see(lock.expiration);
-    });
-    expect(steps.map(({ value }) => value)).toEqual([true, true, 0]);
-    expect(steps[1]?.stored).toEqual([["key = value 1, 3 min"]]);
-  });
-
-  test("an extension does not revive a lock that was unlocked meanwhile", async () => {
-    const lock = await new ours.default([{ evalsha: async () => 1 } as never]).lock("key", minute);
-    await Promise.all([lock.extend(minute), lock.unlock()]);
-    expect(lock.expiration).toBe(0);
-  });
-
-  test("a lock is rebuilt with the arguments of version 4", async () => {
-    const steps = await run(ours, async ({ Redlock, create, key, see }) => {
-      const { value, expiration } = await create().lock(key, minute);
-      await see(new Redlock.Lock(create(), key, value, expiration).extend(2 * minute));
-      await see(new Redlock.Lock(create(), [key], value, expiration).unlock());
-    });
-    expect(steps.map(({ stored }) => stored)).toEqual([[["key = value 1, 2 min"]], [[]]]);
-  });
-
   test("an object that extend has replaced still extends the lock, until any of them releases it", async () => {
     const evalsha = vi.fn(async () => 1);
     const redlock = new ours.default([{ evalsha } as never]);

@@ -85,7 +85,6 @@ test.each([false, true])(
     const failure = { name: "LockError", message, attempts: 1 };
     const redlock = new Redlock5([client]);
     await expect(redlock.acquire(["a", "b"], 5_000)).rejects.toMatchObject({ name: "ExecutionError", message });
-    await expect(redlock.lock(["a", "b"], 5_000)).rejects.toMatchObject(failure);
     await expect(new Redlock4([client]).lock(["a", "b"], 5_000)).rejects.toMatchObject(failure);
   },
 );
@@ -101,7 +100,8 @@ test.each([[["{b}1"]], [["{b}2", "{b}3"]]])(
       const others = ["a", "b"].map((key) => client.mget(key, "c").catch(() => {}));
       const errors: unknown[] = [];
       redlock.on("clientError", (error: unknown) => errors.push(error));
-      await (await redlock.lock(resources, 60_000)).unlock();
+      if (redlock instanceof Redlock4) await (await redlock.lock(resources, 60_000)).unlock();
+      else await (await redlock.acquire(resources, 60_000)).release();
       await Promise.all(others);
       expect(String(errors[0])).toContain("same slot");
     }
