@@ -27,8 +27,7 @@ export class ReaderPlace {
 
   /** Adds the claim to the open place for the stored key, or to a new one. */
   static join(queues: LeaseQueues, key: string, claim: string): ReaderPlace {
-    const places = openPlaces.get(queues) ?? new Map<string, ReaderPlace>();
-    openPlaces.set(queues, places);
+    const places = openPlaces.getOrInsertComputed(queues, () => new Map());
     const open = places.get(key);
     const place = open?.entry.isInQueue ? open : new ReaderPlace(queues, key);
     places.set(key, place);
