@@ -1,7 +1,7 @@
 import { createLocks } from "@dlock/core";
 import { once } from "@dlock/core/recipes";
 import { Cron } from "croner";
-import { sendReport } from "./report.js";
+import { sendReport } from "./report.ts";
 
 const locks = await createLocks();
 const job = new Cron("*/2 * * * * *", { catch: (error) => console.error(error) }, async (job) => {

@@ -13,6 +13,8 @@ if (!schedulers.includes(scheduler)) {
 // The default backend must not clash with a configuration file of yours, which dlock would refuse to replace.
 const defaultBackend = { DLOCK_URL: `sqlite:${join(tmpdir(), "dlock-examples.db")}`, DLOCK_CONFIG: "" };
 const options = process.env["DLOCK_URL"] ? {} : { cwd: tmpdir(), env: { ...process.env, ...defaultBackend } };
-const instances = [1, 2, 3].map(() => fork(new URL(`${scheduler}.js`, import.meta.url), options));
+// The decorators of NestJS need a compiler.
+const program = new URL(scheduler === "nest" ? "../dist/nest.js" : `${scheduler}.ts`, import.meta.url);
+const instances = [1, 2, 3].map(() => fork(program, options));
 await sleep(8_000);
 for (const instance of instances) instance.kill("SIGTERM");

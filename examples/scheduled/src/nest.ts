@@ -2,7 +2,7 @@ import { DlockModule, Once } from "@dlock/nestjs";
 import { Injectable, Module } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
 import { Cron, ScheduleModule } from "@nestjs/schedule";
-import { sendReport } from "./report.js";
+import { sendReport } from "./report.ts";
 
 @Injectable()
 class Reports {

@@ -1,7 +1,7 @@
 import { createLocks } from "@dlock/core";
 import { once } from "@dlock/core/recipes";
 import cron from "node-cron";
-import { sendReport } from "./report.js";
+import { sendReport } from "./report.ts";
 
 const locks = await createLocks();
 const job = cron.schedule("*/2 * * * * *", ({ task }) =>

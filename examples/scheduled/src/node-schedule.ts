@@ -1,7 +1,7 @@
 import { createLocks } from "@dlock/core";
 import { once } from "@dlock/core/recipes";
 import schedule from "node-schedule";
-import { sendReport } from "./report.js";
+import { sendReport } from "./report.ts";
 
 const locks = await createLocks();
 const job: schedule.Job = schedule.scheduleJob("*/2 * * * * *", () =>

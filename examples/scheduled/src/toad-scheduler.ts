@@ -1,7 +1,7 @@
 import { createLocks } from "@dlock/core";
 import { once } from "@dlock/core/recipes";
 import { AsyncTask, SimpleIntervalJob, ToadScheduler } from "toad-scheduler";
-import { sendReport } from "./report.js";
+import { sendReport } from "./report.ts";
 
 const locks = await createLocks();
 const every = 2_000;

@@ -8,7 +8,7 @@ test.concurrent.for(["nest", "node-cron", "croner", "node-schedule", "toad-sched
     const { expect } = context;
     const { locks, start } = await fleet(context);
     const other = await locks.acquire("report");
-    const instance = await start(`../dist/${scheduler}.js`);
+    const instance = await start(scheduler === "nest" ? "../dist/nest.js" : `../src/${scheduler}.ts`);
     await sleep(2_500);
     const released = Date.now();
     await other.release();

@@ -3,7 +3,7 @@ import { createLocks } from "@dlock/core";
 import { assert } from "@japa/assert";
 import { configure, processCLIArgs, run, test } from "@japa/runner";
 import { registerStoreTestSuite } from "@verrou/core/test_suite";
-import { DlockStore } from "../../dist/store.js";
+import { DlockStore } from "../../src/store.ts";
 
 const locks = await createLocks(process.env.DLOCK_URL, { connect: true });
 
