@@ -19,5 +19,10 @@ for (const folder of [...published.map((name) => `packages/${name}`), "examples/
   writeFileSync(file, `${JSON.stringify(manifest, null, 2)}\n`);
 }
 
+// These examples are outside the workspace.
+for (const file of ["examples/medusa/package.json", "examples/next/package.json"]) {
+  writeFileSync(file, readFileSync(file, "utf8").replaceAll(/(?<="@dlock\/\w+": "\^)[\d.]+/g, version));
+}
+
 const source = "packages/core/src/copies/version.ts";
 writeFileSync(source, readFileSync(source, "utf8").replace(/"[\d.]+"/, `"${version}"`));
