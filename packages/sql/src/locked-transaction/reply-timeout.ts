@@ -10,24 +10,20 @@ const replyGraceMs = 2_000;
  */
 export class ReplyTimeout {
   readonly #lost: Signal;
-  readonly #timeout: Promise<never>;
-  #reject: (reason: unknown) => void = () => {};
+  readonly #timeout = Promise.withResolvers<never>();
   #cancel: () => void = () => {};
 
   /** `lost` aborts when the lock is lost. */
   constructor(lost: Signal) {
     this.#lost = lost;
-    this.#timeout = new Promise((_, reject) => {
-      this.#reject = reject;
-    });
     // Prevent an unhandled rejection if no caller is waiting at that moment.
-    this.#timeout.catch(() => {});
+    this.#timeout.promise.catch(() => {});
   }
 
   /** Starts waiting for a reply. `reason` creates the error for the case that it never arrives. */
   start(reason: () => unknown): void {
     this.#cancel();
-    const timer = new DeadlineTimer(() => this.#reject(reason()), { background: false });
+    const timer = new DeadlineTimer(() => this.#timeout.reject(reason()), { background: false });
     const stopListening = onAbort(this.#lost, () => timer.set(monotonicNow() + replyGraceMs));
     this.#cancel = () => {
       stopListening();
@@ -42,6 +38,6 @@ export class ReplyTimeout {
 
   /** Settles like the promise, unless the wait for a reply times out first. */
   race<Result>(promise: Promise<Result>): Promise<Result> {
-    return Promise.race([promise, this.#timeout]);
+    return Promise.race([promise, this.#timeout.promise]);
   }
 }

@@ -29,10 +29,8 @@ export async function workInScope<Result>(
   let transaction: Transaction | undefined;
   try {
     await begin(library, async (trx) => {
-      let onTaskDone = () => {};
-      working = new Promise((resolve) => {
-        onTaskDone = resolve;
-      });
+      const { promise: taskDone, resolve: onTaskDone } = Promise.withResolvers<void>();
+      working = taskDone;
       try {
         transaction = recognizeTransaction(trx);
         if (transaction.isSavepoint) checkNestingAllowed();
@@ -99,10 +97,7 @@ export async function isStillOpen(library: Begin, age: TransactionAge): Promise<
  * those it throws `LockConfigError` and never runs the scope.
  */
 function begin(library: Begin, scope: Scope): Promise<void> {
-  let allowScope = () => {};
-  const scopeAllowed = new Promise<void>((resolve) => {
-    allowScope = resolve;
-  });
+  const { promise: scopeAllowed, resolve: allowScope } = Promise.withResolvers<void>();
   let scoped: Promise<void> | undefined;
   let received: unknown;
   let transaction: Promise<void>;

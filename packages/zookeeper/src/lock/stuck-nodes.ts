@@ -14,9 +14,8 @@ export function removeWhenAllowed(session: Session, path: string): void {
   const known = nodesOf(session).stuck;
   const nodes = known ?? new Map<string, Siblings>();
   const lockPath = path.slice(0, path.lastIndexOf("/"));
-  const siblings: Siblings = nodes.get(lockPath) ?? new Map();
-  if (!siblings.has(path)) siblings.set(path, session.budget.reserve(pathBytes(path)));
-  nodes.set(lockPath, siblings);
+  const siblings = nodes.getOrInsertComputed(lockPath, () => new Map());
+  siblings.getOrInsertComputed(path, () => session.budget.reserve(pathBytes(path)));
   nodesOf(session).stuck = nodes;
   if (known === undefined) void removeAll(session, nodes);
 }

@@ -38,8 +38,7 @@ export class PreparedStatements {
   }
 
   #run(sql: string, bindings: Bindings): Reply {
-    const runPrepared = this.#cache.get(sql) ?? prepare(this.#connection, sql);
-    this.#cache.set(sql, runPrepared);
+    const runPrepared = this.#cache.getOrInsertComputed(sql, () => prepare(this.#connection, sql));
     try {
       return runPrepared(bindings);
     } catch (error) {

@@ -36,8 +36,9 @@ export class Connection {
   readonly server: Server;
   /** Resolves when the login is complete. Rejects with the reason if the connection closes first. */
   readonly serving: Promise<Connection>;
+  readonly #closed = Promise.withResolvers<Error>();
   /** Resolves with the reason when the connection closes. `SESSION_LOST` and `AUTH_FAILED` also end the session. */
-  readonly closed: Promise<Error>;
+  readonly closed: Promise<Error> = this.#closed.promise;
   #session: SessionCredentials;
   #connectSentAt: Instant = new Instant();
   #slowestStepMs = 0;
@@ -45,7 +46,6 @@ export class Connection {
   readonly #calls: PendingCalls;
   #socket: FramedSocket | undefined;
   #stage: "connecting" | "requested" | "accepted" | "closed" = "connecting";
-  #settleClosed: (reason: Error) => void = () => {};
   /** Receives the reply to the current login step. */
   #onLoginReply: ((frame: Buffer) => void) | undefined;
   #stepStartedAt: number = monotonicNow();
@@ -60,9 +60,6 @@ export class Connection {
       (request) => this.#socket?.send(request),
       (sentAt) => listener.onReply(sentAt),
     );
-    this.closed = new Promise((resolve) => {
-      this.#settleClosed = resolve;
-    });
     const failed = this.closed.then((reason) => Promise.reject(reason));
     const loggedIn = this.#logIn(config).catch((error: unknown) => {
       this.drop(isError(error) ? error : new Error(String(error)));
@@ -113,7 +110,7 @@ export class Connection {
     this.#stage = "closed";
     this.#socket?.close();
     this.#calls.rejectAll(reason);
-    this.#settleClosed(reason);
+    this.#closed.resolve(reason);
   }
 
   /** Closes the session on the server, even if the server has not granted it yet, and then closes the connection. */
