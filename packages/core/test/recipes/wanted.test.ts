@@ -44,15 +44,37 @@ test("notices a waiter of the same locks that the backend does not report", asyn
   expect(wanted.aborted).toBe(true);
 });
 
-test.for([{ mode: "shared" }, { limit: 2 }] as const)(
-  "ignores a waiter that can share a hold with %o",
-  async (held) => {
-    const { provider, locks, inspect } = await setUp();
-    const lock = await locks.acquire("k", held);
-    inspect.mockResolvedValue({ ...(await provider.inspect!("k")), waiters: [{ owner: "next", mode: lock.mode }] });
-    const wanted = wantedSignal(lock);
-    await sleep(2_000);
-    expect(wanted.aborted).toBe(false);
+test("a reader ignores a waiting reader", async () => {
+  const { provider, locks, inspect } = await setUp();
+  const lock = await locks.acquire("k", { mode: "shared" });
+  inspect.mockResolvedValue({ ...(await provider.inspect!("k")), waiters: [{ owner: "next", mode: "shared" }] });
+  const wanted = wantedSignal(lock);
+  await sleep(5_000);
+  expect(wanted.aborted).toBe(false);
+});
+
+test("a permit ignores waiters that are about to take a free permit", async () => {
+  const { provider, locks, inspect } = await setUp();
+  const wanted = wantedSignal(await locks.acquire("k", { limit: 2 }), { interval: 50 });
+  const status = await provider.inspect!("k");
+  for (let round = 0; round < 2; round++) {
+    inspect.mockResolvedValue({ ...status, waiters: [{ owner: "next", mode: "exclusive" }] });
+    await sleep(800);
+    inspect.mockResolvedValue(status);
+    await sleep(200);
+  }
+  expect(wanted.aborted).toBe(false);
+});
+
+test.for([{}, { limit: 2 }, { mode: "shared" }] as const)(
+  "a permit notices a waiter with %o, although its own limit leaves room",
+  async (options) => {
+    const { provider, locks } = await setUp();
+    await using remote = await createLocks(provider);
+    await locks.acquire("k", { limit: 8 });
+    const wanted = wantedSignal(await locks.acquire("k", { limit: 8 }));
+    await expect(remote.acquire("k", { ...options, waitTimeout: 2_100 })).rejects.toThrow();
+    expect(wanted.aborted).toBe(true);
   },
 );
 

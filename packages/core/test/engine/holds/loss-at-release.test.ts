@@ -64,6 +64,16 @@ test.each([{ mode: "shared" }, { limit: 2 }] as const)("a cooldown with %o may h
   expect(isKept).toBe(false);
 });
 
+test("the cooldown of a permit fails its task if a reader has taken the key", async () => {
+  const { locks, evict } = await open();
+  const running = locks.withLock("k", { limit: 2 }, async (lock) => {
+    await evict();
+    await locks.acquire("k", { mode: "shared", detached: true });
+    await lock.expireIn(5_000);
+  });
+  await expect(running).rejects.toMatchObject({ code: "LOCK_LOST" });
+});
+
 test("a job that keeps its lock for the tick only emits the loss if nobody else holds it", async () => {
   const { locks, events, evict } = await open();
   expect(await once(locks, "k", { every: 60_000 }, evict)).toEqual({ result: "paid" });
