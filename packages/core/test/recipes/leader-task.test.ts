@@ -145,6 +145,17 @@ test("it rejects if it cannot campaign", async () => {
   await expect(leader(locks, "k", untilStopped, {})).rejects.toThrow("leader takes the options before the task");
 });
 
+test("inside a task that holds its key, it rejects with advice that it accepts", async () => {
+  const { locks } = await open();
+  const jobs = locks.prefixed("jobs:");
+  await jobs.withLock("k", async () => {
+    const message = expect.stringMatching(/^"jobs:k" [^.]*\. Start the leader outside that task, or [^.]*name\.$/);
+    const error = { code: "LOCK_REENTRY", key: "jobs:k", message };
+    await expect(leader(jobs, "k", untilStopped)).rejects.toMatchObject(error);
+    await expect(leader(jobs, "k").terms().next()).rejects.toMatchObject(error);
+  });
+});
+
 test("the signal of a loop's term aborts with the loop body, and an election cannot be awaited", async () => {
   const { locks } = await open();
   const election = leader(locks, "k");
