@@ -81,6 +81,8 @@ export class CallObservers implements ContentionObserver {
     if (this.#pendingCount > 0) return;
     this.#timer.clear();
     this.#timer = undefined;
+    // A hold that has ended no longer encloses its call, so only a check finds its note.
+    this.#deadlocks.check([]);
   }
 
   #check(): void {

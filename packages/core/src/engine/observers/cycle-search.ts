@@ -2,6 +2,7 @@ import type { FencingToken } from "../../contract/fencing-token.js";
 import type { HolderStatus } from "../../contract/lock-status.js";
 import { waitNoteKeyOf } from "../../contract/mark-key.js";
 import { monotonicNow } from "../../time/clock.js";
+import { defaultBackendTimeout, noReplyError, withDeadline } from "../../time/with-deadline.js";
 import type { HoldRegistry } from "../holds/hold-registry.js";
 import type { Hold } from "../holds/hold.js";
 import { parseNote, type Waits } from "./wait-note.js";
@@ -34,7 +35,10 @@ export class CycleSearch {
 
   holdersOf(key: string): Promise<readonly HolderStatus[]> {
     return this.#holders.getOrInsertComputed(key, async () => {
-      const status = await this.#holds.provider.inspect?.(key, { holdersOnly: true, keepTokens: true });
+      const sentAt = monotonicNow();
+      const inspect = async () => this.#holds.provider.inspect?.(key, { holdersOnly: true, keepTokens: true });
+      const deadline = sentAt + defaultBackendTimeout;
+      const status = await withDeadline(inspect, deadline, () => noReplyError(key, sentAt), { background: true });
       return status?.holders ?? [];
     });
   }

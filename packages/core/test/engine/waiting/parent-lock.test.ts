@@ -67,3 +67,8 @@ test("the parent is found if a quorum lists it under the token of a late member"
   expect(String((await locks.inspect("k")).holders[0]?.fencingToken)).not.toBe(process.env["DLOCK_FENCING_TOKEN"]);
   await expect(locks.withLock("k", ran)).rejects.toMatchObject({ code: "LOCK_REENTRY" });
 });
+
+test("a lookup of the parent that gets no reply does not keep a call from its lock", async () => {
+  await using locks = await underParent({}, { ...memoryProvider(), inspect: () => new Promise(() => {}) });
+  expect(await Promise.race([locks.withLock("k", ran), sleep(60_000)])).toBe("ran");
+});

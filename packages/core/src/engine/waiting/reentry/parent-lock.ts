@@ -3,6 +3,7 @@ import { readVariable } from "../../../contract/environment.js";
 import type { HolderStatus } from "../../../contract/lock-status.js";
 import type { LockProvider } from "../../../contract/provider.js";
 import { LockReentryError } from "../../../errors/errors.js";
+import { noReplyError, withDeadline } from "../../../time/with-deadline.js";
 import type { Waiter } from "../waiter.js";
 
 /** The lock that `dlock run` or `dlock once` holds for this process, if one of them has started it. */
@@ -25,8 +26,13 @@ export class ParentLock {
 
   /** Fails the call if the parent still has its lock, and keeps the call out. A failed lookup proves nothing. */
   async check(waiter: Waiter): Promise<void> {
-    const { key, mode, limit } = waiter.request;
-    const parent = await this.#find(key, BigInt(this.#token)).catch(() => undefined);
+    const { key, mode, limit, backendTimeout } = waiter.request;
+    const parent = await withDeadline(
+      () => this.#find(key, BigInt(this.#token)),
+      waiter.since + backendTimeout,
+      () => noReplyError(key, waiter.since),
+      { background: true },
+    ).catch(() => undefined);
     if (parent === undefined) return;
     const mayShare = parent.mode === "shared" ? mode === "shared" : limit > 1 && this.#mayBePermit;
     if (mayShare) return;
