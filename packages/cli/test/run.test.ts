@@ -1,7 +1,6 @@
-import { execFileSync } from "node:child_process";
 import { createLocks } from "@dlock/core";
 import { describe, expect, test } from "vitest";
-import { dlock, folder, printLivePids, program, sqlite, start } from "./dlock.js";
+import { dlock, program, sqlite, start } from "./dlock.js";
 import { shell } from "./shell.js";
 
 const sh = (script: string) => ["--", "sh", "-c", script];
@@ -76,10 +75,9 @@ describe.skipIf(process.platform === "win32")("dlock run", () => {
     expect(await locks.tryAcquire("k")).toBeDefined();
   });
 
-  test("a child that is left in the background ends with the command", async () => {
-    const pids = `${folder()}/pids`;
-    expect((await dlock(sqlite(), "run", "k", ...sh(`sleep 300 >&- 2>&- & echo $! > ${pids}`))).status).toBe(0);
-    expect(execFileSync("sh", ["-c", printLivePids(pids)], { encoding: "utf8" })).toBe("");
+  test("a child that outlives a failed command finishes under the lock", async () => {
+    const child = `while kill -0 $$ 2>/dev/null; do sleep 0.05; done; $DLOCK inspect k`;
+    expect(await shell(`$DLOCK run k -c '(${child}) & exit 3'; echo $?`)).toMatch(/^k +held by .*\n3$/);
   });
 
   test("a descriptor that a preloaded module closed is not inherited, even if its number was reused", async () => {
