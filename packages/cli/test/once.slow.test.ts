@@ -1,5 +1,5 @@
 import { createLocks } from "@dlock/core";
-import { isSelected, openPostgres, openRedis, openZooKeeper } from "@dlock/testbed";
+import { isSelected, openPostgres, openRedis, openZooKeeper, startRedisQuorum } from "@dlock/testbed";
 import { describe, expect, test } from "vitest";
 import { dlock, sqlite, start, stopAfterTest } from "./dlock.js";
 
@@ -101,6 +101,22 @@ test.each([
   await locks.forceRelease("k", { any: true, grace: 0 });
   job.child.stdin.end();
   expect(await job.ended).toMatchObject({ status, stderr: expect.stringMatching(/^dlock: .*had already finished\n$/) });
+});
+
+test.runIf(isSelected("redis")).each([
+  ["a quorum", async () => (await stopAfterTest(startRedisQuorum(3))).url],
+  ["the layout redisson-fenced", async () => `${(await stopAfterTest(openRedis())).url}?layout=redisson-fenced`],
+])("on %s, a retry exits with 1, and its advice frees the tick", async (_, open) => {
+  const [url, key] = [await open(), crypto.randomUUID()];
+  const job = ["once", key, "--every", "1d", "--prefix", "shop:", "-c"];
+  expect((await dlock(url, ...job, "exit 3")).status).toBe(3);
+  const retry = await dlock(url, ...job, "echo ran");
+  expect(retry).toEqual({ status: 1, stdout: "", stderr: expect.not.stringContaining("--now") });
+  const [, flags = ""] = /dlock release KEY (.*)/.exec(retry.stderr) ?? [];
+  const released = await dlock(url, "release", `shop:${key}`, ...flags.split(" "), "--yes");
+  expect(released).toMatchObject({ status: 0, stderr: expect.not.stringContaining("--now") });
+  expect(await dlock(url, ...job, "echo ran")).toMatchObject({ status: 0, stdout: "ran\n" });
+  expect(await dlock(url, ...job, "echo ran")).toEqual({ status: 0, stdout: "", stderr: "" });
 });
 
 test("--at-least must be shorter than --every, but --now ignores it", async () => {

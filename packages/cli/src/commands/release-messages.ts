@@ -39,14 +39,14 @@ export function outcomeForPerson(key: string, { ended, certain }: ForceReleaseRe
   return ended.map(({ owner }) => printable(`Released "${key}". ${verdict(owner)}`));
 }
 
-export function planForScript(holders: readonly HolderStatus[], grace: number): string {
+export function planForScript(holders: readonly ShownHolder[], grace: number): string {
   const notice = `The holder is notified at its next renewal. ${timeToStop(grace)}`;
   const maxExpiresInMs = Math.max(...holders.map(({ expiresIn = 0 }) => expiresIn));
   if (maxExpiresInMs <= grace || !Number.isFinite(maxExpiresInMs)) return notice;
   const safe = maxExpiresInMs <= maxAdvisedGraceMs ? `: --grace ${Math.ceil(maxExpiresInMs / 1_000)}s is safe` : "";
   return [
     `${notice} Its next renewal may come later than that${safe}.`,
-    "If a finished job has left this lease, rerun the job with: dlock once KEY --now -- COMMAND",
+    ...(holders.every(({ finished }) => finished) ? [planForPerson(holders, grace)] : []),
     "If the holder's process is dead, --grace 0 frees the lock immediately.",
   ].join("\n");
 }

@@ -95,7 +95,8 @@ async function planWithoutTerminal(
   { yes, grace, json }: ReleaseOptions,
 ): Promise<number | undefined> {
   if (status.holders.length > 0 && !(yes && json)) {
-    tell(...statusLines(await withFinished(locks, status)), planForScript(status.holders, grace));
+    const shown = await withFinished(locks, status);
+    tell(...statusLines(shown), planForScript(shown.holders, grace));
   }
   return yes || (await confirm()) ? grace : undefined;
 }

@@ -100,7 +100,7 @@ export interface LockEvents {
     readonly took: number;
     /** The milliseconds between this tick and the next. Only set if this process ran the task, and the period is known. */
     readonly period?: number | undefined;
-    /** True if the call was skipped behind a run whose task has thrown. Only set where finished runs are recorded. */
+    /** True if the call was skipped behind a run whose task has thrown. Only set if that run could record its failure. */
     readonly followsFailure?: boolean | undefined;
     /** The value that the call rejected with. Only set if `outcome` is `"failed"`. */
     readonly error?: unknown;

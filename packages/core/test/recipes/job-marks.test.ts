@@ -1,5 +1,6 @@
 import { createLocks, LockBackendError, type LockProvider } from "@dlock/core";
 import { monotonicNow } from "@dlock/core/adapter";
+import { migrate, quorum } from "@dlock/core/combinators";
 import { memoryProvider } from "@dlock/core/memory";
 import { once, type JobOptions, type OnceOptions, runNow } from "@dlock/core/recipes";
 import { describe, expect, test, vi } from "vitest";
@@ -453,4 +454,38 @@ test("the mark of a failed run appends a field, and only a skip behind that very
   await once(locks, "job", { every: hour }, () => tick({ every: hour }));
   await tick({ every: hour });
   expect(skips).toEqual([true, undefined, undefined]);
+});
+
+const three = () => [memoryProvider(), memoryProvider(), memoryProvider()];
+
+test.for<[string, () => LockProvider]>([
+  ["a quorum", () => quorum(three())],
+  [
+    "a migration to a quorum",
+    () => migrate({ from: memoryProvider(), to: quorum(three()), names: { from: "a", to: "b" } }),
+  ],
+  ["a backend that cannot evict", () => ({ ...memoryProvider(), evict: undefined })],
+  [
+    "a backend with best-effort tokens",
+    (backend = memoryProvider()) => ({ ...backend, guarantees: { ...backend.guarantees, fencing: "best-effort" } }),
+  ],
+])("on %s, a skip reports the failure of the run before it, but nothing evicts that run", async ([, create]) => {
+  const provider = create();
+  const { locks, tick, holders } = await open(provider);
+  const skips: unknown[] = [];
+  locks.on("tickEnded", ({ outcome, followsFailure }) => outcome === "skipped" && skips.push(followsFailure));
+  const fail = () => once(locks, "job", { every: hour }, () => Promise.reject(new Error("broken")));
+  // The second failure finds the record of the first in its way.
+  for (let runs = 0; runs < 2; runs++) {
+    await expect(fail()).rejects.toThrow("broken");
+    // Release 0.14.0 evicts by a label that continues with `token=` or `since=` after the tag.
+    expect((await holders(markKey))[0]?.owner).toMatch(/^#dlock:finished failed token=\d+$/);
+    await sleep(10 * minute);
+    expect(await tick({ every: minute })).toBe(false);
+    await expect(runNow(locks, "job", () => {})).rejects.toMatchObject({ code: "LOCK_TIMEOUT" });
+    await provider.forceRelease!("job");
+  }
+  expect([await tick({ every: hour }), await tick({ every: hour })]).toEqual([true, false]);
+  // A refused `runNow` counts as a skip too.
+  expect(skips).toEqual([true, undefined, true, undefined, undefined]);
 });

@@ -32,6 +32,7 @@ const keys = [
   "id",
   "job",
   "failed-job",
+  "failed-tick",
   "job-ticket",
   "awaited",
   "limits",
@@ -80,6 +81,13 @@ export async function recordDump(target: string): Promise<void> {
     });
     await expect(failing).rejects.toThrow("broken");
     await expect.poll(async () => (await locks.inspect("failed-job#dlock:finished")).holders).toHaveLength(1);
+  }
+  if (name === "quorum") {
+    const failing = once(locks, "failed-tick", { every: dayMs }, (lock) => {
+      noted(lock);
+      throw new Error("broken");
+    });
+    await expect(failing).rejects.toThrow("broken");
   }
   if (["postgres", "mariadb"].includes(name) && query === "") {
     noted(await locks.acquire("awaited", day));
