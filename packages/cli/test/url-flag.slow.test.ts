@@ -10,7 +10,7 @@ const project = {
 const inProject = (script: string) =>
   shell(`unset DLOCK_URL NODE_NO_WARNINGS; URL=sqlite:./locks.db\n${script}`, project);
 
-test.each(["inspect k", "list", "release k --any --yes", "run k -c 'echo ran'", "once k --every 1h -c 'echo ran'"])(
+test.each(["release k --any --yes", "run k -c 'echo ran'", "once k --every 1h -c 'echo ran'"])(
   "%s refuses to drop the prefix, unless --prefix gives one",
   async (command) => {
     const output = await inProject(`$DLOCK ${command} --url $URL; echo $?; DLOCK_URL=$URL $DLOCK ${command}; echo $?`);
@@ -20,13 +20,11 @@ test.each(["inspect k", "list", "release k --any --yes", "run k -c 'echo ran'", 
   },
 );
 
-test.each(["$DLOCK doctor --url $URL", "DLOCK_URL=$URL $DLOCK doctor"])(
-  "%s shows a dropped prefix as a finding",
-  async (command) => {
-    expect(await inProject(`${command}; echo $?`)).toMatch(/^fail +configuration .*ignores dlock.config.json.*\n1$/);
-    expect(await inProject(`${command} --prefix shop:`)).toMatch(/^ok +rights/m);
-  },
-);
+test.each(["inspect k", "list", "doctor"])("%s is not refused, and names the file that it ignores", async (command) => {
+  for (const line of [`$DLOCK ${command} --url $URL`, `DLOCK_URL=$URL $DLOCK ${command}`]) {
+    expect(await inProject(`${line}; echo $?`)).toMatch(/ignores dlock.config.json[^]*\n0$/);
+  }
+});
 
 test("list does not warn of the ttl that DLOCK_URL drops", async () => {
   expect(await inProject("DLOCK_URL=$URL $DLOCK list --prefix shop:")).toBe("");

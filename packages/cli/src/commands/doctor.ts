@@ -7,7 +7,7 @@ import {
   type OpenProviders,
   type ProviderNotice,
 } from "@dlock/core";
-import { checkUrlFlag, defaultBackendTimeout, printable } from "@dlock/core/adapter";
+import { defaultBackendTimeout, printable, sourceOfCommand } from "@dlock/core/adapter";
 import { withAdvice } from "../checks/advice.js";
 import { examine } from "../checks/examine.js";
 import { failure, findingsOf } from "../checks/notices.js";
@@ -34,18 +34,16 @@ export async function doctor({ url, config, prefix, json }: BackendOptions): Pro
   };
 
   const context = { emit: (notice: ProviderNotice) => notices.push(notice) };
-  const open = async (): Promise<OpenProviders> => {
-    // The trial has its own time limits, whatever the configuration says.
-    const supplied = { ...unusedDefaults, backendTimeout: defaultBackendTimeout, prefix };
-    if (url !== undefined) checkUrlFlag(url, supplied, context);
-    return openProviders(url ?? config, context, { prefix });
-  };
-  const opened = await open().catch((error: unknown) => show(undefined, [failure("configuration", error)]));
+  // The trial has its own time limits, but the application misses those that DLOCK_URL drops.
+  const limits = url === undefined ? {} : { ...unusedDefaults, backendTimeout: defaultBackendTimeout };
+  const source = sourceOfCommand({ url, config, isReadOnly: true }, { ...limits, prefix }, context);
+  const opening = openProviders(source, context, { prefix });
+  const opened = await opening.catch((error: unknown) => show(undefined, [failure("configuration", error)]));
   if (opened === undefined) return status;
   let reopened: OpenProviders | undefined;
   try {
     // The first opening has already reported whatever this one would.
-    reopened = await openProviders(url ?? config, { emit: () => {} }, { prefix });
+    reopened = await openProviders(source, { emit: () => {} }, { prefix });
     await show(undefined, []);
     // Backends are checked sequentially, because a notice does not identify the backend that emitted it.
     for (const [index, { name, provider }] of opened.providers.entries()) {

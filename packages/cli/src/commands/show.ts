@@ -22,7 +22,7 @@ export interface ListOptions extends BackendOptions {
  * Resolves with the exit status.
  */
 export function list(givenPattern: string, options: ListOptions): Promise<number> {
-  return withLocks(options, async (locks) => {
+  return withLocks({ ...options, isReadOnly: true }, async (locks) => {
     const pattern = withoutPrefix(locks, givenPattern);
     if (isForPerson(process.stdout, options.json)) await printTable(locks, pattern, options);
     else await forEachLock(locks, pattern, options, (status) => show(status, options));
@@ -79,7 +79,7 @@ async function forEachLock(
 
 /** Prints the holders and waiters of one lock. Resolves with the exit status. */
 export function inspect(key: string, options: BackendOptions): Promise<number> {
-  return withLocks(options, async (locks) => {
+  return withLocks({ ...options, isReadOnly: true }, async (locks) => {
     await show(await withFinished(locks, await locks.inspect(withoutPrefix(locks, key))), options);
     return exitStatus.ok;
   });

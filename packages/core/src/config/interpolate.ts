@@ -1,4 +1,5 @@
 import { type ReadSecret, secretFile } from "../adapter-kit/client/secret.js";
+import { readVariable } from "../contract/environment.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { recordPlaceholder } from "../errors/display-value.js";
 import { childPath } from "./config-path.js";
@@ -108,6 +109,7 @@ function substitute(template: string, path: string): Omit<Expansion, "isFromJson
       throw new LockConfigError(path, shown, "${NAME}, ${NAME:-default} with a plain default, or $${ for a plain ${");
     }
     const fromEnv = at === 0 && urlPath.test(`${path}.`) ? readUrlFromEnv(name) : readEnv(name);
+    if (fromEnv === undefined) refuseMarkedName(name);
     const value = fromEnv ?? fallback;
     if (value === undefined) {
       throw new LockConfigError(
@@ -153,4 +155,23 @@ export function readEnv(name: string): string | undefined {
   // `process.env` inherits from `Object.prototype`, so a name such as `constructor` would otherwise seem to be set.
   const value = Object.hasOwn(process.env, name) ? process.env[name]?.replace(/\r?\n$/, "") : undefined;
   return value || undefined;
+}
+
+/**
+ * Throws `LockConfigError` if a variable is unset only because its env file starts with a byte order mark, which
+ * `node --env-file` keeps in the first name. Reading the marked variable instead would move locks silently.
+ */
+export function refuseMarkedName(name: string): void {
+  if (Object.hasOwn(process.env, name) || !["", " ", "export "].some((start) => isSet(`\uFEFF${start}${name}`))) return;
+  const message = `${name} is unset, because its env file starts with a byte order mark, which has become part of that name. This process would not exclude those that see the variable. Stop all processes that have this file, and save it as UTF-8 without the mark. To keep their locks, also delete the line of ${name}.`;
+  throw new LockConfigError({ field: name, accepted: "an env file without a byte order mark", message });
+}
+
+function isSet(name: string): boolean {
+  try {
+    return Boolean(readVariable(name));
+  } catch {
+    // Deno throws for a variable that it may not read.
+    return false;
+  }
 }

@@ -45,29 +45,25 @@ describe("a substituted variable", () => {
     only(`sqlite:${folder}/\${STAGE}-locks.db`),
   ];
 
-  test.each([
-    ["hunter2 ", "STAGE, which begins or ends with a space"],
-    [" hunter2", "STAGE, which begins or ends with a space"],
-  ])("with the value %j warns once in every kind of name, and is not shown", async (value, problem) => {
-    vi.stubEnv("STAGE", value);
-    for (const config of names) {
-      const warnings = await warningsOf(config);
-      expect(warnings, JSON.stringify(config)).toEqual([expect.stringContaining(problem)]);
-      expect(warnings.join()).not.toContain("hunter2");
-    }
-  });
-
-  test.each(['"hunter2"', "'hunter2'", "hunter2\r", "hunter2 # or staging"])(
+  test.each(['"hunter2"', "'hunter2'", "hunter2\r", "hunter2 # or staging", "hunter2 ", " hunter2", "hunter2\u00a0"])(
     "with the value %j is refused in every kind of name",
     async (value) => {
       vi.stubEnv("STAGE", value);
       for (const config of names) {
         await expect(warningsOf(config), JSON.stringify(config)).rejects.toMatchObject({ code: "LOCK_CONFIG" });
       }
-      await expect(warningsOf(withPrefix("${STAGE}:"))).rejects.toThrow(/the variable STAGE\..*Stop all.*To keep/);
+      await expect(warningsOf(withPrefix("${STAGE}:"))).rejects.toThrow(/the variable STAGE[.,].*Stop all.*To keep/);
       await expect(warningsOf(withPrefix("${STAGE}:"))).rejects.not.toThrow("hunter2");
     },
   );
+
+  test("may have a space at the end of a URL, which renames no lock", async () => {
+    vi.stubEnv("STAGE", "production ");
+    await using padded = await createLocks(only("memory:${STAGE}"), { on: { warning() {} } });
+    await using clean = await createLocks("memory:production");
+    await using _ = await clean.acquire("k");
+    expect(await padded.tryAcquire("k")).toBeUndefined();
+  });
 
   test("that ends in a # only warns", async () => {
     vi.stubEnv("PREFIX", "order #");
@@ -83,6 +79,8 @@ describe("a substituted variable", () => {
     ['"production"', '"production"'],
     ["production\r", "production\r"],
     ["production # or staging:", "production # or staging:"],
+    ["production :", "production :"],
+    ["price${DOLLAR:-$}USD:", "price$USD:"],
     ["$${STAGE}:", "${STAGE}:"],
     ["${DOLLAR:-$}(STAGE):", "$(STAGE):"],
   ])("can be replaced by %j in a JSON file, which keeps the keys", async (prefix, expected) => {
@@ -127,7 +125,7 @@ describe("a substituted variable", () => {
 describe("an unexpanded variable", () => {
   const unexpanded = "an unexpanded variable";
 
-  test.each(["${STAGE}", "$(STAGE)", "${STAGE:-dev}"])(
+  test.each(["${STAGE}", "$(STAGE)", "${STAGE:-dev}", "$STAGE", "$STAGE_locks"])(
     "%s is refused wherever dlock does not expand it",
     async (name) => {
       const url = `redis://localhost?namespace=${name}:`;
@@ -150,6 +148,8 @@ describe("an unexpanded variable", () => {
     for (const where of [
       "redis://app:a${B}$(C)@localhost",
       "redis://app:${file:/run/secrets/redis}@localhost",
+      "redis://app:pa$SWORD@localhost?namespace=%24STAGE$5$usd",
+      only({ url: "redis://localhost", namespace: "${DOLLAR:-$}STAGE" }),
       "redis://localhost?namespace=%24{STAGE}",
       "redis://localhost?namespace={shop}:$",
       { url: "redis://localhost", password: "${B}" },
@@ -158,6 +158,28 @@ describe("an unexpanded variable", () => {
     ]) {
       await expect(warningsOf(where), JSON.stringify(where)).resolves.toBeDefined();
     }
+  });
+});
+
+describe("a byte order mark before a variable's name", () => {
+  const refusal = /is unset, because .* byte order mark.*To keep their locks/;
+
+  test.each(["\uFEFFSTAGE", "\uFEFFexport STAGE"])("is refused in %j, unless the variable is set", async (name) => {
+    vi.stubEnv(name, "production");
+    vi.stubEnv("STAGE", undefined);
+    for (const prefix of ["${STAGE:-development}:", "${STAGE}:"]) {
+      await expect(createLocks(withPrefix(prefix))).rejects.toThrow(refusal);
+    }
+    vi.stubEnv("STAGE", "production");
+    expect(await warningsOf(withPrefix("${STAGE:-development}:"))).toEqual([]);
+  });
+
+  test.each(["DLOCK_URL", "DLOCK_CONFIG"])("is refused in %s, unless the caller names the backend", async (name) => {
+    vi.stubEnv("DLOCK_URL", undefined);
+    vi.stubEnv("DLOCK_CONFIG", undefined);
+    vi.stubEnv(`\uFEFF${name}`, "locks.json");
+    await expect(createLocks()).rejects.toThrow(refusal);
+    expect(await warningsOf("memory:")).toEqual([]);
   });
 });
 

@@ -68,9 +68,7 @@ describe("DLOCK_URL beside a configuration file", () => {
       writeFileSync("dlock.config.json", config);
       await expect(createLocks()).rejects.toMatchObject({
         code: "LOCK_CONFIG",
-        message: expect.stringMatching(
-          /dlock.config.json and its defaults \(prefix, ttl\).*Unset DLOCK_URL.*prefix: ""/,
-        ),
+        message: expect.stringMatching(/ignores dlock.config.json.*To keep its locks.*prefix: "".*Unset DLOCK_URL/),
       });
       expect(await warningsOf(undefined, { prefix: "shop:" })).toContain("(ttl)");
       expect(await warningsOf(undefined, { prefix: "shop:", ttl: 60_000 })).toBe("");
@@ -115,14 +113,27 @@ describe("DLOCK_URL beside a configuration file", () => {
 
   test.each([
     ["dlock.config.json", '{ "url": "memory:" }'],
-    ["dlock.config.json", '{ "adapter": "other", "defaults": { "ttl": 1 } }'],
+    ["dlock.config.json", '{ "$schema": "schema.json", "url": "${DLOCK_URL:-memory:}" }'],
     ["dlock.config.json", '{ "url": "memory:", "defaults": { "prefix": "" } }'],
     ["dlock.config.json", '{ "url": "memory:", "defaults": { "prefix": "${UNSET_PREFIX:-}" } }'],
     ["dlock.config.json", "{ broken"],
     ["dlock.config.yml", "defaults: {}"],
-    ["dlock.config.mjs", `(await import("node:fs")).mkdirSync("ran"); export default ${config};`],
   ])("is silent about %s with %s", async (name, text) => {
     writeFileSync(name, text);
+    expect(await warningsOf()).toBe("");
+  });
+
+  test.each([
+    ["dlock.config.json", '{ "url": "sqlite:./locks.db", "table": "shop_locks" }'],
+    ["dlock.config.jsonc", '{ "backends": { "main": "memory:" }, "routes": { "a": "main" } }'],
+    ["dlock.config.json", '{ "url": "other:", "adapter": "other", "defaults": { "ttl": 1 } }'],
+    ["dlock.config.mjs", `(await import("node:fs")).mkdirSync("ran"); export default ${config};`],
+  ])("is refused beside %s with %s, unless the caller passes a prefix or a path", async (name, text) => {
+    writeFileSync(name, text);
+    await expect(createLocks()).rejects.toThrow(`DLOCK_URL is set, so dlock ignores ${name}`);
+    expect(await warningsOf(undefined, { prefix: "" })).toBe("");
+    writeFileSync("other.json", '{ "url": "memory:" }');
+    vi.stubEnv("DLOCK_URL", "other.json");
     expect(await warningsOf()).toBe("");
     expect(existsSync("ran")).toBe(false);
   });

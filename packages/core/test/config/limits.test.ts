@@ -26,12 +26,18 @@ test("a URL may have 20,000 characters, wherever it is", async () => {
 test.each([
   ["json", '{ "url": "memory:" }'],
   ["mjs", 'export default { url: "memory:" };'],
-])("a .%s file may have 16 MB", async (extension, text) => {
+])("a .%s file may have 4 MB", async (extension, text) => {
   const [largest, tooLarge] = [join(folder, `largest.${extension}`), join(folder, `too-large.${extension}`)];
-  writeFileSync(largest, text.padEnd(extension === "json" ? 16_000_000 : 0));
-  writeFileSync(tooLarge, text.padEnd(16_000_001));
+  writeFileSync(largest, text.padEnd(extension === "json" ? 4_000_000 : 0));
+  writeFileSync(tooLarge, text.padEnd(4_000_001));
   await (await createLocks(largest)).close();
-  await expectRefusal(tooLarge, "at most 16000000 bytes");
+  await expectRefusal(tooLarge, "at most 4000000 bytes");
+});
+
+test("a JSON file with more objects than a small heap can parse is refused", async () => {
+  const file = join(folder, "objects.json");
+  writeFileSync(file, `{ "url": "memory:", "list": [${"{},".repeat(1_300_000)}] }`);
+  await expectRefusal(file, "at most 100000 objects and arrays");
 });
 
 test("a configuration that contains itself is refused", async () => {
