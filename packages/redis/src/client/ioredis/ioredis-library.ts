@@ -5,7 +5,7 @@ import { ioredisOpener } from "./ioredis-connection.js";
 
 export const ioredisLibrary: ClientLibrary = {
   name: "ioredis",
-  packages: { names: ["ioredis"], requiredExport: "Redis" },
+  packages: { names: ["ioredis"], isSupported: (module) => "Redis" in module },
   load() {
     const ioredis = loadInstalledModule(this.packages) as typeof Ioredis | undefined;
     if (ioredis === undefined) throw notInstalledError("ioredis", "ioredis");
@@ -27,5 +27,5 @@ export const ioredisLibrary: ClientLibrary = {
 /** iovalkey is a fork of ioredis with the same API. */
 export const iovalkeyLibrary: ClientLibrary = {
   ...ioredisLibrary,
-  packages: { names: ["iovalkey"], requiredExport: "Redis" },
+  packages: { ...ioredisLibrary.packages, names: ["iovalkey"] },
 };

@@ -2,10 +2,15 @@ import { notInstalledError } from "../sources/client-library.js";
 import { type DriverPackages, loadInstalledModule } from "../driver/driver-modules.js";
 import type { NodeRedisClient } from "./node-redis-client.js";
 
+interface NodeRedis {
+  createClient(): NodeRedisClient;
+}
+
 /** `@redis/client` is the core of node-redis, and `redis` bundles it with extra modules. */
 export const nodeRedisPackages: DriverPackages = {
   names: ["@redis/client", "redis"],
-  requiredExport: "createSentinel",
+  // Rule out the versions without Sentinel first, because `createClient` of version 3 would connect.
+  isSupported: (module) => "createSentinel" in module && isSupported((module as unknown as NodeRedis).createClient()),
 };
 
 /**
@@ -28,11 +33,9 @@ export function newClient(options: object): NodeRedisClient {
 }
 
 function newTemplate(): NodeRedisClient {
-  const module = loadInstalledModule(nodeRedisPackages) as { createClient(): NodeRedisClient } | undefined;
+  const module = loadInstalledModule(nodeRedisPackages) as NodeRedis | undefined;
   if (module === undefined) throw notInstalledError("node-redis", "redis");
-  const client = module.createClient();
-  if (!isSupported(client)) throw notInstalledError("node-redis", "redis", "The installed node-redis is too old");
-  return client;
+  return module.createClient();
 }
 
 /**

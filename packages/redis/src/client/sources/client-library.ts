@@ -62,7 +62,7 @@ export function createSource(
   return serverSource(info, (observer) => opener(server, observer));
 }
 
-/** Returns the error for a missing client library. `install` is the npm package that provides it. */
+/** Returns the error for a client library that is missing or too old. `install` is the npm package that provides it. */
 export function notInstalledError(
   name: DriverName,
   install: string,
@@ -70,8 +70,8 @@ export function notInstalledError(
 ): LockConfigError {
   const command = `npm install ${install}@latest`;
   const inBundle = `bundle needs import { redisProvider } from "@dlock/redis/${name}"`;
-  const version = name === "ioredis" ? "5" : "6.3";
-  const accepted = `version ${version} or later to be installed: ${command}; a ${inBundle}`;
-  const message = `${problem}. Run: ${command} (dlock needs version ${version} or later). A ${inBundle}`;
+  const floors = "at least ioredis 5 or node-redis 6.3";
+  const accepted = `${floors} to be installed: ${command}; a ${inBundle}`;
+  const message = `${problem}. Run: ${command} (dlock needs ${floors}). A ${inBundle}`;
   return new LockConfigError({ field: "driver", value: name, accepted, message });
 }
