@@ -7,6 +7,8 @@ const readCounters = `SHOW SESSION STATUS WHERE Variable_name LIKE 'Com_show%'
   OR Variable_name IN ('Handler_savepoint', 'Com_savepoint', 'Com_select', 'Com_begin', 'Com_ha_read', 'Com_checksum')`;
 /** The counters of statements that can create a snapshot. A write cannot, and a SELECT in its trigger is counted. */
 const mayRead = /^Com_(?!savepoint$|show_(?:status|variables|warnings)$)/;
+/** A concurrent call that keeps polling overlaps with every reading. */
+const maxReadings = 8;
 
 /** A counter that the server lacks is NaN, which equals nothing. */
 interface Counters {
@@ -26,7 +28,7 @@ export function observeSnapshot(trx: TransactionRunner, isStopped: () => boolean
   const state = transactionState(trx);
   const observe = async (): Promise<SnapshotState> => {
     if (isStopped()) return "possible";
-    const before = await countersOf(trx);
+    const before = await settledCountersOf(trx, isStopped);
     if (Number.isNaN(before.reads)) return "unobservable";
     if (before.reads === state.readsWithoutSnapshot) return "none";
     // No ROLLBACK TO follows, which would undo what a parallel branch of the transaction has written meanwhile.
@@ -45,7 +47,9 @@ export function observeSnapshot(trx: TransactionRunner, isStopped: () => boolean
 /** Whether a transaction for which `observeSnapshot` found no snapshot still has none. */
 export function isStillWithoutSnapshot(trx: TransactionRunner, isStopped: () => boolean): Promise<boolean> {
   const state = transactionState(trx);
-  return inTurn(trx, async () => !isStopped() && (await countersOf(trx)).reads === state.readsWithoutSnapshot);
+  const check = async (): Promise<boolean> =>
+    !isStopped() && (await settledCountersOf(trx, isStopped)).reads === state.readsWithoutSnapshot;
+  return inTurn(trx, check);
 }
 
 /** Concurrent calls take turns, or they would count each other's status queries. */
@@ -56,10 +60,25 @@ function inTurn<Result>(trx: TransactionRunner, step: () => Promise<Result>): Pr
   return result;
 }
 
+/**
+ * Prisma runs and answers concurrent statements in any order, so another call's SELECT that overlaps with the status
+ * query can look like a read of the application. Such a reading is repeated.
+ */
+async function settledCountersOf(trx: TransactionRunner, isStopped: () => boolean): Promise<Counters> {
+  const { ownSelects } = trx;
+  for (let readings = 1; ; readings++) {
+    const doneBefore = ownSelects.done;
+    const counters = await countersOf(trx);
+    if (counters.reads === transactionState(trx).readsWithoutSnapshot) return counters;
+    const hasOverlapped = ownSelects.unanswered > 0 || ownSelects.done !== doneBefore;
+    if (!hasOverlapped || readings === maxReadings || isStopped()) return counters;
+  }
+}
+
 async function countersOf(trx: TransactionRunner): Promise<Counters> {
   const rows = (await trx.rows(readCounters, [])).map((row) => Object.values(row));
   const counters = new Map(rows.map(([name, value]) => [String(name), Number(String(value))]));
-  let reads = counters.has("Com_select") ? -trx.ownSelects : Number.NaN;
+  let reads = counters.has("Com_select") ? -trx.ownSelects.done : Number.NaN;
   for (const [name, value] of counters) if (mayRead.test(name)) reads += value;
   return {
     reads,
