@@ -1,6 +1,6 @@
 import { createLocks } from "@dlock/core";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { newName } from "../helpers/fresh-database.js";
+import { as, newName } from "../helpers/fresh-database.js";
 import { openServers } from "../helpers/server.js";
 
 describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ database, postgres }) => {
@@ -24,5 +24,34 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ 
 
     await database.query(`CREATE SCHEMA ${schema}`);
     expect(await locks.withLock("k", { backendTimeout: 20_000 }, () => "held")).toBe("held");
+  });
+});
+
+describe.each(await openServers("postgres"))("a restore on $name", ({ database }) => {
+  test.each(["version", "for-update", "advisory"])("is an outage until its GRANT with %s", async (strategy) => {
+    const [schema, role] = [newName("s"), newName("r")];
+    const run = async (...statements: string[]) => {
+      for (const sql of statements) await database.query(sql);
+    };
+    const grant = `GRANT ALL ON SCHEMA ${schema} TO ${role}`;
+    await run(`CREATE ROLE ${role} LOGIN PASSWORD 'x'`, `CREATE SCHEMA ${schema}`, grant);
+    onTestFinished(() => run(`DROP SCHEMA IF EXISTS ${schema} CASCADE`, `DROP ROLE ${role}`));
+    const url = `${as(role, database.url)}?schema=${schema}&strategy=${strategy}`;
+    await using locks = await createLocks(url, { backendTimeout: 1_000 });
+    locks.on("warning", () => {});
+    const lock = () => locks.withLock("k", { backendTimeout: 20_000 }, () => "held");
+    await lock();
+
+    const outage = { code: "LOCK_BACKEND", retryable: true };
+    await run(`DROP SCHEMA ${schema} CASCADE`);
+    await expect(locks.tryAcquire("k")).rejects.toMatchObject(outage);
+    await run(`CREATE SCHEMA ${schema}`);
+    await expect(locks.tryAcquire("k")).rejects.toMatchObject(outage);
+    await run(grant);
+    expect(await lock()).toBe("held");
+
+    // The restore is over, so a missing privilege is a mistake again.
+    await run(`DROP TABLE ${schema}.dlock_leases`, `REVOKE CREATE ON SCHEMA ${schema} FROM ${role}`);
+    await expect(lock()).rejects.toMatchObject({ code: "LOCK_CONFIG" });
   });
 });
