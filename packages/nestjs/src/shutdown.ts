@@ -24,7 +24,6 @@ export class Shutdown {
   /** The steps that run once the locks are closed. */
   readonly #disconnects: (() => unknown)[] = [];
   readonly #finished = new AbortController();
-  #firstModule: object | undefined;
   #locksClosed: Promise<void> | undefined;
 
   constructor(
@@ -39,10 +38,8 @@ export class Shutdown {
     if (afterClose !== undefined) this.#disconnects.push(afterClose);
   }
 
-  /** Both enclosing modules call this in `onModuleDestroy`. The first call precedes every other shutdown hook. */
-  begin(module: object): void {
-    if (this.#firstModule !== undefined) return;
-    this.#firstModule = module;
+  /** Precedes every other shutdown hook. */
+  begin(): void {
     this.#runner.warnOfFailuresFromNow();
     // `finish` closes the locks again, and reports the same error.
     this.#runner.closeLocksAfterGrace(this.#finished.signal).catch(() => {});
@@ -59,9 +56,8 @@ export class Shutdown {
     }
   }
 
-  /** Both enclosing modules call this in `onApplicationShutdown`. The second call follows every other hook. */
-  async finish(module: object): Promise<void> {
-    if (module === this.#firstModule) return;
+  /** Follows every other shutdown hook. */
+  async finish(): Promise<void> {
     const results = await Promise.allSettled([this.#closeLocks(this.#disconnects.length > 0)]);
     this.#finished.abort();
     const disconnects = await Promise.allSettled(this.#disconnects.splice(0).map(async (disconnect) => disconnect()));
