@@ -1,5 +1,5 @@
 import { type ReadSecret, secretFile } from "../adapter-kit/client/secret.js";
-import { readVariable } from "../contract/environment.js";
+import { isGranted } from "../contract/environment.js";
 import { LockConfigError } from "../errors/config-error.js";
 import { recordPlaceholder } from "../errors/display-value.js";
 import { childPath } from "./config-path.js";
@@ -162,14 +162,16 @@ export function readEnv(name: string): string | undefined {
  * `node --env-file` keeps in the first name. Reading the marked variable instead would move locks silently.
  */
 export function refuseMarkedName(name: string): void {
-  if (Object.hasOwn(process.env, name) || !["", " ", "export "].some((start) => isSet(`\uFEFF${start}${name}`))) return;
+  if (Object.hasOwn(process.env, name) || !isMarked(name)) return;
   const message = `${name} is unset, because its env file starts with a byte order mark, which has become part of that name. This process would not exclude those that see the variable. Stop all processes that have this file, and save it as UTF-8 without the mark. To keep their locks, also delete the line of ${name}.`;
   throw new LockConfigError({ field: name, accepted: "an env file without a byte order mark", message });
 }
 
-function isSet(name: string): boolean {
+function isMarked(name: string): boolean {
   try {
-    return Boolean(readVariable(name));
+    // The mark also keeps Node from removing the indentation and an `export`.
+    const matches = (key: string): boolean => /^\uFEFF\s*(?:export\s+)?(\w+)$/.exec(key)?.[1] === name;
+    return isGranted("env") && Object.keys(process.env).some((key) => matches(key) && process.env[key] !== "");
   } catch {
     // Deno throws for a variable that it may not read.
     return false;

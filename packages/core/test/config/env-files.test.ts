@@ -164,7 +164,9 @@ describe("an unexpanded variable", () => {
 describe("a byte order mark before a variable's name", () => {
   const refusal = /is unset, because .* byte order mark.*To keep their locks/;
 
-  test.each(["\uFEFFSTAGE", "\uFEFFexport STAGE"])("is refused in %j, unless the variable is set", async (name) => {
+  const markedNames = ["\uFEFFSTAGE", "\uFEFF  STAGE", "\uFEFF\tSTAGE", "\uFEFF export  STAGE"];
+
+  test.each(markedNames)("is refused in %j, unless the variable is set", async (name) => {
     vi.stubEnv(name, "production");
     vi.stubEnv("STAGE", undefined);
     for (const prefix of ["${STAGE:-development}:", "${STAGE}:"]) {
