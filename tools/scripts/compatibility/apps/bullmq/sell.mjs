@@ -1,4 +1,4 @@
-// A job takes a lock through BullMQ's own client, which is ioredis 5.
+// A job takes a lock through BullMQ's own client, which wraps ioredis.
 import { createLocks } from "@dlock/core";
 import { redisProvider } from "@dlock/redis";
 import { Queue, QueueEvents, Worker } from "bullmq";
@@ -6,7 +6,7 @@ import { Queue, QueueEvents, Worker } from "bullmq";
 const { hostname: host, port } = new URL(process.env.REDIS_URL);
 const options = { connection: { host, port: Number(port) } };
 const queue = new Queue("orders", options);
-const provider = redisProvider(await queue.client);
+const provider = redisProvider(await queue.getBackend().client);
 const locks = await createLocks(provider);
 const sell = () => locks.withLock("stock:42", ({ fencingToken }) => `sold ${fencingToken > 0n}`);
 const worker = new Worker("orders", sell, options);

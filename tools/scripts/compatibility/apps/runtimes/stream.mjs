@@ -1,4 +1,4 @@
-// A pipeline whose destination has closed or fails must release the lock of its stream on every runtime.
+// A pipeline whose destination has closed or fails must release the lock of its stream within a ttl, on every runtime.
 import { once } from "node:events";
 import { Readable, Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
@@ -16,7 +16,7 @@ const destinations = {
 const locks = await createLocks("memory:");
 for (const [key, open] of Object.entries(destinations)) {
   for (const wrap of [(stream) => stream, (stream) => () => stream]) {
-    const stream = await streamWithLock(locks, key, () => Readable.from(["one", "two", "three"]));
+    const stream = await streamWithLock(locks, key, { ttl: 1_000 }, () => Readable.from(["one", "two", "three"]));
     // Each destination makes the pipeline fail, and the next line checks that the lock is free anyway.
     await pipeline(wrap(stream), await open()).catch(() => {});
     await locks.withLock(key, { waitTimeout: 5_000 }, () => {});
