@@ -5,7 +5,7 @@ import { locksOf } from "../helpers/fresh-database.js";
 import { newTable, openServers, provide } from "../helpers/server.js";
 import { claim, tryAcquire } from "../helpers/store.js";
 
-const isHolderRead = (data: Uint8Array): boolean => Buffer.from(data).includes("SELECT claim, owner, version AS token");
+const isHolderRead = (data: Uint8Array): boolean => Buffer.from(data).includes("claim, owner, version AS token");
 const lease = { owner: "test", ttl: 60_000 };
 
 describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", ({ database }) => {

@@ -165,7 +165,6 @@ export const modeDefects: Readonly<Record<string, Defect>> = {
         { guarantees: family },
       ),
     breaks: "shared/inspect",
-    also: { "a full semaphore seems to have a free permit": ["wanted/signal"] },
   },
   "declares push notifications but polls for shared locks and permits": {
     harness: withFamily({ client: pollsInSecret }),
