@@ -17,7 +17,10 @@ const address = new Promise((resolve, reject) => {
 });
 try {
   assert.equal(await (await fetch(`${await address}/recipes`)).text(), "copies: 1");
-  assert.match(await (await fetch(`${await address}/recipes-page`)).text(), /copies: 2/);
+  assert.match(
+    await (await fetch(`${await address}/recipes-page`)).text(),
+    new RegExp(`copies: ${process.env.COPIES}`),
+  );
   const answers = [await fetch(`${await address}/sell`), await fetch(`${await address}/buy`, { method: "POST" })];
   console.log((await Promise.all(answers.map((answer) => answer.text()))).join(", "));
 } finally {
