@@ -5,9 +5,11 @@ import { TransactionRunner } from "../../src/executors/transaction-runner.js";
 import { isStillWithoutSnapshot, observeSnapshot } from "../../src/lock-in-transaction/steps/read-counters.js";
 import { openServers } from "../helpers/server.js";
 
-describe.each(await openServers("mysql"))("on $name", ({ database }) => {
+const [server] = await openServers("mysql");
+
+describe.runIf(server)("on MySQL", () => {
   test("another call's SELECT is no snapshot if its reply arrives after the counters", async () => {
-    const connection = await mysql.createConnection(database.url);
+    const connection = await mysql.createConnection(server!.database.url);
     onTestFinished(() => connection.end());
     await connection.beginTransaction();
     const real = mysql2Executor(connection);
