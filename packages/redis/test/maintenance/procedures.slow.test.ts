@@ -100,5 +100,15 @@ test("CLUSTER FAILOVER of every primary, and a slot's move to another one, keep 
   });
   for (const { client } of [to, from]) await client.cluster("SETSLOT", slot, "NODE", toId);
   await traffic.flows();
+  // The newcomer tries each key only once, so it must not start from a node that has not heard of the changes yet.
+  const ownersOf = async ({ client }: StartedRedis) => {
+    const ranges = await client.cluster("SLOTS");
+    return ranges
+      .map(([first, last, primary]) => `${first}-${last} ${primary?.[1]}`)
+      .toSorted()
+      .join();
+  };
+  const all = [...cluster.nodes, ...cluster.replicas];
+  await until(async () => new Set(await Promise.all(all.map(ownersOf))).size === 1, 30_000);
   await traffic.verify(await locksAt(asAppUser(cluster.url)));
 });
