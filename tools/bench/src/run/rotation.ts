@@ -132,7 +132,7 @@ export function otherBuildsOf({ kind, name }: Subject, { against }: Settings): {
 }
 
 function isContended(work: Workload["work"]): boolean {
-  return work.task === "load" && work.keys === "one";
+  return work.task === "load" && (work.keys === "one" || work.keys === "ten");
 }
 
 export function supports(subject: Subject, { only, work }: Workload): boolean {

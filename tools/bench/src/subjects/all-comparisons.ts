@@ -182,6 +182,14 @@ export const comparisons: readonly Comparison[] = [
     subjects: [dlock(), dlockWithHandoff(32)],
   },
   {
+    name: "redis-sets",
+    title: "Redis, sets of keys",
+    server: "redis",
+    workloads: [],
+    extras: ["set-2", "set-12", "set-200", "transfers", "transfers-far"],
+    subjects: [dlock()],
+  },
+  {
     name: "striped",
     title: "Redis, one hot resource in stripes",
     server: "redis",
@@ -190,6 +198,14 @@ export const comparisons: readonly Comparison[] = [
     subjects: [dlock(), stripes(2), stripes(5), stripes(10)],
   },
   ...onSql("postgres", "PostgreSQL", ["notify=true", "queue=false"]),
+  {
+    name: "postgres-pair",
+    title: "PostgreSQL, two processes",
+    server: "postgres",
+    workloads: [],
+    extras: ["pair", "pair-short"],
+    subjects: [bareAdvisory, dlock()],
+  },
   {
     name: "postgres-notify",
     title: "PostgreSQL",
@@ -237,6 +253,19 @@ export const comparisons: readonly Comparison[] = [
     workloads: ["uncontended-1"],
     extras: tuning,
     subjects: [bare("two statements", () => import("./sql/sqlite.js")), dlock()],
+  },
+  {
+    name: "sqlite-peers",
+    title: "SQLite and lock files",
+    server: "sqlite",
+    workloads: [],
+    extras: ["uncontended-1"],
+    subjects: [
+      peer("verrou", () => import("./sql/verrou.js")),
+      peer("proper-lockfile", () => import("./sql/proper-lockfile.js")),
+      // The workspace has libsql, which dlock would prefer to the driver that comes with Node.
+      dlock("?driver=node:sqlite"),
+    ],
   },
   {
     name: "zookeeper",

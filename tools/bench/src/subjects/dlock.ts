@@ -22,6 +22,10 @@ async function loadDlock(query: string, options: AcquireOptions, core = "@dlock/
         const lock = await locks.acquire(key, shared ? { mode: "shared" } : options);
         return () => lock.release();
       },
+      acquireAll: async (keys) => {
+        const set = await locks.acquireAll(keys, options);
+        return () => set.release();
+      },
       close: () => locks.close(),
     };
   };

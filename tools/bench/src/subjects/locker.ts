@@ -5,6 +5,8 @@ export type Release = () => unknown;
 export interface Locker {
   /** Waits for the lock. With `shared`, it acquires a read lock. */
   acquire(key: string, shared?: boolean): Promise<Release>;
+  /** Waits for the locks of all keys. Only the workloads with a `setSize` need it. */
+  acquireAll?(keys: readonly string[]): Promise<Release>;
   close(): Promise<unknown>;
   /** How many callers may hold one key at the same time. The default is 1. */
   readonly maxHolders?: number;

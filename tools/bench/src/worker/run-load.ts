@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
 import { setImmediate as nextTurn, setTimeout as delay } from "node:timers/promises";
-import type { Locker, OpenLocker } from "../subjects/locker.js";
+import type { Locker, OpenLocker, Release } from "../subjects/locker.js";
 import type { Load } from "../workloads/workload.js";
 import type { Job } from "./job.js";
 import { type LoadSample, MeasuringWindow, type Timing } from "./measuring-window.js";
@@ -29,12 +29,13 @@ export async function connectLoad(open: OpenLocker, { url, key, work }: Job<Load
   let holders = 0;
 
   async function runCaller(locker: Locker, caller: number, window: MeasuringWindow): Promise<void> {
-    const callerKey = keys === "one" ? key : `${key}-${caller}`;
+    const callerKey = keys === "one" || keys === "ten" ? key : `${key}-${caller}`;
     const isReader = readers && caller % 10 !== 0;
     if (spreadMs > 0) await delay(randomInt(spreadMs));
     for (let section = 1; !window.isOver; section++) {
       const calledAt = performance.now();
-      const release = await locker.acquire(keys === "new" ? `${callerKey}-${section}` : callerKey, isReader);
+      const name = keys === "new" ? `${callerKey}-${section}` : callerKey;
+      const release = await (work.setSize ? acquireSet(locker, name, work) : locker.acquire(name, isReader));
       const waitMs = performance.now() - calledAt;
       holders += 1;
       if (seesEveryHandOff) {
@@ -65,4 +66,11 @@ export async function connectLoad(open: OpenLocker, { url, key, work }: Job<Load
     },
     disconnect: () => Promise.all(lockers.map((locker) => locker.close())),
   };
+}
+
+function acquireSet(locker: Locker, prefix: string, { keys, setSize = 1 }: Load): Promise<Release> {
+  if (locker.acquireAll === undefined) throw new Error("This subject cannot lock a set of keys.");
+  const chosen = new Set<string>();
+  while (chosen.size < setSize) chosen.add(`${prefix}-${keys === "ten" ? randomInt(10) : chosen.size}`);
+  return locker.acquireAll([...chosen]);
 }

@@ -21,6 +21,8 @@ const steadyState = (task: SteadyState["task"], count: number, only?: "dlock"): 
 const clients = { clients: 16, callers: 1, keys: "one" } as const;
 const service = { clients: 4, callers: 16, keys: "one", spreadMs: 200 } as const;
 const callers = { callers: 64, keys: "one" } as const;
+const pair = { processes: 2, callers: 1, keys: "one" } as const;
+const transfers = { clients: 4, callers: 1, keys: "ten", setSize: 4, holdMs: 5 } as const;
 const cold = { fresh: true, once: true };
 const network = { roundTripMs: 1 };
 const briefOnNetwork = { ...network, brief: true };
@@ -59,6 +61,20 @@ export const workloads: readonly Workload[] = [
     only: ["dlock"],
     work: { task: "round-trips" },
   },
+  ...[2, 12, 200].map((setSize) =>
+    load(
+      `set-${setSize}`,
+      `1 ms round trip, a set of ${setSize} free keys`,
+      { callers: 1, keys: "new", setSize },
+      network,
+    ),
+  ),
+  load("transfers", "1 ms round trip, 4 clients, 4 of 10 keys, held for 1 to 9 ms", transfers, network),
+  load("transfers-far", "100 ms round trip, 4 clients, 4 of 10 keys, held for 1 to 9 ms", transfers, {
+    roundTripMs: 100,
+  }),
+  load("pair", "1 ms round trip, 2 processes, held for 1 to 9 ms", { ...pair, holdMs: 5 }, network),
+  load("pair-short", "1 ms round trip, 2 processes, held for 1 ms", { ...pair, holdMs: 1 }, network),
   load("network-contended", "1 ms round trip, 16 clients, held for 1 to 9 ms", { ...clients, holdMs: 5 }, network),
   load("network-long-holds", "1 ms round trip, 16 clients, held for 1 to 99 ms", { ...clients, holdMs: 50 }, network),
   load("service", "1 ms round trip, 4 × 16 callers, held for 1 to 9 ms", { ...service, holdMs: 5 }, briefOnNetwork),

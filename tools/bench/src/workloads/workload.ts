@@ -7,8 +7,13 @@ export interface Load {
   readonly clients?: number;
   /** The number of concurrent callers per client. */
   readonly callers: number;
-  /** With `new`, each lock has a new key. With `reused`, each caller keeps its own. With `one`, all share a key. */
-  readonly keys: "new" | "reused" | "one";
+  /**
+   * With `new`, each lock has a new key. With `reused`, each caller keeps its own. With `one`, all share a key. With
+   * `ten`, each set is drawn at random from ten keys that all share.
+   */
+  readonly keys: "new" | "reused" | "one" | "ten";
+  /** If set, each call locks a set of this many keys. */
+  readonly setSize?: number;
   /** The mean hold time. Holds vary evenly from 1 ms up, because equal ones suit clients that predict a release. */
   readonly holdMs?: number;
   /** True if each caller takes one lock and holds it for exactly `holdMs`. The round ends with the last release. */
