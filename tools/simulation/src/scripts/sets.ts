@@ -76,8 +76,10 @@ const permitGate = scripted(["lease", "session"], async (script, first, second, 
       withPermits(locks, key, { limit, permits: limit, waitTimeout }, () => {
         script.expect("a caller has all its permits", permitsOf(client).length === limit);
         script.expect(
-          "a complete set has left the gate",
-          script.holds(gateKey).every(({ claimant }) => claimant.client !== client.machine),
+          "a complete set has sent the release of its gate",
+          script
+            .holds(gateKey)
+            .every(({ claimant }) => claimant.client !== client.machine || claimant.released.aborted),
         );
       }),
     );
