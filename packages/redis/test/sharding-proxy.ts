@@ -35,10 +35,14 @@ function encode(reply: unknown): string {
  * Starts a proxy that spreads keys over two servers by their last digit. Like Envoy and twemproxy, it sends a script to
  * the server of its first key, whatever the other keys are. Resolves with its URL.
  */
-export async function startShardingProxy(servers: readonly [StartedRedis, StartedRedis]): Promise<string> {
+export async function startShardingProxy(
+  servers: readonly [StartedRedis, StartedRedis],
+  isCrossSlot: (args: string[]) => boolean = () => false,
+): Promise<string> {
   const clients = servers.map(({ client }) => client.duplicate({ protocol: 2 }));
   const forward = async ([name = "", ...args]: string[]): Promise<unknown> => {
     if (/^(?:hello|client|subscribe)$/i.test(name)) return new Error(`ERR unknown command '${name}'`);
+    if (isCrossSlot(args)) return new Error("CROSSSLOT Keys in request don't hash to the same slot");
     const key = /^eval/i.test(name) ? args[2] : args[0];
     const client = clients[Number(key?.at(-1)) % 2 || 0]!;
     return client.callBuffer(name, ...args.map((arg) => Buffer.from(arg, "latin1"))).catch((error: unknown) => error);

@@ -104,6 +104,7 @@ export type Offer =
   | "downgrade"
   | "transfer"
   | "takeOver"
+  | "tryAfter"
   | "waitTurn"
   | "missingAtRelease";
 

@@ -34,6 +34,7 @@ import { stripedLocks } from "../suites/recipes/striped.js";
 import { tickets } from "../suites/recipes/tickets.js";
 import { wanted } from "../suites/recipes/wanted.js";
 import { deadlocks } from "../suites/waiting/deadlocks.js";
+import { chains } from "../suites/waiting/chains.js";
 import { manyKeys } from "../suites/waiting/many-keys.js";
 import { order } from "../suites/waiting/order.js";
 import { reentry } from "../suites/waiting/reentry.js";
@@ -57,6 +58,7 @@ const testsByArea: readonly ConformanceTest[] = [
   ...wakeUps,
   ...order,
   ...takeOvers,
+  ...chains,
   ...sharedClaims,
   ...sharedLocks,
   ...sharedLeases,

@@ -13,6 +13,7 @@ import { textDefects } from "./input/text-defects.js";
 import { modeDefects } from "./modes/mode-defects.js";
 import { permitDefects } from "./modes/permit-defects.js";
 import { quorumDefects } from "./quorums/quorum-defects.js";
+import { chainDefects } from "./server/chain-defects.js";
 import { forceDefects } from "./server/force-defects.js";
 import { serverDefects } from "./server/server-defects.js";
 import { takeOverDefects } from "./server/take-over-defects.js";
@@ -40,6 +41,7 @@ const defects = Object.entries({
   ...releaseDefects,
   ...takeOverDefects,
   ...deadlockDefects,
+  ...chainDefects,
 });
 /** This test sees every uncaught error in the process. */
 const unhandled = "faults/nothing-unhandled";

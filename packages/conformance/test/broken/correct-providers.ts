@@ -1,6 +1,7 @@
 import type { Harness } from "@dlock/conformance";
 import type { Claim, LeaseClaim } from "@dlock/core/adapter";
 import { aliased, refused, wholeAndInParts } from "../model/aliases.js";
+import { withTryAfter } from "../model/chains.js";
 import { modelHarness, orderedForShortWaits, type Client } from "../model/model-harness.js";
 import { family } from "../model/model-provider.js";
 import { behindNat } from "../model/nat.js";
@@ -27,6 +28,7 @@ export const correctProviders: Readonly<Record<string, () => Harness>> = {
       guarantees: { ...family, waiting: "poll", order: "none" },
     }),
   "lets a claim take over a hold": () => withTakeOver(),
+  "chains the attempts of a set": () => withTryAfter(),
   "orders only short waits": orderedForShortWaits,
   "has an alias for the same locks": () => {
     const harness = modelHarness();

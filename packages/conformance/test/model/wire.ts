@@ -152,6 +152,10 @@ function wiredClaim(server: () => LockProvider, request: ClaimRequest, wire: Wir
       takeOver: (holder: Claim, deadline: number) =>
         wire.request(async () => inner().takeOver?.(innerClaims.get(holder)?.() ?? holder, deadline), deadline),
     }),
+    ...(claim.tryAfter && {
+      tryAfter: (previous: Claim, deadline: number) =>
+        wire.request(async () => inner().tryAfter?.(innerClaims.get(previous)?.() ?? previous, deadline), deadline),
+    }),
     release: () => {
       releaseCount += 1;
       return wire.request(() => inner().release(), monotonicNow() + request.ttl);

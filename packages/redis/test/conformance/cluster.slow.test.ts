@@ -12,6 +12,7 @@ afterAll(() => redis.stop());
 
 const harness: Harness = {
   ...fifo,
+  offers: fifo.offers?.filter((offer) => offer !== "tryAfter") ?? [],
   name: "redis-cluster",
   aliases: [
     {

@@ -24,6 +24,7 @@ export const fifo: Pick<Harness, "guarantees" | "offers" | "timing"> = {
     "downgrade",
     "transfer",
     "takeOver",
+    "tryAfter",
     "missingAtRelease",
   ],
   timing: { ttl: 500, slack: 500, deadWaiter: 1_600, idle: 0 },

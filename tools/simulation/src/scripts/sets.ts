@@ -37,6 +37,20 @@ const setSignals = scripted(["lease", "session"], async (script, client) => {
   await script.expectNothingLeft("withLocks releases its other locks", client);
 });
 
+const brokenChains = scripted(["lease", "session"], async (script, client, holder) => {
+  const index = script.random.below(keys.length);
+  const blocker = await script.acquire(holder, keys[index] ?? "");
+  const waiting = script.call(client, (locks) => locks.acquireAll(keys));
+  await sleep(500);
+  script.expect(
+    "a set that waits holds its earlier keys, and no later one",
+    keys.every((each, position) => script.holds(each).length === (position <= index ? 1 : 0)),
+  );
+  await script.release(holder, blocker);
+  await script.release(client, await waiting);
+  await script.expectNothingLeft("a set leaves no attempt behind", client);
+});
+
 const partialSets = scripted(["lease", "session"], async (script, client, holder) => {
   const { random, wakeUpMs } = script;
   const [middle, last] = [await script.acquire(holder, "b"), await script.acquire(holder, "c")];
@@ -123,4 +137,10 @@ const slowSets = scripted(["lease"], async (script, client) => {
   await slowLink;
 });
 
-export const setScripts: Readonly<Record<string, Scenario>> = { setSignals, partialSets, permitGate, slowSets };
+export const setScripts: Readonly<Record<string, Scenario>> = {
+  setSignals,
+  brokenChains,
+  partialSets,
+  permitGate,
+  slowSets,
+};

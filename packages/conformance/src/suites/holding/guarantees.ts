@@ -15,12 +15,13 @@ export const guarantees: readonly ConformanceTest[] = [
       const offered = {
         inspect: provider.inspect !== undefined,
         forceRelease: provider.forceRelease !== undefined,
-        // A harness need not list these seven, because a wrapper forwards whatever its inner provider has.
+        // A harness need not list these eight, because a wrapper forwards whatever its inner provider has.
         list: provider.list !== undefined && offers(context.harness, "list"),
         revoke: provider.revoke !== undefined && offers(context.harness, "revoke"),
         evict: provider.evict !== undefined && offers(context.harness, "evict"),
         transfer: claim.transfer !== undefined && offers(context.harness, "transfer"),
         takeOver: claim.takeOver !== undefined && offers(context.harness, "takeOver"),
+        tryAfter: claim.tryAfter !== undefined && offers(context.harness, "tryAfter"),
         waitTurn: claim.waitTurn !== undefined && offers(context.harness, "waitTurn"),
         downgrade: claim.downgrade !== undefined && offers(context.harness, "downgrade"),
         raise: claim.raise !== undefined,
