@@ -61,9 +61,9 @@ export function leader(locks: Locks, name: string, task: LeaderTask): Promise<vo
 export function leader(locks: Locks, name: string, options: LeaderTaskOptions, task: LeaderTask): Promise<void>;
 /** Without a task, returns the election, to observe it or to iterate over its terms. Throws `LockConfigError`. */
 export function leader(locks: Locks, name: string, options?: LeaderOptions): Election;
-export function leader(locks: Locks, name: string, ...rest: unknown[]): Election | Promise<void> {
+export function leader(locks: Locks, name: string, ...rest: readonly unknown[]): Election | Promise<void> {
   // `lead` checks these arguments.
-  if (rest.length > 1 || typeof rest[0] === "function") return lead(locks, name, rest as unknown as LeadArguments);
+  if (rest.length > 1 || typeof rest[0] === "function") return lead(locks, name, rest as LeadArguments);
   const settings = checkLeader(locks, name, rest[0] as LeaderOptions | undefined);
   const current = async () => (await (scopes.get(locks)?.inspectHolders(name) ?? locks.inspect(name))).holders[0];
   return {
