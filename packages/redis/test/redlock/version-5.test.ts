@@ -57,6 +57,9 @@ const programs: Readonly<Record<string, Program>> = {
     await see(create().using([key], 550, async () => {}));
     await see(create().using([key], minute, {}));
   },
+  async "a script among the settings"({ Redlock, clients, key, see }) {
+    await see(new Redlock(clients, { acquireScript: () => "return 0", retryCount: 0 }).acquire([key], minute));
+  },
   async "settings, scripts and quit"({ Redlock, clients, key, see }) {
     const acquireScript = (script: string): string => `redis.call("set", KEYS[1] .. ":mark", ARGV[2]) ${script}`;
     const redlock = new Redlock(new Set(clients), { retryCount: "3", retryDelay: 7 }, { acquireScript });
