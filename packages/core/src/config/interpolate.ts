@@ -1,3 +1,4 @@
+import { readFileSync, statSync } from "node:fs";
 import { type ReadSecret, secretFile } from "../adapter-kit/client/secret.js";
 import { isGranted } from "../contract/environment.js";
 import { LockConfigError } from "../errors/config-error.js";
@@ -158,22 +159,38 @@ export function readEnv(name: string): string | undefined {
 }
 
 /**
- * Throws `LockConfigError` if a variable is unset only because its env file starts with a byte order mark, which
- * `node --env-file` keeps in the first name. Reading the marked variable instead would move locks silently.
+ * Throws `LockConfigError` if a variable may be unset only because of the encoding of its env file. `node --env-file`
+ * keeps a byte order mark in the first name, and reads no variable from UTF-16. Reading the variable here instead would
+ * move locks silently.
  */
 export function refuseMarkedName(name: string): void {
-  if (Object.hasOwn(process.env, name) || !isMarked(name)) return;
-  const message = `${name} is unset, because its env file starts with a byte order mark, which has become part of that name. This process would not exclude those that see the variable. Stop all processes that have this file, and save it as UTF-8 without the mark. To keep their locks, also delete the line of ${name}.`;
-  throw new LockConfigError({ field: name, accepted: "an env file without a byte order mark", message });
+  const cause = Object.hasOwn(process.env, name) ? undefined : findEncodingMistake(name);
+  if (cause === undefined) return;
+  const message = `${name} is unset, because ${cause}. This process would not exclude those that see the variable. Stop all processes that have this file, and save it as UTF-8 without a byte order mark. To keep their locks, also delete the line of ${name}.`;
+  throw new LockConfigError({ field: name, accepted: "an env file in UTF-8 without a byte order mark", message });
 }
 
-function isMarked(name: string): boolean {
+function findEncodingMistake(name: string): string | undefined {
   try {
+    if (!isGranted("env")) return undefined;
+    const keys = Object.keys(process.env);
     // The mark also keeps Node from removing the indentation and an `export`.
-    const matches = (key: string): boolean => /^\uFEFF\s*(?:export\s+)?(\w+)$/.exec(key)?.[1] === name;
-    return isGranted("env") && Object.keys(process.env).some((key) => matches(key) && process.env[key] !== "");
+    const isMarked = (key: string): boolean => /^\uFEFF\s*(?:export\s+)?(\w+)$/.exec(key)?.[1] === name;
+    if (keys.some((key) => isMarked(key) && process.env[key] !== "")) {
+      return "its env file starts with a byte order mark, which has become part of that name";
+    }
+    // The mark of UTF-16 becomes part of the first name too. A file that starts with a comment leaves no such trace.
+    const isUtf16 = [...keys, ...envFilesOfNode()].some((text) => text.startsWith("\uFFFD\uFFFD"));
+    return isUtf16 ? "Node cannot read an env file that is saved as UTF-16" : undefined;
   } catch {
     // Deno throws for a variable that it may not read.
-    return false;
+    return undefined;
   }
+}
+
+/** Returns the text of each file of `--env-file`. Reading a named pipe would block the process. */
+function envFilesOfNode(): readonly string[] {
+  const paths = process.execArgv.join("\0").match(/(?<=--env-file(?:-if-exists)?[=\0])[^\0]+/g) ?? [];
+  const isFile = (path: string) => isGranted("read") && statSync(path, { throwIfNoEntry: false })?.isFile();
+  return paths.filter(isFile).map((path) => readFileSync(path, "utf8"));
 }

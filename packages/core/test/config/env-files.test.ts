@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,7 +11,7 @@ const folder = mkdtempSync(join(tmpdir(), "dlock-env-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 afterEach(() => vi.unstubAllEnvs());
 
-function file(name: string, content: string): string {
+function file(name: string, content: string | Buffer): string {
   writeFileSync(join(folder, name), content);
   return join(folder, name);
 }
@@ -182,6 +183,33 @@ describe("a byte order mark before a variable's name", () => {
     vi.stubEnv(`\uFEFF${name}`, "locks.json");
     await expect(createLocks()).rejects.toThrow(refusal);
     expect(await warningsOf("memory:")).toEqual([]);
+  });
+});
+
+describe("an env file in UTF-16", () => {
+  const refusal = /^STAGE is unset, because .* UTF-16\..*save it as UTF-8/;
+  const utf16 = (text: string) => file("utf16.env", Buffer.from(`\uFEFF${text}`, "utf16le"));
+
+  function outcomeOf(flags: readonly string[], setUp = "", env: NodeJS.ProcessEnv = {}): string {
+    const where = JSON.stringify(withPrefix("${STAGE:-development}:"));
+    const program = `${setUp}; require("@dlock/core").createLocks(${where}).then(() => "accepted", String).then(console.log)`;
+    const options = { cwd: import.meta.dirname, env, encoding: "utf8", timeout: 20_000 } as const;
+    return spawnSync(process.execPath, [...flags, "-e", program], options).stdout.replace("LockConfigError: ", "");
+  }
+
+  test("is refused, even if it starts with a comment", () => {
+    const path = utf16("# The stage\r\nSTAGE=production\r\n");
+    expect(outcomeOf([`--env-file=${path}`])).toMatch(refusal);
+    expect(outcomeOf(["--env-file-if-exists", join(folder, "missing.env"), "--env-file", path])).toMatch(refusal);
+  });
+
+  test("is refused after process.loadEnvFile", () => {
+    expect(outcomeOf([], `process.loadEnvFile(${JSON.stringify(utf16("STAGE=production\r\n"))})`)).toMatch(refusal);
+  });
+
+  test("does not matter to a variable that is set, and a file in UTF-8 may omit a variable", () => {
+    expect(outcomeOf([`--env-file=${utf16("STAGE=a\r\n")}`], "", { STAGE: "b" })).toBe("accepted\n");
+    expect(outcomeOf([`--env-file=${file("utf8.env", "# Nothing\n")}`])).toBe("accepted\n");
   });
 });
 
