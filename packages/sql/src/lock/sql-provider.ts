@@ -138,7 +138,8 @@ function openSource(where: SqlSource, options: SqlOptions): SqlProvider {
 
 /** Creates the provider for an SQLite file. `field` is the option that errors blame for a bad path. */
 export function sqliteProvider(field: string, file: SqliteFile, options: SqlOptions): SqlProvider {
-  resolveSqliteSettings(options);
+  // Report an invalid option before a missing driver.
+  resolveSqliteSettings(options, () => {});
   return openFile(sourceOfFile(field, file), options);
 }
 

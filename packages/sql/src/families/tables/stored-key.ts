@@ -46,12 +46,6 @@ export function reservedKey(name: string): string {
 
 /** Truncates the key at a character boundary and pads it to exactly `maxVerbatimBytes`. */
 function truncate(key: string): string {
-  let text = "";
-  let bytes = 0;
-  for (const character of key) {
-    bytes += Buffer.byteLength(character);
-    if (bytes > maxVerbatimBytes) break;
-    text += character;
-  }
-  return text.padEnd(text.length + maxVerbatimBytes - Buffer.byteLength(text), "~");
+  const { read, written } = new TextEncoder().encodeInto(key, new Uint8Array(maxVerbatimBytes));
+  return key.slice(0, read) + "~".repeat(maxVerbatimBytes - written);
 }

@@ -16,10 +16,8 @@ export function holdBackStatements(connection: object, isRollback: () => boolean
   if (patched.has(connection)) return () => false;
   patched.add(connection);
   const methods = connection as Record<string, Method>;
-  const onStop: (() => void)[] = [];
-  const stopped = new Promise<void>((resolve) => {
-    onStop.push(resolve);
-  });
+  const { promise: stopped, resolve: stop } = Promise.withResolvers<void>();
+  const onStop: (() => void)[] = [stop];
   let hasArrived = false;
   let hasRollbackArrived = false;
   for (const name of statementMethods) {
