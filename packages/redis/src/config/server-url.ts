@@ -2,7 +2,6 @@ import {
   checkOneOf,
   decodeUrlPart,
   formatAddress,
-  mergeOptions,
   parseAddresses,
   type Password,
   refuseUrl,
@@ -28,10 +27,11 @@ import { nodeRedisLibrary } from "../client/node-redis/node-redis-library.js";
 const libraries: readonly ClientLibrary[] = [ioredisLibrary, nodeRedisLibrary, iovalkeyLibrary];
 
 /**
- * Returns the client library with this name. Without a name, it prefers a library that an entry point has imported,
+ * Returns the library that the option or the URL names. Otherwise it prefers a library that an entry point has imported,
  * then ioredis, then node-redis, then iovalkey. Throws `LockConfigError` for an unknown name, or if none is installed.
  */
-function libraryFor(name: unknown): ClientLibrary {
+function libraryFor(server: RedisServer, driverInUrl: string | undefined): ClientLibrary {
+  const { driver: name = driverInUrl } = server;
   const requestedName = name === undefined ? undefined : checkOneOf("driver", name, driverNames);
   const found =
     libraries.find((library) => library.name === requestedName) ??
@@ -61,7 +61,7 @@ interface UrlParts {
  */
 export function parseUrl(server: RedisServer): { readonly source: ConnectionSource; readonly query: object } {
   const { address, driver, query } = parseDeployment(server);
-  return { source: createSource(chooseLibrary(driver, server), address), query };
+  return { source: createSource(libraryFor(server, driver), address), query };
 }
 
 /** Parses a URL without loading a client library. Throws `LockConfigError` for an invalid URL. */
@@ -114,10 +114,6 @@ function sentinelUserOf({ sentinelUsername: username, sentinelPassword: password
   return { username, password: isLiteral ? password : secretOf("sentinelPassword", password) };
 }
 
-function chooseLibrary(driverInUrl: string | undefined, { driver }: RedisServer): ReturnType<typeof libraryFor> {
-  return libraryFor(mergeOptions(driverInUrl === undefined ? {} : { driver: driverInUrl }, { driver })["driver"]);
-}
-
 /** One server of a quorum. */
 export interface NamedSource {
   /** Host and port. */
@@ -144,7 +140,7 @@ export function parseQuorumUrl(server: RedisServer): {
   );
   // An even number is accepted, although four servers tolerate no more failures than three.
   if (members.size < 3) refuseUrl(url, "three different servers or more, ideally five");
-  const library = chooseLibrary(driver, server);
+  const library = libraryFor(server, driver);
   const servers = [...members].map(([name, host]) => ({
     name,
     source: createSource(library, { ...shared, hosts: [host] }),

@@ -1,4 +1,4 @@
-import { monotonicNow, newId, withDeadline } from "@dlock/core/adapter";
+import { monotonicNow, newId, settledWithin } from "@dlock/core/adapter";
 import { Ballot } from "./ballot.js";
 import { crossSlotMessage } from "./cross-slot.js";
 import type { Emitting } from "./emitter.js";
@@ -95,11 +95,7 @@ export class Ballots {
 
   /** Waits briefly for the servers that are still removing keys. Never rejects. */
   async drain(): Promise<void> {
-    if (this.#cleanups.size === 0) return;
-    const timeoutError = () => new Error("a server did not reply");
-    await withDeadline(() => Promise.all(this.#cleanups), monotonicNow() + maxDrainMs, timeoutError, {
-      background: false,
-    }).catch(() => {});
+    await settledWithin(maxDrainMs, [...this.#cleanups]);
   }
 
   #track(cleanup: Promise<unknown>): void {

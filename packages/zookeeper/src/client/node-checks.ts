@@ -63,9 +63,7 @@ export class NodeChecks {
   check(path: string): Promise<void> {
     if (this.#waiting.size === 0) queueMicrotask(() => this.#flush());
     return new Promise((resolve, reject) => {
-      const callers = this.#waiting.get(path);
-      if (callers === undefined) this.#waiting.set(path, [{ resolve, reject }]);
-      else callers.push({ resolve, reject });
+      this.#waiting.getOrInsert(path, []).push({ resolve, reject });
     });
   }
 

@@ -9,9 +9,7 @@ export class Watches {
   readonly #byPath = new Map<string, Set<Watch>>();
 
   add(path: string, watch: Watch): void {
-    const watches = this.#byPath.get(path);
-    if (watches === undefined) this.#byPath.set(path, new Set([watch]));
-    else watches.add(watch);
+    this.#byPath.getOrInsert(path, new Set()).add(watch);
   }
 
   remove(watch: Watch): void {

@@ -1,4 +1,4 @@
-import { delay, monotonicNow, withDeadline } from "@dlock/core/adapter";
+import { delay, monotonicNow, settledWithin } from "@dlock/core/adapter";
 import { markedVersion } from "../../client/protocol/operation.js";
 import { failedWith } from "../../client/protocol/zookeeper-error.js";
 import type { Session } from "../../client/session.js";
@@ -90,9 +90,7 @@ export class ContainerSweeper {
   /** Runs a final sweep with a short timeout, and leaves the remaining containers to the servers. Never rejects. */
   async close(): Promise<void> {
     if (this.#containers.size === 0) return;
-    const timeoutError = (): Error => new Error("the last sweep timed out");
-    const deadline = monotonicNow() + closeTimeoutMs;
-    await withDeadline(() => this.sweepVacated(), deadline, timeoutError, { background: false }).catch(() => {});
+    await settledWithin(closeTimeoutMs, [this.sweepVacated()]);
     this.#containers.clear();
   }
 
