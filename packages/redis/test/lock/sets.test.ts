@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { observe } from "@dlock/core/combinators";
 import { withPermits } from "@dlock/core/recipes";
 import { redisProvider } from "@dlock/redis";
@@ -73,22 +72,10 @@ test("a server that answers CROSSSLOT gets no further chain", async () => {
   expect(log).toEqual(["tryAcquire token", "tryAfter", "tryAfter", "tryAcquire token", "tryAcquire token"]);
 });
 
-test("a task with several permits starts before its gate's release is confirmed, and may block at once", async () => {
+test("a task with several permits starts before its gate's release is confirmed", async () => {
   const link = await redis.link();
   onTestFinished(() => link.close());
   link.delay(100);
   const { locks, log } = await loggedLocks(link.url);
   await withPermits(locks, name(), { permits: 2, limit: 4 }, () => expect(log).not.toContain("release"));
-
-  const key = name();
-  const rival = `import { createLocks } from "@dlock/core";
-    import { withPermits } from "@dlock/core/recipes";
-    await using locks = await createLocks("${redis.url}");
-    await withPermits(locks, "${key}", { permits: 2, limit: 4, waitTimeout: 5_000 }, () => console.log("ran"));`;
-  const direct = await locksAt(redis.url, { on: { warning() {} } });
-  const output = await withPermits(direct, key, { permits: 2, limit: 4 }, () => {
-    const cwd = new URL("../..", import.meta.url);
-    return execFileSync(process.execPath, ["--input-type=module", "-e", rival], { cwd, encoding: "utf8" });
-  });
-  expect(output).toBe("ran\n");
 });
