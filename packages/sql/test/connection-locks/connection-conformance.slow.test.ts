@@ -43,10 +43,8 @@ describe.each(portions)("strategy $strategy on $name", ({ name, strategy, isWant
   const hasReaders = strategy === "for-update" || name === "postgres";
   const modes: Guarantees["modes"] = hasReaders ? ["exclusive", "shared"] : ["exclusive"];
   // dlock never takes a connection from the application's pool, so each strategy runs with one pool size.
-  // DLOCK_TEST_ALL=1 runs both.
-  const all = process.env["DLOCK_TEST_ALL"];
-  const one = (strategy === "for-update") === (name === "postgres") ? 2 : 10;
-  describe.each(all ? [2, 10] : [one])("with the application's knex and a pool of %i", async (applicationPool) => {
+  const applicationPool = (strategy === "for-update") === (name === "postgres") ? 2 : 10;
+  describe(`with the application's knex and a pool of ${applicationPool}`, async () => {
     const database = await servers[name]();
     afterAll(() => database.stop());
     // The conformance tests hold more locks concurrently than the default number of connections allows.

@@ -10,18 +10,16 @@ const selected = (["postgres", "mariadb", "mysql"] as const).filter((name) => is
 /** Runs the wanted conformance tests with the strategy `version` on each selected server. */
 export function versionConformance(isWanted: (id: string) => boolean): void {
   for (const [index, name] of selected.entries()) {
-    // One pool size runs by default and both with DLOCK_TEST_ALL=1, as for the connection-based strategies.
-    describe.each(process.env["DLOCK_TEST_ALL"] ? [2, 10] : [name === "postgres" ? 2 : 10])(
-      `strategy version on ${name}, with %i connections of its own and as many of the application's`,
-      async (size) => {
-        const database = await servers[name]();
-        afterAll(() => database.stop());
-        const options = { strategy: "version", connections: size } as const;
-        const harness = { name: `${name}-version-${size}`, database, guarantees, options, applicationPool: size };
-        // One server runs every conformance test, and each other server runs a third of them.
-        const isHere = (id: string) => index === 0 || id === "faults/dropped-idle" || portion(index + 1, 3)(id);
-        conformance(test.concurrent, { ...shared, ...serverHarness(harness) }, (id) => isWanted(id) && isHere(id));
-      },
-    );
+    // All servers use the same pool, so each runs with one size.
+    const size = name === "postgres" ? 2 : 10;
+    describe(`strategy version on ${name}, with ${size} connections of its own and as many of the application's`, async () => {
+      const database = await servers[name]();
+      afterAll(() => database.stop());
+      const options = { strategy: "version", connections: size } as const;
+      const harness = { name: `${name}-version-${size}`, database, guarantees, options, applicationPool: size };
+      // One server runs every conformance test, and each other server runs a third of them.
+      const isHere = (id: string) => index === 0 || id === "faults/dropped-idle" || portion(index + 1, 3)(id);
+      conformance(test.concurrent, { ...shared, ...serverHarness(harness) }, (id) => isWanted(id) && isHere(id));
+    });
   }
 }
