@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { onTestFinished } from "vitest";
 
 const dist = join(import.meta.dirname, "../dist");
@@ -18,10 +19,10 @@ export async function runVitest(
   onTestFinished(() => rmSync(folder, { recursive: true }));
   symlinkSync(modules, join(folder, "node_modules"));
   writeFileSync(join(folder, "it.test.mjs"), body);
-  // The second one ends first, which leaves a child time to die after the last file.
+  // The second one ends first, which can leave a child time to die after the last file.
   writeFileSync(
     join(folder, "wait.mjs"),
-    "export const teardown = () => new Promise((resolve) => setTimeout(resolve, 1500));",
+    "export const teardown = () => new Promise((resolve) => setTimeout(resolve, process.env.TEARDOWN_MS));",
   );
   const project = {
     name: "quick",
@@ -35,9 +36,12 @@ export async function runVitest(
   const test = { globalSetup: [join(dist, "vitest.js"), join(folder, "wait.mjs")], projects: [{ test: project }] };
   writeFileSync(
     join(folder, "vitest.config.mjs"),
-    `import { planRun, Verdict } from ${JSON.stringify(join(dist, "vitest-config.js"))};
+    `const { planRun, Verdict } = await import(${JSON.stringify(pathToFileURL(join(dist, "vitest-config.js")))});
     await planRun(process.argv.slice(2));
-    export default { test: { ...${JSON.stringify(test)}, reporters: ["default", new Verdict("the rest")] } };`,
+    const test = ${JSON.stringify(test)};
+    // Vite would need seconds to transform the built packages.
+    test.server = test.projects[0].test.server = { deps: { external: [/packages.[a-z]+.dist.(?!vitest-[a-z-]+[.]js)/] } };
+    export default { test: { ...test, reporters: ["default", new Verdict("the rest")] } };`,
   );
   const vitest = join(modules, "vitest/vitest.mjs");
   const env = { ...process.env, NODE_OPTIONS: "", NO_COLOR: "1", DLOCK_TEST_BACKENDS: "none", ...variables };

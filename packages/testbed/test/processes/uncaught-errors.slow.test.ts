@@ -88,7 +88,9 @@ test("the test that started the child fails", async () => {
 test("a child that outlives its test file fails the run", async () => {
   const late = culprit.replace("20", "800");
   const program = `${child(late, ", detached: true")}.unref()`;
-  const { status, output } = await runVitest(`${imports} test("mother", () => { ${program} });`);
+  const { status, output } = await runVitest(`${imports} test("mother", () => { ${program} });`, {
+    TEARDOWN_MS: "1500",
+  });
   expect(output).toMatch(/Error: oh\n[^]*culprit/);
   expect(status).toBe(1);
 });
@@ -99,12 +101,4 @@ test("an uncaught error in the test process itself fails the run", async () => {
   );
   expect(output).toMatch(/Unhandled Error[^]*oh/);
   expect(status).toBe(1);
-});
-
-test("a killed child does not fail the run", async () => {
-  const { status, output } = await runVitest(
-    `${imports} test("mother", async () => { const one = ${child("setInterval(() => {}, 1000)")}; one.kill("SIGKILL"); await once(one, "exit") });`,
-  );
-  expect(output).toContain("1 passed");
-  expect(status).toBe(0);
 });

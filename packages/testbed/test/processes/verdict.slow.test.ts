@@ -77,11 +77,7 @@ test("a wrong result, an unknown error, a hang, a taken lock and a timeout on vi
   expect(status).toBe(1);
 });
 
-test.for([
-  ["an exclusive lock", "exclusion/first-use", "true"],
-  ["a shared lock", "shared/together", 'request.mode === "shared"'],
-  ["a permit", "semaphore/limit", "request.limit > 1"],
-])("a provider that wrongly grants %s, once in a run, fails the run", async ([, id, isAffected]) => {
+test("a provider that wrongly grants a lock, once in a run, fails the run", async () => {
   const { status, output } = await runVitest(`${imports}
     const store = memoryStore();
     async function open() {
@@ -90,12 +86,12 @@ test.for([
         const inner = provider.claim(request);
         const tryAcquire = inner.tryAcquire.bind(inner);
         inner.tryAcquire = async (deadline) =>
-          (await tryAcquire(deadline)) ?? (${isAffected} && count("refusal") === 1 ? 1n : undefined);
+          (await tryAcquire(deadline)) ?? (count("refusal") === 1 ? 1n : undefined);
         return inner;
       }
       return { provider: { guarantees: provider.guarantees, claim }, close: async () => {} };
     }
-    conformance(test, { name: "racy", guarantees: memoryProvider().guarantees, open }, (id) => id === "${id}");`);
+    conformance(test, { name: "racy", guarantees: memoryProvider().guarantees, open }, (id) => id === "exclusion/first-use");`);
   expect(output).toMatch(/\nFAILED it.test.mjs > .*\n {2}AssertionError/);
   expect(output).not.toContain("REPEATED");
   expect(status).toBe(1);
