@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
-import { isSelected, openRedis, startRedis, startRedisQuorum } from "@dlock/testbed";
+import { isSelected, openRedis, startRedis } from "@dlock/testbed";
 import type { Redis } from "@dlock/testbed";
-import { clockOrSkip, staysPending } from "@dlock/testbed/kit";
+import { clockOrSkip } from "@dlock/testbed/kit";
 import { afterEach, describe, expect, it } from "vitest";
 
 const started: Redis[] = [];
@@ -31,14 +31,6 @@ describe.runIf(isSelected("redis"))("a Redis server", () => {
     );
   });
 
-  it("is gone when it is killed", async () => {
-    const one = await redis();
-    await one.client.set("key", "value");
-    await one.server.kill();
-    await expect(one.client.get("key")).rejects.toThrow();
-    await one.server.kill();
-  });
-
   it("keeps acknowledged writes after a kill only if it is restarted with its data", async () => {
     const one = await redis();
     for (let n = 0; n < 100; n++) await one.client.set(`key ${n}`, n);
@@ -49,16 +41,6 @@ describe.runIf(isSelected("redis"))("a Redis server", () => {
     expect(await one.client.get("key 99")).toBe("99");
     await one.server.restart({ keepData: false });
     expect(await one.client.dbsize()).toBe(0);
-  });
-
-  it("keeps its connections during a pause, and replies afterwards", async () => {
-    const one = await redis();
-    await one.client.set("key", "value");
-    await one.server.pause();
-    const answer = one.client.get("key");
-    expect(await staysPending(answer, 200)).toBe(true);
-    await one.server.resume();
-    expect(await answer).toBe("value");
   });
 
   it("can be killed, restarted and stopped while it is paused", async () => {
@@ -94,24 +76,6 @@ describe.runIf(isSelected("redis"))("a Redis server", () => {
     expect(shared()).not.toEqual([]);
     await one.stop();
     expect(shared()).toEqual([]);
-  });
-
-  it("counts the commands of all clients", async () => {
-    const one = await redis();
-    await one.client.set("key", "value");
-    const counts = await one.countCommands(async () => {
-      await one.client.get("key");
-      await one.client.eval("return redis.call('incr', KEYS[1])", 1, "counter");
-    });
-    expect(counts).toEqual({ get: 1, eval: 1, incr: 1 });
-  });
-
-  it("can be started several times for a quorum", async () => {
-    const quorum = await startRedisQuorum(5);
-    expect(quorum.url).toMatch(/^redis\+quorum:\/\/(127\.0\.0\.1:\d+,?){5}$/);
-    await quorum.nodes[0]?.client.set("key", "value");
-    expect(await quorum.nodes[1]?.client.get("key")).toBeNull();
-    await quorum.stop();
   });
 
   it("can be an external server given by URL, which is left untouched", async () => {

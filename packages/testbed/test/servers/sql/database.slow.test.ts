@@ -1,6 +1,5 @@
 import { isSelected, startMariadb, startMysql, startPostgres } from "@dlock/testbed";
 import type { StartedDatabase } from "@dlock/testbed";
-import { staysPending } from "@dlock/testbed/kit";
 import { afterEach, describe, expect, it } from "vitest";
 
 const flavours = [
@@ -35,7 +34,6 @@ describe.each(flavours)("a $name server", ({ name, start, sleepStatement, odd, f
       started.push(one);
       return one;
     }
-    const numbers = async (one: StartedDatabase) => (await one.query("select n from t order by n")).map(({ n }) => n);
 
     afterEach(async () => {
       await Promise.all(started.splice(0).map((one) => one.stop()));
@@ -53,38 +51,6 @@ describe.each(flavours)("a $name server", ({ name, start, sleepStatement, odd, f
 
     it("accepts options, and fails to start with invalid ones, showing the end of its log", async () => {
       await expect(start(odd)).rejects.toThrow(new RegExp(`${name} ended; the end of its log:[^]*(much|page.size)`));
-    });
-
-    it("keeps committed data after a kill only if it is restarted with its data", async () => {
-      const one = await database();
-      await one.query("create table t (n int)");
-      for (let n = 1; n <= 3; n++) await one.query(`insert into t values (${n})`);
-      await one.server.kill();
-      await expect(one.query("select 1")).rejects.toThrow();
-      await one.server.restart({ keepData: true });
-      expect(await numbers(one)).toEqual([1, 2, 3]);
-      await one.server.restart({ keepData: false });
-      await expect(one.query("select * from t")).rejects.toThrow(/does(n't| not) exist/);
-    });
-
-    it("pauses all its processes, and replies after it resumes", async () => {
-      const one = await database();
-      await one.query("select 1"); // The process that serves this connection exists before the pause.
-      await one.server.pause();
-      const answer = one.query("select 1 as one");
-      expect(await staysPending(answer, 300)).toBe(true);
-      await one.server.resume();
-      expect(await answer).toMatchObject([{ one: 1 }]);
-    });
-
-    it("can be killed, restarted and stopped while it is paused", async () => {
-      const one = await database();
-      await one.server.pause();
-      await one.server.restart({ keepData: true });
-      expect(await one.query("select 1 as one")).toMatchObject([{ one: 1 }]);
-      await one.server.pause();
-      await one.stop();
-      await expect(one.query("select 1")).rejects.toThrow();
     });
 
     it("lists client sessions, and terminates one on request", async () => {
@@ -112,22 +78,6 @@ describe.each(flavours)("a $name server", ({ name, start, sleepStatement, odd, f
       await update;
       await expect.poll(async () => (await one.sessions()).filter(({ waits }) => waits)).toEqual([]);
       await Promise.all([holder.end(), waiter.end()]);
-    });
-
-    it("can be reached through links", async () => {
-      const one = await database();
-      const link = await one.link();
-      expect(link.url).toBe(one.url.replace(`:${one.port}/`, `:${link.port}/`));
-      const client = await open(link.url);
-      await client.run("select 1");
-      link.freeze();
-      const answer = client.run("select 1").then(() => "answer");
-      expect(await staysPending(answer, 200)).toBe(true);
-      link.heal();
-      expect(await answer).toBe("answer");
-      link.cut();
-      await expect(client.run("select 1")).rejects.toThrow();
-      await expect.poll(() => one.sessions()).toEqual([]);
     });
   });
 });

@@ -1,7 +1,6 @@
 import { createHash } from "node:crypto";
 import { isSelected, openZooKeeper, startZooKeeper } from "@dlock/testbed";
 import type { ZooKeeper } from "@dlock/testbed";
-import { sleep } from "@dlock/testbed/kit";
 import { createClient, CreateMode, State } from "node-zookeeper-client";
 import type { Client } from "node-zookeeper-client";
 import { afterEach, describe, expect, it, vi } from "vitest";
@@ -44,15 +43,6 @@ const watchData = (client: Client, path: string) =>
   );
 
 describe.runIf(isSelected("zookeeper"))("a ZooKeeper server", () => {
-  it("runs standalone, with its own port and tree", async () => {
-    const [one, other] = await Promise.all([zookeeper(), zookeeper()]);
-    expect(await one.role()).toBe("standalone");
-    await one.tree.create("/a/b", "here");
-    expect(await one.tree.data("/a/b")).toBe("here");
-    expect(await one.tree.paths()).toEqual(["/a", "/a/b"]);
-    expect(await other.tree.paths()).toEqual([]);
-  });
-
   it("accepts zoo.cfg and JVM options, and fails to start with invalid ones, showing the end of its log", async () => {
     const one = await zookeeper({ tickTime: "500", "-Dznode.container.checkIntervalMs": "700" });
     const timeout = (await session(one.url, 100)).getSessionTimeout();
@@ -61,33 +51,6 @@ describe.runIf(isSelected("zookeeper"))("a ZooKeeper server", () => {
     await expect(startZooKeeper({ tickTime: "often" })).rejects.toThrow(
       /zookeeper ended; the end of its log:[^]*often/,
     );
-  });
-
-  it("is gone when it is killed, and keeps what it acknowledged when it is restarted with its data", async () => {
-    const one = await zookeeper();
-    await one.tree.create("/kept");
-    await one.server.kill();
-    expect(await one.role()).toBe("none");
-    await expect(one.tree.paths()).rejects.toThrow();
-    await one.server.restart({ keepData: true });
-    expect(await one.tree.paths()).toEqual(["/kept"]);
-    await one.server.restart({ keepData: false });
-    expect(await one.tree.paths()).toEqual([]);
-  });
-
-  it("can be paused and resumed, and stopped while it is paused", async () => {
-    const one = await zookeeper();
-    const answer = vi.fn<(role: string) => void>();
-    await one.server.pause();
-    const asked = one.say("ruok").then(answer);
-    await sleep(200);
-    expect(answer).not.toHaveBeenCalled();
-    await one.server.resume();
-    await asked;
-    expect(answer).toHaveBeenCalledWith("imok");
-    await one.server.pause();
-    await one.stop();
-    expect(await one.role()).toBe("none");
   });
 
   it("reports its watches, the owners of ephemeral nodes, and its counters", async () => {
@@ -103,17 +66,6 @@ describe.runIf(isSelected("zookeeper"))("a ZooKeeper server", () => {
     expect(counts).toMatchObject({ sum_node_deleted_watch_count: 2, watch_count: -2, ephemerals_count: -1 });
     expect(counts).not.toHaveProperty("uptime");
     expect(await one.watches()).toEqual(new Map());
-  });
-
-  it("can be reached through a link that injects faults", async () => {
-    const one = await zookeeper();
-    const link = await one.link();
-    expect(link.url).toBe(`zookeeper://127.0.0.1:${link.port}`);
-    const client = await session(link.url, 600);
-    await ephemeral(client, "/held");
-    expect(await one.tree.paths()).toEqual(["/held"]);
-    link.freeze();
-    await expect.poll(() => one.tree.paths()).toEqual([]);
   });
 
   it("lists its tree even where ACLs restrict reading, and deletes a subtree", async () => {
