@@ -2,10 +2,9 @@ import { inspect } from "node:util";
 import { createLocks, LockConfigError } from "@dlock/core";
 import { createProvider, redisProvider, redisQuorum } from "@dlock/redis";
 import { startRedis, startRedisCluster, startRedisSentinel } from "@dlock/testbed";
+import { everyView, failureOf, secrets } from "@dlock/testbed/kit";
 import { afterAll, describe, expect, test } from "vitest";
 
-/** An @ in a password has to be percent-encoded: otherwise it cannot be distinguished from the one before the host. */
-const secrets = ["hunter2", "pa@hunter2", "pa/hunter2", "pa?hunter2", "pa&hunter2", "pa:hunter2", "12345:hunter2"];
 const [redis, cluster, sentinel, unaware] = await Promise.all([
   startRedis(),
   startRedisCluster(),
@@ -14,20 +13,6 @@ const [redis, cluster, sentinel, unaware] = await Promise.all([
   startRedis({ "rename-command": ["AUTH", "", "--rename-command", "HELLO", ""] }),
 ]);
 afterAll(() => Promise.all([redis, cluster, sentinel, unaware].map((server) => server.stop())));
-
-function everyView(error: unknown): string {
-  const all = inspect(error, { depth: 10, showHidden: true, maxStringLength: null });
-  return [all, JSON.stringify(error), String(error)].join("\n");
-}
-
-async function failureOf(work: () => unknown): Promise<unknown> {
-  try {
-    await work();
-  } catch (error) {
-    return error;
-  }
-  throw new Error("it was not refused");
-}
 
 describe.each(secrets)("a refusal does not show %s", (secret) => {
   test.each(

@@ -15,7 +15,7 @@ import { assertFasterThan } from "@dlock/testbed/kit";
 import { Cluster, Redis } from "ioredis";
 import { Cluster as Cluster5 } from "ioredis-5";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { closedAfterTest, withoutTls, refusalsOf, secured, topologies, type Secured } from "./tls-side.js";
+import { closedAfterTest, refusalsOf, topologies, type Secured } from "./tls-side.js";
 
 const [ours, other] = await Promise.all([CertificateAuthority.create(), CertificateAuthority.create()]);
 const { ca } = ours;
@@ -27,7 +27,7 @@ describe.each(Object.entries(topologies))("with %s", (topology, start) => {
   /** The error of a quorum names every member. */
   const code = topology === "a quorum" ? "LOCK_BACKEND" : "LOCK_CONFIG";
 
-  async function expectRefusal(entry: Parameters<typeof refusalsOf>[0], reasons: readonly string[], within = 3_000) {
+  async function expectRefusal(entry: Parameters<typeof refusalsOf>[0], reasons: readonly string[]) {
     const { errors, warnings, ms } = await refusalsOf(entry);
     for (const error of errors) {
       expect(error).toMatchObject({ code });
@@ -35,7 +35,7 @@ describe.each(Object.entries(topologies))("with %s", (topology, start) => {
     }
     // Providers in code have a listener of their own.
     if ("url" in entry) expect(warnings.join()).toContain(reasons[0]);
-    assertFasterThan(ms, within);
+    assertFasterThan(ms, 3_000);
   }
 
   describe("and a good certificate", () => {
@@ -71,11 +71,6 @@ describe.each(Object.entries(topologies))("with %s", (topology, start) => {
       await expectRefusal({ url: servers.secureUrl, ...tls }, ["unknown authority", "tls: { ca }", "self-signed"]);
     });
 
-    test("a certificate for another host than the expected one is an error", async () => {
-      const tls = { ca, servername: "elsewhere" };
-      await expectRefusal({ url: servers.secureUrl, tls }, ["another host", "servername", "DNS:localhost"]);
-    });
-
     test.each(oddIdentityChecks)(
       "a checkServerIdentity that %s accepts no server and does not crash the process",
       async (_way, checkServerIdentity, reported) => {
@@ -92,15 +87,6 @@ describe.each(Object.entries(topologies))("with %s", (topology, start) => {
     test("a checkServerIdentity that is undefined leaves the check to Node", async () => {
       await using locks = await createLocks({ url: servers.secureUrl, tls: { ca, checkServerIdentity: undefined } });
       await locks.withLock("k", () => {});
-    });
-
-    test("a port without TLS gives a different error than an unresponsive port", async () => {
-      const reasons = ["a port without TLS", "the server's TLS port"];
-      await expectRefusal({ url: secured(servers.url), tls: { ca } }, reasons, 6_000);
-    });
-
-    test("a port with TLS gives a different error than a closed port", async () => {
-      await expectRefusal({ url: withoutTls(servers.secureUrl) }, ["without TLS", "rediss: URL, ?tls=true"]);
     });
   });
 

@@ -1,8 +1,7 @@
 import { connect as dial, createServer, type Socket } from "node:net";
 import { TLSSocket } from "node:tls";
-import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockConfigError, type LockError } from "@dlock/core";
-import { sqlProvider, type Strategy } from "@dlock/sql";
+import { sqlProvider } from "@dlock/sql";
 import {
   addMysqlUser,
   CertificateAuthority,
@@ -13,11 +12,11 @@ import {
   startMariadb,
   startMysql,
 } from "@dlock/testbed";
-import { assertFasterThan, until } from "@dlock/testbed/kit";
+import { until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { application, newKey } from "../helpers/server.js";
+import { refusalOf, refuses, strategies, works } from "../helpers/tls-outcomes.js";
 
-const strategies: readonly Strategy[] = ["version", "for-update", "advisory"];
 const password = "Sn1ffMe";
 const families = [
   { name: "mariadb", start: startMariadb },
@@ -62,17 +61,6 @@ async function sniff(...said: readonly Buffer[]): Promise<{ readonly port: numbe
     server.close();
   });
   return { port: (server.address() as { readonly port: number }).port, received: () => received };
-}
-
-async function refusalOf(where: string | { readonly url: string; readonly tls?: unknown }): Promise<LockError> {
-  try {
-    const locks = await createLocks(where, { backendTimeout: 5_000 });
-    onTestFinished(() => locks.close());
-    await locks.tryAcquire("k");
-  } catch (error) {
-    return error as LockError;
-  }
-  throw new Error("it was not refused");
 }
 
 describe("TLS parameters that could result in plaintext are rejected before anything is sent", () => {
@@ -230,7 +218,7 @@ describe("the tls option together with a URL", () => {
   });
 });
 
-describe.each(families.filter(({ name }) => isSelected(name)))("a $name with TLS", ({ name, start: startServer }) => {
+describe.each(families.filter(({ name }) => isSelected(name)))("a $name with TLS", ({ start: startServer }) => {
   let authority: CertificateAuthority;
   let good: Awaited<ReturnType<typeof start>>;
   beforeAll(async () => {
@@ -248,45 +236,6 @@ describe.each(families.filter(({ name }) => isSelected(name)))("a $name with TLS
 
   const ssl = (options: object) => `?ssl=${encodeURIComponent(JSON.stringify(options))}`;
   const named = (url: string) => url.replace("127.0.0.1", "localhost");
-
-  async function works(where: {
-    readonly url: string;
-    readonly tls?: object;
-    readonly strategy?: Strategy;
-  }): Promise<void> {
-    const locks = await createLocks(where, { connect: true });
-    onTestFinished(() => locks.close());
-    const lock = await locks.acquire(newKey());
-    await lock.extend(5_000);
-    await lock.release();
-    await locks.close();
-  }
-
-  /** Expects an immediate rejection from every entry point, with advice in the message. */
-  async function refuses(
-    where: { readonly url: string; readonly tls?: object },
-    ...words: readonly (string | RegExp)[]
-  ) {
-    const refuse = async (strategy: Strategy): Promise<void> => {
-      const locks = await createLocks({ ...where, strategy });
-      onTestFinished(() => locks.close());
-      for (const send of [
-        () => locks.tryAcquire("k"),
-        () => locks.acquire("k"),
-        () => createLocks({ ...where, strategy }, { connect: true }),
-      ]) {
-        const beforeWatch = new Stopwatch();
-        const error = await send().catch((failure: unknown) => failure);
-        expect(error).toBeInstanceOf(LockConfigError);
-        for (const word of words) expect((error as LockError).message).toMatch(word);
-        assertFasterThan(await beforeWatch.elapsed(), 4_000);
-      }
-      const beforeWatch = new Stopwatch();
-      await locks.close();
-      assertFasterThan(await beforeWatch.elapsed(), 2_000);
-    };
-    await Promise.all(strategies.map(refuse));
-  }
 
   describe.each(strategies)("is used by %s", (strategy) => {
     test("verified, by the URL and the address", () =>
@@ -354,12 +303,6 @@ describe.each(families.filter(({ name }) => isSelected(name)))("a $name with TLS
     await expect(held({})).rejects.toBeInstanceOf(LockConfigError);
   });
 
-  test("a certificate that has expired", async () => {
-    const { url } = await start(await authority.issue({ validFor: -60_000 }));
-    await refuses({ url: `${url}${ssl({ ca: authority.ca })}` }, "expired");
-    await refuses({ url, tls: { ca: authority.ca } }, "expired");
-  });
-
   test("a server that requires a client certificate", async () => {
     const url = await addMysqlUser(good.database, "X509", "certified");
     const mine = await authority.issue({ name: "certified" });
@@ -382,20 +325,6 @@ describe.each(families.filter(({ name }) => isSelected(name)))("a $name with TLS
     const strict = await start(await authority.issue());
     await strict.database.query("SET GLOBAL require_secure_transport = ON");
     await refuses({ url: strict.url }, /(?:over|requires) TLS.*tls: {}/);
-  });
-
-  test("a server without TLS", async () => {
-    const database = await startServer(name === "mariadb" ? { "skip-ssl": "ON" } : { "tls-version": "" });
-    onTestFinished(() => database.stop());
-    await refuses({ url: `${database.url}${ssl({})}` }, "does not support secure", /remove ssl from the URL/);
-    await refuses({ url: database.url, tls: {} }, "does not support secure");
-    await works({ url: database.url });
-  });
-
-  test("a wrong password, over TLS", async () => {
-    const url = new URL(good.url);
-    url.password = "no";
-    await refuses({ url: url.href, tls: { ca: authority.ca } }, "Access denied");
   });
 
   test("a certificate that expires under holders and waiters", async () => {

@@ -2,9 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockConfigError, type LockError } from "@dlock/core";
-import { sqlProvider, type Strategy } from "@dlock/sql";
+import { sqlProvider } from "@dlock/sql";
 import {
   addPostgresUser,
   CertificateAuthority,
@@ -15,11 +14,11 @@ import {
   type StartedDatabase,
   startPostgres,
 } from "@dlock/testbed";
-import { assertFasterThan, sleep, until } from "@dlock/testbed/kit";
+import { sleep, until } from "@dlock/testbed/kit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { application, newKey } from "../helpers/server.js";
+import { refusalOf, refuses, strategies, works } from "../helpers/tls-outcomes.js";
 
-const strategies: readonly Strategy[] = ["version", "for-update", "advisory"];
 const password = "Sn1ffMe";
 
 /** A fake server that records everything it receives in plaintext. */
@@ -53,17 +52,6 @@ function setEnvironment(name: string, value: string): void {
     if (before === undefined) delete process.env[name];
     else process.env[name] = before;
   });
-}
-
-async function refusalOf(where: string | { readonly url: string; readonly tls?: unknown }): Promise<LockError> {
-  try {
-    const locks = await createLocks(where, { backendTimeout: 5_000 });
-    onTestFinished(() => locks.close());
-    await locks.tryAcquire("k", { backendTimeout: 2_000 });
-  } catch (error) {
-    return error as LockError;
-  }
-  throw new Error("it was not refused");
 }
 
 describe("TLS parameters that could result in plaintext are rejected before anything is sent", () => {
@@ -281,45 +269,6 @@ describe.runIf(isSelected("postgres"))("a server with TLS", () => {
     return { database, url: await addPostgresUser(database) };
   }
 
-  async function works(where: {
-    readonly url: string;
-    readonly tls?: object;
-    readonly strategy?: Strategy;
-  }): Promise<void> {
-    const locks = await createLocks(where, { connect: true });
-    onTestFinished(() => locks.close());
-    const lock = await locks.acquire(newKey());
-    await lock.extend(5_000);
-    await lock.release();
-    await locks.close();
-  }
-
-  /** Expects an immediate rejection from every entry point, with advice in the message. */
-  async function refuses(
-    where: { readonly url: string; readonly tls?: object },
-    ...words: readonly (string | RegExp)[]
-  ) {
-    const refuse = async (strategy: Strategy): Promise<void> => {
-      const locks = await createLocks({ ...where, strategy });
-      onTestFinished(() => locks.close());
-      for (const tryConnecting of [
-        () => locks.tryAcquire("k"),
-        () => locks.acquire("k"),
-        () => createLocks({ ...where, strategy }, { connect: true }),
-      ]) {
-        const beforeWatch = new Stopwatch();
-        const error = await tryConnecting().catch((failure: unknown) => failure);
-        expect(error).toBeInstanceOf(LockConfigError);
-        for (const word of words) expect((error as LockError).message).toMatch(word);
-        assertFasterThan(await beforeWatch.elapsed(), 4_000);
-      }
-      const beforeWatch = new Stopwatch();
-      await locks.close();
-      assertFasterThan(await beforeWatch.elapsed(), 2_000);
-    };
-    await Promise.all(strategies.map(refuse));
-  }
-
   describe.each(strategies)("is used by %s", (strategy) => {
     test("verified, by the URL", () => works({ url: `${good.url}?${verified}`, strategy }));
     test("verified, without sslmode", () =>
@@ -350,15 +299,6 @@ describe.runIf(isSelected("postgres"))("a server with TLS", () => {
     await refuses({ url: good.url, tls: { ca: (await CertificateAuthority.create()).ca } }, /tls: { ca }/);
   });
 
-  test("a plaintext connection to a server that requires TLS", () =>
-    refuses({ url: good.url }, "no encryption", "sslmode=verify-full"));
-
-  test("a server without TLS", async () => {
-    const { url } = await start(undefined, { only: false });
-    await refuses({ url: `${url}?sslmode=require` }, "does not support SSL", "sslmode=disable");
-    await refuses({ url, tls: {} }, "does not support SSL");
-  });
-
   test("a certificate for another host", async () => {
     const { url } = await start(await authority.issue({ hosts: ["db.internal"], name: "db.internal" }));
     const named = url.replace("127.0.0.1", "localhost");
@@ -369,12 +309,6 @@ describe.runIf(isSelected("postgres"))("a server with TLS", () => {
       await works({ url: place, tls: { ca: authority.ca, servername: "db.internal" } });
       await works({ url: `${place}?sslmode=no-verify` });
     }
-  });
-
-  test("a certificate that has expired", async () => {
-    const { url } = await start(await authority.issue({ validFor: -60_000 }));
-    await refuses({ url: `${url}?${verified}` }, "expired");
-    await refuses({ url, tls: { ca: authority.ca } }, "expired");
   });
 
   test("a certificate that is not for servers", async () => {

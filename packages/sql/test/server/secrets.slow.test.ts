@@ -1,29 +1,12 @@
-import { inspect } from "node:util";
 import { createLocks, LockConfigError, type LockError } from "@dlock/core";
 import { createProvider, sqlProvider } from "@dlock/sql";
+import { everyView, failureOf, secrets } from "@dlock/testbed/kit";
 import { describe, expect, test } from "vitest";
 import { application, openServers } from "../helpers/server.js";
 
 const body = "MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQDh7nq2";
 const pem = `-----BEGIN PRIVATE KEY-----\n${body}\n${body}\n-----END PRIVATE KEY-----\n`;
-/** An @ in a secret can be distinguished from the @ before the host only if it is percent-encoded. */
-const secrets = ["hunter2", "pa@hunter2", "pa/hunter2", "pa?hunter2", "pa&hunter2", "pa:hunter2", "12345:hunter2"];
 const servers = await openServers("postgres", "mariadb", "mysql");
-
-function everyView(error: unknown): string {
-  const all = inspect(error, { depth: 10, showHidden: true, maxStringLength: null });
-  const views = [all, JSON.stringify(error), String(error)].join("\n");
-  return `${views}\n${views.replace(/(?:%[\da-f]{2})+/gi, (bytes) => Buffer.from(bytes.replaceAll("%", ""), "hex").toString())}`;
-}
-
-async function failureOf(work: () => unknown): Promise<unknown> {
-  try {
-    await work();
-  } catch (error) {
-    return error;
-  }
-  throw new Error("it was not refused");
-}
 
 describe.each(secrets)("a refusal does not show %s", (secret) => {
   test.each([

@@ -1,24 +1,7 @@
-import { inspect } from "node:util";
 import { createLocks, LockConfigError } from "@dlock/core";
+import { everyView, failureOf, secrets } from "@dlock/testbed/kit";
 import { createProvider, zookeeperProvider } from "@dlock/zookeeper";
 import { describe, expect, test } from "vitest";
-
-/** An @ in a secret can be distinguished from the @ before the host only if it is percent-encoded. */
-const secrets = ["hunter2", "pa@hunter2", "pa/hunter2", "pa?hunter2", "pa&hunter2", "pa:hunter2", "12345:hunter2"];
-
-function everyView(error: unknown): string {
-  const all = inspect(error, { depth: 10, showHidden: true, maxStringLength: null });
-  return [all, JSON.stringify(error), String(error)].join("\n");
-}
-
-async function failureOf(work: () => unknown): Promise<unknown> {
-  try {
-    await work();
-  } catch (error) {
-    return error;
-  }
-  throw new Error("it was not refused");
-}
 
 describe.each(secrets)("an error does not show %s", (secret) => {
   test.each(

@@ -98,12 +98,6 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
     await (await next).release();
   });
 
-  test("the client certificate is sent if the server requires it", async () => {
-    const tls = { ca: authority.ca, ...(await authority.issue({ name: "alice" })) };
-    const locks = await locksAt({ url: demanding.url, tls });
-    expect(await locks.withLock(name(), async () => "works")).toBe("works");
-  });
-
   test("a certificate function is called again for the current certificate", async () => {
     let shown = await stranger.issue();
     const tls = { ca: authority.ca, cert: () => shown.cert, key: async () => shown.key };
@@ -148,17 +142,13 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
     await expect(locks.tryAcquire("key")).rejects.toThrow(/INVALID_ACL.*ssl\.clientAuth.*user:password@/);
   });
 
+  // The usual mistakes are in the expected output of integration-tests, for all backends.
   describe("every call fails immediately with one clear error for", () => {
     const cases: readonly (readonly [
       what: string,
       where: () => Promise<ZooKeeperServer> | ZooKeeperServer,
       said: RegExp,
     ])[] = [
-      [
-        "an unknown certificate authority",
-        () => ({ url: `${right.url}/?tls=true` }),
-        /127\.0\.0\.1:\d+ .*unknown authority \(unable to verify the first certificate.* tls: \{ ca \}/,
-      ],
       [
         "another authority",
         () => ({ url: right.url, tls: { ca: stranger.ca } }),
@@ -170,16 +160,6 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
         /another host \(IP: 127\.0\.0\.1 is not in the cert's list.* tls: \{ servername \}/,
       ],
       [
-        "a certificate for another host, dialled by name",
-        () => ({ url: elsewhere.url.replace("127.0.0.1", "localhost"), tls: { ca: authority.ca } }),
-        /another host .*localhost\. is not in the cert's altnames: DNS:elsewhere\.example/,
-      ],
-      [
-        "a certificate that has expired",
-        () => ({ url: expired.url, tls: { ca: authority.ca } }),
-        /not valid now \(certificate has expired\)\. Renew .* correct the system clock/,
-      ],
-      [
         "a certificate that is not for servers",
         async () => {
           const listener = createTlsServer(await authority.issue({ purpose: "client" })).on("tlsClientError", () => {});
@@ -188,27 +168,12 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
         /not for servers.*purpose.*serverAuth/,
       ],
       [
-        "no client certificate where one is required",
-        () => ({ url: demanding.url, tls: { ca: authority.ca } }),
-        /a client without a certificate.*alert.* Set tls: \{ cert, key \}/,
-      ],
-      [
-        "a client certificate from another authority",
-        async () => ({ url: demanding.url, tls: { ca: authority.ca, ...(await stranger.issue({ name: "alice" })) } }),
-        /a client without a certificate.*alert.* Set tls: \{ cert, key \}/,
-      ],
-      [
         "an expired client certificate",
         async () => ({
           url: demanding.url,
           tls: { ca: authority.ca, ...(await authority.issue({ name: "alice", validFor: -60_000 })) },
         }),
         /a client without a certificate.*alert.* Set tls: \{ cert, key \}/,
-      ],
-      [
-        "TLS to a port without",
-        () => ({ url: right.zookeeper.url, tls: { ca: authority.ca } }),
-        /a port without TLS.*replies in plaintext.*secureClientPort/,
       ],
       [
         "TLS to two ports without",
@@ -225,11 +190,6 @@ describe.runIf(isSelected("zookeeper"))("over TLS", () => {
           return { url: `zookeeper://127.0.0.1:${port}`, tls: { ca: authority.ca } };
         },
         /a port without TLS.*secureClientPort/,
-      ],
-      [
-        "no TLS to a port with",
-        () => ({ url: right.url }),
-        /refused a connection without TLS\. Set tls=true in the URL/,
       ],
       ["no TLS to a port that demands certificates", () => ({ url: demanding.url }), /a connection without TLS/],
       [
