@@ -1,16 +1,14 @@
 import { hostname } from "node:os";
 import { createLocks } from "@dlock/core";
-import { isSelected, openPostgres, openRedis, openZooKeeper } from "@dlock/testbed";
+import { isSelected, openPostgres } from "@dlock/testbed";
 import { expect, test } from "vitest";
 import { dlock, sqlite, stopAfterTest } from "./dlock.js";
 import { shell, skipWithout } from "./shell.js";
 
+// operate.slow.test.ts checks that a timeout names the holder on the other backends.
 const backends = [
   ["sqlite", "", async () => sqlite()],
-  ["redis", "", async () => (await stopAfterTest(openRedis())).url],
-  ["postgres", "", async () => (await stopAfterTest(openPostgres())).url],
   ["postgres", "?strategy=advisory", async () => (await stopAfterTest(openPostgres())).url],
-  ["zookeeper", "/holders", async () => (await stopAfterTest(openZooKeeper())).url],
 ] as const;
 
 test.each(backends.filter(([name]) => name === "sqlite" || isSelected(name)))(

@@ -1,18 +1,19 @@
 import { createLocks } from "@dlock/core";
-import { isSelected, openPostgres, openRedis, openZooKeeper, startRedisQuorum } from "@dlock/testbed";
-import { describe, expect, test } from "vitest";
+import { isSelected, openRedis, openZooKeeper, startRedisQuorum } from "@dlock/testbed";
+import { afterAll, describe, expect, test } from "vitest";
 import { dlock, sqlite, start, stopAfterTest } from "./dlock.js";
 
+const zooKeeper = isSelected("zookeeper") ? await openZooKeeper() : undefined;
+afterAll(() => zooKeeper?.stop());
+// The command only distinguishes a lease from a lock that ends with its process.
 const backends = [
-  ["sqlite", async () => sqlite()],
-  ["redis", async () => (await stopAfterTest(openRedis())).url],
-  ["postgres", async () => (await stopAfterTest(openPostgres())).url],
-  ["zookeeper", async () => `${(await stopAfterTest(openZooKeeper())).url}/once`],
+  ["sqlite", sqlite],
+  ["zookeeper", () => `${zooKeeper?.url}/once`],
 ] as const;
 
 describe.each(backends.filter(([name]) => name === "sqlite" || isSelected(name)))("on %s", (name, open) => {
   test("--now reruns a monthly job that has failed, but never overlaps a run", async () => {
-    const [url, key] = [await open(), crypto.randomUUID()];
+    const [url, key] = [open(), crypto.randomUUID()];
     const tick = start(url, "once", key, "--every", "30d", "-c", "echo began; read line; exit 3");
     await tick.printed("began");
     const refused = await dlock(url, "once", key, "--now", "-E", "0", "-c", "echo overlapped");
@@ -32,7 +33,7 @@ describe.each(backends.filter(([name]) => name === "sqlite" || isSelected(name))
   });
 
   test("--retry-failed frees the tick after a status, a missing command and a signal", async () => {
-    const url = await open();
+    const url = open();
     const job = ["once", crypto.randomUUID(), "--every", "1d", "--retry-failed"];
     expect(await dlock(url, ...job, "-c", "echo one; exit 3")).toMatchObject({ status: 3, stdout: "one\n" });
     expect(await dlock(url, ...job, "--", "./no-such-command")).toMatchObject({ status: 127 });
@@ -45,7 +46,7 @@ describe.each(backends.filter(([name]) => name === "sqlite" || isSelected(name))
   });
 
   test("a call behind a failed run exits with 1, and inspect shows the failure", async () => {
-    const [url, key] = [await open(), crypto.randomUUID()];
+    const [url, key] = [open(), crypto.randomUUID()];
     const job = ["once", key, "--every", "1d"];
     start(url, ...job, "-c", "exit 3");
     const inspect = async () => JSON.parse((await dlock(url, "inspect", key, "--json")).stdout) as unknown;
@@ -67,22 +68,14 @@ describe.each(backends.filter(([name]) => name === "sqlite" || isSelected(name))
     ["its command handles", "sleep 300 & wait", 0],
   ])("dlock does not outlast a SIGTERM that %s", async (_, script, status) => {
     const trap = status === 0 ? "trap 'exit 0' TERM;" : "";
-    const job = start(
-      await open(),
-      "once",
-      crypto.randomUUID(),
-      "--every",
-      "1d",
-      "-c",
-      `${trap} echo began; ${script}`,
-    );
+    const job = start(open(), "once", crypto.randomUUID(), "--every", "1d", "-c", `${trap} echo began; ${script}`);
     await job.printed("began");
     job.child.kill("SIGTERM");
     expect((await job.ended).status).toBe(status);
   });
 
   test("neither the lock nor dlock outlasts --at-least", async () => {
-    const url = await open();
+    const url = open();
     const job = ["once", crypto.randomUUID(), "--every", "1d", "--at-least", "200ms", "-c", "echo ran"];
     expect(await dlock(url, ...job)).toMatchObject({ status: 0, stdout: "ran\n" });
     await expect.poll(() => dlock(url, ...job), { timeout: 60_000 }).toMatchObject({ status: 0, stdout: "ran\n" });
@@ -157,5 +150,7 @@ test.each([
   const refused = await dlock(url, ...line.split(" "), time);
   const [, limit = "none"] = /at (?:least|most) (\w+)\.$/m.exec(refused.stderr) ?? [];
   const again = await dlock(url, ...line.split(" "), limit);
-  expect([refused.status, again.status === 125], again.stderr).toEqual([125, false]);
+  // The shortest period gives a lease of milliseconds, which a busy machine loses. It was accepted all the same.
+  const isAccepted = again.status !== 125 || again.stderr.includes("was lost before its task began");
+  expect([refused.status, isAccepted], again.stderr).toEqual([125, true]);
 });

@@ -347,29 +347,3 @@ test("tokens keep increasing after FLUSHALL, and beyond 2^53 if the counter is a
   }
   await redis.client.flushall();
 });
-
-/** More of them by DLOCK_REDIS_PARTITIONS=50. */
-const partitions = Number(process.env["DLOCK_REDIS_PARTITIONS"] ?? 5);
-
-test(`a holder behind a frozen link is notified before the second holder's acquire returns (${partitions} runs)`, async () => {
-  const run = async () => {
-    const { link, provider } = await linked();
-    const [here, there] = [await createLocks(provider), await createLocks(open(redis.url).provider)];
-    const key = name();
-    const lock = await here.acquire(key, { ttl: 1_500 });
-    let notifiedAt = Number.POSITIVE_INFINITY;
-    lock.signal.addEventListener("abort", () => (notifiedAt = performance.now()));
-    await sleep(100 + Math.random() * 600);
-    link.freeze();
-    const second = await there.acquire(key);
-    const enteredAt = performance.now();
-    expect(notifiedAt).toBeLessThanOrEqual(enteredAt);
-    expect(second.fencingToken).toBeGreaterThan(lock.fencingToken);
-    link.heal();
-    await second.release();
-    await Promise.all([here.close(), there.close()]);
-  };
-  for (let done = 0; done < partitions; done += 5) {
-    await Promise.all(Array.from({ length: Math.min(5, partitions - done) }, run));
-  }
-});

@@ -59,7 +59,9 @@ describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (se
       return (await database.query(selects.join(" UNION "))).length === 0;
     }
 
-    test.each(supported)("no table keeps the keys of earlier days: %s", { timeout: 120_000 }, async (way) => {
+    // `lockedTransaction` leaves the same rows as `exclusive`.
+    const distinct = supported.filter((way) => way !== "lockedTransaction");
+    test.each(distinct)("no table keeps the keys of earlier days: %s", { timeout: 120_000 }, async (way) => {
       const client = await openClient();
       const { table } = client;
       const useKeys = (day: string, count: number) =>

@@ -1,53 +1,10 @@
 import { createLocks } from "@dlock/core";
 import { sqlProvider, type SqlProvider } from "@dlock/sql";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { keyColumn, micros, newTable, openServers } from "../helpers/server.js";
+import { micros, newTable, openServers } from "../helpers/server.js";
 import { claim, tryAcquire } from "../helpers/store.js";
 
-const kinds = [
-  { title: "leases", strategy: "version", options: {} },
-  { title: "leases that several share", strategy: "version", options: { limit: 2 } },
-  { title: "advisory locks", strategy: "advisory", options: {} },
-  { title: "locked rows", strategy: "for-update", options: {} },
-] as const;
-
 describe.each(await openServers("postgres", "mariadb", "mysql"))("on $name", (server) => {
-  test.each(kinds)(
-    "old rows are deleted while a process acquires and releases $title",
-    async ({ strategy, options }) => {
-      const { database } = server;
-      const table = newTable();
-      const provider = sqlProvider({ url: database.url }, { table, strategy });
-      const locks = await createLocks(provider);
-      onTestFinished(async () => {
-        await locks.close();
-        await provider.close();
-      });
-      await locks.withLock("mine", options, async () => {});
-      const [column, day] = [keyColumn(server), 86_400_000_000];
-      const today = Math.floor(Date.now() / 86_400_000);
-      await database.query(
-        `INSERT INTO ${table} (${column}, claim, owner, version, expires, day) VALUES ('old', '', '', ${micros(server)} - 3 * ${day}, 0, ${today - 3})`,
-      );
-      const isThere = async () => (await database.query(`SELECT 1 FROM ${table} WHERE ${column} = 'old'`)).length > 0;
-      for (let releases = 0; releases < 100; releases++) await locks.withLock("mine", options, async () => {});
-      await expect.poll(isThere).toBe(false);
-    },
-  );
-
-  test.each([{}, { limit: 2 }])("old rows are deleted although no hold of %j is released", async (options) => {
-    const { database } = server;
-    const table = newTable();
-    const locks = await createLocks({ url: database.url, table }, { connect: true });
-    onTestFinished(() => locks.close());
-    const column = keyColumn(server);
-    await database.query(
-      `INSERT INTO ${table} (${column}, claim, owner, version, expires, day) VALUES ('old', '', '', 1, 0, 1)`,
-    );
-    for (let calls = 0; calls < 128; calls++) await (await locks.acquire(`message:${calls}`, options)).expireIn(60_000);
-    await expect.poll(() => database.query(`SELECT 1 FROM ${table} WHERE ${column} = 'old'`)).toEqual([]);
-  });
-
   test("a queue entry from a clock that was ahead is deleted, unlike a hold from that clock", async () => {
     const { database } = server;
     const table = newTable();

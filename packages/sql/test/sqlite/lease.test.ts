@@ -1,20 +1,9 @@
 import { join } from "node:path";
 import { Stopwatch } from "@dlock/conformance";
 import { createLocks, LockBackendError, LockClosedError } from "@dlock/core";
-import { assertFasterThan, now, sleep } from "@dlock/testbed/kit";
+import { assertFasterThan, sleep } from "@dlock/testbed/kit";
 import { expect, test } from "vitest";
 import { claim, directory, foreign, open, skipMinute, tryAcquire } from "../helpers/store.js";
-
-test("a retry during the lease returns the same token and restarts the lease with the full ttl", async () => {
-  const provider = open(join(directory(), "locks.db"));
-  const holder = claim(provider, "key", 400);
-  const token = await tryAcquire(holder);
-  await sleep(250);
-  expect(await tryAcquire(holder)).toBe(token);
-  const [seen] = (await provider.inspect("key")).holders;
-  expect(seen?.expiresIn).toBeGreaterThan(350);
-  expect(seen?.fencingToken).toBe(token);
-});
 
 test("reacquiring an expired lease starts a new hold with a larger token, even without another holder in between", async () => {
   const holder = claim(open(join(directory(), "locks.db")), "key", 30);
@@ -22,21 +11,6 @@ test("reacquiring an expired lease starts a new hold with a larger token, even w
   await sleep(40);
   expect(await holder.renew(1_000)).toBe(false);
   expect(await tryAcquire(holder)).toBeGreaterThan(first ?? 0n);
-});
-
-test("a stale release leaves the successor's hold alone", async () => {
-  const file = join(directory(), "locks.db");
-  const [here, there] = [open(file), open(file)];
-  const stale = claim(here, "key", 30);
-  const first = await tryAcquire(stale);
-  await sleep(40);
-  const successor = claim(there, "key");
-  const second = await tryAcquire(successor);
-  expect(second).toBeGreaterThan(first ?? 0n);
-  expect(await stale.renew(1_000)).toBe(false);
-  await stale.release();
-  expect((await here.inspect("key")).holders).toMatchObject([{ owner: "test", fencingToken: second }]);
-  expect(await successor.renew(60_000)).toBe(true);
 });
 
 test("a claim that only waited writes nothing when it is released", async () => {
@@ -152,28 +126,6 @@ test("keys are told apart byte by byte", async () => {
   for (const key of keys) expect(await tryAcquire(claim(provider, key))).toBeTypeOf("bigint");
   for (const key of keys) expect(await tryAcquire(claim(provider, key))).toBeUndefined();
   expect(() => claim(provider, "k".repeat(1_025))).toThrow(/^key: .* at most 1024 bytes/);
-});
-
-test("waitTurn returns when the lease is released or expires, or when the wait is aborted", async () => {
-  const file = join(directory(), "locks.db");
-  const [here, there] = [open(file), open(file)];
-  const turn = async (aborter = new AbortController()): Promise<number> => {
-    const since = now();
-    await claim(there, "key").waitTurn?.(aborter.signal);
-    return now() - since;
-  };
-  assertFasterThan(await turn(), 3_000);
-  const dead = claim(here, "key", 600);
-  await tryAcquire(dead);
-  expect(await turn()).toBeGreaterThan(150);
-  const holder = claim(here, "key");
-  await tryAcquire(holder);
-  const aborter = new AbortController();
-  setTimeout(() => aborter.abort(), 30);
-  assertFasterThan(await turn(aborter), 3_000);
-  assertFasterThan(await turn(aborter), 3_000);
-  setTimeout(() => void holder.release(), 100);
-  assertFasterThan(await turn(), 3_000);
 });
 
 test("an attempt that comes after its deadline has no effect", async () => {

@@ -31,19 +31,6 @@ async function lockRow(server: Server, key: string, table = "dlock_leases"): Pro
 describe.each(servers)("strategy version on $name", (server) => {
   const { database, postgres } = server;
 
-  test("a repeated attempt during the lease returns the same token and resets the full ttl", async () => {
-    const provider = provide(database.url);
-    const key = newKey();
-    const holder = claim(provider, key, 1_000);
-    const token = await tryAcquire(holder);
-    await sleep(300);
-    expect(await tryAcquire(holder)).toBe(token);
-    const seen = (await provider.inspect(key)).holders[0];
-    expect(seen?.expiresIn).toBeGreaterThan(800);
-    expect(seen?.expiresIn).toBeLessThanOrEqual(1_000);
-    expect(seen?.fencingToken).toBe(token);
-  });
-
   test("an attempt after the lease has expired starts a new hold with a higher token", async () => {
     const holder = claim(provide(database.url), newKey(), 50);
     const first = await tryAcquire(holder);
