@@ -72,7 +72,10 @@ async function expectNoSurvivors(name: string, target: Target, faults: readonly 
   if (rounds > 1) console.log(name, [...dead].map(([fault, count]) => `${fault}: ${count} of ${rounds}`).join(", "));
 }
 
-describe.each(targets.filter(([name]) => name === "sqlite" || isSelected(name)))("on %s", (name, open) => {
+// To the command, the leases of PostgreSQL and MongoDB are like those of Redis.
+const wanted = targets.filter(([name]) => isAll || !["postgres", "mongodb"].includes(name));
+
+describe.each(wanted.filter(([name]) => name === "sqlite" || isSelected(name)))("on %s", (name, open) => {
   test("commands exclude each other; list shows the running command, and release ends it", { retry: 0 }, async () => {
     const [{ url }, inside] = [await open(), `${folder()}/inside`];
     const section = () => dlock(url, "run", "k", "--", "sh", "-c", `mkdir ${inside} && sleep 0.3 && rmdir ${inside}`);

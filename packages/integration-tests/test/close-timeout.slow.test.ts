@@ -103,8 +103,10 @@ describe.for([
   ["mongodb", "as a replica set", plain(testbed.startMongoDBReplicaSet)],
   ["zookeeper", "alone", plain(testbed.startZooKeeper, ["/closing"])],
   ["zookeeper", "with TLS", zookeeperWithTls],
-] as const)("on %s %s", ([software, , start]) => {
-  test.runIf(testbed.isSelected(software)).for(["pause", "kill"] as const)(
+] as const)("on %s %s", ([software, variant, start]) => {
+  // A killed server resets a connection with TLS like any other, whereas a paused one never answers its closing.
+  const faults = variant === "with TLS" ? (["pause"] as const) : (["pause", "kill"] as const);
+  test.runIf(testbed.isSelected(software)).for(faults)(
     "a process exits at the time limit of close after a %s of the server",
     async (fault) => {
       const { service, backends } = await start();

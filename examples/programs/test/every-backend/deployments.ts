@@ -72,6 +72,10 @@ const sqlServers = [
   ["mysql", testbed.startMysql],
 ] as const;
 
+/** A recipe sees no difference between the servers with these strategies, so one server is enough for each. */
+const isRepeated = (server: string, strategy: string): boolean =>
+  !process.env["DLOCK_TEST_ALL"] && strategy === (server === "postgres" ? "for-update" : "advisory");
+
 export const deployments: readonly Deployment[] = [
   { name: "memory", isSelected: true, lacks: [], start: inMemory },
   { name: "sqlite", isSelected: true, lacks: ["wantedSignal"], start: inFile },
@@ -85,7 +89,7 @@ export const deployments: readonly Deployment[] = [
   ...sqlServers.flatMap(([server, start]) =>
     ["version", "advisory", "for-update"].map((strategy): Deployment => ({
       name: `${server} with ${strategy}`,
-      isSelected: isSelected(server),
+      isSelected: isSelected(server) && !isRepeated(server, strategy),
       lacks: strategy === "version" ? [] : ["semaphores", "cooldowns", "tickets", "wantedSignal"],
       start: () => onServer(start, `?strategy=${strategy}`),
     })),

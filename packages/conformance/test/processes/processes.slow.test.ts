@@ -28,7 +28,7 @@ const peer = new URL("./socket-peer.mjs", import.meta.url);
 
 /**
  * Runs the multi-process conformance tests, in which each child process uses a provider that `server` creates for it.
- * Resolves with the unexpected results.
+ * A provider that should fail some tests runs only those. Resolves with the unexpected results.
  */
 async function unexpectedResults(
   expected: readonly string[],
@@ -41,7 +41,8 @@ async function unexpectedResults(
     return behind instanceof ModelStore ? new ModelProvider(behind) : behind;
   });
   const harness = { ...modelHarness({ store }), spawn: () => spawnHolder(peer, path, manner) };
-  const ids = laws(harness).flatMap(({ id }) => (id.startsWith("processes/") ? [id] : []));
+  const all = laws(harness).flatMap(({ id }) => (id.startsWith("processes/") ? [id] : []));
+  const ids = expected.length === 0 ? all : all.filter((id) => expected.includes(id));
   const found = await Promise.all(ids.map((only) => findUnexpectedResults(harness, expected, (id) => id === only)));
   await close();
   return found.flat();

@@ -56,6 +56,9 @@ export async function work(lock: Lock): Promise<ExecutionResult> {
   return new Lock(redlock, lock.resources, lock.value, [], lock.expiration).release();
 }`;
 
+/** Most of a compilation is parsing the types of Node and of the libraries, which are the same each time. */
+const parsed = new Map<string, ts.SourceFile | undefined>();
+
 /** Compiles programs, given by file name, that import `library`. Returns the errors. `hidden` matches files that count as not installed. */
 function errorsOf(
   library: string,
@@ -82,6 +85,9 @@ function errorsOf(
   host.getCurrentDirectory = () => import.meta.dirname;
   host.readFile = (file) => texts.get(file) ?? ts.sys.readFile(file);
   host.fileExists = (file) => texts.has(file) || (!hidden.test(file) && ts.sys.fileExists(file));
+  const parse = host.getSourceFile.bind(host);
+  host.getSourceFile = (file, version) =>
+    texts.has(file) ? parse(file, version) : parsed.getOrInsertComputed(file, () => parse(file, version));
   const program = ts.createProgram([...texts.keys()], all, host);
   return ts.getPreEmitDiagnostics(program).map((diagnostic) => ts.formatDiagnostic(diagnostic, host));
 }

@@ -27,8 +27,11 @@ function clientsOf(servers: { readonly secureUrl: string; stop(): Promise<void> 
   };
 }
 
+// Each waits for its certificate to expire. The tests of a wrong certificate reconnect in the same way in all topologies.
+const expiring = Object.entries(topologies).filter(([name]) => process.env["DLOCK_TEST_ALL"] || name === "one server");
+
 // One after the other: all clients repeat their handshakes in this one process, and on a busy machine the handshakes of four would time out.
-describe.each(Object.entries(topologies))("with %s that comes back with an expired certificate", (topology, start) => {
+describe.each(expiring)("with %s that comes back with an expired certificate", (topology, start) => {
   const title = "holders lose what they hold in time, and waiters are served once it is renewed";
   const run = async (pace: number) => {
     const expiry = performance.now() + pace * validFor;

@@ -38,11 +38,9 @@ describe.each(await openServers("postgres"))("with notify on $name, a flood of",
   const stall = async (since: number) => longestStall(await StallMonitor.get().stalls(since, now()));
 
   const payloads = {
-    junk: "'junk ' || #",
-    "empty words": "''",
-    "the largest words": "repeat('x', 7999)",
-    "the key that is waited for": "'waited for'",
-    "that key, and junk": "CASE WHEN # % 2 = 0 THEN 'waited for' ELSE 'junk ' || # END",
+    "empty, short and the largest junk":
+      "CASE # % 3 WHEN 0 THEN '' WHEN 1 THEN 'junk ' || # ELSE repeat('x', 7999) END",
+    "the key that is waited for, and junk": "CASE WHEN # % 2 = 0 THEN 'waited for' ELSE 'junk ' || # END",
   };
 
   test.each(Object.entries(payloads))(

@@ -1,7 +1,9 @@
+import { portion } from "@dlock/conformance";
 import { shareOf } from "@dlock/testbed/kit";
 import { describe } from "vitest";
 import { sqliteConformance } from "../helpers/sqlite-conformance.js";
 
 describe("on node:sqlite", () => {
-  sqliteConformance("node:sqlite", shareOf("slow"));
+  // libsql runs the whole suite, with the same statements.
+  sqliteConformance("node:sqlite", (id) => shareOf("slow")(id) && portion(0, 3)(id));
 });

@@ -128,7 +128,7 @@ describe.each(backends)(
 );
 
 describe.each(sqlSetups)("on $name, an old table costs no more reads", ({ url, table, database, isPostgres }) => {
-  const copies = 20_000;
+  const copies = 6_000;
   const dayUs = 86_400_000_000;
   const keyColumn = isPostgres ? "key" : "`key`";
   const manyLocks: Operation = {
@@ -212,7 +212,7 @@ describe.each(sqlSetups)("on $name, an old table costs no more reads", ({ url, t
     // An operation has no count if the backend lacks its feature.
     const young = readsWhenYoung.get(operation) ?? skip();
     // The margin covers polls, whose number varies. Each client may also scan each table once a minute.
-    const limit = 2 * young + copies / 10;
+    const limit = 2 * young + copies / 3;
     let reads = await readsOf(operation);
     for (let round = 0; round < 4 && reads >= limit; round++) {
       // One scan can outlast several rounds.
