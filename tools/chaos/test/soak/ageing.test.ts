@@ -43,6 +43,8 @@ const hook = createHook({
     if (type === "Timeout") timers.add(id);
   },
   destroy: (id) => timers.delete(id),
+  // Following each promise to its collection would slow down every call.
+  trackPromises: false,
 }).enable();
 afterAll(() => void hook.disable());
 
