@@ -11,7 +11,6 @@ import { withoutPrefix } from "./key-prefix.js";
 /** Each held lock needs a request for its mark, so a long list would take a round trip per line without overlap. */
 const maxLookups = 16;
 
-/** The options of `dlock list`. */
 export interface ListOptions extends BackendOptions {
   /** In milliseconds. */
   readonly olderThan?: number | undefined;

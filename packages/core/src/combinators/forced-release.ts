@@ -3,7 +3,6 @@ import type { HolderStatus, LockStatus } from "../contract/lock-status.js";
 import { queueTag } from "../contract/mark-key.js";
 import type { LockProvider } from "../contract/provider.js";
 
-/** The status of a lock on one member. */
 export interface MemberStatus {
   readonly provider: LockProvider;
   readonly status: LockStatus | undefined;

@@ -50,7 +50,6 @@ export class Notices {
   };
 }
 
-/** Returns the function that subscribes to the provider's notices, if it has any. */
 export function noticeSourceOf(provider: LockProvider): LockProvider["subscribeToNotices"] {
   return provider.subscribeToNotices?.bind(provider) ?? byGuarantees.get(provider.guarantees);
 }

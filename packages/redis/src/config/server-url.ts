@@ -114,7 +114,6 @@ function sentinelUserOf({ sentinelUsername: username, sentinelPassword: password
   return { username, password: isLiteral ? password : secretOf("sentinelPassword", password) };
 }
 
-/** One server of a quorum. */
 export interface NamedSource {
   /** Host and port. */
   readonly name: string;

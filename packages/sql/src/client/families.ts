@@ -3,7 +3,6 @@ import type { ServerFamily } from "../families/contract/server-family.js";
 import { mysqlFamily } from "../families/mysql/family.js";
 import { postgresFamily } from "../families/postgres/family.js";
 
-/** The supported server families, by name. */
 export const families: Readonly<Record<ServerFamily["name"], ServerFamily>> = {
   postgres: postgresFamily,
   mysql: mysqlFamily,

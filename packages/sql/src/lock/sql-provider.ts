@@ -143,7 +143,6 @@ export function sqliteProvider(field: string, file: SqliteFile, options: SqlOpti
   return openFile(sourceOfFile(field, file), options);
 }
 
-/** Creates the provider for a server. */
 export function openServer(source: ServerSource, options: SqlOptions): SqlProvider {
   const notices = new Notices();
   const settings = resolveSettings(options, notices.emit);

@@ -25,7 +25,6 @@ export function allowNestedTransactions(): () => void {
   };
 }
 
-/** Whether `allowNestedTransactions` is in effect. */
 export function isNestingAllowed(): boolean {
   return globals[allowedKey] === true;
 }
@@ -34,7 +33,6 @@ export function isNestingAllowed(): boolean {
 export const nestingRemedy =
   "Call lockedTransaction outside the transaction, or lockInTransaction inside it. If a test suite rolls back each test, call allowNestedTransactions() in its setup.";
 
-/** Creates the error for a transaction that is nested inside another one. */
 export function nestedTransactionError(field = "database"): LockConfigError {
   const accepted = "the database or pool that the transaction belongs to";
   const message = `lockedTransaction cannot run inside an open transaction: a savepoint commits nothing, so the lock would be released before the COMMIT. ${nestingRemedy}`;

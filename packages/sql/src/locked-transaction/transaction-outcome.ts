@@ -2,7 +2,6 @@ import { isLockError, type LockError } from "@dlock/core";
 
 type Outcome = NonNullable<LockError["transactionOutcome"]>;
 
-/** Sets the error's `transactionOutcome`, and returns the error. */
 export function withOutcome<Failure extends LockError>(outcome: Outcome, error: Failure): Failure {
   // Unlike an assignment, this does not throw for an error that the application has frozen.
   Reflect.set(error, "transactionOutcome", outcome);

@@ -6,7 +6,6 @@ import { ignoring } from "../client/protocol/zookeeper-error.js";
 import type { Session } from "../client/session.js";
 import type { Watch } from "../client/watches.js";
 
-/** Describes the node that a claim creates. */
 export interface NodeSpec extends LockKind {
   /** The label of the claim's owner. */
   readonly owner: string;

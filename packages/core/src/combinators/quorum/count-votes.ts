@@ -1,7 +1,6 @@
 import { monotonicNow } from "../../time/clock.js";
 import { DeadlineTimer } from "../../time/deadline-timer.js";
 
-/** The votes of the members of a quorum. */
 export interface VoteCount {
   readonly yes: number;
   readonly no: number;

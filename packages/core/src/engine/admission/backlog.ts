@@ -43,7 +43,6 @@ const maxHolderStreak = 3;
 
 let sizeInProcess = 0;
 
-/** Returns the number of requests in all backlogs. */
 export function backlogOfProcess(): number {
   return sizeInProcess;
 }

@@ -66,7 +66,6 @@ export class RequestedLease {
     return since + this.maxHoldMs + this.#renewedTtlMs;
   }
 
-  /** True if `maxHold` has ended the renewals. */
   get isOverMaxHold(): boolean {
     return this.autoRenew && monotonicNow() >= Math.min(this.renewUntil, this.end);
   }

@@ -5,7 +5,6 @@ import { hashSlotCount } from "../keys/hash-slot.js";
  */
 const maxNodes = 1_000;
 
-/** True for a well-formed reply to CLUSTER SLOTS. */
 export function isSlotList(reply: unknown): reply is readonly SlotRange[] {
   return Array.isArray(reply) && reply.every(isRange) && nodesIn(reply as readonly SlotRange[]).size <= maxNodes;
 }

@@ -62,7 +62,6 @@ export function notConnectedError(): LockBackendError {
   return new LockBackendError(notConnectedMessage, { retryable: true, noEffect: true });
 }
 
-/** True for the error of `notConnectedError`. */
 export function isNotConnected(error: unknown): boolean {
   return error instanceof LockBackendError && error.message === notConnectedMessage;
 }
@@ -72,7 +71,6 @@ export function failoverError(): LockBackendError {
   return new LockBackendError(failoverMessage, { retryable: true });
 }
 
-/** True for the error of `failoverError`. */
 export function isInterruptedByFailover(error: unknown): boolean {
   return error instanceof LockBackendError && error.message === failoverMessage;
 }

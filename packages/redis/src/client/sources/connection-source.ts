@@ -28,12 +28,10 @@ function mapAddress(announced: Address, map: AddressMap | undefined): Address {
   return (typeof map === "function" ? map(name) : map?.[name]) ?? announced;
 }
 
-/** Creates the connection source for a standalone server. */
 export function serverSource(info: SourceInfo, opener: (observer: SocketObserver) => OpenConnection): ConnectionSource {
   return { ...info, open: (observer) => new ServerClient(info.address, opener(observer), observer) };
 }
 
-/** Creates the connection source for a cluster. */
 export function clusterSource(
   info: SourceInfo,
   seedNodes: () => Promise<readonly Address[]>,

@@ -47,7 +47,6 @@ export interface ServerFamily {
   readonly hasNumberedPlaceholders: boolean;
   /** Whether the driver prepares each statement the first time a connection runs it, which costs a round trip. */
   readonly preparesStatements: boolean;
-  /** Whether the server supports NOTIFY. */
   readonly supportsNotify: boolean;
 
   /** Finds the table's schema. Rejects with `LockConfigError` if another process could resolve a different schema. */

@@ -17,7 +17,6 @@ import { createInMysql, locateInMysql } from "./table-location.js";
 import { mysqlTransactions } from "./transaction.js";
 import { mysqlUrls } from "./url-rules.js";
 
-/** The database family of MySQL and MariaDB. */
 export const mysqlFamily: ServerFamily = {
   name: "mysql",
   urls: mysqlUrls,

@@ -7,7 +7,6 @@ export function checkMysqlSchema(schema: unknown): string {
   return checkSchemaName(schema, { maxBytes: 64, system: /^(information_schema|performance_schema|mysql|sys)$/i });
 }
 
-/** Quotes an identifier for MySQL and MariaDB. */
 export function quoteWithBackticks(name: string): string {
   return `\`${name.replaceAll("`", "``")}\``;
 }

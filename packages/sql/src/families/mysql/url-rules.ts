@@ -1,7 +1,6 @@
 import type { UrlRules } from "../contract/driver/server-driver.js";
 import { conflictError, normalizeSslMode, parseTlsParameters } from "./driver/url-settings.js";
 
-/** The URL rules for MySQL and MariaDB. */
 export const mysqlUrls: UrlRules = {
   schemes: ["mysql", "mariadb"],
   parameters: ["ssl", "ssl-mode", "sslaccept", "allowPublicKeyRetrieval", "socketPath", "disableEval"],

@@ -17,7 +17,6 @@ import { locateInPostgres } from "./table-location.js";
 import { postgresTransactions } from "./transaction.js";
 import { postgresUrls } from "./url-rules.js";
 
-/** The PostgreSQL database family. */
 export const postgresFamily: ServerFamily = {
   name: "postgres",
   urls: postgresUrls,

@@ -5,7 +5,6 @@ export function checkPostgresSchema(schema: unknown): string {
   return checkSchemaName(schema, { maxBytes: 63, system: /^(pg_.*|information_schema)$/ });
 }
 
-/** Quotes an identifier for PostgreSQL or SQLite. */
 export function quoteWithDoubleQuotes(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
 }

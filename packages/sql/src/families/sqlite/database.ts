@@ -16,7 +16,6 @@ const maxRunMs = 2;
 /** No retry is due this close to the deadline, whose timer could fire first and hide that the database was busy. */
 const timerMarginMs = 5;
 
-/** An open connection and the state that belongs to it. */
 interface OpenState extends OpenFile {
   readonly statements: PreparedStatements;
   readonly checkpoints: Checkpoints;
@@ -238,7 +237,6 @@ function pathHasMoved({ configured, stats }: OpenState): boolean {
   return folder !== undefined && !isSameFile(configured.folder, folder);
 }
 
-/** Runs a query and returns one column of its first row. */
 function queryValue(connection: Connection, sql: string, column: string): string {
   const [row] = connection.prepare(sql).all({}) as Row[];
   return String(row?.[column]);

@@ -31,7 +31,6 @@ export interface FileSource {
   open(): Promise<OpenFile>;
 }
 
-/** An open connection, with the function that closes it. */
 export interface OpenFile {
   readonly connection: Connection;
   close(): Promise<unknown>;

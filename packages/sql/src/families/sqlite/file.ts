@@ -19,7 +19,6 @@ export function isDanglingLink(path: string): boolean {
   }
 }
 
-/** Returns true if both stats describe the same file. */
 export function isSameFile(a: Stats | undefined, b: Stats | undefined): boolean {
   return a !== undefined && a.ino === b?.ino && a.dev === b.dev;
 }

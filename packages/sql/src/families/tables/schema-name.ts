@@ -1,6 +1,5 @@
 import { LockConfigError } from "@dlock/core";
 
-/** A database family's rules for schema names. */
 export interface SchemaNameRules {
   /** The server would truncate a longer name, either silently or so that two names collide. */
   readonly maxBytes: number;

@@ -37,7 +37,6 @@ export function truncatedMessage({ message }: Error): string {
     : `${message.slice(0, message.lastIndexOf(" ", maxMessageLength) + 1)}…`;
 }
 
-/** Returns true if the error's server code is one of `codes`. */
 export function hasCode(error: unknown, codes: Codes): boolean {
   const code = codeOf(error);
   return code !== undefined && codes.includes(code);

@@ -31,7 +31,6 @@ export interface ConnectionContext {
   readonly waiting: Settings["waiting"];
 }
 
-/** An acquired lock and the session that holds it. */
 interface SessionLock extends AcquiredLock {
   readonly session: LockSession;
 }

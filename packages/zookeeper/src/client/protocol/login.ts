@@ -20,7 +20,6 @@ export interface Identity {
 /** The protocol reserves this xid for authentication requests. */
 const authXid = -4;
 
-/** Returns the credentials that request a new session. */
 export function newSession(timeoutMs: number): SessionCredentials {
   return { id: 0n, password: new Uint8Array(16), timeoutMs };
 }
@@ -43,7 +42,6 @@ export function readConnectResponse(frame: Buffer): SessionCredentials {
   return { timeoutMs, id, password: Uint8Array.from(response.data()) };
 }
 
-/** Returns the request for one step of a SASL exchange. */
 export function saslRequest(token: Uint8Array): Buffer {
   return new RequestWriter(codes.sasl).data(token).end();
 }

@@ -1,4 +1,3 @@
-/** The opcodes of ZooKeeper's protocol. */
 export const codes = {
   closeSession: -11,
   create: 1,

@@ -1,4 +1,3 @@
-/** A ZooKeeper server. */
 export interface Server {
   /** A host name or an IP address. An IPv6 address may be in brackets. */
   readonly host: string;

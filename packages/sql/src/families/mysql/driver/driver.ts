@@ -35,7 +35,6 @@ function withoutLocalInfile(allSettings: { readonly infileStreamFactory?: unknow
   return settings;
 }
 
-/** Connects to MySQL and MariaDB with the `mysql2` driver. */
 export const mysqlDriver: ServerDriver = {
   name: "mysql2",
   settingsOf: mysqlSettings,

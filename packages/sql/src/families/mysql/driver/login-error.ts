@@ -15,10 +15,6 @@ const loginAdvice = `Check the user and password. If the user requires TLS, set 
 const skipHostCheck = 'ssl={"verifyIdentity": false, …} in the URL';
 const [accessDenied, hostDenied, insecureTransport] = [1045, 1130, 3159];
 
-/**
- * Converts a login failure that retrying cannot fix into a `LockConfigError`, and returns `undefined` for any other
- * failure. `server` identifies the server in the message.
- */
 export function mysqlLoginError(error: Error, server: string): LockConfigError | undefined {
   const { code, errno } = error as { readonly code?: unknown; readonly errno?: unknown };
   const reason = truncatedMessage(error);

@@ -21,7 +21,6 @@ export interface MysqlConfig {
   allowPublicKeyRetrieval?: boolean;
 }
 
-/** A `mysql2` connection. */
 export interface MysqlClient {
   readonly threadId: number | null;
   readonly config: MysqlConfig;
@@ -74,7 +73,6 @@ export const connectionSettingNames: readonly string[] = [
   "disableEval",
 ];
 
-/** Picks the connection-related settings from a pool's settings. */
 export function pickConnectionSettings(pool: Readonly<Record<string, unknown>>): object {
   // Skip `false`: it is the default for all of these, and an older driver would warn about settings it does not know.
   const entries = connectionSettingNames.flatMap((name) =>

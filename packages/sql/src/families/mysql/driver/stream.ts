@@ -10,7 +10,6 @@ import { MysqlReplyGuard } from "./reply-guard.js";
  */
 export class MysqlStream extends DriverStream<MysqlReplyGuard> {
   readonly #host: string;
-  /** The remote host and port, or `undefined` for a Unix socket or a stream that the application supplied. */
   readonly address: { readonly host: string; readonly port: number } | undefined;
 
   /** If the application supplies a `customStream`, it is used instead of connecting to `address`. */

@@ -4,7 +4,6 @@ import { storedKeyLength } from "../../tables/stored-key.js";
 import { assertWritable } from "../read-only.js";
 import { dayAgo } from "./clock.js";
 
-/** The statements for the readers table on MySQL and MariaDB. */
 export function mysqlReaders(table: string): ReaderStatements {
   const name = `${table}_readers`;
   const readers = `${inSchema}\`${name}\``;

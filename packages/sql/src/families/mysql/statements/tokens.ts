@@ -37,7 +37,6 @@ WHERE LAST_INSERT_ID() <> 0 AND (ROW_COUNT() <> 1 OR LAST_INSERT_ID() BETWEEN ${
 const passesGuard = `${canIncrement("version")} AND (version <= CAST(:ceiling AS SIGNED)
   OR CAST(:reader AS SIGNED) = 1 AND LEFT(claim, ${readerPrefix.length}) = '${readerPrefix}')`;
 
-/** Builds `nextToken` for the quoted `table`. */
 export function tokenIssuer(table: string): ServerLeaseStatements["nextToken"] {
   const incrementVersion = `INSERT ${issueToken(table, `VALUES (${tokenRow})`)}`;
   const guardedIncrement = `INSERT ${issueToken(table, `VALUES (${tokenRow})`, passesGuard)}`;

@@ -7,7 +7,6 @@ import { postgresSettings } from "./url-settings.js";
 
 const fixedSettings = { keepAlive: true, keepAliveInitialDelayMillis: tcpKeepAliveDelay, pipeline: false };
 
-/** Connects to PostgreSQL with the `pg` driver. */
 export const postgresDriver: ServerDriver = {
   name: "pg",
   settingsOf: postgresSettings,

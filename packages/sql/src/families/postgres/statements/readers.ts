@@ -3,7 +3,6 @@ import { inSchema } from "../../tables/schema-prefix.js";
 import { grantedLocks } from "./advisory-locks.js";
 import { dayAgo } from "./leases.js";
 
-/** The statements for the readers table on PostgreSQL. */
 export function postgresReaders(table: string): ReaderStatements {
   const name = `${table}_readers`;
   const readers = `${inSchema}"${name}"`;
