@@ -6,7 +6,6 @@ import { messageOf } from "../../errors/masked.js";
 import { monotonicNow } from "../../time/clock.js";
 import type { MemberHealth } from "./member-health.js";
 
-/** One member of a quorum. */
 export interface QuorumMember {
   /** Identifies the member in error messages. */
   readonly name: string;
@@ -25,6 +24,8 @@ export interface QuorumMembers {
   readonly callTimeout: (ttl: number | undefined) => number;
   /** True if all members support `raise`. */
   readonly raisesTokens: boolean;
+  /** True if a claim keeps renewing leases once it holds, because core's interval would follow the longest member's ttl. */
+  readonly renewsLeases: boolean;
 }
 
 /**

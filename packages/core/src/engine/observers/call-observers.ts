@@ -4,12 +4,13 @@ import type { HoldRegistry } from "../holds/hold-registry.js";
 import type { LockHandle } from "../holds/lock-handle.js";
 import { monotonicNow } from "../../time/clock.js";
 import { DeadlineTimer } from "../../time/deadline-timer.js";
-import { minSafeTtlMs, shortTtlWarning } from "../warnings/short-ttl.js";
 import { DeadlockWatch } from "./deadlock-watch.js";
 import { SelfDeadlockWarning } from "./self-deadlock.js";
 import type { ContentionObserver, Waiter } from "../waiting/waiter.js";
 
 const checkIntervalMs = 1_000;
+/** With a ttl below this, most leases expire during a 50 ms pause, such as a garbage collection. */
+const minSafeTtlMs = 100;
 
 /** Everything that only watches the calls of one `Locks`: events, warnings and the search for deadlocks. */
 export class CallObservers implements ContentionObserver {
@@ -37,7 +38,8 @@ export class CallObservers implements ContentionObserver {
     this.#deadlocks.recordStart(waiter);
     if (request.ttl >= minSafeTtlMs || this.#hasWarnedOfShortTtl) return;
     this.#hasWarnedOfShortTtl = true;
-    this.#holds.emitter.warn(shortTtlWarning(request.key, request.ttl));
+    const message = `"${request.key}" has a ttl of ${request.ttl} ms, so an ordinary garbage collection pause can make it expire. Durations are in milliseconds: for 30 seconds, write 30000.`;
+    this.#holds.emitter.warn({ code: "SHORT_TTL", message, key: request.key });
   }
 
   /** A call behind others of this process may never be refused itself, so each check looks at all pending calls. */
