@@ -4,7 +4,7 @@ import { storedKey } from "../tables/stored-key.js";
 import { hasCode } from "../transport/error-code.js";
 import { findLockDomain } from "./lock-domain.js";
 import { policyFor, qualify } from "./missing-grant.js";
-import { checkPostgresSchema, quoteWithDoubleQuotes } from "./names.js";
+import { quoteWithDoubleQuotes } from "./names.js";
 import { markerColumn } from "./statements/in-transaction-locks.js";
 
 /** The transaction's role and its privileges on the table. The property names are column aliases. */
@@ -40,9 +40,7 @@ function unusableTransaction(value: string, problem: string, accepted: string): 
   return new LockConfigError({ field: "trx", value, accepted, message });
 }
 
-/** Transaction support for PostgreSQL. */
 export const postgresTransactions: TransactionFamily = {
-  checkSchema: checkPostgresSchema,
   stored: storedKey,
   empty: "''",
   quote: quoteWithDoubleQuotes,

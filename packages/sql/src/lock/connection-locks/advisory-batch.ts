@@ -1,5 +1,6 @@
 import { isRetryable } from "@dlock/core/adapter";
 import type { Row } from "../../families/contract/database.js";
+import { freeBatch, takeBatch } from "../../families/postgres/statements/advisory-locks.js";
 import { storedKey } from "../../families/tables/stored-key.js";
 import { afterPendingCallbacks } from "../leases/lease-batch.js";
 import type { LockStep } from "./lock-primitive.js";
@@ -21,16 +22,13 @@ interface Step extends Omit<LockStep, "signal"> {
  */
 export class AdvisoryBatch {
   readonly #tokens: TokenTable;
-  readonly #releaseSql: string;
   readonly #acquireSql: readonly string[];
   readonly #steps: Step[] = [];
   #isRunning = false;
 
-  /** `releaseSql` and `acquireSql` are the family's statements for releasing and acquiring several locks together. */
-  constructor(tokens: TokenTable, releaseSql: string, acquireSql: readonly string[]) {
+  constructor(tokens: TokenTable, table: string) {
     this.#tokens = tokens;
-    this.#releaseSql = releaseSql;
-    this.#acquireSql = acquireSql;
+    this.#acquireSql = takeBatch(table);
   }
 
   /** Queues an acquisition or a release. An acquisition resolves with its result row. */
@@ -62,7 +60,7 @@ export class AdvisoryBatch {
     const acquisitions = steps.filter(({ isAcquire }) => isAcquire);
     const releases = isRetry ? steps : steps.filter(({ isAcquire }) => !isAcquire);
     const statements = [
-      ...(releases.length > 0 ? [this.#releaseSql] : []),
+      ...(releases.length > 0 ? [freeBatch] : []),
       ...(acquisitions.length > 0 ? this.#acquireSql : []),
     ];
     const bindings = {

@@ -63,12 +63,3 @@ export function checkOccupancy(
   if (isCorrupt(lastExpiry) || isCorrupt(writerWaitsUntil)) throw corruptRow(holders, key, "holderExpires");
   if (isCorrupt(expires)) throw corruptRow(leases, key, "expires");
 }
-
-/** Returns the bindings for a compare-and-swap, which writes the lease only if it still matches this snapshot. */
-export function expectedBindings({ claim, version, expires }: Occupancy): {
-  readonly seen: string;
-  readonly version: string;
-  readonly until: string;
-} {
-  return { seen: claim, version: String(version), until: String(expires) };
-}
