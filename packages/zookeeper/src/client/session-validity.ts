@@ -1,15 +1,7 @@
-import { driftMargin } from "@dlock/core/adapter";
+import { driftMargin, type Instant } from "@dlock/core/adapter";
 
 /** The time just before a request was sent. */
-export interface SendTime {
-  /** The monotonic time in milliseconds. */
-  readonly at: number;
-  /**
-   * True if the machine has been suspended since then. The monotonic clock stops during a suspend, but the leader's
-   * clock does not.
-   */
-  readonly suspendedSince: boolean;
-}
+export type SendTime = Pick<Instant, "at" | "suspendedSince">;
 
 /**
  * For this fraction of the session timeout, a request through the leader counts as fresh. It is a fifth of the time

@@ -1,4 +1,3 @@
-import type { ConnectionOptions } from "node:tls";
 import { type Instant, monotonicNow, onAbort } from "@dlock/core/adapter";
 import { ConnectionManager } from "./connection/connection-manager.js";
 import { EphemeralBudget } from "./ephemeral-budget.js";
@@ -10,20 +9,15 @@ import { ReadyWaiters } from "./ready-waiters.js";
 import type { ServerIncarnation } from "./server-incarnation.js";
 import { SessionValidity } from "./session-validity.js";
 import { ClosedBeforeConnectResponse } from "./transport/connection-error.js";
-import type { Credentials } from "./transport/credentials.js";
+import type { ConnectionConfig } from "./transport/credentials.js";
 import { describeServerState, findMismatch } from "./transport/server-probe.js";
 import type { Server } from "./transport/server.js";
 
 /** The ensemble to connect to, and the settings of the session. */
-export interface SessionOptions {
+export interface SessionOptions extends Partial<ConnectionConfig> {
   readonly servers: readonly Server[];
   /** The session timeout to request. The server may negotiate a different value: see `Session.timeoutMs`. */
   readonly timeoutMs: number;
-  readonly auth?: readonly Credentials[] | undefined;
-  /** True to log in through SASL DIGEST-MD5. See `ConnectionConfig.sasl`. */
-  readonly sasl?: boolean | undefined;
-  /** Options for `node:tls`. Without them, the connection is unencrypted. */
-  readonly tls?: ConnectionOptions | undefined;
   /** The ensemble's `tickTime` in milliseconds. Knowing it lets `certainUntil` guarantee the session for longer. */
   readonly tickTime?: number | undefined;
 }
@@ -167,10 +161,7 @@ export class Session extends NodeClient {
     return this.#validity.isFresh(now) && this.certainUntil() >= now + this.timeoutMs / 2;
   }
 
-  /**
-   * Resolves when the leader confirms that the node exists, and rejects with `NO_NODE` otherwise. Checks from the same
-   * tick are batched into one request.
-   */
+  /** See `NodeChecks.check`. */
   checkNode(path: string): Promise<void> {
     return this.#checks.check(path);
   }

@@ -7,7 +7,7 @@ import { retryOnConnectionLoss } from "../client/retry-on-connection-loss.js";
 import type { Session } from "../client/session.js";
 import type { ClaimState } from "./claim-state.js";
 import { NodeIdentity, type NodeLocation, type NodeSpec } from "./node-identity.js";
-import type { RememberedNode } from "./session-nodes.js";
+import type { RememberedNode } from "./orphaned-nodes.js";
 import { removeWhenAllowed } from "./stuck-nodes.js";
 
 /** The server that confirms a node. The connected server may be a follower that lags behind. */
@@ -196,11 +196,10 @@ export class ClaimNode implements RememberedNode {
     const stop = session.keepChecking(this.path, onGone);
     const stopChecks = this.isSole ? this.#watchSole(session, onGone, stop) : stop;
     const stopListening = onAbort(this.#state.lost, stopChecks);
-    const stopBoth = (): void => {
+    this.#stopChecking = (): void => {
       stopListening();
       stopChecks();
     };
-    this.#stopChecking = stopBoth;
   }
 
   stopChecking(): void {

@@ -1,8 +1,7 @@
 import { PlainSignal, WakeUp } from "@dlock/core/adapter";
 import type { FencingToken, Signal } from "@dlock/core";
 import type { Session } from "../client/session.js";
-import { rememberNode } from "./orphaned-nodes.js";
-import type { RememberedNode } from "./session-nodes.js";
+import { type RememberedNode, rememberNode } from "./orphaned-nodes.js";
 
 /** The state that the parts of a claim share: its session, its fencing token, and whether it was released or lost. */
 export class ClaimState {
@@ -65,11 +64,10 @@ export class ClaimState {
         this.wakeUp.now();
       }
     });
-    const stopBoth = (): void => {
+    this.#stopListening = (): void => {
       forgetNode();
       stopListening();
     };
-    this.#stopListening = stopBoth;
   }
 
   /** Detaches the claim from a session that has ended, or in which the claim has no node. */

@@ -2,21 +2,25 @@ import { delay } from "@dlock/core/adapter";
 import { pathBytes } from "../client/ephemeral-budget.js";
 import { failedWith } from "../client/protocol/zookeeper-error.js";
 import type { Session } from "../client/session.js";
-import { nodesOf, type Siblings } from "./session-nodes.js";
+
+/** Maps the paths under one lock node to the functions that return their bytes to the session's budget. */
+type Siblings = Map<string, () => void>;
 
 const maxBackoffMs = 60_000;
+/** The nodes that a session has no permission to delete, grouped by lock node. */
+const stuckNodes = new WeakMap<Session, Map<string, Siblings>>();
 
 /**
  * Retries deleting a node with exponential backoff until the ACL allows it. At the latest, the node goes with its
  * session.
  */
 export function removeWhenAllowed(session: Session, path: string): void {
-  const known = nodesOf(session).stuck;
+  const known = stuckNodes.get(session);
   const nodes = known ?? new Map<string, Siblings>();
   const lockPath = path.slice(0, path.lastIndexOf("/"));
   const siblings = nodes.getOrInsertComputed(lockPath, () => new Map());
   siblings.getOrInsertComputed(path, () => session.budget.reserve(pathBytes(path)));
-  nodesOf(session).stuck = nodes;
+  stuckNodes.set(session, nodes);
   if (known === undefined) void removeAll(session, nodes);
 }
 
@@ -32,7 +36,7 @@ async function removeAll(session: Session, nodes: Map<string, Siblings>): Promis
       if (areAllRemoved) nodes.delete(lockPath);
     }
   }
-  nodesOf(session).stuck = undefined;
+  stuckNodes.delete(session);
 }
 
 /** Stops and resolves with false at the first failure, because the lock node's ACL applies to all its children. */

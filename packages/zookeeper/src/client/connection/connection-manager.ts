@@ -5,24 +5,19 @@ import { failedWith, unavailable, ZooKeeperError } from "../protocol/zookeeper-e
 import type { ConnectionConfig } from "../transport/credentials.js";
 import { type ServerIncarnation, nextIncarnation } from "../server-incarnation.js";
 import type { Server } from "../transport/server.js";
-import type { Connection } from "./connection.js";
-import { adaptiveReplyTimeoutMs } from "./reply-timeout.js";
+import type { Connection, ServerListener } from "./connection.js";
 import { ServerSelector } from "./server-selector.js";
 
 /** Receives the connection events of a session. Its methods must not throw. */
-export interface ConnectionListener {
+export interface ConnectionListener extends ServerListener {
   /** The session is connected and authenticated. `sentAt` is the time just before the connect request was sent. */
   onConnected(sentAt: Instant): void;
   onDisconnected(): void;
-  /** The server replied to the request that was sent at `sentAt`, which proves that the request reached it. */
-  onReply(sentAt: Instant): void;
   /**
    * Every server was tried, and none accepted the session. `isFinal` means that all of them failed because of a
    * configuration mismatch, so a retry cannot help.
    */
   onRoundFailed(error: Error | undefined, isFinal: boolean): void;
-  /** A watch on the path fired. */
-  onWatchEvent(path: string): void;
   /** The client must send a request now to keep the session alive. */
   onHeartbeatDue(): void;
   /** This process can no longer use the session. May be called twice. */
@@ -168,14 +163,7 @@ export class ConnectionManager {
     const view = { zxid: connection.lastZxid, lastZxid: this.#lastZxid, session: session.id };
     this.#incarnation = nextIncarnation(this.#incarnation, view);
     clearTimeout(this.#expiryTimer);
-    const { addressCount, slowestStepMs } = this.#selector;
-    void connection.setReplyTimeout(
-      adaptiveReplyTimeoutMs(defaultReplyTimeoutMs, {
-        timeoutMs: this.timeoutMs,
-        addressCount,
-        slowestStepMs,
-      }),
-    );
+    void connection.setReplyTimeout(this.#selector.replyTimeoutMs(defaultReplyTimeoutMs, this.#session));
     this.#heartbeatTimer = setInterval(
       () => this.#listener.onHeartbeatDue(),
       Math.min(this.timeoutMs / heartbeatsPerTimeout, maxHeartbeatIntervalMs),

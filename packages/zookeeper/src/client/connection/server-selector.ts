@@ -31,6 +31,7 @@ export interface SelectorListener extends ServerListener {
 export class ServerSelector {
   /** The reason why the last connection failed. `ConnectionManager` also sets it when a connection closes. */
   lastError: Error | undefined;
+  /** The number of addresses that the last DNS lookup returned. */
   #addressCount = 1;
   #slowestStepMs = 0;
   readonly #servers: readonly Server[];
@@ -48,14 +49,10 @@ export class ServerSelector {
     this.#listener = listener;
   }
 
-  /** The number of addresses that the last DNS lookup returned. */
-  get addressCount(): number {
-    return this.#addressCount;
-  }
-
-  /** The duration of the slowest step of the last successful login. */
-  get slowestStepMs(): number {
-    return this.#slowestStepMs;
+  /** Adapts a reply timeout to the session timeout and to what is known about the servers. */
+  replyTimeoutMs(defaultMs: number, { timeoutMs }: SessionCredentials): number {
+    const inputs = { timeoutMs, addressCount: this.#addressCount, slowestStepMs: this.#slowestStepMs };
+    return adaptiveReplyTimeoutMs(defaultMs, inputs);
   }
 
   /**
@@ -112,12 +109,9 @@ export class ServerSelector {
     for (const connection of this.#connecting) void connection.end();
   }
 
-  #loginTimeoutMs({ id, timeoutMs }: SessionCredentials): number {
-    const { addressCount, slowestStepMs } = this;
+  #loginTimeoutMs(session: SessionCredentials): number {
     // The session timeout is unknown until a server has granted the session.
-    return id === 0n
-      ? defaultLoginTimeoutMs
-      : adaptiveReplyTimeoutMs(defaultLoginTimeoutMs, { timeoutMs, addressCount, slowestStepMs });
+    return session.id === 0n ? defaultLoginTimeoutMs : this.replyTimeoutMs(defaultLoginTimeoutMs, session);
   }
 
   /**
@@ -129,7 +123,7 @@ export class ServerSelector {
     this.#connecting.add(connection);
     void connection.closed.then(() => this.#connecting.delete(connection));
     // ZooKeeper's Java client also gives each server an equal share of the session timeout.
-    void connection.setReplyTimeout(Math.max(session.timeoutMs / this.addressCount, loginTimeoutMs));
+    void connection.setReplyTimeout(Math.max(session.timeoutMs / this.#addressCount, loginTimeoutMs));
     const anyServing = Promise.any(Array.from(this.#connecting, ({ serving }) => serving)).catch(
       () => connection.closed,
     );
