@@ -2,12 +2,11 @@ import { ownFile } from "@dlock/core/adapter";
 import { driverModules } from "./client/driver/driver-modules.js";
 
 export { createProvider } from "./create-provider.js";
-export type { DriverName } from "./client/driver/redis-client.js";
+export type { DriverName, RedisClient } from "./client/driver/redis-client.js";
 export type { RedisOptions } from "./config/redis-options.js";
 export { type RedisProvider, redisProvider } from "./lock/redis-provider.js";
 export type { RedisQuorumOptions, RedisQuorumProvider } from "./lock/quorum/quorum-options.js";
 export { redisQuorum } from "./lock/quorum/redis-quorum.js";
-export type { RedisClient } from "./client/driver/redis-client.js";
 export type { RedisServer } from "./config/redis-server.js";
 
 driverModules.lookFrom(

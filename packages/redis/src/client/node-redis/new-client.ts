@@ -24,18 +24,15 @@ let template: NodeRedisClient | undefined;
  * Throws `LockConfigError` if node-redis is missing or too old.
  */
 export function loadNodeRedis(): NodeRedisClient {
-  template ??= newTemplate();
+  if (template !== undefined) return template;
+  const module = loadInstalledModule(nodeRedisPackages) as NodeRedis | undefined;
+  if (module === undefined) throw notInstalledError("node-redis", "redis");
+  template = module.createClient();
   return template;
 }
 
 export function newClient(options: object): NodeRedisClient {
   return loadNodeRedis().duplicate(options);
-}
-
-function newTemplate(): NodeRedisClient {
-  const module = loadInstalledModule(nodeRedisPackages) as NodeRedis | undefined;
-  if (module === undefined) throw notInstalledError("node-redis", "redis");
-  return module.createClient();
 }
 
 /**
