@@ -11,7 +11,7 @@ import {
 import { existingClient } from "./client/existing-client.js";
 import { OwnClient } from "./client/own-client.js";
 import { registerSharedClient } from "./client/shared-clients.js";
-import { type MongoDBOptions, readOptions } from "./config/options.js";
+import { checkOptions, type MongoDBOptions } from "./config/options.js";
 import { type MongoDBServer, parseUrl } from "./config/url.js";
 import { openProvider } from "./lock/open-provider.js";
 import type { MongoDBProvider } from "./lock/provider.js";
@@ -46,10 +46,10 @@ export function mongodbProvider(where: MongoDBServer | MongoDBClient, options: M
 }
 
 function open(where: MongoDBServer | MongoDBClient, options: MongoDBOptions, notices: Notices): MongoDBProvider {
-  const settings = readOptions(options);
+  const collection = checkOptions(options);
   const source = existingClient(where);
   if (source !== undefined) {
-    const provider = openProvider(source, settings, notices);
+    const provider = openProvider(source, collection, notices);
     registerSharedClient(provider, where);
     return provider;
   }
@@ -61,8 +61,8 @@ function open(where: MongoDBServer | MongoDBClient, options: MongoDBOptions, not
     throw new LockConfigError("where", where, `{ url }, a MongoClient, a Db or a Mongoose connection${hint}`);
   }
   checkFields("where", where, ["url", ...passwordFields]);
-  const { driverUrl, readPassword, collection } = parseUrl(where);
-  const merged = readOptions({ ...options, collection: options.collection ?? collection });
+  const { driverUrl, readPassword, collection: inUrl } = parseUrl(where);
+  const merged = checkOptions({ ...options, collection: options.collection ?? inUrl });
   return openProvider(new OwnClient(driverUrl, readPassword), merged, notices);
 }
 

@@ -9,16 +9,11 @@ export interface MongoDBOptions {
   readonly emit?: ProviderContext["emit"] | undefined;
 }
 
-/** The options with their defaults. */
-export interface Settings {
-  readonly collection: string;
-}
-
 /** MongoDB limits `database.collection` to 255 bytes, of which the database name can take up to 63. */
 const maxCollectionBytes = 191;
 
-/** Throws `LockConfigError` for an unknown or invalid option. */
-export function readOptions(options: MongoDBOptions): Settings {
+/** Returns the name of the collection. Throws `LockConfigError` for an unknown or invalid option. */
+export function checkOptions(options: MongoDBOptions): string {
   checkFields("options", options, ["collection", "emit"]);
   const { collection = "dlock", emit } = options;
   checkText("collection", collection, undefined, maxCollectionBytes);
@@ -27,5 +22,5 @@ export function readOptions(options: MongoDBOptions): Settings {
     throw new LockConfigError("collection", collection, accepted);
   }
   if (emit !== undefined && typeof emit !== "function") throw new LockConfigError("emit", emit, "a function");
-  return { collection };
+  return collection;
 }
