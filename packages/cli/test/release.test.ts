@@ -13,7 +13,7 @@ test("dlock release ends nothing without --yes or with another token, and report
   ]);
   expect(unconfirmed).toMatchObject({
     status: 125,
-    stderr: expect.stringMatching(/held by web:1[^]*is safe[^]*--yes/),
+    stderr: expect.stringMatching(/held by web:1[^]*--grace 10m[^]*--yes/),
   });
   expect(other).toMatchObject({ status: 1, stderr: 'dlock: "k" has no hold with token 1\n' });
   const { stdout } = await dlock(url, "release", "k", "--token", token, "--grace", "0", "--yes", "--json");
@@ -30,7 +30,7 @@ test.skipIf(process.platform === "win32")(
     const running = start(url, "run", "k", "--ttl", "9s", "--", "sh", "-c", script);
     await running.printed("began");
     const released = await dlock(url, "release", "k", "--any", "--yes");
-    expect(released).toMatchObject({ status: 0, stdout: expect.stringContaining("has ended") });
+    expect(released).toMatchObject({ status: 0, stdout: expect.stringContaining("Released") });
     expect(running.output.stdout).toBe("began\ntidied\n");
     expect(await running.ended).toMatchObject({
       status: 124,

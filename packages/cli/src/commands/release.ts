@@ -3,11 +3,11 @@ import { type ForceReleaseResult, type HolderStatus, isLockError, type Locks, ty
 import { warnProcess } from "@dlock/core/adapter";
 import { exitStatus } from "../terminal/exit-status.js";
 import { isForPerson, print, report, toJson } from "../terminal/output.js";
-import { statusLines, statusTable } from "../terminal/status-lines.js";
+import { statusTable } from "../terminal/status-lines.js";
 import { type BackendOptions, withLocks } from "./backend-options.js";
 import { withoutPrefix } from "./key-prefix.js";
 import { extendGrace } from "./release-grace.js";
-import { outcomeForPerson, outcomeForScript, planForPerson, planForScript, waitForPerson } from "./release-messages.js";
+import { outcomeLines, planText, waitText } from "./release-messages.js";
 import { withFinished } from "./show.js";
 import { findUnlistedHolds, type UnlistedHolds } from "./unlisted-hold.js";
 
@@ -44,35 +44,32 @@ export function release(givenKey: string, options: ReleaseOptions): Promise<numb
     const holders = status.holders.filter(({ fencingToken }) => token === undefined || fencingToken === token);
     // `forceRelease` could end an unlisted hold, so it must not run without confirmation.
     if (holders.length === 0 && !yes) return reportNothingEnded([]);
-    const matching = { ...status, holders, waiters: [] };
-    const grace = isForPerson(process.stderr, json)
-      ? await planOnTerminal(locks, key, matching, options)
-      : await planWithoutTerminal(locks, matching, options);
+    const grace = await plan(locks, key, { ...status, holders, waiters: [] }, options);
     if (grace === undefined) return exitStatus.no;
 
     const results = await endHolds(locks, key, holders, { ...options, grace });
     const ended = results.flatMap((result) => result.ended);
     if (ended.length === 0) return reportNothingEnded(results);
     const certain = results.every((result) => result.certain);
-    const describeOutcome = isForPerson(process.stdout, json) ? outcomeForPerson : outcomeForScript;
     if (json) await print(toJson({ key, ended, certain }));
-    else await print(results.flatMap((result) => describeOutcome(key, result)).join("\n"));
+    else await print(results.flatMap((result) => outcomeLines(key, result)).join("\n"));
     return exitStatus.ok;
   });
 }
 
 /** Shows the plan and has it confirmed. Resolves with the grace, or with `undefined` if the user declines. */
-async function planOnTerminal(
+async function plan(
   locks: Locks,
   key: string,
   status: LockStatus,
-  { yes, grace: givenGrace, isDefaultGrace }: ReleaseOptions,
+  { yes, json, grace: givenGrace, isDefaultGrace }: ReleaseOptions,
 ): Promise<number | undefined> {
-  if (status.holders.length === 0) return givenGrace;
+  if (status.holders.length === 0 || (yes && json)) return givenGrace;
   const shown = await withFinished(locks, status);
-  const mayExtend = isDefaultGrace && !yes;
+  // A script may have a time limit.
+  const mayExtend = isDefaultGrace && !yes && isForPerson(process.stderr, json);
   let grace = mayExtend ? extendGrace(givenGrace, shown.holders) : givenGrace;
-  tell(...statusTable([shown]), planForPerson(shown.holders, grace));
+  tell(...statusTable([shown]), planText(shown.holders, grace));
   if (!yes && !(await confirm())) {
     tell("Nothing was released.");
     return undefined;
@@ -84,21 +81,8 @@ async function planOnTerminal(
     const confirmed = holders.filter(({ fencingToken }) => tokens.has(fencingToken));
     grace = extendGrace(grace, confirmed);
   }
-  if (grace > 0) tell(waitForPerson(shown.holders, grace));
+  if (grace > 0) tell(waitText(shown.holders, grace));
   return grace;
-}
-
-/** Like `planOnTerminal`, but it never changes the grace, because a script may have a time limit. */
-async function planWithoutTerminal(
-  locks: Locks,
-  status: LockStatus,
-  { yes, grace, json }: ReleaseOptions,
-): Promise<number | undefined> {
-  if (status.holders.length > 0 && !(yes && json)) {
-    const shown = await withFinished(locks, status);
-    tell(...statusLines(shown), planForScript(shown.holders, grace));
-  }
-  return yes || (await confirm()) ? grace : undefined;
 }
 
 function tell(...lines: readonly string[]): void {

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { isLockError } from "@dlock/core";
 import { printable } from "@dlock/core/adapter";
 
-/** True if a person reads the stream. Scripts depend on the format of all other output. */
+/** True if a person reads the stream. */
 export function isForPerson(stream: NodeJS.WriteStream, json: boolean | undefined): boolean {
   return stream.isTTY && !json;
 }
